@@ -1,6 +1,9 @@
 // Runs measurements in a worker thread with the same settings as those of the command.
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
-import { engineResourceLimits, tuneEngine } from "../packages/cli/dist/workers/thread-settings.js";
+import {
+  engineResourceLimits,
+  tuneEngine,
+} from "../packages/cli/dist/subjects/typescript/workers/thread-settings.js";
 
 /**
  * A worker thread that runs measurements of `module` (a file in this folder), one at a time.

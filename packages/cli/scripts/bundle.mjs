@@ -69,8 +69,9 @@ const bundles = await Promise.all([
         } from "@raft-stress/harness";
         export { makeRaft, makeServiceRaft } from "@raft-stress/raft";
         export * as kv from "@raft-stress/kv";
-        export { loadImplementation, loadService } from "../dist/user-raft/load.js";
-        export { loadTests } from "../dist/user-raft/load-tests.js";`,
+        export { loadImplementation, loadService }
+          from "../dist/subjects/typescript/loading/load.js";
+        export { loadTests } from "../dist/subjects/typescript/loading/load-tests.js";`,
       resolveDir: here,
     },
     outfile: `${dist}engine.cjs`,
@@ -89,18 +90,18 @@ const bundles = await Promise.all([
   }),
   build({
     ...shared,
-    entryPoints: [`${dist}workers/recording.js`],
+    entryPoints: [`${dist}subjects/typescript/workers/recording.js`],
     outfile: `${dist}recording.cjs`,
     format: "cjs",
   }),
   build({
     ...shared,
     entryPoints: {
-      "cli/dist/checkout": `${dist}remote/checkout-child.js`,
-      "cli/dist/child": `${dist}workers/child.js`,
-      "cli/dist/debugged": `${dist}workers/debugged.js`,
-      "cli/dist/session": `${dist}session/child.js`,
-      "cli/dist/worker": `${dist}workers/worker.js`,
+      "cli/dist/checkout": `${dist}sessions/remote/checkout-child.js`,
+      "cli/dist/child": `${dist}subjects/typescript/workers/child.js`,
+      "cli/dist/debugged": `${dist}subjects/typescript/workers/debugged.js`,
+      "cli/dist/session": `${dist}sessions/child.js`,
+      "cli/dist/worker": `${dist}subjects/typescript/workers/worker.js`,
       "go/dist/explain-worker": `${packages}go/dist/lab/explain/worker.js`,
       "go/dist/native-worker": `${packages}go/dist/workers/native.js`,
       "go/dist/wasm-worker": `${packages}go/dist/workers/wasm.js`,

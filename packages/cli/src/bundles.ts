@@ -19,8 +19,11 @@ export type Engine = Pick<
   Pick<typeof import("@raft-stress/raft"), "makeRaft" | "makeServiceRaft"> & {
     /** The built-in key/value service. */
     readonly kv: typeof import("@raft-stress/kv");
-  } & Pick<typeof import("./user-raft/load.ts"), "loadImplementation" | "loadService"> &
-  Pick<typeof import("./user-raft/load-tests.ts"), "loadTests">;
+  } & Pick<
+    typeof import("./subjects/typescript/loading/load.ts"),
+    "loadImplementation" | "loadService"
+  > &
+  Pick<typeof import("./subjects/typescript/loading/load-tests.ts"), "loadTests">;
 
 /**
  * The bundles that the build creates, each with a V8 code cache (see scripts/bundle.mjs). They

@@ -1,6 +1,6 @@
 import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
-import type { BatchEnd } from "../src/runner/executor.ts";
-import type { BundledRaft } from "../src/user-raft/bundle.ts";
+import type { BatchEnd } from "../src/running/executor.ts";
+import type { BundledRaft } from "../src/subjects/typescript/loading/bundle.ts";
 
 /** The command's own settings. */
 export const plainSettings: RunSettings;

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import type { StressFailure, StressResult } from "./types.ts";
 
-/** The fields of the JSON lines that are used here; see report/json-lines.ts. */
+/** The fields of the JSON lines that are used here; see reports/json-lines.ts. */
 type Line =
   | { readonly type: "start"; readonly seed: string; readonly raft: string }
   | ({ readonly type: "run"; readonly outcome: "pass" } | FailedRunLine)

@@ -1,13 +1,18 @@
 import { existsSync } from "node:fs";
-import { FailureAcceptance } from "../accepted/acceptance.ts";
-import { withFailuresOf } from "../accepted/add-entries.ts";
-import { type EditedEntries, writeAccepted } from "../accepted/edit-file.ts";
-import { defaultAcceptedFile, findAcceptedFile, labelOf, readAccepted } from "../accepted/file.ts";
-import { countsOf, isRefusedAsBadInput, testNameOf } from "../accepted/matching.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
+import { FailureAcceptance } from "../results/accepted/acceptance.ts";
+import { withFailuresOf } from "../results/accepted/add-entries.ts";
+import { type EditedEntries, writeAccepted } from "../results/accepted/edit-file.ts";
+import {
+  defaultAcceptedFile,
+  findAcceptedFile,
+  labelOf,
+  readAccepted,
+} from "../results/accepted/file.ts";
+import { countsOf, isRefusedAsBadInput, testNameOf } from "../results/accepted/matching.ts";
 import { readResults, readShard } from "../results/runs-record.ts";
 import { rowsOf, type TestTally } from "../results/tally.ts";
-import { entriesOfDeletedTests } from "../suites/go/modules.ts";
+import { entriesOfDeletedTests } from "../subjects/go/modules.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { pluralise } from "../terminal/text.ts";

@@ -1,24 +1,24 @@
 import { resolve } from "node:path";
-import {
-  type BisectRule,
-  bisectRule,
-  commitConfidence,
-  runsAtGood,
-} from "../bisect/bisect-rule.ts";
-import { Repository } from "../bisect/repository.ts";
-import { WorkTree } from "../bisect/work-tree.ts";
 import { type ChosenOptions, forSubject, printNotices } from "../options/applicable.ts";
 import { shQuote } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import type { Counts } from "../results/significance.ts";
 import { formatRate } from "../results/statistics.ts";
 import {
+  type BisectRule,
+  bisectRule,
+  commitConfidence,
+  runsAtGood,
+} from "../sessions/bisect/bisect-rule.ts";
+import { Repository } from "../sessions/bisect/repository.ts";
+import { WorkTree } from "../sessions/bisect/work-tree.ts";
+import {
   type ChildSessionRequest,
   type MeasuredResults,
   measure,
   type TestRuns,
-} from "../session/measure.ts";
-import { randomSeed } from "../session/open-session.ts";
+} from "../sessions/measure.ts";
+import { randomSeed } from "../sessions/open-session.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";

@@ -9,8 +9,8 @@ import {
   type MeasuredResults,
   measure,
   type TestRuns,
-} from "../session/measure.ts";
-import { randomSeed } from "../session/open-session.ts";
+} from "../sessions/measure.ts";
+import { randomSeed } from "../sessions/open-session.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";

@@ -1,8 +1,13 @@
 import { existsSync } from "node:fs";
-import { changeLine } from "../history/changes.ts";
-import { readHistory } from "../history/file.ts";
-import { type CommitRate, ratesOf, type SubjectHistory, type TestRates } from "../history/rates.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
+import { changeLine } from "../results/history/changes.ts";
+import { readHistory } from "../results/history/file.ts";
+import {
+  type CommitRate,
+  ratesOf,
+  type SubjectHistory,
+  type TestRates,
+} from "../results/history/rates.ts";
 import { formatRate } from "../results/statistics.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput, createPaints, type Paints } from "../terminal/output.ts";

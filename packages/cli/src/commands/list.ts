@@ -2,7 +2,7 @@ import { catalogue } from "../jobs/catalogue.ts";
 import { formatSizes, selectTests, type TestInfo, userSuite } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import type { Options } from "../options/table.ts";
-import type { SupportedTests } from "../suites/built-in/implementation.ts";
+import type { SupportedTests } from "../subjects/typescript/implementation.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
@@ -64,8 +64,8 @@ export async function run(
 
 /** Reads the test names from the sources, which is faster than compiling them. */
 async function declaredGoTests(go: string, args: readonly string[], options: Options) {
-  const { findPackages } = await import("../suites/go/go-packages.ts");
-  const { selectByFlags, selectGoTests, testsIn } = await import("../suites/go/go-select.ts");
+  const { findPackages } = await import("../subjects/go/go-packages.ts");
+  const { selectByFlags, selectGoTests, testsIn } = await import("../subjects/go/go-select.ts");
   const request = { patterns: args, options, directory: process.cwd() };
   const { packages, patterns } = await findPackages(go, request);
   const names = packages.map(({ prefix, directory }) => {
@@ -85,11 +85,11 @@ async function findSupportedTests(
   options: Options,
 ): Promise<SupportedTests> {
   if ((options.raft ?? options.tests) === undefined) return { tests: choose([]), skipReasons: [] };
-  const { openRequest } = await import("../session/open-session.ts");
+  const { openRequest } = await import("../sessions/open-session.ts");
   const { implementationFiles, startPool, supportedTests } = await import(
-    "../suites/built-in/implementation.ts"
+    "../subjects/typescript/implementation.ts"
   );
-  const { userTestsOf } = await import("../suites/built-in/user-tests.ts");
+  const { userTestsOf } = await import("../subjects/typescript/user-tests.ts");
   const opened = await openRequest({ patterns, options, directory: process.cwd() });
   const { executor } = await startPool(opened, implementationFiles(opened));
   try {

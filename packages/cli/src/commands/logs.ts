@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import type { ServerChoice } from "@raft-stress/harness/timeline";
+import type { Question } from "../debugging/question.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -14,7 +15,6 @@ import {
 } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
 import { readText } from "../terminal/text-file.ts";
-import type { Question } from "../timeline/question.ts";
 
 type GivenFlags = Partial<Readonly<Record<keyof Question, string>>>;
 
@@ -55,7 +55,7 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   const logged = parseTrace(text);
   let lines = isAsked ? [] : formatColumns(logged, width, paint);
   if (lines.length === 0) {
-    const { ask } = await import("../timeline/ask.ts");
+    const { ask } = await import("../debugging/ask.ts");
     const format = { isJson: json !== undefined, isWhole, width, paint };
     const log = { file, lines: logged, chosen: { ...chosen, options, notices: [] } };
     lines = await ask(log, question, format, output, signal);

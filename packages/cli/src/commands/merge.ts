@@ -1,15 +1,15 @@
-import { FailureAcceptance } from "../accepted/acceptance.ts";
-import { recordNightlyRun } from "../history/changes.ts";
-import { raceOf } from "../history/file.ts";
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
 import { settingsOf } from "../options/scopes.ts";
 import { formatShard, rangesOf } from "../options/shard.ts";
 import { shellWord } from "../options/shell.ts";
-import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
-import { printResults } from "../report/reporting.ts";
-import { warningLines } from "../report/warnings.ts";
+import { checkReportFiles, openReportFiles } from "../reports/report-files.ts";
+import { printResults } from "../reports/reporting.ts";
+import { warningLines } from "../reports/warnings.ts";
+import { FailureAcceptance } from "../results/accepted/acceptance.ts";
+import { recordNightlyRun } from "../results/history/changes.ts";
+import { raceOf } from "../results/history/file.ts";
 import {
   readShard,
   replaySeed,
@@ -20,8 +20,8 @@ import {
 import { runsNeeded } from "../results/statistics.ts";
 import { mergeTallies } from "../results/tally.ts";
 import { differingFiles, fileList } from "../results/tested-files.ts";
-import { exitStatus, isIncomplete, unmetRequirements } from "../runner/conclusion.ts";
-import { goalOf } from "../runner/goal.ts";
+import { exitStatus, isIncomplete, unmetRequirements } from "../running/conclusion.ts";
+import { goalOf } from "../running/goal.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { namesOf } from "../terminal/text.ts";

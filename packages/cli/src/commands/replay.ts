@@ -1,11 +1,17 @@
 import { existsSync, statSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
-import type { DebugOptions } from "../debug/break-at.ts";
 import { type ChosenOptions, forCommand, forSubject, noEffect } from "../options/applicable.ts";
-import { logRequest, oneRun, readHeader, usage, withOverrides } from "../replay/log-request.ts";
-import { openRequest } from "../session/open-session.ts";
-import { runTests } from "../session/run-tests.ts";
-import type { SessionRequest } from "../suites/request.ts";
+import type { DebugOptions } from "../options/break-at.ts";
+import type { SessionRequest } from "../running/request.ts";
+import { openRequest } from "../sessions/open-session.ts";
+import {
+  logRequest,
+  oneRun,
+  readHeader,
+  usage,
+  withOverrides,
+} from "../sessions/replay/log-request.ts";
+import { runTests } from "../sessions/run-tests.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 
 /** Repeats the run of a log or a seed, or runs several logs as a suite. Returns the exit status. */
@@ -17,7 +23,7 @@ export async function run(
   const isDebugged = flags.breakAt !== undefined || flags.step;
   if (namesSeveralLogs(args)) {
     if (isDebugged) throw new UserError("replay: --break-at and --step need a single log");
-    return (await import("../replay/kept-logs.ts")).runKeptLogs(args, chosen);
+    return (await import("../sessions/replay/kept-logs.ts")).runKeptLogs(args, chosen);
   }
   const asked = await requestOf(args, chosen);
   const { iter, loop, until, archive } = asked.options;
@@ -26,11 +32,11 @@ export async function run(
   const request = { ...asked, options: { ...asked.options, archive: keepsLog } };
   if (!isDebugged) return runTests(request);
   if (request.options.go !== undefined) {
-    const { debugGo } = await import("../debug/debug-go.ts");
+    const { debugGo } = await import("../debugging/debug-go.ts");
     return debugGo(request, flags, runTests);
   }
   const opened = await openRequest({ ...asked, ...forCommand(asked, "step") });
-  return (await import("../debug/debug-run.ts")).debugRun(opened, flags);
+  return (await import("../debugging/debug-run.ts")).debugRun(opened, flags);
 }
 
 function namesSeveralLogs([first, ...others]: readonly string[]): boolean {

@@ -2,8 +2,8 @@ import { statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ChosenOptions } from "../options/applicable.ts";
-import { runTests } from "../session/run-tests.ts";
-import type { FinishedSession, SessionRequest } from "../suites/request.ts";
+import type { FinishedSession, SessionRequest } from "../running/request.ts";
+import { runTests } from "../sessions/run-tests.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 
@@ -57,8 +57,8 @@ async function watchTests(request: SessionRequest): Promise<number> {
  * no packages.
  */
 async function goSources(request: SessionRequest): Promise<readonly string[]> {
-  const { findPackages } = await import("../suites/go/go-packages.ts");
-  const { sourcesOfModule } = await import("../suites/go/go-suite.ts");
+  const { findPackages } = await import("../subjects/go/go-packages.ts");
+  const { sourcesOfModule } = await import("../subjects/go/go-suite.ts");
   const { packages } = await findPackages(request.options.go!, request);
   return [...new Set(packages.flatMap(({ directory }) => sourcesOfModule(directory)))];
 }

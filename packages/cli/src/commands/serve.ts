@@ -2,6 +2,10 @@ import { randomUUID } from "node:crypto";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { shellWord } from "../options/shell.ts";
 import { isExternal } from "../options/table.ts";
+import type { BatchResults } from "../running/executor.ts";
+import { goalOf } from "../running/goal.ts";
+import type { OpenRequest, Session } from "../running/request.ts";
+import type { Backend, Suite } from "../running/suite.ts";
 import {
   type Broker,
   connectOrStart,
@@ -9,19 +13,15 @@ import {
   redisTimeMs,
   silenceMs,
   withTimeout,
-} from "../remote/broker.ts";
-import { ownBuild, type RemoteCommand, unpack } from "../remote/protocol.ts";
-import { type Receiver, RemoteExecutor } from "../remote/remote-executor.ts";
-import { ResultReceiver } from "../remote/result-receiver.ts";
-import { simulationsOf, toServedSubject, workerArguments } from "../remote/subject.ts";
-import type { BatchResults } from "../runner/executor.ts";
-import { goalOf } from "../runner/goal.ts";
-import { openSuite, runTests } from "../session/run-tests.ts";
-import { coverageError, openBuiltIn } from "../suites/built-in/built-in-suite.ts";
-import type { OpenRequest, Session } from "../suites/request.ts";
-import type { Backend, Suite } from "../suites/suite.ts";
+} from "../sessions/remote/broker.ts";
+import { ownBuild, type RemoteCommand, unpack } from "../sessions/remote/protocol.ts";
+import { type Receiver, RemoteExecutor } from "../sessions/remote/remote-executor.ts";
+import { ResultReceiver } from "../sessions/remote/result-receiver.ts";
+import { simulationsOf, toServedSubject, workerArguments } from "../sessions/remote/subject.ts";
+import { openSuite, runTests } from "../sessions/run-tests.ts";
+import { subjectOf } from "../sessions/tested-code/subject.ts";
+import { coverageError, openBuiltIn } from "../subjects/typescript/built-in-suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { subjectOf } from "../tested-code/subject.ts";
 
 /**
  * Runs `raft-stress serve TEST...`: like `raft-stress TEST...`, but workers on other machines

@@ -4,8 +4,15 @@ import type { Worker } from "bullmq";
 import type { Redis } from "ioredis";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { isExternal, type Options } from "../options/table.ts";
-import { type Broker, connect, hidePassword, redisTimeMs, withTimeout } from "../remote/broker.ts";
-import { Checkout, type UnitExecutor } from "../remote/checkout.ts";
+import type { SessionRequest } from "../running/request.ts";
+import {
+  type Broker,
+  connect,
+  hidePassword,
+  redisTimeMs,
+  withTimeout,
+} from "../sessions/remote/broker.ts";
+import { Checkout, type UnitExecutor } from "../sessions/remote/checkout.ts";
 import {
   commandKey,
   commandsKey,
@@ -16,10 +23,9 @@ import {
   type UnitEnd,
   type WorkerStatus,
   workersKey,
-} from "../remote/protocol.ts";
-import { builtInUnits } from "../remote/unit-runner.ts";
-import { findPackages } from "../suites/go/go-packages.ts";
-import type { SessionRequest } from "../suites/request.ts";
+} from "../sessions/remote/protocol.ts";
+import { builtInUnits } from "../sessions/remote/unit-runner.ts";
+import { findPackages } from "../subjects/go/go-packages.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { watchForInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, sanitise } from "../terminal/output.ts";

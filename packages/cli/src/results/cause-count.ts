@@ -1,7 +1,7 @@
 // Counts the failures of one test by their causes.
 import type { FailureId } from "@raft-stress/harness/failure";
-import type { FailingCode } from "../fingerprint/anchor.ts";
-import { idVersion } from "../fingerprint/earlier-releases.ts";
+import type { FailingCode } from "./fingerprint/anchor.ts";
+import { idVersion } from "./fingerprint/earlier-releases.ts";
 import { linesOfRun, mergeLines, type NamedLines } from "./other-lines.ts";
 import { provenSources } from "./proven-sources.ts";
 import type { RunResult } from "./run-result.ts";

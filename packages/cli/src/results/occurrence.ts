@@ -1,9 +1,9 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
-import { formerIdentities } from "../fingerprint/earlier-releases.ts";
-import type { Occurrence } from "../fingerprint/fingerprint.ts";
-import { exitStatusSuffix } from "../fingerprint/message.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { CauseCount } from "./cause-count.ts";
+import { formerIdentities } from "./fingerprint/earlier-releases.ts";
+import type { Occurrence } from "./fingerprint/fingerprint.ts";
+import { exitStatusSuffix } from "./fingerprint/message.ts";
 
 /**
  * Returns the data from which a failure's fingerprint is created, and with which it is compared.

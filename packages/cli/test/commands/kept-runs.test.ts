@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { defaultOptions } from "../../src/options/scopes.ts";
-import { KeptRuns } from "../../src/replay/kept-runs.ts";
+import { KeptRuns } from "../../src/sessions/replay/kept-runs.ts";
 
 it.each([
   ["ticker_test.go:43: expected tick!", "failed 1 as in the log"],

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import type { IterationResult } from "@raft-stress/harness";
 import { beforeAll, describe, expect, it } from "vitest";
-import type { BundledRaft } from "../../src/user-raft/load.ts";
+import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { runLines, start } from "../support/command.ts";
 import { failures, fileOf, identity, jobsOf, runAll } from "../support/rafts.ts";

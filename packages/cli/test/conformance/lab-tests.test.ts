@@ -1,6 +1,6 @@
 import { type IterationResult, labTests } from "@raft-stress/harness";
 import { beforeAll, describe, expect, it } from "vitest";
-import type { BundledRaft } from "../../src/user-raft/load.ts";
+import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { failures, fileOf, identity, jobsOf, jobsOfAllTests, runAll } from "../support/rafts.ts";
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type OrderedRun, RunOrder } from "../../src/jobs/order.ts";
-import { Batches } from "../../src/runner/batches.ts";
-import { oneRun } from "../../src/runner/executor.ts";
+import { Batches } from "../../src/running/batches.ts";
+import { oneRun } from "../../src/running/executor.ts";
 
 function all(order: RunOrder): OrderedRun[] {
   const runs: OrderedRun[] = [];

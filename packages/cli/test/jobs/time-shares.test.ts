@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { type OrderedRun, RunOrder } from "../../src/jobs/order.ts";
 import { TimeShares } from "../../src/jobs/time-shares.ts";
-import { longRunLimit, longRunLines } from "../../src/report/long-runs.ts";
+import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { runLines, skipAhead, start } from "../support/command.ts";
 import { nodeScript } from "../support/portable.ts";

@@ -23,11 +23,11 @@ import {
   optionNames,
   optionTable,
 } from "../../src/options/table.ts";
-import { toServedSubject, withShared, workerArguments } from "../../src/remote/subject.ts";
-import { logRequest } from "../../src/replay/log-request.ts";
 import { formatLogHeader, parseLogHeader } from "../../src/results/log-file.ts";
+import { toServedSubject, withShared, workerArguments } from "../../src/sessions/remote/subject.ts";
+import { logRequest } from "../../src/sessions/replay/log-request.ts";
+import type { TestSubject } from "../../src/sessions/tested-code/subject.ts";
 import { UserError } from "../../src/terminal/exit-codes.ts";
-import type { TestSubject } from "../../src/tested-code/subject.ts";
 import { newDirectory } from "../support/command.ts";
 
 /** Two Go packages that exist, so that no replay looks for a package that has moved. */

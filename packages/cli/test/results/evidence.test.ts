@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { count, emptyTally } from "../../src/results/tally.ts";
-import { unmetRequirements } from "../../src/runner/conclusion.ts";
+import { unmetRequirements } from "../../src/running/conclusion.ts";
 import { newDirectory, runLines, skipAhead, start, withDeadlineWhen } from "../support/command.ts";
 import { nodeScript } from "../support/portable.ts";
 import { project } from "../support/project.ts";

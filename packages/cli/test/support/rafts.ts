@@ -2,8 +2,8 @@ import { fileURLToPath } from "node:url";
 import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
 import { labTests } from "@raft-stress/harness";
 import { Piscina } from "piscina";
-import type { BundledRaft } from "../../src/user-raft/load.ts";
-import { engineResourceLimits } from "../../src/workers/thread-settings.ts";
+import type { BundledRaft } from "../../src/subjects/typescript/loading/load.ts";
+import { engineResourceLimits } from "../../src/subjects/typescript/workers/thread-settings.ts";
 import { plainSettings } from "../../testing/raft-thread.mjs";
 
 const root = new URL("../../../../", import.meta.url);

@@ -1,6 +1,6 @@
 // The worker thread of `runAll` in rafts.ts.
 import { loadEngine } from "../../dist/bundles.js";
-import { loadSubject } from "../../dist/workers/subject.js";
+import { loadSubject } from "../../dist/subjects/typescript/workers/subject.js";
 
 const engine = loadEngine();
 const settings = { clock: "virtual" };

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { bundleRaft } from "../../src/user-raft/bundle.ts";
+import { bundleRaft } from "../../src/subjects/typescript/loading/bundle.ts";
 import { fixtures, newDirectory, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 

@@ -1,4 +1,4 @@
-// Records the timeline of a TypeScript run. cli/src/user-raft/instrument.ts has inserted the calls
+// Records the timeline of a TypeScript run. loading/instrument.ts has inserted the calls
 // of the hooks into the user's code.
 import { types } from "node:util";
 import type { RunFailure } from "../failure/run-failure.ts";

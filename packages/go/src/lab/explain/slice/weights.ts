@@ -1,6 +1,6 @@
 // The weights that rank the events of an explanation. The unit is one data dependence: the last
 // assignment to a field that a statement read has distance 1. The other weights were tuned on the
-// bugs planted in the tests; the snapshots in cli/test/suites/explanations show the effect of a
+// bugs planted in the tests; the snapshots in subjects/go/explanations show the effect of a
 // change.
 
 /** The initial distances of the slice's starting points, other than the failed check itself. */

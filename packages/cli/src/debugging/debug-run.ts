@@ -1,0 +1,101 @@
+import { spawn } from "node:child_process";
+import { formatSeconds, withScriptPositions } from "@raft-stress/harness/results";
+import { type DebugOptions, parseBreakAt, sourceLines } from "../options/break-at.ts";
+import { isExternal } from "../options/table.ts";
+import type { OpenRequest } from "../running/request.ts";
+import { openSession } from "../sessions/open-session.ts";
+import { selectBuiltIn, subjectOf } from "../subjects/typescript/built-in-suite.ts";
+import { bundle, hasUserCode, implementationFiles } from "../subjects/typescript/implementation.ts";
+import { findUserTests } from "../subjects/typescript/user-tests.ts";
+import type { DebugMessage } from "../subjects/typescript/workers/debugged.ts";
+import {
+  type DebuggedRun,
+  type Ended,
+  runDebugged,
+} from "../subjects/typescript/workers/debugged-run.ts";
+import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import type { Output } from "../terminal/output.ts";
+import { printSteps } from "./step.ts";
+
+/** Repeats a run in a debugger, or prints it event by event. Returns the exit status. */
+export async function debugRun(
+  opened: OpenRequest,
+  { breakAt, step }: DebugOptions,
+): Promise<number> {
+  const { options, output, settings } = opened;
+  const event = parseBreakAt(breakAt ?? "1");
+  if (isExternal(options) || options.clock === "real")
+    throw new UserError(
+      "replay: --break-at and --step need a built-in test on the virtual clock; this run is of " +
+        "another kind",
+    );
+  const files = implementationFiles(opened);
+  if (!step && !hasUserCode(files))
+    throw new UserError(
+      "replay: --break-at stops in your own code, and this run has the built-in Raft; --step " +
+        "works with it",
+    );
+  const bundles = await bundle(files, opened);
+  const selected = await selectBuiltIn(opened, await findUserTests(opened));
+  const session = await openSession(opened, selected, subjectOf(opened));
+  const { tests, seed } = session;
+  if (tests.length > 1)
+    throw new UserError(`replay: --break-at and --step need one test, got ${tests.length}`);
+  const run = {
+    setup: { ...bundles, settings },
+    job: { test: tests[0]!.name, iteration: 0, seed },
+  };
+  return step ? printSteps(run, event, output) : stopAt(run, event, output);
+}
+
+/**
+ * Repeats a run that waits for a debugger before an event, and stops at the first statement of the
+ * user's code in that event. In a terminal, also starts `node inspect`. Returns the exit status.
+ */
+async function stopAt(run: DebuggedRun, event: number, output: Output): Promise<number> {
+  const hasClient = process.stdin.isTTY && process.stdout.isTTY;
+  const end = await runDebugged(run, event, (message) => {
+    if (message.type === "stopped") output.notify(stoppedText(message, event));
+    else {
+      output.notify(waitingText(message, event, hasClient));
+      // The debugger uses the terminal until the user quits it.
+      if (hasClient) spawn(process.execPath, ["inspect", message.address], { stdio: "inherit" });
+    }
+  });
+  output.notify(endText(end, event));
+  return end.result.failure === undefined ? exitCodes.passed : exitCodes.failed;
+}
+
+function waitingText(
+  { address, atMs }: Extract<DebugMessage, { readonly type: "waits" }>,
+  event: number,
+  hasClient: boolean,
+): string {
+  const others = "Chrome (chrome://inspect) and VS Code (Attach to Node Process)";
+  return (
+    `The run waits before event ${event}, at ${formatSeconds(atMs)}, for a debugger on ` +
+    `${address}.\n` +
+    (hasClient
+      ? `${others} can attach, too.`
+      : `Attach one with 'node inspect ${address}'; ${others} work, too.`)
+  );
+}
+
+function stoppedText(
+  { event, frame }: Extract<DebugMessage, { readonly type: "stopped" }>,
+  wanted: number,
+): string {
+  const skipped = event === wanted ? "" : ` (event ${wanted} runs none of your code)`;
+  const location = withScriptPositions(frame.trim().replace(/^at (Object\.)?/, "at "));
+  // Node's debugger shows only compiled code.
+  const [, file = "", line] = /^at (?:.*? \()?(.+):(\d+):\d+/.exec(location) ?? [];
+  const lines = sourceLines(file, Number(line));
+  return [`Stopped in event ${event}${skipped} ${location}`, ...lines].join("\n");
+}
+
+function endText({ result: { events, failure } }: Ended, event: number): string {
+  const early = events < event ? `, before event ${event}` : "";
+  return failure === undefined
+    ? `The run passed after ${events} events${early}.`
+    : `The run failed after ${events} events${early}: ${failure.reason}`;
+}

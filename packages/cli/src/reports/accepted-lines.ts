@@ -1,0 +1,34 @@
+import type { UnusedEntries } from "../results/accepted/acceptance.ts";
+import { acceptedCauses, hasFailed, rowsOf, type Tally } from "../results/tally.ts";
+import { pluralise } from "../terminal/text.ts";
+import { headlineOf } from "./shown-cause.ts";
+
+export interface AcceptedReport {
+  readonly file: string;
+  readonly unused: UnusedEntries;
+}
+
+/** Returns lists of the entries that occurred and of those that did not, each with a heading. */
+export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) {
+  if (report === undefined) return [];
+  const occurred = rowsOf(tally).flatMap((test) =>
+    acceptedCauses(test).map(
+      (found) =>
+        `${test.test.name}, ${found.count} of ${pluralise(test.total, "run")}: ` +
+        `${headlineOf(found)} (${found.acceptedFor})`,
+    ),
+  );
+  const unused = report.unused.map(({ entry: { test, cause, pattern, code }, runs }) => {
+    const detail = runs === undefined ? "which no longer exists" : `in ${pluralise(runs, "run")}`;
+    return `${test}, ${detail}: ${pattern ?? cause}${code ? ` (at ${code})` : ""}`;
+  });
+  const subject = hasFailed(tally) ? "These failures" : "All failures";
+  return [
+    { heading: `${subject} are accepted by ${report.file}:`, items: occurred },
+    {
+      heading:
+        "Accepted failures that did not occur (after a long run, accept --prune removes them):",
+      items: unused,
+    },
+  ].filter(({ items }) => items.length > 0);
+}

@@ -1,0 +1,265 @@
+import type { ClockKind } from "@raft-stress/harness";
+import { shownPath } from "@raft-stress/harness/results";
+import type { RateClaim } from "../options/spec.ts";
+import { unreachedEvents } from "../results/goals.ts";
+import { type HistoryReport, historyLines } from "../results/history/changes.ts";
+import { invariantUsage } from "../results/qualifications/invariants.ts";
+import { qualificationsOf } from "../results/qualifications/list.ts";
+import type { EndReason } from "../results/run-result.ts";
+import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
+import { causesOf, hasFailed, type Tally } from "../results/tally.ts";
+import type { UnreachedCode } from "../results/unreached-code.ts";
+import type { UnmetRequirement } from "../running/conclusion.ts";
+import { type CommandGoal, isClaimShown, isSkipped, runsOnCurrentCode } from "../running/goal.ts";
+import type { Investigations } from "../running/reduction.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
+import type { Paints } from "../terminal/output.ts";
+import { formatNumber, pluralise, wrap } from "../terminal/text.ts";
+import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
+import { blockWidth, causeBlock } from "./cause-block.ts";
+import { remarks, summarySentence } from "./remarks.ts";
+import { hardWrap } from "./rows.ts";
+import { shownCause } from "./shown-cause.ts";
+import { statsLines } from "./stats-lines.ts";
+
+/** Describes how a command ended. All report formats use it. */
+export interface ClosingOptions {
+  /** The names in --skip-invariants. */
+  readonly skippedInvariants?: readonly string[] | undefined;
+  readonly unmet?: readonly UnmetRequirement[] | undefined;
+  /** Number of columns. Commands and paths are not wrapped, so that they can be copied. */
+  readonly width: number;
+  /** Returns the command line that repeats one run. `log`: the path of its log, if it was saved. */
+  replayCommand(test: string, seed: string, log?: string): string;
+  readonly explained?: Investigations | undefined;
+  /** Only if there is a file of accepted failures. */
+  readonly accepted?: AcceptedReport | undefined;
+  /** Only with --history. */
+  readonly historyReport?: HistoryReport | undefined;
+  readonly clock: ClockKind;
+  readonly reason: EndReason;
+  /** The exit status; undefined while experiments may still follow. */
+  readonly status?: number;
+  readonly wallSeconds: number;
+  readonly goal: CommandGoal;
+  readonly isReplay?: boolean;
+  readonly stats?: boolean;
+  /** The number of merged shards. Their throughput is unknown. */
+  readonly shards?: number;
+  /** The command to try after clean runs. */
+  readonly next?: Suggestion | undefined;
+  /** The path of the report, if one was written. */
+  readonly report?: string | undefined;
+  /** The directory of the tested Go package. */
+  readonly packageDirectory?: string | undefined;
+  /** Only with --coverage. */
+  readonly unreachedCode?: readonly UnreachedCode[] | undefined;
+}
+
+export interface Suggestion {
+  /** What the command adds, such as `adversarial scheduling`. */
+  readonly why: string;
+  readonly command: string;
+  readonly also?: Suggestion | undefined;
+}
+
+/**
+ * Returns the lines below the table: a block for each cause of failures, the statistics of --stats,
+ * and a summary. The last line is always `N passed, N failed`, and
+ * `, N skipped` if a test skipped itself.
+ */
+export function closingLines(
+  tally: Tally,
+  options: ClosingOptions,
+  paint: Paints,
+): readonly string[] {
+  const { goal, width, stats, skippedInvariants } = options;
+  const wrapped = (line: string) => wrap(line, width);
+  const accepted = acceptedLists(tally, options.accepted).flatMap(({ heading, items }) => [
+    "",
+    ...[heading, ...items.map((item) => `  ${item}`)].flatMap(wrapped),
+  ]);
+  const blocks = [...causeLines(tally, options, paint), ...accepted];
+  const statistics = stats ? statsLines(tally, skippedInvariants).flatMap(wrapped) : [];
+  const unreached = unreachedLines(options.unreachedCode, width);
+  const lacksRuns = options.unmet?.some(({ status }) => status === exitCodes.noEvidence);
+  const claim = goal.evidence && !lacksRuns ? evidenceLine(tally, goal.evidence, options) : [];
+  // Errors in the test selection go to stderr instead.
+  const unmet = options.unmet?.filter(({ status }) => status !== exitCodes.noTest);
+  const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";
+  const count = `${tally.passed} passed, ${tally.failed} failed${skipped}`;
+  return [
+    ...blocks,
+    ...(statistics.length > 0 ? ["", ...statistics] : []),
+    ...(unreached.length > 0 ? ["", ...unreached] : []),
+    ...(blocks.length + statistics.length + unreached.length > 0 ? [""] : []),
+    ...(options.report === undefined ? [] : [`Report: ${options.report}`]),
+    ...wrapped(summaryLine(tally, options)),
+    ...claim.flatMap(wrapped),
+    ...remarks(tally, isWhole(options)).flatMap(wrapped),
+    ...qualificationsOf(tally, skippedInvariants).flatMap(({ text, warned }) =>
+      warned ? [] : text.split("\n").flatMap(wrapped),
+    ),
+    ...(unmet ?? []).flatMap((each) =>
+      wrap(summarySentence(each), each.isLong ? blockWidth(options) : width),
+    ),
+    ...historySection(options, paint),
+    ...(options.isReplay ? [] : adviceLines(tally, options)),
+    hasFailed(tally) || options.unmet?.length ? paint.red(count) : paint.green(count),
+  ];
+}
+
+/** `replay` and --stats print what is otherwise left to report.html. */
+const isWhole = ({ isReplay, stats }: ClosingOptions) => !!(isReplay || stats);
+
+function historySection(
+  { historyReport, width }: ClosingOptions,
+  paint: Paints,
+): readonly string[] {
+  if (!historyReport) return [];
+  const lines = historyLines(historyReport).flatMap((line) => wrap(line, width));
+  return historyReport.changes.length > 0 ? lines.map(paint.red) : lines;
+}
+
+/** The number of causes that get a block, by frequency. The others get two lines each. */
+const maxBlocks = 3;
+
+function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
+  const width = blockWidth(options);
+  const causes = causesOf(tally);
+  const frequent = causes.toSorted((a, b) => b.count - a.count);
+  const others = isWhole(options) ? [] : frequent.slice(maxBlocks);
+  const blocks = causes.flatMap((cause) => {
+    if (others.includes(cause)) return [];
+    const [title, ...lines] = causeBlock(cause, options, !isWhole(options));
+    // The no-break space only keeps the count of runs on one line.
+    const head = hardWrap(title!, width, "    ").map((line) => line.replace("\u00a0", " "));
+    return ["", ...head.map(paint.red), ...lines];
+  });
+  const brief = others.flatMap((cause) => {
+    const { headline, run } = shownCause(cause, options);
+    return [
+      ...hardWrap(`  ${headline}: ${pluralise(cause.count, "run")}`, width),
+      `    ${run.log ?? options.replayCommand(run.job.test, run.job.seed)}`,
+    ];
+  });
+  if (others.length === 0) return blocks;
+  return [...blocks, "", `${pluralise(others.length, "more cause")}:`, ...brief];
+}
+
+/** A real machine produces schedules that the simulation does not, and with other frequencies. */
+const isSimulated = ({ tests }: Tally, { clock }: ClosingOptions) =>
+  clock === "virtual" && !tests.some(({ test }) => test.isRealTime);
+
+/** A bound on the failure rate above this is too weak to be worth printing. */
+const maxRateBound = 0.3;
+
+/** Returns an upper bound on the failure rate of each test, if no run has failed. */
+function rateBoundText(tally: Tally, options: ClosingOptions): readonly string[] {
+  const tests = tally.tests.filter(({ total }) => total > 0);
+  if (options.goal.evidence || tests.some(({ failed, flaky }) => failed > 0 || flaky)) return [];
+  const minRuns = Math.min(...tests.map((test) => runsOnCurrentCode(tally, test)));
+  // Pool the runs of part X: each has a different plan, and a bug rarely affects only one of these
+  // tests.
+  const isPartX = tests.every(({ test }) => test.suite === "go" && test.isBeyond);
+  const bound = rateBoundAfterCleanRuns(isPartX ? minRuns * tests.length : minRuns);
+  if (tests.length === 0 || minRuns <= 1 || bound > maxRateBound) return [];
+  const rate = `${isSimulated(tally, options) ? "simulated " : ""}failure rate`;
+  const subject = tests.length === 1 ? rate : isPartX ? `combined ${rate}` : `each ${rate}`;
+  return [`${subject} below ${formatPercent(bound)} (${confidence * 100}% confidence)`];
+}
+
+/**
+ * Returns a line stating that the claim of --until or --require holds. Otherwise the claim is
+ * reported as an unmet requirement.
+ */
+function evidenceLine(
+  tally: Tally,
+  evidence: RateClaim,
+  options: ClosingOptions,
+): readonly string[] {
+  if (!isClaimShown(tally, evidence)) return [];
+  const scope = isSimulated(tally, options) ? " on simulated schedules" : "";
+  const [rate, confidence] = evidence.text.split("@");
+  const subjectText = tally.tests.some(isSkipped) ? "every test that ran" : "every test";
+  return [
+    `Shown: the failure rate of ${subjectText} is below ${rate} (${confidence} confidence)${scope}`,
+  ];
+}
+
+/** Says how many runs there were, what was checked in them, and what that shows. */
+function summaryLine(tally: Tally, options: ClosingOptions): string {
+  const invariants = invariantsTexts(tally, options.skippedInvariants);
+  return [speedLine(tally, options), ...invariants, ...rateBoundText(tally, options)].join("; ");
+}
+
+function invariantsTexts(tally: Tally, skipped?: readonly string[]): readonly string[] {
+  const checked = invariantUsage(tally, skipped)?.checked ?? [];
+  if (checked.length === 0) return [];
+  const unchecked = new Set(tally.facts.of("unchecked").map(({ text }) => text));
+  const partly = checked.filter(({ invariant }) => unchecked.has(invariant.name)).length;
+  return [
+    `${pluralise(checked.length - partly, "invariant")} checked` +
+      (partly === 0 ? "" : `, ${partly} more only in some runs`),
+  ];
+}
+
+function speedLine(tally: Tally, options: ClosingOptions): string {
+  const { clock, wallSeconds, reason, shards, stats } = options;
+  const runs = tally.passed + tally.failed + tally.skipped - tally.before;
+  const ended =
+    reason === "interrupted" ? " (interrupted)" : reason === "deadline" ? " (ended by --for)" : "";
+  if (shards !== undefined)
+    return `${pluralise(runs, "run")} in ${pluralise(shards, "shard")}${ended}`;
+  const seconds =
+    tally.tests.reduce((sum, test) => sum + test.seconds.sum, 0) - tally.secondsBefore;
+  const earlier = tally.before > 0 ? ` after ${tally.before} earlier ones` : "";
+  const speed = wallSeconds > 0 ? seconds / wallSeconds : 0;
+  const speedText =
+    clock === "real"
+      ? `, ${speed.toFixed(1)} at a time`
+      : speed < 1
+        ? ""
+        : `, ${formatNumber(speed)} times as fast as real time`;
+  const time = `${pluralise(runs, "run")} in ${wallSeconds.toFixed(2)} s${earlier}${ended}`;
+  return stats ? time + speedText : time;
+}
+
+/** After clean runs, suggests the next command. */
+function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
+  const { next, width, stats, unmet = [] } = options;
+  if (tally.failed > 0 || tally.passed === 0 || unmet.length > 0) return [];
+  // A qualification already suggests --stats.
+  if (!stats && tally.tests.some((test) => unreachedEvents(test).length > 0)) return [];
+  return [next, next?.also].flatMap((each) => (each ? suggestionLines(each, width) : []));
+}
+
+function suggestionLines(next: Suggestion, width: number): readonly string[] {
+  const line = `Try ${next.why}: ${next.command}`;
+  return line.length <= width ? [line] : [...wrap(`Try ${next.why}:`, width), `  ${next.command}`];
+}
+
+const maxShown = 20;
+
+/** Returns the lines of --coverage: two for each piece of code that no run has executed. */
+export function unreachedLines(
+  code: readonly UnreachedCode[] | undefined,
+  width: number,
+): readonly string[] {
+  if (code === undefined) return [];
+  if (code.length === 0) return ["The runs executed all of your code"];
+  const hidden = code.length - maxShown;
+  return [
+    "Code that no run executed, starting with missed branches:",
+    ...code.slice(0, maxShown).flatMap((each) => linesOf(each, width)),
+    ...(hidden > 0 ? [`  and ${pluralise(hidden, "more place")}`] : []),
+  ];
+}
+
+function linesOf(code: UnreachedCode, width: number): readonly string[] {
+  const { file, line, lastLine, functionName, isBranch, text, reachedBy } = code;
+  const lines = lastLine > line ? `${line}-${lastLine}` : `${line}`;
+  const where = functionName === "" ? "" : isBranch ? `, in ${functionName}` : ", never called";
+  const reachedByText = reachedBy === undefined ? "" : `; ${reachedBy} executes it`;
+  return [`  ${shownPath(file)}:${lines}${where}${reachedByText}`, `    ${text}`.slice(0, width)];
+}

@@ -1,0 +1,188 @@
+import { plainText } from "@raft-stress/harness/results";
+import { declaredSkips, unsupportedTests } from "../results/goals.ts";
+import { type Qualification, qualificationKinds } from "../results/qualification.ts";
+import { qualificationsOf } from "../results/qualifications/list.ts";
+import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
+import {
+  acceptedCauses,
+  causesOf,
+  hasFailed,
+  rowsOf,
+  type Tally,
+  type TestTally,
+  unacceptedRuns,
+} from "../results/tally.ts";
+import type { UnmetRequirement } from "../running/conclusion.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
+import { causeBlock } from "./cause-block.ts";
+import type { ClosingOptions } from "./closing.ts";
+import { summarySentence } from "./remarks.ts";
+import { headlineOf } from "./shown-cause.ts";
+
+/**
+ * Formats the results as JUnit XML, in the subset that both Jenkins and GitLab read. Each test is a
+ * test case, and a failed test has one failure that lists all causes. An unmet requirement is an
+ * error in the tests that it affects, or else in a test case of its own.
+ */
+export function junitReport(tally: Tally, options: ClosingOptions): string {
+  const errors = errorsOf(tally, options);
+  const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
+  const qualifications = qualificationsOf(tally, options.skippedInvariants);
+  // Each test case repeats what applies to it. The many tests of an --exec command leave the
+  // general qualifications to the command's test case.
+  const notesFor = ({ test, total }: TestTally) => [
+    ...qualifications
+      .filter(({ tests }) => tests?.includes(test.name) ?? test.command === undefined)
+      .map(({ text }) => text),
+    ...tally.facts.of("keptLog").flatMap((fact) => (fact.test === test.name ? fact.text : [])),
+    ...Object.entries(lostCheckCounts(tally, test.name) ?? {}).map(
+      ([check, runs]) => `${runs} of ${total} runs lacked ${check}`,
+    ),
+  ];
+  const cases = [
+    ...rowsOf(tally).map((each) => testCase(each, errorOf(each), notesFor(each), options)),
+    ...declaredSkips(tally).map((name) =>
+      skippedCase(caseStart("user", name, 0), "Skipped by test.skip"),
+    ),
+    ...unsupportedTests(tally).map((name) =>
+      skippedCase(caseStart("unsupported", name, 0), "Skipped, because the Raft lacks a feature"),
+    ),
+    ...qualificationCases(tally, qualifications),
+    ...errors
+      .filter(({ tests }) => tests === undefined)
+      .map((error) => errorCase(caseStart("raft-stress", summarySentence(error), 0), error)),
+  ];
+  const count = (kind: TestCase["kind"]) => cases.filter((each) => each.kind === kind).length;
+  const output = qualifications.map(({ text }) => text).join("\n");
+  // Shards have no common wall time.
+  const seconds = options.wallSeconds || tally.tests.reduce((sum, { real }) => sum + real.sum, 0);
+  const totals =
+    `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
+    `time="${seconds.toFixed(3)}"`;
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites name="raft-stress" ${totals}>`,
+    `  <testsuite name="raft-stress" ${totals} skipped="${count("skipped")}">`,
+    ...cases.map(({ xml }) => xml),
+    ...(output === "" ? [] : [`    <system-out>${escapeText(output)}</system-out>`]),
+    "  </testsuite>",
+    "</testsuites>",
+  ].join("\n");
+}
+
+interface TestCase {
+  readonly kind: "pass" | "skipped" | "failure" | "error";
+  readonly xml: string;
+}
+
+function errorsOf(tally: Tally, { unmet = [], reason }: ClosingOptions) {
+  // If a run failed, missing runs or evidence are expected (as with --bail), and are not a separate
+  // error.
+  if (hasFailed(tally)) return unmet.filter(({ status }) => status !== exitCodes.noEvidence);
+  const interrupted: UnmetRequirement = { status: exitCodes.interrupted, text: "interrupted" };
+  return unmet.length === 0 && reason === "interrupted" ? [interrupted] : unmet;
+}
+
+function caseStart(suite: string, name: string, seconds: number): string {
+  const names = `classname="${escapeAttribute(suite)}" name="${escapeAttribute(name)}"`;
+  return `    <testcase ${names} time="${seconds.toFixed(3)}"`;
+}
+
+/** Jenkins shows the attribute, and GitLab the text. */
+function skippedCase(start: string, reason: string): TestCase {
+  const element = `<skipped message="${escapeAttribute(reason)}">${escapeText(reason)}</skipped>`;
+  return { kind: "skipped", xml: `${start}>${element}</testcase>` };
+}
+
+/**
+ * Returns a skipped test case for each kind of qualification, because GitLab discards the output of
+ * passing ones. Tests that did not run have their own.
+ */
+function qualificationCases(tally: Tally, all: readonly Qualification[]): readonly TestCase[] {
+  const ran = new Set(rowsOf(tally).flatMap(({ test, total }) => (total > 0 ? test.name : [])));
+  const shown = all.filter(({ tests }) => tests?.some((name) => ran.has(name)) ?? true);
+  return Object.entries(qualificationKinds).flatMap(([kind, { title }]) => {
+    const texts = shown.filter((each) => each.kind === kind).map(({ text }) => text);
+    const start = caseStart("raft-stress.qualifications", title, 0);
+    return texts.length > 0 ? skippedCase(start, texts.join("\n")) : [];
+  });
+}
+
+function errorCase(start: string, error: UnmetRequirement): TestCase {
+  const message = escapeAttribute(summarySentence(error));
+  const element = `<error message="${message}">${escapeText(error.text)}</error>`;
+  return { kind: "error", xml: `${start}>${element}</testcase>` };
+}
+
+function testCase(
+  tally: TestTally,
+  error: UnmetRequirement | undefined,
+  remarks: readonly string[],
+  options: ClosingOptions,
+): TestCase {
+  const { test, total, real } = tally;
+  const failed = unacceptedRuns(tally);
+  const part = test.command ?? test.part;
+  const suite = part === "" ? test.suite : `${test.suite}.${part}`;
+  const start = caseStart(suite, test.name, real.sum);
+  if (error !== undefined) return errorCase(start, error);
+  if (total === 0)
+    return skippedCase(
+      start,
+      tally.skipped > 0 ? "Skipped in every run" : "No finished run when the command ended",
+    );
+  const notes =
+    remarks.length > 0 ? [`      <system-out>${escapeText(remarks.join("\n"))}</system-out>`] : [];
+  if (tally.failed === 0 && !tally.flaky && notes.length === 0)
+    return { kind: "pass", xml: `${start}/>` };
+  // Surefire and nextest use this element for a test that eventually passes.
+  const accepted = acceptedCauses(tally).map((found) => {
+    const { count, acceptedFor } = found;
+    const cause = headlineOf(found);
+    const message = escapeAttribute(`${count} of ${total} runs failed: ${cause} (${acceptedFor})`);
+    return `      <flakyFailure message="${message}" type="accepted"/>`;
+  });
+  const end = [...accepted, ...retriedElement(tally), ...notes, "    </testcase>"];
+  if (failed === 0) return { kind: "pass", xml: [`${start}>`, ...end].join("\n") };
+  const found = rowsOf({ tests: [tally] })
+    .flatMap(({ causes }) => [...causes.values()])
+    .filter(({ acceptedFor }) => acceptedFor === undefined)
+    .toSorted((a, b) => b.count - a.count);
+  const [main] = found;
+  const message = `${failed} of ${total} runs failed: ${found.map(headlineOf).join("; ")}`;
+  const blocks = causesOf({ tests: [tally] })
+    .toSorted((a, b) => b.count - a.count)
+    .map((cause) => causeBlock(cause, options).join("\n"));
+  const lines = [
+    `${start}>`,
+    `      <failure message="${escapeAttribute(message)}" ` +
+      `type="${main!.shortest.outcome}">${escapeText(blocks.join("\n\n"))}</failure>`,
+    ...end,
+  ];
+  return { kind: "failure", xml: lines.join("\n") };
+}
+
+function retriedElement({ flaky, total }: TestTally): readonly string[] {
+  if (flaky === undefined) return [];
+  const message = `${flaky.count} of ${total} runs passed only on a retry: ${flaky.reason}`;
+  return [`      <flakyFailure message="${escapeAttribute(message)}" type="retried"/>`];
+}
+
+const entities: Readonly<Record<string, string>> = {
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&quot;",
+};
+
+/** Escapes the text of an element, and replaces characters that are not allowed in XML. */
+function escapeText(text: string): string {
+  return plainText(text)
+    .replaceAll(/[\uD800-\uDFFF\uFFFE\uFFFF]/gu, "\uFFFD")
+    .replaceAll(/[&<>"]/g, (character) => entities[character]!);
+}
+
+/** Escapes an attribute. XML parsers would replace its line breaks and tabs with spaces. */
+function escapeAttribute(text: string): string {
+  return escapeText(text).replaceAll("\n", "&#10;").replaceAll("\t", "&#9;");
+}

@@ -1,0 +1,30 @@
+import { formatLogHeader } from "../results/log-file.ts";
+import type { LogStore } from "../results/log-store.ts";
+import type { SaveLog } from "../results/run-result.ts";
+import type { Session } from "../running/request.ts";
+import type { Backend } from "../running/suite.ts";
+
+/** Returns a function that saves logs in the format that `replay` reads. */
+export function logWriter(session: Session, backend: Backend, logs: LogStore): SaveLog {
+  return (result, name) => {
+    const { job, log, files } = result;
+    if (log === undefined && files === undefined) return undefined;
+    const replay = result.failure?.proof?.command ?? backend.replayCommand(job.test, job.seed);
+    const part = backend.partOf?.(job.test) ?? { backend, test: job.test };
+    const { settings, request } = part.session ?? session;
+    const command = { settings, directory: request.directory };
+    const localResult = { ...result, job: { ...job, test: part.test } };
+    const header = formatLogHeader(localResult, command, part.backend.origin, replay);
+    const text = `${header}${log ?? ""}`;
+    return logs.save(`${fileNameOf(job.test)}_${name}`, {
+      text: text.endsWith("\n") ? text : `${text}\n`,
+      ...files,
+    });
+  };
+}
+
+/** A test's name can have any characters and any length, but a file's at most 255 bytes. */
+function fileNameOf(test: string): string {
+  const name = test.replace(/[^\p{L}\p{M}\p{N}_.-]/gu, "_");
+  return name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(200)).read);
+}

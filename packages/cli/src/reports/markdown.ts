@@ -1,0 +1,134 @@
+import { plainText } from "@raft-stress/harness/results";
+import { fullName } from "../results/cases.ts";
+import { historyLines } from "../results/history/changes.ts";
+import { type Qualification, qualificationKinds } from "../results/qualification.ts";
+import { qualificationsOf } from "../results/qualifications/list.ts";
+import { formatRate } from "../results/statistics.ts";
+import { type Cause, causesOf, hasFailed, type Tally, type TestTally } from "../results/tally.ts";
+import { pluralise } from "../terminal/text.ts";
+import { acceptedLists } from "./accepted-lines.ts";
+import { shownRows } from "./case-lines.ts";
+import { causeBlock } from "./cause-block.ts";
+import type { ClosingOptions } from "./closing.ts";
+import { remarks, summarySentence } from "./remarks.ts";
+
+/** Bytes reserved for the sentence about omitted parts. */
+const noteBytes = 200;
+
+/**
+ * Formats the results as Markdown: counts, changes since earlier nightly runs, causes and table.
+ * Parts that do not fit into `maxBytes` are left out, the last causes first, and a sentence says
+ * so.
+ */
+export function markdownSummary(
+  tally: Tally,
+  options: ClosingOptions,
+  maxBytes = Number.POSITIVE_INFINITY,
+): string {
+  const { passed, failed, skipped } = tally;
+  const result =
+    failed === 0
+      ? `${pluralise(passed, "run")} passed${skipped > 0 ? `, ${skipped} skipped` : ""}`
+      : `${failed} of ${pluralise(passed + failed, "run")} failed`;
+  const isIncomplete = options.reason === "interrupted" || !!options.unmet?.length;
+  const accepted = failed > 0 && !hasFailed(tally) ? ", all accepted" : "";
+  const caveat = !hasFailed(tally) && isIncomplete ? ", but incomplete" : "";
+  const qualifications = qualificationsOf(tally, options.skippedInvariants);
+  const qualified =
+    qualifications.length > 0 && !hasFailed(tally) && !isIncomplete
+      ? `, with ${pluralise(qualifications.length, "qualification")}`
+      : "";
+  const ended = options.reason === "deadline" ? " (ended by --for)" : "";
+  const title = `## raft-stress: ${result}${accepted}${caveat}${qualified}${ended}`;
+  const head = ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |"];
+  let freeBytes = maxBytes - Buffer.byteLength([title, ...head].join("")) - noteBytes;
+  const omitted: string[] = [];
+  const takeFitting = (parts: readonly string[], noun: string) => {
+    const kept = parts.filter((part) => {
+      const bytes = Buffer.byteLength(part) + "\n\n".length;
+      if (bytes > freeBytes) return false;
+      freeBytes -= bytes;
+      return true;
+    });
+    if (kept.length < parts.length) omitted.push(pluralise(parts.length - kept.length, noun));
+    return kept;
+  };
+  const notes = takeFitting(
+    [
+      ...(options.unmet ?? []).map(summarySentence).map(escapeMarkdown),
+      ...qualifications.map(qualificationItem),
+      ...remarks(tally).map(escapeMarkdown),
+    ],
+    "note",
+  );
+  const rows = takeFitting(shownRows(tally).map(row), "test");
+  const changes = options.historyReport ? historyLines(options.historyReport) : [];
+  const history = takeFitting(
+    changes.map((line) => `- ${escapeMarkdown(line)}`),
+    "change",
+  );
+  const lists = takeFitting(
+    acceptedLists(tally, options.accepted).map(({ heading, items }) =>
+      [`${escapeMarkdown(heading)}\n`, ...items.map((item) => `- ${escapeMarkdown(item)}`)].join(
+        "\n",
+      ),
+    ),
+    "list",
+  );
+  const causes = takeFitting(
+    causesOf(tally).map((cause) => causeSection(cause, options)),
+    "cause",
+  );
+  return [
+    title,
+    ...notes,
+    ...(history.length > 0 ? [history.join("\n")] : []),
+    ...causes,
+    ...lists,
+    ...(omitted.length > 0
+      ? [
+          `Omitted for lack of space: ${omitted.join(", ")}. \`--summary FILE\` writes the full ` +
+            "summary.",
+        ]
+      : []),
+    [...head, ...rows].join("\n"),
+    "",
+  ].join("\n\n");
+}
+
+function qualificationItem({ kind, text }: Qualification): string {
+  const lines = text.split("\n").map((line) => escapeMarkdown(line.trim()));
+  return `- **${qualificationKinds[kind].title}:** ${lines.join("\\\n  ")}`;
+}
+
+function causeSection(cause: Cause, options: ClosingOptions): string {
+  const [title, ...lines] = causeBlock(cause, options);
+  const text = plainText(lines.map((line) => line.slice(2)).join("\n"));
+  const fence = fenceFor(text, 3);
+  return `### ${escapeMarkdown(title!)}\n\n${fence}text\n${text}\n${fence}`;
+}
+
+function row({ test, failed, total, skipped }: TestTally): string {
+  const none = skipped > 0 ? "skipped" : "-";
+  const rate = total === 0 ? none : formatRate(failed, total);
+  // A vertical bar would end the table cell, even inside a code span.
+  const name = escapeMarkdown(fullName(test)).replaceAll("|", "\\|");
+  return `| ${failed > 0 ? `**${name}**` : name} | ${failed} | ${total} | ${rate} |`;
+}
+
+/**
+ * Escapes text for Markdown by formatting it as code, unless it is a plain phrase. Outside code,
+ * GitHub would also convert addresses, `:100:`, `#1` and `@name`.
+ */
+function escapeMarkdown(text: string): string {
+  if (/^\w[\w ,']*$/.test(text) && !text.includes("_")) return text;
+  const line = plainText(text).replaceAll("\n", " ");
+  const fence = fenceFor(line, 1);
+  return fence.length > 1 ? `${fence} ${line} ${fence}` : `${fence}${line}${fence}`;
+}
+
+/** Returns a code fence that is longer than any run of backticks in the text. */
+function fenceFor(text: string, minLength: number): string {
+  const longest = Math.max(0, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
+  return "`".repeat(Math.max(minLength, longest + 1));
+}

@@ -1,0 +1,112 @@
+// The recorded runs that report.html holds.
+import { existsSync, readFileSync } from "node:fs";
+import type { ShownEvent } from "@raft-stress/harness";
+import {
+  entryOfLine,
+  excerptOf,
+  type Scope,
+  select,
+  splitPlace,
+  textOf,
+  wholeRun,
+  windowsAround,
+  withReportedState,
+} from "@raft-stress/harness/timeline";
+import type { RunData } from "@raft-stress/report";
+import type { RunResult } from "../results/run-result.ts";
+import type { Investigation } from "../running/reduction.ts";
+import type { Backend } from "../running/suite.ts";
+
+/** The events that a page holds in full, and the entries of its diagrams, for all of its runs. */
+const maxSize = { events: 6000, diagram: 60_000 };
+/** Selects the entries that a diagram draws. */
+const diagramQuery = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", "CALL"] };
+
+/** Of a long run, the page has the first election and what surrounds the key events and the end. */
+function scopeOf({ failure, entries = [] }: RunResult, runs: number): Scope {
+  const [end, events] = [entries.at(-1)?.event ?? 0, maxSize.events / runs];
+  if (end <= events) return wholeRun;
+  const steps = failure?.explanation?.steps ?? failure?.evidence ?? [];
+  // The fields at the first request show how a log is numbered.
+  const first = entries.find(({ detail }) => detail?.kind === "request");
+  const failed = entries.findLast(({ topic }) => topic === "FAIL");
+  const centres = [first, ...steps, failed, entries.at(-1)].flatMap((it) => it?.event ?? []);
+  // What leads to an event matters more than what follows it.
+  const share = events / windowsAround(centres, 100, 0).length;
+  const windows = windowsAround(centres, Math.ceil(0.8 * share), Math.ceil(0.2 * share));
+  return { windows, query: entries.length <= maxSize.diagram / runs ? diagramQuery : undefined };
+}
+
+/** Records the fields and source lines of a cause's run. `causes` is how many share the page. */
+export async function withTimeline(
+  found: Investigation,
+  backend: Backend,
+  causes: number,
+  signal: AbortSignal,
+): Promise<Investigation> {
+  const { run } = found;
+  if (!run.entries?.length) return found;
+  const { backend: owner = backend, test = run.job.test } = backend.partOf?.(run.job.test) ?? {};
+  if (owner.recordTimeline === undefined) return found;
+  const scope = scopeOf(run, causes);
+  try {
+    signal.throwIfAborted();
+    const { timeline, traceHash } = await owner.recordTimeline(
+      { ...run, job: { ...run.job, test } },
+      scope,
+      signal,
+    );
+    signal.throwIfAborted();
+    return timeline !== undefined && traceHash === run.traceHash
+      ? { ...found, timeline: excerptOf(timeline, scope) }
+      : { ...found, whyNoTimeline: "the recording was another run" };
+  } catch (error) {
+    // The verdict and the diagram are valid without it.
+    return {
+      ...found,
+      whyNoTimeline: signal.aborted
+        ? "there was no time left; raft-stress logs shows them"
+        : String(error),
+    };
+  }
+}
+
+/** Returns the shortest failing run, to which the key events refer. */
+export function pageRun(investigation: Investigation, causes: number): RunData | undefined {
+  const { run, whyNoTimeline } = investigation;
+  // A run that ends its process cannot be recorded, and one without events has no diagram.
+  if (!run.entries?.length) return undefined;
+  const timelineFromTrace = () => ({
+    entries: withReportedState(run.entries!.map(entryOfLine), ["lastApplied"]),
+    stacks: [],
+    hasGroups: false,
+    fieldsNote: whyNoTimeline
+      ? `your fields and source lines were not recorded: ${whyNoTimeline}`
+      : "this run has only the state that inspect() or a Raft library reports",
+  });
+  const timeline = investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(run, causes));
+  const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
+  const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
+  return { servers: run.servers ?? 0, ...timeline, sources: Object.fromEntries(sources) };
+}
+
+/**
+ * Returns key events for a failure that has none: the last steps of the test, the last client
+ * operations that mention `value`, and the failure.
+ */
+export function landmarkEvents(run: RunData, value: string | undefined): readonly ShownEvent[] {
+  const end = run.entries.findLastIndex(({ topic }) => topic === "FAIL");
+  const entries = run.entries.slice(0, end + 1);
+  const timeline = { stacks: [], hasGroups: false, ...run, entries };
+  const operations = value === undefined ? [] : select(timeline, { grep: value, topics: ["RETN"] });
+  const steps = entries.filter(
+    ({ topic, detail, event }) => topic === "TEST" && !detail && event < entries[end]!.event,
+  );
+  const chosen = new Set([...steps.slice(-4), ...operations.slice(-4), entries.at(-1)]);
+  return entries
+    .filter((entry) => chosen.has(entry))
+    .map((entry) => {
+      const { event, atMs, server } = entry;
+      return { event, atMs, text: textOf(entry), ...(server >= 0 && { server }) };
+    });
+}

@@ -1,0 +1,49 @@
+import { distinct } from "../results/facts.ts";
+import { assertionLines } from "../results/qualifications/assertions.ts";
+import { coveredLines } from "../results/qualifications/covered.ts";
+import { inherentGapLines } from "../results/qualifications/invariants.ts";
+import type { Tally } from "../results/tally.ts";
+import type { UnmetRequirement } from "../running/conclusion.ts";
+import { pluralise } from "../terminal/text.ts";
+import { caseLines } from "./case-lines.ts";
+import { longRunLines } from "./long-runs.ts";
+
+/**
+ * Describes what the runs did, what no run on such a subject checks, and what made them slow. None
+ * of it qualifies the result. Unless `isWhole`, what went as expected is left out.
+ */
+export function remarks(tally: Tally, isWhole = true): readonly string[] {
+  return [
+    ...tally.facts
+      .of("keptLog")
+      .map(({ text }) => text)
+      .toSorted(),
+    ...coveredLines(tally, isWhole),
+    ...inherentGapLines(tally),
+    ...assertionLines(tally),
+    ...caseLines(tally),
+    ...busyLines(tally),
+    ...longRunLines(tally),
+    ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
+  ];
+}
+
+export function summarySentence({ text }: UnmetRequirement): string {
+  return text.replace(/:?\n.*/s, "");
+}
+
+function busyLines({ facts }: Tally): readonly string[] {
+  const loops = distinct(facts.of("busyLoop"));
+  if (loops.length > 0)
+    return [
+      ...loops.slice(0, 3).map(({ key, text }) => `A busy loop at ${key} makes runs slow: ${text}`),
+      "Let a loop that waits block on a sync.Cond or a channel, or call time.Sleep in each round",
+    ];
+  const [slowest, ...others] = facts.of("busy");
+  if (slowest === undefined) return [];
+  const suffix = others.length > 0 ? `, and so do ${pluralise(others.length, "more test")}` : "";
+  return [
+    `${slowest.test} takes ${slowest.text}${suffix}: busy goroutines hardly advance the clock. ` +
+      "If a test computes until a timer fires, shorten the timer or use --clock real",
+  ];
+}

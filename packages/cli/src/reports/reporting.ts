@@ -1,0 +1,178 @@
+import { runsOfEach } from "../jobs/select.ts";
+import { formatDuration } from "../options/durations.ts";
+import { formatShard } from "../options/shard.ts";
+import { isAdversarial, isExternal } from "../options/table.ts";
+import type { AcceptedFailure } from "../results/accepted/file.ts";
+import type { EndReason, RunFinished } from "../results/run-result.ts";
+import { count, type Tally } from "../results/tally.ts";
+import type { CommandGoal } from "../running/goal.ts";
+import type { OpenRequest, Session } from "../running/request.ts";
+import type { Command } from "../running/suite.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
+import { createPaints } from "../terminal/output.ts";
+import { namesOf, textWidth, wrap } from "../terminal/text.ts";
+import type { ClosingOptions } from "./closing.ts";
+import { runLine, startLine } from "./json-lines.ts";
+import { failureLine, startProgress } from "./progress.ts";
+import { type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
+import type { RunRecorder } from "./run-recorder.ts";
+import { suggestNextCommand } from "./suggestion.ts";
+import { withRunInWarnings } from "./warnings.ts";
+
+/** Prints and stores the results of the runs, except their logs. */
+export type Reporting = ReturnType<typeof startReporting>;
+
+type Ending = Pick<
+  ClosingOptions,
+  | "explained"
+  | "packageDirectory"
+  | "report"
+  | "historyReport"
+  | "unreachedCode"
+  | "unmet"
+  | "status"
+>;
+
+/** With --loop, minimum number of real milliseconds between two tables. */
+const roundTableEveryMs = 5_000;
+
+/** Prints the header and starts the progress display. */
+export function startReporting(
+  { session, goal, tally, order, backend, known }: Command,
+  files: ReportFiles,
+  record: RunRecorder,
+  deletedTestEntries?: ReadonlySet<AcceptedFailure>,
+) {
+  const { options, output, request, acceptance } = session;
+  const paint = createPaints(output.colour.print);
+  const width = textWidth(output.columns);
+  if (!options.quiet) output.print(wrap(header(session, goal), width).join("\n"));
+  files.json?.write(startLine(session, goal));
+  const startedMs = performance.now();
+  const view = {
+    tally,
+    expected: (test: number) =>
+      order.isDropped(test) ? tally.tests[test]!.total : order.expected(test),
+    elapsedMs: () => performance.now() - startedMs,
+    forMs: options.for,
+    workerLines: backend.workerLines,
+  };
+  const stopProgress = startProgress(view, options, output);
+  // Preload these modules during the first runs. They are needed only at the end.
+  void Promise.all([import("./table.ts"), import("./closing.ts")]);
+  let comment: string | undefined;
+  let runsEndedMs = 0;
+  let tableMs = startedMs;
+  const endingOf = (reason: EndReason, outcome: Ending) => ({
+    ...outcome,
+    reason,
+    wallSeconds: runsEndedMs / 1000,
+    goal,
+    skippedInvariants: options.skipInvariants,
+    accepted: acceptance && {
+      file: acceptance.file,
+      // The failure may have occurred in another shard.
+      unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
+    },
+    isReplay: request.comment !== undefined,
+    next: reason === "done" && !options.quiet ? suggestNextCommand(session) : undefined,
+    replayCommand: backend.replayCommand,
+  });
+  return {
+    onRun(run: RunFinished) {
+      const result = known.groupByPattern(run.test, run.result);
+      count(tally, { ...run, result: withRunInWarnings(result, run.log, backend) });
+      const isAccepted = run.result.outcome !== "pass" && known.isAccepted(run.test, run.result);
+      if (run.result.outcome !== "pass") known.addCode(run.test, result, tally.tests[run.test]!);
+      comment = request.comment?.(run, backend.origin) ?? comment;
+      const doubt = request.doubt?.(run.result, backend.origin);
+      if (doubt) tally.facts.add({ kind: "note", qualifies: "limits", text: doubt });
+      const { job, outcome } = run.result;
+      const replay =
+        outcome === "pass" ? undefined : backend.replayCommand(job.test, job.seed, run.log);
+      files.json?.write(runLine({ ...run, isAccepted, replay }));
+      // After a kill, --resume can remove a JSON line, but not add one.
+      record.add(run);
+      const line = options.quiet || isAccepted ? undefined : failureLine(tally, run, paint.red);
+      if (line !== undefined) output.print(line);
+    },
+    onRound() {
+      if (performance.now() - tableMs < roundTableEveryMs) return;
+      tableMs = performance.now();
+      void tableText(tally, goal, session).then(output.print);
+    },
+    stopProgress() {
+      // The time for explaining failures does not count.
+      runsEndedMs = view.elapsedMs();
+      stopProgress();
+    },
+    /** Writes preliminary reports, which `finish` replaces. */
+    writeDrafts: (reason: EndReason, outcome: Ending) =>
+      writeDrafts(tally, { ...endingOf(reason, outcome), clock: options.clock, width }, files),
+    /** Prints the table and the lines below it. */
+    async finish(reason: EndReason, outcome: Ending) {
+      record.end();
+      await printResults(tally, endingOf(reason, outcome), session, files, comment);
+    },
+  };
+}
+
+type PrintContext = Pick<OpenRequest, "options" | "output">;
+
+/** Writes the reports, and prints a first line, the table and the lines below it. */
+export async function printResults(
+  tally: Tally,
+  results: Omit<ClosingOptions, "clock" | "stats" | "width">,
+  { options, output }: PrintContext,
+  files: ReportFiles,
+  firstLine: string | undefined,
+): Promise<void> {
+  const { clock, stats } = options;
+  const width = textWidth(output.columns);
+  const ending = { ...results, clock, stats, width };
+  await writeReports(tally, ending, { options, output }, files, async () => {
+    if (firstLine !== undefined) output.print(wrapFirstLine(firstLine, width));
+    for (const { status, text } of ending.unmet ?? [])
+      if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
+    output.print(await tableText(tally, ending.goal, { options, output }));
+    const { closingLines } = await import("./closing.ts");
+    output.print(closingLines(tally, ending, createPaints(output.colour.print)).join("\n"));
+  });
+}
+
+/** Further lines have paths and commands, which must stay whole. */
+function wrapFirstLine(text: string, width: number): string {
+  const [first, ...rest] = text.split("\n");
+  return [...wrap(first!, width), ...rest].join("\n");
+}
+
+async function tableText(
+  tally: Tally,
+  { maxFailures }: CommandGoal,
+  { options, output }: PrintContext,
+): Promise<string> {
+  const { renderTable } = await import("./table.ts");
+  const tableOptions = { ...options, maxFailures, width: output.columns };
+  return renderTable(tally, tableOptions, createPaints(output.colour.print));
+}
+
+/** Returns the first line of the output: tests, implementation, options and seed. */
+function header(
+  { options, settings: { clock }, tests, subject, seed }: Session,
+  { iterations }: CommandGoal,
+): string {
+  const { loop, growth, shard, workers, for: forMs } = options;
+  const rounds = loop ? `, multiplied by ${growth} in each round` : "";
+  return [
+    `${namesOf(tests)} × ${runsOfEach(tests, iterations)}${rounds}`,
+    subject.replace(/^built-in(?=$|,)/, "built-in Raft"),
+    ...(shard === undefined ? [] : [`shard ${formatShard(shard)}`]),
+    ...(workers === 1 ? [] : [`${workers} at a time`]),
+    // Only an unusual clock is shown: external tests normally use the real one.
+    ...(isExternal(options) === (clock === "virtual") ? [`${clock} clock`] : []),
+    ...(isAdversarial(options) ? ["adversarial scheduling"] : []),
+    ...(options.race && options.go !== undefined ? ["race detector"] : []),
+    ...(forMs === undefined ? [] : [`for ${formatDuration(forMs)}`]),
+    `seed ${seed}`,
+  ].join(" · ");
+}

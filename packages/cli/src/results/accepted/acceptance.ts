@@ -1,0 +1,89 @@
+// Decides which failures of a command are accepted.
+import { existsSync } from "node:fs";
+import type { Options } from "../../options/table.ts";
+import { formatPercent } from "../statistics.ts";
+import { type CauseCount, rowsOf, type Tally, type TestTally } from "../tally.ts";
+import { type AcceptedFailure, findAcceptedFile, rateOf, readAccepted } from "./file.ts";
+import {
+  countsOf,
+  hasOtherSubtest,
+  isBroad,
+  isTooFrequent,
+  matches,
+  type NamedTest,
+} from "./matching.ts";
+import { describeNearMiss } from "./near-miss.ts";
+
+/**
+ * Entries whose failure did not occur. `runs` is the number of runs of the entry's test, or
+ * undefined if that test was deleted.
+ */
+export type UnusedEntries = readonly {
+  readonly entry: AcceptedFailure;
+  readonly runs: number | undefined;
+}[];
+
+export class FailureAcceptance {
+  readonly file: string;
+  readonly entries: readonly AcceptedFailure[];
+
+  /** Returns undefined if there is no file. Throws UserError. */
+  static of({ accepted, go }: Pick<Options, "accepted" | "go">): FailureAcceptance | undefined {
+    if (accepted === "none") return undefined;
+    const tested = go?.replace(/\.\.\.$/, "") ?? "";
+    const file = accepted ?? findAcceptedFile(existsSync(tested) ? [".", tested] : ["."]);
+    return file === undefined ? undefined : new FailureAcceptance(file, readAccepted(file));
+  }
+
+  constructor(file: string, entries: readonly AcceptedFailure[]) {
+    this.file = file;
+    this.entries = entries;
+  }
+
+  /** Returns the entry that accepts a failure, ignoring the entry's rate limit. */
+  entryOf(test: NamedTest, found: CauseCount): AcceptedFailure | undefined {
+    return this.entries.find((each) => matches(each, test, found) && !hasOtherSubtest(each, found));
+  }
+
+  /** Marks the accepted causes in a tally. A cause that almost matches an entry gets a note. */
+  mark(tally: Tally): void {
+    for (const row of rowsOf(tally))
+      for (const found of row.causes.values()) Object.assign(found, this.#classify(row, found));
+  }
+
+  #classify(row: TestTally, found: CauseCount): Partial<CauseCount> {
+    const { test } = row;
+    const matching = this.entries.filter((entry) => matches(entry, test, found));
+    if (matching.length === 0) return { nearMiss: describeNearMiss(this.entries, test, found) };
+    const entry = mergeEntries(matching.filter((each) => !hasOtherSubtest(each, found)));
+    if (entry && !isTooFrequent(entry, countsOf(entry, [row])))
+      return { acceptedFor: entry.reason, isAcceptedBroadly: isBroad(entry, test, found) };
+    const limit = entry ? `up to ${entry.maxRate} of the runs` : "other subtests";
+    return { nearMiss: `it is accepted only in ${limit} of ${test.name}` };
+  }
+
+  /**
+   * Returns the entries whose failure did not occur. `deleted`: those whose tests no longer exist.
+   */
+  unused(tally: Pick<Tally, "tests">, deleted?: ReadonlySet<AcceptedFailure>): UnusedEntries {
+    const rows = rowsOf(tally);
+    return this.entries.flatMap((entry): UnusedEntries => {
+      const { failed, total } = countsOf(entry, rows);
+      if (total > 0) return failed === 0 ? [{ entry, runs: total }] : [];
+      return deleted?.has(entry) ? [{ entry, runs: undefined }] : [];
+    });
+  }
+}
+
+/**
+ * Returns the first of the entries that match a failure, with the combined rate of all its
+ * variants. Version 1.2.0 wrote separate entries for messages that differed only in a sign or a
+ * length, and split the rate among them.
+ */
+function mergeEntries([first, ...others]: readonly AcceptedFailure[]): AcceptedFailure | undefined {
+  if (first === undefined || first.pattern) return first;
+  const variants = others.filter(({ pattern, cause }) => !pattern && cause !== first.cause);
+  if (variants.length === 0) return first;
+  const rate = [first, ...variants].reduce((sum, entry) => sum + rateOf(entry), 0);
+  return { ...first, maxRate: formatPercent(Math.min(1, rate)) };
+}

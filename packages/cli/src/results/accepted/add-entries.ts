@@ -1,0 +1,106 @@
+// Creates and updates the entries that accept the failures of some runs.
+import { fingerprintOf } from "../fingerprint/fingerprint.ts";
+import { linesIn } from "../fingerprint/message.ts";
+import { occurrenceOf } from "../occurrence.ts";
+import type { Counts } from "../significance.ts";
+import { formatPercent, wilsonInterval } from "../statistics.ts";
+import type { CauseCount, TestTally } from "../tally.ts";
+import { type AcceptedFailure, labelOf, rateOf } from "./file.ts";
+import {
+  countsOf,
+  hasOtherSubtest,
+  isBroad,
+  isTooFrequent,
+  matches,
+  type NamedTest,
+  testNameOf,
+  whyUnacceptable,
+} from "./matching.ts";
+
+/**
+ * Returns the existing entries in their order, followed by new ones. Prints a line for each change.
+ */
+export function withFailuresOf(
+  before: readonly AcceptedFailure[],
+  rows: readonly TestTally[],
+  reason: string,
+  print: (line: string) => void,
+): readonly AcceptedFailure[] {
+  const entries = [...before];
+  const failures = rows.flatMap(({ test, causes }) =>
+    [...causes.values()].map((found) => ({ test, found })),
+  );
+  for (const { test, found } of failures) {
+    const why = whyUnacceptable(test, found);
+    if (why !== undefined) {
+      print(`not accepted: ${test.name}: ${found.cause} (${why})`);
+      continue;
+    }
+    const existing = entries.find((entry) => matches(entry, test, found));
+    if (existing === undefined) {
+      const subtests = found.subtests && [];
+      const entry = { ...identityOf(test, found), subtests, maxRate: "0%", reason };
+      entries.push(widenEntry(entry, found, countsOf(entry, rows)));
+      print(`accepted ${labelOf(entry)}`);
+      continue;
+    }
+    let entry = updateEntry(existing, test, found);
+    const counts = countsOf(entry, rows);
+    if (hasOtherSubtest(entry, found) || isTooFrequent(entry, counts)) {
+      entry = widenEntry(entry, found, counts);
+      print(`widened, up to ${entry.maxRate ?? "100%"}: ${labelOf(entry)}`);
+    } else if (JSON.stringify(entry) !== JSON.stringify(existing))
+      print(`updated ${labelOf(entry)}`);
+    entries[entries.indexOf(existing)] = entry;
+  }
+  return entries;
+}
+
+function identityOf(test: NamedTest, found: CauseCount) {
+  return {
+    module: test.module,
+    package: test.package,
+    target: test.target,
+    test: testNameOf(test),
+    // A file of the user's may have the name of the dependency's.
+    code: found.shortest.failure?.dependencyLines ? undefined : found.code?.text,
+    ...fingerprintOf(occurrenceOf(test, found)),
+  };
+}
+
+/**
+ * Returns an entry with the current fingerprint of its failure. If a user has widened the entry
+ * with a pattern or by removing its anchor, that edit is preserved.
+ */
+function updateEntry(entry: AcceptedFailure, test: NamedTest, found: CauseCount): AcceptedFailure {
+  const current = identityOf(test, found);
+  if (isBroad(entry, test, found)) return { ...entry, ...current, pattern: undefined };
+  if (entry.pattern)
+    return entry.anchor === undefined ? entry : { ...entry, anchor: current.anchor };
+  const id = { id: entry.id ?? current.id, idVersion: entry.idVersion ?? current.idVersion };
+  if (entry.anchor !== undefined) return { ...entry, ...id, anchor: current.anchor };
+  const isLegacyCommandEntry = test.package === undefined && entry.exitStatus === undefined;
+  const namesWholeCommand = isLegacyCommandEntry && (test.command ?? test.name) === entry.test;
+  // An id has no line numbers, so it must not replace a cause that is matched by line.
+  return namesWholeCommand
+    ? { ...entry, ...current }
+    : linesIn(entry.cause!) === ""
+      ? { ...entry, ...id }
+      : entry;
+}
+
+function widenEntry(entry: AcceptedFailure, found: CauseCount, counts: Counts): AcceptedFailure {
+  const names = entry.subtests && [...entry.subtests, ...Object.keys(found.subtests ?? {})];
+  const rate = rateWithMargin(counts);
+  const maxRate = rate > rateOf(entry) ? formatPercent(rate) : entry.maxRate;
+  return { ...entry, subtests: names && [...new Set(names)].sort(), maxRate };
+}
+
+/**
+ * Returns a rate limit above the observed failure rate. The margin is needed because a bug's rate
+ * changes with the options and the surrounding code.
+ */
+function rateWithMargin({ failed, total }: Counts): number {
+  const { high } = wilsonInterval(failed, total);
+  return Math.ceil(100 * Math.min(2 * high, (1 + high) / 2)) / 100;
+}

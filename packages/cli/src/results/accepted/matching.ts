@@ -1,0 +1,134 @@
+// Compares one entry of the file with the failures of one test.
+import { isSpecific, testMistakeCheck } from "@raft-stress/harness/failure";
+import type { TestInfo } from "../../jobs/select.ts";
+import { otherCases } from "../cases.ts";
+import { type CauseCount, noMessage, otherCauses, unusableReport } from "../cause-count.ts";
+import { differences, matchesBroadly } from "../fingerprint/fingerprint.ts";
+import { occurrenceOf } from "../occurrence.ts";
+import { binomialTail, type Counts } from "../significance.ts";
+import type { TestTally } from "../tally.ts";
+import { type AcceptedFailure, rateOf } from "./file.ts";
+
+export type NamedTest = Pick<
+  TestInfo,
+  "name" | "prefix" | "module" | "package" | "command" | "target"
+>;
+
+/** An entry's rate is exceeded if the p-value of the observed failures is below this level. */
+const significanceLevel = 0.001;
+
+const selectedName = ({ name, prefix }: NamedTest) => name.slice(prefix?.length);
+
+/** Returns a test's name as entries store it. Selecting a single Go subtest does not change it. */
+export function testNameOf(test: NamedTest): string {
+  return test.package === undefined ? selectedName(test) : selectedName(test).split("/")[0]!;
+}
+
+/**
+ * A bug in a library can fail any test, so `Name*` is a wildcard. In other names, `*` is literal.
+ */
+const hasWildcard = ({ test }: AcceptedFailure) => /^\w+\*$/.test(test);
+
+/** Reports whether an entry names this test itself, rather than its command. */
+function namesTest(entry: AcceptedFailure, test: NamedTest): boolean {
+  // Old results do not record the module, and `cargo test -q` does not print the target.
+  const fieldMatches = (field: "module" | "target") =>
+    entry[field] === undefined || test[field] === undefined || entry[field] === test[field];
+  const hasName =
+    [testNameOf(test), selectedName(test)].includes(entry.test) ||
+    (hasWildcard(entry) && testNameOf(test).startsWith(entry.test.slice(0, -1)));
+  return (
+    hasName &&
+    (entry.package === undefined || entry.package === test.package) &&
+    fieldMatches("module") &&
+    fieldMatches("target")
+  );
+}
+
+/**
+ * Reports whether an entry applies to a test. Entries written by 1.2.0 apply to a whole command,
+ * because that version recorded neither individual tests nor exit statuses.
+ */
+export function appliesToTest(entry: AcceptedFailure, test: NamedTest): boolean {
+  return namesTest(entry, test) || (entry.test === test.command && entry.exitStatus === undefined);
+}
+
+const testMistakeReason = "it is a mistake in the test: correct the test";
+
+/** Returns why no entry, not even a pattern, can match these failures; undefined if one can. */
+function whyUnmatchable(test: NamedTest, { cause, id }: CauseCount): string | undefined {
+  const isKind = (kind: typeof noMessage) =>
+    id === undefined ? cause.startsWith(kind.cause) : id.check === kind.check;
+  if (isKind(unusableReport)) return "without a report, any test may have failed";
+  if (isKind(noMessage)) return "without a message, every failure of the test would match";
+  if (id?.check === testMistakeCheck) return testMistakeReason;
+  const isMixed = cause === otherCauses || (test.command && test.name === otherCases);
+  return isMixed ? "this cause stands for many different failures" : undefined;
+}
+
+const notSpecificReason =
+  "it has no message or source line of its own, so unrelated failures would match too; let the " +
+  "test print why it fails, or have its runner write a report to {junit}";
+
+/** Returns why `accept` refuses these failures; undefined if it accepts them. */
+export function whyUnacceptable(test: NamedTest, found: CauseCount): string | undefined {
+  return whyUnmatchable(test, found) ?? (isUnspecific(found) ? notSpecificReason : undefined);
+}
+
+/**
+ * Reports whether `accept` treats its refusal of these failures as bad input. The other refusals
+ * already existed in 1.3.0, where they left the exit status at 0.
+ */
+export function isRefusedAsBadInput(test: NamedTest, found: CauseCount): boolean {
+  const why = whyUnacceptable(test, found);
+  return why === notSpecificReason || why === testMistakeReason;
+}
+
+const isUnspecific = ({ id }: CauseCount) => id !== undefined && !isSpecific(id);
+
+/** Reports whether a failure matches an entry, ignoring subtests and the rate limit. */
+export function matches(entry: AcceptedFailure, test: NamedTest, found: CauseCount): boolean {
+  if (!appliesToTest(entry, test) || whyUnmatchable(test, found) !== undefined) return false;
+  const occurrence = occurrenceOf(test, found);
+  return differences(entry, occurrence).length === 0 || matchesBroadly(entry, occurrence);
+}
+
+/** Reports whether an entry that matches a failure would match unrelated ones as well. */
+export function isBroad(entry: AcceptedFailure, test: NamedTest, found: CauseCount): boolean {
+  return isUnspecific(found) || differences(entry, occurrenceOf(test, found)).length > 0;
+}
+
+/** Reports whether the failure has occurred in a subtest that its entry does not list. */
+export function hasOtherSubtest({ subtests }: AcceptedFailure, found: CauseCount): boolean {
+  return Object.keys(found.subtests ?? {}).some((name) => subtests?.includes(name) === false);
+}
+
+export function isTooFrequent(entry: AcceptedFailure, counts: Counts): boolean {
+  return rateOf(entry) < 1 && binomialTail(counts, rateOf(entry)) < significanceLevel;
+}
+
+/** Counts an entry's failures in these rows, and the runs in which they could have occurred. */
+export function countsOf(entry: AcceptedFailure, rows: readonly TestTally[]): Counts {
+  let [failed, total] = [0, 0];
+  for (const { test, causes, total: runs } of rows) {
+    const matching = [...causes.values()].filter((found) => matches(entry, test, found));
+    // A pattern may match several failures of one run.
+    failed += Math.min(
+      runs,
+      matching.reduce((sum, { count }) => sum + count, 0),
+    );
+    if (matching.length > 0 || couldHaveOccurred(entry, test, causes)) total += runs;
+  }
+  return { failed, total };
+}
+
+/** Reports whether the runs of a test could have produced an entry's failure. */
+function couldHaveOccurred(
+  entry: AcceptedFailure,
+  test: NamedTest,
+  causes: TestTally["causes"],
+): boolean {
+  if (!namesTest(entry, test) || causes.has(otherCauses)) return false;
+  const selected = `${selectedName(test)}/`;
+  return (entry.subtests ?? [entry.test]).every((name) => `${name}/`.startsWith(selected));
+}

@@ -1,0 +1,208 @@
+import { appendFileSync, existsSync, readFileSync, statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { remasked } from "@raft-stress/harness/failure";
+import { execa } from "execa";
+import type { Options } from "../../options/table.ts";
+import { errorReason, UserError } from "../../terminal/exit-codes.ts";
+import { withoutRepository } from "../../terminal/git.ts";
+import { decode, encodingOf, parseJson, readText } from "../../terminal/text-file.ts";
+import { fullName } from "../cases.ts";
+import type { Occurrence } from "../fingerprint/fingerprint.ts";
+import { replaceFile } from "../log-store.ts";
+import { occurrenceOf } from "../occurrence.ts";
+import { rowsOf, type Tally, unacceptedRuns } from "../tally.ts";
+
+/**
+ * The results of one test in one nightly run. Each is stored as a JSON line of the history file.
+ */
+export interface HistoryEntry {
+  readonly v: typeof version;
+  /**
+   * The time at which the runs finished, in ISO 8601. It is the same for all tests of a command.
+   */
+  readonly at: string;
+  /** What was tested, and in which mode. Only entries with the same subject are compared. */
+  readonly subject: string;
+  /** Whether Go tests had the race detector. Entries from before 1.6.0 do not say. */
+  readonly race?: boolean | undefined;
+  /** Undefined outside a Git repository. Ends with `-dirty` if tracked files had changes. */
+  readonly commit?: string | undefined;
+  /** The hash of the code under test; undefined if it is unknown. */
+  readonly code?: string | undefined;
+  /** The command's seed. */
+  readonly seed: string;
+  readonly test: string;
+  /** Excludes accepted failures, which are also omitted from `causes`. */
+  readonly failed: number;
+  readonly accepted?: number;
+  readonly total: number;
+  /** The causes of the failures. */
+  readonly causes: readonly string[];
+  /** The remaining fingerprint fields for each cause. Absent in entries from 1.2.0 and earlier. */
+  readonly details?: readonly Omit<Occurrence, "cause">[];
+  /** For a test reported by the runner of --exec, the name of its command's row. */
+  readonly command?: string;
+}
+
+const version = 1;
+
+export type NightlyRun = Pick<HistoryEntry, "at" | "subject" | "race" | "commit" | "code" | "seed">;
+
+export const raceOf = ({ go, race = false }: Partial<Options> = {}) => (go ? race : undefined);
+
+/** Reports whether an entry has the subject and the mode of a nightly run. */
+export function isComparable(entry: HistoryEntry, run: Pick<NightlyRun, "subject" | "race">) {
+  return entry.subject === run.subject && (entry.race ?? run.race) === (run.race ?? entry.race);
+}
+
+/** Returns a line for each test that has runs. */
+export function historyEntries(
+  nightlyRun: NightlyRun,
+  { tests }: Pick<Tally, "tests">,
+): readonly HistoryEntry[] {
+  return rowsOf({ tests })
+    .filter(({ total }) => total > 0)
+    .map((tally) => {
+      const failed = unacceptedRuns(tally);
+      const found = [...tally.causes.values()]
+        .filter(({ acceptedFor }) => acceptedFor === undefined)
+        .map((each) => occurrenceOf(tally.test, each));
+      const { command } = tally.test;
+      return {
+        v: version,
+        ...nightlyRun,
+        test: fullName(tally.test),
+        ...(command !== undefined && { command }),
+        failed,
+        ...(failed < tally.failed && { accepted: tally.failed - failed }),
+        total: tally.total,
+        causes: found.map(({ cause }) => cause),
+        ...(found.length > 0 && { details: found.map(({ cause, ...rest }) => rest) }),
+      };
+    });
+}
+
+/**
+ * Reads the entries of a history file, oldest first. Returns none if there is no file. Of several
+ * entries with the same code and seed, only the last counts, because they contain the same runs.
+ * Throws UserError.
+ */
+export function readHistory(file: string): readonly HistoryEntry[] {
+  if (!existsSync(file)) return [];
+  const byRuns = new Map<string, HistoryEntry>();
+  const lines = readText(file).split("\n");
+  for (const [index, line] of lines.entries()) {
+    const entry = parse(line);
+    if (entry === undefined || (index === lines.length - 1 && isIncomplete(line))) continue;
+    if (entry === "invalid")
+      throw new UserError(
+        `--history: line ${index + 1} of '${file}' is not a test result: remove the line, or ` +
+          "give another file",
+      );
+    const key = runsKey(entry);
+    // Otherwise the entry would keep its old position in the map.
+    byRuns.delete(key);
+    byRuns.set(key, entry);
+  }
+  return [...byRuns.values()];
+}
+
+/**
+ * Returns a key that is equal for entries that describe the same runs of a test. Uncommitted code
+ * may change between nightly runs, so without a code hash the key also includes the time.
+ */
+export function runsKey({
+  subject,
+  race = false,
+  test,
+  commit,
+  code,
+  seed,
+  at,
+}: HistoryEntry): string {
+  const isCommitted = commit !== undefined && !commit.endsWith("-dirty");
+  return JSON.stringify([subject, race, test, commit, code ?? (isCommitted ? "" : at), seed]);
+}
+
+/** Returns undefined for a line without data, such as a comment. */
+function parse(line: string): HistoryEntry | "invalid" | undefined {
+  try {
+    const entry = parseJson(line) as HistoryEntry | undefined;
+    if (entry === undefined) return undefined;
+    const { v, at, test, failed, total, causes } = entry;
+    const areNumbers = [failed, total].every(Number.isInteger) && total > 0 && failed <= total;
+    const isValid = v === version && areNumbers && at && test && Array.isArray(causes);
+    if (!isValid) return "invalid";
+    return entry.details ? entry : { ...entry, causes: [...new Set(causes.map(remasked))] };
+  } catch {
+    return "invalid";
+  }
+}
+
+/** Reports whether a line is an entry that was truncated because the disk was full. */
+function isIncomplete(line: string): boolean {
+  const start = `{"v":${version},"at":"`;
+  return start.startsWith(line.slice(0, start.length)) && parse(line) === "invalid";
+}
+
+/**
+ * Throws UserError if the file cannot be read or written. Called before the runs, so that their
+ * results are not lost.
+ */
+export function checkHistory(file: string): void {
+  readHistory(file);
+  try {
+    appendHistory(file, []);
+  } catch (error) {
+    throw new UserError(`--history: '${file}' cannot be written: ${errorReason(error)}`);
+  }
+}
+
+/**
+ * Terminates the last line with a line break, or removes it if it is incomplete. Converts a UTF-16
+ * file to UTF-8, so that lines can be appended.
+ */
+function endLastLine(file: string): void {
+  if (!existsSync(file)) return;
+  const bytes = readFileSync(file);
+  const text = decode(bytes);
+  const start = text.lastIndexOf("\n") + 1;
+  if (start === text.length && encodingOf(bytes) === "utf-8") return;
+  const last = text.slice(start);
+  const isKept = last !== "" && !isIncomplete(last);
+  replaceFile(file, isKept ? `${text}\n` : text.slice(0, start));
+}
+
+/** Adds a line for each test. */
+export function appendHistory(file: string, entries: readonly HistoryEntry[]): void {
+  endLastLine(file);
+  appendFileSync(file, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
+}
+
+/**
+ * Returns the commit of the code under test, with `-dirty` if tracked files have changes. Returns
+ * undefined outside a Git repository.
+ */
+export async function testedCommit(
+  { raft, kv, go }: Pick<Options, "raft" | "kv" | "go">,
+  directory: string,
+  warn: (line: string) => void,
+): Promise<string | undefined> {
+  const path = resolve(directory, raft ?? kv ?? go ?? ".");
+  const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
+  const { stdout, stderr, exitCode } = await execa(
+    "git",
+    ["describe", "--always", "--dirty", "--abbrev=40", "--exclude=*"],
+    {
+      cwd: isDirectory ? path : dirname(path),
+      reject: false,
+      env: await withoutRepository(),
+    },
+  );
+  const advice = /git config .*safe\.directory.*/.exec(stderr ?? "")?.[0];
+  if (advice !== undefined)
+    warn(
+      `the commit is not recorded, because another user owns the checkout. To trust it: ${advice}`,
+    );
+  return exitCode === 0 ? stdout : undefined;
+}

@@ -1,0 +1,38 @@
+// The ways in which an accepted failure may hide another one.
+import type { QualificationText } from "../qualification.ts";
+import { acceptedCauses, rowsOf, type Tally, type TestTally, unacceptedRuns } from "../tally.ts";
+import { testList } from "./tests.ts";
+
+function namesWhere(tally: Tally, applies: (row: TestTally) => boolean): readonly string[] {
+  return rowsOf(tally)
+    .filter(applies)
+    .map(({ test }) => test.name);
+}
+
+export function uncertainAcceptance(tally: Tally): readonly QualificationText[] {
+  const unknown = tally.facts.of("unknownRunner").map(({ test }) => test);
+  return [
+    ...testList(
+      "All reported failures are accepted, but an unknown test runner may omit others, such as " +
+        "a file that does not load or an error after the last test. Read the logs of",
+      namesWhere(tally, (row) => unknown.includes(row.test.name) && unacceptedRuns(row) === 0),
+    ),
+    ...testList(
+      "Warning: the entries of these tests also accept unrelated failures. Run accept on these " +
+        "results to narrow them",
+      namesWhere(tally, (row) => acceptedCauses(row).some((each) => each.isAcceptedBroadly)),
+    ),
+    ...testList(
+      "No run passed, so an accepted failure may hide later ones in",
+      namesWhere(tally, (row) => row.failed === row.total && acceptedCauses(row).length > 0),
+    ),
+    ...testList(
+      "The runner failed in every run, so the accepted failures may hide a check of its own, " +
+        "such as a coverage threshold. Read the logs of",
+      namesWhere(
+        tally,
+        (row) => row.cases.size > 0 && row.failed === row.total && unacceptedRuns(row) === 0,
+      ).filter((name) => !unknown.includes(name)),
+    ),
+  ];
+}

@@ -1,0 +1,140 @@
+// Reports which situations the passing runs of real servers exercised, and which they did not.
+import type { CoveredEvent, WorkloadCounts } from "@raft-stress/go/cluster-verdict";
+import { formatNumber, listLine } from "../../terminal/text.ts";
+import { distinct, runsOf } from "../facts.ts";
+import type { QualificationText } from "../qualification.ts";
+import type { Tally } from "../tally.ts";
+
+const eventNames: Readonly<Record<CoveredEvent, readonly [one: string, many: string]>> = {
+  acknowledgedWrites: ["acknowledged write", "acknowledged writes"],
+  restarts: ["restart", "restarts"],
+  elections: ["election", "elections"],
+  leaderChanges: ["observed leader change", "observed leader changes"],
+  truncations: ["log truncation", "log truncations"],
+  snapshotsInstalled: ["snapshot installation", "snapshot installations"],
+  membershipChanges: ["membership change", "membership changes"],
+  lostDiskWrites: ["disk write lost to a power failure", "disk writes lost to power failures"],
+};
+
+/** Returns the field `covered` of the JSON summary; undefined unless real servers have passed. */
+export function coveredSummary({ facts }: Pick<Tally, "facts">) {
+  const all = facts.of("covered");
+  if (all.length === 0) return undefined;
+  const counts: Partial<Record<CoveredEvent, number>> = {};
+  const advice: Partial<Record<CoveredEvent, string>> = {};
+  for (const event of Object.keys(eventNames) as CoveredEvent[]) {
+    const eventFacts = all.filter(({ key }) => key === event);
+    if (eventFacts.length > 0) counts[event] = runsOf(eventFacts);
+    if (counts[event] === 0 && eventFacts[0]!.text !== "") advice[event] = eventFacts[0]!.text;
+  }
+  const limits = distinct(facts.of("notCovered")).map(({ text }) => text);
+  const workloads = workloadsOf({ facts });
+  return {
+    counts,
+    advice,
+    limits,
+    faults: faultCounts({ facts }),
+    testsWithoutFault: [...ineffectiveTests({ facts }).keys()],
+    ...(Object.keys(workloads).length > 0 && { workloads }),
+  };
+}
+
+/** Returns how often each plan step has taken effect, by its verb. */
+function faultCounts({ facts }: Pick<Tally, "facts">): Readonly<Record<string, number>> {
+  const all = [...facts.of("fault"), ...facts.of("ownFault")];
+  const verbs = [...new Set(all.map(({ text }) => text))].sort();
+  return Object.fromEntries(
+    verbs.map((verb) => [verb, runsOf(all.filter(({ text }) => text === verb))]),
+  );
+}
+
+/** Returns the tests whose own faults never took effect, with the verbs of those faults. */
+function ineffectiveTests({ facts }: Pick<Tally, "facts">): ReadonlyMap<string, readonly string[]> {
+  const all = facts.of("ownFault");
+  const tests = new Map<string, readonly string[]>();
+  for (const name of new Set(all.map(({ test }) => test!))) {
+    const own = all.filter(({ test }) => test === name);
+    if (runsOf(own) === 0)
+      tests.set(
+        name,
+        own.map(({ text }) => text),
+      );
+  }
+  return tests;
+}
+
+export function testsWithoutFault(tally: Pick<Tally, "facts">): readonly QualificationText[] {
+  return [...ineffectiveTests(tally)].map(([test, verbs]) => ({
+    text: `${test} passed without testing its fault: ${verbs.join(" and ")} had no effect`,
+    tests: [test],
+  }));
+}
+
+function workloadsOf({ facts }: Pick<Tally, "facts">): Readonly<Record<string, WorkloadCounts>> {
+  const all = facts.of("operations");
+  const countsOf = (name: string) => {
+    const count = (outcome: keyof WorkloadCounts) =>
+      runsOf(all.filter(({ key }) => key === `${name} ${outcome}`));
+    const [completed, duringFaults] = [count("completed"), count("duringFaults")];
+    return { completed, duringFaults, incomplete: count("incomplete") };
+  };
+  const names = [...new Set(all.map(({ text }) => text))].sort();
+  return Object.fromEntries(names.map((name) => [name, countsOf(name)]));
+}
+
+export function coveredLines(tally: Pick<Tally, "facts">, isWhole = true): readonly string[] {
+  const gaps = [
+    ...neverHappenedLines(tally),
+    ...listLine("Not covered", notCovered(tally, undefined), "; "),
+  ];
+  if (!isWhole) return gaps;
+  const { counts = {} } = coveredSummary(tally) ?? {};
+  const all = Object.entries(counts) as [CoveredEvent, number][];
+  const seen = all
+    .filter(([, count]) => count > 0)
+    .map(([event, count]) => `${formatNumber(count)} ${eventNames[event][count === 1 ? 0 : 1]}`);
+  const fired = Object.entries(faultCounts(tally))
+    .filter(([, count]) => count > 0)
+    .map(([verb, n]) => `${verb} ${formatNumber(n)}`);
+  return [
+    ...(seen.length > 0 ? [`The passing runs covered ${seen.join(", ")}`] : []),
+    ...listLine("Steps that took effect", fired),
+    ...Object.entries(workloadsOf(tally)).map(
+      ([name, { completed, duringFaults, incomplete }]) =>
+        `The workload ${name} completed ` +
+        `${formatNumber(completed)} operation${completed === 1 ? "" : "s"}, ` +
+        `${formatNumber(duringFaults)} of them during faults; ` +
+        `${formatNumber(incomplete)} more did not complete`,
+    ),
+    ...gaps,
+  ];
+}
+
+function notCovered({ facts }: Pick<Tally, "facts">, kind: "checksOff" | undefined) {
+  const ofKind = facts.of("notCovered").filter(({ qualifies }) => qualifies === kind);
+  return distinct(ofKind).map(({ text }) => text);
+}
+
+export function serverChecksOff(tally: Pick<Tally, "facts">): readonly string[] {
+  return listLine("Not checked", notCovered(tally, "checksOff"), "; ");
+}
+
+export function idleWorkloads(tally: Pick<Tally, "facts">): readonly string[] {
+  const idle = Object.entries(workloadsOf(tally)).filter(([, each]) => each.duringFaults === 0);
+  return idle.map(([name]) => `The workload ${name} completed no operation during a fault`);
+}
+
+function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
+  const { counts = {}, advice } = coveredSummary(tally) ?? {};
+  const never = (Object.entries(counts) as [CoveredEvent, number][])
+    .filter(([, count]) => count === 0)
+    .map(([event]) => eventNames[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
+  const named = [...ineffectiveTests(tally).values()].flat();
+  const unfired = Object.entries(faultCounts(tally))
+    .filter(([verb, count]) => count === 0 && !named.includes(verb))
+    .map(([verb]) => verb);
+  return [
+    ...listLine("Steps that had no effect", unfired),
+    ...listLine("Never happened in the passing runs", never, "; "),
+  ];
+}

@@ -1,0 +1,108 @@
+// The only code that decides what qualifies a result. Every output shows the whole list and treats
+// all kinds alike, so a new kind cannot be missing from one of them.
+
+import { listLine, pluralise } from "../../terminal/text.ts";
+import { distinct } from "../facts.ts";
+import { declaredSkips, unreachedEvents, unreachedGoals, unsupportedTests } from "../goals.ts";
+import {
+  type Qualification,
+  type QualificationKind,
+  type QualificationText,
+  qualificationKinds,
+} from "../qualification.ts";
+import type { Tally } from "../tally.ts";
+import { uncertainAcceptance } from "./accepted.ts";
+import { unsatisfiedAssertions } from "./assertions.ts";
+import { idleWorkloads, serverChecksOff, testsWithoutFault } from "./covered.ts";
+import { gapLines, invariantsOffLines } from "./invariants.ts";
+import { lostCheckLines } from "./lost-checks.ts";
+import {
+  excusedLine,
+  fastMachineLine,
+  flakyTests,
+  leakedProcesses,
+  realTimeTests,
+  skippedTests,
+  stoppedRuns,
+  testList,
+} from "./tests.ts";
+
+type Finder = (
+  tally: Tally,
+  skippedInvariants: readonly string[],
+) => readonly (QualificationText | string)[];
+
+const onlyStated: Finder = () => [];
+
+/** What each kind derives from the totals, in addition to the warnings and notes that state it. */
+const finders: Readonly<Record<QualificationKind, Finder>> = {
+  checksOff: (tally, skipped) => [
+    ...invariantsOffLines(tally, skipped),
+    ...gapLines(tally, skipped),
+    ...serverChecksOff(tally),
+    ...lostCheckLines(tally),
+  ],
+  skippedInvariants: (_, skipped) => listLine("Turned off by --skip-invariants", skipped),
+  noEffect: testsWithoutFault,
+  goalsNotReached: (tally) => [
+    ...unreachedGoals(tally).map(({ test, text }) => ({
+      text: `Not reached in any run of ${test}: ${text}`,
+      tests: [test],
+    })),
+    ...unsatisfiedAssertions(tally),
+  ],
+  notExercised: (tally) => [...idleWorkloads(tally), ...untriggeredEvents(tally)],
+  limits: onlyStated,
+  skippedTests: (tally) => [
+    ...skippedTests(tally),
+    ...testList("Skipped by test.skip", declaredSkips(tally)),
+  ],
+  unsupportedTests: (tally) =>
+    testList("Skipped, because the Raft lacks a feature", unsupportedTests(tally)),
+  flakyTests,
+  excusedRuns: (tally) => [...excusedLine(tally), ...fastMachineLine(tally)],
+  fallbacks: realTimeTests,
+  leakedProcesses,
+  uncertainAcceptance,
+  stoppedRuns,
+  lostWorkers: onlyStated,
+  warnings: onlyStated,
+};
+
+/** `skippedInvariants` are the names in --skip-invariants. */
+export function qualificationsOf(
+  tally: Tally,
+  skippedInvariants: readonly string[] = [],
+): readonly Qualification[] {
+  const stated = statedQualifications(tally);
+  return (Object.keys(qualificationKinds) as QualificationKind[]).flatMap((kind) => [
+    ...finders[kind](tally, skippedInvariants).map((found) =>
+      typeof found === "string" ? { kind, text: found } : { kind, ...found },
+    ),
+    ...stated.filter((each) => each.kind === kind),
+  ]);
+}
+
+function statedQualifications({ facts }: Tally): readonly Qualification[] {
+  const all = [...facts.of("warning"), ...facts.of("note")];
+  return distinct(all).map(({ kind, qualifies = "warnings", text, key = text, runs }) => {
+    const tests = all.flatMap((each) => ((each.key ?? each.text) === key && each.test) || []);
+    return {
+      // A later release may have stored a kind that this one does not know.
+      kind: qualifies in qualificationKinds ? qualifies : "warnings",
+      text,
+      ...(tests.length > 0 && { tests }),
+      ...(kind === "warning" && { warned: runs === 0 ? "atOnce" : "afterRuns" }),
+    };
+  });
+}
+
+function untriggeredEvents(tally: Tally): readonly QualificationText[] {
+  const tests = tally.tests
+    .filter((test) => unreachedEvents(test).length > 0)
+    .map(({ test }) => test.name);
+  const text =
+    `${pluralise(tests.length, "test")} did not trigger the events that ` +
+    `${tests.length === 1 ? "it is" : "they are"} meant to trigger: --stats lists them`;
+  return tests.length === 0 ? [] : [{ text, tests }];
+}

@@ -1,0 +1,39 @@
+import { pluralise } from "../../terminal/text.ts";
+import { distinct, runsOf } from "../facts.ts";
+import type { Tally } from "../tally.ts";
+
+/**
+ * The maximum number of tests that are named, since a whole package may lack a check. JSON and
+ * JUnit reports have the counts for all tests.
+ */
+const maxNamedTests = 8;
+
+/** Explains why a check was not performed, for checks that have no warning of their own. */
+const reasons: Readonly<Record<string, string>> = {
+  "the race detector":
+    ". It is disabled on WebAssembly, and if a run takes over 20 s with it; --clock real " +
+    "always uses it",
+};
+
+/** Returns how many runs lacked each check, in one test or in all; undefined if none did. */
+export function lostCheckCounts({ facts }: Tally, test?: string) {
+  const lost = facts.of("lostCheck").filter((fact) => test === undefined || fact.test === test);
+  if (lost.length === 0) return undefined;
+  const runsWithout = (check: string) => runsOf(lost.filter(({ text }) => text === check));
+  return Object.fromEntries(distinct(lost).map(({ text }) => [text, runsWithout(text)]));
+}
+
+/** Returns a sentence for each check: `3 runs lacked the race detector: TestBackup 3/10`. */
+export function lostCheckLines(tally: Tally): readonly string[] {
+  const totals = new Map(tally.tests.map(({ test, total }) => [test.name, total]));
+  return Object.entries(lostCheckCounts(tally) ?? {}).map(([check, runs]) => {
+    const tests = tally.facts
+      .of("lostCheck")
+      .filter(({ text }) => text === check)
+      .map(({ test, runs }) => `${test} ${runs}/${totals.get(test!)}`);
+    const others = tests.splice(maxNamedTests);
+    const suffix = others.length > 0 ? ` and ${pluralise(others.length, "more test")}` : "";
+    const why = reasons[check] ?? "";
+    return `${pluralise(runs, "run")} lacked ${check}: ${tests.join(", ")}${suffix}${why}`;
+  });
+}

@@ -1,0 +1,94 @@
+// Tests and runs that did not pass in the ordinary way.
+
+import { pluralise, wrap } from "../../terminal/text.ts";
+import { distinct, runsOf } from "../facts.ts";
+import type { QualificationText } from "../qualification.ts";
+import { casesOf, rowsOf, type Tally } from "../tally.ts";
+
+const maxNamedTests = 50;
+
+export function testList(heading: string, tests: readonly string[]): readonly QualificationText[] {
+  const more = tests.length > maxNamedTests ? ` and ${tests.length - maxNamedTests} more` : "";
+  const text = `${heading}: ${tests.slice(0, maxNamedTests).join(", ")}${more}`;
+  return tests.length === 0 ? [] : [{ text, tests }];
+}
+
+export function skippedTests(tally: Tally): readonly QualificationText[] {
+  const skipped = rowsOf(tally).filter(({ total, skipped }) => total === 0 && skipped > 0);
+  const partly = tally.facts.of("skippedSubtest").map(({ test }) => test!);
+  return [
+    ...testList(
+      "Skipped in every run",
+      skipped.map(({ test }) => test.name),
+    ),
+    ...testList("Passed with skipped subtests", partly),
+  ];
+}
+
+const maxFlakyLines = 20;
+
+/** Lists the tests that passed only on a retry, the most frequent first. */
+export function flakyTests({ tests }: Tally): readonly QualificationText[] {
+  const rows = tests
+    .flatMap(casesOf)
+    .filter(({ flaky }) => flaky !== undefined)
+    .toSorted((a, b) => b.flaky!.count - a.flaky!.count);
+  if (rows.length === 0) return [];
+  const hidden = rows.length - maxFlakyLines;
+  const lines = [
+    `${pluralise(rows.length, "flaky test")} passed only on a retry, which --fail-on-flaky ` +
+      "counts as a failure:",
+    ...rows.slice(0, maxFlakyLines).map(({ test, total, flaky }) => {
+      const { count, reason, log } = flaky!;
+      const runs = `${count} of ${pluralise(total, "run")}`;
+      return `  ${test.name}, ${runs}: ${reason}${log === undefined ? "" : ` (log: ${log})`}`;
+    }),
+    ...(hidden > 0 ? [`  and ${hidden} more, which --json and --junit list`] : []),
+  ];
+  return [{ text: lines.join("\n"), tests: rows.map(({ test }) => test.name) }];
+}
+
+export function excusedLine({ tests }: Tally): readonly string[] {
+  const excused = tests.reduce((sum, test) => sum + test.excused, 0);
+  if (excused === 0) return [];
+  return [`${pluralise(excused, "liveness failure")} excused, because messages were lost or late`];
+}
+
+export function fastMachineLine({ tests }: Tally): readonly string[] {
+  const fast = tests.filter(({ passedFast }) => passedFast > 0);
+  if (fast.length === 0) return [];
+  const runs = fast.reduce((sum, { passedFast }) => sum + passedFast, 0);
+  const each = fast.map(({ test, passedFast, total }) => `${test.name} ${passedFast}/${total}`);
+  return [
+    `${pluralise(runs, "run")} failed because they were too slow, and passed only when repeated ` +
+      `on a faster simulated machine: ${each.join(", ")}`,
+  ];
+}
+
+export function realTimeTests({ facts }: Tally): readonly QualificationText[] {
+  const all = facts.of("realTime");
+  return distinct(all).map(({ text: reason }) => {
+    const tests = all.filter(({ text }) => text === reason).map(({ test }) => test!);
+    const text = `in real time, because the test ${reason}: ${tests.join(", ")}`;
+    return { text, tests, warned: "afterRuns" };
+  });
+}
+
+export function leakedProcesses({ facts }: Tally): readonly QualificationText[] {
+  const example = facts.of("leak")[0]?.text;
+  const leaks = runsOf(facts.of("leak"));
+  const runs = leaks === 1 ? "1 run has" : `${leaks} runs have`;
+  const text = `${runs} left processes running, which were killed${example ? ` (${example})` : ""}`;
+  return leaks === 0 ? [] : [{ text, warned: "afterRuns" }];
+}
+
+/** Leaves room for `raft-stress: ` in 100 columns. */
+const warningWidth = 87;
+
+export function stoppedRuns({ facts }: Tally): readonly QualificationText[] {
+  return facts.of("stopped").map(({ test, runs = 1, text }) => {
+    const runsText = runs === 1 ? `a run of ${test}` : `${runs} runs of ${test}, one of them`;
+    const lines = wrap(`not counted: --for stopped ${runsText} ${text}`, warningWidth);
+    return { text: lines.join("\n"), tests: [test!], warned: "afterRuns" };
+  });
+}

@@ -1,0 +1,112 @@
+// Joins several backends, so that their tests are in one table.
+import { createHash } from "node:crypto";
+import type { Job } from "@raft-stress/harness";
+import type { CommandFact } from "../results/facts.ts";
+import type { RunResult } from "../results/run-result.ts";
+import { type Executor, oneRun } from "./executor.ts";
+import type { Reduction } from "./reduction.ts";
+import type { Backend } from "./suite.ts";
+
+interface Part {
+  readonly backend: Backend;
+  /** The prefix of the part's warnings, such as the name of its package. */
+  readonly label?: string;
+  /** Returns the name that one of its tests has in the table. */
+  fullName(test: string): string;
+}
+
+/** Returns the part for a name in the table, and the test's name within that part. */
+type PartOf = (name: string) => Part & { readonly test: string };
+
+export function joinBackends(parts: readonly Part[], partOf: PartOf): Backend {
+  const hashes = JSON.stringify(parts.map(({ backend }) => backend.origin.codeHash));
+  return {
+    executor: joinExecutors(parts, partOf),
+    async reduce(request) {
+      const { run, saveLog } = request;
+      const { backend, test } = partOf(run.job.test);
+      const withFullName = (result: RunResult) => ({
+        ...result,
+        job: withTestName(result.job, run.job.test),
+      });
+      const reduction = await backend.reduce?.({
+        ...request,
+        run: { ...run, job: withTestName(run.job, test) },
+        saveLog: (result) => saveLog(withFullName(result)),
+      });
+      return (reduction && withResults(reduction, withFullName)) ?? { type: "unrecorded" };
+    },
+    origin: {
+      options: parts[0]!.backend.origin.options,
+      codeHash: createHash("sha256").update(hashes).digest("hex").slice(0, 16),
+    },
+    partOf,
+    replayCommand(name, ...rest) {
+      const { backend, test } = partOf(name);
+      return backend.replayCommand(test, ...rest);
+    },
+    saved: (result, directory) => partOf(result.job.test).backend.saved?.(result, directory),
+  };
+}
+
+function withResults(reduction: Reduction, change: (result: RunResult) => RunResult): Reduction {
+  if (reduction.type !== "recorded") return reduction;
+  const { run, refine } = reduction;
+  return {
+    ...reduction,
+    run: change(run),
+    refine: refine && ((ms) => refine(ms).then((better) => better && withResults(better, change))),
+  };
+}
+
+const withTestName = (job: Job, test: string) => ({ ...job, test });
+
+function factOfPart(fact: CommandFact, { label, fullName }: Part): CommandFact {
+  const { kind, text, key, test } = fact;
+  const named = { ...fact, ...(test !== undefined && { test: fullName(test) }) };
+  if (kind !== "warning" || label === undefined) return named;
+  return { ...named, text: `${label}: ${text}`, key: `${label}.${key ?? text}` };
+}
+
+function joinExecutors(parts: readonly Part[], partOf: PartOf): Executor {
+  // Parts may share an executor.
+  const executors = [...new Map(parts.map((part) => [part.backend.executor, part]))];
+  const fullNames = new Map<string, string>();
+  const keyOf = ({ test, seed }: Job) => `${test} ${seed}`;
+  return {
+    capacity: parts[0]!.backend.executor.capacity,
+    batchSize: oneRun,
+    async run({ jobs, ...batch }, onResults) {
+      for (const [position, job] of jobs.entries()) {
+        const part = partOf(job.test);
+        const withFullName = (result: RunResult) => ({
+          ...result,
+          job,
+          ...(result.facts && { facts: result.facts.map((fact) => factOfPart(fact, part)) }),
+        });
+        const own = withTestName(job, part.test);
+        if (part.label === undefined) fullNames.set(keyOf(own), job.test);
+        const end = await part.backend.executor.run({ ...batch, jobs: [own] }, (results) =>
+          onResults(results.map(([, result]) => [position, withFullName(result)])),
+        );
+        fullNames.delete(keyOf(own));
+        if (end.type !== "done") return end;
+      }
+      return { type: "done" };
+    },
+    currentRuns: () =>
+      executors.flatMap(([executor, { fullName }]) =>
+        executor.currentRuns().map((run) => {
+          const name = fullNames.get(keyOf(run.job)) ?? fullName(run.job.test);
+          return { ...run, job: withTestName(run.job, name) };
+        }),
+      ),
+    takeFacts: () =>
+      executors.flatMap(([executor, part]) =>
+        (executor.takeFacts?.() ?? []).map((fact) => factOfPart(fact, part)),
+      ),
+    async close() {
+      await Promise.all(executors.map(([executor]) => executor.close()));
+    },
+  };
+}

@@ -1,0 +1,104 @@
+import type { RunSettings } from "@raft-stress/harness";
+import type { TestInfo } from "../jobs/select.ts";
+import type { ChosenOptions, Notice } from "../options/applicable.ts";
+import type { Range } from "../options/shard.ts";
+import type { Options } from "../options/table.ts";
+import type { FailureAcceptance } from "../results/accepted/acceptance.ts";
+import type { EarlierRuns } from "../results/earlier-record.ts";
+import type { Facts } from "../results/facts.ts";
+import type { LogOrigin } from "../results/log-file.ts";
+import type { QualificationKind } from "../results/qualification.ts";
+import type { RunFinished } from "../results/run-result.ts";
+import type { Output } from "../terminal/output.ts";
+
+/** The outcome of a finished session, for --watch. */
+export interface FinishedSession {
+  /** The names of the tests that have failed. */
+  readonly failed: ReadonlySet<string>;
+  readonly seed: string;
+  /** The files of the tested code. */
+  readonly sources: readonly string[];
+}
+
+export interface SessionRequest extends Partial<ChosenOptions> {
+  readonly patterns: readonly string[];
+  readonly options: Options;
+  /** The directory that paths in options are relative to, except --output. */
+  readonly directory: string;
+  /** For `replay` of an external test, the number of the run; otherwise 0. */
+  readonly iteration?: number;
+  /** The path of the log that `replay` repeats. */
+  readonly replayedLog?: string;
+  /** A sentence that shows the commands that come from a log, before they are executed. */
+  readonly loggedCommands?: string | undefined;
+  /** Whether the command of --before must not be executed. */
+  readonly skipsBefore?: boolean;
+  /** The trace hash of the run in `replayedLog`. */
+  readonly loggedHash?: string | undefined;
+  /** Whether Go tests are built with debug information. */
+  readonly isDebugged?: boolean;
+  /**
+   * For a worker, the names that `serve` uses for the Go packages, because checkouts may be named
+   * differently.
+   */
+  readonly packageNames?: readonly PackageNames[] | undefined;
+  /** The names of the tests to run first. */
+  readonly first?: ReadonlySet<string>;
+  /** Called when all results are reported. */
+  finished?(end: FinishedSession): void;
+  /** Returns the sentence that `replay` prints about its run. Undefined for other commands. */
+  comment?(run: RunFinished, origin: LogOrigin): string | undefined;
+  /** Returns why a replay's result means less than it suggests, if it does. */
+  doubt?(result: RunFinished["result"], origin: LogOrigin): string | undefined;
+}
+
+export interface PackageNames {
+  /** The prefix of its test names, such as `election.`; empty if there is only one package. */
+  readonly prefix: string;
+  /**
+   * The name of the package's directory, which also names the test binary. This field is sent to
+   * workers.
+   */
+  readonly folderName: string;
+}
+
+/** A request whose options have been validated. */
+export interface OpenRequest {
+  readonly request: SessionRequest;
+  readonly options: Options;
+  readonly output: Output;
+  readonly settings: RunSettings;
+  /** Undefined if no failure is accepted. */
+  readonly acceptance?: FailureAcceptance | undefined;
+  /** The facts of the command. Its tally shares this object. */
+  readonly facts: Facts;
+  /**
+   * Prints a warning once, and records it. A warning of kind `omission` prevents the command from
+   * passing. Any other qualifies the result.
+   */
+  warn(sentence: string, kind?: "warning" | "omission" | QualificationKind): void;
+}
+
+/** A valid request with its tests and seed. */
+export interface Session extends OpenRequest {
+  readonly tests: readonly TestInfo[];
+  /** The name of what is tested, in the header and in the JSON lines. */
+  readonly subject: string;
+  /** The subject and the mode. --resume and --history combine only results with the same value. */
+  readonly testedAs: string;
+  /** The commit of the subject; only with --history and --shard. */
+  readonly commit: string | undefined;
+  /** The command's seed, 16 hexadecimal digits. */
+  readonly seed: string;
+  readonly before: EarlierRuns;
+  /** For each test, the iterations of this shard; undefined without --shard. */
+  readonly ranges: readonly Range[] | undefined;
+}
+
+export function reportNotice(
+  { warn, output }: Pick<OpenRequest, "warn" | "output">,
+  { text, qualifies }: Notice,
+): void {
+  if (qualifies) warn(text, qualifies);
+  else output.notify(`raft-stress: ${text}`);
+}

@@ -1,0 +1,97 @@
+import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
+import type { Job } from "@raft-stress/harness";
+import type { Scope, Timeline } from "@raft-stress/harness/timeline";
+import type { RunOrder } from "../jobs/order.ts";
+import type { TestInfo } from "../jobs/select.ts";
+import type { KnownCauses } from "../results/accepted/known-causes.ts";
+import type { LogOrigin } from "../results/log-file.ts";
+import type { LogStore } from "../results/log-store.ts";
+import type { RunResult, SaveLog } from "../results/run-result.ts";
+import type { CauseCount, Tally } from "../results/tally.ts";
+import type { UnreachedCode } from "../results/unreached-code.ts";
+import type { Executor } from "./executor.ts";
+import type { CommandGoal } from "./goal.ts";
+import type { ReduceRequest, Reduction } from "./reduction.ts";
+import type { OpenRequest, Session } from "./request.ts";
+import type { Scratch } from "./run-directory.ts";
+
+/** The tested code with its tests: the built-in ones, a command, or those of a Go package. */
+export interface Suite {
+  /** The request, with the clock that the runs use. */
+  readonly opened: OpenRequest;
+  /** The name of the tested code, for the header. */
+  readonly subject: string;
+  /** The directory of a Go package. */
+  readonly packageDirectory?: string;
+  /** The components that run one Go package on the virtual clock, for use by the debugger. */
+  readonly goRuns?: {
+    runner: GoRunner;
+    tests: CompiledTests;
+    scratch: Scratch;
+    /** Returns the plan of a job's seed; undefined for a test without plans. */
+    planOf(job: Job): Promise<string | undefined>;
+  };
+  /** With --coverage, all Go code blocks that a run on the virtual clock could execute. */
+  readonly codeBlocks?: readonly CodeBlock[] | undefined;
+  /**
+   * Returns the tests that the request names. The built-in suite also accepts other patterns.
+   * Throws UserError.
+   */
+  select(patterns?: readonly string[]): Promise<readonly TestInfo[]>;
+  /** Prepares the runs. Throws UserError if the tested code cannot be used. */
+  start(session: Session, order: Pick<RunOrder, "throughRound">, logs: string): Promise<Backend>;
+  /** Returns the source code at a failure's location; undefined if it is unknown. */
+  codeOf?(test: TestInfo, location: string): CauseCount["code"];
+  /** Returns the files of the tested code, for --watch. */
+  sources?(): readonly string[];
+  /** Stops everything that the suite has started, and removes its temporary files. */
+  close(): Promise<void>;
+}
+
+/** Executes the runs of a suite. */
+export interface Backend {
+  readonly executor: Executor;
+  /** Shrinks a failure, and records the run to show. Absent if runs are not reproducible. */
+  reduce?(request: ReduceRequest): Promise<Reduction>;
+  /** Repeats a run with the user's fields and source lines. Absent if those cannot be observed. */
+  recordTimeline?(
+    run: RunResult,
+    scope: Scope,
+    signal: AbortSignal,
+  ): Promise<{ timeline?: Timeline | undefined; traceHash?: string }>;
+  /** The lines in the header of a log that identify the tested code. */
+  readonly origin: LogOrigin;
+  /**
+   * With several Go packages or logs, returns a test's backend and its name in that backend, and
+   * the session if it has its own.
+   */
+  partOf?(test: string): {
+    readonly backend: Backend;
+    readonly test: string;
+    readonly session?: Session;
+  };
+  /** Returns a job's seed, if the backend does not derive it from the command's seed. */
+  seedOf?(job: Job): string;
+  /** Returns the command line that repeats a run. */
+  replayCommand(test: string, seed: string, log?: string): string;
+  /** Called for each result. */
+  onRun?(result: RunResult): void;
+  /** Called after the log of a run was saved in a directory. */
+  saved?(result: RunResult, directory: string): void;
+  /** Returns a line for each worker machine; undefined if only this machine is used. */
+  workerLines?(): readonly string[];
+  /** With --coverage, returns the user's code that no run has executed. */
+  unreachedCode?(): Promise<readonly UnreachedCode[]>;
+}
+
+/** The components of a command that executes runs. */
+export interface Command {
+  readonly session: Session;
+  readonly goal: CommandGoal;
+  readonly tally: Tally;
+  readonly order: RunOrder;
+  readonly backend: Backend;
+  readonly logs: LogStore;
+  readonly saveLog: SaveLog;
+  readonly known: KnownCauses;
+}

@@ -1,0 +1,144 @@
+import { setMaxListeners } from "node:events";
+import { withTimeline } from "../reports/page-runs.ts";
+import { startSearchProgress } from "../reports/search-progress.ts";
+import type { RunResult } from "../results/run-result.ts";
+import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
+import {
+  type Cause,
+  causesOf,
+  explainedCauses,
+  type FailedRun,
+  failedRun,
+  type Tally,
+} from "../results/tally.ts";
+import {
+  type Investigation,
+  type Investigations,
+  minShareMs,
+  type Reduction,
+  type Refine,
+} from "../running/reduction.ts";
+import type { Session } from "../running/request.ts";
+import type { Command } from "../running/suite.ts";
+
+/** A cause that is not explained in full is shrunk only if --for leaves at least this much time. */
+const minOtherShareMs = 5000;
+/** The real time for recording the fields that report.html shows. */
+const timelinesMs = { usual: 120_000, withFor: 10_000 };
+
+/**
+ * Shrinks the failures of the causes that are explained in full and, if --for leaves time, the
+ * plans of the others. The shrunk runs replace those in the tally, so that `merge` can show them.
+ * `onReduced` is called after each cause.
+ */
+export async function explain(
+  { session, tally, backend, saveLog }: Command,
+  cancelSignal: AbortSignal,
+  onReduced: () => void,
+): Promise<Investigations> {
+  const { options, output } = session;
+  const found = new Map<string, Investigation>();
+  // Without a time limit, shrinking every cause could take much longer than finding it.
+  const causes = causesOf(tally).filter(
+    ({ shortest }, i) =>
+      i < explainedCauses || (options.for !== undefined && shortest.failure?.plan !== undefined),
+  );
+  announce(causes, session);
+  // Each search adds listeners, which are needed until the end.
+  setMaxListeners(0, cancelSignal);
+  const endMs = performance.now() + (options.for ?? Number.POSITIVE_INFINITY) / 2;
+  const shareOf = (searches: number) =>
+    1000 * Math.floor((endMs - performance.now()) / searches / 1000);
+  const keep = (cause: Cause, reduction: Reduction): Cause => {
+    if (reduction.type === "recorded") found.set(cause.key, reduction);
+    const shortest = reducedRun(reduction, cause.shortest);
+    replaceShortest(tally, cause, shortest);
+    onReduced();
+    return { ...cause, shortest };
+  };
+  const mainCauses = Math.min(causes.length, explainedCauses);
+  const postponed: [Cause, Refine][] = [];
+  for (const [i, cause] of causes.entries()) {
+    if (cancelSignal.aborted || (i >= mainCauses && shareOf(1) < minOtherShareMs)) break;
+    const fairMs = shareOf(causes.length - i);
+    const reduction = await backend.reduce!({
+      cause: cause.text,
+      run: cause.shortest,
+      shareMs: Math.max(fairMs, i < mainCauses ? minShareMs : minOtherShareMs),
+      cancelSignal,
+      startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
+      saveLog: (result) =>
+        saveLog(
+          { ...result, runsToShowFix: runsToShowFix(cause, result) },
+          i === 0 ? "shortest" : `shortest-${i + 1}`,
+        ),
+    });
+    const reduced = keep(cause, reduction);
+    if (reduction.type === "recorded" && reduction.refine)
+      postponed.push([reduced, reduction.refine]);
+  }
+  for (const [i, [cause, refine]] of postponed.entries()) {
+    if (cancelSignal.aborted) break;
+    const better = await refine(shareOf(postponed.length - i));
+    if (better !== undefined) keep(cause, better);
+  }
+  if (!options.report) return found;
+  const limit = AbortSignal.timeout(
+    options.for === undefined ? timelinesMs.usual : timelinesMs.withFor,
+  );
+  const line = "raft-stress: recording the servers' fields for report.html (Ctrl-C skips it) ...";
+  const notice = setTimeout(() => process.stderr.isTTY && output.notify(line), 2000);
+  for (const [key, investigation] of found)
+    found.set(
+      key,
+      await withTimeline(
+        investigation,
+        backend,
+        found.size,
+        AbortSignal.any([cancelSignal, limit]),
+      ),
+    );
+  clearTimeout(notice);
+  return found;
+}
+
+/** Returns the number of ordinary runs that `fixed:` demands besides those with slow lines. */
+function runsToShowFix({ tests }: Cause, { job, variation }: RunResult): number | undefined {
+  if (variation?.slowLines === undefined) return undefined;
+  const { found, tally } = tests.find((each) => each.tally.test.name === job.test)!;
+  return Math.max(runsForPartialFix, cleanRunsToShowFix(found.count, tally.total));
+}
+
+/** Shrinking plans may take minutes, during which the user can read the logs of `Failed test`. */
+function announce(causes: readonly Cause[], { options, output, request }: Session): void {
+  const isRepetition = options.plan || options.slowLines || request.replayedLog;
+  const hasPlans = causes.some(({ shortest }) => shortest.failure?.plan);
+  if (!hasPlans || isRepetition || options.quiet || options.explainBudget === 0) return;
+  output.notify(
+    "raft-stress: all runs have finished; shrinking the failures (Ctrl-C skips it) ...",
+  );
+}
+
+function reducedRun(reduction: Reduction, run: FailedRun): FailedRun {
+  if (reduction.type === "recorded") return failedRun(reduction.run, reduction.log);
+  const { failure } = run;
+  if (failure === undefined) return run;
+  if (reduction.type === "unrecorded")
+    return reduction.proof ? { ...run, failure: { ...failure, proof: reduction.proof } } : run;
+  const note = "its seed no longer reproduces this failure: the code or raft-stress has changed";
+  return { ...run, failure: { ...failure, notes: [...new Set([...(failure.notes ?? []), note])] } };
+}
+
+/**
+ * Replaces the run only for this cause: a run with several data races represents several causes.
+ */
+function replaceShortest(
+  { tests }: Tally,
+  { text, shortest: previous }: Cause,
+  shortest: FailedRun,
+) {
+  for (const { causes } of tests) {
+    const cause = causes.get(text);
+    if (cause?.shortest === previous) cause.shortest = shortest;
+  }
+}

@@ -1,0 +1,47 @@
+// The main module of the process in which a worker runs --go or --exec for one `serve` command. It
+// is a separate process because explaining a failure can block for seconds, during which the worker
+// must keep renewing its locks in Redis.
+import { dirname } from "node:path";
+import { UserError } from "../../terminal/exit-codes.ts";
+import type { FromCheckout, ToCheckout } from "./checkout.ts";
+import { CheckoutRuns } from "./checkout-runs.ts";
+
+/** The interval at which the current runs are reported, in real milliseconds. */
+const reportEveryMs = 1000;
+
+const runs = new CheckoutRuns();
+let isEnding = false;
+
+process.on("message", (message: ToCheckout) => void answer(message).then(send));
+for (const event of ["disconnect", "SIGINT", "SIGTERM", "SIGHUP"]) process.on(event, end);
+
+async function answer(message: ToCheckout): Promise<FromCheckout> {
+  if (message.type === "unit") {
+    const end = await runs.run(message.unit);
+    return { type: "end", id: message.id, end };
+  }
+  // Leave the checkout, so that Go source locations are absolute. `serve` makes them relative
+  // again.
+  if (message.own.options.go !== undefined) process.chdir(dirname(process.argv[1]!));
+  try {
+    await runs.open(message);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return { type: "refused", why: error.message };
+  }
+  setInterval(() => send({ type: "progress", ...runs.progress() }), reportEveryMs);
+  return { type: "ready" };
+}
+
+/** Sends nothing during shutdown, because the runs that it stops must not be reported as failed. */
+function send(message: FromCheckout): void {
+  if (!isEnding) process.send!(message, undefined, undefined, () => {});
+}
+
+async function end(): Promise<void> {
+  if (isEnding) return;
+  isEnding = true;
+  // Signal the whole process group, to stop a running compiler too.
+  if (process.platform !== "win32") process.kill(-process.pid, "SIGTERM");
+  await runs.close().finally(() => process.exit());
+}

@@ -1,0 +1,124 @@
+import { isAbsolute, resolve, sep } from "node:path";
+import type { CodeBlock } from "@raft-stress/go";
+import { variableHashesOf } from "@raft-stress/go/variables";
+import { shownPath } from "@raft-stress/harness/results";
+import type { CommandFact } from "../../results/facts.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { OnResults } from "../../running/executor.ts";
+import type { Session } from "../../running/request.ts";
+import { Scratch } from "../../running/run-directory.ts";
+import type { TestSubject } from "../tested-code/subject.ts";
+import { type SentResult, type UnitResults, unpack } from "./protocol.ts";
+import type { Receiver } from "./remote-executor.ts";
+import { omittedFilesWarning, writeFiles } from "./run-files.ts";
+
+/**
+ * Converts the results that workers send for --go and --exec, so that they look like local ones.
+ */
+export class ResultReceiver implements Receiver {
+  /**
+   * Large enough to make a unit's overhead negligible. At most this much work is lost with a
+   * worker.
+   */
+  readonly batchSize = { targetMs: 5000, maxRuns: 2000 };
+  readonly #session: Session;
+  readonly #subject: TestSubject;
+  readonly #blocks: readonly CodeBlock[];
+  readonly #logDirectory: string;
+  readonly #scratch = new Scratch();
+  /** The values of variables that have been compared, as `NAME=HASH`. */
+  readonly #compared = new Set<string>();
+
+  constructor(session: Session, subject: TestSubject, blocks: readonly CodeBlock[], logs: string) {
+    this.#session = session;
+    this.#subject = subject;
+    this.#blocks = blocks;
+    this.#logDirectory = resolve(logs);
+  }
+
+  receive(packed: string, onResults: OnResults): void {
+    const { results, facts, variables, folders } = unpack<UnitResults>(packed);
+    const mapPaths = pathMapper(folders, [this.#logDirectory, ...this.#subject.directories]);
+    for (const fact of facts) this.#add({ ...fact, text: withRelativePaths(mapPaths(fact.text)) });
+    this.#compareVariables(Object.keys({ ...this.#subject.variables, ...variables }), variables);
+    for (const sent of results) {
+      const { variableHashes = {} } = sent.result;
+      this.#compareVariables(Object.keys(variableHashes), variableHashes);
+      this.#deliver(sent, mapPaths, (result) => onResults([[sent.position, result]]));
+    }
+  }
+
+  #deliver(sent: SentResult, mapPaths: PathMapper, onResult: (result: RunResult) => void): void {
+    // Paths from another machine are never opened as the files of a run.
+    const { files: _, failure, external, ...rest } = sent.result as RunResult;
+    const result = {
+      ...rest,
+      ...withLocalPaths({ failure, external }, mapPaths),
+      reachedBlocks: sent.blocks?.map((index) => this.#blocks[index]!),
+    } as RunResult;
+    if (sent.files === undefined) {
+      onResult(result);
+      return;
+    }
+    if (!sent.files.isComplete) this.#session.warn(omittedFilesWarning);
+    const directory = this.#scratch.newDirectory();
+    try {
+      onResult({ ...result, files: writeFiles(sent.files, directory, mapPaths) });
+    } finally {
+      this.#scratch.removeDirectory(directory);
+    }
+  }
+
+  #add(fact: CommandFact): void {
+    const { kind, text, runs } = fact;
+    if (runs === 0 && (kind === "warning" || kind === "omission"))
+      this.#session.warn(text, fact.qualifies ?? kind);
+    else this.#session.facts.add(fact);
+  }
+
+  /** Warns about variables that tests may read and that have different values on a worker. */
+  #compareVariables(names: readonly string[], hashes: Readonly<Record<string, string>>): void {
+    for (const name of names) {
+      const value = `${name}=${hashes[name]}`;
+      // "*" stands for the whole environment, which a test passes to its subprocesses. It always
+      // differs between machines.
+      if (name === "*" || this.#compared.has(value)) continue;
+      this.#compared.add(value);
+      if (variableHashesOf([name])[name] !== hashes[name])
+        this.#session.warn(
+          `the tests may read the variable ${name}, which is ` +
+            `${name in hashes ? "different" : "not set"} on a worker: its runs may differ`,
+        );
+    }
+  }
+}
+
+type PathMapper = (text: string) => string;
+
+/**
+ * Returns a function that replaces each directory of `from` in a text with its counterpart in `to`.
+ */
+function pathMapper(from: readonly string[], to: readonly string[]): PathMapper {
+  const escaped = from
+    .filter((directory) => directory.length > 1)
+    .toSorted((a, b) => b.length - a.length)
+    .map((directory) => directory.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+  const pattern = new RegExp(`(?<![\\w.-])(?:${escaped.join("|")})(?![\\w.-])`, "g");
+  return (text) => text.replace(pattern, (directory) => to[from.indexOf(directory)] ?? directory);
+}
+
+function withRelativePaths(text: string): string {
+  return text.replaceAll(` ${process.cwd()}${sep}`, " ");
+}
+
+/**
+ * Rewrites the paths in all strings of a value, and makes source locations relative to the current
+ * directory.
+ */
+function withLocalPaths<T>(value: T, mapPaths: PathMapper): T {
+  return JSON.parse(JSON.stringify(value), (key, each) => {
+    if (typeof each !== "string") return each;
+    const text = mapPaths(each);
+    return (key === "place" || key === "caller") && isAbsolute(text) ? shownPath(text) : text;
+  });
+}

@@ -1,0 +1,90 @@
+// How `serve` describes the subject of --go or --exec, and how a worker compares it with its own. A
+// worker runs only what its own command line names. From `serve` it takes only Go test names,
+// seeds, and the options in `sharedOptions`, none of which names a program or a file.
+import type { TestInfo } from "../../jobs/select.ts";
+import { formatOptions } from "../../options/invocation.ts";
+import { namesWithRole, pickOptions, settingsOf } from "../../options/scopes.ts";
+import { shellWord } from "../../options/shell.ts";
+import { longName, type Options, optionTable } from "../../options/table.ts";
+import { differingKeys, fileList } from "../../results/tested-files.ts";
+import type { SessionRequest } from "../../running/request.ts";
+import type { Backend } from "../../running/suite.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
+import type { Sources } from "../tested-code/sources.ts";
+import type { TestSubject, Traits } from "../tested-code/subject.ts";
+
+const sharedOptions = namesWithRole(["run", "process"]);
+
+/** The test subject in the form that is sent through Redis. */
+export interface ServedSubject extends Omit<TestSubject, "directories" | "variables"> {
+  readonly options: Partial<Options>;
+  /** See `simulationsOf`. */
+  readonly simulations: Traits;
+}
+
+/** Returns how each package's tests are simulated, which is known only after compiling them. */
+export function simulationsOf(backend: Backend, tests: readonly TestInfo[]): Traits {
+  const entries = tests.map(({ name, prefix = "" }) => {
+    const { simulation } = (backend.partOf?.(name).backend ?? backend).origin;
+    const description = simulation ? `${simulation.engine} ${simulation.version}` : "real time";
+    return [`the simulation${prefix && ` of ${prefix.slice(0, -1)}`}`, description];
+  });
+  return Object.fromEntries(entries);
+}
+
+/**
+ * Returns the arguments that a worker must be started with to test the same code as this command.
+ */
+export function workerArguments({ options, patterns }: SessionRequest): string {
+  const optionText = formatOptions(settingsOf(options, ["code", "setup"]));
+  return optionText + patterns.map((word) => ` ${shellWord(word)}`).join("");
+}
+
+export function toServedSubject(
+  subject: TestSubject,
+  all: Options,
+  simulations: Traits,
+): ServedSubject {
+  const { directories: _, variables: __, ...rest } = subject;
+  return { ...rest, options: pickOptions(all, sharedOptions), simulations };
+}
+
+/** Returns a worker's options, with the shared options taken from `serve`. Throws UserError. */
+export function withShared(local: Options, given: Partial<Options>): Options {
+  const entries = sharedOptions.map((name) => {
+    const value = given[name];
+    if (typeof value === "string" && optionTable[name].parse(value) === undefined)
+      throw new UserError(`'${value}' is not a valid value for --${longName(name)}`);
+    return [name, value];
+  });
+  return { ...local, ...Object.fromEntries(entries) };
+}
+
+/**
+ * Throws a UserError that lists the differences if the worker's traits do not match those of
+ * `serve`.
+ */
+export function checkTraits(local: Traits, served: Traits): void {
+  const shown = (text: string | undefined) => (text === undefined ? "not given" : `'${text}'`);
+  const clauses = differingKeys(local, served).map(
+    (name) => `${name} is ${shown(local[name])} on the worker and ${shown(served[name])} for serve`,
+  );
+  if (clauses.length > 0) throw new UserError(clauses.join("; "));
+}
+
+/**
+ * Throws a UserError that lists the differing files if the worker's sources do not match those of
+ * `serve`.
+ */
+export function checkSources(local: Sources, served: Omit<Sources, "variables">): void {
+  const all = ({ files, tracked }: typeof served) => ({
+    ...files,
+    ...(local.tracked && served.tracked && tracked),
+  });
+  const [workerFiles, serveFiles] = [all(local), all(served)];
+  const paths = differingKeys(workerFiles, serveFiles).toSorted();
+  if (paths.length === 0) return;
+  const note = (path: string) =>
+    !workerFiles[path] ? " (not on the worker)" : !serveFiles[path] ? " (only on the worker)" : "";
+  throw new UserError(`the sources differ: ${fileList(paths.map((path) => path + note(path)))}`);
+}

@@ -1,0 +1,142 @@
+// Compares a run with the one in a log.
+import type { SimulationIdentity } from "@raft-stress/go";
+import { variableHashesOf } from "@raft-stress/go/variables";
+import { ownVersion } from "../../options/invocation.ts";
+import { isExternal } from "../../options/table.ts";
+import { isSameMessage } from "../../results/fingerprint/earlier-releases.ts";
+import { type LogHeader, type LogOrigin, outputHashOf } from "../../results/log-file.ts";
+import type { RunFinished, RunResult } from "../../results/run-result.ts";
+
+type TestedVersion = Omit<LogOrigin, "options">;
+
+export interface Comparison {
+  /** Whether the same events happened at the same times. The output may differ. */
+  readonly isSameRun: boolean;
+  readonly sentence: string;
+}
+
+/** `origin` describes the new run's code and simulation, and `overrides` its changed options. */
+export function compareWithLog(
+  header: LogHeader,
+  result: RunResult,
+  origin: TestedVersion,
+  overrides: readonly string[] = [],
+): Comparison {
+  const different = (sentence: string) => ({ isSameRun: false, sentence });
+  const summary = `trace hash ${result.traceHash}, ${result.events} events`;
+  if (isExternal(header.options) && header.options.clock === "real")
+    return different(
+      "An external command may behave differently each time; the log contains its command line",
+    );
+  if (header.options.clock === "real" || result.external !== undefined)
+    return different(
+      "A new run with the same seed: runs on the real clock cannot be repeated exactly",
+    );
+  const isSameFailure = hasSameFailure(header, result);
+  if (!header.traceHash || !result.traceHash)
+    return different(
+      `A new run with the same seed${isSameFailure ? " and the same failure" : ""}: runs that ` +
+        "are stopped or start other programs cannot be compared exactly",
+    );
+  if (header.outcome === "nondeterministic" && result.outcome === "nondeterministic")
+    return different(`Nondeterministic, as in the log: ${summary}`);
+
+  const hasSameVerdict = (header.cause === undefined) === (result.failure === undefined);
+  const outputHash = outputHashOf(result);
+  const hasOtherOutput = !!header.outputHash && !!outputHash && header.outputHash !== outputHash;
+  // A test without goroutines or timers has the same trace, whichever of its assertions fails.
+  const hasOtherFailure = hasOtherOutput && header.cause !== undefined && !isSameFailure;
+  if (header.traceHash === result.traceHash && hasSameVerdict && !hasOtherFailure) {
+    const output = hasOtherOutput ? ", with other output" : "";
+    return { isSameRun: true, sentence: `The same run as in the log${output}: ${summary}` };
+  }
+  const reasons = [...reasonsToDiffer(header, result, origin), ...overrides].join("; ");
+  if (isSameFailure)
+    return different(
+      `Not the same run as in the log, but the same failure${reasons && `: ${reasons}`}`,
+    );
+  const start = `Not the same run as in the log: ${reasons || summary}`;
+  if (header.cause === undefined) return different(start);
+  return different(
+    `${start}. The failure in the log did not occur in this run: ${header.cause}. This does not ` +
+      "show that it is fixed: run the test many times",
+  );
+}
+
+/** Returns what `replay LOG` prints above the table. */
+export function replayComment(
+  header: LogHeader,
+  { result, log }: RunFinished,
+  origin: LogOrigin,
+  overrides: readonly string[],
+): string {
+  const { sentence } = compareWithLog(header, result, origin, overrides);
+  return log === undefined ? sentence : `${sentence}\nThe output of this run is in ${log}`;
+}
+
+/** Line numbers are ignored, and an earlier version may have masked the message differently. */
+function hasSameFailure(header: LogHeader, result: RunResult): boolean {
+  return sameCauses(header, result).length > 0;
+}
+
+/** Returns the causes of a run that have the message of the log. */
+export function sameCauses({ cause }: LogHeader, { failure }: RunResult): readonly string[] {
+  if (cause === undefined || failure === undefined) return [];
+  return [failure, ...(failure.further ?? [])]
+    .map((each) => each.cause)
+    .filter((each) => isSameMessage(cause, each) || cause.startsWith(each));
+}
+
+/** Returns what is known to have changed since the log was written. */
+export function reasonsToDiffer(
+  header: LogHeader,
+  result: RunResult,
+  origin: TestedVersion,
+): readonly string[] {
+  const { sourceHash, options, version = ownVersion() } = header;
+  const hasNewVersion = !isExternal(options) && version !== ownVersion();
+  // Another version may bundle the same TypeScript differently.
+  const change = hasNewVersion ? "the code may have changed" : "the code has changed";
+  return [
+    ...(sourceHash && sourceHash !== (origin.sourceHash ?? origin.codeHash) ? [change] : []),
+    ...(hasNewVersion ? [`the log is from raft-stress ${version}`] : []),
+    ...simulationDifferences(header, result, origin.simulation),
+  ];
+}
+
+/**
+ * Returns the reasons why the seed in a Go log may now produce a different run of the same code.
+ */
+function simulationDifferences(
+  header: LogHeader,
+  run: RunResult,
+  now?: SimulationIdentity,
+): readonly string[] {
+  const { simulation: logged } = header;
+  if (now === undefined) return [];
+  if (logged === undefined) return ["the log is from an earlier release of raft-stress"];
+  if (logged.engine !== now.engine)
+    return [`the log was made with the ${logged.engine} engine, this run with ${now.engine}`];
+  const [toolchain] = logged.go.split(" ");
+  const advice = now.go.startsWith(`${toolchain} `) ? "" : ` (set GOTOOLCHAIN=${toolchain})`;
+  return [
+    logged.go !== now.go && `the log is from ${logged.go}, this run from ${now.go}${advice}`,
+    logged.version !== now.version &&
+      `the log is from version ${logged.version} of the simulation, this run from ${now.version}`,
+    ...changedVariables(header, run).map((name) =>
+      name === "*"
+        ? "the environment differs, and the test reads all of it"
+        : `the variable ${name} differs`,
+    ),
+  ].filter((each) => each !== false);
+}
+
+function changedVariables({ variableHashes: logged, seed }: LogHeader, result: RunResult) {
+  // This run may have ended before reading the logged variables, so fall back to their current
+  // values.
+  const now = { ...variableHashesOf(Object.keys(logged)), ...result.variableHashes };
+  const salted = variableHashesOf(Object.keys(logged), seed);
+  const isSame = (name: string) =>
+    name in logged && [now[name], salted[name]].includes(logged[name]);
+  return Object.keys({ ...logged, ...now }).filter((name) => !isSame(name));
+}

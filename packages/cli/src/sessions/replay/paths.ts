@@ -1,0 +1,84 @@
+// Finds the files that a log names. The log may be from another checkout or machine.
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { Project } from "../../results/fingerprint/project.ts";
+import type { LogHeader } from "../../results/log-file.ts";
+import { checkoutOf, isBelow, withParents } from "../../terminal/checkout.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+
+export interface LogPaths {
+  /** These return a path relative to the current directory. */
+  file(path: string): string;
+  goPackage(path: string): string;
+  /** The directory in which to run an external command. */
+  readonly workingDirectory: string;
+}
+
+/**
+ * A log that is stored in a copy of the project tests that copy, even if the original still
+ * exists. With `isKept`, every log tests the current checkout.
+ */
+export function logPaths(header: LogHeader, log: string | undefined, isKept = false): LogPaths {
+  const { directory, directoryInCheckout } = header;
+  const cwd = process.cwd();
+  const depth = directoryInCheckout === "." ? 0 : directoryInCheckout?.split("/").length;
+  const loggedRoot = resolve(directory, "../".repeat(depth ?? 0));
+  const [current, storedIn] = [checkoutOf(cwd), log && checkoutOf(dirname(log))];
+  const checkout = storedIn && (!current || isBelow(storedIn, current)) ? storedIn : current;
+  const aroundLog = log === undefined ? [] : withParents(dirname(log));
+  // Without Git, the project's root may be any directory above the log.
+  const roots = checkout ? [checkout] : [...(isKept ? [cwd] : []), ...aroundLog, cwd];
+  const prefersLocal = isKept || (log !== undefined && checkout === storedIn);
+
+  const find = (path: string, isValid: (candidate: string) => boolean) => {
+    const original = resolve(directory, path);
+    const isExact = depth !== undefined && checkout !== undefined;
+    const mapped = isBelow(original, loggedRoot)
+      ? roots.map((root) => join(root, relative(loggedRoot, original)))
+      : [];
+    if (prefersLocal && isExact && mapped.length > 0) return mapped[0]!;
+    // As a last resort, the leading directories are removed one by one.
+    const parts = original.split(/[\\/]/);
+    const suffixes = parts.map((_, start) => join(checkout ?? cwd, ...parts.slice(start)));
+    const local = [...(isExact || !checkout ? mapped : []), resolve(path), ...suffixes];
+    const isInPlace = checkout
+      ? isBelow(directory, checkout)
+      : isBelow(isKept ? cwd : (log ?? cwd), loggedRoot);
+    const hasMoved = prefersLocal && (isExact || !isInPlace);
+    return (hasMoved ? [...local, original] : [original, ...local]).find(isValid) ?? original;
+  };
+  const shown = (path: string) => relative(cwd, path) || ".";
+  // Any directory exists, so a command moves only if that is certain or cannot be avoided.
+  const mayMove = checkout !== undefined && depth !== undefined;
+  const stays = existsSync(directory) && !mayMove && (!isKept || isBelow(cwd, directory));
+  return {
+    file: (path) => shown(find(path, existsSync)),
+    goPackage: (path) => shown(find(path, hasGoFiles)),
+    workingDirectory: stays ? directory : mayMove ? find(".", existsSync) : cwd,
+  };
+}
+
+/**
+ * If the Go package of a log is gone, returns the only one in the project that has its test, or
+ * else the only such one with the same name. Throws UserError if there is none.
+ */
+export async function movedPackage({ options: { go }, test }: LogHeader, paths: LogPaths) {
+  if (go === undefined || hasGoFiles(paths.goPackage(go))) return undefined;
+  const { testsIn } = await import("../../subjects/go/go-select.ts");
+  const files = new Project(process.cwd()).files.filter((file) => file.endsWith("_test.go"));
+  const all = [...new Set(files.map(dirname))].filter((each) =>
+    testsIn(each).includes(test.split("/")[0]!),
+  );
+  const found = all.length > 1 ? all.filter((each) => basename(each) === basename(go)) : all;
+  if (found.length === 1) return `./${relative(".", found[0]!)}`;
+  throw new UserError(
+    `the log's package '${go}' does not exist, and ${all.length || "no"} others have ${test}: ` +
+      `pass --go DIR, or correct "go" in the log's 'external:' line`,
+    exitCodes.notLoaded,
+  );
+}
+
+function hasGoFiles(directory: string): boolean {
+  const isDirectory = existsSync(directory) && statSync(directory).isDirectory();
+  return isDirectory && readdirSync(directory).some((name) => name.endsWith(".go"));
+}

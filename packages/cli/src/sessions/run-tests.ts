@@ -1,0 +1,274 @@
+import { RunOrder } from "../jobs/order.ts";
+import { TimeShares } from "../jobs/time-shares.ts";
+import { isBareReplay } from "../options/settings.ts";
+import { isExternal } from "../options/table.ts";
+import { logWriter } from "../reports/log-writer.ts";
+import { longRunLimit } from "../reports/long-runs.ts";
+import { openReportFiles } from "../reports/report-files.ts";
+import { type Reporting, startReporting } from "../reports/reporting.ts";
+import { dropUnrecordedRuns } from "../reports/resumed-json.ts";
+import { RunRecorder } from "../reports/run-recorder.ts";
+import { warningLines } from "../reports/warnings.ts";
+import { KnownCauses } from "../results/accepted/known-causes.ts";
+import type { HistoryReport } from "../results/history/changes.ts";
+import { directoryNameFor, LogStore } from "../results/log-store.ts";
+import type { EndReason } from "../results/run-result.ts";
+import { hasFailed } from "../results/tally.ts";
+import {
+  exitStatus,
+  isIncomplete,
+  type UnmetRequirement,
+  unmetRequirements,
+} from "../running/conclusion.ts";
+import type { CurrentRun } from "../running/executor.ts";
+import { goalOf } from "../running/goal.ts";
+import type { Investigations } from "../running/reduction.ts";
+import type { OpenRequest, Session, SessionRequest } from "../running/request.ts";
+import { Runner } from "../running/runner.ts";
+import { interruptedRuns, watchSlowRuns, watchUnusualRuns } from "../running/slow-runs.ts";
+import type { Command, Suite } from "../running/suite.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { type InterruptWatcher, watchForInterrupts } from "../terminal/interrupt.ts";
+import { dryRun, openRequest, openSession } from "./open-session.ts";
+import { markOutdatedRuns, reportOtherSettings, watchCode } from "./tested-code/tested-code.ts";
+
+/**
+ * Runs the tests of a request and reports the results, stage by stage. Returns the exit status.
+ * Throws UserError.
+ */
+export async function runTests(request: SessionRequest, open = openSuite): Promise<number> {
+  const opened = await openRequest(request);
+  const interruption = watchForInterrupts();
+  const suite = await open(opened);
+  try {
+    const { first = new Set(), finished } = request;
+    const tests = (await suite.select()).toSorted(
+      (a, b) => Number(first.has(b.name)) - Number(first.has(a.name)),
+    );
+    const session = await openSession(suite.opened, tests, suite.subject);
+    const { options } = session;
+    if (options.dryRun) return dryRun(session);
+    const command = await startCommand(session, suite);
+    const code = await watchCode(session, suite);
+    markOutdatedRuns(command, code.atStart);
+    reportOtherSettings(command);
+    const record = new RunRecorder(command, code.atStart);
+    // Open these only now: if another command owns the directory, its files must not be truncated.
+    dropUnrecordedRuns(session);
+    const files = openReportFiles(options, session.output.printReport);
+    const reporting = startReporting(command, files, record, await obsoleteEntries(session));
+    const reason = await executeRuns(command, reporting, interruption);
+    session.acceptance?.mark(command.tally);
+    record.reason = reason;
+    const cancel = new AbortController();
+    interruption.onSignal(() => cancel.abort());
+    const isInterrupted = reason === "interrupted";
+    const { backend, tally } = command;
+    // This must come first, because an edit during the runs is an unmet requirement.
+    record.code = code.atEnd();
+    const unmet = unmetAfterRuns(command);
+    const { packageDirectory } = suite;
+    let explained: Investigations = new Map();
+    if (hasFailed(tally) && backend.reduce && !isInterrupted && !isBareReplay(options)) {
+      // The experiments may take minutes, during which the command may be killed.
+      record.write();
+      await reporting.writeDrafts(reason, { unmet, packageDirectory });
+      if (options.go !== undefined) await writeReport(command, explained);
+      const { explain } = await import("./explain.ts");
+      explained = await explain(command, cancel.signal, () => record.write());
+      // The experiments may have written files, too.
+      record.code = code.atEnd();
+    }
+    const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
+    // Shut down the threads while the files are being written.
+    const closed = backend.executor.close();
+    const historyReport = isInterrupted ? undefined : await recordHistory(command, unmet);
+    const report = await writeReport(command, explained);
+    const status = interruption.exitCode ?? exitStatus(tally, unmet, historyReport);
+    const ending = { explained, report, historyReport, unreachedCode, packageDirectory };
+    await reporting.finish(reason, { ...ending, unmet, status });
+    await closed;
+    const failed = session.tests.filter((_, i) => tally.tests[i]!.failed > 0);
+    finished?.({
+      failed: new Set(failed.map(({ name }) => name)),
+      seed: session.seed,
+      sources: suite.sources?.() ?? [],
+    });
+    return interruption.exitCode ?? status;
+  } finally {
+    await suite.close();
+    interruption.ignore();
+  }
+}
+
+/** Returns the accepted failures of deleted Go tests, if the command runs whole packages. */
+async function obsoleteEntries({ acceptance, options, request, tests }: Session) {
+  const selectsTests = options.testArgs || request.patterns.some((word) => !word.startsWith("."));
+  if (acceptance === undefined || options.go === undefined || selectsTests) return undefined;
+  const { entriesOfDeletedTests } = await import("../subjects/go/modules.ts");
+  return entriesOfDeletedTests(acceptance.entries, tests, request.directory);
+}
+
+function unmetAfterRuns({ session, goal, tally }: Command): readonly UnmetRequirement[] {
+  const { options, ranges } = session;
+  return unmetRequirements(tally, { ...options, evidence: goal.evidence, ranges });
+}
+
+/** Opens the suite that the options select. Throws UserError. */
+export async function openSuite(opened: OpenRequest): Promise<Suite> {
+  const { exec, go } = opened.options;
+  if (exec !== undefined)
+    return (await import("../subjects/exec/exec-command.ts")).openExec(opened, exec);
+  if (go !== undefined) return (await import("../subjects/go/go-suite.ts")).openGo(opened, go);
+  return (await import("../subjects/typescript/built-in-suite.ts")).openBuiltIn(opened);
+}
+
+async function startCommand(session: Session, suite: Suite): Promise<Command> {
+  const { options, tests, before } = session;
+  const goal = goalOf(options);
+  const order = new RunOrder({
+    tests: tests.length,
+    iterations: goal.iterations,
+    runs: tests.map(({ runs }) => runs),
+    sequential: options.sequential,
+    growth: options.growth,
+    before: before.before,
+    ranges: session.ranges,
+  });
+  const given = options.output ?? options.resume;
+  const logs = new LogStore(given ?? directoryNameFor(new Date()));
+  const backend = await suite.start(session, order, logs.directory);
+  if (given !== undefined || options.shard) logs.claim(given !== undefined);
+  const saveLog = logWriter(session, backend, logs);
+  const known = new KnownCauses(tests, session.acceptance, suite.codeOf);
+  return { session, goal, tally: before.tally, order, backend, logs, saveLog, known };
+}
+
+/** Executes the runs until all are done, a signal arrives or a limit is reached. */
+async function executeRuns(
+  command: Command,
+  reporting: Reporting,
+  interruption: InterruptWatcher,
+): Promise<EndReason> {
+  const { session, goal, tally, order, backend, logs, saveLog, known } = command;
+  const { options, output } = session;
+  const printed = new Set<string>();
+  const printWarnings = () => {
+    for (const fact of backend.executor.takeFacts?.() ?? []) tally.facts.add(fact);
+    for (const warning of warningLines(tally, "afterRuns")) {
+      if (!printed.has(warning)) output.notify(`raft-stress: ${warning}`);
+      printed.add(warning);
+    }
+  };
+  const onRound = () => {
+    reporting.onRound();
+    printWarnings();
+  };
+  const sharesTime = options.for !== undefined && isExternal(options) && !options.sequential;
+  const runner = new Runner({
+    ...session,
+    ...goal,
+    executor: backend.executor,
+    seedOf: backend.seedOf,
+    order: sharesTime
+      ? new TimeShares(order, options.for!, options.loop ? onRound : undefined)
+      : order,
+    failedBefore: tally.tests.map((test) => known.unacceptedBefore(test)),
+    isAccepted: (test, result) => known.isAccepted(test, result),
+    save(result, test) {
+      const mayNeedNoLog = result.outcome !== "pass" || result.reported !== undefined;
+      if (mayNeedNoLog && !known.needsLog(test, result, tally.tests[test]!, options))
+        return undefined;
+      const finishedBefore = tally.passed + tally.failed;
+      const path = saveLog(result, `${finishedBefore}`);
+      if (path !== undefined) backend.saved?.(result, logs.directory);
+      return path;
+    },
+    onRun(run) {
+      backend.onRun?.(run.result);
+      reporting.onRun(run);
+    },
+    onRound,
+  });
+  let located: Promise<readonly CurrentRun[]> | undefined;
+  interruption.onSignal(() => {
+    const { executor } = backend;
+    // Omit the process id and log path, because an external run's process and log are gone by the
+    // time this is printed.
+    const runs = executor.currentRuns().map(({ job, runMs }) => ({ job, runMs }));
+    const hasLong = interruptedRuns(runs).length > 0;
+    located ??= (hasLong && executor.stopAndLocate?.()) || Promise.resolve(runs);
+    runner.interrupt();
+  });
+  const slowMs = options.slow ?? (options.keepHung ? goal.timeoutMs : undefined);
+  const notify = options.quiet ? () => {} : output.notify;
+  const slowRunTimer =
+    slowMs === undefined
+      ? watchUnusualRuns(backend.executor, (test) => longRunLimit(tally, test), notify)
+      : watchSlowRuns(backend.executor, slowMs, output.notify);
+  const reason = await runner
+    .run()
+    .catch((error: unknown) => reportPartialResults(error, command))
+    .finally(() => {
+      clearInterval(slowRunTimer);
+      reporting.stopProgress();
+    });
+  for (const line of interruptedRuns((await located) ?? [])) output.notify(line);
+  printWarnings();
+  return reason;
+}
+
+/**
+ * Turns an error that stops the runs into a warning, so that the finished runs are still reported.
+ */
+async function reportPartialResults(
+  error: unknown,
+  { session, tally, backend }: Command,
+): Promise<EndReason> {
+  if (!(error instanceof UserError) || tally.passed + tally.failed === tally.before) throw error;
+  session.warn(`${error.message}; these are the results of the finished runs`, "omission");
+  // Close the executor first: writing the reports may need the file descriptors that its runs hold.
+  await backend.executor.close();
+  return "interrupted";
+}
+
+/** Adds the results to the file of --history. Returns undefined without --history. */
+async function recordHistory(
+  { session, tally, backend }: Command,
+  unmet: readonly UnmetRequirement[],
+): Promise<HistoryReport | undefined> {
+  const { options, testedAs, commit, seed } = session;
+  if (options.history === undefined) return undefined;
+  const history = await import("../results/history/changes.ts");
+  const { codeHash: code } = backend.origin;
+  const { raceOf } = await import("../results/history/file.ts");
+  const tested = { subject: testedAs, race: raceOf(options), commit, code, seed };
+  return history.recordNightlyRun(options.history, tested, tally, isIncomplete(unmet));
+}
+
+/** Returns the path of the report; undefined if there is none. */
+async function writeReport(
+  { session, tally, backend, logs }: Command,
+  investigations: Investigations,
+): Promise<string | undefined> {
+  if (!hasFailed(tally) || !session.options.report || !logs.isCreated) return undefined;
+  const { writeReportFile } = await import("../reports/html.ts");
+  return writeReportFile({
+    session,
+    tally,
+    investigations,
+    directory: logs.directory,
+    replayCommand: backend.replayCommand,
+    history: await failureRates(session),
+  });
+}
+
+/** Reads the failure rates over commits from --history, for the tests that have failed. */
+async function failureRates({ options, testedAs }: Session) {
+  if (options.history === undefined) return undefined;
+  const { isComparable, raceOf, readHistory } = await import("../results/history/file.ts");
+  const { ratesOf } = await import("../results/history/rates.ts");
+  const tested = { subject: testedAs, race: raceOf(options) };
+  const [series] = ratesOf(readHistory(options.history).filter((it) => isComparable(it, tested)));
+  return series?.tests.filter(({ commits }) => commits.some(({ failed }) => failed > 0));
+}

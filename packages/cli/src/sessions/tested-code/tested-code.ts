@@ -1,0 +1,83 @@
+// Detects that the code has changed since the runs that --resume continues.
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { describeOption } from "../../options/invocation.ts";
+import { differingOptions, namesWithRole, scopes } from "../../options/scopes.ts";
+import { isExternal } from "../../options/table.ts";
+import { Facts } from "../../results/facts.ts";
+import { changedFiles, differ, fileList, type TestedCode } from "../../results/tested-files.ts";
+import type { Session } from "../../running/request.ts";
+import type { Command, Suite } from "../../running/suite.ts";
+
+interface WatchedCode {
+  readonly atStart: TestedCode;
+  /** Like `atStart`, but includes the files that the tests have written. */
+  atEnd(): TestedCode;
+}
+
+export async function watchCode(session: Session, suite: Suite): Promise<WatchedCode> {
+  const { shard, output, resume } = session.options;
+  const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
+  if (!(shard ?? resume) || !isExternal(session.options))
+    return { atStart: { sources }, atEnd: () => ({ sources }) };
+  const { watchFiles } = await import("./watched-files.ts");
+  const { atStart, atEnd } = await watchFiles(session);
+  return { atStart: { sources, tested: atStart }, atEnd: () => ({ sources, tested: atEnd() }) };
+}
+
+function hashOfFiles(files: readonly string[]): string {
+  const hashOf = (content: string | Buffer) => createHash("sha256").update(content).digest("hex");
+  const hashes = files.filter(existsSync).map((file) => hashOf(readFileSync(file)));
+  return hashOf(hashes.sort().join()).slice(0, 16);
+}
+
+/** Warns if the earlier runs had other settings than those that --resume adds. */
+export function reportOtherSettings({ session, backend, tally }: Command): void {
+  const [earlier, now] = [session.before.options, backend.origin.options];
+  if (earlier === undefined || tally.before === 0) return;
+  for (const name of differingOptions(earlier, now, namesWithRole(["run"]))) {
+    const text =
+      `--resume: the earlier runs had ${describeOption(earlier, name)}, and still count, but ` +
+      `the later ones have ${describeOption(now, name)}`;
+    const qualifies = scopes[name].isCheck ? "checksOff" : "warnings";
+    tally.facts.add({ kind: "warning", qualifies, text });
+  }
+}
+
+/**
+ * If the code has changed, marks all earlier runs as outdated, including those of tests that are
+ * not selected now.
+ */
+export function markOutdatedRuns({ session, backend, tally }: Command, now: TestedCode): void {
+  const { before, options } = session;
+  const mayDiffer = !before.tested && differ(before.codeHash, backend.origin.codeHash);
+  const lacksFileList = now.tested !== undefined && !before.tested && tally.before > 0;
+  // The hash of the compiled code also changes between releases, so do not trust it for results
+  // from 1.1, which have no `sources`.
+  const isRecompiled = lacksFileList && mayDiffer && before.sources !== undefined;
+  // Even if an edit during the earlier runs was reverted, some of those runs tested the edited
+  // code.
+  const edited = tally.facts.of("edited").map(({ text }) => text);
+  const changed = [...new Set([...changedFiles(before.tested, now.tested), ...edited])];
+  if (changed.length > 0 || differ(before.sources, now.sources) || isRecompiled) {
+    const known = new Facts([...tally.facts, ...before.factsOfOthers]);
+    const selected = tally.tests.map(({ test: { name }, total }) => ({ name, total }));
+    for (const { name, total } of [...selected, ...before.others]) {
+      const runs = total - known.outdatedRuns(name);
+      if (runs > 0) tally.facts.add({ kind: "outdated", test: name, text: "", runs });
+    }
+    for (const name of edited) tally.facts.remove("edited", undefined, name);
+  }
+  if (mayDiffer || tally.facts.of("outdated").length > 0) {
+    const files = changed.length > 0 ? `: ${fileList(changed)}` : "";
+    session.warn(
+      "--resume: the code has changed since the earlier runs, which stay in the table but do " +
+        `not count for --until or --require${files}`,
+    );
+  } else if (lacksFileList) {
+    const text =
+      `--resume: '${options.resume}' does not record which files its first runs tested, so ` +
+      "those runs count even after an edit; pass --resume to the first command as well";
+    tally.facts.add({ kind: "warning", text });
+  }
+}

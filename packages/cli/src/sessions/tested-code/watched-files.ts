@@ -1,0 +1,88 @@
+// Lists the files that a command tests, at its start and at its end. A test may rewrite a file
+// that Git tracks, such as a report. That must not look like an edit to --resume and `merge`.
+import { relative, resolve, sep } from "node:path";
+import {
+  changedFiles,
+  fileList,
+  filterHashes,
+  type Hashes,
+  type TestedFiles,
+} from "../../results/tested-files.ts";
+import type { Session } from "../../running/request.ts";
+import { watchEdits } from "./edits.ts";
+import { currentHashes, hashesOf, isCode, moduleFiles, programsOf } from "./sources.ts";
+import { subjectOf } from "./subject.ts";
+
+export async function watchFiles(session: Session) {
+  const { request, options, before } = session;
+  const { exec, history, json, junit, summary, output, resume } = options;
+  const startMs = Date.now();
+  const subject = await subjectOf(request);
+  const root = subject.directories[0]!;
+  const outputPaths = [
+    history,
+    session.acceptance?.file,
+    json,
+    junit,
+    summary,
+    output,
+    resume,
+  ].flatMap((path) => (path ? `${relative(root, resolve(path)).replaceAll(sep, "/")}/` : []));
+  const withoutOutputs = (hashes: Hashes) =>
+    filterHashes(hashes, (name) => !outputPaths.some((each) => `${name}/`.startsWith(each)));
+  const programsNow = () => (exec === undefined ? {} : programsOf(exec, root));
+  const atStart: TestedFiles = {
+    files: withoutOutputs({ ...subject.files, ...subject.tracked }),
+    programs: programsNow(),
+    written: before.tested?.written ?? {},
+  };
+  if (exec !== undefined && before.tested && !subject.tracked)
+    session.warn("--resume: without a Git repository, only the command's own files are compared");
+
+  const { files, programs } = atStart;
+  const edits = watchEdits(root, { ...programs, ...files }, startMs);
+  const atEnd = (): TestedFiles => {
+    const others = hashesOf(root, exec === undefined ? moduleFiles(root) : []);
+    const now = withoutOutputs({ ...others, ...currentHashes(root, files, startMs) });
+    const end = { files: now, programs: programsNow(), written: {} };
+    return classifyChanges(session, root, atStart, end, edits.stop());
+  };
+  return { atStart, atEnd };
+}
+
+/** Code that changed during the runs was edited by the user, so it keeps its original hash. */
+function classifyChanges(
+  session: Session,
+  root: string,
+  start: TestedFiles,
+  end: TestedFiles,
+  seen: ReadonlySet<string>,
+) {
+  const changed = changedFiles({ ...start, written: {} }, end);
+  const edited = new Set([...seen, ...changed.filter((name) => isCode(resolve(root, name)))]);
+  const outputs = changed.filter((name) => !edited.has(name));
+  const isKnown = (name: string) => name in start.files || name in start.programs;
+  for (const text of [...edited].filter(isKnown)) session.facts.add({ kind: "edited", text });
+  const report = (sentence: string, names: readonly string[]) => {
+    const known = names.filter(isKnown);
+    if (known.length === 0) return;
+    const text = `${sentence}: ${fileList(known)}`;
+    session.warn(text);
+    // Recorded as a fact of the runs, so that each command that resumes them prints it again.
+    session.facts.add({ kind: "warning", text });
+  };
+  report("edited during the runs, which may have tested both versions", [...edited]);
+  report("changed during the runs, and treated as test output", outputs);
+  const withoutEdits = (kind: "files" | "programs") => ({
+    ...filterHashes(end[kind], (name) => !edited.has(name)),
+    ...filterHashes(start[kind], (name) => edited.has(name)),
+  });
+  const written = Object.fromEntries(
+    outputs.map((name) => [name, start.files[name] ?? start.programs[name] ?? ""]),
+  );
+  return {
+    files: withoutEdits("files"),
+    programs: withoutEdits("programs"),
+    written: { ...written, ...start.written },
+  };
+}

@@ -1,0 +1,145 @@
+import { accessSync, constants, lstatSync, statSync } from "node:fs";
+import { basename, delimiter, join, resolve } from "node:path";
+import { setCheckouts } from "@raft-stress/harness/failure";
+import { runTimeoutMs } from "../../options/settings.ts";
+import { shQuote } from "../../options/shell.ts";
+import type { Options } from "../../options/table.ts";
+import { failingCode } from "../../results/fingerprint/anchor.ts";
+import { Project } from "../../results/fingerprint/project.ts";
+import { reportName } from "../../results/relocate.ts";
+import type { OpenRequest } from "../../running/request.ts";
+import { Scratch } from "../../running/run-directory.ts";
+import type { Suite } from "../../running/suite.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { judgePass, judgeProcess } from "../process/outcome.ts";
+import { prepareProcesses, processSuite } from "../process/process-suite.ts";
+import {
+  type ExternalJob,
+  namedTest,
+  type ProcessSpec,
+  type ProcessTarget,
+} from "../process/target.ts";
+import { findOnPath } from "../process/timing.ts";
+import { fillIn, type Placeholders, splitWords } from "./command-line.ts";
+import { judgeRun } from "./judge-run.ts";
+import { junitReader } from "./runners/junit-xml.ts";
+import { pytestVariables, vitestArguments } from "./runners/name-tests.ts";
+
+/** Prepares the command of `--exec`. Throws UserError if it cannot be started. */
+export async function openExec(opened: OpenRequest, command: string): Promise<Suite> {
+  await prepareProcesses(opened);
+  const { options, request } = opened;
+  const { shell } = options;
+  if (shell && process.platform === "win32")
+    throw new UserError(
+      `--shell needs /bin/sh, which Windows does not have: write --exec "cmd /c 'COMMANDS'"`,
+    );
+  const words = shell ? [] : splitWords(command);
+  const check = process.platform === "win32" ? checkWindowsProgram : checkProgram;
+  const mayBeUnbuilt = options.dryRun && request.skipsBefore;
+  if (!shell && !/\{\w/.test(words[0]!) && !mayBeUnbuilt) check(words[0]!, request.directory);
+  const project = new Project(request.directory);
+  setCheckouts([project.root]);
+  const target = await execTarget(command, words, project, options);
+  // The patterns are the names of the rows in the table.
+  const names = request.patterns.length > 0 ? request.patterns : [rowName(command, words[0])];
+  const tests = [...new Set(names)].map((name) => namedTest("exec", name));
+  return {
+    ...processSuite(opened, target, new Scratch(), async () => tests),
+    // Failure locations from the test report are relative to the project root.
+    codeOf: (test, location) =>
+      failingCode(location, (name) =>
+        project.find(test.command === undefined ? name : join(project.root, name)),
+      ),
+  };
+}
+
+/** `words` is the command split into arguments; empty if it runs through /bin/sh. */
+async function execTarget(
+  command: string,
+  words: readonly string[],
+  project: Project,
+  options: Options,
+): Promise<ProcessTarget> {
+  const [timeoutMs, { failOnFlaky }] = [runTimeoutMs(options), options];
+  const { directory } = project;
+  const readJunit = command.includes("{junit}") ? await junitReader() : undefined;
+  const added = vitestArguments(words, directory);
+  const variables = pytestVariables(command);
+  const shell = words.length === 0;
+  const launch = (job: ExternalJob, keepDirectory?: string): ProcessSpec => {
+    const { test, seed, iteration, worker, artifacts } = job;
+    const values: Placeholders = {
+      test,
+      seed,
+      // Limited to 31 bits, because some programs parse the seed as a signed 32-bit integer.
+      "seed:int": String(BigInt(`0x${seed}`) & 0x7fff_ffffn),
+      iter: String(iteration),
+      worker: String(worker),
+      junit: join(keepDirectory ?? artifacts, reportName),
+    };
+    const [file, ...args] = shell
+      ? ["/bin/sh", "-c", fillIn(command, values, shQuote)]
+      : words.map((word) => fillIn(word, values));
+    return { file: file!, args: [...args, ...added], directory, variables };
+  };
+  return {
+    subject: `--exec ${command}`,
+    timeoutMs,
+    launch,
+    judge({ test, artifacts }, ending, log, limits) {
+      const whole = judgeProcess(ending, log, limits, { test, timeoutMs }, judgePass);
+      const junit = readJunit?.(join(artifacts, reportName));
+      return judgeRun({ ...ending, whole, output: log.whole(), junit, failOnFlaky }, project);
+    },
+  };
+}
+
+/** Returns the default name for the command's table row, which is the name of the program. */
+function rowName(command: string, program: string | undefined): string {
+  const name = basename(program ?? /\S+/.exec(command)?.[0] ?? "command");
+  return name.replace(/[^\w.-]/g, "_") || "command";
+}
+
+/** Throws UserError if the program does not exist or is not executable. */
+function checkProgram(program: string, directory: string): void {
+  const path = program.includes("/") ? resolve(directory, program) : findOnPath(program);
+  if (path === undefined) throw cannotStart(`there is no program '${program}' on the PATH`);
+  try {
+    if (statSync(path).isDirectory()) throw cannotStart(`'${program}' is a directory`);
+    accessSync(path, constants.X_OK);
+  } catch (error) {
+    if (error instanceof UserError) throw error;
+    const code = (error as NodeJS.ErrnoException).code;
+    throw cannotStart(
+      code === "EACCES"
+        ? `'${program}' is not executable`
+        : `the program '${program}' does not exist`,
+    );
+  }
+}
+
+/** Windows would pass an unknown name to cmd, whose error looks like a failed test. */
+function checkWindowsProgram(program: string, directory: string): void {
+  if (/[\\/]/.test(program)) return;
+  const { PATH = "", PATHEXT = ".COM;.EXE;.BAT;.CMD" } = process.env;
+  const names = ["", ...PATHEXT.split(";")].map((extension) => program + extension);
+  const directories = [directory, ...PATH.replaceAll('"', "").split(delimiter)];
+  if (!directories.some((each) => names.some((name) => hasEntry(join(each, name)))))
+    throw cannotStart(
+      `there is no program '${program}' on the PATH; a command of cmd needs cmd /c`,
+    );
+}
+
+/** Uses lstat, because the aliases of Microsoft Store apps are links that Node cannot follow. */
+function hasEntry(path: string): boolean {
+  try {
+    return !lstatSync(path).isDirectory();
+  } catch {
+    return false;
+  }
+}
+
+function cannotStart(why: string): UserError {
+  return new UserError(`--exec: ${why}`, exitCodes.notLoaded);
+}

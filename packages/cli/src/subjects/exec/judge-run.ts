@@ -1,0 +1,223 @@
+// Judges a run by combining the command's exit status with its test runner's report.
+import {
+  causeOf,
+  foundBy,
+  isRunnerSummary,
+  lastError,
+  lastErrorLine,
+  prefixed,
+  type RunFailure,
+  unspecificCause,
+  type Verdict,
+  verdict,
+} from "@raft-stress/harness/failure";
+import { plainText } from "@raft-stress/harness/results";
+import { unusableReport } from "../../results/cause-count.ts";
+import { exitStatusSuffix } from "../../results/fingerprint/message.ts";
+import type { Project } from "../../results/fingerprint/project.ts";
+import type { CaseResult } from "../../results/run-result.ts";
+import type { ProcessExit } from "../process/outcome.ts";
+import type { Judgement } from "../process/target.ts";
+import { printedReport, writtenReport } from "./run-report.ts";
+import {
+  failuresWithStacks,
+  joinFailures,
+  locatedFailures,
+  narrowFailures,
+} from "./runners/failures.ts";
+import { goFailure, goTestExit } from "./runners/go-output.ts";
+import type { TestCase } from "./runners/junit-xml.ts";
+import { withPythonStack } from "./runners/python-hang.ts";
+import type { RunnerReport } from "./runners/report.ts";
+import { readRunnerNotes } from "./runners/runner-notes.ts";
+import { replacing, withContinuation, withWholeMessage } from "./runners/unknown-format.ts";
+
+interface EndedRun extends Pick<ProcessExit, "exitCode" | "timedOut"> {
+  /** The verdict for the process as a whole. */
+  readonly whole: Verdict;
+  readonly output: string;
+  /** See `JunitReader`. Undefined if the command has no `{junit}`. */
+  readonly junit?: readonly TestCase[] | string | undefined;
+  /** Whether a test that passes only on a retry counts as failed. */
+  readonly failOnFlaky?: boolean;
+}
+
+export function judgeRun(run: EndedRun, project: Project): Judgement {
+  const { junit, output, exitCode } = run;
+  const whole = withDetails(run, project);
+  if (typeof junit === "string") {
+    const { crash } = readRunnerNotes(plainText(output));
+    return withoutReport(crash && whole.failure ? { ...whole, failure: crash } : whole, junit);
+  }
+  const report = junit
+    ? writtenReport(junit, output, exitCode === 0, project)
+    : printedReport(output, project);
+  if (report === undefined) return withoutCases(run, whole, project);
+  const judged = judgeReport(run, whole, report);
+  return run.failOnFlaky ? withFlakyFailed(judged, report) : withUnnamedRetries(judged, report);
+}
+
+function judgeReport(run: EndedRun, whole: Judgement, report: RunnerReport): Judgement {
+  const { cases, hasUnnamed = false, crash } = report;
+  const failed = cases.find(({ failure }) => failure !== undefined);
+  const reported = { cases, hasUnnamed, explainsFailure: false };
+  if (whole.outcome === "pass" && !run.junit)
+    return failed ? { ...whole, facts: [ignoredFailure(failed)] } : { ...whole, reported };
+  if (whole.outcome === "pass" && !failed && !crash) {
+    if (cases.length === 0) return withoutReport(whole, "it has no test");
+    return { ...whole, reported, isSkipped: cases.every(({ isSkipped }) => isSkipped) };
+  }
+  const outside = failureOutsideTests(run, whole, report);
+  const commandFailure =
+    crash && outside && !run.timedOut ? narrowFailures(outside, [crash])[0] : (outside ?? crash);
+  // Without a location, the verdict contains only the runner's summary.
+  const isLocated = whole.failure?.id?.location !== undefined;
+  return {
+    outcome: whole.outcome === "pass" ? "fail" : whole.outcome,
+    failure: commandFailure ?? (isLocated ? run.whole.failure! : failed!.failure!),
+    reported: { ...reported, explainsFailure: commandFailure === undefined },
+    ...(report.mayOmitFailures && { facts: [unknownRunner] }),
+    ...(report.hasStopped && {
+      lostChecks: ["any tests after the failure that stopped the runner"],
+    }),
+  };
+}
+
+/** Treats flaky tests as failed, using the failures of their earlier attempts. */
+function withFlakyFailed(judged: Judgement, { unnamedRetries = 0 }: RunnerReport): Judgement {
+  const { reported } = judged;
+  if (reported === undefined) return judged;
+  const cases = reported.cases.map(({ retried, ...each }) =>
+    retried ? { ...each, failure: retried } : each,
+  );
+  if (judged.outcome !== "pass") return { ...judged, reported: { ...reported, cases } };
+  const failure = cases.find((each) => each.failure !== undefined)?.failure;
+  if (failure !== undefined)
+    return { outcome: "fail", failure, reported: { ...reported, cases, explainsFailure: true } };
+  if (unnamedRetries === 0) return judged;
+  return { ...verdict("failed", unspecificCause(unnamedRetriesText)), reported };
+}
+
+const unnamedRetriesText = "the runner retried tests without naming them: use its verbose output";
+
+function withUnnamedRetries(judged: Judgement, { unnamedRetries = 0 }: RunnerReport): Judgement {
+  if (unnamedRetries === 0) return judged;
+  return {
+    ...judged,
+    facts: [
+      ...(judged.facts ?? []),
+      { kind: "warning", qualifies: "flakyTests", text: unnamedRetriesText },
+    ],
+  };
+}
+
+const unknownRunner = { kind: "unknownRunner", text: "" } as const;
+
+function withoutCases(run: EndedRun, whole: Judgement, project: Project): Judgement {
+  const judged = withBetterCause(run, whole, project);
+  const { failure } = judged;
+  if (failure?.exitStatus === undefined) return judged;
+  const [output, exitStatus] = [plainText(run.output), failure.exitStatus];
+  if (output.split("\n").some((line) => isRunnerSummary(line.trim()))) {
+    const all = failuresWithStacks(output, project).map((each) =>
+      replacing(failure, withStatus(each, exitStatus)),
+    );
+    return { ...judged, failure: joinFailures(all) ?? failure, facts: [unknownRunner] };
+  }
+  const line = lastErrorLine(output);
+  const isGuessed = !failure.id?.location && line && causeOf(line).cause === failure.id?.message;
+  const longer = isGuessed ? withWholeMessage(failure, withContinuation(output, line)) : failure;
+  return longer.cause === failure.cause
+    ? judged
+    : { ...judged, failure: withStatus(longer, exitStatus) };
+}
+
+/**
+ * For a command without per-test results, replaces the guessed cause if the output has a better
+ * one.
+ */
+function withBetterCause(run: EndedRun, whole: Judgement, project: Project): Judgement {
+  const { failure } = whole;
+  if (failure?.exitStatus === undefined) return whole;
+  const output = plainText(run.output);
+  const location = failure.id?.location;
+  const better = location
+    ? goFailure(output, project)
+    : (locatedFailures(output, project)[0] ?? goTestExit(output));
+  if (better === undefined || (location && better.id.location === location)) return whole;
+  return {
+    ...whole,
+    failure: narrowFailures(failure, [withStatus(better, failure.exitStatus)])[0]!,
+  };
+}
+
+/** The exit statuses with which vitest and pytest, make, and Cargo report failed tests. */
+const statusesOfFailedTests = [1, 2, 101];
+/**
+ * Exit statuses of 124 and above come from `timeout`, a shell or a signal, not from the test
+ * runner.
+ */
+const firstAbnormalStatus = 124;
+
+/**
+ * Returns a failure that the failed tests do not explain, so that accepting them cannot hide it.
+ */
+function failureOutsideTests(run: EndedRun, whole: Judgement, report: RunnerReport) {
+  const { exitCode, timedOut, junit, output } = run;
+  if (timedOut || exitCode === undefined) return whole.failure;
+  const error = joinFailures(report.errors ?? []);
+  if (error !== undefined) return withStatus(error, exitCode);
+  if (report.cases.every(({ failure }) => failure === undefined)) return whole.failure;
+  const isNormalStatus = junit
+    ? exitCode < firstAbnormalStatus
+    : statusesOfFailedTests.includes(exitCode);
+  if (isNormalStatus && report.isComplete) return undefined;
+  const last = lastError(plainText(output)) ?? unspecificCause("no output");
+  const found = prefixed("the command also failed outside its reported tests", last);
+  return withStatus({ kind: "failed", ...found }, exitCode);
+}
+
+function withDetails({ whole, exitCode, timedOut, output }: EndedRun, project: Project): Judgement {
+  const { failure } = whole;
+  if (failure === undefined) return whole;
+  if (timedOut) return { ...whole, failure: withPythonStack(failure, output, project) };
+  if (exitCode === undefined || failure.exitStatus === undefined) return whole;
+  return { ...whole, failure: withStatus(failure, exitCode) };
+}
+
+/**
+ * Adds the exit status, because a crash after the usual error message is a different failure.
+ * Status 1 is omitted from the cause.
+ */
+function withStatus(failure: RunFailure, exitCode: number): RunFailure {
+  const suffix = ` (exit status ${exitCode})`;
+  const reason = failure.reason.replace(exitStatusSuffix, "") + suffix;
+  const cause = exitCode === 1 ? failure.cause : failure.cause + suffix;
+  return { ...failure, reason, cause, exitStatus: exitCode };
+}
+
+function withoutReport({ outcome, failure }: Judgement, why: string): Judgement {
+  const found = foundBy(unusableReport.check, unusableReport.cause, causeOf(why));
+  if (failure === undefined) return verdict("failed", found);
+  const cause = `${found.cause}; ${failure.cause}`;
+  // After a timeout, put the timeout first: the unfinished report is only a consequence of it.
+  const reasons = [found.reason, failure.reason];
+  const reason = (outcome === "timeout" ? reasons.toReversed() : reasons).join("; ");
+  return { outcome, failure: { ...failure, id: found.id, cause, reason } };
+}
+
+/**
+ * Returns the warning for a test that failed although the command exited with status 0. A script
+ * may expect or retry a failure, so without a report the exit status determines the verdict.
+ */
+function ignoredFailure({ name }: CaseResult) {
+  const text =
+    `the command exited with status 0, so the run counts as passed, but its output says that ` +
+    `${name} failed. A pipe can hide the status of a test runner; with {junit}, such a run fails`;
+  return {
+    kind: "warning",
+    qualifies: "uncertainAcceptance",
+    key: "ignored failure",
+    text,
+  } as const;
+}

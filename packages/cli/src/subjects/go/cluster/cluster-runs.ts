@@ -1,0 +1,145 @@
+import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
+import {
+  type ClusterFile,
+  isTrialPlan,
+  primaryVerbsOf,
+  type System,
+} from "@raft-stress/go/cluster";
+import { LogComparison } from "@raft-stress/go/cluster-verdict";
+import { invariantKeys } from "@raft-stress/harness/results";
+import type { TestInfo } from "../../../jobs/select.ts";
+import type { Options } from "../../../options/table.ts";
+import type { QualificationKind } from "../../../results/qualification.ts";
+import type { RunResult } from "../../../results/run-result.ts";
+import type { Scratch } from "../../../running/run-directory.ts";
+import { coveredFacts, faultFacts } from "./covered-facts.ts";
+import {
+  checkClusterPlan,
+  checkWorkloads,
+  chosenWorkloads,
+  runnableClusterTests,
+} from "./select-cluster.ts";
+import { type ClusterTrial, refuseRealTime, restartWarning, runClusterTrial } from "./trial.ts";
+import type { SaveTrial } from "./trial-log.ts";
+
+/** State that all runs of real servers share: the fault-free trial and the log comparison. */
+export class ClusterRuns {
+  readonly #file: ClusterFile;
+  readonly #runner: GoRunner;
+  readonly #checksInvariants: boolean;
+  readonly #runTrial: (test: string) => Promise<ClusterTrial>;
+  #trial: ClusterTrial | undefined;
+  readonly #logComparison = new LogComparison();
+
+  constructor(
+    file: ClusterFile,
+    runner: GoRunner,
+    scratch: Scratch,
+    options: Options,
+    save: SaveTrial,
+  ) {
+    this.#file = file;
+    this.#runner = runner;
+    this.#checksInvariants = (options.skipInvariants?.length ?? 0) < invariantKeys.length;
+    this.#runTrial = async (test) => {
+      const chosen = chosenWorkloads(options);
+      const trial = await runClusterTrial(file, runner, scratch, { test, workloads: chosen }, save);
+      if (options.workloads !== undefined) checkWorkloads(options.workloads, file, trial.system);
+      const workloads = trial.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
+      const system = { ...trial.system, workloads: workloads ?? [] };
+      runner.learn({ ...trial, system });
+      if (options.plan !== undefined) return trial;
+      const warning = await restartWarning(runner, scratch, { ...system, test }, save);
+      if (warning === undefined) return trial;
+      runner.learn({ ...trial, system: { ...system, failsRestart: true } });
+      return { ...trial, warnings: [...trial.warnings, { text: warning, kind: "checksOff" }] };
+    };
+  }
+
+  has(test: string): boolean {
+    return this.#file.tests.includes(test);
+  }
+
+  /** Must be called before a run. Throws UserError if the cluster does not work. */
+  async prepare(test: string): Promise<System> {
+    this.#trial ??= await this.#runTrial(test);
+    return this.#trial.system;
+  }
+
+  /** Returns the selected tests that can run. `plan` is the value of --plan. Throws UserError. */
+  async runnableTests(
+    selected: readonly TestInfo[],
+    plan: string | undefined,
+    notify: (line: string, kind: QualificationKind) => void,
+    advise: (line: string) => void,
+  ) {
+    if (isTrialPlan(plan)) return selected;
+    const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
+    for (const { text, kind } of this.#trial!.warnings) {
+      if (kind === undefined) advise(text);
+      else notify(text, kind);
+    }
+    if (plan !== undefined) checkClusterPlan(plan, system);
+    return runnableClusterTests(this.#file, system, selected, (line) =>
+      notify(line, "unsupportedTests"),
+    );
+  }
+
+  /**
+   * Adds warnings, and either the coverage of a passing run or the log lines that distinguish a
+   * failing one. The verdict stays the same. Throws UserError if the run needs real time.
+   */
+  withFindings(result: RunResult, run: GoRun, variation: Variation): RunResult {
+    const { plan = "", stopsLivelockEarly, skipsFinalChecks } = variation;
+    const [record, { failure }] = [run.cluster, result];
+    if (record === undefined) return result;
+    refuseRealTime(this.#file, run);
+    // A generated plan is unique to its seed.
+    const sharedPlan = plan === this.#runner.planOf(result.job) ? undefined : plan;
+    if (run.stopped === undefined && !(failure ? stopsLivelockEarly : skipsFinalChecks))
+      this.#logComparison.add(record, sharedPlan, failure?.cause, result.job.seed);
+    const facts = [...(result.facts ?? [])];
+    const kept = record.losses.find(({ text }) => text.startsWith("kept"))?.text;
+    if (kept)
+      facts.push({
+        kind: "warning",
+        qualifies: "limits",
+        key: "kept",
+        needsReplay: true,
+        text: `the simulated power loss kept unsynced data that a real one could lose: ${kept}`,
+      });
+    if (record.unstopped)
+      facts.push({
+        kind: "warning",
+        needsReplay: true,
+        text:
+          "a server did not exit in time after SIGTERM, and was killed; if it should exit, run " +
+          "TestClusterLivenessStops to see where it is blocked",
+      });
+    // The summary counts the progress steps of generated plans, some of which never apply.
+    if (record.uncheckedProgress && sharedPlan !== undefined)
+      facts.push({
+        kind: "warning",
+        qualifies: "noEffect",
+        text: "a progress step checked nothing, because no majority was healthy",
+      });
+    if (failure === undefined)
+      return {
+        ...result,
+        facts: [
+          ...facts,
+          ...coveredFacts(run, this.#runner.binaries, this.#checksInvariants),
+          ...faultFacts(
+            run,
+            sharedPlan === undefined ? primaryVerbsOf(result.job.test) : undefined,
+          ),
+        ],
+      };
+    const comparisonNotes = this.#logComparison.sentences(record, plan, failure.cause);
+    return {
+      ...result,
+      facts,
+      failure: { ...failure, notes: [...(failure.notes ?? []), ...comparisonNotes] },
+    };
+  }
+}

@@ -1,0 +1,25 @@
+// Saves the log of a failed trial run, which happens before the command has a session.
+import { replayCommandFor } from "../../../options/invocation.ts";
+import { formatLogHeader, type LogOrigin } from "../../../results/log-file.ts";
+import { directoryNameFor, LogStore } from "../../../results/log-store.ts";
+import type { RunResult } from "../../../results/run-result.ts";
+import type { OpenRequest } from "../../../running/request.ts";
+
+/** Returns the lines that name the log and the replay command, each after a line break. */
+export type SaveTrial = (result: RunResult, output: string) => string;
+
+export function trialSaver(
+  { options, settings, request }: OpenRequest,
+  go: string,
+  origin: LogOrigin,
+): SaveTrial {
+  const logs = new LogStore(options.output ?? options.resume ?? directoryNameFor(new Date()));
+  logs.isCreated = (options.output ?? options.resume) !== undefined;
+  return (result, output) => {
+    const { job, variation } = result;
+    const replay = replayCommandFor({ ...options, ...variation, go })(job.test, job.seed);
+    const header = formatLogHeader(result, { ...request, settings }, origin, replay);
+    const log = logs.save("trial", { text: header + output });
+    return `${log === undefined ? "" : `\n  log: ${log}`}\n  replay: ${replay}`;
+  };
+}

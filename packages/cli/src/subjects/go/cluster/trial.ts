@@ -1,0 +1,209 @@
+// Before any fault, a run without faults shows whether the user's file and servers work at all.
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
+import { type ClusterFile, type System, trialPlan, trialPlanWith } from "@raft-stress/go/cluster";
+import {
+  busyLoopIn,
+  failsUnderOtherLeader,
+  isTestFileError,
+  shownLine,
+  testFileError,
+  waitsIn,
+} from "@raft-stress/go/cluster-verdict";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import { shownPath } from "@raft-stress/harness/results";
+import { variationOf } from "../../../options/table.ts";
+import type { QualificationKind } from "../../../results/qualification.ts";
+import type { Scratch } from "../../../running/run-directory.ts";
+import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
+import { awaitInterrupt } from "../../../terminal/interrupt.ts";
+import type { SaveTrial } from "./trial-log.ts";
+
+/** The result of the fault-free trial. */
+export interface ClusterTrial {
+  readonly system: System;
+  /** The source locations at which goroutines of healthy servers wait. */
+  readonly usualWaits: ReadonlySet<string>;
+  readonly warnings: readonly TrialWarning[];
+}
+
+interface TrialWarning {
+  readonly text: string;
+  /** Undefined for advice, which does not qualify the result. */
+  readonly kind?: QualificationKind;
+}
+
+/** A failure with only some of these seeds is a bug in the system, which the tests will report. */
+const seeds = ["1", "2", "3"].map((digit) => digit.repeat(16));
+
+/** Throws UserError unless one of a few runs without faults passes. -skip must allow `test`. */
+export async function runClusterTrial(
+  file: ClusterFile,
+  runner: GoRunner,
+  scratch: Scratch,
+  { test, workloads }: { test: string; workloads: readonly string[] | undefined },
+  save: SaveTrial,
+): Promise<ClusterTrial> {
+  const plan = workloads ? trialPlanWith(workloads) : trialPlan;
+  let errorMessage = "";
+  const warnings: TrialWarning[] = [];
+  for (const seed of seeds) {
+    const { run, output, result } = await runOnce(runner, scratch, test, seed, plan);
+    refuseRealTime(file, run);
+    const [{ failure }, record] = [run.verdict, run.cluster!];
+    const waits = record.end === undefined ? [] : waitsIn(record, output);
+    // The first bare-majority check isolates S0. If it passes, the servers do form a cluster, so a
+    // later failure is a bug for the tests to report. So is blocking while holding a lock, or data
+    // that only a later leader lacks.
+    const isFirstMajority = run.planRun?.check?.text.includes("isolate S0");
+    const isBug =
+      (record.end?.kind === "majority" &&
+        (!isFirstMajority || waits.some(({ heldLock }) => heldLock))) ||
+      (record.end?.kind === "none" && failsUnderOtherLeader(record));
+    if (isBug || (failure === undefined && record.end !== undefined)) {
+      const usualWaits = new Set(waits.map(({ place }) => place));
+      for (const { place, heldLock } of waits) if (heldLock) usualWaits.delete(place);
+      const loop = run.idleMs! < run.virtualMs! / 2 && busyLoopIn(output);
+      if (loop)
+        warnings.push({
+          text:
+            `runs will be slow, because a server never sleeps in ${loop}; add a time.Sleep ` +
+            "there",
+        });
+      return {
+        system: { ...record.system!, hasHooks: record.hasHooks === true },
+        usualWaits,
+        warnings,
+      };
+    }
+    const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
+    const where = failure && !isTestFileError(failure) ? save(result, output) : "";
+    errorMessage ||= describeTrialFailure(file, failure ?? skipped, run) + where;
+    if (isTestFileError(failure)) break;
+    if (failure)
+      warnings.push({
+        text: `a trial run without faults failed: ${failure.headline ?? failure.cause}${where}`,
+        kind: "flakyTests",
+      });
+  }
+  throw new UserError(errorMessage, exitCodes.notLoaded);
+}
+
+/**
+ * Returns a warning if the cluster does not survive a restart even without other faults. A system
+ * with in-memory stores never promised that, and must still pass the tests that kill no server.
+ */
+export async function restartWarning(
+  runner: GoRunner,
+  scratch: Scratch,
+  { test, servers }: { test: string; servers: number },
+  save: SaveTrial,
+): Promise<string | undefined> {
+  const plan = `cluster:${servers} finalRestart`;
+  const { output, result } = await runOnce(runner, scratch, test, seeds[0]!, plan);
+  const { failure } = result;
+  if (failure === undefined || failure.kind === "race") return undefined;
+  return (
+    "no plan ends with a restart of all servers, because that fails even without faults: " +
+    `${failure.headline ?? failure.cause}${save(result, output)}`
+  );
+}
+
+async function runOnce(
+  runner: GoRunner,
+  scratch: Scratch,
+  test: string,
+  seed: string,
+  plan: string,
+) {
+  const outputFile = join(scratch.path, "output-of-trial");
+  const variation = variationOf({ plan, schedules: "in-turn" });
+  const run = await runner.run({
+    test,
+    seed,
+    isHarsh: false,
+    isTrial: true,
+    outputFile,
+    variation,
+    timeoutMs: runner.kindOf(test).timeoutMs!(variation.plan)!,
+  });
+  await awaitInterrupt(run.signal);
+  const output = wholeOutput(outputFile, run.output);
+  rmSync(outputFile, { force: true });
+  const { traceHash = "", outputHash, variableHashes, wakeUps: events = 0, virtualMs = 0 } = run;
+  const result = {
+    ...run.verdict,
+    ...{ job: { test, seed, iteration: 0 }, variation, traceHash, outputHash, variableHashes },
+    ...{ events, seconds: virtualMs / 1000, realMs: run.cpuMs },
+  };
+  return { run, output, result };
+}
+
+/** Throws UserError if the run needs real time, in which faults cannot be injected. */
+export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): void {
+  if (whyRealTime === undefined) return;
+  const why = `faults need the virtual clock, but the cluster ${whyRealTime}`;
+  throw new UserError(
+    `${shownPath(path)}: ${why}; see raft-stress help go-simulation`,
+    exitCodes.notLoaded,
+  );
+}
+
+function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: GoRun): string {
+  const { id, cause, reason, headline = cause, sites = [] } = failure;
+  if (isTestFileError(failure))
+    return [
+      `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
+      ...lastLines(run),
+    ].join("\n");
+  const end = run.cluster?.end?.kind;
+  if (end === "workload" || end === "stalled" || end === "hung")
+    return [
+      `${shownPath(path)}: a workload fails even without any fault, so no test was run.`,
+      `  ${headline.replace(" after the faults", "")}`,
+      `  ${reason.split("\n").at(-1)}`,
+      ...sites.map(({ role, place, source = "" }) => `  ${role}: ${place}  ${source}`),
+      "Either the workload or the system is wrong. --workloads can leave that workload out.",
+      ...(end === "stalled" ? lastLines(run) : []),
+    ].join("\n");
+  // The servers' last lines would be from long after the read.
+  if (id?.check === "linearizability" || id?.check === "lost-write")
+    return [
+      `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
+      ...reason.split("\n").map((line) => `  ${line}`),
+      "If reads may be stale, add a method StaleReads that returns true.",
+    ].join("\n");
+  const hint =
+    end === "form"
+      ? ["If the servers must be joined or bootstrapped, add a method AfterFirstStart."]
+      : [];
+  const problem =
+    end === "majority"
+      ? "the cluster accepts no write while a minority with S0 is isolated, so no test was run. " +
+        "Check that all servers are voters, and that a write needs only a majority of them."
+      : "the cluster does not work even without any fault, so no test was run. Either a server " +
+        "has a bug, or this file or the settings of the servers are wrong.";
+  return [
+    `${shownPath(path)}: ${problem}`,
+    ...new Set(
+      [headline.replace(" after the faults", ""), ...reason.split("\n")].map((line) => `  ${line}`),
+    ),
+    ...hint,
+    ...lastLines(run),
+  ].join("\n");
+}
+
+const linesPerServer = 8;
+
+function lastLines({ cluster }: GoRun): readonly string[] {
+  const servers = [...new Set(cluster?.lines.map(({ server }) => server))].sort();
+  const lines = servers.flatMap((id) =>
+    cluster!.lines.filter(({ server }) => server === id).slice(-linesPerServer),
+  );
+  if (lines.length === 0) return [];
+  return [
+    "The last log lines of the servers:",
+    ...lines.map(({ server, text }) => `  S${server} | ${shownLine(text)}`),
+  ];
+}

@@ -1,0 +1,271 @@
+import { setMaxListeners } from "node:events";
+import { otherFailureNote } from "@raft-stress/go/cluster-verdict";
+import { explainInThread } from "@raft-stress/go/explain";
+import type { Job } from "@raft-stress/harness";
+import { invariants } from "@raft-stress/harness/results";
+import { isBareReplay } from "../../options/settings.ts";
+import type { Options } from "../../options/table.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import { PassedRuns } from "./passed-runs.ts";
+import type { RecordOptions } from "./shrinking/experiments.ts";
+import {
+  discard,
+  hasNoVerdict,
+  type JudgedRun,
+  outputOf,
+  type VirtualRuns,
+} from "./virtual-runs.ts";
+
+/** Failed runs that took more CPU time than this are only repeated selectively. */
+const longRunMs = 5000;
+/** With more CPU time than this, a replay without a report is not explained. */
+const briefRunMs = 100;
+/** Runs that took more CPU time than this are never repeated. */
+const maxRepeatedRunMs = 120_000;
+
+/**
+ * How long the summary waits, in real time, for a rerun that continues past an invariant violation.
+ */
+const testVerdictTimeoutMs = 20_000;
+
+/**
+ * Repeats runs with execution records enabled, to check that a seed reproduces the same run and to
+ * explain a failure.
+ */
+export class ExplainedRuns {
+  readonly passed = new PassedRuns();
+  readonly #runs: VirtualRuns;
+  readonly #checksDeterminism: boolean;
+  readonly #isBare: boolean;
+  readonly #skipped: readonly string[];
+  /** For each cause, the event count of the shortest long run that has been repeated. */
+  readonly #repeatedEvents = new Map<string, number>();
+  readonly #closing = new AbortController();
+
+  constructor(runs: VirtualRuns, options: Options) {
+    const { checkDeterminism, skipInvariants = [] } = options;
+    this.#isBare = isBareReplay(options) && !checkDeterminism;
+    this.#runs = runs;
+    this.#checksDeterminism = checkDeterminism;
+    this.#skipped = skipInvariants;
+    setMaxListeners(0, this.#closing.signal);
+  }
+
+  /** Cancels any explanations in progress. */
+  close(): void {
+    this.#closing.abort();
+  }
+
+  /** Returns the result of a run after its repetition; undefined if the command is ending. */
+  async check(first: JudgedRun): Promise<RunResult | undefined> {
+    const { failure } = first.result;
+    if (this.#isBare && failure && first.run.cpuMs > briefRunMs) {
+      const notes = [...(failure.notes ?? []), "without --no-report, this run is also explained"];
+      return { ...first.result, failure: { ...failure, notes } };
+    }
+    const isRace = first.result.failure?.kind === "race";
+    const shouldRepeat = this.#checksDeterminism || (!isRace && this.#isWorthRepeating(first));
+    const result = await (shouldRepeat ? this.#repeat(first) : this.#explain(first, first));
+    return this.#closing.signal.aborted ? undefined : result;
+  }
+
+  /**
+   * Repeats a run for a report, recording the messages between its servers. Returns undefined if it
+   * was stopped. The caller must `discard` the result.
+   */
+  async record(
+    job: Job,
+    { isRace, earlier, ...options }: RecordOptions,
+  ): Promise<JudgedRun | undefined> {
+    // To explain a long run takes many times as long as the run.
+    const explained = earlier?.failure?.explanation && earlier.failure;
+    const judged = await this.#runs.runWithRetryIfOverloaded(job, {
+      ...options,
+      isRecorded: !isRace && !explained,
+      isTraced: !isRace,
+    });
+    if (hasNoVerdict(judged)) return void discard(judged);
+    const { outcome, events } = judged.result;
+    if (explained && (outcome !== earlier.outcome || events !== earlier.length)) {
+      discard(judged);
+      return this.record(job, { ...options, isRace });
+    }
+    // Collecting execution records changes the race detector's access history, and therefore which
+    // races it reports.
+    if (!isRace && judged.result.failure?.kind === "race") {
+      discard(judged);
+      return this.record(job, { ...options, isRace: true });
+    }
+    const result = explained
+      ? { ...judged.result, failure: explained }
+      : await this.#explain(judged, judged);
+    if (this.#closing.signal.aborted) return void discard(judged);
+    const { entries = [] } = judged.run;
+    const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
+    const { failure } = result;
+    const annotated = failure?.kind === "violation" && {
+      ...failure,
+      notes: judged.run.cluster
+        ? await this.#otherChecks(judged, options)
+        : [
+            ...new Set([
+              ...(failure.notes ?? []),
+              ...(await this.#testVerdict(job, options, failure.property)),
+            ]),
+          ],
+    };
+    return {
+      ...judged,
+      result: { ...result, ...(annotated && { failure: annotated }), entries, servers },
+    };
+  }
+
+  async #repeat(first: JudgedRun): Promise<RunResult | undefined> {
+    const { run, result } = first;
+    const explainWith = (other: JudgedRun) => this.#explain(first, other);
+    // A run that was stopped after a real-time limit cannot be compared, and memory use depends on
+    // threads.
+    const { kind } = result.failure ?? {};
+    if (run.traceHash === undefined || run.stopped !== undefined || kind === "memory")
+      return explainWith(first);
+    const machine = result.onFastMachine ? "fast" : undefined;
+    const { violationAt } = run;
+    const repetition = { machine, violationAt, isRecorded: kind !== "race" } as const;
+    const again = await this.#runs.runAndDiscard(result.job, repetition, (judged) => judged);
+    if (again.run.stopped === "closed") return undefined;
+    const isSameTrace = again.run.traceHash === run.traceHash;
+    if (isSameTrace && again.run.outputHash === run.outputHash) return explainWith(again);
+    // The --for deadline, a limit, a signal or a data race may have cut the repetition short but
+    // not the first run.
+    const hasNewRace = kind !== "race" && again.result.failure?.kind === "race";
+    if (hasNewRace && result.failure === undefined) {
+      const notes = [
+        "the race was detected when the run was repeated, so its log does not show it",
+      ];
+      return { ...result, outcome: "fail", failure: { ...again.result.failure!, notes } };
+    }
+    if (again.run.stopped !== undefined || again.run.signal !== undefined || hasNewRace)
+      return explainWith(first);
+    const cause = "the same seed gave another run";
+    const reason = isSameTrace
+      ? `${cause}: the same ${run.wakeUps} events, but other output: ` +
+        firstDifference(run, again.run)
+      : `${cause}: trace hash ${run.traceHash} after ${run.wakeUps} events, then ` +
+        `${again.run.traceHash} after ${again.run.wakeUps}`;
+    const original = (await explainWith(isSameTrace ? again : first)).failure;
+    const failure =
+      original === undefined
+        ? { id: { check: "determinism" }, cause, reason }
+        : { ...original, notes: [...(original.notes ?? []), reason] };
+    return { ...result, outcome: "nondeterministic", failure };
+  }
+
+  /** `recorded` is the same run as `first`, with execution records if it could be repeated. */
+  async #explain(first: JudgedRun, { run: recorded }: JudgedRun): Promise<RunResult> {
+    const { result } = first;
+    if (result.failure === undefined) return result;
+    // For real servers, the checks have already described what each goroutine is waiting for.
+    if (recorded.cluster && result.failure.kind === "failed") return result;
+    if (recorded.cluster && result.failure.kind === "violation") return result;
+    const mayBeBlocked =
+      !!recorded.notes && ["failed", "timeout", "deadlock"].includes(result.failure.kind ?? "");
+    const baseline = mayBeBlocked ? await this.#baselineStacks(result.job.test) : undefined;
+    // The trace of real servers is only for report.html: the explainer assumes a lab's messages.
+    const run = recorded.cluster ? { ...recorded, entries: [] } : recorded;
+    const { signal } = this.#closing;
+    try {
+      return {
+        ...result,
+        ...(await explainInThread(signal, result, run, outputOf(first), baseline)),
+      };
+    } catch (error) {
+      if (signal.aborted) return result;
+      // The verdict is valid without its explanation, so an error here must not end the command.
+      const note = `raft-stress could not explain this run; please report this: ${error}`;
+      const [, ...stack] = ((error as Error).stack ?? "").split(/\n\s*/);
+      return { ...result, failure: { ...result.failure, notes: [note, ...stack.slice(0, 3)] } };
+    }
+  }
+
+  #baselineStacks(test: string): Promise<string | undefined> {
+    return this.passed.stacksOf(test, (job, timeoutMs) =>
+      this.#runs.runAndDiscard(job, { timeoutMs }, outputOf),
+    );
+  }
+
+  /**
+   * A run of real servers stops at its first violation. Returns the failure's notes, plus any
+   * failures that occur if the run continues.
+   */
+  async #otherChecks(
+    { run, result }: JudgedRun,
+    { variation, signal }: Omit<RecordOptions, "isRace">,
+  ) {
+    const { notes = [] } = result.failure!;
+    if (run.cluster!.end?.kind !== "decided") return notes;
+    const skippedInvariants = Object.values(invariants).map(({ name }) => name);
+    const options = { skippedInvariants, variation, signal, isTrial: true };
+    const rest = await this.#runs.runAndDiscard(result.job, options, (judged) => judged);
+    const { failure } = rest.result;
+    if (hasNoVerdict(rest) || failure === undefined) return notes;
+    return [...new Set([...notes, ...[failure, ...(failure.further ?? [])].map(otherFailureNote)])];
+  }
+
+  /**
+   * Describes how a run would end if the violation did not stop it. A grader sees only that
+   * outcome.
+   */
+  async #testVerdict(job: Job, options: Omit<RecordOptions, "isRace">, violated?: string) {
+    const skip = `--skip-invariants "${[...this.#skipped, violated].join()}"`;
+    const unknown = `it is unknown whether the test itself would fail; ${skip} lets it continue`;
+    // Finishing an event storm would take minutes.
+    const storm = invariants.eventStorm.name;
+    if (violated === storm) return [unknown];
+    const skippedInvariants = Object.values(invariants).flatMap(({ name }) =>
+      name === storm ? [] : name,
+    );
+    const { variation } = options;
+    const signal = AbortSignal.timeout(testVerdictTimeoutMs);
+    const judged = await this.#runs.runWithRetryIfOverloaded(job, {
+      skippedInvariants,
+      variation,
+      signal,
+    });
+    discard(judged);
+    const { failure } = judged.result;
+    if (hasNoVerdict(judged) || signal.aborted || failure?.property === storm) return [unknown];
+    if (failure !== undefined) {
+      const [reason] = failure.reason.split("\n");
+      return [`the test itself also fails in this run: ${reason}; ${skip} explains that failure`];
+    }
+    // Graders never run plans, so do not mention that the test passed. The violation is a bug
+    // regardless.
+    if (this.#runs.planOf(job)) return [];
+    return ["the test itself passes in this run: go test does not check this invariant"];
+  }
+
+  /**
+   * Of the long runs with one cause, only the shortest is shown, so only that one needs repeating.
+   */
+  #isWorthRepeating({ run: { cpuMs }, result: { failure, events = 0 } }: JudgedRun): boolean {
+    if (cpuMs <= longRunMs) return true;
+    const shortest = this.#repeatedEvents.get(failure!.cause) ?? Infinity;
+    if (cpuMs > maxRepeatedRunMs || events >= shortest) return false;
+    this.#repeatedEvents.set(failure!.cause, events);
+    return true;
+  }
+}
+
+/** Quotes the first line in which the outputs of two runs differ in more than addresses. */
+function firstDifference(...runs: readonly JudgedRun["run"][]): string {
+  const [first = [], second = []] = runs.map(({ output }) =>
+    output
+      .toString()
+      .replace(/\b0x[\da-f]+\b/g, "0x")
+      .split("\n"),
+  );
+  const position = first.findIndex((line, i) => line !== second[i]);
+  return [first, second]
+    .map((lines) => JSON.stringify(lines[position]?.slice(0, 200) ?? ""))
+    .join(", then ");
+}

@@ -1,0 +1,162 @@
+// Finds the packages that a command line names.
+import { readFileSync, statSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { go } from "@raft-stress/go/go-tool";
+import { entriesOf } from "../../results/fingerprint/project.ts";
+import type { PackageNames, SessionRequest } from "../../running/request.ts";
+import { loadError, rethrowGoError } from "./go-package.ts";
+
+export interface NamedPackage extends PackageNames {
+  /** The directory as the user typed it, or would type it, for --go. */
+  readonly go: string;
+  readonly directory: string;
+}
+
+interface FoundPackages {
+  readonly packages: readonly NamedPackage[];
+  readonly patterns: readonly string[];
+  /** The number of additional packages that were selected but have no tests. */
+  readonly untested: number;
+}
+
+/** Splits --go and the positional arguments into packages and test patterns. Throws UserError. */
+export async function findPackages(
+  given: string,
+  { patterns: args, directory: cwd, options, packageNames }: SessionRequest,
+): Promise<FoundPackages> {
+  const isDirectory = (word: string) =>
+    statSync(resolve(cwd, word), { throwIfNoEntry: false })?.isDirectory() === true;
+  const hasSlash = (word: string) => word.includes("/") || word.includes(sep);
+  // Tests and parts begin with a capital or a digit: `--go TestBackup2B` names no package.
+  const isPackage = hasSlash(given) || /^[.a-z]/.test(given) || isDirectory(given);
+  // The name of a test may begin with the path of its package: `store/disk.TestSync`.
+  const isPath = (word: string) =>
+    /^(?:\.\.?|[a-z][\w.-]*)\//.test(word) && !/\.(?:Test|Fuzz|Example|\*)/.test(word);
+  const paths = args.filter((word) => hasSlash(word) && (isDirectory(word) || isPath(word)));
+  const patterns = [...(isPackage ? [] : [given]), ...args.filter((w) => !paths.includes(w))];
+  const named = [...(isPackage ? [given] : []), ...paths];
+  const found = new Map<string, string>();
+  const untested = new Set<string>();
+  for (const word of named.length === 0 ? ["."] : named) {
+    if (isDirectory(word) && !word.endsWith("...")) {
+      const directory = findPackage(word, cwd, patterns);
+      found.set(directory, word);
+      continue;
+    }
+    const [, wildcardRoot] = /^(.*)[\\/]\.\.\.\/?$/.exec(word) ?? [];
+    // The module may be in a subdirectory of the current directory, as it is in the labs.
+    const isBelow = wildcardRoot !== undefined && isDirectory(wildcardRoot);
+    // The go tool would also treat it as a directory.
+    if (!isBelow && !word.includes("...") && (/^\.\.?[\\/]/.test(word) || isAbsolute(word)))
+      throw loadError(`--go: the directory '${word}' does not exist`);
+    const base = isBelow ? resolve(cwd, wildcardRoot) : cwd;
+    const all = await listPackages(isBelow ? "./..." : word, base, options.tags);
+    const directories = all.filter((line) => !line.startsWith("?"));
+    for (const line of all) if (line.startsWith("?")) untested.add(line);
+    const isPattern = word.includes("...") || /^[\w-]+\.[\w.-]+\//.test(word);
+    if (directories.length === 0)
+      throw loadError(
+        isPattern
+          ? `--go: the go tool finds no package with tests for '${word}'`
+          : `--go: the directory '${word}' does not exist`,
+      );
+    for (const directory of directories) found.set(directory, asPath(relative(cwd, directory)));
+  }
+  const parent = commonParent([...found.keys()]);
+  const packages = [...found].map(([directory, go], i) => {
+    const prefix = found.size === 1 ? "" : `${asPath(relative(parent, directory))}.`;
+    return { go, directory, prefix, folderName: basename(directory), ...packageNames?.[i] };
+  });
+  return { packages, patterns, untested: untested.size };
+}
+
+/** Returns the deepest common ancestor of these directories. */
+function commonParent(directories: readonly string[], candidate = directories[0]!): string {
+  const parent = dirname(candidate);
+  const hasAll = directories.every((each) => each.startsWith(join(parent, sep)));
+  return hasAll || parent === candidate ? parent : commonParent(directories, parent);
+}
+
+function asPath(path: string): string {
+  return path.replaceAll(sep, "/") || ".";
+}
+
+/** Returns the directories for an import path or a pattern. Those without tests begin with `?`. */
+async function listPackages(pattern: string, directory: string, tags: string | undefined) {
+  const format = "{{if not (or .TestGoFiles .XTestGoFiles)}}?{{end}}{{.Dir}}";
+  const flags = ["-e", "-find", "-json=false", ...(tags === undefined ? [] : ["-tags", tags])];
+  try {
+    const { exitCode, stdout, all } = await go(directory, [
+      "list",
+      ...flags,
+      "-f",
+      format,
+      pattern,
+    ]);
+    if (exitCode !== 0 && pattern.includes("...")) throw loadError(`--go: ${all}`);
+    return stdout.split("\n").filter((line) => line !== "");
+  } catch (error) {
+    rethrowGoError(error);
+  }
+}
+
+/** The number of directory levels that are searched for tests. */
+const maxDepth = 5;
+
+/**
+ * Returns the directory of the Go package to test. This is `directory` if it has tests. Otherwise
+ * it is the only subdirectory that has tests, or the only one that declares all of `names`. Throws
+ * UserError if there is no unique match.
+ */
+function findPackage(directory: string, cwd: string, names: readonly string[]): string {
+  const root = resolve(cwd, directory);
+  if (testFiles(root).length > 0) return root;
+  const found = packagesBelow(root, maxDepth);
+  if (found.length === 0)
+    throw loadError(`--go: there are no Go tests in '${directory}' or its subdirectories`);
+  // Test names and lab parts can identify the package.
+  const named = names.flatMap((name) => {
+    if (/^[1-9][A-E]$/.test(name)) return [`Test\\w*${name}`];
+    return /^(?:Test|Fuzz|Example)[\p{L}\w]*$/u.test(name) ? [name] : [];
+  });
+  const matching =
+    named.length === 0
+      ? found
+      : found.filter((path) => named.every((name) => declares(path, name)));
+  const candidates = matching.length > 0 ? matching : found;
+  if (candidates.length === 1) return candidates[0]!;
+  const choices = candidates.map((path) => `--go ${relative(cwd, path) || "."}`);
+  throw loadError(
+    `--go: '${directory}' has several packages with tests: give ` +
+      `${choices.slice(0, 8).join(" or ")}${choices.length > 8 ? " ..." : ""}, ` +
+      `or --go ${directory.replace(/\/$/, "")}/... for all`,
+  );
+}
+
+function testFiles(directory: string): readonly string[] {
+  return entriesOf(directory).flatMap((entry) =>
+    /^[^._].*_test\.go$/.test(entry.name) && !entry.isDirectory() ? entry.name : [],
+  );
+}
+
+/** Returns the packages below a directory, without those that the go tool ignores. */
+function packagesBelow(directory: string, levels: number): readonly string[] {
+  if (levels === 0) return [];
+  const subdirectories = entriesOf(directory).filter(
+    (entry) => entry.isDirectory() && /^[^._]/.test(entry.name),
+  );
+  return subdirectories
+    .filter(({ name }) => !["testdata", "vendor", "node_modules"].includes(name))
+    .flatMap(({ name }) => {
+      const path = join(directory, name);
+      return [...(testFiles(path).length > 0 ? [path] : []), ...packagesBelow(path, levels - 1)];
+    });
+}
+
+/** Reports whether a package declares a function. `name` is a regular expression. */
+function declares(directory: string, name: string): boolean {
+  const pattern = new RegExp(`^func ${name}\\(`, "m");
+  return testFiles(directory).some((file) =>
+    pattern.test(readFileSync(join(directory, file), "utf8")),
+  );
+}

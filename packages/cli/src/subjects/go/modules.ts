@@ -1,0 +1,57 @@
+// Identifies Go tests by their module and package, which do not depend on the command line.
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, join, relative, sep } from "node:path";
+import { moduleFile } from "@raft-stress/go/arguments";
+import { setCheckouts } from "@raft-stress/harness/failure";
+import type { AcceptedFailure } from "../../results/accepted/file.ts";
+import { type NamedTest, testNameOf } from "../../results/accepted/matching.ts";
+import { Project } from "../../results/fingerprint/project.ts";
+import { testsIn } from "./go-select.ts";
+
+const rootOf = (directory: string) => dirname(moduleFile(directory) ?? directory);
+
+function modulePath(file: string): string | undefined {
+  return /^\s*module\s+"?([^\s"]+)/m.exec(readFileSync(file, "utf8"))?.[1];
+}
+
+/** Returns the `module` and the `package` of the tests in a directory. */
+export function moduleAndPackage(directory: string): Pick<NamedTest, "module" | "package"> {
+  const file = moduleFile(directory);
+  return {
+    module: file && modulePath(file),
+    package: relative(rootOf(directory), directory).replaceAll(sep, "/") || ".",
+  };
+}
+
+/** Makes the paths in causes relative to the modules of these packages. */
+export function maskModulePaths(directories: readonly string[]): void {
+  setCheckouts([...new Set(directories.map(rootOf))]);
+}
+
+/**
+ * Returns the entries whose tests are no longer declared in the project in `directory`. This is
+ * determined from the sources, because a test may also be missing from a command if it is in
+ * another module or needs other build tags.
+ */
+export function entriesOfDeletedTests(
+  entries: readonly AcceptedFailure[],
+  ran: readonly NamedTest[],
+  directory: string,
+): ReadonlySet<AcceptedFailure> {
+  const modules = new Project(directory).files
+    .filter((file) => basename(file) === "go.mod")
+    .map((file) => ({ root: dirname(file), path: modulePath(file) }));
+  const modulesOf = ({ module }: Pick<NamedTest, "module">) =>
+    modules.filter(({ path }) => module === undefined || module === path);
+  const isDeclared = (owner: Pick<NamedTest, "module" | "package">, name: string) =>
+    modulesOf(owner)
+      .map(({ root }) => join(root, owner.package ?? "."))
+      .some((path) => existsSync(path) && testsIn(path).includes(name.split("/")[0]!));
+  // If none of the tests that ran is declared here, the runs came from different sources.
+  if (!ran.some((test) => isDeclared(test, testNameOf(test)))) return new Set();
+  return new Set(
+    entries.filter(
+      (entry) => entry.package && modulesOf(entry).length > 0 && !isDeclared(entry, entry.test),
+    ),
+  );
+}

@@ -1,0 +1,69 @@
+import type { Job } from "@raft-stress/harness";
+import type { CommandFact } from "../../results/facts.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { BatchEnd, CurrentRun } from "../../running/executor.ts";
+import type { Backend } from "../../running/suite.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
+
+/**
+ * The tests of a package that need real time, because they do something that is not simulated. They
+ * are detected when they run on the virtual clock.
+ */
+export class RealTimeTests {
+  readonly #open: (why: string) => Promise<Backend>;
+  /** Maps a test to the operation that cannot be simulated. */
+  readonly #reasons = new Map<string, string>();
+  #opening: Promise<Backend> | undefined;
+  #backend: Backend | undefined;
+
+  /** `open` is called when the first test needs it, with that test's name and reason. */
+  constructor(open: (why: string) => Promise<Backend>) {
+    this.#open = open;
+  }
+
+  has(test: string): boolean {
+    return this.#reasons.has(test);
+  }
+
+  /** `reason` continues the sentence "The test ...". */
+  add(test: string, reason: string): void {
+    if (!this.has(test)) this.#reasons.set(test, reason);
+  }
+
+  async run(job: Job, onResult: (result: RunResult) => void): Promise<BatchEnd> {
+    try {
+      this.#opening ??= this.#open(`${job.test} ${this.#reasons.get(job.test)}`);
+      this.#backend = await this.#opening;
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      return { type: "notLoaded", what: `${job.test} needs real time;`, why: error.message };
+    }
+    return this.#backend.executor.run({ jobs: [job] }, (results) => {
+      const facts = [{ kind: "realTime", text: this.#reasons.get(job.test)! } as const];
+      for (const [, result] of results)
+        onResult({ ...result, facts: [...(result.facts ?? []), ...facts] });
+    });
+  }
+
+  currentRuns(): readonly CurrentRun[] {
+    return this.#backend?.executor.currentRuns() ?? [];
+  }
+
+  saved(result: RunResult, directory: string): void {
+    if (result.external === undefined || result.outcome === "pass") return;
+    // `serve` has not yet compiled the binary that is saved next to the log, so compile it now.
+    // `close` waits for this.
+    this.#opening ??= this.#open(`${result.job.test} has failed in real time on a worker`);
+    this.#opening.then((backend) => backend.saved?.(result, directory)).catch(() => {});
+  }
+
+  takeFacts(): readonly CommandFact[] {
+    return this.#backend?.executor.takeFacts?.() ?? [];
+  }
+
+  async close(): Promise<void> {
+    // If the backend failed to open, that error has already ended the command.
+    const backend = await this.#opening?.catch(() => undefined);
+    await backend?.executor.close();
+  }
+}

@@ -1,0 +1,70 @@
+// Repeats a Go run to record its timeline.
+import { rmSync } from "node:fs";
+import type { GoJob, GoRun } from "@raft-stress/go";
+import {
+  entryOfLine,
+  type Scope,
+  type Timeline,
+  withReportedState,
+} from "@raft-stress/harness/timeline";
+import { type Options, variationOf } from "../../options/table.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { Suite } from "../../running/suite.ts";
+import { timeoutOf } from "./virtual-runs.ts";
+
+export type GoRuns = NonNullable<Suite["goRuns"]>;
+export type Repeat = (overrides?: Partial<GoJob>) => Promise<GoRun>;
+
+/** Returns a function that executes a run again. */
+export async function repeater(
+  { runner, scratch, planOf }: GoRuns,
+  options: Options,
+  { job, variation, onFastMachine }: Pick<RunResult, "job" | "variation" | "onFastMachine">,
+): Promise<Repeat> {
+  const seedPlan = await planOf(job);
+  const plan = seedPlan && (options.plan ?? seedPlan);
+  return async (overrides) => {
+    const outputFile = scratch.newDirectory().output;
+    const run = await runner.run({
+      ...job,
+      isHarsh: options.race,
+      variation: { ...variationOf(options), plan, ...variation },
+      machine: onFastMachine ? "fast" : undefined,
+      outputFile,
+      timeoutMs: timeoutOf(runner, job.test, options),
+      ...overrides,
+    });
+    rmSync(outputFile, { force: true });
+    return run;
+  };
+}
+
+/** What a job needs to record a timeline. */
+export function recording(scope: Scope): Partial<GoJob> {
+  return { isRecorded: true, hasTimeline: true, scope };
+}
+
+const libraryTopics = "SEND RECV ANSW REPL DROP STAT CMIT SAVE SNAP CONF".split(" ");
+
+/** Returns undefined for a test that is neither part of a lab nor one of real servers. */
+export function timelineOf({
+  timeline,
+  cluster,
+  entries = [],
+  hooks,
+}: GoRun): Timeline | undefined {
+  if (cluster === undefined) return timeline;
+  const fieldsNote = hooks
+    ? `the fields of real servers are not observed; this is what ${hooks.library} has reported` +
+      (hooks.whyIncomplete ? `, which is incomplete: ${hooks.whyIncomplete}` : "")
+    : "the fields of real servers are not observed, and these have no Raft library with hooks";
+  // The hooks do not report what has been applied.
+  const withState = withReportedState(entries.map(entryOfLine), ["lastApplied"]);
+  const unobservedTopics = [
+    ...["SETS", "COND", "CHAN", "LINE", "PROP", "APPL", "PERS"],
+    ...(hooks ? [] : libraryTopics),
+    // The application of this library persists its state.
+    ...(hooks?.library === "etcd-io/raft" ? ["SAVE"] : []),
+  ];
+  return { entries: withState, stacks: [], hasGroups: false, fieldsNote, unobservedTopics };
+}

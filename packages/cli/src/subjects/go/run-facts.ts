@@ -1,0 +1,54 @@
+import { type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
+import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variation";
+import type { CommandFact } from "../../results/facts.ts";
+import { sourceOf } from "./shrinking/lines/wording.ts";
+
+/** Whether a passing run was CPU-bound. Only native runs know their CPU time. */
+function isBusy({ exitCode, cpuMs, virtualMs = 0, systemMs }: GoRun): boolean {
+  return exitCode === 0 && systemMs !== undefined && cpuMs > Math.max(500, 3 * virtualMs);
+}
+
+/** Returns the facts observed in a run on the virtual clock, other than its outcome. */
+export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
+  const { gaps = [], fault, switches } = run;
+  const facts: CommandFact[] = gaps.map((gap) => ({
+    ...(gap.isInherent ? { kind: "notCovered" } : { kind: "warning", qualifies: "checksOff" }),
+    text: gapLine(gap),
+    key: gap.reason,
+    // Prefer the warning with the fewest missing inputs, because a run that ends early lacks more
+    // of them.
+    rank: gap.inputs.length,
+  }));
+  for (const text of uncheckedWith(gaps)) facts.push({ kind: "unchecked", text });
+  if (fault !== undefined) {
+    // The error, and the line that threw it.
+    const [error, place = ""] = fault.split(/\n\s*/);
+    const key = "a bug in raft-stress prevented invariant checks in some runs";
+    facts.push({ kind: "omission", key, needsReplay: true, text: `${key}: ${error} ${place}` });
+  }
+  if (isBusy(run)) {
+    const [cpu, virtual] = [run.cpuMs, run.virtualMs!].map((ms) => (ms / 1000).toFixed(1));
+    const text = `${cpu} s of CPU time for ${virtual} s of virtual time`;
+    facts.push({ kind: "busy", key: "", text, rank: -run.cpuMs });
+  }
+  for (const given of parseSlowLines(slowLines) ?? []) {
+    const found = switches?.slowed.find((line) => isLine(line, given));
+    if (found) facts.push({ kind: "slowed", key: formatSlowLines([given]), text: sourceOf(found) });
+  }
+  return facts;
+}
+
+/** A loop with fewer iterations per CPU millisecond than this is not the bottleneck. */
+const minIterationsPerMs = 200;
+
+/** Names the loop that made a run of a lab slower than real time. */
+export function busyLoopFacts(test: string, run: GoRun): readonly CommandFact[] {
+  const { hottestLoop: loop, cpuMs, virtualMs } = run;
+  // Only labs get this warning, because other tests may be CPU-intensive on purpose.
+  const isLab = run.gaps !== undefined;
+  if (!isLab || loop === undefined || virtualMs === undefined) return [];
+  if (cpuMs < Math.max(500, virtualMs) || loop.rounds < minIterationsPerMs * cpuMs) return [];
+  const [cpu, virtual] = [cpuMs, virtualMs].map((ms) => (ms / 1000).toFixed(1));
+  const text = `${cpu} s of CPU time for ${virtual} s of virtual time`;
+  return [{ kind: "busyLoop", test, key: loop.line, text, rank: -cpuMs }];
+}

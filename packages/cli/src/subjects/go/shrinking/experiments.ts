@@ -1,0 +1,36 @@
+import type { Variation } from "@raft-stress/go";
+import type { Job } from "@raft-stress/harness";
+import type { RunResult } from "../../../results/run-result.ts";
+import type { FailedRun } from "../../../results/tally.ts";
+import type { TestedPackage } from "./lines/find-lines.ts";
+import type { RunTrial } from "./trials.ts";
+
+/** Options for repeating a run to record it for the failure report. */
+export interface RecordOptions {
+  readonly variation: Variation;
+  /** The number of the report that revealed a violation in an earlier execution of the same run. */
+  readonly violationAt?: number | undefined;
+  readonly isRace: boolean;
+  /** An earlier execution of the same run. If it has an explanation, that is kept. */
+  readonly earlier?: FailedRun | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** The operations that experiments need from a Go package on the virtual clock. */
+export interface Experiments extends TestedPackage {
+  readonly capacity: number;
+  /** Equal for two commands only if their runs use the same code and options. */
+  readonly identity: string;
+  readonly runTrial: RunTrial;
+  /** Returns undefined for a test without plans. */
+  planOf(job: Job): string | undefined;
+  /** The default of --explain-budget for a test. */
+  budgetMs(test: string): number;
+  /** Runs a job and explains its failure. Its files exist only during the call of `onResult`. */
+  record(job: Job, options: RecordOptions, onResult: (result: RunResult) => void): Promise<void>;
+  /**
+   * Returns the command line that repeats this run and then tries more seeds with the same
+   * variation.
+   */
+  command(job: Job, variation: Variation, runs: number): string;
+}

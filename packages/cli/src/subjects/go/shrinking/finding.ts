@@ -1,0 +1,240 @@
+// The possible results of the experiments on a Go test's failure, and the sentence for each.
+
+import { qualifiedLineOf } from "@raft-stress/go/diagnose";
+import {
+  formatTimeOfDay,
+  type Line,
+  type StartWindow,
+  type Variation,
+} from "@raft-stress/go/variation";
+import type { Proof } from "@raft-stress/harness/failure";
+import { formatDuration } from "../../../options/durations.ts";
+import { formatPercent } from "../../../results/statistics.ts";
+import { pluralise } from "../../../terminal/text.ts";
+import type { TunedLine } from "./lines/tuning.ts";
+import { clauseOf, type Row, rowOf } from "./lines/wording.ts";
+import type { Rate } from "./trials.ts";
+
+/** Options that reproduce a failure, and seeds that fail under those options. */
+interface Replay {
+  readonly variation: Variation;
+  readonly seeds: readonly string[];
+}
+
+/** The two arms of an experiment. They share the same fresh seeds. */
+interface Arms {
+  readonly replay: Replay;
+  readonly rate: Rate;
+  readonly control: Rate;
+}
+
+interface PlanSize {
+  readonly steps: number;
+  readonly stepsBefore: number;
+}
+
+type SlowLinesFinding = Arms & {
+  readonly type: "slowLines";
+  readonly lines: readonly TunedLine[];
+  readonly meanwhile: readonly Row[];
+  /** How often the lines delayed a goroutine in the run that is shown, and the total delay. */
+  readonly delays?: { readonly count: number; readonly totalMs: number } | undefined;
+  readonly withGoTest?: string | undefined;
+  readonly size?: PlanSize;
+};
+
+export type ExperimentFinding =
+  /** The failure occurs if goroutines are delayed at certain lines. */
+  | SlowLinesFinding
+  /** The failure occurs if the test starts at certain times of day. */
+  | (Arms & { readonly type: "timeOfDay"; readonly window: StartWindow })
+  /**
+   * The failure occurs under FIFO scheduling. The control arm delays goroutines at `lines`, or
+   * anywhere if that is empty.
+   */
+  | (Arms & { readonly type: "inTurn"; readonly lines: readonly TunedLine[] })
+  | {
+      readonly type: "plan";
+      readonly replay: Replay;
+      readonly size: PlanSize;
+      readonly rate: Rate;
+      readonly isUnfinished: boolean;
+    }
+  /**
+   * The failure also occurs without preemption, either in `control` or in the original failed run.
+   */
+  | {
+      readonly type: "noPreemption";
+      readonly control: Rate;
+      readonly start: "any" | "clockSeed" | "timeOfDay";
+    }
+  | {
+      readonly type: "unproven";
+      readonly control: Rate;
+      /** The last line at which the failed run needs a preemption. */
+      readonly last: Line | undefined;
+      readonly isUnfinished: boolean;
+    }
+  /** The budget ran out before the failed run was repeated. */
+  | { readonly type: "outOfTime"; readonly isUnfinished: true }
+  /** Repeating the failed run did not reproduce the failure. */
+  | { readonly type: "notRepeated" }
+  /** The shrunk runs fail with the same message, but their explanation shows a different bug. */
+  | { readonly type: "otherFault" };
+
+/** Converts a finding to the form used by the failure report, the log and the JSON lines. */
+export function proofOf(finding: ExperimentFinding): Omit<Proof, "command"> {
+  const counts = ({ failed, runs }: Rate) => ({ failed, runs });
+  const lines = "lines" in finding ? finding.lines.map(rowOf) : [];
+  return {
+    type: finding.type,
+    sentence: sentenceOf(finding),
+    ...("rate" in finding && finding.rate.runs > 0 && { rate: counts(finding.rate) }),
+    ...("rate" in finding && "control" in finding && { control: counts(finding.control) }),
+    ...(lines.length > 0 && { lines }),
+    ...(finding.type === "slowLines" && { meanwhile: finding.meanwhile }),
+    ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
+    ...(finding.type === "unproven" &&
+      (finding.last !== undefined || finding.control.runs > 0) && { needsPreemption: true }),
+    ...("isUnfinished" in finding && { isUnfinished: finding.isUnfinished }),
+  };
+}
+
+const formatList = (clauses: readonly string[]) => new Intl.ListFormat("en-GB").format(clauses);
+
+function sentenceOf(finding: ExperimentFinding): string {
+  switch (finding.type) {
+    case "slowLines": {
+      const { startTime } = finding.replay.variation;
+      const start = startTime ? `; all of them start at ${startTime} UTC` : "";
+      const size = finding.size ? `${planSizeText(finding.size, false)}, and ` : "";
+      const { count = 0, totalMs = 0 } = finding.delays ?? {};
+      const total = `${Number(totalMs.toPrecision(3))} ms in total`;
+      const sum =
+        count > finding.lines.length ? `; this run is delayed ${count} times, ${total}` : "";
+      const condition = formatList(finding.lines.map(clauseOf));
+      return `${size}${comparisonText(finding, condition)}${sum}${start}`;
+    }
+    case "timeOfDay":
+      return (
+        comparisonText(finding, `the test starts ${windowText(finding.window)}`) +
+        realRateText(finding)
+      );
+    case "inTurn": {
+      const { lines } = finding;
+      const other =
+        lines.length > 0 ? `if ${formatList(lines.map(clauseOf))}` : "with other schedules";
+      return comparisonText(finding, "goroutines are scheduled in FIFO order", other);
+    }
+    case "plan":
+      return planSizeText(finding.size, finding.isUnfinished) + planRateText(finding);
+    case "noPreemption":
+      return noPreemptionText(finding);
+    case "unproven":
+      return unprovenText(finding);
+    case "outOfTime":
+      return "the time for shrinking ran out before the run could be replayed";
+    case "notRepeated":
+      return "the failure was not shrunk, because replaying its seed did not reproduce it";
+    case "otherFault":
+      return (
+        "the failure was not shrunk: the smaller runs fail with the same message, but for a " +
+        "different reason"
+      );
+  }
+}
+
+function comparisonText(
+  { rate, control }: Arms,
+  condition: string,
+  otherwise = "otherwise",
+): string {
+  const others = control.others > 0 ? ` (${control.others} of these fail in another way)` : "";
+  return (
+    `fails in ${rate.failed} of ${rate.runs} runs if ${condition}, and in ${control.failed} of ` +
+    `${control.runs} ${otherwise}${others}`
+  );
+}
+
+/**
+ * Maps a period in milliseconds to its name and to the offset in a time such as `23:59:58.250` from
+ * which digits are shown.
+ */
+const periods = new Map([
+  [1000, { name: "second", from: 9 }],
+  [60_000, { name: "minute", from: 6 }],
+  [3_600_000, { name: "hour", from: 3 }],
+]);
+
+function windowText({ fromMs, widthMs, periodMs }: StartWindow): string {
+  const { name, from } = periods.get(periodMs) ?? { from: 0 };
+  const [first, last] = [fromMs, fromMs + widthMs - 1].map((ms) => formatTimeOfDay(ms).slice(from));
+  const time = widthMs === 1 ? `at ${first}` : `from ${first} to ${last}`;
+  const unit = { second: " ms", minute: " s" }[name ?? ""] ?? "";
+  return name === undefined ? `${time} UTC` : `${time}${unit} into any ${name}`;
+}
+
+/**
+ * Estimates the failure rate outside the simulation. Simulated runs start disproportionately often
+ * just before the end of a minute, so their rate is an overestimate.
+ */
+function realRateText({
+  window,
+  rate,
+  control,
+}: ExperimentFinding & { type: "timeOfDay" }): string {
+  const { widthMs, periodMs } = window;
+  if (control.failed > 0) return "";
+  const realRate = (widthMs / periodMs) * (rate.failed / rate.runs);
+  const frequency =
+    realRate < 0.001
+      ? `1 in ${Math.round(1 / realRate).toLocaleString("en")}`
+      : `${formatPercent(realRate)} of`;
+  const name = periods.get(periodMs)?.name ?? "day";
+  return `: ${formatDuration(widthMs)} of each ${name}, so about ${frequency} real runs`;
+}
+
+function planSizeText({ steps, stepsBefore }: PlanSize, isUnfinished: boolean): string {
+  const status = isUnfinished ? "(not shrunk yet)" : "(no shorter one was found)";
+  return steps < stepsBefore
+    ? `the plan was shrunk from ${stepsBefore} to ${pluralise(steps, "step")}`
+    : `the plan has ${pluralise(steps, "step")} ${status}`;
+}
+
+function planRateText({
+  rate: { failed, runs },
+  replay,
+}: ExperimentFinding & { type: "plan" }): string {
+  if (runs === 0) return "";
+  const { schedules } = replay.variation;
+  const kind = schedules === undefined ? "" : ` and --schedules ${schedules}`;
+  const advice = failed === 0 ? ": verify a fix with the full test" : "";
+  return `, and fails in ${failed} of ${runs} runs with new seeds${kind}${advice}`;
+}
+
+function noPreemptionText({ control, start }: ExperimentFinding & { type: "noPreemption" }) {
+  const { failed, runs } = control;
+  const when = start === "timeOfDay" ? " that start at the same time of day" : "";
+  const which = failed > 0 ? `${failed} of ${pluralise(runs, "new run")}${when}` : "this run";
+  const clock =
+    "; the failure depends on the date or the exact time, which may be used as a random seed";
+  const more = start === "clockSeed" ? clock : "";
+  return `it also fails if no goroutine is ever preempted (${which})${more}`;
+}
+
+function unprovenText({
+  control,
+  last,
+  isUnfinished,
+}: ExperimentFinding & { type: "unproven" }): string {
+  const facts = [
+    ...(control.runs > 0
+      ? [`${pluralise(control.runs, "run")} without preemption did not fail this way`]
+      : []),
+    ...(last ? [`this one needs a preemption at ${qualifiedLineOf(last)}`] : []),
+  ];
+  const result = isUnfinished
+    ? "no slow line has been found yet"
+    : "no line was found at which a delay reliably triggers the failure";
+  return facts.length === 0 ? result : `${result}: ${facts.join(", and ")}`;
+}

@@ -1,0 +1,93 @@
+// Describes the lines at which goroutines are delayed.
+import { qualifiedLineOf } from "@raft-stress/go/diagnose";
+import type { Line, SlowLine } from "@raft-stress/go/variation";
+import type { Proof } from "@raft-stress/harness/failure";
+import { shownPath } from "@raft-stress/harness/results";
+import { readLines } from "../../../../terminal/text-file.ts";
+import type { TunedLine } from "./tuning.ts";
+
+export type Row = NonNullable<Proof["lines"]>[number];
+
+export const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
+
+/** Returns the text of a line; empty if its file cannot be read. */
+export function sourceOf({ file, line }: Line): string {
+  return readLines(file)[line - 1]?.trim() ?? "";
+}
+
+const ordinals = new Intl.PluralRules("en", { type: "ordinal" });
+const ordinalSuffixes: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
+
+function frequencyText({ visit, rarity }: SlowLine): string {
+  if (visit) return ` the ${visit}${ordinalSuffixes[ordinals.select(visit)] ?? "th"} time`;
+  return rarity ? ` one time in ${rarity}` : "";
+}
+
+function delayText({ delayMs }: SlowLine): string {
+  return delayMs === undefined ? "late at random" : delayMs ? `${delayMs} ms late` : "overtaken";
+}
+
+/** Returns a clause such as `the goroutine at raft.go:534 is 5 ms late`. */
+export function clauseOf(slow: TunedLine): string {
+  // Either may have directories that the other lacks.
+  const [named, qualified] = [`${slow.file}:${slow.line}`, qualifiedLineOf(slow.found)];
+  const place = qualified.length > named.length ? qualified : named;
+  if (slow.isGo) return `the goroutine from ${place} runs before its parent continues`;
+  const clause = {
+    before: `the goroutine at ${place} is ${delayText(slow)}`,
+    after: `the goroutine is ${delayText(slow)} after ${place}`,
+    start: `the goroutine from ${place} starts ${slow.delayMs === 0 ? "last" : delayText(slow)}`,
+    reply: `the reply at ${place} is ${delayText(slow)}`,
+  }[slow.phase];
+  return `${clause}${frequencyText(slow)}`;
+}
+
+export function rowOf(slow: TunedLine): Row {
+  const text = {
+    before: `${delayText(slow)} before this line`,
+    after: `${delayText(slow)} after this line`,
+    start: `starts ${slow.delayMs === 0 ? "last" : delayText(slow)}`,
+    reply: `its reply is ${delayText(slow)}`,
+  }[slow.phase];
+  return { place: placeOf(slow.found), text };
+}
+
+/** Returns a row such as `meanwhile: left takes s.mu`. */
+export function actionRow(role: string, line: Line): Row {
+  return { place: placeOf(line), text: `${role}: ${actionAt(line)}` };
+}
+
+const maxActionLength = 44;
+
+/** Describes a line. A bare call of Lock is not informative, so its function is named too. */
+function actionAt(line: Line): string {
+  const lines = readLines(line.file).slice(0, line.line);
+  const source = sourceOf(line).replace(/\s+\/\/.*| \{$/, "");
+  const [, name] =
+    /^func (?:\(.*?\) )?(\w+)/.exec(lines.findLast((text) => /^func /.test(text)) ?? "") ?? [];
+  const action =
+    name && /^[\w.]+Lock\(\)$/.test(source)
+      ? `${name} takes ${source.replace(/\.R?Lock\(\)/, "")}`
+      : source;
+  return action.length > maxActionLength ? `${action.slice(0, maxActionLength - 3)}...` : action;
+}
+
+/**
+ * Suggests where a sleep has the same effect as a slow line; undefined if there is no such place.
+ */
+export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): string | undefined {
+  const sleep = `time.Sleep(${delayMs === 1 ? "" : `${delayMs} * `}time.Millisecond)`;
+  const [place, source] = [qualifiedLineOf(found), sourceOf(found)];
+  if (phase === "start") return `put ${sleep} at the start of the goroutine from ${place}`;
+  // No advice is possible for a lock taken implicitly, as in Cond.Wait. Deferred calls run in
+  // reverse order, so "before" and "after" are swapped for them.
+  if (source === "" || (found.isLock && !/Lock\(|Do\(/.test(source))) return undefined;
+  if (source.startsWith("defer "))
+    return `put defer ${sleep} ${phase === "before" ? "after" : "before"} ${place}`;
+  if (phase === "before")
+    return `put ${sleep} before ${source.startsWith("case ") ? "the select of " : ""}${place}`;
+  if (/^(?:return\b|}$)/.test(source))
+    return `put defer ${sleep} at the start of the function that contains ${place}`;
+  const where = source.startsWith("select") ? "at the start of each case of" : "after";
+  return `put ${sleep} ${where} ${place}`;
+}

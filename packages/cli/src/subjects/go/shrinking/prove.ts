@@ -1,0 +1,227 @@
+// `Backend.reduce` for a Go package on the virtual clock.
+
+import type { Variation } from "@raft-stress/go/variation";
+import type { Proof } from "@raft-stress/harness/failure";
+import type { RunResult } from "../../../results/run-result.ts";
+import { runsToConfirm } from "../../../results/statistics.ts";
+import {
+  failureFor,
+  type ReduceRequest,
+  type Reduction,
+  type Refine,
+} from "../../../running/reduction.ts";
+import type { Experiments } from "./experiments.ts";
+import { type ExperimentFinding, proofOf } from "./finding.ts";
+import { findLines } from "./lines/find-lines.ts";
+import { type SearchResult, shrinkPlan } from "./shrink-plan.ts";
+import { readTrials, saveTrials } from "./trial-store.ts";
+import { Trials, type TrialsOptions } from "./trials.ts";
+
+export interface ProveOptions extends Pick<TrialsOptions, "budgetMs"> {
+  /** Whether the user chose the budget, in which case --for does not shorten it. */
+  readonly isBudgetGiven: boolean;
+  /** Extra real time beyond the budget, for recording the run that the report shows. */
+  readonly recordingMs: number;
+  /** The log that `replay` was given. */
+  readonly replayedLog: string | undefined;
+  /** The command that continues the search if the budget is too small. */
+  readonly withMoreTime: string;
+  notify(line: string): void;
+}
+
+/** No experiment can finish in less time. */
+const minBudgetMs = 100;
+/** How many failed runs of a finding are explained before it is attributed to a different bug. */
+const maxShownRuns = 3;
+/** The real time allowed after Ctrl-C for recording the best run found so far. */
+const afterCancelMs = 400;
+
+export async function prove(
+  experiments: Experiments,
+  request: ReduceRequest,
+  options: ProveOptions,
+): Promise<Reduction> {
+  const { failure, external, outcome } = request.run;
+  // A run in real time is not reproducible.
+  const isRepeatable = failure?.kind !== undefined && external === undefined;
+  if (!isRepeatable || outcome === "nondeterministic" || failure.kind === "spinning")
+    return { type: "unrecorded" };
+  return new Prover(experiments, request, options).reduce();
+}
+
+type RecordRun = (shown: ShownRun) => Promise<Reduction>;
+
+class Prover {
+  readonly #experiments: Experiments;
+  readonly #request: ReduceRequest;
+  readonly #options: ProveOptions;
+  #onProgress: TrialsOptions["onProgress"] = () => {};
+
+  constructor(experiments: Experiments, request: ReduceRequest, options: ProveOptions) {
+    this.#experiments = experiments;
+    this.#request = request;
+    this.#options = options;
+  }
+
+  reduce(): Promise<Reduction> {
+    const { job, failure, variation, violationAt, outcome } = this.#request.run;
+    const { seed } = job;
+    return this.#stage(this.#options.budgetMs, async (record) => {
+      // With --resume, an earlier command has reduced the run.
+      if (variation !== undefined)
+        return record({ seed, variation, violationAt, proof: failure!.proof });
+      const searched = await search(this.#experiments, this.#request, {
+        ...this.#options,
+        onProgress: (stage, runs) => this.#onProgress(stage, runs),
+      });
+      let finding = searched?.finding;
+      if (searched !== undefined && "replay" in searched.finding) {
+        const refine = this.#refinement(searched);
+        const shown = await this.#show(searched.finding, record);
+        if (shown !== undefined) return shown.type === "recorded" ? { ...shown, refine } : shown;
+        // Trials are not explained, so they cannot tell apart different bugs with the same message.
+        finding = { type: "otherFault" };
+      }
+      const proof = finding ? this.#proofFor(finding, seed, {}) : failure!.proof;
+      // Recording a run up to its time limit would take long and show little.
+      if (outcome === "timeout") return { type: "unrecorded", proof };
+      return record({ seed, violationAt, proof });
+    });
+  }
+
+  /** Returns the follow-up search, which uses the budget left over from the first. */
+  #refinement({ refine, trials }: SearchResult & { trials: Trials }): Refine | undefined {
+    if (refine === undefined) return undefined;
+    const leftMs = (1 - trials.usedShare) * this.#options.budgetMs;
+    return async (shareMs) => {
+      const budgetMs = this.#options.isBudgetGiven ? leftMs : Math.min(leftMs, shareMs);
+      if (budgetMs < minBudgetMs) return undefined;
+      return this.#stage(budgetMs, async (record) => {
+        trials.resume(budgetMs);
+        const finding = await refine();
+        const shown = finding && (await this.#show(finding, record));
+        return shown?.type === "recorded" ? shown : undefined;
+      });
+    };
+  }
+
+  async #stage<T>(budgetMs: number, work: (record: RecordRun) => Promise<T>): Promise<T> {
+    const request = this.#request;
+    const progress = await request.startProgress(budgetMs);
+    this.#onProgress = progress.update;
+    const signal = recordingSignal(request.cancelSignal, budgetMs + this.#options.recordingMs);
+    const record: RecordRun = (shown) => recordRun(this.#experiments, request, shown, signal);
+    return work(record).finally(progress.stop);
+  }
+
+  /** Records a failed run of a finding. Returns undefined if its runs have another cause. */
+  async #show(finding: ExperimentFinding, record: RecordRun): Promise<Reduction | undefined> {
+    if (!("replay" in finding)) return undefined;
+    const { seeds, variation } = finding.replay;
+    for (const seed of seeds.slice(0, maxShownRuns)) {
+      const proof = this.#proofFor(finding, seed, variation);
+      const reduction = await record({ seed, variation, proof, isNew: true });
+      if (reduction.type !== "notRepeated") return reduction;
+    }
+    return undefined;
+  }
+
+  #proofFor(finding: ExperimentFinding, seed: string, variation: Variation): Proof {
+    const proof = proofOf(finding);
+    const { rate, isUnfinished } = proof;
+    const runs = runsToConfirm(rate);
+    const command = this.#experiments.command({ ...this.#request.run.job, seed }, variation, runs);
+    return { ...proof, command, ...(isUnfinished && { goOn: this.#options.withMoreTime }) };
+  }
+}
+
+function recordingSignal(cancelSignal: AbortSignal, limitMs: number): AbortSignal {
+  const end = new AbortController();
+  const endAfter = (ms: number) => setTimeout(() => end.abort(), ms).unref();
+  if (limitMs < 2 ** 31) endAfter(limitMs);
+  cancelSignal.addEventListener("abort", () => endAfter(afterCancelMs));
+  return end.signal;
+}
+
+/** Returns undefined if experiments are turned off. */
+async function search(
+  experiments: Experiments,
+  { run: { job, log }, cause, cancelSignal }: ReduceRequest,
+  {
+    budgetMs,
+    onProgress,
+    replayedLog = log,
+    notify,
+  }: ProveOptions & Pick<TrialsOptions, "onProgress">,
+): Promise<(SearchResult & { trials: Trials }) | undefined> {
+  if (budgetMs < minBudgetMs) return undefined;
+  const { capacity } = experiments;
+  const identity = JSON.stringify([experiments.identity, job.test, job.seed]);
+  const stored = replayedLog === undefined ? undefined : readTrials(replayedLog, identity);
+  if (stored === "outdated")
+    notify(
+      "restarting the search: the code, its directory, the options or the environment changed",
+    );
+  const known = stored instanceof Map ? stored : new Map();
+  const parts = { job, cause, budgetMs, cancelSignal, onProgress, capacity, known };
+  const trials = new Trials({ ...parts, runTrial: experiments.runTrial });
+  const plan = experiments.planOf(job);
+  let finding: ExperimentFinding;
+  let refine: SearchResult["refine"];
+  if (!(await trials.begin()))
+    finding = trials.isOver ? { type: "outOfTime", isUnfinished: true } : { type: "notRepeated" };
+  else if (plan === undefined) finding = await findLines(trials, experiments);
+  else
+    ({ finding, refine } = await shrinkPlan(trials, plan, (failedRun) =>
+      findLines(trials, experiments, failedRun),
+    ));
+  if ("isUnfinished" in finding && finding.isUnfinished && log !== undefined)
+    saveTrials(log, identity, known);
+  return { finding, refine, trials };
+}
+
+interface ShownRun {
+  readonly seed: string;
+  readonly variation?: Variation;
+  readonly violationAt?: number | undefined;
+  readonly proof: Proof | undefined;
+  /** Whether it differs from the original failed run, and so needs its own log. */
+  readonly isNew?: boolean;
+}
+
+async function recordRun(
+  experiments: Experiments,
+  { run, cause, saveLog }: ReduceRequest,
+  { seed, variation, violationAt, proof, isNew }: ShownRun,
+  signal: AbortSignal,
+): Promise<Reduction> {
+  const caveat = isNew && variation?.plan ? "; the plan and log shown are still the original" : "";
+  let reduction: Reduction = {
+    type: "unrecorded",
+    proof: proof && { ...proof, sentence: proof.sentence + caveat },
+  };
+  const onResult = (rerun: RunResult) => {
+    if (signal.aborted) return;
+    const same = failureFor(rerun, cause);
+    if (same === undefined) {
+      reduction = { type: "notRepeated" };
+      return;
+    }
+    const failure = { ...rerun.failure!, ...(isNew && same), ...(proof && { proof }) };
+    const result = { ...rerun, failure, ...(variation && { variation }) };
+    reduction = { type: "recorded", run: result, log: isNew ? saveLog(result) : run.log };
+  };
+  if (signal.aborted) return reduction;
+  const options = {
+    variation: variation ?? {},
+    violationAt,
+    isRace: run.failure?.kind === "race",
+    earlier: isNew ? undefined : run,
+    signal,
+  };
+  await Promise.race([
+    experiments.record({ ...run.job, seed }, options, onResult),
+    new Promise((resolve) => signal.addEventListener("abort", resolve)),
+  ]);
+  return reduction;
+}

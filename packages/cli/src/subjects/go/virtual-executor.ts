@@ -1,0 +1,220 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { describeProgress, describeStopPosition, isUnfinished } from "@raft-stress/go/diagnose";
+import type { Variation } from "@raft-stress/go/variation";
+import type { Job } from "@raft-stress/harness";
+import { locationsOf } from "@raft-stress/harness/failure";
+import type { CommandFact } from "../../results/facts.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import {
+  type Batch,
+  type BatchEnd,
+  type CurrentRun,
+  type Executor,
+  endForSystemError,
+  type OnResults,
+  oneRun,
+} from "../../running/executor.ts";
+import { checkSpace } from "../../running/run-directory.ts";
+import { setLongTimeout } from "../../running/timer.ts";
+import { ExplainedRuns } from "./explained-runs.ts";
+import type { RealTimeTests } from "./real-time-tests.ts";
+import { busyLoopFacts } from "./run-facts.ts";
+import type { RecordOptions } from "./shrinking/experiments.ts";
+import type { Trial } from "./shrinking/trials.ts";
+import {
+  discard,
+  hasNoVerdict,
+  type JudgedRun,
+  outputOf,
+  VirtualRuns,
+  type VirtualRunsDependencies,
+} from "./virtual-runs.ts";
+
+/** A run that --for stops after less CPU time than this is never reported as endless. */
+const minEndlessCpuMs = 5000;
+
+export interface VirtualExecutorDependencies extends VirtualRunsDependencies {
+  readonly realTime: RealTimeTests;
+}
+
+type OnResult = (result: RunResult) => void;
+
+/** The grace period for a run after the --for deadline, in real milliseconds. */
+const graceMs = 2000;
+/** How long to wait for a run's stacks after an interrupt, in real milliseconds. */
+const stacksTimeoutMs = 700;
+
+/** Runs Go tests on the virtual clock. */
+export class VirtualExecutor implements Executor {
+  readonly capacity: number;
+  readonly batchSize = oneRun;
+  readonly runs: VirtualRuns;
+  readonly #dependencies: VirtualExecutorDependencies;
+  readonly #explained: ExplainedRuns;
+  readonly #active = new Map<Job, number>();
+  /** The active runs that are being repeated or explained, with their first execution. */
+  readonly #ended = new Map<Job, { readonly judged: JudgedRun; readonly onResult: OnResult }>();
+  /** The active runs whose first execution has failed. */
+  readonly #failed = new Set<Job>();
+  /** The runs stopped by an interrupt, each with the callback that receives its source location. */
+  readonly #locating = new Map<Job, (where: string) => void>();
+  /** The keys of the warnings for which a log has been saved. */
+  readonly #logged = new Set<string>();
+  readonly #cancelStop: (() => void) | undefined;
+
+  constructor(dependencies: VirtualExecutorDependencies) {
+    const { runner, options } = dependencies;
+    this.#dependencies = dependencies;
+    this.capacity = options.workers;
+    this.runs = new VirtualRuns(dependencies);
+    this.#explained = new ExplainedRuns(this.runs, options);
+    if (options.for !== undefined)
+      this.#cancelStop = setLongTimeout(options.for + graceMs, () => runner.stopLate());
+  }
+
+  run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
+    return this.#runBatch(batch, onResults).catch(endForSystemError);
+  }
+
+  async #runBatch({ jobs, signal }: Batch, onResults: OnResults): Promise<BatchEnd> {
+    const { realTime } = this.#dependencies;
+    for (const [position, job] of jobs.entries()) {
+      const onResult = (result: RunResult) => onResults([[position, result]]);
+      if (realTime.has(job.test) || !(await this.#runJob(job, onResult, signal))) {
+        const end = await realTime.run(job, onResult);
+        if (end.type !== "done") return end;
+      }
+    }
+    return { type: "done" };
+  }
+
+  /** Returns false if the test needs real time. */
+  async #runJob(job: Job, onResult: OnResult, signal?: AbortSignal): Promise<boolean> {
+    this.#active.set(job, performance.now());
+    let judged: JudgedRun | undefined;
+    try {
+      judged = await this.runs.runWithRetryIfOverloaded(job, { signal }, ({ result }) => {
+        if (result.failure !== undefined) this.#failed.add(job);
+      });
+      this.#dependencies.pending.push(...busyLoopFacts(job.test, judged.run));
+      const { whyRealTime, failedBeforeStop = false } = judged.run;
+      const reportPosition = this.#locating.get(job);
+      reportPosition?.(describeStopPosition(job.test, judged.run));
+      if (reportPosition !== undefined) return true;
+      this.#ended.set(job, { judged, onResult });
+      if (whyRealTime !== undefined) this.#dependencies.realTime.add(job.test, whyRealTime);
+      if (!hasNoVerdict(judged)) await this.#finish(judged, onResult);
+      else if (judged.run.stopped === "unreadable")
+        this.runs.withFiles(judged, { ...judged.result, isUnreadable: true }, onResult);
+      return whyRealTime === undefined || failedBeforeStop;
+    } finally {
+      if (judged) discard(judged);
+      this.#active.delete(job);
+      this.#ended.delete(job);
+      this.#failed.delete(job);
+    }
+  }
+
+  async #finish(judged: JudgedRun, onResult: OnResult): Promise<void> {
+    const { checkDeterminism, archive } = this.#dependencies.options;
+    const { run, result } = judged;
+    const { test } = result.job;
+    const longestMs = this.#explained.passed.longestMs(test);
+    if (run.stopped === "late" && isUnfinished(test, outputOf(judged), longestMs)) {
+      const text = `${describeProgress(test, run, result.realMs)} (seed ${result.job.seed})`;
+      this.#dependencies.pending.push({ kind: "stopped", test, key: "", text });
+      const key = `${result.job.iteration}`;
+      if (run.cpuMs > minEndlessCpuMs)
+        this.#dependencies.pending.push({ kind: "unfinished", test, key, text, rank: -run.cpuMs });
+      return;
+    }
+    if (run.exitCode !== 0) checkSpace(this.#dependencies.scratch);
+    else this.#explained.passed.add(result.job, run);
+    const isRepeated = checkDeterminism || result.outcome !== "pass";
+    const checked = isRepeated ? await this.#explained.check(judged) : result;
+    if (checked === undefined) return;
+    const warnings = this.#logged.size;
+    for (const { needsReplay, text, key = text } of checked.facts ?? [])
+      if (needsReplay) this.#logged.add(key);
+    if (checked.outcome === "pass" && !archive && this.#logged.size === warnings) onResult(checked);
+    else this.runs.withFiles(judged, checked, onResult);
+  }
+
+  /** Executes a run only to determine its failure cause; see `Experiments`. */
+  runTrial(job: Job, variation: Variation, signal: AbortSignal): Promise<Trial | undefined> {
+    // Cancel the --for timer, which would cut a trial short.
+    this.#cancelStop?.();
+    return this.runs.runAndDiscard(job, { variation, signal, isTrial: true }, (judged) => {
+      const { switches, schedule, virtualMs = 0, variableHashes, earlyCauses } = judged.run;
+      const { failure } = judged.result;
+      const failures = failure ? [failure, ...(failure.further ?? [])] : [];
+      const causes = failures.map(({ cause }) => cause);
+      const lines = failures.map(({ id = {} }) => locationsOf(id)[0] ?? "");
+      const { startOfDayMs } = schedule;
+      const taken = judged.run.planRun?.steps;
+      const trial = {
+        causes,
+        lines,
+        switches,
+        virtualMs,
+        startOfDayMs,
+        taken,
+        fingerprints: variableHashes,
+        earlyCauses,
+      };
+      return hasNoVerdict(judged) ? undefined : trial;
+    });
+  }
+
+  /** Executes and explains a run, and passes its files to `onResult`; see `Experiments`. */
+  async record(job: Job, options: RecordOptions, onResult: OnResult): Promise<void> {
+    this.#cancelStop?.();
+    const judged = await this.#explained.record(job, options);
+    if (judged === undefined) return;
+    try {
+      this.runs.withFiles(judged, judged.result, onResult);
+    } finally {
+      discard(judged);
+    }
+  }
+
+  takeFacts(): readonly CommandFact[] {
+    const { pending, realTime } = this.#dependencies;
+    return [...pending.splice(0), ...realTime.takeFacts()];
+  }
+
+  currentRuns(): readonly CurrentRun[] {
+    const nowMs = performance.now();
+    const virtual = [...this.#active].map(([job, startedMs]) => ({
+      job,
+      runMs: nowMs - startedMs,
+      ...(this.#failed.has(job) && { hasFailed: true }),
+    }));
+    return [...virtual, ...this.#dependencies.realTime.currentRuns()];
+  }
+
+  stopAndLocate(): Promise<readonly CurrentRun[]> {
+    // A failure counts without its explanation, which a replay of its log gives.
+    for (const [job, { judged, onResult }] of this.#ended) {
+      if (judged.result.failure === undefined) continue;
+      this.runs.withFiles(judged, judged.result, onResult);
+      this.#active.delete(job);
+    }
+    const located = this.currentRuns().map(async (run) => {
+      if (!this.#active.has(run.job)) return { job: run.job, runMs: run.runMs };
+      if (this.#ended.has(run.job)) return run;
+      const position = new Promise<string>((resolve) => this.#locating.set(run.job, resolve));
+      const where = await Promise.race([position, sleep(stacksTimeoutMs, "", { ref: false })]);
+      return where === "" ? run : { ...run, where };
+    });
+    this.#dependencies.runner.stopLate();
+    return Promise.all(located);
+  }
+
+  async close(): Promise<void> {
+    this.#cancelStop?.();
+    this.#explained.close();
+    const { runner, realTime } = this.#dependencies;
+    await Promise.all([runner.close(), realTime.close()]);
+  }
+}

@@ -1,0 +1,288 @@
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { type GoJob, type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
+import { hasOtherFailure, unreadableReports, wasOverloaded } from "@raft-stress/go/diagnose";
+import type { Job } from "@raft-stress/harness";
+import { explanationLines } from "@raft-stress/harness/explain";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
+import { type Options, variationOf } from "../../options/table.ts";
+import type { CommandFact } from "../../results/facts.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import { filesOf, type Scratch } from "../../running/run-directory.ts";
+import { awaitInterrupt } from "../../terminal/interrupt.ts";
+import { parseLabLine } from "../process/lab-line.ts";
+import { RunLog } from "../process/run-log.ts";
+import { assertionFacts, lacksAssertions } from "./assertion-facts.ts";
+import type { ClusterRuns } from "./cluster/cluster-runs.ts";
+import { factsOf } from "./run-facts.ts";
+
+/** Overrides of the defaults for a run of a job. */
+export type RunOptions = Omit<GoJob, keyof Job | "isHarsh" | "outputFile">;
+
+/** A finished run with its verdict. */
+export interface JudgedRun {
+  readonly run: GoRun;
+  readonly result: RunResult;
+  /** The file that holds the first part of the run's output. It may not exist. */
+  readonly outputFile: string;
+}
+
+export interface VirtualRunsDependencies {
+  readonly runner: GoRunner;
+  readonly scratch: Scratch;
+  readonly options: Options;
+  readonly cluster: ClusterRuns | undefined;
+  /** See `SessionRequest`. */
+  readonly loggedHash?: string | undefined;
+  /** The facts that `takeFacts` will return. The runner adds to them too. */
+  readonly pending: CommandFact[];
+}
+
+/**
+ * If computation took less virtual time than this, the machine's speed cannot have failed the test.
+ */
+const minWorkMs = 1;
+
+/**
+ * The sequence of simulated machines used to decide whether a failure is due to machine speed. An
+ * unrelated failure is misclassified with a probability of at most 0.12%, whatever its rate.
+ * Timeouts are expensive to run, so they use a shorter sequence, with 1.1%.
+ */
+const fourFast = ["fast", "fast", "fast", "fast"] as const;
+const failureMachines = ["slow", "fast", "slow", "fast", ...fourFast, "slow", "slow"] as const;
+/**
+ * The sequence for timeouts. It uses the normal machine instead of the slow one, where any run that
+ * needs half its time limit would time out.
+ */
+const timeoutMachines = [undefined, "fast", undefined, "fast", ...fourFast] as const;
+
+/** Executes and judges individual runs of a Go package on the virtual clock. */
+export class VirtualRuns {
+  readonly #runner: GoRunner;
+  readonly #scratch: Scratch;
+  readonly #options: Options;
+  readonly #cluster: ClusterRuns | undefined;
+  readonly #pending: CommandFact[];
+  readonly #dueToSpeed = new Map<string, boolean>();
+  readonly #loggedHash: string | undefined;
+  #lastNumber = 0;
+
+  constructor({ runner, scratch, options, cluster, pending, loggedHash }: VirtualRunsDependencies) {
+    this.#loggedHash = loggedHash;
+    this.#pending = pending;
+    this.#cluster = cluster;
+    this.#runner = runner;
+    this.#scratch = scratch;
+    this.#options = options;
+  }
+
+  /** Returns undefined for a test without plans. */
+  planOf(job: Job): string | undefined {
+    const seedPlan = this.#runner.planOf(job);
+    return seedPlan && (this.#options.plan ?? seedPlan);
+  }
+
+  /** Executes one run. The caller must `discard` it. */
+  async runOnce(job: Job, options: RunOptions): Promise<JudgedRun> {
+    const { test, seed } = job;
+    const startMs = performance.now();
+    const outputFile = join(this.#scratch.path, `output-${++this.#lastNumber}`);
+    const variation = {
+      ...variationOf(this.#options),
+      plan: this.planOf(job),
+      ...options.variation,
+    };
+    // With --race, schedules have more and longer delays.
+    const isHarsh = this.#options.race;
+    const run = await this.#runner.run({
+      seed,
+      test,
+      isHarsh,
+      timeoutMs: timeoutOf(this.#runner, test, this.#options),
+      ...options,
+      variation,
+      outputFile,
+    });
+    await awaitInterrupt(run.signal);
+    if (run.stopped === "unreadable") this.#pending.push(unreadableFact(job, run));
+    const plainResult = {
+      ...this.#resultOf(job, run, performance.now() - startMs),
+      plan: variation.plan,
+    };
+    const result = this.#cluster?.withFindings(plainResult, run, variation) ?? plainResult;
+    const isFast = options.machine === "fast";
+    return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };
+  }
+
+  /** Executes one run, passes it to `read`, discards it and returns what `read` returned. */
+  async runAndDiscard<T>(
+    job: Job,
+    options: RunOptions,
+    read: (judged: JudgedRun) => T,
+  ): Promise<T> {
+    const judged = await this.runOnce(job, options);
+    try {
+      return read(judged);
+    } finally {
+      discard(judged);
+    }
+  }
+
+  /**
+   * Executes a run. The simulated machine is slow, so that CPU-bound tests finish sooner. If the
+   * run fails for that reason, a rerun on a fast machine counts instead. The caller must `discard`
+   * the result.
+   */
+  async runWithRetryIfOverloaded(
+    job: Job,
+    options: RunOptions,
+    onFirstRun?: (first: JudgedRun) => void,
+  ): Promise<JudgedRun> {
+    const first = await this.runOnce(job, options);
+    onFirstRun?.(first);
+    const { run, result } = first;
+    const { failure } = result;
+    // The command that wrote the log has already ruled out the speed of the machine.
+    if (run.traceHash !== undefined && run.traceHash === this.#loggedHash) return first;
+    const wasCpuBound = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= minWorkMs;
+    if (!wasCpuBound || !failure || failure.kind === "violation" || failure.kind === "race")
+      return first;
+    if (hasOtherFailure(run.verdict, outputOf(first))) return first;
+    if (!(await this.#isDueToSpeed(job, options, failure))) return first;
+    const fast = await this.runOnce(job, { ...options, machine: "fast" });
+    const isFastRunKept = fast.result.failure?.cause !== failure.cause;
+    discard(isFastRunKept ? first : fast);
+    return isFastRunKept ? fast : first;
+  }
+
+  /**
+   * At another speed a test may get different input, for example from a clock-based seed, and pass
+   * by luck. So other seeds must all fail on the slow machine, and none on the fast one. The seeds
+   * are the same for each run of a test, so that shards and workers agree.
+   */
+  async #isDueToSpeed(
+    job: Job,
+    options: RunOptions,
+    { cause, kind }: RunFailure,
+  ): Promise<boolean> {
+    const base = { plan: this.planOf(job), ...options.variation };
+    const variation = { ...base, schedules: "in-turn", slowLines: undefined };
+    const key = JSON.stringify([job.test, cause, variation]);
+    const known = this.#dueToSpeed.get(key);
+    if (known !== undefined) return known;
+    const { signal, skippedInvariants } = options;
+    for (const [i, machine] of (kind === "timeout" ? timeoutMachines : failureMachines).entries()) {
+      const seed = formatSeed(runSeed(parseSeed("1")!, job.test, i + 1));
+      const trial = { signal, skippedInvariants, variation, machine, isTrial: true };
+      const { run, result } = await this.runAndDiscard({ ...job, seed }, trial, (each) => each);
+      // If this run was stopped, the run on the fast machine will be stopped too.
+      if (run.stopped === "closed" || run.stopped === "late") return true;
+      // A timeout counts as the same failure, because a run may reach the time limit at any line,
+      // even before the test's own deadline.
+      const fails = result.failure?.cause === cause || result.failure?.kind === "timeout";
+      if (fails === (machine !== "fast")) continue;
+      this.#dueToSpeed.set(key, false);
+      return false;
+    }
+    this.#dueToSpeed.set(key, true);
+    return true;
+  }
+
+  #resultOf(job: Job, run: GoRun, realMs: number): RunResult {
+    const { verdict } = run;
+    const lacksDetector =
+      run.ranWithoutRaceDetector || (this.#options.race && !this.#runner.hasRaceDetector);
+    const lostChecks = [
+      ...(lacksDetector ? ["the race detector"] : []),
+      ...(run.fault === undefined ? [] : ["the invariant checks"]),
+      ...(lacksAssertions(run, this.#runner.binaries) ? ["assertions"] : []),
+    ];
+    // In a failed run, the tester's "Passed" line refers to an earlier part of the test, so ignore
+    // it.
+    const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =
+      (verdict.outcome === "pass" && parseLabLine(run.output.toString())) || {};
+    return {
+      job,
+      ...verdict,
+      seconds,
+      realMs,
+      userMs: run.cpuMs - (run.systemMs ?? 0),
+      systemMs: run.systemMs ?? 0,
+      ...lab,
+      ...(run.wakeUps !== undefined && { events: run.events ?? run.wakeUps }),
+      ...(run.traceHash !== undefined && { traceHash: run.traceHash, outputHash: run.outputHash }),
+      ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
+      ...(run.ranWithoutRaceDetector && { lacksRaceDetector: true }),
+      ...(lostChecks.length > 0 && { lostChecks }),
+      facts: [
+        ...factsOf(run, this.#options.slowLines),
+        ...assertionFacts(run, this.#runner.binaries),
+      ],
+      ...(run.violationAt !== undefined && { violationAt: run.violationAt }),
+      schedule: run.schedule.name,
+      variableHashes: run.variableHashes,
+      reachedBlocks: run.reachedBlocks,
+    };
+  }
+
+  /**
+   * Calls `onResult` with the run's files attached to the result. The files exist only during the
+   * call.
+   */
+  withFiles(
+    { run, outputFile }: JudgedRun,
+    result: RunResult,
+    onResult: (result: RunResult) => void,
+  ) {
+    const files = { ...this.#scratch.newDirectory(), output: outputFile };
+    try {
+      const explanation = result.failure?.explanation;
+      const why = explanation === undefined ? [] : ["", ...explanationLines(explanation), ""];
+      writeFileSync(outputFile, Buffer.concat([run.output, Buffer.from(why.join("\n"))]), {
+        flag: "a",
+      });
+      const log = new RunLog(outputFile, this.#options.logLimit);
+      log.keepBelowLimit();
+      log.close();
+      for (const [path, content] of run.written ?? []) {
+        mkdirSync(dirname(join(files.artifacts, path)), { recursive: true });
+        writeFileSync(join(files.artifacts, path), content);
+      }
+      onResult({ ...result, files: filesOf(files) });
+    } finally {
+      this.#scratch.removeDirectory(files);
+    }
+  }
+}
+
+/** The run has no result, so the command must not pass. */
+function unreadableFact({ test, seed }: Job, { corruption }: GoRun): CommandFact {
+  const text =
+    `A run of ${test} is not counted, because ${unreadableReports} ` +
+    `(seed ${seed}: ${corruption}); please report this`;
+  return { kind: "omission", test, key: `unreadable ${test}`, text };
+}
+
+export function discard({ outputFile }: JudgedRun): void {
+  rmSync(outputFile, { force: true });
+}
+
+/** Returns the output of a run. The middle of a very long one is left out. */
+export function outputOf({ run, outputFile }: Omit<JudgedRun, "result">): string {
+  return wholeOutput(outputFile, run.output);
+}
+
+/** Returns the virtual time limit for one run of a test. */
+export function timeoutOf(runner: GoRunner, test: string, { timeout, plan }: Options): number {
+  return timeout ?? runner.kindOf(test).timeoutMs?.(plan) ?? runner.timeoutMs;
+}
+
+/**
+ * Reports whether a run has no verdict, because the command is ending, the run needs real time, or
+ * its reports are corrupt.
+ */
+export function hasNoVerdict({ run: { stopped, failedBeforeStop } }: JudgedRun): boolean {
+  const isAbandoned = stopped === "unsimulated" || stopped === "unreadable";
+  return stopped === "closed" || (isAbandoned && !failedBeforeStop);
+}

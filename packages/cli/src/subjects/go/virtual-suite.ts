@@ -1,0 +1,246 @@
+import { basename } from "node:path";
+import {
+  CannotCompile,
+  type CompiledTests,
+  compileTests,
+  GoRunner,
+  gapLine,
+  gapsInHooks,
+  NeedsRealTime,
+  unknownNames,
+  whyNotCompiled,
+} from "@raft-stress/go";
+import { selectsSubtests } from "@raft-stress/go/arguments";
+import { clusterFileIn, isTrialPlan } from "@raft-stress/go/cluster";
+import { shownPath } from "@raft-stress/harness/results";
+import type { TestInfo } from "../../jobs/select.ts";
+import { formatDuration } from "../../options/durations.ts";
+import { replayCommandFor } from "../../options/invocation.ts";
+import { settingsOf } from "../../options/scopes.ts";
+import { runTimeoutMs } from "../../options/settings.ts";
+import type { Options } from "../../options/table.ts";
+import type { CommandFact } from "../../results/facts.ts";
+import type { LogOrigin } from "../../results/log-file.ts";
+import type { OpenRequest, Session } from "../../running/request.ts";
+import type { Scratch } from "../../running/run-directory.ts";
+import type { Backend, Suite } from "../../running/suite.ts";
+import { lineNamer } from "./anchors.ts";
+import { ClusterRuns } from "./cluster/cluster-runs.ts";
+import { checkPlanText } from "./cluster/select-cluster.ts";
+import { trialSaver } from "./cluster/trial-log.ts";
+import { rebuiltLine, withProgress } from "./go-package.ts";
+import { selectWithPlans } from "./plans/select-plans.ts";
+import { RealTimeTests } from "./real-time-tests.ts";
+import { recording, timelineOf } from "./record-timeline.ts";
+import type { Experiments } from "./shrinking/experiments.ts";
+import { VirtualExecutor, type VirtualExecutorDependencies } from "./virtual-executor.ts";
+
+/** A Go package whose tests are to be run on the virtual clock. */
+interface VirtualPackage {
+  /** The directory as the user gave it. */
+  readonly go: string;
+  readonly directory: string;
+  readonly scratch: Scratch;
+  /** The arguments for the test binary. */
+  readonly args: readonly string[];
+  /** Returns the Go files of its module. */
+  sources(): readonly string[];
+  select(names: readonly string[]): readonly TestInfo[];
+  /** Prints and records a warning. */
+  readonly notify: OpenRequest["warn"];
+  /** Prints a status message. */
+  announce(line: string): void;
+  /** Compiles the tests again, to run them in real time. */
+  openReal(): Promise<Suite>;
+}
+
+/** `findings` is the output of `go vet`; empty if it finds nothing. */
+type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
+
+const libraryLine =
+  "this includes the standard library, which takes about a minute the first time; see " +
+  "raft-stress help nightly for caching it in CI";
+
+/** Compiles the tests. Returns the reason if they cannot run on the virtual clock. */
+export async function openVirtual(
+  opened: OpenRequest,
+  tested: VirtualPackage,
+): Promise<VirtualSuite | { readonly why: string; readonly hasFailedNatively?: boolean }> {
+  const { options } = opened;
+  const { directory, scratch, notify, announce } = tested;
+  if (options.plan !== undefined) checkPlanText(options.plan, directory);
+  let realTime: RealTimeTests | undefined;
+  const { tags, race, workers, coverage: cover } = options;
+  const debug = opened.request.isDebugged;
+  const onCompile = (name: string) => announce(`compiling ${name} for the virtual clock ...`);
+  const onCompileTests = (withLibrary: boolean) => {
+    onCompile(`the tests in ${basename(directory)}`);
+    if (withLibrary) announce(libraryLine);
+  };
+  const pending: CommandFact[] = [];
+  const onReplace = (path: string) => {
+    const text = rebuiltLine(shownPath(path));
+    if (!pending.some((fact) => fact.text === text)) pending.push({ kind: "warning", text });
+  };
+  try {
+    const engine = options.engine === "auto" ? undefined : options.engine;
+    const request = { directory, tags, race, engine, cover, debug };
+    const observesAssertions = options.assertions === "on";
+    const compiling = compileTests({ ...request, observesAssertions, onCompile: onCompileTests });
+    const tests = await withProgress(compiling, directory, announce);
+    for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap), "checksOff");
+    for (const line of scheduleWarnings(options, tests.isLab)) notify(line, "noEffect");
+    for (const line of unknownNames(options.goNames, tests.root)) notify(line);
+    const runner = new GoRunner({
+      tests,
+      directory,
+      workers,
+      timeoutMs: runTimeoutMs(options),
+      formatLimit: formatDuration,
+      selectsSubtests: selectsSubtests(options.testArgs),
+      tags,
+      args: tested.args,
+      onCompile: (name, built) => {
+        onCompile(name);
+        void withProgress(built, name, announce);
+      },
+      assertions: options.assertions,
+      onReplace,
+      names: options.goNames,
+      outputLimitBytes: options.logLimit,
+      skippedInvariants: opened.settings.skippedInvariants,
+    });
+    let output = "";
+    const declared = await runner
+      .list((text) => {
+        output = text;
+      })
+      .catch(async (error) => {
+        await runner.close();
+        throw error;
+      });
+    const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
+    // Build tags may have excluded the file from the binary.
+    const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
+    const saveTrial = trialSaver(opened, tested.go, originOf(options, tested.go, tests));
+    const cluster =
+      file && isBuilt ? new ClusterRuns(file, runner, scratch, options, saveTrial) : undefined;
+    const names = [...declared, ...(cluster ? file!.tests : [])];
+    if (names.length === 0) {
+      await runner.close();
+      const [first] = output.trim().split("\n");
+      const printed = first ? `, and prints "${first.slice(0, 200)}"` : "";
+      const why = `on the virtual clock its test binary lists no tests${printed}`;
+      return { why, hasFailedNatively: tests.engine === "native" };
+    }
+    return {
+      opened,
+      subject: `--go ${basename(directory)}${tags === undefined ? "" : `, tags ${tags}`}`,
+      findings: tests.findings,
+      goRuns: {
+        runner,
+        tests,
+        scratch,
+        async planOf(job) {
+          if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
+          return runner.planOf(job);
+        },
+      },
+      codeBlocks: tests.coverage?.blocks,
+      select: () => selectWithPlans(opened, tested, names, tests, cluster),
+      async start(...started) {
+        realTime = new RealTimeTests(async (why) => {
+          opened.output.notify(`raft-stress: compiling again for real time, because ${why} ...`);
+          const suite = await tested.openReal();
+          return suite.start(...started);
+        });
+        // Use the session's --for, because a worker deducts its compilation time from it.
+        const session = { ...started[0], options: { ...options, for: started[0].options.for } };
+        return backend(session, tested, tests, { runner, realTime, scratch, pending, cluster });
+      },
+      async close() {
+        await Promise.all([runner.close(), realTime?.close()]);
+        scratch.remove();
+      },
+    };
+  } catch (error) {
+    if (error instanceof NeedsRealTime) return { why: error.message };
+    if (!(error instanceof CannotCompile)) throw error;
+    return { why: whyNotCompiled(error) };
+  }
+}
+
+function scheduleWarnings({ schedules, slowLines, maxStall }: Options, isLab: boolean) {
+  const kinds = schedules ?? (slowLines && "in-turn");
+  return [
+    !isLab &&
+      kinds?.includes("replies") &&
+      "--schedules: no reply is delayed, as that needs labrpc",
+    maxStall &&
+      kinds?.includes("stalls") === false &&
+      "--max-stall: these schedules have no stalls",
+  ].filter((line) => typeof line === "string");
+}
+
+function originOf(options: Options, go: string, tests: CompiledTests): LogOrigin {
+  const { codeHash, sourceHash, simulation } = tests;
+  // Naming the engine makes the replay command reproduce a run from macOS on Linux too.
+  const engine = tests.engine === "wasm" ? "wasm" : "auto";
+  return { options: settingsOf({ ...options, go, engine }), codeHash, sourceHash, simulation };
+}
+
+function backend(
+  session: Session,
+  { go, sources }: VirtualPackage,
+  tests: CompiledTests,
+  parts: Omit<VirtualExecutorDependencies, "options" | "loggedHash">,
+): Backend {
+  const { options } = session;
+  const { runner, realTime } = parts;
+  const origin = originOf(options, go, tests);
+  const { loggedHash } = session.request;
+  const executor = new VirtualExecutor({ ...parts, options, loggedHash });
+  const experiments: Experiments = {
+    capacity: executor.capacity,
+    isLab: tests.isLab,
+    root: tests.root,
+    nameOf: lineNamer(sources),
+    get identity() {
+      const { go: _, before: __, ...settings } = origin.options;
+      return JSON.stringify([origin.codeHash, origin.simulation, settings]);
+    },
+    runTrial: (...trial) => executor.runTrial(...trial),
+    record: (...shown) => executor.record(...shown),
+    budgetMs: (test) => runner.kindOf(test).explainBudgetMs,
+    planOf: (job) => executor.runs.planOf(job),
+    command({ test, seed }, variation, runs) {
+      const all = { ...origin.options, ...variation };
+      // Omit `in-turn` with --slow-lines, where it is the default.
+      const schedules = all.slowLines && all.schedules === "in-turn" ? undefined : all.schedules;
+      const workloads = all.plan === undefined ? all.workloads : undefined;
+      return replayCommandFor({ ...all, schedules, workloads }, runs)(test, seed);
+    },
+  };
+  return {
+    executor,
+    reduce: async (request) =>
+      (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
+    origin,
+    ...(tests.isLab && {
+      recordTimeline({ job, variation = {}, violationAt, onFastMachine }, scope, signal) {
+        const same = {
+          variation,
+          violationAt,
+          machine: onFastMachine ? "fast" : undefined,
+        } as const;
+        return executor.runs.runAndDiscard(
+          job,
+          { ...same, ...recording(scope), signal },
+          ({ run }) => ({ ...run, timeline: timelineOf(run) }),
+        );
+      },
+    }),
+    replayCommand: replayCommandFor(origin.options),
+    saved: (...saved) => realTime.saved(...saved),
+  };
+}

@@ -1,0 +1,77 @@
+import { copyFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { execa } from "execa";
+import type { TestInfo } from "../../jobs/select.ts";
+import { replayCommandFor } from "../../options/invocation.ts";
+import { settingsOf } from "../../options/scopes.ts";
+import type { Options } from "../../options/table.ts";
+import type { OpenRequest } from "../../running/request.ts";
+import type { Scratch } from "../../running/run-directory.ts";
+import type { Backend, Suite } from "../../running/suite.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { markUnwritten } from "../../terminal/output.ts";
+import { ExternalExecutor } from "./external-executor.ts";
+import type { ProcessTarget } from "./target.ts";
+
+/** Runs the command of --before. Throws UserError with its output if it fails. */
+export async function prepareProcesses({ options, request, output }: OpenRequest): Promise<void> {
+  const { before, dryRun } = options;
+  const { loggedCommands: line } = request;
+  if (line !== undefined && dryRun) output.print(line);
+  else if (line !== undefined) output.notify(`raft-stress: ${line}`);
+  if (before === undefined || request.skipsBefore) return;
+  const cwd = request.directory;
+  const { exitCode, all } = await execa(before, { cwd, shell: true, all: true, reject: false });
+  if (exitCode !== 0)
+    throw new UserError(`--before: '${before}' failed${all && `:\n${all}`}`, exitCodes.notLoaded);
+}
+
+/** Returns the suite for a target whose runs are subprocesses on the real clock. */
+export function processSuite(
+  opened: OpenRequest,
+  target: ProcessTarget,
+  scratch: Scratch,
+  select: () => Promise<readonly TestInfo[]>,
+): Suite {
+  const options: Options = { ...opened.options, clock: "real" };
+  let executor: ExternalExecutor | undefined;
+  return {
+    opened: { ...opened, options, settings: { ...opened.settings, clock: "real" } },
+    subject: target.subject,
+    select,
+    async start({ request }, order, keepDirectory) {
+      const firstIteration = request.iteration ?? 0;
+      const parts = { options, target, scratch, order, keepDirectory, firstIteration };
+      executor = new ExternalExecutor(parts);
+      return backend({ ...options, go: target.go }, request.directory, target, executor);
+    },
+    async close() {
+      await executor?.close();
+      scratch.remove();
+    },
+  };
+}
+
+function backend(
+  options: Options,
+  directory: string,
+  { keep }: ProcessTarget,
+  executor: ExternalExecutor,
+): Backend {
+  let kept = false;
+  return {
+    executor,
+    origin: { options: settingsOf(options) },
+    replayCommand: replayCommandFor(options, 1, directory),
+    saved({ outcome }, logs) {
+      if (kept || outcome === "pass" || keep === undefined) return;
+      kept = true;
+      const copy = join(logs, basename(keep));
+      try {
+        copyFileSync(keep, copy);
+      } catch (error) {
+        markUnwritten(copy, error);
+      }
+    },
+  };
+}

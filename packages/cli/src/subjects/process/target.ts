@@ -1,0 +1,54 @@
+import type { Job } from "@raft-stress/harness";
+import type { Verdict } from "@raft-stress/harness/failure";
+import type { TestInfo } from "../../jobs/select.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { ProcessExit, TimeLimits } from "./outcome.ts";
+import type { RunLog } from "./run-log.ts";
+
+export interface ExternalJob extends Job {
+  /**
+   * The 0-based worker slot, which is below the number of parallel runs and unique among the active
+   * runs.
+   */
+  readonly worker: number;
+  /** The directory whose files are saved with the log. */
+  readonly artifacts: string;
+}
+
+export type Judgement = Verdict & Pick<RunResult, "failure" | "reported" | "lostChecks" | "facts">;
+
+/** A process to start. */
+export interface ProcessSpec {
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly directory: string;
+  /** Extra environment variables for the process. */
+  readonly variables?: Readonly<Record<string, string>>;
+}
+
+/** What --exec or --go runs. */
+export interface ProcessTarget {
+  /** The name in the header and in `runs.json`. */
+  readonly subject: string;
+  /** The package of a Go test, as the user gave it. */
+  readonly go?: string;
+  /** Real milliseconds until a run is sent the timeout signal. */
+  readonly timeoutMs: number;
+  /**
+   * Returns the process to spawn for a run. If `keepDirectory`, the log directory, is given,
+   * returns a variant that the user can run manually after the command has exited.
+   */
+  launch(job: ExternalJob, keepDirectory?: string): ProcessSpec;
+  judge(job: ExternalJob, ending: ProcessExit, log: RunLog, limits: TimeLimits): Judgement;
+  /** A file that the user needs to start the process later. It is copied to `keepDirectory`. */
+  readonly keep?: string;
+  /** The checks that all runs lack, because this target is a fallback. */
+  readonly lostChecks?: readonly string[];
+  /** Returns warnings about anything unusual in how the runs so far were executed. */
+  warnings?(): readonly string[];
+}
+
+/** Returns a test without a part, an alias or a title. */
+export function namedTest(suite: string, name: string): TestInfo {
+  return { suite, name, alias: name, part: "", aliasPart: "", title: "", servers: 0 };
+}

@@ -1,0 +1,171 @@
+import { createHash } from "node:crypto";
+import { readdirSync } from "node:fs";
+import { parseSeed } from "@raft-stress/harness/seed";
+import { patternFor, selectTests, type TestInfo } from "../../jobs/select.ts";
+import { replayCommandFor } from "../../options/invocation.ts";
+import { settingsOf } from "../../options/scopes.ts";
+import type { Executor } from "../../running/executor.ts";
+import type { OpenRequest, Session } from "../../running/request.ts";
+import type { Backend, Suite } from "../../running/suite.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { implementationFiles, startPool, supportedTests } from "./implementation.ts";
+import { codeOfTest, sourcesOf, userTestsOf } from "./user-tests.ts";
+import { bundlesOf, type WorkerSetup } from "./workers/task.ts";
+
+/** The built-in tests, on the built-in Raft or the user's. */
+export interface BuiltInSuite extends Suite {
+  /** What the worker threads receive; undefined if --dry-run starts none. */
+  readonly setup: WorkerSetup | undefined;
+  start(session: Session): Promise<Backend>;
+}
+
+/** Starts the worker threads for the built-in tests. Throws UserError. */
+export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
+  const { options } = opened;
+  const files = implementationFiles(opened);
+  const isBuiltIn = files.raft === undefined && files.kv === undefined;
+  if (options.coverage && isBuiltIn) throw coverageError();
+  // The tests in a file are known only after a worker thread has loaded it.
+  const pool = options.dryRun && !options.tests ? undefined : await startPool(opened, files);
+  const sources = () => (pool ? bundlesOf(pool.setup).flatMap(sourcesOf) : []);
+  return {
+    opened,
+    subject: subjectOf(opened),
+    setup: pool?.setup,
+    async select(patterns = opened.request.patterns) {
+      const request = { ...opened.request, patterns };
+      const named = await selectBuiltIn(
+        { ...opened, request },
+        await userTestsOf(options, pool?.executor),
+      );
+      const selected = named.filter(({ isSkipped }) => !isSkipped);
+      if (selected.length === 0)
+        throw new UserError("all selected tests are declared with test.skip", exitCodes.noTest);
+      for (const { name } of named.filter(({ isSkipped }) => isSkipped))
+        opened.facts.add({ kind: "skipped", text: name, runs: 0 });
+      if (pool === undefined || isBuiltIn) return selected;
+      const { tests, skipReasons } = await supportedTests(pool.executor, options, selected);
+      if (tests.length === 0) throw new UserError(skipReasons.join("; "), exitCodes.noTest);
+      for (const sentence of skipReasons) opened.warn(sentence, "unsupportedTests");
+      for (const { name } of selected.filter((test) => !tests.includes(test)))
+        opened.facts.add({ kind: "unsupported", text: name, runs: 0 });
+      return tests;
+    },
+    async start(session) {
+      const { executor, setup } = pool!;
+      if (areRunsFew(session)) await executor.run({ jobs: [], areRunsFew: true }, () => {});
+      const coverageHooks = options.coverage ? await coverageBackend(executor, setup, session) : {};
+      return { ...backend(executor, setup, session), ...coverageHooks };
+    },
+    sources,
+    codeOf: (test, location) => codeOfTest(test, location, pool?.setup),
+    close: async () => pool?.executor.close(),
+  };
+}
+
+/**
+ * Reports whether all runs together take only a few seconds. The Raft lab's runs are the shortest.
+ */
+function areRunsFew({ options, tests }: Session): boolean {
+  if (options.loop || (options.for ?? options.until) !== undefined) return false;
+  return tests.length * options.iter <= (tests.every(({ suite }) => suite === "raft") ? 1500 : 250);
+}
+
+export function coverageError(): UserError {
+  return new UserError("--coverage needs --raft or --kv, and cannot be used with serve");
+}
+
+/** Returns the name of the implementation, for the header. */
+export function subjectOf({ options: { raft = "built-in", kv } }: OpenRequest): string {
+  return kv === undefined ? raft : `${raft}, ${kv}`;
+}
+
+/** Returns the built-in tests that a request names. Throws UserError. */
+export async function selectBuiltIn(
+  { request, output, options }: OpenRequest,
+  userTests: readonly TestInfo[],
+): Promise<readonly TestInfo[]> {
+  const catalogue = [...(await import("../../jobs/catalogue.ts")).catalogue, ...userTests];
+  const isBuiltIn = (options.raft ?? options.kv ?? options.tests) === undefined;
+  const hint = isBuiltIn ? goHint(request.patterns, catalogue, process.cwd()) : undefined;
+  if (hint !== undefined) output.notify(`raft-stress: ${hint}`);
+  // With --kv and --tests the default tests are not those of the Raft lab.
+  const defaults = [...(options.kv ? ["kv2024"] : []), ...userTests.map(({ name }) => name)];
+  const patterns = request.patterns.length === 0 ? defaults : request.patterns;
+  const { tests, warnings } = selectTests(patterns, catalogue);
+  for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
+  return tests;
+}
+
+/** Suggests --go if the directory contains Go code and the patterns name no built-in test. */
+function goHint(
+  patterns: readonly string[],
+  catalogue: readonly TestInfo[],
+  directory: string,
+): string | undefined {
+  const isBuiltIn = (pattern: string) =>
+    catalogue.some(({ name, alias }) => name === pattern || alias === pattern);
+  if (patterns.some(isBuiltIn)) return undefined;
+  const hasGo = readdirSync(directory).some(
+    (name) => name === "go.mod" || name.endsWith("_test.go"),
+  );
+  return hasGo ? "this directory has Go code: raft-stress --go runs its tests" : undefined;
+}
+
+/** The default of --explain-budget. */
+const defaultBudgetMs = 2000;
+
+function backend(
+  executor: Executor,
+  setup: WorkerSetup,
+  { options, settings, tests, request }: Session,
+): Backend {
+  // A replay shows the run of its log, unless the command line asks for a shorter one.
+  const keepsRun = request.comment !== undefined && !request.given?.includes("explainBudget");
+  const budgetMs = keepsRun ? 0 : (options.explainBudget ?? defaultBudgetMs);
+  const reduce: Backend["reduce"] = async (failure) =>
+    (await import("./shrinking/investigate.ts")).reduceBuiltIn(executor, failure, budgetMs);
+  const replayCommand = replayCommandFor(options);
+  return {
+    executor,
+    ...(settings.clock === "virtual" && { reduce }),
+    ...((setup.raft ?? setup.kv) && {
+      async recordTimeline({ job }, scope, signal) {
+        const { recordScript } = await import("./record-timeline.ts");
+        const { result, timeline } = await recordScript(setup, job, scope, signal);
+        return { timeline, traceHash: result.traceHash };
+      },
+    }),
+    origin: {
+      options: settingsOf(options),
+      codeHash: codeHash(setup),
+    },
+    replayCommand: (test, seed) => replayCommand(patternFor(test, tests), seed),
+  };
+}
+
+/** Collects which of the user's code is executed, for --coverage. */
+async function coverageBackend(
+  executor: Executor,
+  { raft, kv }: WorkerSetup,
+  { tests, seed }: Session,
+): Promise<Pick<Backend, "onRun" | "unreachedCode">> {
+  const { catalogue } = await import("../../jobs/catalogue.ts");
+  const { CodeCoverage } = await import("./coverage/coverage.ts");
+  const coverage = new CodeCoverage([raft, kv].filter((bundle) => bundle !== undefined));
+  const suites = new Set(tests.map(({ suite }) => (suite === "raft" ? "beyond" : suite)));
+  const faultTests = catalogue.filter(({ suite, isBeyond }) => isBeyond && suites.has(suite));
+  const names = faultTests.map(({ name }) => name);
+  const others = names.filter((name) => !tests.some((test) => test.name === name));
+  return {
+    onRun: (result) => coverage.add(result),
+    unreachedCode: () => coverage.unreached(executor, others, parseSeed(seed)!),
+  };
+}
+
+/** Returns a hash of the user's code, which shows whether the code has changed since a run. */
+export function codeHash(setup: WorkerSetup): string | undefined {
+  const code = bundlesOf(setup).map((bundle) => bundle.code);
+  if (code.length === 0) return undefined;
+  return createHash("sha256").update(code.join("\n")).digest("hex").slice(0, 16);
+}

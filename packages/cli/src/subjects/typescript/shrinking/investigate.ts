@@ -1,0 +1,241 @@
+// `Backend.reduce` for the built-in tests. It repeats a failed run with changes: with different
+// random numbers after certain events, and with fewer RPCs, commands and faults.
+import type { RunSettings } from "@raft-stress/harness";
+import { testMistakeCheck } from "@raft-stress/harness/failure";
+import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
+import type { RunResult } from "../../../results/run-result.ts";
+import type { BatchEnd, Executor } from "../../../running/executor.ts";
+import { leaveOut, type Reduced } from "../../../running/leave-out.ts";
+import {
+  failureFor,
+  type Investigation,
+  type ReduceRequest,
+  type Reduction,
+} from "../../../running/reduction.ts";
+import { describeSteps, type SeedStep, stepsOf, withSteps } from "./steps.ts";
+
+type Job = RunResult["job"];
+
+/** The number of events at which the run is forked with different random numbers. */
+const forkPoints = 10;
+
+/** The number of forks at each of these events. */
+const forksPerPoint = 6;
+
+/**
+ * Fractions of the budget at which the search phases end: forking the run at many events, finding
+ * one with fewer events, and the search as a whole. For a safety failure, the time after
+ * `shortenEnd` is used to remove steps. The remainder is for recording the run and for the report.
+ */
+const forksEnd = 0.25;
+const shortenEnd = 0.35;
+const searchEnd = 0.65;
+
+/** The estimated cost of recording. Long runs leave less time for the search. */
+const recordingMsPerEvent = 0.05;
+
+/** The search for a shorter run ends after this many consecutive batches without progress. */
+const maxBatchesWithoutProgress = 40;
+
+interface InvestigatedRun {
+  readonly job: Job;
+  readonly cause: string;
+  readonly events: number;
+  /** Whether it is a safety failure. Only then can steps be removed from the run. */
+  readonly isSafety: boolean;
+}
+
+type RunExecutor = Pick<Executor, "capacity" | "run">;
+
+export async function reduceBuiltIn(
+  executor: RunExecutor,
+  { run, cause, cancelSignal, saveLog }: ReduceRequest,
+  budgetMs: number,
+): Promise<Reduction> {
+  const { job, length: events, failure, outcome } = run;
+  // A run whose worker thread crashed or was stopped has no events.
+  if (events === 0 || failure === undefined || !["fail", "stuck", "crash"].includes(outcome))
+    return { type: "unrecorded" };
+  // The error is in the user's test, not in the Raft, so there is nothing to search for.
+  if (failure.id?.check === testMistakeCheck) return { type: "unrecorded" };
+  const failed = { job, events, cause, isSafety: failure.aspect === "safety" };
+  const found = await investigate(untilCancelled(executor, cancelSignal), failed, budgetMs);
+  if (found === undefined || cancelSignal.aborted) return { type: "unrecorded" };
+  if (failureFor(found.run, cause) === undefined) return { type: "notRepeated" };
+  return { type: "recorded", ...found, log: found.isShrunk ? saveLog(found.run) : run.log };
+}
+
+/** Returns an executor whose runs end without a result when the signal is aborted. */
+function untilCancelled(executor: RunExecutor, signal: AbortSignal): RunExecutor {
+  const cancelled = new Promise<BatchEnd>((resolve) => {
+    signal.addEventListener("abort", () => resolve({ type: "done" }));
+  });
+  return {
+    capacity: executor.capacity,
+    run: (batch, onResults) =>
+      signal.aborted ? cancelled : Promise.race([cancelled, executor.run(batch, onResults)]),
+  };
+}
+
+/**
+ * Repeats a failed run with changes for up to `budgetMs` of real time. With 0, only records it. The
+ * executor must support the setting `record`, and for a budget above 0 also seeds with forks and
+ * steps.
+ */
+export async function investigate(
+  executor: RunExecutor,
+  failed: InvestigatedRun,
+  budgetMs: number,
+): Promise<Investigation | undefined> {
+  const startMs = performance.now();
+  const searchMs = Math.max(budgetMs / 4, budgetMs - recordingMsPerEvent * failed.events);
+  const search = new Search(executor, failed, startMs + searchEnd * searchMs);
+  await search.forkThroughout(startMs + forksEnd * searchMs);
+  await search.shorten(startMs + (failed.isSafety ? shortenEnd : searchEnd) * searchMs);
+  const steps = failed.isSafety && budgetMs > 0 ? await search.removeSteps() : undefined;
+  const { run, isShrunk } = await search.record();
+  if (run === undefined) return undefined;
+  return {
+    run,
+    isShrunk,
+    ...(steps && {
+      steps: {
+        count: steps.kept.length,
+        text: describeSteps(steps.kept),
+        isMinimal: steps.isMinimal,
+      },
+    }),
+  };
+}
+
+/** The maximum length of a seed that is still readable. It is exceeded only if time runs out. */
+const maxSeedLength = 160;
+
+/** Settings of runs whose events are recorded. Only the one that is shown is also explained. */
+const recording = { record: true };
+const explaining = { record: true, confirmFailures: true };
+
+/** Number of candidates that each worker tries at a time. */
+const candidatesPerWorker = 4;
+
+class Search {
+  private readonly executor: RunExecutor;
+  private readonly failed: InvestigatedRun;
+  private readonly deadlineMs: number;
+  private shortest: { readonly job: Job; readonly events: number };
+  private variant = forksPerPoint;
+
+  constructor(executor: RunExecutor, failed: Search["failed"], deadlineMs: number) {
+    this.executor = executor;
+    this.failed = failed;
+    this.deadlineMs = deadlineMs;
+    this.shortest = failed;
+  }
+
+  /**
+   * Forks the run at several of its events. The fork points are tried round-robin, so that all have
+   * about the same number of runs when time runs out.
+   */
+  async forkThroughout(untilMs: number): Promise<void> {
+    const { job, events } = this.failed;
+    const starts = Array.from(
+      { length: forkPoints },
+      (_, i) => Math.ceil((events * i) / forkPoints) + 1,
+    );
+    const forks = [...new Set(starts)];
+    for (let variant = 1; variant <= forksPerPoint && performance.now() < untilMs; variant++) {
+      const jobs = forks.map((event) => fork(job, event, variant));
+      for (const result of await this.run(jobs, {}, untilMs))
+        if (result) this.keepIfShorter(result);
+    }
+  }
+
+  /** Searches for a run that fails for the same cause after fewer events. */
+  async shorten(untilMs: number): Promise<void> {
+    let batchesWithoutProgress = 0;
+    while (batchesWithoutProgress < maxBatchesWithoutProgress && performance.now() < untilMs) {
+      const { job, events } = this.shortest;
+      const starts = [0, 0.2, 0.5, 0.8].map((part) => Math.floor(events * part) + 1);
+      this.variant++;
+      const before = this.shortest;
+      const jobs = starts.map((event) => fork(job, event, this.variant));
+      for (const result of await this.run(jobs, {}, untilMs))
+        if (result) this.keepIfShorter(result);
+      batchesWithoutProgress = this.shortest === before ? batchesWithoutProgress + 1 : 0;
+    }
+  }
+
+  /**
+   * Removes the steps of the shortest run that its failure does not need. Returns undefined and
+   * changes nothing if the failure cannot be repeated or the seed would be too long.
+   */
+  async removeSteps(): Promise<Reduced<SeedStep> | undefined> {
+    const { job, events } = this.shortest;
+    const [recorded] = await this.run([job], recording);
+    // With some messages removed, the run may need more events to fail.
+    const stopAtEvent = Math.ceil(1.5 * events);
+    const isEnough = async (candidates: readonly (readonly SeedStep[])[]) => {
+      const jobs = candidates.map((steps) => withSteps(job, steps));
+      const results = await this.run(jobs, { stopAtEvent, traceLevel: "none" });
+      return results.map((result) => result?.failure?.cause === this.failed.cause);
+    };
+    const all = stepsOf(recorded?.entries ?? []);
+    const [reproduces] = await isEnough([all]);
+    if (!reproduces) return undefined;
+    const reduced = await leaveOut(all, {
+      isEnough,
+      width: candidatesPerWorker * this.executor.capacity,
+      isOver: () => performance.now() >= this.deadlineMs,
+    });
+    const smaller = withSteps(job, reduced.kept);
+    if (smaller.seed.length > maxSeedLength) return undefined;
+    // The network may still deliver a copy of a request that was left out.
+    const [rerun] = await this.run([smaller], recording);
+    const happened = stepsOf(rerun?.entries ?? []);
+    const hasCopies = happened.length > reduced.kept.length;
+    if (rerun === undefined || (hasCopies && rerun.events! > events)) return undefined;
+    this.shortest = { job: smaller, events };
+    return hasCopies ? { kept: happened, isMinimal: false } : reduced;
+  }
+
+  /** Records and explains the shortest run. */
+  async record() {
+    const [run] = await this.run([this.shortest.job], explaining);
+    return { run, isShrunk: this.shortest !== this.failed };
+  }
+
+  /** Executes jobs on all workers. Jobs not started by `untilMs` have an undefined result. */
+  private async run(
+    jobs: readonly Job[],
+    settings: Partial<RunSettings>,
+    untilMs = Number.POSITIVE_INFINITY,
+  ): Promise<readonly (RunResult | undefined)[]> {
+    const results = jobs.map((): RunResult | undefined => undefined);
+    const waiting = jobs.entries();
+    const work = async () => {
+      for (const [index, job] of waiting) {
+        if (performance.now() >= untilMs) return;
+        const batch = { jobs: [job], settings: { confirmFailures: false, ...settings } };
+        await this.executor.run(batch, (found) => {
+          for (const [, result] of found) results[index] = result;
+        });
+      }
+    };
+    await Promise.all(Array.from({ length: this.executor.capacity }, work));
+    return results;
+  }
+
+  private keepIfShorter({ job, failure, events = Number.POSITIVE_INFINITY }: RunResult): void {
+    if (failure?.cause === this.failed.cause && events < this.shortest.events)
+      this.shortest = { job, events };
+  }
+}
+
+/**
+ * Returns a job whose run is identical up to an event, and uses different random numbers after it.
+ */
+function fork(job: Job, event: number, variant: number): Job {
+  const seed = parseSeed(job.seed)!;
+  const kept = (seed.forks ?? []).filter((earlier) => earlier.event < event);
+  return { ...job, seed: formatSeed({ ...seed, forks: [...kept, { event, variant }] }) };
+}

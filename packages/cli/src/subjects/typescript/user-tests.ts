@@ -1,0 +1,77 @@
+// The main thread's view of the tests from --tests. Their code runs only in the worker threads.
+
+import { type TestInfo, userSuite } from "../../jobs/select.ts";
+import type { Options } from "../../options/table.ts";
+import { endsWithPath, type FailingCode, failingCode } from "../../results/fingerprint/anchor.ts";
+import type { Executor } from "../../running/executor.ts";
+import type { OpenRequest } from "../../running/request.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { implementationFiles, loadUserCode, startPool } from "./implementation.ts";
+import type { BundledRaft } from "./loading/load.ts";
+import type { WorkerSetup } from "./workers/task.ts";
+
+/** Returns the tests of --tests. Throws UserError. */
+export async function userTestsOf(
+  options: Options,
+  executor: Executor | undefined,
+): Promise<readonly TestInfo[]> {
+  if (options.tests === undefined) return [];
+  const { userTests = [] } = await loadUserCode(executor!, options, []);
+  const { catalogue } = await import("../../jobs/catalogue.ts");
+  for (const test of userTests) {
+    const problem = whyAmbiguous(test, userTests, catalogue);
+    if (problem === undefined) continue;
+    const sentence = `--tests: the name '${test.name}' at ${test.title} ${problem}: choose another`;
+    throw new UserError(sentence, exitCodes.notLoaded);
+  }
+  return userTests;
+}
+
+/** Like `userTestsOf`, but starts its own threads. */
+export async function findUserTests(opened: OpenRequest): Promise<readonly TestInfo[]> {
+  if (opened.options.tests === undefined) return [];
+  const { executor } = await startPool(opened, implementationFiles(opened));
+  return userTestsOf(opened.options, executor).finally(() => executor.close());
+}
+
+/**
+ * Returns what else the test's name would mean on a command line; undefined if it is unambiguous.
+ */
+function whyAmbiguous(
+  test: TestInfo,
+  userTests: readonly TestInfo[],
+  builtIn: readonly TestInfo[],
+): string | undefined {
+  const { name } = test;
+  const first = userTests.find((other) => other.name === name)!;
+  if (first !== test) return `is also that of the test at ${first.title}`;
+  const isBuiltIn = builtIn.some((other) =>
+    [other.name, other.alias, other.suite, other.edition, other.part, other.aliasPart].includes(
+      name,
+    ),
+  );
+  return isBuiltIn || name === userSuite ? "already selects other tests" : undefined;
+}
+
+/** Returns the user's files in a bundle, without those of packages. */
+export function sourcesOf({ map }: BundledRaft): readonly string[] {
+  const { sources } = JSON.parse(map) as { sources: string[] };
+  return sources.filter((file) => !file.includes("node_modules"));
+}
+
+/**
+ * Returns the source code at a failure's location, which identifies the failure after the file is
+ * edited.
+ */
+export function codeOfTest(
+  test: TestInfo,
+  location: string,
+  setup: WorkerSetup | undefined,
+): FailingCode | undefined {
+  if (test.suite !== userSuite) return undefined;
+  const sources = new Set(setup?.tests?.flatMap(sourcesOf));
+  return failingCode(location, (name) => {
+    const [file, another] = [...sources].filter((path) => endsWithPath(path, name));
+    return another === undefined ? file : undefined;
+  });
+}

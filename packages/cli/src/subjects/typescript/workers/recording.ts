@@ -1,0 +1,88 @@
+// Prepares the recording of a timeline. This is a bundle of its own, because it contains a parser
+// that passing runs do not need.
+import { runInThisContext } from "node:vm";
+import {
+  type IterationResult,
+  type Job,
+  type RunSettings,
+  type SourceLine,
+  TimelineRecorder,
+  type TraceLevel,
+  type WriteSite,
+} from "@raft-stress/harness";
+import { type Scope, windowAt } from "@raft-stress/harness/timeline";
+import { Instrumenter, recorderName } from "../loading/instrument.ts";
+import { bundlesOf, type WorkerSetup } from "./task.ts";
+
+interface Subject {
+  run(job: Job, settings: RunSettings): Promise<IterationResult>;
+}
+
+// Not a property of the global object, which the sandbox would attribute to a server.
+const setRecorder = runInThisContext(`let ${recorderName}; (it) => { ${recorderName} = it; }`);
+
+/**
+ * Returns the instrumented code, and the recorder that it calls. `lines` grows with the recording.
+ * Throws SyntaxError for what only V8 can parse.
+ */
+export function prepareRecording(setup: WorkerSetup, scope: Scope, hooksBranches = false) {
+  const sites: WriteSite[] = [];
+  const scripts = new Map(
+    bundlesOf(setup).map((it) => [
+      it.scriptName,
+      { instrumenter: new Instrumenter(it, sites, hooksBranches), code: it.code.split("\n") },
+    ]),
+  );
+  const [raft, kv] = [setup.raft, setup.kv].map(
+    (it) => it && scripts.get(it.scriptName)!.instrumenter.instrument(),
+  );
+  const lines = new Map<string, SourceLine>();
+  const placeOf = (frame: NodeJS.CallSite) => {
+    const script = scripts.get(frame.getFileName()!);
+    const place = script?.instrumenter.placeOf(frame);
+    if (place === undefined || lines.has(place)) return place;
+    const start = `${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`;
+    const code = script!.code[frame.getLineNumber()! - 1]!;
+    lines.set(place, { place, code, functionId: `${frame.getFunctionName()} ${start}` });
+    return place;
+  };
+  const originalNames = new Map(
+    [...scripts.values()].flatMap((it) => [...it.instrumenter.originalNames]),
+  );
+  const recorder = new TimelineRecorder({ scope, sites, placeOf, originalNames });
+  setRecorder(recorder);
+  return { instrumented: { ...setup, raft, kv }, recorder, lines };
+}
+
+/** Records only the windows of a scope, for an explanation. The rest of the run is not traced. */
+export async function recordWindows(
+  setup: WorkerSetup,
+  job: Job,
+  scope: Scope,
+  load: (setup: WorkerSetup) => Promise<Subject>,
+) {
+  const { instrumented, recorder, lines } = prepareRecording(setup, scope, true);
+  const subject = await load(instrumented);
+  let setLevel: (level: TraceLevel) => void;
+  const lastEvent = scope.windows.at(-1)![1];
+  const { events, failure } = await subject.run(job, {
+    ...setup.settings,
+    record: false,
+    archive: false,
+    traceLevel: "none",
+    isUnchecked: true,
+    confirmFailures: false,
+    checkDeterminism: false,
+    stopAtEvent: lastEvent + 1,
+    beforePass(simulation) {
+      setLevel = (level) => simulation.trace.setLevel(level);
+      recorder.beforePass(simulation);
+    },
+    beforeEvent(event, timeUs, owner) {
+      setLevel(windowAt(scope, event) ? "trace" : "none");
+      recorder.beforeEvent(event, timeUs, owner);
+    },
+  });
+  if (events < lastEvent) throw new Error(`the replay ended early: ${failure?.reason}`);
+  return { timeline: recorder.finish(undefined), lines };
+}

@@ -1,0 +1,97 @@
+import { createRequire } from "node:module";
+import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
+import type { Scope } from "@raft-stress/harness/timeline";
+import { loadEngine } from "../../../bundles.ts";
+import { describeUserTest } from "../../../jobs/describe-tests.ts";
+import type { TestInfo } from "../../../jobs/select.ts";
+import type { Implementation } from "../loading/load.ts";
+import type { WorkerSetup } from "./task.ts";
+import { tuneEngine } from "./thread-settings.ts";
+
+/** The code that the runs of this thread test, and the function that executes a run. */
+export interface LoadedSubject {
+  run(job: Job, settings: RunSettings): Promise<IterationResult>;
+  readonly raft: Implementation;
+  /** The tests of --tests. */
+  readonly userTests: readonly TestInfo[];
+  /**
+   * Returns the name of a function that the test needs but the service does not export; undefined
+   * if there is none.
+   */
+  missingFor(test: string): string | undefined;
+}
+
+/** The user's service cannot be used. See `isNotLoaded`. */
+class ServiceNotLoaded extends Error {
+  override readonly name = "NotLoaded";
+  readonly what = "the service";
+}
+
+/** Loads the engine and the implementation. Throws NotLoaded if the user's code cannot be used. */
+export async function loadSubject(
+  setup: WorkerSetup,
+  engine = loadEngine(),
+): Promise<LoadedSubject> {
+  const { raft, kv, tests = [], settings } = setup;
+  const { runIteration, runTest, makeRaft, makeServiceRaft } = engine;
+  const { clock } = settings;
+  tuneEngine();
+  const implementation: Implementation =
+    raft === undefined
+      ? { makeRaft, check: async () => undefined }
+      : await engine.loadImplementation(raft, clock);
+  const service =
+    kv === undefined
+      ? engine.kv
+      : await engine.loadService(kv, clock).catch((error) => {
+          throw isNotLoaded(error) ? new ServiceNotLoaded(error.message) : error;
+        });
+  const services = { ...service, ...(raft === undefined && { makeRaft: makeServiceRaft }) };
+  const userTests = await engine.loadTests(tests, clock);
+  const load = (instrumented: WorkerSetup) => loadSubject(instrumented, engine);
+  const isUsers = raft !== undefined || kv !== undefined;
+  return {
+    run(job, plain) {
+      const recordTimeline = (scope: Scope) =>
+        loadRecording().recordWindows({ ...setup, settings: plain }, job, scope, load);
+      const given = isUsers && plain.record ? { ...plain, recordTimeline } : plain;
+      const userTest = userTests.find(({ name }) => name === job.test);
+      return userTest === undefined
+        ? runIteration(job, implementation.makeRaft, given, services)
+        : runTest(userTest, job, implementation.makeRaft, { ...given, synchronous: false });
+    },
+    raft: implementation,
+    userTests: userTests.map(describeUserTest),
+    missingFor: (name) =>
+      engine.kvTests
+        .find((test) => test.name === name)
+        ?.service?.needs.find((part) => !(part in service)),
+  };
+}
+
+/** Loads the bundle that records timelines. */
+export function loadRecording(): typeof import("./recording.ts") {
+  return createRequire(import.meta.url)("../../../recording.cjs");
+}
+
+/** Throws ServiceNotLoaded if a test needs a function that the service does not export. */
+export function checkService(tests: readonly string[], { missingFor }: LoadedSubject): void {
+  const missing = tests.map(missingFor).find((part) => part !== undefined);
+  if (missing === undefined) return;
+  const needing = tests.filter((test) => missingFor(test) === missing);
+  const needingText =
+    needing.length === 1
+      ? `${needing[0]} needs`
+      : `${needing[0]} and ${needing.length - 1} more of these tests need`;
+  throw new ServiceNotLoaded(
+    `exports no ${missing}, which ${needingText}: export it, or name other tests`,
+  );
+}
+
+/**
+ * Reports whether an error means that the user's code cannot be used. The name is compared, because
+ * the engine bundle has its own copy of the class. `what` is set if the code is not the Raft.
+ */
+export function isNotLoaded(error: unknown): error is Error & { readonly what?: string } {
+  return error instanceof Error && error.name === "NotLoaded";
+}

@@ -1,0 +1,202 @@
+import { writeFileSync } from "node:fs";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import fc from "fast-check";
+import { expect, it, onTestFinished } from "vitest";
+import { withPlan } from "../../../go/src/plans/report.ts";
+import { clusterLanguage } from "../../../go/src/servers/steps.ts";
+import { anyCause } from "../../../go/src/verdict/any-cause.ts";
+import { causeBlock } from "../../src/reports/cause-block.ts";
+import { closingLines } from "../../src/reports/closing.ts";
+import { summaryLine } from "../../src/reports/json-lines.ts";
+import { junitReport } from "../../src/reports/junit.ts";
+import { markdownSummary } from "../../src/reports/markdown.ts";
+import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
+import { createPaints } from "../../src/terminal/output.ts";
+import { newDirectory } from "../support/command.ts";
+import { ending, finished, someTests } from "../support/tests.ts";
+
+/** Each failure is a run, and each is longer than the one before. */
+function tallyOf(failures: readonly Partial<RunFailure>[], checkCounts?: readonly number[]): Tally {
+  const tally = emptyTally(someTests.slice(0, 1));
+  for (const [i, failure] of failures.entries()) {
+    const run = finished({ outcome: "fail", iteration: i, events: 100 + i, failure });
+    count(tally, { ...run, result: { ...run.result, ...(checkCounts && { checkCounts }) } });
+  }
+  return tally;
+}
+
+const blocksOf = (tally: Tally) =>
+  causesOf(tally).map((cause) => causeBlock(cause, ending).join("\n"));
+
+it("a brief block has 12 lines, names one log, and prefers events at other lines", () => {
+  const steps = Array.from({ length: 12 }, (_, i) => ({
+    ...{ event: i + 1, atMs: i, server: 0, text: `step ${i}` },
+    place: `raft.ts:${Math.min(i, 3)}`,
+  }));
+  const explanation = { sentence: "S0 forgot its vote.", facts: ["a", "b", "c"], steps };
+  const tally = emptyTally(someTests.slice(0, 1));
+  for (const iteration of [0, 1]) {
+    const run = finished({ outcome: "fail", iteration, failure: { explanation } });
+    count(tally, { ...run, log: `${iteration}.log` });
+  }
+  const [cause] = causesOf(tally);
+  const brief = causeBlock(cause!, ending, true);
+  expect(brief).toHaveLength(12);
+  expect(new Set(brief.join(" ").match(/\d\.log/g)).size).toBe(1);
+  expect(new Set(brief.join(" ").match(/raft\.ts:\d/g)).size).toBe(4);
+  expect(causeBlock(cause!, ending).filter((line) => /step \d|- [abc]/.test(line))).toHaveLength(
+    15,
+  );
+});
+
+it("a block has at most 100 columns in a pipe, and few lines, whatever its texts are", () => {
+  const word = fc.oneof(
+    fc.stringMatching(/^[a-z]{1,9}$/),
+    fc.constant(`{${'"term":4,'.repeat(15)}}`),
+  );
+  const text = fc.array(word, { minLength: 1, maxLength: 8 }).map((words) => words.join(" "));
+  const place = fc.constantFrom("raft.go:5", `${"folder/".repeat(8)}raft.go:534`);
+  const step = fc.record(
+    {
+      event: fc.nat(),
+      atMs: fc.nat(1e6),
+      text,
+      place,
+      caller: place,
+      server: fc.nat(6),
+      group: fc.nat(2),
+    },
+    { requiredKeys: ["event", "atMs", "text"] },
+  );
+  const explanation = fc.record({ sentence: text, facts: fc.array(text), steps: fc.array(step) });
+  fc.assert(
+    fc.property(text, explanation, (cause, explanation) => {
+      const tally = tallyOf([{ cause, reason: cause, explanation }]);
+      const lines = closingLines(tally, ending, createPaints(false));
+      expect(lines.filter(({ length }) => length > 100)).toEqual([]);
+      const evidence = lines.filter((line) => /^ {2}(?:- | *#\d)/.test(line));
+      expect(evidence.length).toBeLessThanOrEqual(13);
+    }),
+    { seed: 1 },
+  );
+});
+
+it("a proof stands first, with the code of its line, in every report and after merge", () => {
+  // An absolute path would wrap the lines if TMPDIR is long.
+  const before = process.cwd();
+  process.chdir(newDirectory());
+  onTestFinished(() => process.chdir(before));
+  const file = "a.go";
+  writeFileSync(file, "close(done)\n\tsaved.Add(1)\n");
+  const proof = {
+    sentence: "fails in 20 of 20 runs if the goroutine at a.go:2 is late, and in 0 of 20 otherwise",
+    lines: [{ place: `${file}:2`, text: "5 ms late" }],
+    meanwhile: [{ place: "a_test.go:9", text: "meanwhile the test reads" }],
+    rate: { failed: 20, runs: 20 },
+    command: "raft-stress --slow a.go:2 -n 2",
+    withGoTest: "put time.Sleep(5 * time.Millisecond) before a.go:2",
+  };
+  const cause = { cause: "saved #", reason: "saved 0" };
+  const shards = [tallyOf([cause]), tallyOf([{ ...cause, plan: ["S0 crashes", "wait"], proof }])];
+  writeFileSync(file, "// The code has changed.\n\n");
+  const tally = mergeTallies(shards);
+  const [block] = blocksOf(tally) as [string];
+  expect(block.replaceAll(/(?<=\S) {2,}/g, "  ")).toBe(
+    `saved 0
+  ${proof.sentence}
+    > saved.Add(1)  a.go:2
+    meanwhile the test reads  a_test.go:9
+  2 of 2 runs of TestInitialElection2A (95% interval 34.2 to 100%)
+  plan:  S0 crashes
+          wait
+  try:  with plain go test: ${proof.withGoTest}
+  replay: ${proof.command}
+  fixed:  when the replay command and 100 new runs of TestInitialElection2A pass`,
+  );
+  for (const report of [junitReport(tally, ending), markdownSummary(tally, ending)])
+    for (const part of [proof.sentence, "saved.Add(1)", "S0 crashes", proof.command])
+      expect(report).toContain(part);
+  expect(JSON.parse(summaryLine(tally, ending)).causes).toMatchObject([{ replay: proof.command }]);
+});
+
+it("a proof without a line or a rate is a note", () => {
+  const proof = { sentence: "it needs no switch", command: "raft-stress -n 1" };
+  expect(blocksOf(tallyOf([{ proof }]))[0]).toMatch(/note: {3}it needs no switch\n {2}replay/);
+});
+
+it("the servers of groups have their own lanes", () => {
+  const steps = [
+    { event: 1, atMs: 0, group: 1, server: 0, text: "first" },
+    { event: 2, atMs: 0, group: 2, server: 0, from: 1, text: "second" },
+  ];
+  expect(blocksOf(tallyOf([{ explanation: { sentence: "s", facts: [], steps } }]))[0]).toContain(`
+              1:S0 2:S0 2:S1
+  #1 0.000 s  ●    │    │    first
+  #2 0.000 s  │    ●◀───┤    second
+`);
+});
+
+it("one message from several lines is one cause in a lab, but not in other packages", () => {
+  const failures = [85, 43, 85, 102].map((line) => {
+    const reason = `a_test.go:${line}: no agreement`;
+    return { cause: reason, reason };
+  });
+  expect(blocksOf(tallyOf(failures))).toHaveLength(3);
+  const [block, ...others] = blocksOf(tallyOf(failures, [1]));
+  expect(others).toEqual([]);
+  expect(block).toMatch(/^a_test.go:85: no agreement\n {2}4 of 4 runs/);
+  expect(block).toContain("the same message at a_test.go:43, :102\n");
+});
+
+it("each data race of a run is a cause, and counts the run once", () => {
+  const access = (how: string, line: number) =>
+    `${how} at 0x01 by goroutine 7:\n  lab/raft.f${line}()\n      /lab/r.go:${line} +0x1\n\n`;
+  const race = (read: number, write: number) =>
+    `==================\nWARNING: DATA RACE\n${access("Read", read)}` +
+    `${access("Previous write", write)}${access("Goroutine 7 created", 99)}==================\n`;
+  const outputs = [race(1, 2) + race(3, 4) + race(4, 3), race(3, 4), race(1, 2) + race(3, 4)];
+  const tally = tallyOf(outputs.map((output) => anyCause(output)!));
+  const [second, first] = blocksOf(tally);
+  expect(tally.failed).toBe(3);
+  expect(first).toMatch(/^data race in raft.f1 \(r.go:1\) and raft.f2 \(r.go:2\)\n {2}2 of 3 runs/);
+  expect(second).toMatch(/^data race in raft.f3 .*\n {2}3 of 3 runs/);
+  expect(second).toContain("  read:   /lab/r.go:3\n  write:  /lab/r.go:4\n");
+});
+
+it("equal messages are one cause, however long their numbers are", () => {
+  const [first, second] = ["7", "7777"].map(
+    (number) => anyCause(`error: ${`entry ${number} is lost; `.repeat(90)}`)!.cause,
+  );
+  expect(first).toBe(second);
+});
+
+it("a long plan keeps its fault among the clients' steps", () => {
+  const traffic = "write:0:1 wait:10 read:0 wait:10 ".repeat(4);
+  const plan = `cluster:3 ${traffic}kill:2 start:2 ${traffic}wait:500`;
+  const steps = plan
+    .split(" ")
+    .map((step, position) => ({ position, atMs: position, values: step.split(":").slice(1) }));
+  const verdict = { outcome: "fail", failure: { cause: "exit", reason: "exit" } } as const;
+  const { failure } = withPlan(clusterLanguage, verdict, plan, { steps, notes: [] });
+  expect(blocksOf(tallyOf([failure!]))[0]).toMatch(/all steps\)\n +0.017 s {2}kill S2/);
+});
+
+it("the events of a run that was stopped have no numbers", () => {
+  const steps = [{ event: 0, atMs: 900, text: "S0 began to wait" }];
+  const [block] = blocksOf(tallyOf([{ explanation: { sentence: "late", facts: [], steps } }]));
+  expect(block).toMatch(/^ +0.900 s {2}S0 began to wait/m);
+});
+
+it.each([
+  ["LOCK HELD TOO LONG:", ""],
+  ["POTENTIAL DEADLOCK:", "Here is what goroutine 7 is doing now\n"],
+])("the headline of an exit is %s, and no line of its stack", (message, heading) => {
+  const stack =
+    "goroutine 7 [running]:\nlab.check({0x1})\n\t/lab/error.go:26 +0x5e\n" +
+    "created by lab.Test in goroutine 6\n\t/lab/a_test.go:12 +0x1a\n";
+  const found = anyCause(`started\n${message}\n${heading}${stack}\n`);
+  expect(found).toMatchObject({
+    reason: message,
+    formerly: [{ cause: expect.stringContaining(".go:") }],
+  });
+});

@@ -1,0 +1,117 @@
+// Remarks that help to read the failures and the slow runs of a lab.
+import type { GoRun } from "@raft-stress/go";
+import type { Proof, RunFailure } from "@raft-stress/harness/failure";
+import { describe, expect, it } from "vitest";
+import { causeBlock } from "../../src/reports/cause-block.ts";
+import type { ClosingOptions } from "../../src/reports/closing.ts";
+import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";
+import { remarks } from "../../src/reports/remarks.ts";
+import { warningLines } from "../../src/reports/warnings.ts";
+import { Facts } from "../../src/results/facts.ts";
+import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
+import { reportSlowRuns } from "../../src/running/slow-runs.ts";
+import { busyLoopFacts } from "../../src/subjects/go/run-facts.ts";
+import { finished, someTests } from "../support/tests.ts";
+
+/** Each list has the lines that the explanation of one failed run names. The first is shortest. */
+function tallyOf(runs: readonly (readonly string[])[], passes = 0, proof?: Proof): Tally {
+  const tally = emptyTally(someTests.slice(0, 1));
+  const run = finished({ test: 0 });
+  for (const [i, places] of runs.entries()) {
+    const steps = places.map((place, event) => ({ event, atMs: 0, text: `at ${place}`, place }));
+    const explanation = { sentence: "no leader", facts: [], steps };
+    const failure: RunFailure = { cause: "no leader", reason: "no leader", explanation };
+    const result = { ...run.result, outcome: "fail", events: 100 + i } as const;
+    const own = { ...failure, ...(proof && { proof }) };
+    count(tally, { ...run, result: { ...result, failure: own }, log: `out/${i}.log` });
+  }
+  for (let i = 0; i < passes; i++) count(tally, run);
+  return tally;
+}
+
+const options = { width: 100, goal: {}, replayCommand: () => "again" } as unknown as ClosingOptions;
+const blockOf = (tally: Tally) => causeBlock(causesOf(tally)[0]!, options).join("\n");
+
+describe("other runs of a cause", () => {
+  const [shown, other] = [["raft.go:10"], ["raft.go:10", "raft.go:77", "raft.go:80", "log.go:5"]];
+
+  it("are named with a log if they point to different lines, also after a merge", () => {
+    const tally = mergeTallies([tallyOf([shown, shown, ["raft.go:77"]]), tallyOf([shown, other])]);
+    expect(blockOf(tally)).toContain("  other:  2 of the 5 runs point to raft.go:77: out/1.log");
+  });
+
+  it("are not named for the same lines, a line of the test, or a rare line", () => {
+    expect(blockOf(tallyOf([other, shown, ["raft_test.go:3"]]))).not.toContain("other:");
+    expect(blockOf(tallyOf([...Array(20).fill(shown), other]))).not.toContain("other:");
+  });
+});
+
+describe("an unfinished search for slow lines", () => {
+  const proof = {
+    type: "unproven",
+    sentence: "no slow line has been found yet",
+    command: "again",
+    isUnfinished: true,
+    goOn: "longer",
+  } as const;
+  const needed = { ...proof, needsPreemption: true };
+  const line = ["raft.go:10"];
+
+  it.each([
+    ["a rare failure that needs a preemption", tallyOf([line], 9, needed), true],
+    ["a rare failure without an explanation", tallyOf([[]], 9, proof), true],
+    ["a failure of most runs", tallyOf([line, line, line], 1, needed), false],
+    ["an explained failure that may need no preemption", tallyOf([line], 9, proof), false],
+  ])("is offered or not for %s", (_, tally, isOffered) => {
+    expect(blockOf(tally).includes("resume: longer")).toBe(isOffered);
+    expect(blockOf(tally).includes("no slow line")).toBe(isOffered);
+  });
+});
+
+describe("slow runs", () => {
+  const hottestLoop = { line: "raft.go:197", rounds: 90e6 };
+  const busy = { gaps: [], hottestLoop, cpuMs: 6800, virtualMs: 300 } as unknown as GoRun;
+
+  it("are blamed on a busy loop", () => {
+    const tally = emptyTally(someTests.slice(0, 1));
+    for (const fact of busyLoopFacts("TestX", busy)) tally.facts.add(fact);
+    expect(remarks(tally)[0]).toBe(
+      "A busy loop at raft.go:197 makes runs slow: 6.8 s of CPU time for 0.3 s of virtual time",
+    );
+  });
+
+  it.each([
+    ["is faster than real time", { virtualMs: 60_000 }],
+    ["spends its time elsewhere", { hottestLoop: { ...hottestLoop, rounds: 320_000 } }],
+    ["is not of a lab", { gaps: undefined }],
+  ])("are not blamed on a loop if the run %s", (_, change) => {
+    expect(busyLoopFacts("TestX", { ...busy, ...change } as GoRun)).toEqual([]);
+  });
+
+  it("that --for has stopped are described in lines of normal width", () => {
+    const text = "after 3.0 s, the test waits in raft.(*cluster).one (cluster_test.go:169) ";
+    const [warning] = warningLines(
+      { ...emptyTally([]), facts: new Facts([{ kind: "stopped", text: text.repeat(3) }]) },
+      "afterRuns",
+    );
+    const widths = `raft-stress: ${warning}`.split("\n").map(({ length }) => length);
+    expect(Math.max(...widths)).toBeLessThanOrEqual(100);
+  });
+
+  it("are not still running while their failure is explained", () => {
+    const lines: string[] = [];
+    const run = { job: { test: "TestX", iteration: 3, seed: "0f" }, runMs: 1100, hasFailed: true };
+    reportSlowRuns([run], 1000, new Map(), (line) => lines.push(line));
+    expect(lines).toEqual(["explaining a failure after 1.1 s: TestX, iteration 3, seed 0f"]);
+  });
+
+  it("are not compared with most tests if there are only two", () => {
+    const tally = emptyTally(someTests.slice(0, 3));
+    for (const [test, realMs] of [50, 2750].entries()) {
+      const run = finished({ test });
+      count(tally, { ...run, result: { ...run.result, realMs } });
+    }
+    expect(longRunLines(tally)).toEqual([]);
+    expect(longRunLimit(tally, someTests[2]!.name)?.why).toMatch(/^while finished tests take /);
+  });
+});

@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { runLine, summaryLine } from "../../src/reports/json-lines.ts";
+import { junitReport } from "../../src/reports/junit.ts";
+import { lostCheckLines } from "../../src/results/qualifications/lost-checks.ts";
+import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
+import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
+import { newDirectory } from "../support/command.ts";
+import { ending, finished, someTests } from "../support/tests.ts";
+
+it("counts runs that lost a check in every report, also after resuming and merging", () => {
+  const tests = someTests.slice(0, 1);
+  const checked = finished({});
+  const lacking = { ...checked, result: { ...checked.result, lostChecks: ["the race detector"] } };
+  const first = emptyTally(tests);
+  for (const run of [checked, lacking, checked]) count(first, run);
+  const directory = newDirectory();
+  const records = first.tests.map((test) => testRecord(test, { next: 3, missing: [] }));
+  writeRecord(directory, { subject: "s", seed: "1", tests: records, facts: [...first.facts] });
+  const tally = mergeTallies([first, readEarlierRuns(directory, "s", tests).tally]);
+
+  expect(lostCheckLines(tally)).toEqual([
+    expect.stringContaining("2 runs lacked the race detector: TestInitialElection2A 2/6. It is"),
+  ]);
+  const lostChecks = { "the race detector": 2 };
+  expect(JSON.parse(summaryLine(tally, ending))).toMatchObject({
+    lostChecks,
+    tests: [{ lostChecks }],
+  });
+  expect(JSON.parse(runLine(lacking)).lostChecks).toEqual(["the race detector"]);
+  expect(junitReport(tally, ending)).toContain("2 of 6 runs lacked the race detector");
+});
+
+it("counts the runs that 1.2.0 recorded without the race detector", () => {
+  const directory = newDirectory();
+  const facts = [{ kind: "undetected" as never, text: "", test: "TestBackup2B", runs: 3 }];
+  writeRecord(directory, { subject: "s", seed: "1", tests: [], facts });
+  const { tally } = readEarlierRuns(directory, "s", someTests);
+  expect(JSON.parse(summaryLine(tally, ending)).lostChecks).toEqual({ "the race detector": 3 });
+});

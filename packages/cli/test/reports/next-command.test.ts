@@ -1,0 +1,50 @@
+import type { ShownEvent } from "@raft-stress/harness";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import { expect, it } from "vitest";
+import { shellWord } from "../../src/options/shell.ts";
+import { nextCommand } from "../../src/reports/next-command.ts";
+import type { FailedRun } from "../../src/results/tally.ts";
+
+const step = (event: number, server?: number, more = {}) =>
+  ({ event, atMs: 0, text: "", server, ...more }) as ShownEvent;
+const write = (place: string, source: string) => ({ sites: [{ role: "write", place, source }] });
+
+function question(more: Partial<RunFailure>, steps: ShownEvent[] = [], ofRun = {}) {
+  const run = { outcome: "fail", length: 99, log: "a.log", ...ofRun } as FailedRun;
+  return nextCommand(run, { cause: "", reason: "", ...more }, steps)?.replace(/.*a\.log /, "");
+}
+
+it("asks about what the check has observed", () => {
+  const steps = [step(3, 0), step(20, 2), step(22, 1)];
+  expect(question({ observed: { field: "votedFor" } }, steps)).toBe(
+    "--field votedFor --around 22 --servers 1",
+  );
+  expect(question({ observed: { value: "k3" } })).toBe("--grep k3 --around end");
+  expect(question({ observed: { isStall: true } }, steps)).toBe("--state end --around 22");
+  expect(question({ observed: { isStall: true } }, [step(5, 1, { group: 100 })])).toBe(
+    "--state end --around 5 --servers 100/",
+  );
+  // Windows needs quotes around a comma.
+  expect(question({ observed: {} }, steps)).toBe(`--around 22 --servers ${shellWord("1,2")}`);
+  expect(question({ observed: {} }, [], { outcome: "timeout" })).toBe("--around end");
+});
+
+it("asks about the line of a data race only if the timeline has it", () => {
+  const of = (place: string, source: string) => question({ observed: {}, ...write(place, source) });
+  expect(of("raft/raft.go:7", "rf.role = leader")).toBe("--grep raft/raft.go:7 --around end");
+  expect(of("raft/raft.go:7", "votes++")).toBe("--around end");
+  expect(of("raft/config.go:7", "cfg.n = 1")).toBe("--around end");
+});
+
+it("has a question for the results of earlier releases", () => {
+  expect(question({ event: 17 })).toBe("--around 17");
+  expect(question({ plan: [] })).toBe("--around end");
+  expect(question({}, [step(4, 1, { isCause: true }), step(30, 2)])).toBe("--around 4 --servers 1");
+});
+
+it("has none for a run without a timeline", () => {
+  expect(question(write("a.go:7", "s.n = 1"), [step(0)])).toBeUndefined();
+  expect(question({ plan: [] }, [], { outcome: "timeout" })).toBeUndefined();
+  expect(question({ event: 17 }, [], { external: {} })).toBeUndefined();
+  expect(question({ event: 17 }, [], { length: 0 })).toBeUndefined();
+});

@@ -1,0 +1,188 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { coverageKeys } from "@raft-stress/harness/results";
+import { describe, expect, it } from "vitest";
+import { ResultReader } from "../../src/api/results.ts";
+import { closingLines } from "../../src/reports/closing.ts";
+import { reportToGithub } from "../../src/reports/github.ts";
+import { type ReportParts, reportData } from "../../src/reports/html.ts";
+import { summaryLine } from "../../src/reports/json-lines.ts";
+import { junitReport } from "../../src/reports/junit.ts";
+import { markdownSummary } from "../../src/reports/markdown.ts";
+import { remarks } from "../../src/reports/remarks.ts";
+import { warningLines } from "../../src/reports/warnings.ts";
+import type { CommandFact } from "../../src/results/facts.ts";
+import type { QualificationKind } from "../../src/results/qualification.ts";
+import { qualificationsOf } from "../../src/results/qualifications/list.ts";
+import type { RunResult } from "../../src/results/run-result.ts";
+import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
+import { count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
+import { exitStatus, unmetRequirements } from "../../src/running/conclusion.ts";
+import { createPaints } from "../../src/terminal/output.ts";
+import { newDirectory, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
+import { fileOf } from "../support/rafts.ts";
+import { ending, finished, someTests } from "../support/tests.ts";
+
+const fact = (kind: CommandFact["kind"], text: string, more?: Partial<CommandFact>) => ({
+  facts: [{ kind, text, ...more }],
+});
+const retried = { cause: "late", reason: "late" };
+
+/** For each kind: a run that has it, a part of its text, and the status with --strict. */
+const examples: Record<QualificationKind, [Partial<RunResult>, string, number]> = {
+  checksOff: [{ lostChecks: ["assertions"] }, "1 run lacked assertions", 5],
+  skippedInvariants: [{}, "--skip-invariants: Commit Rule", 0],
+  noEffect: [fact("ownFault", "drop", { runs: 0 }), "drop had no effect", 5],
+  goalsNotReached: [
+    { goals: [{ key: "a", text: "a split vote", isReached: false }] },
+    "a split vote",
+    5,
+  ],
+  notExercised: [
+    fact("operations", "bank", { key: "bank completed" }),
+    "bank completed no operation",
+    0,
+  ],
+  limits: [fact("warning", "kept unsynced data", { qualifies: "limits" }), "unsynced data", 0],
+  skippedTests: [{ hasSkippedSubtest: true }, "Passed with skipped subtests", 5],
+  unsupportedTests: [fact("unsupported", "TestReads"), "lacks a feature: TestReads", 0],
+  flakyTests: [
+    { reported: { cases: [{ name: "a", retried }], hasUnnamed: false, explainsFailure: false } },
+    "1 flaky test passed",
+    5,
+  ],
+  excusedRuns: [{ onFastMachine: true }, "a faster simulated machine", 0],
+  fallbacks: [fact("realTime", "opens a plugin"), "because the test opens a plugin", 5],
+  leakedProcesses: [fact("leak", ""), "left processes running", 5],
+  uncertainAcceptance: [
+    fact("note", "may omit", { qualifies: "uncertainAcceptance" }),
+    "may omit",
+    5,
+  ],
+  stoppedRuns: [fact("stopped", "after 3 s"), "--for stopped a run", 0],
+  lostWorkers: [fact("warning", "w1 is lost", { qualifies: "lostWorkers" }), "w1 is lost", 0],
+  warnings: [fact("warning", "a file changed"), "a file changed", 0],
+};
+
+const tests = someTests.slice(0, 1);
+
+function storedAndMerged(tally: Tally): Tally {
+  const directory = newDirectory();
+  const records = tally.tests.map((test) => testRecord(test, { next: 1, missing: [] }));
+  writeRecord(directory, { subject: "s", seed: "1", tests: records, facts: [...tally.facts] });
+  return mergeTallies([emptyTally(tests), readEarlierRuns(directory, "s", tests).tally]);
+}
+
+function outputsOf(tally: Tally, skipInvariants: readonly string[] | undefined) {
+  const options = { ...ending, skippedInvariants: skipInvariants };
+  const annotations: string[] = [];
+  reportToGithub(tally, options, (line) => void annotations.push(line), {});
+  const reader = new ResultReader(".");
+  reader.add(summaryLine(tally, options));
+  return {
+    terminal: [
+      ...warningLines(tally, "afterRuns"),
+      ...closingLines(tally, options, createPaints(false)),
+    ],
+    markdown: markdownSummary(tally, options),
+    junit: junitReport(tally, options),
+    json: JSON.parse(summaryLine(tally, options)).qualifications,
+    annotations,
+    html: reportData({ tally, session: { options: { skipInvariants } } } as ReportParts),
+    stress: reader.result(0, "")!.qualifications,
+  };
+}
+
+describe.each(Object.entries(examples))("the qualification %s", (kind, [fields, text, status]) => {
+  const skipInvariants = kind === "skippedInvariants" ? ["Commit Rule"] : undefined;
+  const [tally, run] = [emptyTally(tests), finished({})];
+  count(tally, { ...run, result: { ...run.result, ...fields } });
+
+  it("is in every output, also after resuming and merging", () => {
+    for (const each of [tally, storedAndMerged(tally)]) {
+      const outputs = outputsOf(each, skipInvariants);
+      expect(outputs.json).toMatchObject([{ kind, strict: status === 5 }]);
+      for (const [name, output] of Object.entries(outputs))
+        expect(JSON.stringify(output), name).toContain(text);
+    }
+  });
+
+  it("is in a part of the JUnit report that GitLab keeps", () => {
+    const skipped = outputsOf(tally, skipInvariants).junit.match(/>[^<]*<\/skipped>/g);
+    expect(skipped).toEqual([expect.stringContaining(text.replace(": TestReads", ""))]);
+  });
+
+  it(`gives status ${status} with --strict, and 0 without`, () => {
+    const statusWith = (strict: boolean) =>
+      exitStatus(tally, unmetRequirements(tally, { strict, skipInvariants }));
+    expect([statusWith(true), statusWith(false)]).toEqual([status, 0]);
+  });
+});
+
+it.each([
+  ["uncomparedIndices", ["checksOff"]],
+  ["unreadableMessages", ["checksOff"]],
+  ["ambiguousReplies", ["checksOff"]],
+  ["repliesAsRequests", ["checksOff"]],
+  ["ignoredSnapshots", ["checksOff"]],
+  ["opaqueStorage", []],
+  ["simulatedFiles", []],
+])("the gap %s gives the qualifications %j", (counter, kinds) => {
+  const [tally, run] = [emptyTally(tests), finished({})];
+  const coverage = coverageKeys.map((key) => Number(key === counter));
+  count(tally, { ...run, result: { ...run.result, coverage } });
+  expect(qualificationsOf(tally).map(({ kind }) => kind)).toEqual(kinds);
+  expect(remarks(tally)).toHaveLength(1 - kinds.length);
+});
+
+it("JUnit says why a test has no result", () => {
+  const [tally, run] = [emptyTally(someTests.slice(0, 2)), finished({})];
+  count(tally, { ...run, result: { ...run.result, isSkipped: true } });
+  expect(junitReport(tally, ending).match(/[^>]+(?=<\/skipped>)/g)).toEqual([
+    "Skipped in every run",
+    "No finished run when the command ended",
+  ]);
+});
+
+it("--strict leaves a shard's goals to merge", { tags: "ci" }, async () => {
+  const cwd = project({
+    "t.ts": `import { test } from "raft-stress/test";
+    test("t", async (c) => c.sometimes("x", false));`,
+  });
+  const shard = await start(
+    ["--tests", "t.ts", "-n", "2", "--seed", "1", "--shard", "1/1", "--strict", "-o", "a"],
+    { cwd },
+  );
+  const merged = await start(["merge", "a"], { cwd });
+  expect([shard.exitCode, merged.exitCode]).toEqual([0, 5]);
+  expect(merged.stdout).toContain("--strict does not allow: goals not reached");
+});
+
+describe("a Raft without storage", { tags: "ci" }, () => {
+  function run(commitIndex: string) {
+    const read = (name: string) => readFileSync(join(fileOf("examples/existing"), name), "utf8");
+    const cwd = project({
+      "raft.ts": read("raft.ts"),
+      "messages.ts": read("messages.ts"),
+      "node.ts": read("node.ts").replace("matches.length >> 1", commitIndex),
+      "store.ts": read("store.ts").replace("node:fs/promises", "./no-disk.ts"),
+      "no-disk.ts": ["appendFile", "mkdir", "readFile", "rename", "writeFile"]
+        .map((name) => `export async function ${name}() {}`)
+        .join("\n"),
+    });
+    return start(["--raft", "raft.ts", "TestBasicAgree2B", "-n", "3", "--seed", "1", "--strict"], {
+      cwd,
+    });
+  }
+
+  it("does not count Write-Ahead Rule as checked", async () => {
+    const { stdout, exitCode } = await run("matches.length >> 1");
+    expect(stdout).toContain("so Write-Ahead Rule was off");
+    expect(exitCode).toBe(5);
+  });
+
+  it("must still commit on a majority", async () => {
+    expect((await run("0")).stdout).toMatch(/Durable Quorum is violated.*in memory on 1/s);
+  });
+});

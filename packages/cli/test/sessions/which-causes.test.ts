@@ -1,0 +1,27 @@
+import { expect, it } from "vitest";
+import { count, emptyTally } from "../../src/results/tally.ts";
+import { explain } from "../../src/sessions/explain.ts";
+import { finished, testInfo } from "../support/tests.ts";
+
+it.each([
+  ["five causes without --for", undefined, ["a step"], 5],
+  ["all plans if --for leaves time", 36_000_000, ["a step"], 7],
+  ["five plans if --for leaves no time", 1000, ["a step"], 5],
+  ["five causes that have no plan", 36_000_000, undefined, 5],
+])("shrinks %s", async (_, forMs, plan, expected) => {
+  const tally = emptyTally([testInfo("TestCluster", "", "go")]);
+  for (const cause of "abcdefg") {
+    const failure = { cause, reason: cause, ...(plan && { plan }) };
+    const result = { ...finished({}).result, outcome: "fail" as const, failure };
+    count(tally, { test: 0, result, log: undefined });
+  }
+  const session = { options: { for: forMs, quiet: true }, request: {} };
+  const backend = { reduce: async () => ({ type: "unrecorded" }) };
+  let reduced = 0;
+  await explain(
+    { session, tally, backend } as never,
+    new AbortController().signal,
+    () => reduced++,
+  );
+  expect(reduced).toBe(expected);
+});

@@ -1,0 +1,97 @@
+// Judges the recorded runs of real test runners as `--exec` judges a live one.
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { setCheckouts } from "@raft-stress/harness/failure";
+import { FailureAcceptance } from "../../../../src/results/accepted/acceptance.ts";
+import { withFailuresOf } from "../../../../src/results/accepted/add-entries.ts";
+import type { AcceptedFailure } from "../../../../src/results/accepted/file.ts";
+import { KnownCauses } from "../../../../src/results/accepted/known-causes.ts";
+import { failingCode } from "../../../../src/results/fingerprint/anchor.ts";
+import { Project } from "../../../../src/results/fingerprint/project.ts";
+import { count, emptyTally, hasFailed, rowsOf } from "../../../../src/results/tally.ts";
+import { judgeRun } from "../../../../src/subjects/exec/judge-run.ts";
+import { junitReader } from "../../../../src/subjects/exec/runners/junit-xml.ts";
+import { judgePass, judgeProcess } from "../../../../src/subjects/process/outcome.ts";
+import type { Judgement } from "../../../../src/subjects/process/target.ts";
+import { newDirectory } from "../../../support/command.ts";
+import { project as directoryWith } from "../../../support/project.ts";
+import { finished, testInfo } from "../../../support/tests.ts";
+import { recipes } from "./recipes.mjs";
+
+interface Recording {
+  readonly exitCode?: number;
+  readonly signal?: string;
+  readonly output: readonly string[];
+  readonly reports: Readonly<Record<string, readonly string[]>>;
+}
+
+const here = fileURLToPath(new URL(".", import.meta.url));
+/** `.ci/versions runners` sets the variable to a directory with new recordings. */
+const directory = process.env.RUNNER_RECORDINGS ?? join(here, "recordings");
+const readJunit = await junitReader();
+const limits = { grace: 1000, timeoutSignal: "SIGQUIT", keepHung: false } as const;
+
+export function recordingsOf(runner: string) {
+  const recipe = recipes[runner]!;
+  const root = newDirectory();
+  cpSync(join(here, "projects", recipe.project), root, { recursive: true });
+  return readRecordings(join(directory, `${runner}.json`), root, recipe.command);
+}
+
+/** These recordings contain their own sources and command. */
+export function unknownRecordingsOf(runner: string) {
+  const file = join(here, "recordings", "unknown", `${runner}.json`);
+  const { sources, command } = JSON.parse(readFileSync(file, "utf8"));
+  return readRecordings(file, directoryWith(sources), command);
+}
+
+function readRecordings(file: string, root: string, commandLine: string) {
+  const project = new Project(root);
+  const runs: Readonly<Record<string, Recording>> = JSON.parse(readFileSync(file, "utf8")).runs;
+  const restored = (lines: readonly string[]) =>
+    lines.join("\n").replaceAll("/PROJECT", root.replaceAll("\\", "/"));
+
+  const judged = new Map<string, Judgement>();
+  function judge(scenario: string, failOnFlaky = false): Judgement {
+    const key = `${scenario} ${failOnFlaky}`;
+    if (!judged.has(key)) judged.set(key, judgeAnew(scenario, failOnFlaky));
+    return judged.get(key)!;
+  }
+
+  function judgeAnew(scenario: string, failOnFlaky: boolean) {
+    const { exitCode, signal, output: lines, reports } = runs[scenario]!;
+    const output = restored(lines);
+    setCheckouts([root]);
+    const files = Object.entries(reports).map(([name, xml]) => [name || "a.xml", restored(xml)]);
+    const junit = commandLine.includes("{junit}")
+      ? readJunit(directoryWith(Object.fromEntries(files)))
+      : undefined;
+    const ending = {
+      ...{ exitCode, signal, timedOut: false, killed: false, notStarted: undefined },
+      ...{ machineOutOfMemory: false, realMs: 1 },
+    };
+    const log = { whole: () => output, tail: () => output };
+    const whole = judgeProcess(ending, log, limits, { test: "run", timeoutMs: 1 }, judgePass);
+    return judgeRun({ ...ending, whole, output, junit, failOnFlaky }, project);
+  }
+
+  /** Counts one run as a command does, with these accepted failures. */
+  function command(scenario: string, entries: readonly AcceptedFailure[] = []) {
+    const test = testInfo("run", "", "exec");
+    const acceptance = new FailureAcceptance("file", entries);
+    const known = new KnownCauses([test], acceptance, (_, location) =>
+      failingCode(location, (name) => project.find(name)),
+    );
+    const tally = emptyTally([test]);
+    const result = { ...finished({}).result, ...judge(scenario) };
+    count(tally, { test: 0, result, log: undefined });
+    known.addCode(0, result, tally.tests[0]!);
+    acceptance.mark(tally);
+    const accept = () => withFailuresOf(entries, rowsOf(tally), "known", () => {});
+    return { tally, isRed: hasFailed(tally), accept };
+  }
+
+  const outputOf = (scenario: string) => restored(runs[scenario]!.output);
+  return { runs, judge, command, outputOf, restored };
+}

@@ -1,0 +1,103 @@
+// Tests the cache of compiled Go tests, and odd files in a module.
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { execa } from "execa";
+import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, printed, start } from "../../support/command.ts";
+import { project } from "../../support/project.ts";
+
+const source = 'package p\n\nimport "testing"\n\nfunc TestPasses(t *testing.T) {}\n';
+const newModule = (text = source) =>
+  project({ "go.mod": "module p\n\ngo 1.20\n", "p_test.go": text });
+
+describe.runIf(has("linux", "go"))("--go", () => {
+  const cwd = newModule();
+  const XDG_CACHE_HOME = newDirectory();
+  const cache = join(XDG_CACHE_HOME, "raft-stress", "go");
+  let env: Record<string, string>;
+  let binary: string;
+  const run = (...args: string[]) => start(["--go", "-n", "1", ...args], { cwd, env });
+
+  beforeAll(async () => {
+    env = { XDG_CACHE_HOME, GOCACHE: (await execa("go", ["env", "GOCACHE"])).stdout };
+    // go test takes neither for a source.
+    for (const name of ["folder.go", "folder_test.go"]) mkdirSync(join(cwd, name));
+    const { stderr, exitCode } = await run("--dry-run");
+    expect(exitCode, stderr).toBe(0);
+    expect(stderr).toMatch(/^raft-stress: compiling .*\n.* standard library, .* the first time/);
+    const hooks = readdirSync(cache).find((name) => name.endsWith(".hooks"))!;
+    binary = join(cache, hooks.replace(".hooks", ""));
+  });
+
+  it("compiles nothing after --dry-run", async () => {
+    expect(await run()).toMatchObject({ stderr: "", exitCode: 0 });
+  });
+
+  it("names the library again if Go's cache has lost it", async () => {
+    const mark = readdirSync(cache).find((name) => name.endsWith(".library"))!;
+    writeFileSync(join(cache, mark), join(cache, "removed"));
+    rmSync(binary);
+    expect((await run()).stderr).toContain("standard library");
+  });
+
+  it.each<[string, () => void]>([
+    ["is missing", () => rmSync(binary)],
+    ["is cut", () => truncateSync(binary, 100_000)],
+    ["cannot be executed", () => chmodSync(binary, 0o644)],
+    ["lacks its hooks", () => rmSync(`${binary}.hooks`)],
+  ])("compiles again if the binary %s", async (_, damage) => {
+    damage();
+    const { stdout, stderr } = await run();
+    expect(stderr).toMatch(/^raft-stress: compiling the tests in \S+ for the virtual clock/m);
+    expect(stderr).not.toContain("standard library");
+    expect(stdout).toMatch(/ virtual clock (.*\n)+1 passed, 0 failed$/);
+  });
+
+  it("keeps the binary of a command that still runs, however old it is", async () => {
+    const long = run("--watch");
+    await printed(long, /watching .* for changes/);
+    const unused = join(cache, "f".repeat(32));
+    writeFileSync(unused, "");
+    for (const name of readdirSync(cache)) utimesSync(join(cache, name), 0, 0);
+    for (let i = 0; i < 30; i++) writeFileSync(join(cache, String(i).padStart(32, "0")), "");
+    await start(["--go", "-n", "1"], { cwd: newModule(), env });
+    expect([binary, unused].map(existsSync)).toEqual([true, false]);
+    long.kill("SIGINT");
+    await long;
+    expect(readdirSync(cache).filter((name) => name.startsWith("lease-"))).toEqual([]);
+  });
+
+  it("ends if a disk is full, and names the place", async () => {
+    const tool = join(newDirectory(), "full");
+    const message = "/tmp/b001/_pkg_.a: no space left on device";
+    // The go tool asks each of its tools for its version first.
+    const script = `case $2 in -V*) exec "$@";; esac; echo 'compile: write ${message}' >&2; exit 1`;
+    writeFileSync(tool, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    const options = { cwd: newModule(), env: { ...env, GOFLAGS: `-toolexec=${tool}` } };
+    const { stderr, exitCode } = await start(["--go", "-q"], options);
+    expect(stderr).toBe(`raft-stress: a disk is full: ${message}`);
+    expect(exitCode).toBe(74);
+  });
+
+  it("waits with --watch for the correction of a syntax error", async () => {
+    const broken = newModule(`${source}}`);
+    const command = start(["--go", "-n", "1", "--watch"], { cwd: broken, env });
+    await printed(command, /watching p_test.go/);
+    const file = join(broken, "p_test.go");
+    writeFileSync(file, readFileSync(file, "utf8").slice(0, -1));
+    await printed(command, /watching .* for changes/);
+    command.kill("SIGINT");
+    expect((await command).stdout).toContain("1 passed, 0 failed");
+  });
+});

@@ -1,0 +1,85 @@
+// Go workspaces, checkouts of other users, and runs that are ended early or repeated.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { execa } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, runLines, start } from "../../support/command.ts";
+import { project } from "../../support/project.ts";
+
+const waits = `package a
+
+import ("sync"; "sync/atomic"; "testing"; "time")
+
+func pileUp(hold func()) {
+	var mu sync.Mutex
+	go func() { mu.Lock(); hold(); mu.Unlock() }()
+	go func() {
+		for range time.Tick(time.Second) {
+			go func() { mu.Lock(); mu.Unlock() }()
+		}
+	}()
+	time.Sleep(time.Second)
+	mu.Lock()
+}
+
+func TestDeadlock(t *testing.T) { pileUp(func() { make(chan bool) <- true }) }
+func TestLongHold(t *testing.T) { pileUp(func() { time.Sleep(3 * time.Minute) }) }
+
+func TestLease(t *testing.T) {
+	var count atomic.Int64
+	began := time.Now()
+	for i := 0; i < 200; i++ {
+		count.Add(1)
+	}
+	if time.Since(began) > 30*time.Millisecond {
+		t.Fatal("too late")
+	}
+}
+`;
+const cwd = project({
+  "go.work": "go 1.21\nuse ./a\nuse ./b\n",
+  "a/go.mod": "module example.org/a\ngo 1.21\n",
+  "a/a_test.go": waits,
+  "b/go.mod": "module example.org/b\ngo 1.21\n",
+  "b/b_test.go": 'package b\nimport "testing"\nfunc TestData(t *testing.T) {}\n',
+  "b/testdata/want": "good",
+});
+const env = { GOFLAGS: "-buildvcs=auto" };
+
+describe.runIf(has("go", "git"))("in a workspace", () => {
+  it("a deadlock ends early, but a long wait for a lock does not", async () => {
+    const args = ["--go", "example.org/a/...", "TestDeadlock", "TestLongHold", "-n", "1"];
+    const { stdout } = await start([...args, "--json", "-"], { cwd, env });
+    const [stuck, long] = runLines(stdout);
+    expect([stuck!.outcome, long!.outcome]).toEqual(["stuck", "pass"]);
+    expect(stuck!.seconds).toBeLessThan(120);
+  });
+
+  it("a proof says how its delays add up", async () => {
+    const args = ["--go", "a", "TestLease", "-n", "60", "--seed", "1", "--explain-budget", "9m"];
+    const { stdout } = await start(args, { cwd, env });
+    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/delayed 200 times, \d+ ms in total/);
+  });
+
+  it("--resume notices a change in the second module", async () => {
+    const args = ["--go", "./a", "./b", "TestData", "-n", "1", "--resume", newDirectory()];
+    expect((await start(args, { cwd, env })).exitCode).toBe(0);
+    writeFileSync(join(cwd, "b/testdata/want"), "bad");
+    expect((await start(args, { cwd, env })).exitCode).toBe(5);
+  });
+
+  it("a checkout of another user keeps the virtual clock", async () => {
+    await execa("git", ["init", "-q"], { cwd });
+    const other = {
+      GIT_TEST_ASSUME_DIFFERENT_OWNER: "1",
+      GIT_CONFIG_GLOBAL: "/dev/null",
+      GIT_CONFIG_NOSYSTEM: "1",
+    };
+    const { stdout } = await start(["--go", "b", "-n", "1", "--json", "-"], {
+      cwd,
+      env: { ...env, ...other },
+    });
+    expect(runLines(stdout)).toMatchObject([{ outcome: "pass", traceHash: expect.any(String) }]);
+  });
+});

@@ -1,0 +1,80 @@
+// A correct Go package gets no warning and no qualification, in every mode. The packages are those
+// that other tests compile as well.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { start } from "../../support/command.ts";
+import { project } from "../../support/project.ts";
+import { fileOf } from "../../support/rafts.ts";
+
+/** These lines depend on what is in the cache, and on the speed of the machine. */
+const progress = /^raft-stress: ((still )?compiling |this includes the standard library)/;
+
+async function run(args: readonly string[], cwd = project({})) {
+  const { stdout, stderr, exitCode } = await start(
+    [...args, "-n", "1", "--strict", "--json", "lines.json"],
+    { cwd },
+  );
+  const summary = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n").at(-1)!;
+  expect(stdout, stderr).toMatch(/\n[1-9]\d* passed, 0 failed$/);
+  return {
+    lines: stderr.split("\n").filter((line) => line !== "" && !progress.test(line)),
+    kinds: JSON.parse(summary).qualifications.map(({ kind }: { kind: string }) => kind),
+    exitCode,
+  };
+}
+
+const clean = { lines: [], kinds: [], exitCode: 0 };
+const wasm = ["--engine", "wasm"];
+const fixture = (name: string) => `packages/go/test/fixtures/${name}`;
+
+const portable = [
+  ["examples/go-lab/raft", "TestBasicAgree2B", "TestPersist12C"],
+  [fixture("logging"), "TestWorkers", "TestLeavesHarmlessGoroutines"],
+  [fixture("outcomes"), "TestSleepsAnHour"],
+];
+const withProcesses = [
+  [fixture("processes"), "TestOkEnds"],
+  [fixture("cluster"), "TestClusterPartitions"],
+];
+const onlyWithoutRace = [
+  ["examples/go-lab/processes", "TestElections3A"],
+  ["examples/hashicorp-raft", "TestClusterPartitions"],
+];
+
+describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
+  const argsOf = ([directory, ...tests]: string[]) => ["--go", fileOf(directory!), ...tests];
+
+  describe.each([
+    [[], [...portable, ...withProcesses, ...onlyWithoutRace]],
+    [["-r"], [...portable, ...withProcesses]],
+    [wasm, [...portable, ["examples/go-lab/processes", "TestElections3A"]]],
+  ])("with %j", (mode, subjects) => {
+    it.for(subjects)("has a clean run: %s", async (subject) => {
+      expect(await run([...argsOf(subject), ...mode])).toEqual(clean);
+    });
+  });
+
+  it.for(portable)("lacks only the race detector as WebAssembly with -r: %s", async (subject) => {
+    const { lines, exitCode } = await run([...argsOf(subject), ...wasm, "-r"]);
+    expect(lines).toEqual([expect.stringContaining("data races are not detected")]);
+    expect(exitCode).toBe(5);
+  });
+
+  it.for([[], ["-r"], wasm])("shows the findings of go vet, and only those: %#", async (mode) => {
+    const cwd = project({
+      "go.mod": "module example.org/c\ngo 1.23\n",
+      "c_test.go": 'package c\nimport "testing"\nfunc TestC(t *testing.T) { t.Logf("%d", "x") }\n',
+      "untested/untested.go": "package untested\n",
+    });
+    const { lines, ...result } = await run(["--go", "./...", ...mode], cwd);
+    // Some versions of Go print the name of the package first.
+    expect(lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line))).toEqual([
+      "raft-stress: compiled only if a test needs it: 1 package without tests",
+      expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
+      "raft-stress: these warnings are from go vet; the tests still run",
+    ]);
+    expect(result).toEqual({ kinds: [], exitCode: 0 });
+  });
+});

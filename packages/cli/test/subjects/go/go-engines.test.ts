@@ -1,0 +1,111 @@
+// Tests WebAssembly, the only virtual clock of macOS and Windows, and replays across engines.
+
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { compileTests, GoRunner } from "@raft-stress/go";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { describeStopPosition } from "../../../../go/src/verdict/stopped.ts";
+import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { logsIn, newDirectory, runLines, start, until } from "../../support/command.ts";
+import { project } from "../../support/project.ts";
+
+const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
+const outcomes = path("../../../../go/test/fixtures/outcomes");
+
+describe.runIf(has("go"))("the engines of --go", () => {
+  it("finds a deadlock as WebAssembly, and replays it on that engine", async () => {
+    const cwd = newDirectory();
+    const args = ["--go", outcomes, "--engine", "wasm", "TestDeadlock", "-n", "1", "-o", "logs"];
+    const { stdout } = await start([...args, "--stats"], { cwd });
+    expect(stdout).toMatch(/\ndeadlock: .* in\s+outcomes\.TestDeadlock\s/);
+    expect(stdout).toMatch(/replay: .* --engine wasm /);
+    const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
+    expect(readFileSync(log, "utf8")).toMatch(
+      /\nengine: wasm\ngo: go1\.\S+ js\/wasm\nsimulation: [\da-f]{8}\n/,
+    );
+    expect((await start(["replay", log], { cwd })).stdout).toContain("The same run as in the log");
+  });
+
+  it.each(["native", "wasm"])(
+    "runs no other goroutine during a file operation: %s",
+    async (engine) => {
+      const args = ["--go", outcomes, "--engine", engine, "--schedules", "in-turn", "-n", "1"];
+      const { stdout } = await start([...args, "TestReadsInOneStep"], { cwd: newDirectory() });
+      expect(stdout).toContain("1 passed, 0 failed");
+    },
+  );
+
+  it("lets time pass during file operations on WebAssembly", async () => {
+    const args = ["--go", outcomes, "--engine", "wasm", "-n", "1", "TestWritesUntilATimerEnds"];
+    expect((await start(args, { cwd: newDirectory() })).stdout).toContain("1 passed, 0 failed");
+  });
+
+  it("says where a busy loop is when it stops a run on WebAssembly", async () => {
+    const directory = project({
+      "go.mod": "module busy\n\ngo 1.21\n",
+      "busy_test.go": `package busy
+        import "testing"
+        var done bool
+        func wait() { println("waits"); for !done {} }
+        func TestBusy(t *testing.T) { go wait(); select {} }`,
+    });
+    const tests = await compileTests({ directory, tags: undefined, engine: "wasm" });
+    const runner = new GoRunner({
+      tests,
+      directory,
+      tags: undefined,
+      workers: 1,
+      timeoutMs: 2 ** 31,
+    });
+    const outputFile = join(newDirectory(), "output");
+    const seed = "5e1f09a7c3d2b481";
+    const run = runner.run({ test: "TestBusy", seed, isHarsh: false, outputFile });
+    await until(() => existsSync(outputFile) && readFileSync(outputFile).includes("waits"));
+    runner.stopLate();
+    const position = describeStopPosition("TestBusy", await run);
+    await runner.close();
+    expect(position).toContain("a goroutine runs in busy.wait (busy_test.go:4)");
+  });
+
+  it("runs a lab as WebAssembly, and checks its invariants", async () => {
+    const lab = `${faultyLab()}/raft`;
+    const run = async (BUG: string, ...tests: string[]) => {
+      const args = ["--go", lab, "--engine", "wasm", ...tests, "-n", "3", "--json", "-"];
+      return runLines((await start(args, { env: { BUG } })).stdout);
+    };
+    const correct = await run("none", "TestReElection2A", "TestPersist12C");
+    expect(correct.map(({ outcome }) => outcome)).toEqual(Array(6).fill("pass"));
+    const faulty = await run("two-votes", "TestManyElections2A");
+    expect(faulty.map(({ property }) => property)).toContain("One Vote per Term");
+  });
+
+  it("does not take another run for a fix", async () => {
+    const cwd = newDirectory();
+    const args = ["--go", outcomes, "--engine", "wasm", "TestSleepsAnHour", "-n", "1", "-a"];
+    const { stdout } = await start([...args, "--json", "-"], { cwd });
+    const failed = readFileSync(join(cwd, runLines(stdout)[0]!.log!), "utf8")
+      .replace("outcome: pass", "outcome: fail\ncause: no leader")
+      .replace(/trace hash: .*/, "trace hash: 0123456789abcdef");
+    const replay = async (text: string, ...more: string[]) => {
+      const file = join(newDirectory(), "changed.log");
+      writeFileSync(file, text);
+      const replayed = await start(["replay", file, ...more], { cwd });
+      return /^.* in the log.*/m.exec(replayed.stdout)?.[0];
+    };
+    expect(await replay(failed)).toMatch(
+      /^Not the same .* The failure in the log did not occur in this run/,
+    );
+    const older = failed
+      .replace(/^go: \S+/m, "go: go1.19.1")
+      .replace(/^simulation: .*/m, "simulation: 0");
+    expect(await replay(older)).toMatch(
+      /^Not the same .* go1\.19\.1 .*GOTOOLCHAIN=go1\.19\.1\); .* version 0 of .* does not show/,
+    );
+    const released = failed.replaceAll(/^(?:engine|go|simulation): .*\n/gm, "");
+    expect(await replay(released)).toMatch(/^Not the same .* earlier release .* does not show/);
+    const native = failed.replace("engine: wasm", "engine: native");
+    expect(await replay(native, "--engine", "wasm")).toMatch(/native engine, this run with wasm/);
+  });
+});

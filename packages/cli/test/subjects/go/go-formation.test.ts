@@ -1,0 +1,73 @@
+// Cluster formation and the opt-in tests of real servers. The server is go/test/fixtures/cluster.
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { start } from "../../support/command.ts";
+import { project } from "../../support/project.ts";
+
+const read = (name: string) =>
+  readFileSync(new URL(`../../../../go/test/fixtures/cluster/${name}`, import.meta.url), "utf8");
+/** Without State, and with the data folder as the working directory. */
+const clusterFile = `${read("cluster_test.go").split("// The tests of raft-stress")[0]}
+func (RaftStressCluster) AfterFirstStart(ctx context.Context, server int) error {
+	if server == 2 && os.Getenv("FORGETS") != "" {
+		return nil
+	}
+	return os.WriteFile(fmt.Sprint(os.TempDir(), "/joined", server), nil, 0o600)
+}
+`
+  .replace('"os/exec"', '"os"; "os/exec"')
+  .replace(/return (exec\.Command.*), dir\)/, 'cmd := $1, "."); cmd.Dir = dir; return cmd');
+const cwd = project({
+  ...Object.fromEntries(
+    ["go.mod", "main.go", "rpc.go", "storage.go"].map((name) => [name, read(name)]),
+  ),
+  "cluster_test.go": clusterFile,
+});
+const run = (plan: string, env: Record<string, string> = {}) =>
+  start(["--go", ".", "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1"], {
+    cwd,
+    env,
+  });
+
+describe.runIf(has("go"))("real servers", () => {
+  it.each(["late-join", "needs-join"])("get no fault before all take part: %s", async (FAULT) => {
+    const { exitCode, stdout, stderr } = await run("kill:0 wait:2000", { FAULT });
+    expect(exitCode, stdout + stderr).toBe(0);
+  });
+
+  it("that never form a cluster are a set-up error", async () => {
+    const { exitCode, stderr } = await run("wait:1", { FAULT: "needs-join", FORGETS: "1" });
+    expect(stderr).toContain("no write has reached S2");
+    expect(exitCode).toBe(3);
+  });
+
+  it("may exit after an I/O error, but must not ignore it", async () => {
+    const plan = "failWrites:all:9 write:L:1 wait:80 kill:all";
+    expect((await run(plan)).exitCode).toBe(0);
+    const { stdout } = await run(plan, { FAULT: "ignored-error" });
+    expect(stdout).toContain("an acknowledged write is missing");
+  });
+
+  it("must make progress only if a majority is healthy", async () => {
+    expect((await run("kill:L progress")).exitCode).toBe(0);
+    const unfair = await run("kill:L cut:F:G progress");
+    expect(unfair.stdout + unfair.stderr).toContain("a progress step checked nothing");
+    expect(unfair.exitCode).toBe(0);
+    const { stdout } = await run("kill:all start:12 progress", { FAULT: "no-campaign" });
+    expect(stdout).toContain("no write succeeds while a minority is faulty");
+  });
+
+  it.each([[[]], [["TestCluster"]], [["-run", "TestCluster"]]])(
+    "get no opt-in test with %j",
+    async (words) => {
+      const { stdout } = await start(["--go", ".", ...words, "-skip", "Cluster[^IR]", "-n", "1"], {
+        cwd,
+      });
+      expect(stdout.match(/(?<=│ )Test\w+/g)).toEqual([
+        "TestClusterResets",
+        "TestClusterRollingRestarts",
+      ]);
+    },
+  );
+});

@@ -1,0 +1,126 @@
+// Tests --go with tests that start processes.
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { execa } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { newDirectory, runLines, start, until } from "../../support/command.ts";
+
+const fixture = fileURLToPath(new URL("../../../../go/test/fixtures/processes", import.meta.url));
+
+const run = (args: readonly string[], options = {}) =>
+  start(["--go", fixture, "-p", "2", ...args], options);
+
+/** Returns the processes that work below a folder. */
+function processesIn(folder: string): readonly string[] {
+  return readdirSync("/proc").filter((pid) => {
+    try {
+      return readlinkSync(`/proc/${pid}/cwd`).startsWith(folder);
+    } catch {
+      return false;
+    }
+  });
+}
+
+describe.runIf(has("linux", "go"))("processes", () => {
+  it("behave as on a real machine, and repeat from their seed", async () => {
+    const virtual = await run(["TestOk", "-n", "4", "--check-determinism", "--json", "-"]);
+    const runs = runLines(virtual.stdout);
+    expect(runs.filter(({ outcome, traceHash }) => outcome !== "pass" || !traceHash)).toEqual([]);
+    const real = await run(["TestOk", "-n", "1", "--clock", "real", "--json", "-"]);
+    expect(runLines(real.stdout).map(({ outcome }) => outcome)).toEqual(Array(9).fill("pass"));
+    expect(runs).toHaveLength(4 * 9);
+    expect(existsSync(join(fixture, "bin"))).toBe(false);
+  });
+
+  it("suffer the faults of their machines' network and disk, and repeat", async () => {
+    const args = ["--go", join(fixture, "../crashes"), "-p", "2", "-n", "1", "--seed", "1"];
+    const { stdout } = await start([...args, "--check-determinism", "--json", "-"]);
+    const runs = runLines(stdout);
+    expect(runs.filter(({ outcome, traceHash }) => outcome !== "pass" || !traceHash)).toEqual([]);
+    expect(runs).toHaveLength(19);
+  });
+
+  it("use real time beside a foreign program, and say why", async () => {
+    const { stderr, exitCode } = await run(["TestRealForeign", "-n", "1"]);
+    expect(stderr.replace(/:\d+\)/g, ")")).toContain(
+      "in real time, because the test starts servers and runs sh, which is outside the " +
+        "module (roles_test.go): TestRealForeign",
+    );
+    expect(exitCode).toBe(0);
+  });
+
+  it("are named with their place when they crash or are stuck", async () => {
+    const names = ["TestPanic", "TestFatal", "TestDeadlock", "TestLoop", "TestHang", "TestMemory"];
+    const cwd = newDirectory();
+    const { stdout } = await run([...names, "-n", "1", "-T", "5s", "--json", "-"], { cwd });
+    const runs = runLines(stdout);
+    const general = (text = "") => text.replace(/(?::|func)\d+/g, "");
+    const [own, first] = ["processes.init. (roles_test.go)", "in go.test (process 1)"];
+    expect(Object.fromEntries(runs.map(({ test, reason }) => [test, general(reason)]))).toEqual({
+      TestDeadlock:
+        "deadlock: processes.(*server).handle (roles_test.go) waits (chan send) with the lock " +
+        `that it took at roles_test.go, ${first}`,
+      TestFatal: `unexpected index 10 in ${own}, ${first}`,
+      TestHang: expect.stringMatching(/^still running after 5s .* in processes\.TestHang /),
+      TestLoop: `busy loop in ${own}, ${first}`,
+      TestMemory: expect.stringMatching(/^the run used more than 2 GB of memory/),
+      TestPanic: `panic: assignment to entry in nil map in ${own}, ${first}`,
+    });
+    const log = readFileSync(join(cwd, runs.find(({ test }) => test === "TestHang")!.log!), "utf8");
+    expect(log).toMatch(/\nready\n[\s\S]*\n--- STACKS: process 1: .*\n\ngoroutine 1 \[sleep/);
+  });
+
+  it.runIf(has("cc"))("report their data races", async () => {
+    const { stdout } = await run(["TestRace", "-r", "-n", "1"]);
+    expect(stdout).toMatch(
+      /\ndata race in .*\(roles_test\.go:\d+\) and\s.*\(roles_test\.go:\d+\)/s,
+    );
+  });
+
+  it.each(["SIGKILL", "SIGINT"] as const)("end with the command at %s", async (signal) => {
+    const TMPDIR = newDirectory();
+    const MARK = join(TMPDIR, "mark");
+    const command = run(["TestSpin", "-n", "1"], { env: { TMPDIR, MARK } });
+    await until(() => existsSync(MARK) && processesIn(TMPDIR).length === 5);
+    command.kill(signal);
+    await command;
+    await until(() => processesIn(TMPDIR).length === 0);
+  });
+
+  it.each(["virtual", "real"])("are never old binaries, with --clock %s", async (clock) => {
+    const cwd = newDirectory();
+    cpSync(fixture, cwd, { recursive: true });
+    const source = join(cwd, "cmd/namedd/main.go");
+    const today = readFileSync(source, "utf8");
+    writeFileSync(source, today.replace("today", "yesterday"));
+    await execa("go", ["build", "-o", "bin/namedd", "./cmd/namedd"], { cwd });
+    writeFileSync(source, today);
+    const args = ["--go", ".", "TestOkMissingBinary", "-n", "1", "--clock", clock];
+    const { stderr, exitCode } = await start(args, { cwd });
+    expect(exitCode).toBe(0);
+    expect(stderr).toMatch(/the tests used \S*namedd as built from the current sources/);
+    expect((await execa(join(cwd, "bin/namedd"))).stdout).toBe("yesterday");
+  });
+
+  it("of a lab are checked for the invariants of Raft", async () => {
+    const lab = join(faultyLab(), "processes");
+    const runLab = (BUG: string, ...args: string[]) =>
+      start(["--go", lab, "-p", "2", ...args], { env: { BUG } });
+    const correct = await runLab("none", "-n", "2", "--check-determinism");
+    expect(correct.stdout).toMatch(/; 15 invariants checked\n(.*\n)*6 passed, 0 failed$/);
+    const { stdout } = await runLab("two-votes", "3A", "-n", "100", "-x");
+    expect(stdout).toMatch(
+      /\nOne Vote per Term is violated.*granted its vote.*\s+\S*election\.go:\d+\n/s,
+    );
+  });
+});

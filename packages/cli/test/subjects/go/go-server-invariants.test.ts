@@ -1,0 +1,221 @@
+// Raft's invariants in real servers, through the command. go/test/libraries.test.ts has the rules.
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { execa } from "execa";
+import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, start } from "../../support/command.ts";
+import { change } from "../../support/plan-faults.ts";
+
+const pathOf = (path: string) => fileURLToPath(new URL(`../../../../../${path}`, import.meta.url));
+
+/** Runs one plan. Returns the text without its line breaks, and the JSON of the run and summary. */
+async function run(folder: string, plan: string, FAULT = "", ...more: string[]) {
+  const cwd = newDirectory();
+  const args = ["--go", folder, "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1"];
+  const { stdout, stderr } = await start(
+    [...args, "--seed", "1", "--explain-budget", "0", "--json", "lines.json", ...more],
+    { env: { FAULT }, cwd },
+  );
+  expect(stdout, stderr).toMatch(/\d passed, \d failed/);
+  const lines = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n");
+  const all = lines.map((line) => JSON.parse(line));
+  const { cause } = all.find(({ type }) => type === "run");
+  return { text: stdout.replaceAll(/\s+/g, " "), cause, summary: all.at(-1) };
+}
+
+/** Checks each fault by the messages that reach a follower, which the fixtures print. */
+async function expectFaultyDeliveries(folder: string, type: string) {
+  async function deliveriesWith(fault: string, ms: number) {
+    const logs = newDirectory();
+    const plan = `${fault}:${type}:L:F:${ms} load:100 wait:1500 quiet`;
+    await run(folder, plan, "traces-messages", "--archive", "-o", logs);
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    const [, during] = /, wait:1500\n(.*?)=== PLAN/s.exec(log)!;
+    const all = [...during!.matchAll(/delivered (\w+)\/(\d+) (\d+)/g)].map(([, to, sent, at]) => ({
+      to,
+      sentMs: Number(sent) / 1000,
+      atMs: Number(at) / 1000,
+    }));
+    const countAfter = (is: (earlierMs: number, sentMs: number) => boolean) =>
+      all.filter(({ to, sentMs }, i) =>
+        all.slice(0, i).some((earlier) => earlier.to === to && is(earlier.sentMs, sentMs)),
+      ).length;
+    expect(all.length).toBeGreaterThan(5);
+    return {
+      late: all.filter(({ sentMs, atMs }) => atMs - sentMs >= 90).length,
+      repeated: countAfter((earlierMs, sentMs) => earlierMs === sentMs),
+      overtaken: countAfter((earlierMs, sentMs) => earlierMs > sentMs),
+    };
+  }
+  expect(await deliveriesWith("delay", 1)).toEqual({ late: 0, repeated: 0, overtaken: 0 });
+  const delayed = await deliveriesWith("delay", 100);
+  expect(delayed).toMatchObject({ repeated: 0, overtaken: 0 });
+  expect(delayed.late).toBeGreaterThan(3);
+  expect((await deliveriesWith("duplicate", 100)).repeated).toBeGreaterThan(3);
+  expect((await deliveriesWith("reorder", 300)).overtaken).toBeGreaterThan(0);
+}
+
+describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
+  let folder: string;
+  beforeAll(() => {
+    folder = newDirectory();
+    cpSync(pathOf("examples/hashicorp-raft"), folder, { recursive: true });
+    cpSync(
+      pathOf("packages/go/test/fixtures/faulty-stores/stores.go.txt"),
+      join(folder, "stores.go"),
+    );
+    cpSync(
+      pathOf("packages/go/test/fixtures/faulty-stores/transport.go.txt"),
+      join(folder, "transport.go"),
+    );
+    change(
+      join(folder, "main.go"),
+      "snapshots, transport)",
+      "snapshots, tracedTransport{transport})",
+    );
+    const stores = "&faultyStore{logs}, &faultyStore{logs}";
+    change(
+      join(folder, "main.go"),
+      "node, err := raft.NewRaft(config, s, logs, logs",
+      `startBefore(config, s, logs, id); node, err := raft.NewRaft(config, s, ${stores}`,
+    );
+    const learner = 'AddNonvoter(id, learnerAddress(r.PathValue("id"), address)';
+    change(join(folder, "main.go"), "AddNonvoter(id, address", learner);
+  });
+
+  it("passes with correct stores, and says what the run covered", async () => {
+    const plan = "write:L:40 wait:500 do:snapshot:L wait:500 add wait:1000";
+    const { text, summary } = await run(folder, plan, "", "--check-determinism", "--stats");
+    expect(text).toMatch(/\d\d invariants checked(?!,)/);
+    expect(text).toMatch(
+      /Never happened in the passing runs: .*disk writes lost to power failures \(run/,
+    );
+    expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [] });
+    expect(summary.covered.counts.snapshotsInstalled).toBeGreaterThan(0);
+  });
+
+  it("delivers messages late, twice and out of order", () =>
+    expectFaultyDeliveries(folder, "AppendEntries"));
+
+  it("names a store that loses a vote, although no client notices", async () => {
+    const { text, cause } = await run(folder, "kill:all", "no-vote");
+    expect(cause).toBe(
+      "Stable Storage is violated by the StableStore *main.faultyStore (lost vote)",
+    );
+    expect(text).toMatch(/S\d restarted in term \d with no vote: it had voted for S\d/);
+    expect(text).toMatch(/store: \S+stores\.go:15/);
+    expect(text).not.toContain("also fails");
+    expect(text).toMatch(/restarted in term \d with no vote main\.go:\d+/);
+  });
+
+  it("ends a run soon after its violation, and at the same point each time", async () => {
+    const [logs, plan] = [newDirectory(), "kill:all start:all wait:20000 isolate:L"];
+    const { text } = await run(folder, plan, "no-vote", "-o", logs, "--check-determinism");
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    expect(Number(/([\d.]+) an invariant is violated, which decides/.exec(log)![1])).toBeLessThan(
+      2,
+    );
+    expect(text).not.toContain("another run");
+  });
+
+  it("checks a node that a process starts again, but not two at once", async () => {
+    const again = await run(folder, "kill:F", "starts-twice");
+    expect(again.text).toMatch(/\d\d invariants checked(?!,)/);
+    expect(again.summary.covered.limits).toEqual([]);
+    const { text } = await run(folder, "kill:F", "two-groups", "--strict");
+    expect(text).toMatch(/Not checked: .*a process starts more than one Raft node/);
+    expect(text).toContain("--strict does not allow: checks that were off");
+    const skipped = await run(folder, "kill:F", "two-groups", "--skip-invariants", "all");
+    expect(skipped.summary.qualifications).toMatchObject([{ kind: "skippedInvariants" }]);
+  });
+
+  it("names a store that changes entries, and keeps the old cause if skipped", async () => {
+    const plan = "write:L:70 wait:300 write:L:70 wait:300 write:L:5 wait:300";
+    const { text, cause } = await run(folder, plan, "wrong-data", "--report");
+    expect(cause).toBe("Log Matching is violated by the LogStore *main.faultyStore");
+    expect(text).toContain("the run also failed another check: Replicas diverged");
+    const skipped = await run(folder, plan, "wrong-data", "--skip-invariants", "Log Matching");
+    expect(skipped.cause).toBe("two states differ at one position");
+  });
+
+  it("fails a learner that only its promotion would let catch up", async () => {
+    const { text } = await run(folder, "addLearner wait:500", "stuck-learner");
+    expect(text).toMatch(/a server stays behind after the faults.* S3 /);
+    expect((await run(folder, "addLearner wait:500")).cause).toBeUndefined();
+  });
+
+  it("finds the leader through the hooks if the test file has no Leads", async () => {
+    change(join(folder, "cluster_test.go"), ") Leads(", ") leads(");
+    change(join(folder, "cluster_test.go"), ") Transfer(", ") transfer(");
+    const logs = newDirectory();
+    await run(folder, "isolate:L successor heal", "", "--archive", "-o", logs);
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    const [, during, leader] = /, successor\n(.*?)=== PLAN S(\d) leads/s.exec(log)!;
+    expect(during).not.toContain("< write");
+    expect(log).toMatch(new RegExp(`S${leader} \\| .*election won: term=[3-9]`));
+  });
+});
+
+describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
+  let folder: string;
+  // This also covers a library that is not in the module cache.
+  beforeAll(async () => {
+    folder = newDirectory();
+    cpSync(pathOf("packages/go/test/fixtures/etcd-raft"), folder, { recursive: true });
+    await execa("go", ["mod", "vendor"], { cwd: folder });
+  });
+
+  it("passes a joint change and restarts, and names the checks that are off", async () => {
+    const { text } = await run(folder, "add wait:1000 kill:all");
+    expect(text).toMatch(/\d\d invariants checked(?!,)/);
+    expect(text).toMatch(/Not covered: .*Write-Ahead Rule, Member Changes, Log Members/);
+  });
+
+  it("checks a node that a process stops and starts again", async () => {
+    const { text } = await run(folder, "kill:F", "starts-twice");
+    expect(text).toMatch(/\d\d invariants checked(?!,)/);
+    expect(text).not.toContain("more than one Raft node");
+  });
+
+  it("passes with lost, late and duplicated messages, and counts them", async () => {
+    const plan =
+      "load:20 duplicate:all:all:all:700 reorder:AppendEntries:L:F:50 delay:Heartbeat:L:G:30 " +
+      "drop:AppendEntriesReply:G:L:50 wait:500 isolate:L successor wait:500 heal";
+    const { summary } = await run(folder, plan, "", "--check-determinism", "--stats");
+    expect(summary.passed).toBe(1);
+    for (const verb of ["duplicate", "reorder", "delay", "drop"])
+      expect(summary.covered.faults[verb], verb).toBeGreaterThan(3);
+  });
+
+  it("delivers messages late, twice and out of order", () =>
+    expectFaultyDeliveries(folder, "Heartbeat"));
+
+  it("loses its leader only if the dropped type of message matters", async () => {
+    const electionsWith = async (type: string) =>
+      (await run(folder, `drop:${type}:L:all:100 wait:2000`)).summary.covered.counts.elections;
+    expect(await electionsWith("Heartbeat")).toBeGreaterThan(await electionsWith("RequestVote"));
+  });
+
+  it("finds a vote that the application does not persist", async () => {
+    const { text } = await run(folder, "kill:all", "no-vote");
+    expect(text).toContain("Stable Storage is violated by the state that the application restores");
+    expect(text).toMatch(/start: \S+main\.go:\d+/);
+    expect(text).not.toContain("/proc/self");
+  });
+
+  it("goes on without invariants if the hooks do not fit, and says why", async () => {
+    change(
+      join(folder, "vendor/go.etcd.io/raft/v3/rawnode.go"),
+      "newRaft(config)",
+      "(newRaft)(config)",
+    );
+    const { text, summary } = await run(folder, "kill:L");
+    expect(text).toMatch(
+      /Not checked: .*Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,
+    );
+    expect(summary.passed).toBe(1);
+    expect(summary.covered.counts).not.toHaveProperty("truncations");
+  });
+});

@@ -1,0 +1,122 @@
+// Runs examples/hashicorp-raft, a real server that has membership changes and actions.
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { chromium } from "playwright-core";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { has, pathOf } from "../../../../../scripts/programs.mjs";
+import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
+import { newDirectory, runLines, start } from "../../support/command.ts";
+import { verbsNotExecuted } from "../../support/plan-steps.ts";
+import { fileOf } from "../../support/rafts.ts";
+
+const example = ["--go", fileOf("examples/hashicorp-raft")];
+
+/** A new verb needs a step here. */
+const everyStep = [
+  "cluster:3 oldVersion upgrade:all leader latency:1 load:100 write:L:2 read:L wait:200",
+  "do:snapshot:L wait:100 transfer:L:F wait:300 leader",
+  "isolate:L successor heal wait:500 leader split:F wait:50 heal",
+  "cut:L:F wait:50 mend:L:F slow:L:G:20 reset:L:F wait:50 heal",
+  "pause:F wait:50 resume:F stallDisk:G wait:50 resumeDisk:G",
+  "kill:F start:F wait:500 killAtWrite:F:1 wait:1000 killAtSync:G:1 wait:1000",
+  "powerOff:F start:F wait:500 tornWrites looseFolders powerOffAt:G:1 wait:1000",
+  "leader failWrites:F:1 wait:300 failSyncs:G:1 wait:300 fillDisk:F wait:100 freeDisk:F",
+  "start:all wait:1000 leader throttle:L:F:100 writeLarge:L:1 wait:300 heal",
+  "drop:Heartbeat:L:F:50 duplicate:all:L:G:30 wait:100 heal",
+  "reorder:AppendEntries:L:F:20 delay:AppendEntriesReply:G:L:20 write:L:2 wait:200 heal",
+  "stop:F start:F wait:300 restart:G reboot:F clockAhead:F:5000 clockBehind:G:5000",
+  "overwrite:L wait:500 resetClock:all wait:500 shutDown:G start:G wait:500 progress overlap",
+  "leader add wait:1000 addLearner wait:1000 isolate:4 heal promote:4 wait:1000",
+  "remove:0 wait:1000 quiet truncateFile:1 flipBit:1 wipeDisk:1 buffers:64 finalRestart",
+].join(" ");
+
+describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
+  it("passes a plan that executes every step for real servers", async () => {
+    const logs = newDirectory();
+    const args = ["TestClusterWeather", "--plan", everyStep, "-n", "1", "--archive", "-o", logs];
+    const { stdout, stderr } = await start([...example, ...args]);
+    expect(stdout, stderr).toMatch(/\n1 passed, 0 failed$/);
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    // This example has no workloads; go-server-workloads.test.ts executes their steps.
+    expect(verbsNotExecuted(everyStep, log)).toEqual(["workload", "invoke"]);
+    for (const request of ["snapshot", "transfer to S\\d", "add S3", "promote S4", "remove S0"])
+      expect(log).toMatch(new RegExp(`S\\d < ${request}: done`));
+    expect(log).toMatch(/S3 \| .*entering follower state/);
+    for (const verb of ["killAtWrite", "killAtSync", "powerOffAt"]) {
+      const during = new RegExp(`step \\d+, ${verb}:(\\d).*?wait:1000(.*?)=== PLAN`, "s");
+      const [, server, output] = during.exec(log)!;
+      expect(output, verb).toContain(`S${server} has ended`);
+    }
+  });
+
+  it("passes a random plan of membership changes, and repeats it exactly", async () => {
+    const args = ["TestClusterMembers", "-n", "1", "--check-determinism", "--json", "-"];
+    const { stdout, stderr } = await start([...example, ...args]);
+    expect(runLines(stdout), stderr).toMatchObject([{ outcome: "pass" }]);
+  });
+
+  it("starts a new member if no leader can be elected without its vote", async () => {
+    // The first leader has removed the second from its configuration, and refuses to vote for it.
+    const plan =
+      "cluster:3 overlap latency:16 remove:F split:L write:L:7 successor leader add write:L:1 " +
+      "wait:96 heal split:L write:L:1 kill:F start:F successor";
+    const logs = newDirectory();
+    const args = ["TestClusterWeather", "--plan", plan, "-n", "12", "--archive", "-o", logs];
+    expect((await start([...example, ...args])).stdout).toMatch(/\n12 passed, 0 failed$/);
+    const texts = readdirSync(logs)
+      .filter((name) => name.endsWith(".log"))
+      .map((name) => readFileSync(join(logs, name), "utf8"));
+    expect(texts.some((text) => text.includes("before AddMember succeeded"))).toBe(true);
+  });
+
+  it("shows starts, crashes, commits and snapshots under their topics", async () => {
+    const plan = "cluster:3 kill:F write:L:60 wait:300 do:snapshot:L wait:100 start:F wait:1000";
+    const [logs, test] = [newDirectory(), "TestClusterCatchUp"];
+    await start([...example, test, "--plan", plan, "-n", "1", "--archive", "-o", logs]);
+    const ask = async (...question: string[]) => {
+      const log = join(logs, `${test}_0.log`);
+      const { stdout, stderr } = await start(["logs", log, ...question, "--json", "-"]);
+      expect(stdout, stderr).not.toBe("");
+      return stdout.split("\n").map((line) => JSON.parse(line));
+    };
+    const all = await ask();
+    const kill = all.findIndex(({ topic }) => topic === "KILL");
+    const later = all.slice(kill).filter(({ server }) => server === all[kill].server);
+    expect(later.map(({ topic, text }) => `${topic} ${text}`).join("\n")).toMatch(
+      /^BOOT reads term \d.*^SNAP has a snapshot up to index 6\d.*^CMIT /ms,
+    );
+    expect(later.some(({ text }) => text.startsWith("log entries"))).toBe(true);
+    const printed = all.findLast(({ topic }) => topic === "LOGS");
+    const [state] = await ask("--state", `${printed.event}`);
+    expect(state.atMs).toBe(all.find(({ event }) => event === printed.event).atMs);
+  });
+
+  it.runIf(has("chromium"))("has a report that opens at the failure", async () => {
+    // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
+    const plan =
+      "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
+    const logs = newDirectory();
+    const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
+    const { stdout } = await start([...example, ...args, "-o", logs, "--report"]);
+    expect(stdout).toContain("a server stays behind");
+
+    const executablePath = pathOf("chromium")!;
+    const browser = await chromium.launch({ executablePath, timeout: waitLimitMs });
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(waitLimitMs);
+    const errors: Error[] = [];
+    page.on("pageerror", (error) => errors.push(error));
+    await page.goto(pathToFileURL(join(logs, "report.html")).href);
+    expect(errors).toEqual([]);
+    await page.locator(".diagram").waitFor();
+    const text = (selector: string) => page.locator(selector).textContent();
+    expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
+    expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
+    expect(await text("tr.leader")).toMatch(/^S\dleader/);
+    expect(await text(".legend")).toContain("call done");
+    expect(await text("article")).toContain("isolate L");
+    expect(errors).toEqual([]);
+  });
+});

@@ -1,0 +1,73 @@
+// The runs are made up, so that their true rates are known.
+import { createHash } from "node:crypto";
+import { expect, it } from "vitest";
+import { Arm, failsMoreOften } from "../../../../src/subjects/go/shrinking/arms.ts";
+import { findLines } from "../../../../src/subjects/go/shrinking/lines/find-lines.ts";
+import { type RunTrial, Trials } from "../../../../src/subjects/go/shrinking/trials.ts";
+
+const cause = "a_test.go:7: lost";
+const chanceOf = (text: string) => createHash("md5").update(text).digest().readUInt32LE() / 2 ** 32;
+
+/** The first run fails with `cause`. `causesOf` decides about the others. */
+async function trialsOf(
+  number: number,
+  causesOf: (...run: Parameters<RunTrial>) => string[],
+  more = {},
+) {
+  const seed = number.toString(16).padStart(16, "0");
+  const trials = new Trials({
+    job: { test: "TestA", iteration: 0, seed },
+    cause,
+    capacity: 1,
+    budgetMs: 3_600_000,
+    cancelSignal: new AbortController().signal,
+    onProgress() {},
+    runTrial: async (...run) => {
+      const causes = trials.first === undefined ? [cause] : causesOf(...run);
+      const lines = causes.map((each) => each.split(": ")[0]!);
+      return { causes, lines, virtualMs: 0, startOfDayMs: undefined, switches: undefined, ...more };
+    },
+  });
+  await trials.begin();
+  return trials;
+}
+
+function compare(trials: Trials) {
+  const control = new Arm(trials, {}, trials.newProofSeeds());
+  return failsMoreOften(trials, control.with({ slowLines: "a.go:1=0" }), control);
+}
+
+it("equal rates are evidence in under 1 of 200 experiments, and unequal ones are", async () => {
+  const evidence = async (rate: number, slowRate: number, experiments: number) => {
+    let count = 0;
+    for (let i = 0; i < experiments; i++) {
+      const trials = await trialsOf(i, ({ seed }, { slowLines }) =>
+        chanceOf(`${seed}${slowLines}`) < (slowLines ? slowRate : rate) ? [cause] : [],
+      );
+      count += Number(await compare(trials));
+    }
+    return count;
+  };
+  expect(await evidence(0.2, 0.2, 1000)).toBeLessThan(5);
+  expect(await evidence(0, 0.3, 20)).toBe(20);
+});
+
+it("a control that fails at the same line with other words has failed", async () => {
+  const atLine = (line: number) =>
+    trialsOf(1, (_, { slowLines }) => [slowLines ? cause : `a_test.go:${line}: gone`]);
+  expect(await compare(await atLine(7))).toBe(false);
+  expect(await compare(await atLine(8))).toBe(true);
+});
+
+it("no line is named that does nothing without the user's schedules", async () => {
+  const line = { file: "/m/a.go", line: 1, phase: "before", lastSwitch: 1, visit: 1, longestMs: 0 };
+  const switches = { count: 1, lines: [line], slowed: [], meanwhile: [], callers: [] };
+  // Without `schedules`, a run has those of the command, with which it fails.
+  const trials = await trialsOf(
+    1,
+    (_, { schedules, probe }) => (schedules || probe?.lastSwitch === 0 ? [] : [cause]),
+    { switches },
+  );
+  const tested = { isLab: false, root: "/m", nameOf: () => ({ file: "a.go" }) };
+  expect(await findLines(trials, tested)).toMatchObject({ type: "unproven", isUnfinished: false });
+});

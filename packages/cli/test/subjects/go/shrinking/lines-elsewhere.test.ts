@@ -1,0 +1,66 @@
+// Tests the proofs of flaky Go tests with the other builds of Go's library, and in a lab.
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { execa } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../../scripts/programs.mjs";
+import { newDirectory, start } from "../../../support/command.ts";
+import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
+import { fileOf } from "../../../support/rafts.ts";
+
+const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
+const firstFailure = ["-n", "100", "-x"];
+
+describe.runIf(has("linux", "go"))("a proof", () => {
+  it("is found as WebAssembly", async () => {
+    // It cannot run a package that starts programs.
+    const cwd = newDirectory();
+    cpSync(flaky, cwd, { recursive: true, filter: (path) => !path.endsWith("child_test.go") });
+    const args = ["--go", ".", "TestTickets", ...firstFailure, "--engine", "wasm"];
+    const { stdout } = await start(args, { cwd, env: unhurried });
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain(uses);
+    // A stall before Go's library has started must not crash the test.
+    const stalls = [
+      "TestHour",
+      "--start-time",
+      "9:05",
+      "--schedules",
+      "stalls",
+      "--engine",
+      "wasm",
+    ];
+    expect((await start(["--go", ".", ...stalls], { cwd })).exitCode).toBe(0);
+  });
+
+  it.runIf(has("cc"))("is found with the race detector", async () => {
+    expect((await runFlaky(["TestTickets", ...firstFailure, "-r"])).text).toContain(uses);
+  });
+
+  it("is found under synctest", async ({ skip }) => {
+    const [, minor] = /go1\.(\d+)/.exec((await execa("go", ["version"])).stdout)!;
+    skip(Number(minor) < 25, "synctest needs Go 1.25");
+    // Without delays this failure is rarer. Its gap lies between the check's unlock and the use.
+    const { text } = await runFlaky(["TestInBubble", "-n", "1000", "-x"]);
+    const after = atWill(`the goroutine is overtaken after ${placeOf("lets go")}`);
+    expect([uses, after].filter((sentence) => text.includes(sentence))).toHaveLength(1);
+  });
+
+  it("is found in a lab whose leader reads its term late", async () => {
+    const cwd = newDirectory();
+    cpSync(fileOf("examples/go-lab"), cwd, { recursive: true });
+    const file = join(cwd, "raft", "replication.go");
+    const source = readFileSync(file, "utf8");
+    const late = "rf.mu.Lock()\nargs.Term = rf.currentTerm\nrf.mu.Unlock()\n";
+    const faulty = source.replace("\tvar reply AppendEntriesReply", `${late}$&`);
+    writeFileSync(file, faulty);
+    const locationOf = (code: string) =>
+      `replication.go:${faulty.slice(0, faulty.indexOf(code)).split("\n").length}`;
+    const args = ["--go", "raft", "TestReElection2A", ...firstFailure];
+    const { stdout } = await start(args, { cwd, env: unhurried });
+    const text = stdout.replaceAll(/\s+/g, " ");
+    // The term must change between the go statement and the lock. Either end of that gap is right.
+    expect([`from ${locationOf("go rf.sendEntries(")}`, `at ${locationOf(late)}`]).toContain(
+      /fails in \d+ of \d+ runs if the goroutine (\w+ \S+)/.exec(text)?.[1],
+    );
+  });
+});
