@@ -1,10 +1,11 @@
 // Finds imports that run in a circle, also those of types, which the linter allows. A circle may
 // have up to three files of one folder. The folders of a package's src/ form no circle at all,
-// not even through a file directly in src/.
+// not even through a file directly in src/. The imports of packages/cli also keep to its layers.
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
+import { whyForbidden } from "./cli-layers.mjs";
 import { has } from "./programs.mjs";
 
 if (!has("git")) process.exit();
@@ -14,14 +15,26 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 
 const patterns = ["packages/*/src/*.ts", "packages/*/src/*.tsx"];
 const names = execFileSync("git", ["ls-files", ...patterns], { cwd: root, encoding: "utf8" });
-const imports = names
+// The groups are `type` in an import of types alone, and the path.
+const anyImport = /(?:^(?:import|export) (type )?[^;"]*from |import\(\s*)"([.@][^"]+)"/gm;
+const all = names
   .split("\n")
   .filter((name) => name !== "")
   .flatMap((name) =>
-    [...readFileSync(join(root, name), "utf8").matchAll(/(?:from |import\()"(\.[^"]+)"/g)].map(
-      ([, path]) => [name, posix.join(posix.dirname(name), path)],
-    ),
+    [...readFileSync(join(root, name), "utf8").matchAll(anyImport)].map(([, type, path]) => {
+      const target = path.startsWith(".") ? posix.join(posix.dirname(name), path) : path;
+      return [name, target, type !== undefined];
+    }),
   );
+const imports = all.filter(([, to]) => !to.startsWith("@")).map(([from, to]) => [from, to]);
+
+const cli = "packages/cli/src/";
+for (const [from, to, isType] of all.filter(([name]) => name.startsWith(cli))) {
+  const why = whyForbidden(from.replace(cli, ""), to.replace(cli, ""), isType);
+  if (why === undefined) continue;
+  console.log(`${from} must not import ${to}: ${why}; see scripts/cli-layers.mjs`);
+  process.exitCode = 1;
+}
 
 const folderOf = (name) => /^packages\/\w+\/src\/[^/]+\//.exec(name)?.[0] ?? name;
 // bundles.ts names the types of the modules that it loads from a bundle, whatever their folder.
@@ -35,7 +48,7 @@ const found = [
   ),
 ];
 for (const members of found) console.log(`these import each other: ${members.join(", ")}`);
-process.exitCode = found.length === 0 ? 0 : 1;
+if (found.length > 0) process.exitCode = 1;
 
 /** Returns the groups of nodes that all reach each other. */
 function circles(edges) {

@@ -4,6 +4,7 @@ import { shQuote } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import type { Counts } from "../results/significance.ts";
 import { formatRate } from "../results/statistics.ts";
+import { randomSeed } from "../running/open-session.ts";
 import {
   type BisectRule,
   bisectRule,
@@ -18,7 +19,6 @@ import {
   measure,
   type TestRuns,
 } from "../sessions/measure.ts";
-import { randomSeed } from "../sessions/open-session.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";

@@ -4,13 +4,13 @@ import { type ChosenOptions, forCommand, printNotices } from "../options/applica
 import { readTests } from "../results/runs-record.ts";
 import { type Counts, pValueOfDifference, pValueOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";
+import { randomSeed } from "../running/open-session.ts";
 import {
   type ChildSessionRequest,
   type MeasuredResults,
   measure,
   type TestRuns,
 } from "../sessions/measure.ts";
-import { randomSeed } from "../sessions/open-session.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";

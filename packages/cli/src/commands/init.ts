@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { dirname, extname, isAbsolute, join, resolve } from "node:path";
+import { dirname, extname, isAbsolute, join } from "node:path";
 import { builtFile } from "../bundles.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { testCommandFor } from "../options/invocation.ts";
@@ -67,17 +67,10 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
       `'${directory}' is not a directory: pass the directory of a Go package, or an empty ` +
         "directory",
     );
-  const { clusterFileIn, packageNameIn } = await import("@raft-stress/go/cluster");
-  const { moduleFile } = await import("@raft-stress/go/arguments");
-  if (moduleFile(resolve(directory)) === undefined)
-    throw new UserError(
-      `'${directory}' is not in a Go module: pass your server's directory, or run go mod init`,
-    );
-  const existing = clusterFileIn(directory);
-  if (existing !== undefined)
-    throw new UserError(`'${existing.path}' already declares RaftStressCluster`);
+  const { packageForCluster } = await import("../subjects/go/cluster/new-file.ts");
+  const packageName = packageForCluster(directory);
   const text = await readFile(new URL("cluster_test.go.txt", templates), "utf8");
-  await writeNew(file, text.replace("PACKAGE", packageNameIn(directory) ?? "cluster"));
+  await writeNew(file, text.replace("PACKAGE", packageName));
   const output = createOutput(options);
   output.print(`Wrote ${file}: fill in Command, Write and Read.`);
   output.print(`First test: ${testCommandFor("go", directory, "TestClusterKills")}`);

@@ -1,10 +1,11 @@
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
+import { checkReportFiles } from "../options/report-names.ts";
 import { settingsOf } from "../options/scopes.ts";
 import { formatShard, rangesOf } from "../options/shard.ts";
 import { shellWord } from "../options/shell.ts";
-import { checkReportFiles, openReportFiles } from "../reports/report-files.ts";
+import { openReportFiles } from "../reports/report-files.ts";
 import { printResults } from "../reports/reporting.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";

@@ -1,9 +1,9 @@
 import { existsSync, statSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
-import { type ChosenOptions, forCommand, forSubject, noEffect } from "../options/applicable.ts";
+import { type ChosenOptions, forSubject, noEffect } from "../options/applicable.ts";
 import type { DebugOptions } from "../options/break-at.ts";
+import { notDebuggable } from "../options/break-at.ts";
 import type { SessionRequest } from "../running/request.ts";
-import { openRequest } from "../sessions/open-session.ts";
 import {
   logRequest,
   oneRun,
@@ -12,6 +12,7 @@ import {
   withOverrides,
 } from "../sessions/replay/log-request.ts";
 import { runTests } from "../sessions/run-tests.ts";
+import { subjectFor } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 
 /** Repeats the run of a log or a seed, or runs several logs as a suite. Returns the exit status. */
@@ -31,12 +32,10 @@ export async function run(
   const keepsLog = archive || (!isDebugged && iter === 1 && !loop && until === undefined);
   const request = { ...asked, options: { ...asked.options, archive: keepsLog } };
   if (!isDebugged) return runTests(request);
-  if (request.options.go !== undefined) {
-    const { debugGo } = await import("../debugging/debug-go.ts");
-    return debugGo(request, flags, runTests);
-  }
-  const opened = await openRequest({ ...asked, ...forCommand(asked, "step") });
-  return (await import("../debugging/debug-run.ts")).debugRun(opened, flags);
+  const { debug } = await subjectFor(request.options);
+  if (debug === undefined) throw notDebuggable();
+  const { printSteps } = await import("../debugging/step.ts");
+  return debug({ ...flags, request, replay: runTests, printSteps });
 }
 
 function namesSeveralLogs([first, ...others]: readonly string[]): boolean {

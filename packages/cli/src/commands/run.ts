@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ChosenOptions } from "../options/applicable.ts";
 import type { FinishedSession, SessionRequest } from "../running/request.ts";
 import { runTests } from "../sessions/run-tests.ts";
+import { subjectFor } from "../subjects/choose.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 
@@ -38,7 +39,8 @@ async function watchTests(request: SessionRequest): Promise<number> {
       // Keep watching after a load error, which the user is about to fix. Other errors are fatal.
       if (!(error instanceof UserError) || error.exitCode !== exitCodes.notLoaded) throw error;
       process.stderr.write(`${error.message}\n`);
-      if (options.go !== undefined) last = { ...last, sources: await goSources(request) };
+      const { sources } = await subjectFor(options);
+      if (sources) last = { ...last, sources: await sources(request) };
     }
     const { sources } = last;
     if (sources.length === 0) throw new UserError("--watch needs --raft, --kv, --tests or --go");
@@ -50,17 +52,6 @@ async function watchTests(request: SessionRequest): Promise<number> {
     });
     if (status !== exitCodes.passed) return status;
   }
-}
-
-/**
- * Returns the source files to watch when Go packages do not compile. Throws UserError if there are
- * no packages.
- */
-async function goSources(request: SessionRequest): Promise<readonly string[]> {
-  const { findPackages } = await import("../subjects/go/go-packages.ts");
-  const { sourcesOfModule } = await import("../subjects/go/go-suite.ts");
-  const { packages } = await findPackages(request.options.go!, request);
-  return [...new Set(packages.flatMap(({ directory }) => sourcesOfModule(directory)))];
 }
 
 /**

@@ -5,6 +5,7 @@ import { isExternal } from "../options/table.ts";
 import type { BatchResults } from "../running/executor.ts";
 import { goalOf } from "../running/goal.ts";
 import type { OpenRequest, Session } from "../running/request.ts";
+import type { Checkout } from "../running/subject.ts";
 import type { Backend, Suite } from "../running/suite.ts";
 import {
   type Broker,
@@ -18,8 +19,8 @@ import { ownBuild, type RemoteCommand, unpack } from "../sessions/remote/protoco
 import { type Receiver, RemoteExecutor } from "../sessions/remote/remote-executor.ts";
 import { ResultReceiver } from "../sessions/remote/result-receiver.ts";
 import { simulationsOf, toServedSubject, workerArguments } from "../sessions/remote/subject.ts";
-import { openSuite, runTests } from "../sessions/run-tests.ts";
-import { subjectOf } from "../sessions/tested-code/subject.ts";
+import { runTests } from "../sessions/run-tests.ts";
+import { openSuite, subjectFor } from "../subjects/choose.ts";
 import { coverageError, openBuiltIn } from "../subjects/typescript/built-in-suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 
@@ -31,7 +32,8 @@ export async function run(patterns: readonly string[], chosen: ChosenOptions): P
   const { options } = chosen;
   hidePassword(options.redis);
   const request = { ...chosen, patterns, directory: process.cwd() };
-  if (isExternal(options)) return runTests(request, serveExternal);
+  const { checkout } = await subjectFor(options);
+  if (checkout) return runTests(request, (opened) => serveCheckout(opened, checkout));
   if (options.clock === "real")
     throw new UserError(
       "serve needs the virtual clock: with --clock real, use a larger -p on one machine",
@@ -58,12 +60,12 @@ async function serveBuiltIn(opened: OpenRequest): Promise<Suite> {
   return withWorkers(suite, async () => ({ setup: suite.setup!, receiver, workerArgs: "" }));
 }
 
-async function serveExternal(opened: OpenRequest): Promise<Suite> {
+async function serveCheckout(opened: OpenRequest, checkout: Checkout): Promise<Suite> {
   const { request } = opened;
   const suite = await openSuite(opened);
   return withWorkers(suite, async (session, backend, logs) => {
-    const subject = await subjectOf(request);
-    if (request.options.exec !== undefined && subject.tracked === undefined)
+    const subject = await checkout.describe(request);
+    if (!checkout.filesIn && subject.tracked === undefined)
       opened.output.notify(
         "raft-stress: Git tracks no files here, so only the scripts whose paths appear in the " +
           "command are compared with the workers' copies",

@@ -25,7 +25,7 @@ import {
   workersKey,
 } from "../sessions/remote/protocol.ts";
 import { builtInUnits } from "../sessions/remote/unit-runner.ts";
-import { findPackages } from "../subjects/go/go-packages.ts";
+import { subjectFor } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { watchForInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, sanitise } from "../terminal/output.ts";
@@ -71,14 +71,15 @@ async function workerRequest(
   patterns: readonly string[],
   options: Options,
 ): Promise<SessionRequest> {
-  if (!isExternal(options) && patterns.length > 0)
+  const { checkout } = await subjectFor(options);
+  if (checkout === undefined && patterns.length > 0)
     throw new UserError(
       "worker: built-in tests are selected by serve, not by the worker, got " +
         `'${patterns.join(" ")}'`,
     );
   const own = { ...options, redis: undefined, accepted: "none" };
   const request = { patterns, options: own, directory: process.cwd() };
-  if (options.go !== undefined) await findPackages(options.go, request);
+  await checkout?.patternsOf?.(request);
   return request;
 }
 

@@ -1,9 +1,9 @@
 // Answers a question about a log from replays of its run, or else from the log's own lines.
 import type { Timeline } from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
-import { checkReportFiles } from "../reports/report-files.ts";
+import { checkReportFiles } from "../options/report-names.ts";
 import type { TraceLine } from "../results/log-file.ts";
-import { openRequest } from "../sessions/open-session.ts";
+import { openRequest } from "../running/open-session.ts";
 import { logRequest, readHeader } from "../sessions/replay/log-request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { splitPlace, type Timeline } from "@raft-stress/harness/timeline";
-import { hashesOf, shortHash } from "../sessions/tested-code/sources.ts";
+import { hashesOf, shortHash } from "../subjects/process/sources.ts";
 
 const maxCacheBytes = 200 * 1024 ** 2;
 

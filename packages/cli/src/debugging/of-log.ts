@@ -1,20 +1,13 @@
 // Records the timeline of the run in a log.
-import { existsSync, statSync } from "node:fs";
-import { resolve } from "node:path";
-import type { GoRun } from "@raft-stress/go";
-import { userVariables } from "@raft-stress/go/variables";
+
+import { statSync } from "node:fs";
 import { type Scope, type Timeline, wholeRun } from "@raft-stress/harness/timeline";
 import { builtFile } from "../bundles.ts";
-import { settingsOf } from "../options/scopes.ts";
 import type { LogHeader } from "../results/log-file.ts";
 import type { OpenRequest } from "../running/request.ts";
-import type { Suite } from "../running/suite.ts";
+import type { Recorder } from "../running/subject.ts";
 import { compareWithLog } from "../sessions/replay/comparison.ts";
-import { hashesOf } from "../sessions/tested-code/sources.ts";
-import { openGo, sourcesOfModule } from "../subjects/go/go-suite.ts";
-import { recording, repeater, timelineOf } from "../subjects/go/record-timeline.ts";
-import { codeHash } from "../subjects/typescript/built-in-suite.ts";
-import { bundle, implementationFiles } from "../subjects/typescript/implementation.ts";
+import { subjectFor } from "../subjects/choose.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { readCached, writeCached } from "./cache.ts";
 
@@ -31,7 +24,7 @@ export interface LoggedTimeline extends Timeline {
 }
 
 /**
- * A Go run that is slow although it has few events is recorded whole, and cached. That takes about
+ * A run that is slow although it has few events is recorded whole, and cached. That takes about
  * 0.25 ms for each event, and reading it 0.08 ms. For other runs, a replay for each question is
  * quicker, even if a busy machine has doubled the time in the log.
  */
@@ -48,16 +41,13 @@ export async function loggedRun(
       "logs: the run cannot be repeated exactly, because it was in real time or did not end by " +
         "itself; the log has its output",
     );
-  const { go } = opened.options;
-  // A whole TypeScript recording would lack the writes to temporary objects that a question names.
-  if (go === undefined) return scriptRun(header, opened, signal);
-  const subject = goRun(header, opened, signal);
-  if (realMs < cached.minRunMs || events > realMs * cached.maxEventsPerMs) return subject;
+  // Every subject with a virtual clock has a recorder.
+  const recorder = await (await subjectFor(opened.options)).recorder!(header, opened, signal);
+  const subject = checkedRun(header, recorder);
+  const isSlow = realMs >= cached.minRunMs && events <= realMs * cached.maxEventsPerMs;
+  if (!isSlow || recorder.inputs === undefined) return subject;
   const build = statSync(builtFile("cli", "command.cjs")).mtimeMs;
-  const code = existsSync(go) && hashesOf(".", sourcesOfModule(resolve(go)));
-  // Any variable may turn on the output of a run.
-  const inputs = [code, settingsOf(opened.options), userVariables()];
-  const key = [header, inputs, process.cwd(), build];
+  const key = [header, recorder.inputs(), process.cwd(), build];
   let whole = readCached(key);
   return {
     ...subject,
@@ -78,6 +68,22 @@ export async function loggedRun(
   };
 }
 
+function checkedRun(header: LogHeader, recorder: Recorder): LoggedRun {
+  return {
+    close: async () => recorder.close?.(),
+    async record(scope) {
+      const { result, origin, timeline } = await recorder.record(scope);
+      const isEdited = compare(header, result, origin);
+      if (timeline === undefined)
+        throw new UserError(
+          `logs: ${header.test} has no servers to show, which only labs and RaftStressCluster ` +
+            "have; the log itself has its output",
+        );
+      return { ...timeline, isEdited };
+    },
+  };
+}
+
 /** Throws UserError for another run. Returns whether the same run came from other code. */
 function compare(...compared: Parameters<typeof compareWithLog>): boolean {
   const { isSameRun, sentence } = compareWithLog(...compared);
@@ -88,61 +94,4 @@ function compare(...compared: Parameters<typeof compareWithLog>): boolean {
     `logs: the replay differs from the run in the log. ${sentence}\nRestore the code that wrote ` +
       "the log, or run the test again and ask its new log.",
   );
-}
-
-async function scriptRun(
-  header: LogHeader,
-  opened: OpenRequest,
-  signal: AbortSignal,
-): Promise<LoggedRun> {
-  const setup = {
-    ...(await bundle(implementationFiles(opened), opened)),
-    settings: opened.settings,
-  };
-  return {
-    async record(scope) {
-      const { recordScript } = await import("../subjects/typescript/record-timeline.ts");
-      const { result, timeline } = await recordScript(setup, jobOf(header), scope, signal);
-      return { ...timeline, isEdited: compare(header, result, { codeHash: codeHash(setup) }) };
-    },
-  };
-}
-
-const jobOf = ({ test, iteration, seed }: LogHeader) => ({ test, iteration, seed });
-
-function goRun(header: LogHeader, opened: OpenRequest, signal: AbortSignal): LoggedRun {
-  const [go, job] = [opened.options.go!, jobOf(header)];
-  let suite: Suite | undefined;
-  return {
-    close: async () => suite?.close(),
-    async record(scope) {
-      const isNew = suite === undefined;
-      suite ??= await openGo(opened, go);
-      const { goRuns } = suite;
-      if (goRuns === undefined)
-        throw new UserError(
-          `logs: '${go}' does not run on the virtual clock here, so no replay is exact`,
-        );
-      if (isNew) await suite.select();
-      const repeat = await repeater(goRuns, opened.options, { job });
-      const isSame = ({ traceHash }: GoRun) => traceHash === header.traceHash;
-      const usual = await repeat({ signal, ...recording(scope) });
-      // A log does not say whether its run needed the fast machine.
-      const fast =
-        !isSame(usual) && (await repeat({ signal, machine: "fast", ...recording(scope) }));
-      const run = fast && isSame(fast) ? fast : usual;
-      signal.throwIfAborted();
-      if (run.corruption !== undefined) throw new Error(run.corruption);
-      const { verdict, variableHashes, traceHash = "", events = run.wakeUps ?? 0 } = run;
-      const result = { job, ...verdict, variableHashes, traceHash, events, seconds: 0, realMs: 0 };
-      const isEdited = compare(header, result, goRuns.tests);
-      const timeline = timelineOf(run);
-      if (timeline === undefined)
-        throw new UserError(
-          `logs: ${header.test} has no servers to show, which only labs and RaftStressCluster ` +
-            "have; the log itself has its output",
-        );
-      return { ...timeline, isEdited };
-    },
-  };
 }

@@ -1,7 +1,5 @@
 import { createInterface } from "node:readline/promises";
-import { wholeRun } from "@raft-stress/harness/timeline";
-import { recordScript } from "../subjects/typescript/record-timeline.ts";
-import { type DebuggedRun, runDebugged } from "../subjects/typescript/workers/debugged-run.ts";
+import type { SteppedRun } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
 import { entryLines } from "./entry-lines.ts";
@@ -10,9 +8,8 @@ import { entryLines } from "./entry-lines.ts";
  * Prints the timeline of a run event by event, starting at `first`. In a terminal, waits for the
  * Enter key before each event. Returns the exit status.
  */
-export async function printSteps(run: DebuggedRun, first: number, output: Output): Promise<number> {
-  const { failure, events } = (await runDebugged(run, undefined)).result;
-  const { timeline } = await recordScript(run.setup, run.job, wholeRun);
+export async function printSteps(run: SteppedRun, first: number, output: Output): Promise<number> {
+  const { failure, events, timeline } = run;
   const paint = createPaints(output.colour.print);
   const causes = new Set(
     failure?.explanation?.steps.filter(({ isCause }) => isCause).map(({ event }) => event),

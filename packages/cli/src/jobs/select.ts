@@ -268,3 +268,16 @@ function noTestError(word: string, tests: readonly TestInfo[]): UserError {
       : "'raft-stress list' with the same options prints all tests";
   return new UserError(`no test matches '${word}'; ${hint}`, exitCodes.noTest);
 }
+
+/** Returns a line for each test, in the columns of `list`. */
+export function tableLines(tests: readonly TestInfo[]): string[] {
+  const rows = tests.map((test) => [
+    test.name,
+    test.suite === userSuite ? "" : test.alias,
+    test.part,
+    `${formatSizes(test.servers)} servers`,
+    test.title,
+  ]);
+  const widths = [0, 1, 2, 3].map((column) => Math.max(...rows.map((row) => row[column]!.length)));
+  return rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  "));
+}

@@ -5,7 +5,7 @@ import {
   type CommandKind,
   defaultOptions,
   pickOptions,
-  type Subject,
+  type SubjectKind,
   scopes,
   subjectKind,
 } from "./scopes.ts";
@@ -48,7 +48,7 @@ export function forCommand(chosen: ChosenOptions, command: CommandKind): ChosenO
   });
 }
 
-export const subjectNames: Readonly<Record<Subject, string>> = {
+export const subjectNames: Readonly<Record<SubjectKind, string>> = {
   script: "TypeScript tests",
   realScript: "TypeScript tests in real time",
   go: "Go tests",
@@ -60,7 +60,7 @@ export const subjectNames: Readonly<Record<Subject, string>> = {
  * Keeps the options that apply to what is tested. Throws UserError, unless the subject is
  * `implied` by an argument, such as a log, and so the user may not have known it.
  */
-export function forSubject(chosen: ChosenOptions, implied?: Subject): ChosenOptions {
+export function forSubject(chosen: ChosenOptions, implied?: SubjectKind): ChosenOptions {
   const subject = implied ?? subjectKind(chosen.options);
   const unused = optionNames.filter((name) => !scopes[name].subjects.includes(subject));
   // The clock is chosen for every subject but --exec, which runs in real time.

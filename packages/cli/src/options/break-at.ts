@@ -16,6 +16,13 @@ export function parseBreakAt(breakAt: string | true): number {
   throw new UserError(`replay: --break-at must be an event number, got ${got}`);
 }
 
+export function notDebuggable(): UserError {
+  return new UserError(
+    "replay: --break-at and --step need a built-in test on the virtual clock; this run is of " +
+      "another kind",
+  );
+}
+
 /** The number of source lines to show before and after the current one. */
 const linesAround = 3;
 

@@ -4,9 +4,9 @@ import { type OptionName, type Options, optionNames, optionTable } from "./table
 
 /** The kinds of tested code, as far as the options alone tell them apart. */
 export const subjects = ["script", "realScript", "go", "realGo", "exec"] as const;
-export type Subject = (typeof subjects)[number];
+export type SubjectKind = (typeof subjects)[number];
 
-export function subjectKind({ exec, go, clock }: Partial<Options>): Subject {
+export function subjectKind({ exec, go, clock }: Partial<Options>): SubjectKind {
   if (exec !== undefined) return "exec";
   if (go !== undefined) return clock === "real" ? "realGo" : "go";
   return clock === "real" ? "realScript" : "script";
@@ -36,14 +36,14 @@ export type Role = "code" | "setup" | "run" | "process" | "command";
 
 interface Scope {
   readonly role: Role;
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly SubjectKind[];
   readonly commands: readonly CommandKind[];
   /** Whether it asks for a check or a fault, so that a pass means less without it. */
   readonly isCheck?: boolean;
   /** Where it is an error, and not just a warning, to give it although it does not apply. */
-  readonly refusedBy?: readonly (Subject | CommandKind)[];
+  readonly refusedBy?: readonly (SubjectKind | CommandKind)[];
   /** The subjects in which it has its role, if it is only a `command` option for the others. */
-  readonly roleIn?: readonly Subject[];
+  readonly roleIn?: readonly SubjectKind[];
 }
 
 function scope(
@@ -165,7 +165,10 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
 export const settingRoles: readonly Role[] = ["code", "setup", "run"];
 
 /** Returns the options that have one of these roles: for one subject, or else for any. */
-export function namesWithRole(roles: readonly Role[], subject?: Subject): readonly OptionName[] {
+export function namesWithRole(
+  roles: readonly Role[],
+  subject?: SubjectKind,
+): readonly OptionName[] {
   return optionNames.filter((name) => {
     const { role, subjects, roleIn = subjects } = scopes[name];
     return roles.includes(role) && (subject === undefined || roleIn.includes(subject));

@@ -12,6 +12,7 @@ import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { UnmetRequirement } from "../running/conclusion.ts";
 import { type CommandGoal, isClaimShown, isSkipped, runsOnCurrentCode } from "../running/goal.ts";
 import type { Investigations } from "../running/reduction.ts";
+import type { Suggestion } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { formatNumber, pluralise, wrap } from "../terminal/text.ts";
@@ -54,13 +55,6 @@ export interface ClosingOptions {
   readonly packageDirectory?: string | undefined;
   /** Only with --coverage. */
   readonly unreachedCode?: readonly UnreachedCode[] | undefined;
-}
-
-export interface Suggestion {
-  /** What the command adds, such as `adversarial scheduling`. */
-  readonly why: string;
-  readonly command: string;
-  readonly also?: Suggestion | undefined;
 }
 
 /**

@@ -1,20 +1,14 @@
-import {
-  closeSync,
-  constants,
-  existsSync,
-  fstatSync,
-  openSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname, resolve } from "node:path";
+import { closeSync, constants, fstatSync, openSync, writeFileSync } from "node:fs";
 import { truncateAppended } from "@raft-stress/go/log-limit";
-import type { Options } from "../options/table.ts";
+import {
+  fileNames,
+  openOrThrow,
+  type ReportKind,
+  type ReportOptions,
+} from "../options/report-names.ts";
 import type { Tally } from "../results/tally.ts";
 import type { OpenRequest } from "../running/request.ts";
-import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
 import {
   finalStatus,
   isGithubActions,
@@ -23,9 +17,6 @@ import {
 } from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { summaryLine } from "./json-lines.ts";
-
-/** The options that write a report to a file; `-` is stdout. */
-type ReportKind = "json" | "junit" | "summary";
 
 interface ReportFile {
   /** Writes a text and a line break. */
@@ -36,52 +27,6 @@ interface ReportFile {
 }
 
 export type ReportFiles = { readonly [K in ReportKind]?: ReportFile };
-
-type ReportOptions = Pick<Options, ReportKind | "output" | "reporter" | "resume">;
-
-/** Returns the file name of each requested report. */
-function fileNames({ json, junit, summary, reporter }: ReportOptions): Map<ReportKind, string> {
-  const stdout = (name: "json" | "junit" | "markdown") =>
-    reporter?.includes(name) ? "-" : undefined;
-  const names = {
-    json: json ?? stdout("json"),
-    junit: junit ?? stdout("junit"),
-    summary: summary ?? stdout("markdown"),
-  };
-  const wanted = Object.entries(names).filter(([, name]) => name !== undefined);
-  return new Map(wanted as [ReportKind, string][]);
-}
-
-/**
- * Throws UserError if a report cannot be written. Returns whether one is written to stdout, so that
- * all other output goes to stderr. Leaves no new files.
- */
-export function checkReportFiles(options: ReportOptions): boolean {
-  const onStdout: ReportKind[] = [];
-  for (const [kind, name] of fileNames(options)) {
-    const directory = resolve(dirname(name));
-    const isCreatedLater =
-      directory === resolve(options.output ?? options.resume ?? "") && !existsSync(directory);
-    if (name === "-") onStdout.push(kind);
-    else if (!isCreatedLater)
-      openOrThrow(kind, name, () => {
-        const found = statSync(name, { throwIfNoEntry: false, bigint: true });
-        // Opening and closing a named pipe would send EOF to its reader.
-        if (found?.isFIFO()) return;
-        // On Windows, opening a directory would succeed.
-        if (found?.isDirectory()) throw new Error("illegal operation on a directory");
-        closeSync(openSync(name, "a"));
-        // The name may be a link to a file that does not exist yet.
-        if (!found) rmSync(realpathSync(name));
-      });
-  }
-  const [first, second] = onStdout;
-  if (second !== undefined)
-    throw new UserError(
-      `--${first} and --${second} both write to stdout: send one of them to a file`,
-    );
-  return first !== undefined;
-}
 
 /** Opens the files of the requested reports. Throws UserError. */
 export function openReportFiles(
@@ -126,14 +71,6 @@ function reportFile(name: string, descriptor: number): ReportFile {
     },
     close: () => closeSync(descriptor),
   };
-}
-
-function openOrThrow<T>(kind: ReportKind, name: string, open: () => T): T {
-  try {
-    return open();
-  } catch (error) {
-    throw new UserError(`--${kind}: '${name}' cannot be written: ${errorReason(error)}`);
-  }
 }
 
 /** Adds the files that could not be written so far, because they change the exit status. */

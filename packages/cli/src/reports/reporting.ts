@@ -2,11 +2,11 @@ import { runsOfEach } from "../jobs/select.ts";
 import { formatDuration } from "../options/durations.ts";
 import { formatShard } from "../options/shard.ts";
 import { isAdversarial, isExternal } from "../options/table.ts";
-import type { AcceptedFailure } from "../results/accepted/file.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { count, type Tally } from "../results/tally.ts";
 import type { CommandGoal } from "../running/goal.ts";
 import type { OpenRequest, Session } from "../running/request.ts";
+import type { FinishedCommand, Subject } from "../running/subject.ts";
 import type { Command } from "../running/suite.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints } from "../terminal/output.ts";
@@ -16,7 +16,6 @@ import { runLine, startLine } from "./json-lines.ts";
 import { failureLine, startProgress } from "./progress.ts";
 import { type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
 import type { RunRecorder } from "./run-recorder.ts";
-import { suggestNextCommand } from "./suggestion.ts";
 import { withRunInWarnings } from "./warnings.ts";
 
 /** Prints and stores the results of the runs, except their logs. */
@@ -36,14 +35,20 @@ type Ending = Pick<
 /** With --loop, minimum number of real milliseconds between two tables. */
 const roundTableEveryMs = 5_000;
 
+export function suggestNextCommand({ suggest }: Subject, session: FinishedCommand) {
+  const { iter, clock, loop, seed, shard } = session.options;
+  const isReplay = seed !== undefined && iter === 1;
+  return clock === "real" || loop || shard || isReplay ? undefined : suggest?.(session);
+}
+
 /** Prints the header and starts the progress display. */
 export function startReporting(
-  { session, goal, tally, order, backend, known }: Command,
+  { subject, session, goal, tally, order, backend, known }: Command,
   files: ReportFiles,
   record: RunRecorder,
-  deletedTestEntries?: ReadonlySet<AcceptedFailure>,
 ) {
   const { options, output, request, acceptance } = session;
+  const deletedTestEntries = subject.entriesOfDeletedTests?.(session);
   const paint = createPaints(output.colour.print);
   const width = textWidth(output.columns);
   if (!options.quiet) output.print(wrap(header(session, goal), width).join("\n"));
@@ -75,7 +80,7 @@ export function startReporting(
       unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
     },
     isReplay: request.comment !== undefined,
-    next: reason === "done" && !options.quiet ? suggestNextCommand(session) : undefined,
+    next: reason === "done" && !options.quiet ? suggestNextCommand(subject, session) : undefined,
     replayCommand: backend.replayCommand,
   });
   return {

@@ -1,4 +1,3 @@
-import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { RunOrder } from "../jobs/order.ts";
@@ -13,7 +12,7 @@ import type { Executor } from "./executor.ts";
 import type { CommandGoal } from "./goal.ts";
 import type { ReduceRequest, Reduction } from "./reduction.ts";
 import type { OpenRequest, Session } from "./request.ts";
-import type { Scratch } from "./run-directory.ts";
+import type { Subject } from "./subject.ts";
 
 /** The tested code with its tests: the built-in ones, a command, or those of a Go package. */
 export interface Suite {
@@ -21,18 +20,10 @@ export interface Suite {
   readonly opened: OpenRequest;
   /** The name of the tested code, for the header. */
   readonly subject: string;
-  /** The directory of a Go package. */
-  readonly packageDirectory?: string;
-  /** The components that run one Go package on the virtual clock, for use by the debugger. */
-  readonly goRuns?: {
-    runner: GoRunner;
-    tests: CompiledTests;
-    scratch: Scratch;
-    /** Returns the plan of a job's seed; undefined for a test without plans. */
-    planOf(job: Job): Promise<string | undefined>;
-  };
-  /** With --coverage, all Go code blocks that a run on the virtual clock could execute. */
-  readonly codeBlocks?: readonly CodeBlock[] | undefined;
+  /** The directory that the locations of failures are relative to, unless it is the current. */
+  readonly sourceDirectory?: string;
+  /** With --coverage, all blocks of code that a result can list as reached. */
+  readonly codeBlocks?: RunResult["reachedBlocks"];
   /**
    * Returns the tests that the request names. The built-in suite also accepts other patterns.
    * Throws UserError.
@@ -42,6 +33,8 @@ export interface Suite {
   start(session: Session, order: Pick<RunOrder, "throughRound">, logs: string): Promise<Backend>;
   /** Returns the source code at a failure's location; undefined if it is unknown. */
   codeOf?(test: TestInfo, location: string): CauseCount["code"];
+  /** Returns the fault plan of a job's seed; undefined for a test without plans. */
+  planOf?(job: Job): Promise<string | undefined>;
   /** Returns the files of the tested code, for --watch. */
   sources?(): readonly string[];
   /** Stops everything that the suite has started, and removes its temporary files. */
@@ -86,6 +79,7 @@ export interface Backend {
 
 /** The components of a command that executes runs. */
 export interface Command {
+  readonly subject: Subject;
   readonly session: Session;
   readonly goal: CommandGoal;
   readonly tally: Tally;

@@ -1,7 +1,6 @@
 import { RunOrder } from "../jobs/order.ts";
 import { TimeShares } from "../jobs/time-shares.ts";
 import { isBareReplay } from "../options/settings.ts";
-import { isExternal } from "../options/table.ts";
 import { logWriter } from "../reports/log-writer.ts";
 import { longRunLimit } from "../reports/long-runs.ts";
 import { openReportFiles } from "../reports/report-files.ts";
@@ -22,14 +21,15 @@ import {
 } from "../running/conclusion.ts";
 import type { CurrentRun } from "../running/executor.ts";
 import { goalOf } from "../running/goal.ts";
+import { dryRun, openRequest, openSession } from "../running/open-session.ts";
 import type { Investigations } from "../running/reduction.ts";
-import type { OpenRequest, Session, SessionRequest } from "../running/request.ts";
+import type { Session, SessionRequest } from "../running/request.ts";
 import { Runner } from "../running/runner.ts";
 import { interruptedRuns, watchSlowRuns, watchUnusualRuns } from "../running/slow-runs.ts";
 import type { Command, Suite } from "../running/suite.ts";
+import { openSuite, subjectFor } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type InterruptWatcher, watchForInterrupts } from "../terminal/interrupt.ts";
-import { dryRun, openRequest, openSession } from "./open-session.ts";
 import { markOutdatedRuns, reportOtherSettings, watchCode } from "./tested-code/tested-code.ts";
 
 /**
@@ -49,14 +49,15 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const { options } = session;
     if (options.dryRun) return dryRun(session);
     const command = await startCommand(session, suite);
-    const code = await watchCode(session, suite);
+    const { subject } = command;
+    const code = await watchCode(session, subject, suite);
     markOutdatedRuns(command, code.atStart);
     reportOtherSettings(command);
     const record = new RunRecorder(command, code.atStart);
     // Open these only now: if another command owns the directory, its files must not be truncated.
     dropUnrecordedRuns(session);
     const files = openReportFiles(options, session.output.printReport);
-    const reporting = startReporting(command, files, record, await obsoleteEntries(session));
+    const reporting = startReporting(command, files, record);
     const reason = await executeRuns(command, reporting, interruption);
     session.acceptance?.mark(command.tally);
     record.reason = reason;
@@ -67,13 +68,13 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     // This must come first, because an edit during the runs is an unmet requirement.
     record.code = code.atEnd();
     const unmet = unmetAfterRuns(command);
-    const { packageDirectory } = suite;
+    const packageDirectory = suite.sourceDirectory;
     let explained: Investigations = new Map();
     if (hasFailed(tally) && backend.reduce && !isInterrupted && !isBareReplay(options)) {
       // The experiments may take minutes, during which the command may be killed.
       record.write();
       await reporting.writeDrafts(reason, { unmet, packageDirectory });
-      if (options.go !== undefined) await writeReport(command, explained);
+      if (subject.shrinksSlowly) await writeReport(command, explained);
       const { explain } = await import("./explain.ts");
       explained = await explain(command, cancel.signal, () => record.write());
       // The experiments may have written files, too.
@@ -101,26 +102,9 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
   }
 }
 
-/** Returns the accepted failures of deleted Go tests, if the command runs whole packages. */
-async function obsoleteEntries({ acceptance, options, request, tests }: Session) {
-  const selectsTests = options.testArgs || request.patterns.some((word) => !word.startsWith("."));
-  if (acceptance === undefined || options.go === undefined || selectsTests) return undefined;
-  const { entriesOfDeletedTests } = await import("../subjects/go/modules.ts");
-  return entriesOfDeletedTests(acceptance.entries, tests, request.directory);
-}
-
 function unmetAfterRuns({ session, goal, tally }: Command): readonly UnmetRequirement[] {
   const { options, ranges } = session;
   return unmetRequirements(tally, { ...options, evidence: goal.evidence, ranges });
-}
-
-/** Opens the suite that the options select. Throws UserError. */
-export async function openSuite(opened: OpenRequest): Promise<Suite> {
-  const { exec, go } = opened.options;
-  if (exec !== undefined)
-    return (await import("../subjects/exec/exec-command.ts")).openExec(opened, exec);
-  if (go !== undefined) return (await import("../subjects/go/go-suite.ts")).openGo(opened, go);
-  return (await import("../subjects/typescript/built-in-suite.ts")).openBuiltIn(opened);
 }
 
 async function startCommand(session: Session, suite: Suite): Promise<Command> {
@@ -141,7 +125,8 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   if (given !== undefined || options.shard) logs.claim(given !== undefined);
   const saveLog = logWriter(session, backend, logs);
   const known = new KnownCauses(tests, session.acceptance, suite.codeOf);
-  return { session, goal, tally: before.tally, order, backend, logs, saveLog, known };
+  const subject = await subjectFor(options);
+  return { subject, session, goal, tally: before.tally, order, backend, logs, saveLog, known };
 }
 
 /** Executes the runs until all are done, a signal arrives or a limit is reached. */
@@ -164,7 +149,7 @@ async function executeRuns(
     reporting.onRound();
     printWarnings();
   };
-  const sharesTime = options.for !== undefined && isExternal(options) && !options.sequential;
+  const sharesTime = options.for !== undefined && command.subject.checkout && !options.sequential;
   const runner = new Runner({
     ...session,
     ...goal,

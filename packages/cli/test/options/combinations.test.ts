@@ -9,7 +9,7 @@ import { replayCommandFor, runCommand } from "../../src/options/invocation.ts";
 import {
   type CommandKind,
   commandKinds,
-  type Subject,
+  type SubjectKind,
   scopes,
   settingsOf,
   subjects,
@@ -24,9 +24,9 @@ import {
   optionTable,
 } from "../../src/options/table.ts";
 import { formatLogHeader, parseLogHeader } from "../../src/results/log-file.ts";
+import type { TestSubject } from "../../src/running/subject.ts";
 import { toServedSubject, withShared, workerArguments } from "../../src/sessions/remote/subject.ts";
 import { logRequest } from "../../src/sessions/replay/log-request.ts";
-import type { TestSubject } from "../../src/sessions/tested-code/subject.ts";
 import { UserError } from "../../src/terminal/exit-codes.ts";
 import { newDirectory } from "../support/command.ts";
 
@@ -35,7 +35,7 @@ const [goPackage, otherPackage] = ["raft", "labrpc"].map((name) =>
   join(process.cwd(), "examples", "go-lab", name).slice(process.cwd().length + 1),
 );
 
-const subjectOptions: Record<Subject, RawOptions> = {
+const subjectOptions: Record<SubjectKind, RawOptions> = {
   script: {},
   realScript: { clock: "real" },
   go: { go: goPackage },
@@ -102,7 +102,7 @@ const formOf = { suite: "replay", step: "replay", compareResults: "compare" } as
 /** Takes the steps that a command takes before it opens its tests. */
 async function requestOf(
   command: CommandKind,
-  subject: Subject,
+  subject: SubjectKind,
   values: RawOptions,
   isConfigured = false,
 ): Promise<ChosenOptions> {
@@ -183,7 +183,7 @@ function optionsIn(command: string): RawOptions {
 const everySetting = ["timeout"] as const;
 const scriptSettings = [...everySetting, "raft", "kv", "tests", "skipInvariants"] as const;
 const goSettings = [...everySetting, "go", "tags", "testArgs", "before", "race"] as const;
-const settings: Record<Subject, readonly OptionName[]> = {
+const settings: Record<SubjectKind, readonly OptionName[]> = {
   script: [...scriptSettings, "clock", "race", "checkDeterminism"],
   realScript: scriptSettings,
   go: [

@@ -8,7 +8,7 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { includesTier } from "../../../../scripts/tiers.mjs";
-import { namesWithRole, type Subject, scopes, settingRoles } from "../../src/options/scopes.ts";
+import { namesWithRole, type SubjectKind, scopes, settingRoles } from "../../src/options/scopes.ts";
 import { shQuote } from "../../src/options/shell.ts";
 import { flagOf, type OptionName, optionNames } from "../../src/options/table.ts";
 import { bin, environment, logsIn, type RunLine, runLines, start } from "../support/command.ts";
@@ -63,7 +63,7 @@ const files = {
   "other.json": '{ "stats": true, "profiles": { "timed": { "for": "2h" } } }',
 };
 
-const subjectArguments: Record<Subject, string[]> = {
+const subjectArguments: Record<SubjectKind, string[]> = {
   script: ["--tests", "first.ts"],
   realScript: ["--tests", "first.ts", "--clock", "real"],
   go: ["--go", "first"],
@@ -225,7 +225,7 @@ it("the other options are in the tests that the list names", () => {
   }
 });
 
-function probes(subject: Subject) {
+function probes(subject: SubjectKind) {
   const cwd = project(files);
   let commands = 0;
   /** A string is a line for the shell. */
@@ -263,7 +263,7 @@ function expectEffects(seen: Seen, expected: typeof observed, where: string, isS
 
 const programs = { script: [], realScript: [], go: ["go", "cc"], realGo: ["go", "cc"], exec: [] };
 
-for (const subject of Object.keys(subjectArguments) as Subject[])
+for (const subject of Object.keys(subjectArguments) as SubjectKind[])
   describe.runIf(has("coreutils", ...(programs[subject] as "go"[])))(subject, () => {
     const { see, keep, run } = probes(subject);
     const settings = namesWithRole(settingRoles, subject);

@@ -3,16 +3,15 @@ import type { CodeBlock } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import type { RunResult } from "../../results/run-result.ts";
+import { openRequest, openSession } from "../../running/open-session.ts";
 import type { Session, SessionRequest } from "../../running/request.ts";
+import type { Checkout, TestSubject } from "../../running/subject.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
-import { findPackages } from "../../subjects/go/go-packages.ts";
+import { openSuite, subjectFor } from "../../subjects/choose.ts";
 import { prepareProcesses } from "../../subjects/process/process-suite.ts";
+import { changedSince, isCode } from "../../subjects/process/sources.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { namesOf } from "../../terminal/text.ts";
-import { openRequest, openSession } from "../open-session.ts";
-import { openSuite } from "../run-tests.ts";
-import { changedSince, isCode } from "../tested-code/sources.ts";
-import { subjectOf, type TestSubject } from "../tested-code/subject.ts";
 import type { WorkerAssignment, WorkerProgress } from "./checkout.ts";
 import { pack, type SentResult, type Unit, type UnitEnd, type UnitResults } from "./protocol.ts";
 import { readFiles } from "./run-files.ts";
@@ -49,10 +48,11 @@ export class CheckoutRuns {
    */
   async open({ own, subject: served, tests, endMs }: WorkerAssignment): Promise<void> {
     await prepareProcesses(await openRequest(own));
-    const local = await subjectOf(own);
+    const checkout = (await subjectFor(own.options)).checkout!;
+    const local = await checkout.describe(own);
     checkTraits(local.traits, served.traits);
     checkSources(local, served);
-    const request = await requestFor(own, local, served.patterns);
+    const request = await requestFor(checkout, own, local, served.patterns);
     const options = { ...withShared(own.options, served.options), before: undefined };
     const { packageNames } = served;
     const suite = await openSuite(await openRequest({ ...request, options, packageNames }));
@@ -145,18 +145,18 @@ export class CheckoutRuns {
 }
 
 /**
- * Adds the Go test patterns of `serve` to the request, unless the worker has its own. Throws
+ * Adds the test patterns of `serve` to the request, unless the worker has its own. Throws
  * UserError if one of them would name a package on this machine.
  */
 async function requestFor(
+  { patternsOf }: Checkout,
   workerRequest: SessionRequest,
   local: TestSubject,
   patterns: readonly string[],
 ) {
-  const { go } = workerRequest.options;
-  if (go === undefined || local.patterns.length > 0) return workerRequest;
+  if (patternsOf === undefined || local.patterns.length > 0) return workerRequest;
   const request = { ...workerRequest, patterns: [...workerRequest.patterns, ...patterns] };
-  if ((await findPackages(go, request)).patterns.length < patterns.length)
+  if ((await patternsOf(request)).length < patterns.length)
     throw new UserError(`on the worker, one of these names a package: ${patterns.join(" ")}`);
   return request;
 }

@@ -7,7 +7,7 @@ import type { RunResult } from "../../results/run-result.ts";
 import type { OnResults } from "../../running/executor.ts";
 import type { Session } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
-import type { TestSubject } from "../tested-code/subject.ts";
+import type { TestSubject } from "../../running/subject.ts";
 import { type SentResult, type UnitResults, unpack } from "./protocol.ts";
 import type { Receiver } from "./remote-executor.ts";
 import { omittedFilesWarning, writeFiles } from "./run-files.ts";

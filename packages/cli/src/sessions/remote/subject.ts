@@ -8,10 +8,9 @@ import { shellWord } from "../../options/shell.ts";
 import { longName, type Options, optionTable } from "../../options/table.ts";
 import { differingKeys, fileList } from "../../results/tested-files.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import type { Sources, TestSubject, Traits } from "../../running/subject.ts";
 import type { Backend } from "../../running/suite.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
-import type { Sources } from "../tested-code/sources.ts";
-import type { TestSubject, Traits } from "../tested-code/subject.ts";
 
 const sharedOptions = namesWithRole(["run", "process"]);
 

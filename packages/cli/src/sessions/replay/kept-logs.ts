@@ -1,6 +1,7 @@
 // A regression suite made of logs. Each log is a row of the table, with its own code and options.
+
 import { readdirSync, statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, join } from "node:path";
 import type { TestInfo } from "../../jobs/select.ts";
 import { type ChosenOptions, forCommand, type Notice } from "../../options/applicable.ts";
 import {
@@ -19,9 +20,10 @@ import { fileList } from "../../results/tested-files.ts";
 import { joinBackends } from "../../running/joined-backends.ts";
 import { type OpenRequest, reportNotice, type SessionRequest } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
+import { openSuite, subjectFor } from "../../subjects/choose.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { pluralise } from "../../terminal/text.ts";
-import { openSuite, runTests } from "../run-tests.ts";
+import { runTests } from "../run-tests.ts";
 import { KeptRuns } from "./kept-runs.ts";
 import { logRequest, readHeader } from "./log-request.ts";
 
@@ -197,7 +199,7 @@ class KeptSuite implements Suite {
     const plan = request.options.plan ?? (canHavePlan ? header.plan : undefined);
     const first = await open(log, { ...slowLines, plan });
     // Logs from before 1.5.0 have only the seed of a generated plan.
-    const generated = plan === undefined ? await first.suite.goRuns?.planOf(header) : undefined;
+    const generated = plan === undefined ? await first.suite.planOf?.(header) : undefined;
     const own = generated ? await open(log, { ...slowLines, plan: generated }) : first;
     if (header.options.slowLines === undefined || !canHavePlan) return [own];
     // Slow lines trigger the failure in one way, and a partial fix may prevent only that one.
@@ -209,19 +211,12 @@ class KeptSuite implements Suite {
   }
 
   /** A fix often changes a slow line. The test then runs with the usual schedules. */
-  async #slowLinesOf({ file }: KeptLog, { slowLines, go }: Options): Promise<Partial<Options>> {
-    if (slowLines === undefined || go === undefined) return {};
-    const { followAnchors } = await import("../../subjects/go/anchors.ts");
-    const { sourcesOfModule } = await import("../../subjects/go/go-suite.ts");
-    let hasChangedLine = false;
-    const followed = followAnchors(
-      slowLines,
-      () => sourcesOfModule(resolve(go)),
-      (_, kind) => {
-        hasChangedLine ||= kind === "omission";
-      },
-    );
-    if (!hasChangedLine) return { slowLines: followed };
+  async #slowLinesOf({ file }: KeptLog, options: Options): Promise<Partial<Options>> {
+    const { slowLines } = options;
+    const { followSlowLines } = await subjectFor(options);
+    if (slowLines === undefined || followSlowLines === undefined) return {};
+    const followed = followSlowLines(options);
+    if (followed !== undefined) return { slowLines: followed };
     this.#opened.warn(
       `${file}: a slow line of ${slowLines} has changed, so the test runs with random schedules`,
       "limits",

@@ -1,10 +1,10 @@
 // Finds the files that a log names. The log may be from another checkout or machine.
+
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
-import { Project } from "../../results/fingerprint/project.ts";
+import { dirname, join, relative, resolve } from "node:path";
 import type { LogHeader } from "../../results/log-file.ts";
+import { subjectFor } from "../../subjects/choose.ts";
 import { checkoutOf, isBelow, withParents } from "../../terminal/checkout.ts";
-import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 
 export interface LogPaths {
   /** These return a path relative to the current directory. */
@@ -58,24 +58,11 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
   };
 }
 
-/**
- * If the Go package of a log is gone, returns the only one in the project that has its test, or
- * else the only such one with the same name. Throws UserError if there is none.
- */
-export async function movedPackage({ options: { go }, test }: LogHeader, paths: LogPaths) {
+/** If the package of a log is gone, returns where it is now. Throws UserError if it is nowhere. */
+export async function movedPackage(header: LogHeader, paths: LogPaths) {
+  const { go } = header.options;
   if (go === undefined || hasGoFiles(paths.goPackage(go))) return undefined;
-  const { testsIn } = await import("../../subjects/go/go-select.ts");
-  const files = new Project(process.cwd()).files.filter((file) => file.endsWith("_test.go"));
-  const all = [...new Set(files.map(dirname))].filter((each) =>
-    testsIn(each).includes(test.split("/")[0]!),
-  );
-  const found = all.length > 1 ? all.filter((each) => basename(each) === basename(go)) : all;
-  if (found.length === 1) return `./${relative(".", found[0]!)}`;
-  throw new UserError(
-    `the log's package '${go}' does not exist, and ${all.length || "no"} others have ${test}: ` +
-      `pass --go DIR, or correct "go" in the log's 'external:' line`,
-    exitCodes.notLoaded,
-  );
+  return (await subjectFor(header.options)).findMoved?.(header);
 }
 
 function hasGoFiles(directory: string): boolean {

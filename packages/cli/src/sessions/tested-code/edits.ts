@@ -1,7 +1,7 @@
 // Detects an edit that is reverted before the runs end, as with `git stash` and `git stash pop`.
 import { resolve } from "node:path";
 import type { Hashes } from "../../results/tested-files.ts";
-import { currentHashes, isCode, shortHash } from "./sources.ts";
+import { currentHashes, isCode, shortHash } from "../../subjects/process/sources.ts";
 
 const minPauseMs = 250;
 /**

@@ -1,12 +1,13 @@
 // Detects that the code has changed since the runs that --resume continues.
+
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { describeOption } from "../../options/invocation.ts";
 import { differingOptions, namesWithRole, scopes } from "../../options/scopes.ts";
-import { isExternal } from "../../options/table.ts";
 import { Facts } from "../../results/facts.ts";
 import { changedFiles, differ, fileList, type TestedCode } from "../../results/tested-files.ts";
 import type { Session } from "../../running/request.ts";
+import type { Subject } from "../../running/subject.ts";
 import type { Command, Suite } from "../../running/suite.ts";
 
 interface WatchedCode {
@@ -15,13 +16,17 @@ interface WatchedCode {
   atEnd(): TestedCode;
 }
 
-export async function watchCode(session: Session, suite: Suite): Promise<WatchedCode> {
+export async function watchCode(
+  session: Session,
+  { checkout }: Subject,
+  suite: Suite,
+): Promise<WatchedCode> {
   const { shard, output, resume } = session.options;
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
-  if (!(shard ?? resume) || !isExternal(session.options))
+  if (!(shard ?? resume) || checkout === undefined)
     return { atStart: { sources }, atEnd: () => ({ sources }) };
   const { watchFiles } = await import("./watched-files.ts");
-  const { atStart, atEnd } = await watchFiles(session);
+  const { atStart, atEnd } = await watchFiles(session, checkout);
   return { atStart: { sources, tested: atStart }, atEnd: () => ({ sources, tested: atEnd() }) };
 }
 

@@ -1,5 +1,6 @@
 // Lists the files that a command tests, at its start and at its end. A test may rewrite a file
 // that Git tracks, such as a report. That must not look like an edit to --resume and `merge`.
+
 import { relative, resolve, sep } from "node:path";
 import {
   changedFiles,
@@ -9,15 +10,15 @@ import {
   type TestedFiles,
 } from "../../results/tested-files.ts";
 import type { Session } from "../../running/request.ts";
+import type { Checkout } from "../../running/subject.ts";
+import { currentHashes, hashesOf, isCode } from "../../subjects/process/sources.ts";
 import { watchEdits } from "./edits.ts";
-import { currentHashes, hashesOf, isCode, moduleFiles, programsOf } from "./sources.ts";
-import { subjectOf } from "./subject.ts";
 
-export async function watchFiles(session: Session) {
+export async function watchFiles(session: Session, { describe, filesIn, programsIn }: Checkout) {
   const { request, options, before } = session;
-  const { exec, history, json, junit, summary, output, resume } = options;
+  const { history, json, junit, summary, output, resume } = options;
   const startMs = Date.now();
-  const subject = await subjectOf(request);
+  const subject = await describe(request);
   const root = subject.directories[0]!;
   const outputPaths = [
     history,
@@ -30,19 +31,19 @@ export async function watchFiles(session: Session) {
   ].flatMap((path) => (path ? `${relative(root, resolve(path)).replaceAll(sep, "/")}/` : []));
   const withoutOutputs = (hashes: Hashes) =>
     filterHashes(hashes, (name) => !outputPaths.some((each) => `${name}/`.startsWith(each)));
-  const programsNow = () => (exec === undefined ? {} : programsOf(exec, root));
+  const programsNow = () => programsIn?.(root, options) ?? {};
   const atStart: TestedFiles = {
     files: withoutOutputs({ ...subject.files, ...subject.tracked }),
     programs: programsNow(),
     written: before.tested?.written ?? {},
   };
-  if (exec !== undefined && before.tested && !subject.tracked)
+  if (!filesIn && before.tested && !subject.tracked)
     session.warn("--resume: without a Git repository, only the command's own files are compared");
 
   const { files, programs } = atStart;
   const edits = watchEdits(root, { ...programs, ...files }, startMs);
   const atEnd = (): TestedFiles => {
-    const others = hashesOf(root, exec === undefined ? moduleFiles(root) : []);
+    const others = hashesOf(root, filesIn?.(root) ?? []);
     const now = withoutOutputs({ ...others, ...currentHashes(root, files, startMs) });
     const end = { files: now, programs: programsNow(), written: {} };
     return classifyChanges(session, root, atStart, end, edits.stop());

@@ -1,4 +1,5 @@
 // Tells users of macOS and Windows how to run their command on Linux, in Docker.
+
 import { existsSync } from "node:fs";
 import { basename, dirname, isAbsolute, posix, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -6,10 +7,10 @@ import { packageRoot } from "../../bundles.ts";
 import { shellWord, userShell } from "../../options/shell.ts";
 import { directoriesUpToRoot } from "../../results/fingerprint/project.ts";
 import type { OpenRequest } from "../../running/request.ts";
-import type { Suite } from "../../running/suite.ts";
 import { isBelow, withParents } from "../../terminal/checkout.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { clusterTests } from "./cluster/select-cluster.ts";
+import type { GoSuite } from "./record-timeline.ts";
 
 /**
  * Waits for a suite to open, and suggests a Docker command if this platform cannot provide the
@@ -19,8 +20,8 @@ import { clusterTests } from "./cluster/select-cluster.ts";
 export async function withContainerAdvice(
   { options, output }: OpenRequest,
   directories: readonly string[],
-  opening: Promise<Suite>,
-): Promise<Suite> {
+  opening: Promise<GoSuite>,
+): Promise<GoSuite> {
   const { clock, engine, race } = options;
   if (process.platform === "linux" || clock === "real" || engine === "wasm") return opening;
   const offer = () =>

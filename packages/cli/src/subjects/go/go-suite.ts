@@ -14,7 +14,6 @@ import { runTimeoutMs } from "../../options/settings.ts";
 import type { OptionName } from "../../options/table.ts";
 import { type OpenRequest, reportNotice } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
-import type { Suite } from "../../running/suite.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { pluralise } from "../../terminal/text.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
@@ -36,6 +35,7 @@ import { findPackages, type NamedPackage } from "./go-packages.ts";
 import { declaredAndWanted, selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
 import { goTarget } from "./go-target.ts";
 import { maskModulePaths, moduleAndPackage } from "./modules.ts";
+import type { GoSuite } from "./record-timeline.ts";
 import { joinSuites } from "./several-packages.ts";
 
 /** Returns the selected tests. `names` maps each package's prefix to its tests. */
@@ -51,12 +51,12 @@ const ownDirectoryAdvice =
   "file with RaftStressCluster into its own directory.";
 
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
-export async function openGo(request: OpenRequest, given: string): Promise<Suite> {
+export async function openGo(request: OpenRequest, given: string): Promise<GoSuite> {
   const suite = await openPackages(request, given);
   return request.options.coverage ? withCoverage(suite) : suite;
 }
 
-async function openPackages(request: OpenRequest, given: string): Promise<Suite> {
+async function openPackages(request: OpenRequest, given: string): Promise<GoSuite> {
   await prepareProcesses(request);
   const { packages, patterns, untested } = await findPackages(given, request.request);
   // Say so, because `go test` would fail if one of these packages did not compile.
@@ -95,7 +95,7 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
 }
 
 /** Reports the given options that need a kind of package, which only its sources show. */
-function unusedBy(directories: readonly string[], suite: Suite, given: readonly OptionName[]) {
+function unusedBy(directories: readonly string[], suite: GoSuite, given: readonly OptionName[]) {
   const hasCluster = () => directories.some((each) => clusterTests(each).length > 0);
   return [
     given.includes("workloads") &&
@@ -149,11 +149,11 @@ async function openSeveral(
   opened: GoRequest,
   packages: readonly NamedPackage[],
   select: Select,
-): Promise<Suite> {
+): Promise<GoSuite> {
   // Each package adds an exit listener that removes its temporary files.
   process.setMaxListeners(0);
   const wanted = select(new Map(packages.map((each) => [each.prefix, testsIn(each.directory)])));
-  const suites = new Map<string, Suite>();
+  const suites = new Map<string, GoSuite>();
   const names = new Map<string, readonly string[]>();
   for (const each of packages) {
     const { prefix } = each;
@@ -182,7 +182,7 @@ async function openPackage(
   opened: GoRequest,
   { go, directory, prefix, folderName }: NamedPackage,
   select: (names: readonly string[]) => readonly TestInfo[],
-): Promise<Suite> {
+): Promise<GoSuite> {
   const scratch = new Scratch();
   const { options, output, args } = opened;
   const { race, tags, testArgs, quiet } = options;
@@ -227,7 +227,7 @@ async function openPackage(
       select(names),
     );
   };
-  const packageInfo = { packageDirectory: directory, sources: () => sourcesOfModule(directory) };
+  const packageInfo = { sourceDirectory: directory, sources: () => sourcesOfModule(directory) };
   if (options.clock === "real")
     return { ...(await openReal(printFindings, "--clock real was given")), ...packageInfo };
 
@@ -243,7 +243,7 @@ async function openPackage(
     args,
     openReal: () => openReal(() => {}, undefined),
   };
-  const onVirtualClock = (suite: Suite & { findings: string }, whyNotNative?: string) => {
+  const onVirtualClock = (suite: GoSuite & { findings: string }, whyNotNative?: string) => {
     const { tests } = suite.goRuns!;
     const shown = { ...tests, whyNotNative: whyNotNative ?? tests.whyNotNative };
     for (const line of tests.ignoredFlags) notify(line);

@@ -1,4 +1,5 @@
 // Identifies Go tests by their module and package, which do not depend on the command line.
+
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
@@ -6,6 +7,8 @@ import { setCheckouts } from "@raft-stress/harness/failure";
 import type { AcceptedFailure } from "../../results/accepted/file.ts";
 import { type NamedTest, testNameOf } from "../../results/accepted/matching.ts";
 import { Project } from "../../results/fingerprint/project.ts";
+import type { LogHeader } from "../../results/log-file.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { testsIn } from "./go-select.ts";
 
 const rootOf = (directory: string) => dirname(moduleFile(directory) ?? directory);
@@ -53,5 +56,23 @@ export function entriesOfDeletedTests(
     entries.filter(
       (entry) => entry.package && modulesOf(entry).length > 0 && !isDeclared(entry, entry.test),
     ),
+  );
+}
+
+/**
+ * Returns the only package in the project that has the test of a log, or else the only such one
+ * with the name of the log's package.
+ */
+export function findMoved({ options: { go = "" }, test }: LogHeader): string {
+  const files = new Project(process.cwd()).files.filter((file) => file.endsWith("_test.go"));
+  const all = [...new Set(files.map(dirname))].filter((each) =>
+    testsIn(each).includes(test.split("/")[0]!),
+  );
+  const found = all.length > 1 ? all.filter((each) => basename(each) === basename(go)) : all;
+  if (found.length === 1) return `./${relative(".", found[0]!)}`;
+  throw new UserError(
+    `the log's package '${go}' does not exist, and ${all.length || "no"} others have ${test}: ` +
+      `pass --go DIR, or correct "go" in the log's 'external:' line`,
+    exitCodes.notLoaded,
   );
 }

@@ -1,6 +1,8 @@
 // Repeats a Go run to record its timeline.
+
 import { rmSync } from "node:fs";
-import type { GoJob, GoRun } from "@raft-stress/go";
+import type { CompiledTests, GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import type { Job } from "@raft-stress/harness";
 import {
   entryOfLine,
   type Scope,
@@ -9,10 +11,19 @@ import {
 } from "@raft-stress/harness/timeline";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
+import type { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
 import { timeoutOf } from "./virtual-runs.ts";
 
-export type GoRuns = NonNullable<Suite["goRuns"]>;
+/** The components that run one package on the virtual clock. */
+export interface GoRuns {
+  readonly runner: GoRunner;
+  readonly tests: CompiledTests;
+  readonly scratch: Scratch;
+  planOf(job: Job): Promise<string | undefined>;
+}
+
+export type GoSuite = Suite & { readonly goRuns?: GoRuns };
 export type Repeat = (overrides?: Partial<GoJob>) => Promise<GoRun>;
 
 /** Returns a function that executes a run again. */

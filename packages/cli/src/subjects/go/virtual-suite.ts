@@ -31,7 +31,7 @@ import { trialSaver } from "./cluster/trial-log.ts";
 import { rebuiltLine, withProgress } from "./go-package.ts";
 import { selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
-import { recording, timelineOf } from "./record-timeline.ts";
+import { type GoRuns, type GoSuite, recording, timelineOf } from "./record-timeline.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
 import { VirtualExecutor, type VirtualExecutorDependencies } from "./virtual-executor.ts";
 
@@ -55,7 +55,7 @@ interface VirtualPackage {
 }
 
 /** `findings` is the output of `go vet`; empty if it finds nothing. */
-type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
+type VirtualSuite = GoSuite & Pick<CompiledTests, "findings">;
 
 const libraryLine =
   "this includes the standard library, which takes about a minute the first time; see " +
@@ -133,19 +133,16 @@ export async function openVirtual(
       const why = `on the virtual clock its test binary lists no tests${printed}`;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
+    const planOf: GoRuns["planOf"] = async (job) => {
+      if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
+      return runner.planOf(job);
+    };
     return {
       opened,
       subject: `--go ${basename(directory)}${tags === undefined ? "" : `, tags ${tags}`}`,
       findings: tests.findings,
-      goRuns: {
-        runner,
-        tests,
-        scratch,
-        async planOf(job) {
-          if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
-          return runner.planOf(job);
-        },
-      },
+      goRuns: { runner, tests, scratch, planOf },
+      planOf,
       codeBlocks: tests.coverage?.blocks,
       select: () => selectWithPlans(opened, tested, names, tests, cluster),
       async start(...started) {

@@ -1,34 +1,25 @@
 import { spawn } from "node:child_process";
 import { formatSeconds, withScriptPositions } from "@raft-stress/harness/results";
-import { type DebugOptions, parseBreakAt, sourceLines } from "../options/break-at.ts";
-import { isExternal } from "../options/table.ts";
-import type { OpenRequest } from "../running/request.ts";
-import { openSession } from "../sessions/open-session.ts";
-import { selectBuiltIn, subjectOf } from "../subjects/typescript/built-in-suite.ts";
-import { bundle, hasUserCode, implementationFiles } from "../subjects/typescript/implementation.ts";
-import { findUserTests } from "../subjects/typescript/user-tests.ts";
-import type { DebugMessage } from "../subjects/typescript/workers/debugged.ts";
-import {
-  type DebuggedRun,
-  type Ended,
-  runDebugged,
-} from "../subjects/typescript/workers/debugged-run.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import type { Output } from "../terminal/output.ts";
-import { printSteps } from "./step.ts";
+import { wholeRun } from "@raft-stress/harness/timeline";
+import { forCommand } from "../../options/applicable.ts";
+import { notDebuggable, parseBreakAt, sourceLines } from "../../options/break-at.ts";
+import { openRequest, openSession } from "../../running/open-session.ts";
+import type { Debugging } from "../../running/subject.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import type { Output } from "../../terminal/output.ts";
+import { selectBuiltIn, subjectOf } from "./built-in-suite.ts";
+import { bundle, hasUserCode, implementationFiles } from "./implementation.ts";
+import { recordScript } from "./record-timeline.ts";
+import { findUserTests } from "./user-tests.ts";
+import type { DebugMessage } from "./workers/debugged.ts";
+import { type DebuggedRun, type Ended, runDebugged } from "./workers/debugged-run.ts";
 
 /** Repeats a run in a debugger, or prints it event by event. Returns the exit status. */
-export async function debugRun(
-  opened: OpenRequest,
-  { breakAt, step }: DebugOptions,
-): Promise<number> {
+export async function debugRun({ request, breakAt, step, printSteps }: Debugging) {
+  const opened = await openRequest({ ...request, ...forCommand(request, "step") });
   const { options, output, settings } = opened;
   const event = parseBreakAt(breakAt ?? "1");
-  if (isExternal(options) || options.clock === "real")
-    throw new UserError(
-      "replay: --break-at and --step need a built-in test on the virtual clock; this run is of " +
-        "another kind",
-    );
+  if (options.clock === "real") throw notDebuggable();
   const files = implementationFiles(opened);
   if (!step && !hasUserCode(files))
     throw new UserError(
@@ -45,7 +36,10 @@ export async function debugRun(
     setup: { ...bundles, settings },
     job: { test: tests[0]!.name, iteration: 0, seed },
   };
-  return step ? printSteps(run, event, output) : stopAt(run, event, output);
+  if (!step) return stopAt(run, event, output);
+  const { result } = await runDebugged(run, undefined);
+  const { timeline } = await recordScript(run.setup, run.job, wholeRun);
+  return printSteps({ ...result, timeline }, event, output);
 }
 
 /**

@@ -1,24 +1,19 @@
 import { resolve } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
+import { checkReportFiles } from "../options/report-names.ts";
 import { runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
 import { isAdversarial, variationOf } from "../options/table.ts";
-import { checkReportFiles } from "../reports/report-files.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import { Facts } from "../results/facts.ts";
 import { checkWritable } from "../results/log-store.ts";
-import { goalOf } from "../running/goal.ts";
-import {
-  type OpenRequest,
-  reportNotice,
-  type Session,
-  type SessionRequest,
-} from "../running/request.ts";
 import { checkoutOf, isBelow } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
+import { goalOf } from "./goal.ts";
+import { type OpenRequest, reportNotice, type Session, type SessionRequest } from "./request.ts";
 
 const adversarial = "adversarial scheduling";
 

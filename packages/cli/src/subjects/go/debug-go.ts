@@ -7,16 +7,16 @@ import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeconds, shownPath } from "@raft-stress/harness/results";
 import { endless, placesOf } from "@raft-stress/harness/timeline";
 import { execa } from "execa";
-import { type DebugOptions, parseBreakAt, sourceLines } from "../options/break-at.ts";
-import type { RunResult } from "../results/run-result.ts";
-import type { SessionRequest } from "../running/request.ts";
-import type { Suite } from "../running/suite.ts";
-import { openRequest } from "../sessions/open-session.ts";
-import { Delve, type DelveFrame } from "../subjects/go/delve.ts";
-import { openGo } from "../subjects/go/go-suite.ts";
-import { type Repeat, recording, repeater, timelineOf } from "../subjects/go/record-timeline.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { untilInterrupted } from "../terminal/interrupt.ts";
+import { parseBreakAt, sourceLines } from "../../options/break-at.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import { openRequest } from "../../running/open-session.ts";
+import type { Debugging } from "../../running/subject.ts";
+import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { untilInterrupted } from "../../terminal/interrupt.ts";
+import { Delve, type DelveFrame } from "./delve.ts";
+import { openGo } from "./go-suite.ts";
+import type { GoSuite } from "./record-timeline.ts";
+import { type Repeat, recording, repeater, timelineOf } from "./record-timeline.ts";
 
 const needsNative =
   "replay: --break-at needs one Go test that runs as a native program on the virtual clock, " +
@@ -26,11 +26,7 @@ const needsNative =
  * Runs `replay` as usual first, and then debugs the run. Returns the exit status of `replay`.
  * Throws UserError.
  */
-export async function debugGo(
-  request: SessionRequest,
-  { breakAt = true, step }: DebugOptions,
-  replay: (request: SessionRequest) => Promise<number>,
-): Promise<number> {
+export async function debugGo({ request, breakAt = true, step, replay }: Debugging) {
   if (step) throw new UserError("replay: --step needs a built-in test; for Go, use --break-at");
   const event = breakAt === true ? undefined : parseBreakAt(breakAt);
   const { clock, engine, go } = request.options;
@@ -72,7 +68,7 @@ export async function debugGo(
 }
 
 async function stopInDelve(
-  { goRuns, opened }: Suite,
+  { goRuns, opened }: GoSuite,
   result: RunResult,
   event: number | undefined,
   cancelSignal: AbortSignal,

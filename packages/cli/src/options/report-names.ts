@@ -1,0 +1,66 @@
+import { closeSync, existsSync, openSync, realpathSync, rmSync, statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { errorReason, UserError } from "../terminal/exit-codes.ts";
+import type { Options } from "./table.ts";
+
+/** The options that write a report to a file; `-` is stdout. */
+export type ReportKind = "json" | "junit" | "summary";
+
+export type ReportOptions = Pick<Options, ReportKind | "output" | "reporter" | "resume">;
+
+/** Returns the file name of each requested report. */
+export function fileNames({
+  json,
+  junit,
+  summary,
+  reporter,
+}: ReportOptions): Map<ReportKind, string> {
+  const stdout = (name: "json" | "junit" | "markdown") =>
+    reporter?.includes(name) ? "-" : undefined;
+  const names = {
+    json: json ?? stdout("json"),
+    junit: junit ?? stdout("junit"),
+    summary: summary ?? stdout("markdown"),
+  };
+  const wanted = Object.entries(names).filter(([, name]) => name !== undefined);
+  return new Map(wanted as [ReportKind, string][]);
+}
+
+/**
+ * Throws UserError if a report cannot be written. Returns whether one is written to stdout, so that
+ * all other output goes to stderr. Leaves no new files.
+ */
+export function checkReportFiles(options: ReportOptions): boolean {
+  const onStdout: ReportKind[] = [];
+  for (const [kind, name] of fileNames(options)) {
+    const directory = resolve(dirname(name));
+    const isCreatedLater =
+      directory === resolve(options.output ?? options.resume ?? "") && !existsSync(directory);
+    if (name === "-") onStdout.push(kind);
+    else if (!isCreatedLater)
+      openOrThrow(kind, name, () => {
+        const found = statSync(name, { throwIfNoEntry: false, bigint: true });
+        // Opening and closing a named pipe would send EOF to its reader.
+        if (found?.isFIFO()) return;
+        // On Windows, opening a directory would succeed.
+        if (found?.isDirectory()) throw new Error("illegal operation on a directory");
+        closeSync(openSync(name, "a"));
+        // The name may be a link to a file that does not exist yet.
+        if (!found) rmSync(realpathSync(name));
+      });
+  }
+  const [first, second] = onStdout;
+  if (second !== undefined)
+    throw new UserError(
+      `--${first} and --${second} both write to stdout: send one of them to a file`,
+    );
+  return first !== undefined;
+}
+
+export function openOrThrow<T>(kind: ReportKind, name: string, open: () => T): T {
+  try {
+    return open();
+  } catch (error) {
+    throw new UserError(`--${kind}: '${name}' cannot be written: ${errorReason(error)}`);
+  }
+}

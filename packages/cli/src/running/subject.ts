@@ -1,0 +1,106 @@
+import type { Scope, Timeline } from "@raft-stress/harness/timeline";
+import type { ChosenOptions } from "../options/applicable.ts";
+import type { DebugOptions } from "../options/break-at.ts";
+import type { Options } from "../options/table.ts";
+import type { AcceptedFailure } from "../results/accepted/file.ts";
+import type { LogHeader, LogOrigin } from "../results/log-file.ts";
+import type { RunResult } from "../results/run-result.ts";
+import type { Hashes } from "../results/tested-files.ts";
+import type { Output } from "../terminal/output.ts";
+import type { OpenRequest, PackageNames, Session, SessionRequest } from "./request.ts";
+import type { Suite } from "./suite.ts";
+
+/**
+ * A kind of tested code: TypeScript, Go, or a command. Shared code asks it what it can do; an
+ * absent member is something that it cannot. All members may throw UserError.
+ */
+export interface Subject {
+  /** Loads or compiles the tested code. */
+  open(opened: OpenRequest): Promise<Suite>;
+  /** Prints the tests that the request names, or all of them. */
+  list?(request: SessionRequest, output: Output): Promise<void>;
+  /** Returns the command that is most likely to find a failure after these clean runs. */
+  suggest?(session: FinishedCommand): Suggestion | undefined;
+  /** Prepares to repeat the run of a log, in order to record its timeline. */
+  recorder?(header: LogHeader, opened: OpenRequest, signal: AbortSignal): Promise<Recorder>;
+  /** Repeats a run in a debugger, or event by event. Returns the exit status. */
+  debug?(debugging: Debugging): Promise<number>;
+  /** Present if the runs are processes that use the files of a checkout. */
+  readonly checkout?: Checkout;
+  /** Returns the files for --watch, also if the code does not compile. */
+  sources?(request: SessionRequest): Promise<readonly string[]>;
+  /** Returns the accepted failures whose tests no longer exist, if the command can tell. */
+  entriesOfDeletedTests?(session: Session): ReadonlySet<AcceptedFailure> | undefined;
+  /** Returns where the code of a log is now, if its directory is gone. */
+  findMoved?(header: LogHeader): string;
+  /** Returns --slow-lines with today's line numbers; undefined if one of the lines has changed. */
+  followSlowLines?(options: Options): string | undefined;
+  /** Whether shrinking may take minutes, so that report.html is also written before it. */
+  readonly shrinksSlowly?: boolean;
+}
+
+export type FinishedCommand = Pick<Session, "options" | "request" | "tests">;
+
+export interface Suggestion {
+  /** What the command adds, such as `adversarial scheduling`. */
+  readonly why: string;
+  readonly command: string;
+  readonly also?: Suggestion | undefined;
+}
+
+export interface Recorder {
+  /** Repeats the run. The timeline is undefined if the test has no servers. */
+  record(scope: Scope): Promise<{
+    readonly result: RunResult;
+    readonly origin: Omit<LogOrigin, "options">;
+    readonly timeline: Timeline | undefined;
+  }>;
+  /** Returns all that a recording depends on besides its log. Absent if none may be cached. */
+  inputs?(): unknown;
+  close?(): Promise<void>;
+}
+
+export interface Debugging extends DebugOptions {
+  readonly request: SessionRequest & ChosenOptions;
+  /** Runs a request as `replay` does. Returns the exit status. */
+  replay(request: SessionRequest): Promise<number>;
+  /** Prints a run event by event, starting at `first`. Returns the exit status. */
+  printSteps(run: SteppedRun, first: number, output: Output): Promise<number>;
+}
+
+export type SteppedRun = Pick<RunResult, "failure" | "events"> & { readonly timeline: Timeline };
+
+export interface Checkout {
+  /** Describes the tested code, to compare it with another machine or an earlier command. */
+  describe(request: SessionRequest): Promise<TestSubject>;
+  /** Returns the words of the command line that select tests, if others may name code. */
+  patternsOf?(request: SessionRequest): Promise<readonly string[]>;
+  /** Returns the files below `root` that the tests may read, if the sources tell. */
+  filesIn?(root: string): readonly string[];
+  /** Returns the programs that a run may start from `root`. */
+  programsIn?(root: string, options: Options): Hashes;
+}
+
+export interface Sources {
+  /** File hashes, keyed by path relative to the checkout. */
+  readonly files: Hashes;
+  /**
+   * The files that Git tracks (with --go, only those in the module); undefined outside a
+   * repository.
+   */
+  readonly tracked?: Hashes | undefined;
+  /** Short hashes of the environment variables that are set and that the sources mention. */
+  readonly variables: Hashes;
+}
+
+/** Values that must be equal on both machines, keyed by what they describe, such as `--tags`. */
+export type Traits = Readonly<Record<string, string | undefined>>;
+
+export interface TestSubject extends Sources {
+  readonly traits: Traits;
+  /** The directories whose paths may differ on another machine, with the checkout first. */
+  readonly directories: readonly string[];
+  /** The words of the command line that select tests. */
+  readonly patterns: readonly string[];
+  readonly packageNames?: readonly PackageNames[];
+}

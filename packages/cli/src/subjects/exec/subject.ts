@@ -1,0 +1,74 @@
+import { statSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
+import type { Options } from "../../options/table.ts";
+import type { Hashes } from "../../results/tested-files.ts";
+import type { SessionRequest } from "../../running/request.ts";
+import type { Subject, TestSubject } from "../../running/subject.ts";
+import {
+  contentOf,
+  hashesOf,
+  isCode,
+  ownEntriesOf,
+  shortHash,
+  trackedFiles,
+  traitsOf,
+  variablesIn,
+} from "../process/sources.ts";
+import { openExec } from "./exec-command.ts";
+
+/** A command of --exec. Its runs cannot be repeated exactly, so it has few abilities. */
+export const execSubject: Subject = {
+  open: (opened) => openExec(opened, opened.options.exec!),
+  checkout: { describe, programsIn },
+};
+
+/** Splits a command into words, expanding variables such as `$PWD`. */
+function commandWords(command: string): readonly string[] {
+  const values: NodeJS.ProcessEnv = { ...process.env, PWD: "." };
+  return command
+    .replaceAll(/(?<=\s|^)~(?=\/)/g, "$HOME")
+    .replaceAll(/\$(?:(\w+)|\{(\w+)\}|\(pwd\))["']?/g, (_, a, b) => values[a ?? b ?? "PWD"] ?? "")
+    .split(/[\s'";&|()<>=]+/);
+}
+
+/**
+ * Returns the scripts and programs that a command may start by path, including those in
+ * `./{test}.sh` and `cd sub && ./run`. On the same machine, any change to them counts as an edit.
+ */
+function programsIn(directory: string, { exec }: Options): Hashes {
+  const tokens = commandWords(exec!);
+  const directories = [".", ...tokens.filter((_, i) => tokens[i - 1] === "cd")];
+  const expanded = (name: string) => {
+    const [start, end] = basename(name).split("{test}") as [string, string?];
+    if (end === undefined) return name;
+    return ownEntriesOf(resolve(directory, dirname(name)))
+      .filter((entry) => entry.name.startsWith(start) && entry.name.endsWith(end))
+      .map((entry) => join(dirname(name), entry.name));
+  };
+  const entries = tokens
+    .filter((word) => word !== "{test}")
+    .flatMap((word) => (isAbsolute(word) ? word : directories.map((dir) => join(dir, word))))
+    .flatMap(expanded)
+    .flatMap((name) => {
+      const path = resolve(directory, name);
+      const content = contentOf(path);
+      const isProgram = content && (isCode(path) || statSync(path).mode & 0o111);
+      return isProgram ? [[name.replaceAll(sep, "/"), shortHash(content)]] : [];
+    });
+  return Object.fromEntries(entries);
+}
+
+/** Returns the scripts that a command names, and the files that Git tracks in its repository. */
+async function describe({ options, directory }: SessionRequest): Promise<TestSubject> {
+  const command = options.exec!;
+  const tokens = commandWords(command).filter((word) => !isAbsolute(word));
+  const scripts = tokens.map((word) => resolve(directory, word)).filter(isCode);
+  return {
+    files: hashesOf(directory, scripts),
+    tracked: await trackedFiles(directory, ":/"),
+    variables: variablesIn([command, ...scripts.map(contentOf)]),
+    traits: traitsOf(options),
+    directories: [directory],
+    patterns: [],
+  };
+}

@@ -1,0 +1,68 @@
+import { resolve } from "node:path";
+import { tableLines } from "../../jobs/select.ts";
+import type { SessionRequest } from "../../running/request.ts";
+import type { Subject } from "../../running/subject.ts";
+import type { Output } from "../../terminal/output.ts";
+import { followAnchors } from "./anchors.ts";
+import { findPackages } from "./go-packages.ts";
+import { selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
+import { openGo, sourcesOfModule } from "./go-suite.ts";
+import { entriesOfDeletedTests, findMoved } from "./modules.ts";
+import { describePackages, moduleFiles } from "./sources.ts";
+import { suggest } from "./suggestion.ts";
+
+/** The tests of Go packages. What an ordinary run does not need is loaded on demand. */
+export const goSubject: Subject = {
+  open: (opened) => openGo(opened, opened.options.go!),
+  list,
+  suggest,
+  recorder: async (...logged) => (await import("./recorder.ts")).recorder(...logged),
+  debug: async (debugging) => (await import("./debug-go.ts")).debugGo(debugging),
+  checkout: {
+    describe: describePackages,
+    patternsOf: async (request) => (await findPackages(request.options.go!, request)).patterns,
+    filesIn: moduleFiles,
+  },
+  async sources(request) {
+    const { packages } = await findPackages(request.options.go!, request);
+    return [...new Set(packages.flatMap(({ directory }) => sourcesOfModule(directory)))];
+  },
+  entriesOfDeletedTests({ acceptance, options, request, tests }) {
+    const selectsTests = options.testArgs || request.patterns.some((word) => !word.startsWith("."));
+    if (acceptance === undefined || selectsTests) return undefined;
+    return entriesOfDeletedTests(acceptance.entries, tests, request.directory);
+  },
+  findMoved,
+  followSlowLines({ slowLines, go }) {
+    let hasChangedLine = false;
+    const sources = () => sourcesOfModule(resolve(go!));
+    const followed = followAnchors(slowLines!, sources, (_, kind) => {
+      hasChangedLine ||= kind === "omission";
+    });
+    return hasChangedLine ? undefined : followed;
+  },
+  shrinksSlowly: true,
+};
+
+/** Reads the test names from the sources, which is faster than compiling them. */
+async function list(request: SessionRequest, output: Output): Promise<void> {
+  const { options } = request;
+  const { packages, patterns } = await findPackages(options.go!, request);
+  const names = packages.map(({ prefix, directory }) => {
+    return [prefix, testsIn(directory).filter((name) => name.startsWith("Test"))] as const;
+  });
+  const chosen = await selectByFlags(options.testArgs, packages);
+  const { tests } = selectGoTests(patterns, chosen, new Map(names));
+  const isAll = patterns.length === 0 && !options.testArgs;
+  const added = [...chosen.added].map(([name, test]) => ({ ...test, name }));
+  const unnamed = isAll ? added.filter(({ onlyWhenNamed }) => onlyWhenNamed) : [];
+  for (const { name } of tests.filter(({ isBeyond }) => !isBeyond)) output.print(name);
+  for (const line of tableLines(tests.filter(({ isBeyond }) => isBeyond))) output.print(line);
+  if (unnamed.length > 0) {
+    // This goes to stderr, because scripts read stdout as the list of default tests.
+    output.notify(
+      `\nAdditional fault tests (run only if selected by ${unnamed[0]!.part} or by name)`,
+    );
+    for (const line of tableLines(unnamed)) output.notify(line);
+  }
+}

@@ -1,0 +1,73 @@
+import { statSync } from "node:fs";
+import { resolve } from "node:path";
+import { planTestsIn } from "@raft-stress/go/plans";
+import { runCommand } from "../../options/invocation.ts";
+import { type Options, variationOf } from "../../options/table.ts";
+import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
+
+const optInClusterTests = ["Liveness", "IOErrors", "Damage", "ClockJumps"].map(
+  (name) => `TestCluster${name}`,
+);
+
+/** These options may exclude the suggested tests, or fit only those that have run. */
+const forOtherTests = { testArgs: undefined, timeout: undefined };
+
+/** Suggests part X after one or more whole parts of a lab's own tests. */
+function suggestPartX({ options, request, tests }: FinishedCommand): Suggestion | undefined {
+  const isWhole = request.patterns.every((pattern) => /^[23][A-D]$/i.test(pattern));
+  if (!isWhole || tests.some(({ isBeyond }) => isBeyond)) return undefined;
+  const directory = resolve(request.directory, options.go!);
+  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return undefined;
+  const part = planTestsIn(directory)[0]?.slice(-2);
+  if (part === undefined) return undefined;
+  const command = runCommand([part], { ...options, ...forOtherTests });
+  return { why: "faults that the lab's tests never inject", command };
+}
+
+/**
+ * Long stalls cause elections, which fail a correct lab in the tests that never retry a command. So
+ * they are no default, and are suggested only for the tests that expect leaders to change.
+ */
+function suggestForLab(session: FinishedCommand): Suggestion | undefined {
+  const { options, tests } = session;
+  const { schedules, maxStall } = options;
+  const partX = suggestPartX(session);
+  const patterns = ["Churn", "Figure8", "Unreliable"].filter((word) =>
+    tests.some(({ name, isBeyond }) => !isBeyond && name.includes(word)),
+  );
+  if ((schedules ?? maxStall) || patterns.length === 0) return partX;
+  const stalls = { schedules: "stalls", maxStall: "500ms" };
+  const command = runCommand(patterns, { ...options, ...forOtherTests, ...stalls });
+  return { why: "long stalls, as on a busy machine", command, also: partX };
+}
+
+/** Suggests the runs that a Go command's options or their defaults have excluded. */
+function suggestOtherSchedules({
+  options,
+  request,
+  tests,
+}: FinishedCommand): Suggestion | undefined {
+  const { plan, slowLines, schedules, startTime, maxStall, iter } = options;
+  const command = (changes: Partial<Options>) =>
+    runCommand(request.patterns, { ...options, ...changes });
+  if (plan ?? slowLines ?? startTime ?? (schedules === "in-turn" || undefined))
+    return {
+      why: "runs with random faults and schedules",
+      command: command({ ...variationOf({}), iter: Math.max(100, iter) }),
+    };
+  const clusterTests = tests.filter(
+    ({ name, title }) => name.includes("TestCluster") && title !== "",
+  );
+  if (clusterTests.length > 0 && !clusterTests.some(({ onlyWhenNamed }) => onlyWhenNamed))
+    return {
+      why: "the opt-in tests of liveness, I/O errors, damaged disks and clock jumps",
+      command: runCommand(optInClusterTests, options),
+    };
+  if ((schedules ?? maxStall) !== undefined || tests.some(({ part }) => part !== "")) return;
+  const why = "stalls longer than 50 ms, as on a busy machine";
+  return { why, command: command({ maxStall: "500ms" }) };
+}
+
+export function suggest(session: FinishedCommand): Suggestion | undefined {
+  return suggestOtherSchedules(session) ?? suggestForLab(session);
+}

@@ -1,0 +1,118 @@
+// Hashes the files of a subject, so that two checkouts can be compared regardless of their paths.
+
+import { createHash } from "node:crypto";
+import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { basename, join, relative, resolve, sep } from "node:path";
+import { variableHashesOf } from "@raft-stress/go/variables";
+import { execa } from "execa";
+import { settingsOf } from "../../options/scopes.ts";
+import { flagOf, type OptionName, type Options } from "../../options/table.ts";
+import { entriesOf } from "../../results/fingerprint/project.ts";
+import { differingKeys, type Hashes } from "../../results/tested-files.ts";
+import type { Sources, Traits } from "../../running/subject.ts";
+import { withoutRepository } from "../../terminal/git.ts";
+
+export function shortHash(content: string | Buffer): string {
+  return createHash("sha256").update(content).digest("hex").slice(0, 12);
+}
+
+/**
+ * The content of a link to a directory is its target path. Returns undefined for unreadable files.
+ */
+export function contentOf(path: string): Buffer | undefined {
+  try {
+    if (statSync(path).isFile()) return readFileSync(path);
+    return lstatSync(path).isSymbolicLink() ? readlinkSync(path, "buffer") : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Omits hidden directories and dependencies. */
+export function ownEntriesOf(dir: string) {
+  return entriesOf(dir).filter((entry) =>
+    entry.isDirectory()
+      ? !/^[._]|^(?:vendor|node_modules)$/.test(entry.name)
+      : entry.name !== ".git",
+  );
+}
+
+export function hashesOf(root: string, paths: readonly string[]): Hashes {
+  const entries = [...new Set(paths)].flatMap((path) => {
+    const content = contentOf(path);
+    return content ? [[relative(root, path).replaceAll(sep, "/"), shortHash(content)]] : [];
+  });
+  return Object.fromEntries(entries);
+}
+
+function changeTimeMs(path: string): number {
+  try {
+    return statSync(path).ctimeMs;
+  } catch {
+    return Infinity;
+  }
+}
+
+/** Returns the current hashes of files below `root`. Reads only those changed since `sinceMs`. */
+export function currentHashes(root: string, hashes: Hashes, sinceMs: number): Hashes {
+  const entries = Object.entries(hashes).flatMap(([name, hash]) => {
+    const path = resolve(root, name);
+    if (changeTimeMs(path) < sinceMs) return [[name, hash]];
+    const content = contentOf(path);
+    return content ? [[name, shortHash(content)]] : [];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Returns the files below `root` whose content has changed since `sinceMs`. */
+export function changedSince(root: string, { files, tracked }: Sources, sinceMs: number) {
+  const all = { ...files, ...tracked };
+  return differingKeys(all, currentHashes(root, all, sinceMs));
+}
+
+/**
+ * Finds the variables that sources mention: `"NAME"`, `$NAME`, `env.NAME`, and names that begin
+ * with a `"PREFIX_"`. This is needed because a run cannot report a variable that was not set.
+ */
+export function variablesIn(texts: readonly (string | Buffer | undefined)[]): Hashes {
+  const names = texts.flatMap((text) => `${text}`.match(/(?<=["'$]|\$\{|\benv\.)\w+/g) ?? []);
+  const prefixes = [...new Set(names.filter((name) => /^[A-Z]\w+_$/.test(name)))];
+  names.push(
+    ...Object.keys(process.env).filter((name) => prefixes.some((it) => name.startsWith(it))),
+  );
+  // raft-stress sets its own variables for each run.
+  return variableHashesOf(new Set(names.filter((name) => !name.startsWith("RAFT_STRESS"))));
+}
+
+/** `scopes` are Git pathspecs. Returns undefined outside a repository. */
+export async function trackedFiles(root: string, ...scopes: string[]): Promise<Hashes | undefined> {
+  const options = { cwd: root, env: await withoutRepository(), reject: false };
+  const listing = ["ls-files", "-z", "--recurse-submodules", ...scopes];
+  const { exitCode, stdout } = await execa("git", listing, options);
+  if (exitCode !== 0 || stdout === "") return undefined;
+  const paths = stdout.split("\0").map((name) => join(root, name));
+  return hashesOf(root, paths);
+}
+
+const codeExtensions =
+  /\.(?:sh|py|rb|pl|go|[cm]?[jt]s|[ch](?:c|pp)?|rs|java|kt|scala|cs|exs?|erl|zig)$/;
+
+const buildFiles = /^(?:(?:GNU)?makefile|justfile|rakefile|.*\.mk)$/i;
+
+/**
+ * Reports whether a file is source code. Other files, such as binaries and output, may differ
+ * between builds.
+ */
+export function isCode(path: string): boolean {
+  if (codeExtensions.test(path) || buildFiles.test(basename(path))) return true;
+  return contentOf(path)?.toString("latin1", 0, 2) === "#!";
+}
+
+/** Returns the options that name the tested code. */
+export function traitsOf(options: Options): Traits {
+  const named = Object.entries(settingsOf(options, ["code"])).map(([name, value]) => [
+    flagOf(name as OptionName),
+    value === true ? "on" : String(value),
+  ]);
+  return Object.fromEntries(named);
+}

@@ -1,0 +1,25 @@
+import type { Subject } from "../../running/subject.ts";
+import { codeHash, openBuiltIn } from "./built-in-suite.ts";
+import { bundle, implementationFiles } from "./implementation.ts";
+import { suggest } from "./suggestion.ts";
+
+/** The built-in tests and the user's, on a Raft in TypeScript or JavaScript. */
+export const typeScriptSubject: Subject = {
+  open: openBuiltIn,
+  list: async (...listed) => (await import("./list.ts")).list(...listed),
+  suggest,
+  // It has no `inputs`: a whole recording would lack the writes to temporary objects that a
+  // question names.
+  async recorder({ test, iteration, seed }, opened, signal) {
+    const { recordScript } = await import("./record-timeline.ts");
+    const bundles = await bundle(implementationFiles(opened), opened);
+    const setup = { ...bundles, settings: opened.settings };
+    return {
+      record: async (scope) => ({
+        ...(await recordScript(setup, { test, iteration, seed }, scope, signal)),
+        origin: { codeHash: codeHash(setup) },
+      }),
+    };
+  },
+  debug: async (debugging) => (await import("./debug-run.ts")).debugRun(debugging),
+};

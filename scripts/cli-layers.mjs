@@ -1,0 +1,58 @@
+// @ts-check
+// The layers of packages/cli/src, which ARCHITECTURE.md draws. import-circles.mjs enforces them.
+
+/** Lowest first. A directory imports only from itself and from those before it. */
+const layers = [
+  ...["terminal", "options", "jobs", "results", "running", "subjects"],
+  ...["reports", "sessions", "debugging", "commands", "api"],
+];
+
+/** The files outside a subject's directory that may import from it. */
+const knowSubjects = [
+  "subjects/choose.ts",
+  // `init --go` writes a Go file, and `accept` prunes entries of Go tests from stored results.
+  "commands/init.ts",
+  "commands/accept.ts",
+  // `serve` sends TypeScript to its workers as a bundle, and not as the name of a checkout.
+  "commands/serve.ts",
+  "sessions/remote/protocol.ts",
+  "sessions/remote/unit-runner.ts",
+];
+
+/** The entry points of packages/go whose values may be imported outside subjects/go. */
+const sharedGoEntries = {
+  // The syntax of Go's options is checked before a subject is chosen, and `merge` has no subject.
+  "options/": ["arguments", "names", "variation"],
+  "running/conclusion.ts": ["arguments", "variation"],
+  // Any command may run `go test`, and all processes have the same log limit and variable hashes.
+  "subjects/process/": ["diagnose", "log-limit", "variables"],
+  "subjects/exec/runners/go-output.ts": ["diagnose"],
+  "sessions/": ["variables"],
+  // Two small functions: one shortens a file, and one recognises the files of the course's tester.
+  "reports/": ["diagnose", "log-limit"],
+};
+
+const subjectOf = (/** @type {string} */ file) =>
+  /^subjects\/(?!process\/)([^/]+)\//.exec(file)?.[1];
+
+/**
+ * Returns why a file must not have an import; undefined if it may.
+ * @param {string} from A path below packages/cli/src.
+ * @param {string} to Another such path, or the name of a package.
+ * @param {boolean} isType Whether only types are imported.
+ */
+export function whyForbidden(from, to, isType) {
+  // main.ts starts the commands, and bundles.ts names the types of what it loads.
+  if (!from.includes("/")) return undefined;
+  const layerOf = (/** @type {string} */ file) => layers.indexOf(file.replace(/\/.*/, ""));
+  if (layerOf(from) < 0) return "its directory is not one of the layers";
+  if (layerOf(to) > layerOf(from)) return "that is a higher layer";
+  const subject = subjectOf(to);
+  if (subject !== undefined && subject !== subjectOf(from) && !knowSubjects.includes(from))
+    return "ask the interfaces Subject and Suite, or move shared code to subjects/process";
+  if (!/^@raft-stress\/go\b/.test(to) || isType || subjectOf(from) === "go") return undefined;
+  const isShared = Object.entries(sharedGoEntries).some(
+    ([path, entries]) => from.startsWith(path) && entries.includes(to.split("/")[2] ?? ""),
+  );
+  return isShared ? undefined : "only subjects/go imports values of packages/go";
+}
