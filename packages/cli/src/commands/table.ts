@@ -101,12 +101,13 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "serve [TEST...]",
-    guide: "nightly",
+    guide: "distributed",
     description: "Run the tests on all machines that run `raft-stress worker`.",
     options: { redis: "The Redis or Valkey server. Without it, `serve` starts one." },
   },
   {
     syntax: "worker [TEST...]",
+    guide: "distributed",
     description: "Run tests for `raft-stress serve` until interrupted.",
     options: {
       redis: "The Redis or Valkey server that `serve` uses.",
@@ -124,6 +125,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "bisect <GOOD> <BAD> [TEST...]",
+    guide: "comparing",
     usage: "GOOD BAD [TEST...] [options] [-- COMMAND...]",
     description:
       "Find the commit that raised a failure rate. A command after -- is run as the test.",
@@ -136,6 +138,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "compare <A> <B> [TEST...]",
+    guide: "comparing",
     description: "Compare the failure rates of two Rafts, or of two --output directories.",
     options: { iter: "Number of runs of each test for each Raft." },
   },
