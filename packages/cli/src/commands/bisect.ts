@@ -12,6 +12,7 @@ import {
   runsAtGood,
 } from "../sessions/bisect/bisect-rule.ts";
 import { Repository } from "../sessions/bisect/repository.ts";
+import { describeFailures, SoughtFailures } from "../sessions/bisect/sought.ts";
 import { WorkTree } from "../sessions/bisect/work-tree.ts";
 import {
   type ChildSessionRequest,
@@ -33,6 +34,10 @@ const growth = 5;
 /** Without --for, no new attempt starts after this many real milliseconds. */
 const defaultForMs = 60_000;
 
+const sharedCodeHint =
+  "If GOOD passes in your checkout, the test may need a build (--before), or load installed " +
+  "code instead of the commit's.";
+
 /**
  * Finds the commit that raised a failure rate. `args` holds GOOD, BAD, the tests, and the command
  * after `--` if there is one. Returns the exit status. Throws UserError.
@@ -49,7 +54,8 @@ export async function run(args: readonly string[], chosen: ChosenOptions): Promi
     const repository = await Repository.open(process.cwd());
     const tree = new WorkTree(repository, process.cwd());
     try {
-      const session = { patterns, options, cancelSignal };
+      const inTree = await tree.redirect({ patterns, options });
+      const session = { ...inTree, cancelSignal };
       return await new Search(repository, tree, output.print, session).run(good!, bad!);
     } finally {
       await tree.remove();
@@ -105,24 +111,30 @@ class Search {
       throw new UserError(`bisect: ${badName} is not after ${goodName}: give GOOD first, then BAD`);
     const { test, counts: badCounts } = await this.#measureBad(bad, badName);
     this.#print(`${badName}: ${test} fails in ${formatCounts(badCounts)}`);
+    this.#print(`  with: ${describeFailures(badCounts)}`);
+    const sought = new SoughtFailures(test, badCounts);
     const goodCounts = await this.#measureGood(good, goodName, test, badCounts);
     this.#print(`${goodName}: ${test} fails in ${formatCounts(goodCounts)}`);
     const rule = bisectRule(goodCounts, badCounts);
-    if (!rule)
+    if (!rule) {
+      const causes = describeFailures(goodCounts);
+      const mayShareCode = sought.among(goodCounts).failed === goodCounts.total;
       throw new UserError(
         `bisect: ${test} fails about as often at ${goodName} as at ${badName}: give an older ` +
           "GOOD, or measure longer with --for" +
-          (goodCounts.cause ? `. At ${goodName}, it failed with: ${goodCounts.cause}` : ""),
+          (causes ? `. At ${goodName}, it failed with: ${causes}` : "") +
+          (mayShareCode ? `\n${sharedCodeHint}` : ""),
       );
-    for (const base of bases) if (base !== good) await this.#checkBase(base, test, rule);
-    return this.#search(good, bad, test, rule);
+    }
+    for (const base of bases) if (base !== good) await this.#checkBase(base, sought, rule);
+    return this.#search(good, bad, sought, rule);
   }
 
   /** Finds the test that fails most often in BAD, and measures its failure rate. */
   async #measureBad(
     commit: string,
     name: string,
-  ): Promise<{ readonly test: string; readonly counts: Counts }> {
+  ): Promise<{ readonly test: string; readonly counts: TestRuns }> {
     const { patterns, options } = this.#session;
     const endMs = performance.now() + (options.for ?? defaultForMs);
     for (let runs = firstRuns; ; runs *= growth) {
@@ -150,8 +162,8 @@ class Search {
   }
 
   /** Used when GOOD is on another branch. Throws UserError unless the merge base is good too. */
-  async #checkBase(base: string, test: string, rule: BisectRule): Promise<void> {
-    if ((await this.#mark(base, test, rule)) === "good") return;
+  async #checkBase(base: string, sought: SoughtFailures, rule: BisectRule): Promise<void> {
+    if ((await this.#mark(base, sought, rule)) === "good") return;
     throw new UserError(
       "bisect: GOOD is not an ancestor of BAD, and their common ancestor is not good: give an " +
         "older GOOD",
@@ -159,7 +171,7 @@ class Search {
   }
 
   /** Each step reduces the number of untested suspects, so the search terminates. */
-  async #search(firstGood: string, lastBad: string, test: string, rule: BisectRule) {
+  async #search(firstGood: string, lastBad: string, sought: SoughtFailures, rule: BisectRule) {
     const repository = this.#repository;
     const good = [firstGood];
     let bad = lastBad;
@@ -175,20 +187,26 @@ class Search {
       const commit = suspects.find((suspect) => !tested.has(suspect));
       if (commit === undefined) break;
       tested.add(commit);
-      const mark = await this.#mark(commit, test, rule);
+      const mark = await this.#mark(commit, sought, rule);
       if (mark === "good") good.push(commit);
       if (mark === "bad") bad = commit;
       suspects = await repository.suspects(bad, good);
     }
-    if (suspects.length === 1) return this.#confirm(bad, test, rule);
+    if (suspects.length === 1) return this.#confirm(bad, sought, rule);
     this.#print("Some commits cannot be tested. The first bad commit is one of:");
     for (const commit of suspects) this.#print(`  ${await repository.describe(commit)}`);
     return exitCodes.noEvidence;
   }
 
   /** Tests a commit, and prints the result. */
-  async #mark(commit: string, test: string, rule: BisectRule): Promise<Mark> {
-    const [mark, result] = judge(await this.#measureTest(commit, test, rule), rule);
+  async #mark(commit: string, sought: SoughtFailures, rule: BisectRule): Promise<Mark> {
+    let counts = await this.#measureTest(commit, sought.test, rule);
+    // Other failures may have ended the runs before the sought ones could occur.
+    if (!("why" in counts) && judge(counts, sought, rule)[0] === "skip") {
+      const failures = rule.failures * growth + targetFailures;
+      counts = await this.#measureTest(commit, sought.test, { ...rule, failures });
+    }
+    const [mark, result] = judge(counts, sought, rule);
     this.#print(`  ${mark.padEnd(4)}  ${await this.#repository.describe(commit)} (${result})`);
     return mark;
   }
@@ -197,14 +215,17 @@ class Search {
    * Measures the failure rate of the commit that was found, because a single failure may be a
    * fluke.
    */
-  async #confirm(commit: string, test: string, rule: BisectRule): Promise<number> {
-    const counts = await this.#measureTest(commit, test, { ...rule, failures: rule.runs });
+  async #confirm(commit: string, sought: SoughtFailures, rule: BisectRule): Promise<number> {
+    const { test } = sought;
+    const all = await this.#measureTest(commit, test, { ...rule, failures: rule.runs });
+    const counts = "why" in all ? all : sought.among(all);
     this.#print(`First bad commit: ${await this.#repository.describe(commit)}`);
     if ("why" in counts || counts.failed < rule.failures) {
       this.#print(`Not confirmed: ${test} did not fail there again. Measure longer with --for`);
       return exitCodes.noEvidence;
     }
     this.#print(`${test} fails there in ${formatCounts(counts)}`);
+    this.#print(`  with: ${describeFailures(counts)}`);
     return exitCodes.passed;
   }
 
@@ -240,10 +261,21 @@ class Search {
 
 type Mark = "good" | "bad" | "skip";
 
-function judge(counts: Counts | NotTested, { failures }: BisectRule): [mark: Mark, result: string] {
+/**
+ * Frequent failures of another kind say nothing: they may hide the sought ones, or be the same bug
+ * with another message.
+ */
+function judge(
+  counts: TestRuns | NotTested,
+  sought: SoughtFailures,
+  { failures }: BisectRule,
+): [mark: Mark, result: string] {
   if ("why" in counts) return ["skip", counts.why];
-  const result = `${counts.failed} of ${counts.total} failed`;
-  return [counts.failed >= failures ? "bad" : "good", result];
+  const result = ({ failed, total }: Counts) => `${failed} of ${total} failed`;
+  if (counts.failed < failures) return ["good", result(counts)];
+  const found = sought.among(counts);
+  if (found.failed >= failures) return ["bad", result(found)];
+  return ["skip", `${result(counts)}, but not as BAD does: ${describeFailures(counts)}`];
 }
 
 /** Formats a failure rate: `12 of 5000 runs: 0.24% (0.14 to 0.42%)`. */

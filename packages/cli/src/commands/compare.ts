@@ -87,7 +87,7 @@ export function pValueOf(a: TestRuns, b: TestRuns): number {
   if (failures !== undefined && b.failures !== undefined) {
     // Runs with the same seed are paired. Pairs in which both runs failed are not evidence of a
     // difference.
-    const both = [...failures].filter((iteration) => b.failures!.has(iteration)).length;
+    const both = [...failures.keys()].filter((iteration) => b.failures!.has(iteration)).length;
     return pValueOfDifference(a.failed - both, b.failed - both);
   }
   return Math.min(1, 2 * Math.min(pValueOfRise(a, b), pValueOfRise(b, a)));

@@ -2,7 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { execa } from "execa";
+import { withoutLines } from "../results/fingerprint/fingerprint.ts";
 import type { Counts } from "../results/significance.ts";
 import type { SessionRequest } from "../running/request.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
@@ -12,10 +14,14 @@ export type ChildSessionRequest = Pick<SessionRequest, "options" | "patterns">;
 
 /** The number of runs and failures of a test. */
 export interface TestRuns extends Counts {
-  /** The iterations that failed; undefined in results read from a directory. */
-  readonly failures: ReadonlySet<number> | undefined;
-  /** The cause of the first failure. */
-  readonly cause?: string | undefined;
+  /** The failures of each iteration that failed; undefined in results read from a directory. */
+  readonly failures: ReadonlyMap<number, readonly MeasuredFailure[]> | undefined;
+}
+
+export interface MeasuredFailure {
+  /** Equal for the same failure in different commits. */
+  readonly key: string;
+  readonly text: string;
 }
 
 /** The results of each test, by name. Tests without a passed or failed run are omitted. */
@@ -66,32 +72,38 @@ export async function measure(
   }
 }
 
-interface RunLine {
+type FailureFields = Pick<RunFailure, "id" | "cause" | "exitStatus"> & {
+  readonly further?: readonly FailureFields[];
+};
+
+interface RunLine extends FailureFields {
   readonly type: string;
   readonly test: string;
   readonly iteration: number;
   readonly outcome: string;
-  readonly cause?: string;
+  readonly failedCases?: readonly (FailureFields & { readonly test: string })[];
 }
 
 function resultsIn(text: string): MeasuredResults {
-  type Counted = {
-    total: number;
-    failed: number;
-    failures: Set<number>;
-    cause?: string | undefined;
-  };
+  type Counted = { total: number; failed: number; failures: Map<number, MeasuredFailure[]> };
   const results = new Map<string, Counted>();
   for (const line of text.trimEnd().split("\n")) {
-    const { type, test, iteration, outcome, cause } = JSON.parse(line) as RunLine;
-    if (type !== "run" || outcome === "skip") continue;
-    const runs: Counted = results.get(test) ?? { total: 0, failed: 0, failures: new Set() };
-    results.set(test, runs);
+    const run = JSON.parse(line) as RunLine;
+    if (run.type !== "run" || run.outcome === "skip") continue;
+    const runs: Counted = results.get(run.test) ?? { total: 0, failed: 0, failures: new Map() };
+    results.set(run.test, runs);
     runs.total++;
-    if (outcome === "pass") continue;
+    if (run.outcome === "pass") continue;
     runs.failed++;
-    runs.cause ??= cause;
-    runs.failures.add(iteration);
+    const ofCases = run.failedCases?.flatMap((each) => failuresOf(each, `${each.test}: `));
+    runs.failures.set(run.iteration, ofCases ?? failuresOf(run, ""));
   }
   return results;
+}
+
+function failuresOf(failure: FailureFields, label: string): MeasuredFailure[] {
+  return [failure, ...(failure.further ?? [])].map(({ id = {}, cause, exitStatus }) => ({
+    key: JSON.stringify([label, withoutLines(id), exitStatus]),
+    text: label + cause,
+  }));
 }

@@ -5,7 +5,7 @@ import type { TestRuns } from "../../src/sessions/measure.ts";
 const paired = (total: number, failed: readonly number[]): TestRuns => ({
   total,
   failed: failed.length,
-  failures: new Set(failed),
+  failures: new Map(failed.map((run) => [run, []])),
 });
 
 it("ignores pairs of runs that both failed", () => {

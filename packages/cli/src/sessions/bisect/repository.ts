@@ -1,3 +1,4 @@
+import { dirname, join } from "node:path";
 import { execa } from "execa";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { withoutRepository } from "../../terminal/git.ts";
@@ -74,6 +75,16 @@ export class Repository {
     const listed = await this.git("rev-list", "--bisect-all", bad, "--not", ...good, "--");
     if (listed.failed) throw new UserError(`bisect: git: ${listed.stderr}`);
     return listed.stdout.match(/^[0-9a-f]+/gm) ?? [];
+  }
+
+  /** Returns the absolute paths of the tracked files, and of the directories that have any. */
+  async trackedPaths(): Promise<ReadonlySet<string>> {
+    const { stdout } = await this.git("ls-files", "-z", "--recurse-submodules");
+    const paths = new Set<string>();
+    for (const name of stdout.split("\0"))
+      for (let path = name; !paths.has(join(this.root, path)); path = dirname(path))
+        paths.add(join(this.root, path));
+    return paths;
   }
 
   /** Returns the short hash and the subject of a commit: `3f2a1b0 Send heartbeats at once`. */

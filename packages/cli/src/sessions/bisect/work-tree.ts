@@ -1,7 +1,17 @@
-import { existsSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  symlinkSync,
+} from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { Scratch } from "../../running/run-directory.ts";
+import { isBelow, withParents } from "../../terminal/checkout.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import type { ChildSessionRequest } from "../measure.ts";
 import { git, type Repository } from "./repository.ts";
 
 /** A separate Git work tree, so that `bisect` does not change the user's files. */
@@ -12,6 +22,7 @@ export class WorkTree {
   /** The command's current directory, relative to the root of the repository. */
   readonly #subdirectory: string;
   #isAdded = false;
+  #tracked: ReadonlySet<string> = new Set();
 
   constructor(repository: Repository, cwd: string) {
     this.#repository = repository;
@@ -23,6 +34,26 @@ export class WorkTree {
   /** The directory of this work tree that corresponds to the command's current directory. */
   get directory(): string {
     return join(this.#path, this.#subdirectory);
+  }
+
+  /**
+   * Replaces absolute paths of the user's tracked files by those in this work tree: in a request,
+   * and in variables such as PYTHONPATH. Otherwise every commit would test today's code.
+   */
+  async redirect({ patterns, options }: ChildSessionRequest): Promise<ChildSessionRequest> {
+    const { root } = this.#repository;
+    this.#tracked = await this.#repository.trackedPaths();
+    const isTracked = (rest: string) =>
+      this.#tracked.has(resolve(root + /^[^\s'":;]*/.exec(rest)![0].replace(/\.\.\.$/, "")));
+    const inTree = (text: string) =>
+      text.replaceAll(root, (_, at: number) =>
+        isTracked(text.slice(at + root.length)) ? this.#path : root,
+      );
+    for (const [name, value] of Object.entries(process.env))
+      if (name.endsWith("PATH")) process.env[name] = inTree(value!);
+    const names = (["raft", "kv", "go", "exec", "before"] as const).filter((it) => options[it]);
+    const changed = Object.fromEntries(names.map((name) => [name, inTree(options[name]!)]));
+    return { patterns: patterns.map(inTree), options: { ...options, ...changed } };
   }
 
   /**
@@ -65,16 +96,38 @@ export class WorkTree {
     return undefined;
   }
 
-  /** Symlinks `node_modules` from the user's work tree, because commits do not contain it. */
+  /** Provides each `node_modules` of the user's work tree, because commits do not contain it. */
   #linkPackages(): void {
-    for (let directory = this.#subdirectory; ; directory = dirname(directory)) {
-      const installed = join(this.#repository.root, directory, "node_modules");
-      const link = join(this.#path, directory, "node_modules");
-      // On Windows, only administrators can create links other than junctions.
-      if (existsSync(installed) && existsSync(dirname(link)) && !existsSync(link))
-        symlinkSync(installed, link, "junction");
-      if (directory === dirname(directory)) return;
+    const { root } = this.#repository;
+    const packages = [...this.#tracked].filter((path) => basename(path) === "package.json");
+    const above = withParents(join(root, this.#subdirectory)).filter((it) => isBelow(it, root));
+    for (const directory of [...above, ...packages.map(dirname)]) {
+      const installed = join(directory, "node_modules");
+      const isNeeded = existsSync(this.#own(directory)) && !existsSync(this.#own(installed));
+      if (isNeeded && existsSync(installed)) this.#linkEntries(installed);
     }
+  }
+
+  /** Links each package by itself, so that those of a workspace can lead to the commit's own. */
+  #linkEntries(directory: string): void {
+    mkdirSync(this.#own(directory));
+    for (const entry of readdirSync(directory, { withFileTypes: true })) {
+      const path = join(directory, entry.name);
+      const [own, isLink] = [this.#own(path), entry.isSymbolicLink()];
+      const target = isLink ? resolve(realpathSync(directory), readlinkSync(path)) : path;
+      const { root } = this.#repository;
+      const isInstalled = isBelow(target, root) && relative(root, target).includes("node_modules");
+      const leadsIntoTree = isLink && (isInstalled || this.#tracked.has(target));
+      if (entry.isFile()) copyFileSync(path, own);
+      else if (!isLink && /^@|^\.bin$/.test(entry.name)) this.#linkEntries(path);
+      // On Windows, only administrators can create links other than junctions.
+      else symlinkSync(leadsIntoTree ? this.#own(target) : target, own, "junction");
+    }
+  }
+
+  /** Returns the path in this work tree that corresponds to one in the user's. */
+  #own(path: string): string {
+    return join(this.#path, relative(this.#repository.root, path));
   }
 
   async remove(): Promise<void> {

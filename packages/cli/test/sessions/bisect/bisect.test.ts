@@ -1,4 +1,12 @@
-import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { execaSync } from "execa";
 import { describe, expect, it } from "vitest";
@@ -98,6 +106,34 @@ describe.runIf(has("git"))("bisect", () => {
   const bisect = (cwd: string, good: string, env = {}, script = "t.sh") =>
     start(["bisect", good, "HEAD", "--", "sh", script], { cwd, env });
   const firstBad = (stdout: string) => /^First bad commit: \w+ (.*)/m.exec(stdout)?.[1];
+
+  it("does not blame a commit that fails in another way, and shows the failure", async () => {
+    const cwd = scripts([0, 0]);
+    commit(cwd, "typo", "t.sh", "echo error: unexpected token; exit 1\n");
+    commit(cwd, "repaired", "t.sh", "exit 0\n");
+    commit(cwd, "regression", "t.sh", "echo error: item lost; exit 1\n");
+    const { stdout } = await bisect(cwd, "HEAD~4");
+    expect(stdout).toMatch(/ skip {2}\w+ typo \(.*not as BAD does: .*unexpected token/);
+    expect(stdout).toMatch(/First bad commit: \w+ regression\n.*\n {2}with: .*item lost/);
+  });
+
+  it.runIf(has("linux"))("tests the commit's own workspace packages and paths", async () => {
+    const cwd = realpathSync(scripts([]));
+    for (const path of ["lib", "node_modules/@own", "node_modules/.bin", "node_modules/other"])
+      mkdirSync(join(cwd, path), { recursive: true });
+    symlinkSync("../../lib", join(cwd, "node_modules/@own/lib"));
+    symlinkSync("../@own/lib/t.sh", join(cwd, "node_modules/.bin/tool"));
+    writeFileSync(join(cwd, "node_modules/other/t.sh"), "");
+    writeFileSync(join(cwd, ".gitignore"), "node_modules");
+    for (const [i, status] of [0, 0, 1, 1].entries())
+      commit(cwd, `c${i + 1}`, "lib/t.sh", `exit ${status}\n`);
+    const paths = ["node_modules/other/t.sh", "node_modules/.bin/tool", `${cwd}/lib/t.sh`];
+    const script = [...paths, "$LIB_PATH/t.sh"].map((path) => `sh ${path}`).join(" && ");
+    const args = ["bisect", "HEAD~3", "HEAD", "--", "sh", "-c", script];
+    const { stdout } = await start(args, { cwd, env: { LIB_PATH: join(cwd, "lib") } });
+    expect(firstBad(stdout)).toBe("c3");
+    expect(readFileSync(join(cwd, "node_modules/.bin/tool"), "utf8")).toBe("exit 1\n");
+  });
 
   it("works with SHA-256 and with a hook that fails", async () => {
     const cwd = scripts([0, 0, 0, 1, 1, 1], "--object-format=sha256");
