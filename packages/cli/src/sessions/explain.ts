@@ -102,9 +102,9 @@ export async function explain(
   return found;
 }
 
-/** Returns the number of ordinary runs that `fixed:` demands besides those with slow lines. */
+/** Returns the number of ordinary runs that `fixed:` demands besides the replay command. */
 function runsToShowFix({ tests }: Cause, { job, variation }: RunResult): number | undefined {
-  if (variation?.slowLines === undefined) return undefined;
+  if ((variation?.slowLines ?? variation?.plan) === undefined) return undefined;
   const { found, tally } = tests.find((each) => each.tally.test.name === job.test)!;
   return Math.max(runsForPartialFix, cleanRunsToShowFix(found.count, tally.total));
 }

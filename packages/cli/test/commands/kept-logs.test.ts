@@ -145,6 +145,16 @@ it.runIf(has("go"))("a kept log of part X repeats its plan with further seeds", 
   const red = await run("two-votes", "replay", "kept", "-n", "4");
   expect(red.stdout).toContain(`--plan '${plan}'`);
   expect(unwrapped(red.stdout)).toContain("as in the log; its own seed gives the same run");
+  // A fix may prevent the failure only in a shrunk plan, so other plans are tried too.
+  const shrunk = readFileSync(log, "utf8")
+    .replace(/^generated plan: .*\n/m, "")
+    .replace(/^external: \{/m, '$&"plan":"servers:3",');
+  writeFileSync(join(cwd, "shrunk.log"), shrunk);
+  const half = await run("two-votes", "replay", "shrunk.log", log, "-n", "50", "-x");
+  expect(unwrapped(half.stdout)).toMatch(/shrunk: (?:passed|of) \d+ runs? of its plan/);
+  expect(unwrapped(half.stdout)).toMatch(
+    /shrunk \(ordinary runs\): of \d+ runs? of its test, failed/,
+  );
   // Earlier releases did not store the plan.
   edit(log, /^generated plan: .*\n/m, "");
   const green = await run("none", "replay", "kept", "-n", "4");

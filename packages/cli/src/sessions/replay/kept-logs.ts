@@ -35,7 +35,7 @@ interface KeptLog {
   readonly file: string;
   readonly name: string;
   readonly header: LogHeader;
-  /** Whether this is the second row of a log with slow lines, which runs without them. */
+  /** Whether this is the second row of a log with slow lines or a plan, which runs without. */
   readonly isOrdinary?: boolean;
 }
 
@@ -201,8 +201,8 @@ class KeptSuite implements Suite {
     // Logs from before 1.5.0 have only the seed of a generated plan.
     const generated = plan === undefined ? await first.suite.planOf?.(header) : undefined;
     const own = generated ? await open(log, { ...slowLines, plan: generated }) : first;
-    if (header.options.slowLines === undefined || !canHavePlan) return [own];
-    // Slow lines trigger the failure in one way, and a partial fix may prevent only that one.
+    if (!(header.options.slowLines ?? header.options.plan) || !canHavePlan) return [own];
+    // These trigger the failure in one way, and a partial fix may prevent only that one.
     const forcing = (["slowLines", "plan", "schedules"] as const).filter(
       (name) => name !== "schedules" || !this.#given.includes(name),
     );

@@ -23,7 +23,7 @@ export class KeptRuns {
   /** How the run with the log's own seed compares with the logged one. */
   #ownSeed: string | undefined;
   #wasSlowed = false;
-  /** Whether these are the ordinary runs of a log with slow lines, which use only new seeds. */
+  /** Whether these are the ordinary runs of a log, which use only new seeds. */
   readonly #isOrdinary: boolean;
 
   constructor(
