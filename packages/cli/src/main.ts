@@ -125,7 +125,8 @@ async function readOptions(values: RawOptions, command?: CommandKind): Promise<C
 }
 
 async function main(): Promise<number> {
-  const given = process.argv.slice(2);
+  // `$(cat FILE)` keeps the byte order mark and the last carriage return of a file from Windows.
+  const given = process.argv.slice(2).map((word) => word.replace(/^\uFEFF|\r$/g, ""));
   const described = given[0] === "help" && commands.map(nameOf).find((name) => name === given[1]);
   if (given[0] === "help" && given.length === 2 && /^-(?!h$|-help$)/.test(given[1]!))
     return (await import("./commands/help.ts")).describeFlag(given[1]!);

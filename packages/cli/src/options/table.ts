@@ -148,11 +148,15 @@ const go = {
     "How tests run on the virtual clock. auto: as native programs on Linux, elsewhere as " +
       "WebAssembly. The same seed gives a different run on each engine.",
   ),
-  plan: text(
-    "STEPS",
-    "Use this fault plan instead of generating one from the seed. Applies to part X and to " +
-      "real servers.",
-  ),
+  plan: {
+    ...text(
+      "STEPS",
+      "Use this fault plan instead of generating one from the seed. Applies to part X and to " +
+        "real servers.",
+    ),
+    // Go's drivers do not know all the white space that the check of a plan accepts.
+    parse: (given: string) => given.trim().replaceAll(/\s+/g, " ") || undefined,
+  },
   workloads: option<string>({
     argument: "LIST",
     defaultText: "all",

@@ -240,3 +240,9 @@ describe("environment", () => {
     expect(() => traceLevel("all", 0)).toThrow("RAFT_LOG must be none, debug or trace, got 'all'");
   });
 });
+
+it("gives Go's drivers a plan with plain spaces", () => {
+  const values = { go: ".", plan: "\uFEFFservers:3\u00A0elect:0\r\n\uFEFFsubmit:2\r\n" };
+  const { options } = completeOptions([{ values, label: (name) => name }]);
+  expect(options.plan).toBe("servers:3 elect:0 submit:2");
+});
