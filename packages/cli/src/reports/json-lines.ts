@@ -3,6 +3,7 @@ import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/
 import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
 import { declaredSkips, unreachedGoals, unsupportedTests } from "../results/goals.ts";
+import { changeLine, type HistoryReport } from "../results/history/changes.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import { assertionSummary } from "../results/qualifications/assertions.ts";
 import { coveredSummary } from "../results/qualifications/covered.ts";
@@ -149,6 +150,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
       tests,
       strict: qualificationKinds[kind].strict !== "never",
     })),
+    history: ending.historyReport && historyFields(ending.historyReport),
     causes: nonEmpty(causeFields(tally, ending)),
     ...(tally.before > 0 && { before: tally.before }),
     wallSeconds: round(wallSeconds, 3),
@@ -182,6 +184,22 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
 }
 
 const nonEmpty = <T>(items: readonly T[]) => (items.length > 0 ? items : undefined);
+
+function historyFields({ isFirst, isRepeat, isOmitted, changes }: HistoryReport): object {
+  return {
+    compared: !isFirst && !isRepeat,
+    complete: !isOmitted,
+    changes: changes.map((change) => ({
+      kind: change.newCause === undefined ? "higherRate" : "newCause",
+      test: change.now.test,
+      cause: change.newCause,
+      failed: change.now.failed,
+      total: change.now.total,
+      before: { ...change.before, nights: change.nights, commit: change.since },
+      text: changeLine(change),
+    })),
+  };
+}
 
 function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally): object {
   return {

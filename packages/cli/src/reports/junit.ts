@@ -1,5 +1,6 @@
 import { plainText } from "@raft-stress/harness/results";
 import { declaredSkips, unsupportedTests } from "../results/goals.ts";
+import { type HistoryReport, historyLines } from "../results/history/changes.ts";
 import { type Qualification, qualificationKinds } from "../results/qualification.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
@@ -48,6 +49,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
       skippedCase(caseStart("unsupported", name, 0), "Skipped, because the Raft lacks a feature"),
     ),
     ...qualificationCases(tally, qualifications),
+    ...(options.historyReport ? [historyCase(options.historyReport)] : []),
     ...errors
       .filter(({ tests }) => tests === undefined)
       .map((error) => errorCase(caseStart("raft-stress", summarySentence(error), 0), error)),
@@ -106,6 +108,19 @@ function qualificationCases(tally: Tally, all: readonly Qualification[]): readon
     const start = caseStart("raft-stress.qualifications", title, 0);
     return texts.length > 0 ? skippedCase(start, texts.join("\n")) : [];
   });
+}
+
+/** The name never changes, so that a CI server can show the verdicts of successive nights. */
+function historyCase(report: HistoryReport): TestCase {
+  const start = caseStart("raft-stress.history", "No new cause and no higher failure rate", 0);
+  const lines = historyLines(report);
+  if (report.changes.length > 0) {
+    const attributes = `message="${escapeAttribute(lines[0]!)}" type="changed"`;
+    const element = `<failure ${attributes}>${escapeText(lines.join("\n"))}</failure>`;
+    return { kind: "failure", xml: `${start}>${element}</testcase>` };
+  }
+  const isCompared = !report.isFirst && !report.isRepeat && !report.isOmitted;
+  return isCompared ? { kind: "pass", xml: `${start}/>` } : skippedCase(start, lines[0]!);
 }
 
 function errorCase(start: string, error: UnmetRequirement): TestCase {

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { changeLine, changesOf } from "../../../src/results/history/changes.ts";
@@ -184,7 +184,15 @@ it("--history exits with status 6 for a new cause, and `history` shows it", asyn
   const test = "TestInitialElection2A";
   const subject = fixtures.neverElects;
   appendHistory(join(cwd, "nights"), [night(1, { test, subject })]);
-  const run = await start([test, "-n", "2", "--raft", subject, "--history", "nights"], { cwd });
+  const files = ["--history", "nights", "--json", "json", "--junit", "junit"];
+  const run = await start([test, "-n", "2", "--raft", subject, ...files], { cwd });
+  const read = (file: string) => readFileSync(join(cwd, file), "utf8").trim();
+  expect(JSON.parse(read("json").split("\n").at(-1)!).history).toMatchObject({
+    compared: true,
+    complete: true,
+    changes: [{ kind: "newCause", test, failed: 2, total: 2, before: { failed: 0, nights: 1 } }],
+  });
+  expect(read("junit")).toMatch(/"raft-stress.history".*<failure message="New cause in Test/);
   expect(run.stdout).toContain(`\nNew cause in ${test}: `);
   expect(run.exitCode).toBe(6);
   const { stdout } = await start(["history", "nights"], { cwd });
