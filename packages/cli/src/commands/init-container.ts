@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
 import { shellWord } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
+import { makeDirectory } from "../terminal/directory.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
@@ -32,7 +33,7 @@ export function writeContainer([project = "."]: readonly string[], options: Opti
   if (existing !== undefined)
     throw new UserError(`'${existing.path}' already exists: move it away, and try again`);
   try {
-    mkdirSync(directory, { recursive: true });
+    makeDirectory(directory);
     for (const { path, text } of files) writeFileSync(path, text, { flag: "wx" });
   } catch (error) {
     throw new UserError(`'${directory}' cannot be written: ${errorReason(error)}`);

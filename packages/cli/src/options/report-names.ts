@@ -1,12 +1,22 @@
-import { closeSync, existsSync, openSync, realpathSync, rmSync, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  openSync,
+  realpathSync,
+  rmSync,
+  statSync,
+} from "node:fs";
+import { dirname } from "node:path";
+import { nearestExisting } from "../terminal/directory.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import type { Options } from "./table.ts";
 
 /** The options that write a report to a file; `-` is stdout. */
 export type ReportKind = "json" | "junit" | "summary";
 
-export type ReportOptions = Pick<Options, ReportKind | "output" | "reporter" | "resume">;
+export type ReportOptions = Pick<Options, ReportKind | "reporter" | "resume">;
 
 /** Returns the file name of each requested report. */
 export function fileNames({
@@ -33,13 +43,13 @@ export function fileNames({
 export function checkReportFiles(options: ReportOptions): boolean {
   const onStdout: ReportKind[] = [];
   for (const [kind, name] of fileNames(options)) {
-    const directory = resolve(dirname(name));
-    const isCreatedLater =
-      directory === resolve(options.output ?? options.resume ?? "") && !existsSync(directory);
     if (name === "-") onStdout.push(kind);
-    else if (!isCreatedLater)
+    else
       openOrThrow(kind, name, () => {
         const found = statSync(name, { throwIfNoEntry: false, bigint: true });
+        // `openReportFiles` creates the directory.
+        if (!existsSync(dirname(name)))
+          return accessSync(nearestExisting(dirname(name)), constants.W_OK);
         // Opening and closing a named pipe would send EOF to its reader.
         if (found?.isFIFO()) return;
         // On Windows, opening a directory would succeed.

@@ -1,4 +1,5 @@
 import { closeSync, constants, fstatSync, openSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { truncateAppended } from "@raft-stress/go/log-limit";
 import {
   fileNames,
@@ -8,8 +9,10 @@ import {
 } from "../options/report-names.ts";
 import type { Tally } from "../results/tally.ts";
 import type { OpenRequest } from "../running/request.ts";
+import { makeDirectory } from "../terminal/directory.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import {
+  deletedMeanwhile,
   finalStatus,
   isGithubActions,
   markUnwritten,
@@ -38,13 +41,11 @@ export function openReportFiles(
     // A resumed command appends JSON lines for the remaining runs only.
     const start = kind === "json" && options.resume !== undefined ? 0 : constants.O_TRUNC;
     const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND | start;
-    return [
-      kind,
-      reportFile(
-        name,
-        openOrThrow(kind, name, () => openSync(name, flags)),
-      ),
-    ];
+    const descriptor = openOrThrow(kind, name, () => {
+      makeDirectory(dirname(name));
+      return openSync(name, flags);
+    });
+    return [kind, reportFile(name, descriptor)];
   });
   return Object.fromEntries(files);
 }
@@ -55,13 +56,17 @@ export function openReportFiles(
  * through symlinks.
  */
 function reportFile(name: string, descriptor: number): ReportFile {
-  const isFile = fstatSync(descriptor, { bigint: true }).isFile();
+  const atStart = fstatSync(descriptor, { bigint: true });
+  const isFile = atStart.isFile();
   let sizeBefore = 0;
   const undo = () => truncateAppended(descriptor, name, sizeBefore);
   return {
     ...(isFile && { undo }),
     write(text) {
-      sizeBefore = Number(fstatSync(descriptor, { bigint: true }).size);
+      const { size, nlink } = fstatSync(descriptor, { bigint: true });
+      sizeBefore = Number(size);
+      // Writing to a deleted file succeeds.
+      if (isFile && atStart.nlink > 0 && nlink === 0n) markUnwritten(name, deletedMeanwhile);
       try {
         writeFileSync(descriptor, `${text}\n`);
       } catch (error) {

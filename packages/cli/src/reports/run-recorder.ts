@@ -104,6 +104,11 @@ export class RunRecorder {
     const { session, tally, backend, logs } = this.#command;
     if (!logs.isCreated) return undefined;
     this.#writtenMs = performance.now();
+    try {
+      logs.restore();
+    } catch (error) {
+      return error;
+    }
     const { testedAs, seed, before, options } = session;
     const tests = tally.tests.map((test, i) => testRecord(test, this.#finished[i]!.state()));
     return writeRecord(logs.directory, {

@@ -5,7 +5,6 @@ import {
   constants,
   cpSync,
   existsSync,
-  mkdirSync,
   openSync,
   readSync,
   renameSync,
@@ -13,9 +12,10 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { join } from "node:path";
+import { makeDirectory, nearestExisting } from "../terminal/directory.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
-import { markUnwritten } from "../terminal/output.ts";
+import { deletedMeanwhile, markUnwritten } from "../terminal/output.ts";
 import { takeLock } from "../terminal/process-lock.ts";
 
 /** Read at the start, because the process may later switch to the time zone of simulated runs. */
@@ -31,8 +31,7 @@ export function directoryNameFor(date: Date): string {
 
 /** Throws UserError if logs cannot be written to a directory. Creates nothing. */
 export function checkWritable(directory: string): void {
-  let existing = resolve(directory);
-  while (!existsSync(existing)) existing = dirname(existing);
+  const existing = nearestExisting(directory);
   if (!statSync(existing).isDirectory())
     throw new UserError(`--output must be a directory, but '${existing}' is a file`);
   try {
@@ -69,9 +68,16 @@ export class LogStore {
   /** A command that started in the same second may have taken the default name. */
   #create(mayExist: boolean): void {
     const name = this.directory;
-    for (let copy = 2; !mkdirSync(this.directory, { recursive: true }) && !mayExist; copy++)
+    for (let copy = 2; !makeDirectory(this.directory) && !mayExist; copy++)
       this.directory = `${name}-${copy}`;
     this.isCreated = true;
+  }
+
+  /** Creates the directory again if it has been deleted, and reports the logs that it had. */
+  restore(): void {
+    if (existsSync(this.directory)) return;
+    for (const base of this.#saved.splice(0)) markUnwritten(`${base}.log`, deletedMeanwhile);
+    makeDirectory(this.directory);
   }
 
   /**
@@ -97,7 +103,8 @@ export class LogStore {
   save(name: string, { text, bodyFile, artifactsDirectory }: LogContent): string | undefined {
     let base = join(this.directory, name);
     try {
-      this.#create(this.isCreated);
+      if (this.isCreated) this.restore();
+      else this.#create(false);
       base = newLog(join(this.directory, name));
       const path = `${base}.log`;
       writeOrRemove(path, () => {

@@ -5,6 +5,7 @@ import type { OrderedRun, RunSource } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
 import type { EndReason, RunFinished, RunResult } from "../results/run-result.ts";
+import { deletedDirectory, isCurrentDirectoryDeleted } from "../terminal/directory.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { Batches } from "./batches.ts";
 import type { Batch, Executor, Loss, OnResults } from "./executor.ts";
@@ -216,6 +217,11 @@ export class Runner {
 
   #finish(run: OrderedRun, result: RunResult): void {
     if (this.#ended) return;
+    // This run may have failed for that reason, and nobody may be left to stop the command.
+    if (isCurrentDirectoryDeleted()) {
+      this.#fail(new UserError(deletedDirectory, exitCodes.incomplete));
+      return;
+    }
     const { save, onRun, isAccepted, options, tests, order } = this.#options;
     this.#batches.recordCost(run.test, result.realMs);
     order.ended?.(run, result.realMs);

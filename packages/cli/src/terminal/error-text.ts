@@ -1,4 +1,5 @@
 import { CommanderError } from "commander";
+import { deletedDirectory, isCurrentDirectoryDeleted } from "./directory.ts";
 import { errorReason, exitCodes, isResourceExhausted, UserError } from "./exit-codes.ts";
 import { sanitise } from "./output.ts";
 
@@ -13,9 +14,11 @@ export interface ErrorReport {
  * sentence for a UserError, and contains the stack for a bug.
  */
 export function describeError(error: unknown): ErrorReport {
+  if (error instanceof CommanderError) return describeUsageError(error);
+  // Any other error may be a consequence of this, such as a program that cannot be started.
+  if (isCurrentDirectoryDeleted()) return errorReport(deletedDirectory, exitCodes.incomplete);
   if (error instanceof UserError) return errorReport(error.message, error.exitCode);
   if (isResourceExhausted(error)) return errorReport(errorReason(error), exitCodes.incomplete);
-  if (error instanceof CommanderError) return describeUsageError(error);
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const request =
     "this is a bug in raft-stress, not in the Raft under test; please report it with the " +

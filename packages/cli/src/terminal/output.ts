@@ -98,6 +98,8 @@ const unwritten = new Map<string, Set<string>>();
  */
 const maxNamed = 10;
 
+export const deletedMeanwhile = "deleted while the command ran";
+
 /**
  * Records a missing or incomplete file. The command then fails, and names the file when it exits.
  */

@@ -10,7 +10,13 @@ export function takeLock(file: string): number | undefined {
   for (;;) {
     try {
       writeFileSync(file, identity, { flag: "wx" });
-      process.once("exit", () => rmSync(file, { force: true }));
+      process.once("exit", () => {
+        try {
+          rmSync(file);
+        } catch {
+          // The directory may be gone or read-only by now. A stale lock stops nobody.
+        }
+      });
       return undefined;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;

@@ -1,6 +1,7 @@
 // Edits the accepted-failures file in place, preserving its comments and its order.
 
 import { existsSync, realpathSync } from "node:fs";
+import { dirname } from "node:path";
 import { idFields } from "@raft-stress/harness/failure";
 import {
   applyEdits,
@@ -10,6 +11,7 @@ import {
   type Node,
   parseTree,
 } from "jsonc-parser";
+import { makeDirectory } from "../../terminal/directory.ts";
 import { errorReason, UserError } from "../../terminal/exit-codes.ts";
 import { readText, withoutQuotation } from "../../terminal/text-file.ts";
 import { replaceFile } from "../log-store.ts";
@@ -33,6 +35,7 @@ export function writeAccepted(
   const text = editedText(exists ? withoutQuotation(readText(file)) : emptyFile, before, after);
   const path = exists ? realpathSync(file) : file;
   try {
+    makeDirectory(dirname(path));
     replaceFile(path, text);
   } catch (error) {
     throw new UserError(`accept: '${file}' cannot be written: ${errorReason(error)}`);

@@ -3,6 +3,7 @@ import { dirname, resolve } from "node:path";
 import { remasked } from "@raft-stress/harness/failure";
 import { execa } from "execa";
 import type { Options } from "../../options/table.ts";
+import { makeDirectory } from "../../terminal/directory.ts";
 import { errorReason, UserError } from "../../terminal/exit-codes.ts";
 import { withoutRepository } from "../../terminal/git.ts";
 import { decode, encodingOf, parseJson, readText } from "../../terminal/text-file.ts";
@@ -175,6 +176,7 @@ function endLastLine(file: string): void {
 
 /** Adds a line for each test. */
 export function appendHistory(file: string, entries: readonly HistoryEntry[]): void {
+  makeDirectory(dirname(file));
   endLastLine(file);
   appendFileSync(file, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
 }

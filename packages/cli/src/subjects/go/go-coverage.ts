@@ -1,8 +1,11 @@
 // --coverage and --coverprofile for Go.
+
 import { readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import type { CodeBlock } from "@raft-stress/go";
 import type { UnreachedCode } from "../../results/unreached-code.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
+import { makeDirectory } from "../../terminal/directory.ts";
 import { markUnwritten } from "../../terminal/output.ts";
 
 /** Returns a suite that counts the runs that reach each block of its code. */
@@ -45,6 +48,7 @@ function writeProfile(file: string, runs: ReadonlyMap<CodeBlock, number>): void 
       `${profileName}:${line}.${column},${lastLine}.${lastColumn} ${statements} ${count}\n`,
   );
   try {
+    makeDirectory(dirname(file));
     writeFileSync(file, `mode: count\n${lines.join("")}`);
   } catch (error) {
     markUnwritten(file, error);

@@ -207,11 +207,11 @@ it("says how many accepted failures a rate does not include", async () => {
 });
 
 it("rejects a file that cannot be written before anything runs", async () => {
-  const { stdout, stderr, exitCode } = await start(["2A", "--history", "nowhere/nights"]);
+  const cwd = newDirectory();
+  writeFileSync(join(cwd, "file"), "");
+  const { stdout, stderr, exitCode } = await start(["2A", "--history", "file/nights"], { cwd });
   expect(stdout).toBe("");
-  expect(stderr).toBe(
-    "raft-stress: --history: 'nowhere/nights' cannot be written: no such file or directory",
-  );
+  expect(stderr).toBe("raft-stress: --history: 'file/nights' cannot be written: not a directory");
   expect(exitCode).toBe(2);
 });
 
