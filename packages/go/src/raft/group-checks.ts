@@ -17,8 +17,6 @@ import type { CallEvent, ObservedReply, RaftEvent } from "./event.ts";
 import { ImpliedChecks } from "./implied-checks.ts";
 import { RefusalCounter } from "./storms.ts";
 
-const keysByName = new Map(invariantKeys.map((key) => [invariants[key].name, key]));
-
 /** Persisted state is not readable in Go runs. */
 const noDisks = { voted() {}, acknowledged() {} };
 
@@ -40,6 +38,8 @@ export class RaftGroupChecks implements CheckedRun {
   readonly #killEvents: (number | undefined)[] = [];
   /** The inputs that have turned out to be missing. */
   readonly #missing: GoInput[] = [];
+  /** The names of the invariants that are skipped, or that lack inputs. */
+  readonly #off = new Set<string>();
   readonly servers: number;
   /** The calls that are being checked, by number. The caller deletes them when they complete. */
   readonly calls = new Map<number, SentCall>();
@@ -48,17 +48,16 @@ export class RaftGroupChecks implements CheckedRun {
     this.servers = servers;
     this.#report = report;
     this.#checks = new Checks(this, servers, true);
-    // The harness's limits for this invariant do not suit Go. storms.ts has its own.
-    this.#checks.skippedInvariants = [invariants.eventStorm.name];
+    this.markMissing([]);
     this.#messages = new MessageMonitor(this.#checks, noDisks);
-    this.#implied = new ImpliedChecks(servers, (violation) => this.fail(violation));
+    this.#implied = new ImpliedChecks(servers, this.#off, (violation) => this.fail(violation));
   }
 
   /** Called by all checks for each violation. */
   fail(thrown: unknown): void {
     if (!(thrown instanceof InvariantViolation)) throw thrown;
     const { property, evidence } = thrown.details;
-    if (extentInGo(keysByName.get(property)!, this.#missing) === "none") return;
+    if (this.#off.has(property)) return;
     // Neither the paper nor the course says what a server does after Kill.
     const isAfterKill = evidence.some(
       ({ server = -1, event }) => event > (this.#killEvents[server] ?? Infinity),
@@ -66,9 +65,18 @@ export class RaftGroupChecks implements CheckedRun {
     if (!isAfterKill) this.#report(thrown);
   }
 
+  /** A check that lacks inputs may fail at every event, so its violations are not even built. */
+  turnOff(names: readonly string[]): void {
+    for (const name of names) this.#off.add(name);
+    // The harness's limits for No Event Storm do not suit Go. storms.ts has its own.
+    this.#checks.skippedInvariants = [invariants.eventStorm.name, ...this.#off];
+  }
+
   /** Disables the checks that need any of these inputs. */
   markMissing(inputs: readonly GoInput[]): void {
     for (const input of inputs) if (!this.#missing.includes(input)) this.#missing.push(input);
+    const lost = invariantKeys.filter((key) => extentInGo(key, this.#missing) === "none");
+    this.turnOff(lost.map((key) => invariants[key].name));
     if (!inputs.includes("allRequests")) return;
     this.#checks.hasOtherRequests = true;
     this.#checks.hasOtherEntries = true;
@@ -206,6 +214,7 @@ export class RaftGroupChecks implements CheckedRun {
 
   applied(server: number, index: number, command: string | Digest): void {
     this.#checks.stateMachineSafety.applies(server, index, command);
-    this.#checks.commitBeforeApply.applied(server, index, command);
+    if (!this.#off.has(invariants.commitBeforeApply.name))
+      this.#checks.commitBeforeApply.applied(server, index, command);
   }
 }

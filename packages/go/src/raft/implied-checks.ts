@@ -36,6 +36,7 @@ export class ImpliedChecks {
   /** How often each invariant was checked. */
   readonly counts = { durableQuorum: 0, commitRule: 0, stableStorage: 0 };
   readonly #cluster: ImpliedCluster;
+  readonly #off: ReadonlySet<string>;
   readonly #report: ViolationReport;
   /** For each server, its last crash and its last start. */
   readonly #crashes: Moment[] = [];
@@ -46,7 +47,9 @@ export class ImpliedChecks {
   /** For each server, the last index that another one could have told it to be committed. */
   readonly #toldCommitted: number[] = [];
 
-  constructor(servers: number, report: ViolationReport) {
+  /** `off` has the names of the invariants that are not checked. It may grow. */
+  constructor(servers: number, off: ReadonlySet<string>, report: ViolationReport) {
+    this.#off = off;
     this.#cluster = new ImpliedCluster(servers);
     this.#report = report;
     this.#unanswered = Array.from({ length: servers }, () => new Set());
@@ -152,6 +155,7 @@ export class ImpliedChecks {
     const lacksQuorum = index > replicated;
     const symptom = { kind: lacksQuorum ? "durableQuorum" : "commitRule", index } as const;
     const { name, source } = invariants[symptom.kind];
+    if (this.#off.has(name)) return;
     const holders = [from, ...leadership.holdersOf(index)].map((server) => `S${server}`);
     const problem = lacksQuorum
       ? `, which only ${holders.join(", ")} had acknowledged`
