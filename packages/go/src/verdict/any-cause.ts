@@ -46,6 +46,15 @@ export function anyCause(printed: string, isLog?: IsLog): NewFailure | undefined
 const stackPart = /^(?:goroutine \d+ [^\n]*|[^\n]*\n\t[^\n]+\.(?:go|s):\d+[^\n]*)$/gm;
 const endsWithStack = /\.(?:go|s):\d+(?: \+0x[\da-f]+)?(?:\s*\n(?:exit status \d+|FAIL.*))*\s*$/;
 
+/** Returns the last lines that a program printed before it exited, without stacks. */
+export function lastWords(output: string): readonly string[] {
+  const text = plainText(output.slice(-100_000)).replace(stackPart, "");
+  const lines = text.split("\n").filter((line) => /\S/.test(line) && !line.startsWith("=== "));
+  // go-deadlock follows its message with a heading for each stack.
+  const start = lines.findLastIndex((line) => /\bDEADLOCK\b/.test(line));
+  return start === -1 ? lines.slice(-3) : lines.slice(start, start + 2);
+}
+
 /** A lock checker, for example, prints its message and some stacks, and then calls os.Exit. */
 function messageBeforeStacks(output: string): NewFailure | undefined {
   const frame = lastError(output);

@@ -3,9 +3,9 @@
 import { goPanicOffset, hasFailed } from "./failure.ts";
 import { type Goroutine, parseGoroutines } from "./goroutines.ts";
 
-/** What a process printed when it crashed or called log.Fatal, or when the run ended. */
+/** What a process printed when it crashed or called log.Fatal or os.Exit, or when the run ended. */
 export interface ProcessStacks {
-  readonly kind: "CRASH" | "FATAL" | "STACKS";
+  readonly kind: "CRASH" | "FATAL" | "EXIT" | "STACKS";
   readonly process: number;
   /** For example `S1 (raft1d)` or `counterd (process 2)`; undefined for the test's own process. */
   readonly server: string | undefined;
@@ -14,7 +14,7 @@ export interface ProcessStacks {
   readonly text: string;
 }
 
-const heading = /\n--- (CRASH|FATAL|STACKS): process (\d+)(?: \((\S+)\))?: (\S*).*\n/g;
+const heading = /\n--- (CRASH|FATAL|EXIT|STACKS): process (\d+)(?: \((\S+)\))?: (\S*).*\n/g;
 
 export function processStacks(output: string): readonly ProcessStacks[] {
   const found = [...output.matchAll(heading)];
@@ -43,7 +43,7 @@ export function goroutinesOf(text: string): readonly (readonly Goroutine[])[] {
   return [all[0]?.before ?? text, ...all.map((each) => each.text)].map(parseGoroutines);
 }
 
-/** Returns the process and the goroutine that panicked or called log.Fatal. */
+/** Returns the process and the goroutine that panicked, or called log.Fatal or os.Exit. */
 export function crashIn(
   output: string,
   hasPanicked: boolean,

@@ -7,8 +7,9 @@ import {
   type Verdict,
   verdict,
 } from "@raft-stress/harness/failure";
+import { anyCause, lastWords } from "./any-cause.ts";
 import { goPanic, hasFailed } from "./failure.ts";
-import { innermost, innermostText } from "./frames.ts";
+import { type GoFrame, innermost, innermostText } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { excerptOf, messageLines } from "./messages.ts";
 import { type ProcessStacks, processStacks } from "./processes.ts";
@@ -29,15 +30,15 @@ export function withServerName(server: string | undefined, found: Verdict): Verd
 }
 
 /**
- * Returns the verdict for a server's first panic or call of log.Fatal, unless the test had already
- * failed. What the test reports afterwards is usually a consequence.
+ * Returns the verdict for a server's first panic or call of log.Fatal or os.Exit, unless the test
+ * had already failed. What the test reports afterwards is usually a consequence.
  */
 export function crashVerdict(output: string): Verdict | undefined {
   for (const crash of processStacks(output)) {
     const found = crash.kind === "STACKS" ? undefined : causeOfCrash(crash);
     if (found === undefined) continue;
     if (hasFailed(crash.before)) break;
-    const kind = crash.kind === "FATAL" ? "failed" : "panic";
+    const kind = crash.kind === "CRASH" ? "panic" : "failed";
     return withServerName(crash.server, verdict(kind, found));
   }
   return undefined;
@@ -52,9 +53,21 @@ function causeOfCrash({ kind, before, text }: ProcessStacks): NewFailure | undef
     ) ?? [""];
   if (kind === "CRASH") return goPanic(ownText);
   const { frames = [] } = crashed ?? {};
+  if (kind === "EXIT") return causeOfExit(before, frames);
   const [headline = "", ...others] = messageLines(lastLogged(before));
   const excerpt = excerptOf(others);
   return { ...causeOf(headline, innermost(frames)), sites: stackSites(frames), excerpt };
+}
+
+/** What a program prints before it exits varies with the run, so only the line is the cause. */
+function causeOfExit(before: string, frames: readonly GoFrame[]): NewFailure {
+  const printed = anyCause(before);
+  return {
+    ...causeOf("os.Exit was called", innermost(frames)),
+    sites: stackSites(frames),
+    excerpt: excerptOf(lastWords(before)),
+    formerly: printed && [{ cause: printed.cause, id: printed.id }, ...(printed.formerly ?? [])],
+  };
 }
 
 const logTime = /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /;

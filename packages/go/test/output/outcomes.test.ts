@@ -100,6 +100,23 @@ it.each([
   expect(failure?.place).toBe(place);
 });
 
+it("the cause of os.Exit is its line, whatever was printed before", () => {
+  const stack = (line: number) =>
+    `goroutine 7 [running]:\nos.Exit(0x2)\n\t/go/src/os/proc.go:7 +0x2\nlab/kv.guard()\n` +
+    `\t/lab/kv/guard.go:9 +0x2\nlab/kv.Put()\n\t/lab/kv/kv.go:${line} +0x2\n`;
+  const [first, second] = ["Recursive locking:", "Previous place:"].map((words, i) => {
+    const printed = `POTENTIAL DEADLOCK:\n${words}\n${stack(i)}Other goroutines:\n${words}\n`;
+    const output = `${printed}\n--- EXIT: process 0: go.test\n${stack(i)}`;
+    return judgeVirtualRun({ exitCode: 2 } as GoRun, () => output, context).failure!;
+  });
+  expect(first).toMatchObject({
+    cause: "os.Exit was called in kv.guard (guard.go:9)",
+    excerpt: ["POTENTIAL DEADLOCK:", "Recursive locking:"],
+    formerly: [{ cause: "Recursive locking:" }],
+  });
+  expect([second!.cause, second!.id]).toEqual([first!.cause, first!.id]);
+});
+
 it("a run that uses too much processor time says where the test is, not in added functions", () => {
   const run = { exitCode: 2, stopped: "overdue" } as unknown as GoRun;
   const output = () => `goroutine 7 [sleep]:

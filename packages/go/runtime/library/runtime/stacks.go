@@ -16,14 +16,24 @@ func raftStressOwnStack() []byte {
 	return stack[:Stack(stack, false)]
 }
 
-// raftStressIsFatal reports whether log.Fatal has called os.Exit.
-func raftStressIsFatal(exitCode int) bool {
+// raftStressExitKind returns the heading for the stack of a call of os.Exit: FATAL if log.Fatal has
+// made it, EXIT if other code of a lab has, and "" if the stack is not printed.
+func raftStressExitKind(exitCode int) string {
+	if exitCode == 0 {
+		return ""
+	}
 	var pcs [10]uintptr
+	isLab := raftStressTesterFiles != ""
 	for _, pc := range pcs[:callers(1, pcs[:])] {
 		name := FuncForPC(pc - 1).Name()
 		if raftStressHasPrefix(name, "log.Fatal") || raftStressHasPrefix(name, "log.(*Logger).Fatal") {
-			return exitCode != 0
+			return "FATAL"
 		}
+		// These end every run that has failed. TestMain is called by main.
+		isLab = isLab && name != "main.main" && !raftStressHasPrefix(name, "testing.raftStress")
 	}
-	return false
+	if isLab {
+		return "EXIT"
+	}
+	return ""
 }

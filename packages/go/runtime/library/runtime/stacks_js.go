@@ -8,8 +8,8 @@ func raftStressHeading(kind string) { raftStressSendText(raftStressCallHeading, 
 
 // raftStressShowFatal is called before os.Exit.
 func raftStressShowFatal(exitCode int) {
-	if raftStressIsFatal(exitCode) {
-		raftStressHeading("FATAL")
+	if kind := raftStressExitKind(exitCode); kind != "" {
+		raftStressHeading(kind)
 		stack := append(raftStressOwnStack(), '\n')
 		wasmWrite(2, unsafe.Pointer(&stack[0]), int32(len(stack)))
 	}

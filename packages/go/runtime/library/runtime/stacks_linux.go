@@ -72,14 +72,15 @@ func raftStressCopyCrash(p unsafe.Pointer, n int32) {
 	}
 }
 
-// raftStressShowFatal is called before os.Exit. If log.Fatal has called that, it prints the stack
-// to the log, because the message does not say where it is from.
+// raftStressShowFatal is called before os.Exit. If log.Fatal or a lab has called that, it prints
+// the stack to the log, because the last message does not say where it is from.
 func raftStressShowFatal(exitCode int) {
-	if !raftStressIsFatal(exitCode) || raftStress.hasHost == 0 {
+	kind := raftStressExitKind(exitCode)
+	if kind == "" || raftStress.hasHost == 0 {
 		return
 	}
 	raftStressBreakAtEnd()
-	raftStressHeading("FATAL")
+	raftStressHeading(kind)
 	stack := append(raftStressOwnStack(), '\n')
 	write1(raftStressLogFile, unsafe.Pointer(&stack[0]), int32(len(stack)))
 }
