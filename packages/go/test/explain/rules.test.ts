@@ -420,6 +420,19 @@ describe("goroutines that wait", () => {
     ]);
   });
 
+  it("include every handler if the test says that a call did not return", () => {
+    const handler = (id: number, state: string) =>
+      waiting(id, state)
+        .replace("server:", "lab/labrpc.(*Service).dispatch()\n\t/lab/labrpc/labrpc.go:9\n$&")
+        .replace("5000 ms", "40 ms");
+    const stacks = handler(10, "select") + handler(20, "sleep");
+    expect(explained("Submit didn't return", "", { stacks }).slice(-2)).toEqual([
+      "S1 began to wait in select at raft.go:10",
+      "S1 began to wait in time.Sleep at raft.go:20",
+    ]);
+    expect(explained("timed out", "", { stacks, failure: { kind: "timeout" } })).toEqual([]);
+  });
+
   it("are followed to the holder of their lock", () => {
     const first = waiting(10, "sync.Mutex.Lock", lock(20));
     expect(stuck(first + waiting(20, "chan send"))).toMatchInlineSnapshot(`

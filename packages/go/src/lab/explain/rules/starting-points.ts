@@ -26,6 +26,17 @@ import { wrongValue } from "./wrong-values.ts";
 const maxCheckMs = 5;
 
 export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clues {
+  const clues = observedBy(category, evidence);
+  // At a time limit, handlers wait for many reasons. A test's own deadline is about one call.
+  if (category.kind !== "noAnswer" || evidence.failure.kind !== "failed") return clues;
+  const handlers = stuckGoroutines(evidence, { isCallOverdue: true });
+  const isShown = handlers.steps?.every(({ place }) =>
+    clues.steps?.some((step) => step.place === place),
+  );
+  return isShown ? clues : mergeClues(clues, handlers);
+}
+
+function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   const { run, entries, crash } = evidence;
   const requests = requestsIn(run);
   const findCorruption = () =>
@@ -42,7 +53,7 @@ export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clue
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
       if (waits.shown) return mergeClues(traceClues(evidence, true), waits);
       const pending = pendingRequest(run, requests);
-      const stuck = stuckGoroutines(evidence, !!pending.facts?.length);
+      const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.facts?.length });
       const isKnown = evidence.failure.explanation || pending.facts?.length;
       const stall = category.kind === "noProgress" && !isKnown ? stallFromRecords(evidence) : {};
       // An applier that waits for entries is a result of the stall, not its cause.

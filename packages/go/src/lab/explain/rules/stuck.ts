@@ -16,10 +16,14 @@ const longWaitMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds even in passing runs. */
 const longHandlerWaitMs = 20_000;
 
-/** `hasPendingRequest` is whether a request that never completes has already been found. */
+/**
+ * `hasPendingRequest` is whether a request that never completes has already been found. With
+ * `isCallOverdue`, the test has given up on a call, so it finds the handlers that wait, however
+ * briefly, and nothing else.
+ */
 export function stuckGoroutines(
   { run, failure, processes, baseline }: RunEvidence,
-  hasPendingRequest = false,
+  { hasPendingRequest = false, isCallOverdue = false } = {},
 ): Clues & { readonly isIdle: boolean } {
   const isLab = run.records.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
@@ -33,7 +37,9 @@ export function stuckGoroutines(
     return livedMs < longWaitMs / 2 || later.some(({ kind }) => kind === "boot");
   };
   const hasWaited = (each: Goroutine) =>
-    isWaiting(each) && (isCalledByTest(each) || !isObsolete(each)) && !!frameOf(each);
+    (isWaiting(each) || (isCallOverdue && isBlockedHandler(each))) &&
+    (isCalledByTest(each) || !isObsolete(each)) &&
+    !!frameOf(each);
   const baselineLines = baseline && new Set(baseline.filter(frameOf).map(lineOf));
   const isUnusual = (each: Goroutine) => {
     const { holders, frames, server, waitedMs } = each;
@@ -49,7 +55,9 @@ export function stuckGoroutines(
   };
   const chains = processes
     .flatMap((all) => all.filter(hasWaited).map((each) => followWaits(each, all, hasWaited)))
-    .filter(({ links }) => links.length > 1 || isUnusual(links[0]!))
+    .filter(({ links }) =>
+      isCallOverdue ? isBlockedHandler(links[0]!) : links.length > 1 || isUnusual(links[0]!),
+    )
     .toSorted(
       (a, b) => b.links.length - a.links.length || b.links[0]!.waitedMs - a.links[0]!.waitedMs,
     );
@@ -128,6 +136,10 @@ export function stuckGoroutines(
 
 const isDispatch = ({ name }: GoFrame) => name.endsWith("(*Service).dispatch");
 
+/** A handler that sleeps is polling for its result. */
+const isBlockedHandler = ({ state, frames, server }: Goroutine) =>
+  frames.some(isDispatch) && !/^runn/.test(state) && !server?.[3];
+
 const isIdle = ({ state, frames }: Goroutine) =>
   /receive|Cond|select/.test(state) && !frames.some(isDispatch);
 
@@ -164,6 +176,7 @@ const purposes: readonly (readonly [RegExp, string])[] = [
   [/^chan receive \(nil/, "to receive from a nil channel"],
   [/^chan send/, "to send to a channel"],
   [/^chan receive/, "to receive from a channel"],
+  [/^sleep/, "in time.Sleep"],
   [/Cond/, "for a condition"],
   [/WaitGroup/, "for a WaitGroup"],
 ];
