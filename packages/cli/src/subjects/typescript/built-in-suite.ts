@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { patternFor, selectTests, type TestInfo } from "../../jobs/select.ts";
-import { replayCommandFor } from "../../options/invocation.ts";
+import { replayCommandFor, runCommand } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
 import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
@@ -82,34 +82,37 @@ export function subjectOf({ options: { raft = "built-in", kv } }: OpenRequest): 
 
 /** Returns the built-in tests that a request names. Throws UserError. */
 export async function selectBuiltIn(
-  { request, output, options }: OpenRequest,
+  { request, output, options, facts }: OpenRequest,
   userTests: readonly TestInfo[],
 ): Promise<readonly TestInfo[]> {
   const catalogue = [...(await import("../../jobs/catalogue.ts")).catalogue, ...userTests];
   const isBuiltIn = (options.raft ?? options.kv ?? options.tests) === undefined;
-  const hint = isBuiltIn ? goHint(request.patterns, catalogue, process.cwd()) : undefined;
-  if (hint !== undefined) output.notify(`raft-stress: ${hint}`);
+  const goCommand = isBuiltIn && !request.replayedLog && goCommandFor(request);
+  if (goCommand) {
+    const text = `These tests ran on the built-in Raft, not on the Go code here. Run: ${goCommand}`;
+    facts.add({ kind: "note", text, runs: 0 });
+  }
   // With --kv and --tests the default tests are not those of the Raft lab.
   const defaults = [...(options.kv ? ["kv2024"] : []), ...userTests.map(({ name }) => name)];
   const patterns = request.patterns.length === 0 ? defaults : request.patterns;
-  const { tests, warnings } = selectTests(patterns, catalogue);
-  for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
-  return tests;
+  try {
+    const { tests, warnings } = selectTests(patterns, catalogue);
+    for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
+    return tests;
+  } catch (error) {
+    if (goCommand) output.notify(`raft-stress: to test the Go code here, run: ${goCommand}`);
+    throw error;
+  }
 }
 
-/** Suggests --go if the directory contains Go code and the patterns name no built-in test. */
-function goHint(
-  patterns: readonly string[],
-  catalogue: readonly TestInfo[],
-  directory: string,
-): string | undefined {
-  const isBuiltIn = (pattern: string) =>
-    catalogue.some(({ name, alias }) => name === pattern || alias === pattern);
-  if (patterns.some(isBuiltIn)) return undefined;
-  const hasGo = readdirSync(directory).some(
-    (name) => name === "go.mod" || name.endsWith("_test.go"),
-  );
-  return hasGo ? "this directory has Go code: raft-stress --go runs its tests" : undefined;
+/** Returns the same command with --go, if it was given in a Go package, module or lab. */
+function goCommandFor({ patterns, options }: OpenRequest["request"]): string | undefined {
+  const hasTests = readdirSync(".").some((name) => name.endsWith("_test.go"));
+  const raft = ["src/raft1", "src/raft", "raft1", "raft"].find((it) => existsSync(`${it}/raft.go`));
+  if (!hasTests && raft === undefined && !existsSync("go.mod")) return undefined;
+  // --go finds the package of a test or of a part by itself.
+  const isFound = hasTests || patterns.some((pattern) => /^(?:Test|\d[A-E]$)/.test(pattern));
+  return runCommand(patterns, { ...options, go: isFound ? "." : (raft ?? ".") });
 }
 
 /** The default of --explain-budget. */

@@ -331,14 +331,14 @@ describe("without --go", () => {
   it("a hint is printed in a Go module with tests", async () => {
     const cwd = labCopy();
     writeFileSync(join(cwd, "go.mod"), "module example.org/above\n");
-    const hint = "this directory has Go code: raft-stress --go runs its tests";
-    expect((await start(["2A", "-n", "1"], { cwd: join(cwd, "lab") })).stderr).toContain(hint);
-    expect((await start(["2A", "-n", "1"], { cwd })).stderr).toContain(hint);
+    const { stdout } = await start(["TestBackup2B", "-n", "1"], { cwd: join(cwd, "lab") });
+    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
+      /ran on the built-in Raft, not on the Go code here\. Run: .* --go \. TestBackup2B -n 1/,
+    );
     const unknown = await start(["TestMine"], { cwd });
-    expect(unknown.stderr).toContain(hint);
+    expect(unknown.stderr).toMatch(/to test the Go code here, run: .* --go \. TestMine/);
     expect(unknown.exitCode).toBe(4);
-    expect((await start(["TestBackup2B", "-n", "1"], { cwd })).stderr).toBe("");
-    expect((await start(["2A", "-n", "1"])).stderr).toBe("");
+    expect((await start(["2A", "-n", "1"])).stdout).not.toContain("--go");
   });
 
   it("a missing Go tool is reported", async () => {
