@@ -24,6 +24,8 @@ type File struct {
 	tree  *ast.File
 	edits []edit
 	hooks []Hook
+	// The RPCs of the Rafts whose GetState it declares.
+	handlers []Handler
 	// Declarations that follow the last line.
 	appendix string
 	// The results of names, which several placers may ask for.

@@ -35,6 +35,8 @@ type ChangedFile struct {
 	Hooks   []Hook `json:"hooks"`
 	// Only of the file with the tests of part X, which may have no hook.
 	Plans *PlanSupport `json:"plans,omitempty"`
+	// Only of the file that declares the GetState of a Raft.
+	Handlers []Handler `json:"handlers,omitempty"`
 }
 
 func main() {
@@ -67,7 +69,8 @@ func instrument(folders []Folder, planTests map[string][]string) []ChangedFile {
 		}
 		for _, f := range p.files {
 			if len(f.hooks) > 0 {
-				changed = append(changed, ChangedFile{f.Path, p.name, f.edited(), f.hooks, nil})
+				file := ChangedFile{f.Path, p.name, f.edited(), f.hooks, nil, f.handlers}
+				changed = append(changed, file)
 			}
 		}
 	}

@@ -62,10 +62,15 @@ func placeNetwork(p *Package) {
 func placeFirst(f *File, function *ast.FuncDecl) bool {
 	receiver, parameters, results := function.Recv, function.Type.Params, function.Type.Results
 	hook, ok := networkHooks[fullName(function)]
-	if !ok || hook.values != receiver.NumFields()+parameters.NumFields()+results.NumFields() {
+	used := parameters.NumFields()
+	// Students add parameters to Call for their logging.
+	if fullName(function) == "ClientEnd.Call" && used > 3 {
+		used = 3
+	}
+	if !ok || hook.values != receiver.NumFields()+used+results.NumFields() {
 		return false
 	}
-	values := append(append(f.names(receiver), f.names(parameters)...), f.names(results)...)
+	values := append(append(f.names(receiver), f.names(parameters)[:used]...), f.names(results)...)
 	for i, value := range values {
 		hook.statement = strings.ReplaceAll(hook.statement, "$"+strconv.Itoa(i), value)
 	}

@@ -29,6 +29,9 @@ func placeServer(p *Package) {
 			results := f.names(function.Type.Results)
 			f.begin("getState", function.Body, "defer raftStressState(%s, &%s, &%s)()",
 				f.names(function.Recv)[0], results[len(results)-2], results[len(results)-1])
+			if !f.IsTester {
+				f.handlers = append(f.handlers, p.handlersOf(signature.Recv().Type())...)
+			}
 		case name == "Kill" || name == "Stop" && member(signature.Recv().Type(), "PutCommand") != nil:
 			f.begin("kill", function.Body, "raftStressKill(%s)", f.names(function.Recv)[0])
 		case name == "CondInstallSnapshot":

@@ -3,7 +3,6 @@
 package PACKAGE
 
 import (
-	"os"
 	"reflect"
 	"strings"
 	"unsafe"
@@ -28,7 +27,8 @@ const (
 	raftStressMeanings
 )
 
-// The names of the paper come first, then others that labs use.
+// The names of the paper come first, then others that labs use. The host reads this table in
+// src/lab/recognition/usual.ts, to know which messages need a layout.
 var raftStressFieldNames = [raftStressMeanings][]string{
 	raftStressTerm: {
 		"term", "currentterm", "currterm", "leaderterm", "candidateterm", "followerterm",
@@ -53,23 +53,10 @@ var raftStressFieldNames = [raftStressMeanings][]string{
 	},
 }
 
-// The user's list of PAPER=OWN, separated by commas; see src/lab/names.ts.
-var raftStressOwnNames = strings.Split(os.Getenv("RAFT_STRESS_NAMES"), ",")
-
-// raftStressPaperName returns what the paper calls a method or a field, if the user has said so.
-func raftStressPaperName(name string) string {
-	for _, pair := range raftStressOwnNames {
-		if at := strings.IndexByte(pair, '='); at >= 0 && strings.TrimSpace(pair[at+1:]) == name {
-			return strings.TrimSpace(pair[:at])
-		}
-	}
-	return name
-}
-
 // raftStressUsualName spells the name of a field as raftStressFieldNames does.
 func raftStressUsualName(name string) string {
 	usual := strings.NewReplacer("_", "", "idx", "index", "prelog", "prevlog", "previous", "prev")
-	return usual.Replace(strings.ToLower(raftStressPaperName(name)))
+	return usual.Replace(strings.ToLower(name))
 }
 
 // raftStressMissing stands for a number that a message does not have.
@@ -77,18 +64,20 @@ const raftStressMissing = -1 << 31
 
 // raftStressShape describes which fields of a message type are those of the paper.
 type raftStressShape struct {
-	// Field number for each meaning; -1 if there is none.
+	// Field number for each meaning; -1 if there is none. See raftStressField for nested fields.
 	fields [raftStressMeanings]int
 	// Numbers of the fields that mark a pre-vote, and of other boolean fields not in the paper.
 	preVotes, flags []int
 	// Numbers of the fields that are not in the paper and can contain a snapshot.
 	snapshots []int
-	// Whether a field that is not in the paper can contain entries.
-	hasContainer bool
+	// The values of the result that mean yes, if it is no plain bool. Tabs surround each.
+	accepted string
 	// Size of an entry, and offset and type of its term. The size is 0 if entries have no term.
 	size, termAt uintptr
 	termType     reflect.Type
 	isPointer    bool
+	// Whether a field that is not in the paper can contain entries.
+	hasContainer bool
 }
 
 var (
@@ -104,7 +93,9 @@ func raftStressShapeOf(t reflect.Type) *raftStressShape {
 	s := raftStressShapes[t]
 	if s == nil {
 		s = &raftStressShape{}
-		s.make(t)
+		if !s.makeFromLayout(t) {
+			s.make(t)
+		}
 		raftStressShapes[t] = s
 	}
 	raftStressLastType, raftStressLastShape = t, s
@@ -132,20 +123,25 @@ func (s *raftStressShape) make(t reflect.Type) {
 		s.makeEntries(t.Field(field).Type)
 	}
 	for i := 0; i < t.NumField(); i++ {
-		name, kind := raftStressUsualName(t.Field(i).Name), t.Field(i).Type.Kind()
-		if _, ok := byName[name]; !ok {
-			continue
+		name := raftStressUsualName(t.Field(i).Name)
+		if _, ok := byName[name]; ok {
+			s.addOther(i, name, t.Field(i).Type)
 		}
-		if kind == reflect.Bool && strings.Contains(name, "pre") ||
-			raftStressIsNumber(kind) && strings.Contains(name, "prevote") {
-			s.preVotes = append(s.preVotes, i)
-		} else if kind == reflect.Bool {
-			s.flags = append(s.flags, i)
-		} else if raftStressCanHoldBytes(t.Field(i).Type, 0) {
-			s.snapshots = append(s.snapshots, i)
-		}
-		s.hasContainer = s.hasContainer || kind >= reflect.Array && kind != reflect.String
 	}
+}
+
+// addOther classifies a field that is not in the paper.
+func (s *raftStressShape) addOther(field int, name string, t reflect.Type) {
+	kind := t.Kind()
+	if kind == reflect.Bool && strings.Contains(name, "pre") ||
+		raftStressIsNumber(kind) && strings.Contains(name, "prevote") {
+		s.preVotes = append(s.preVotes, field)
+	} else if kind == reflect.Bool {
+		s.flags = append(s.flags, field)
+	} else if raftStressCanHoldBytes(t, 0) {
+		s.snapshots = append(s.snapshots, field)
+	}
+	s.hasContainer = s.hasContainer || kind >= reflect.Array && kind != reflect.String
 }
 
 func raftStressCanHoldBytes(t reflect.Type, depth int) bool {
@@ -192,7 +188,7 @@ func (s *raftStressShape) makeEntries(list reflect.Type) {
 	for i := 0; i < entry.NumField(); i++ {
 		field := entry.Field(i)
 		kind := field.Type.Kind()
-		switch strings.ToLower(raftStressPaperName(field.Name)) {
+		switch strings.ToLower(field.Name) {
 		case "term", "logterm", "entryterm", "commandterm":
 			if raftStressIsNumber(kind) {
 				s.size, s.termAt, s.termType = size, field.Offset, field.Type
@@ -206,7 +202,10 @@ func (s *raftStressShape) number(v reflect.Value, meaning int) int32 {
 	if field < 0 {
 		return raftStressMissing
 	}
-	return raftStressInt32(v.Field(field))
+	if meaning == raftStressYes && s.accepted != "" {
+		return s.isAccepted(raftStressField(v, field))
+	}
+	return raftStressInt32(raftStressField(v, field))
 }
 
 func raftStressInt32(v reflect.Value) int32 {
@@ -225,6 +224,11 @@ func raftStressInt32(v reflect.Value) int32 {
 // sent reports a request. src/lab/messages.ts reads the numbers in this order.
 func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	n := &raftStressNumbers
+	hasSnapshot := kind == raftStressAppendEntries &&
+		(s.number(v, raftStressLastIncludedIndex) > 0 || raftStressIsSet(v, s.snapshots))
+	if hasSnapshot && s.isOnlySnapshot(v) {
+		kind, hasSnapshot = raftStressInstallSnapshot, false
+	}
 	n[1], n[2], n[3], n[4], n[5] = 1, id, end, kind, 0
 	if raftStressIsSet(v, s.preVotes) {
 		n[5] = 1
@@ -236,12 +240,11 @@ func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	n[8] = s.number(v, raftStressLastLogTerm+int(kind)-1)
 	n[9] = s.number(v, raftStressCommit)
 	count := 0
-	hasSnapshot := s.fields[raftStressLastIncludedIndex] >= 0 || raftStressIsSet(v, s.snapshots)
-	if kind == raftStressAppendEntries && hasSnapshot {
+	if hasSnapshot {
 		// The entries may follow the snapshot, not prevLogIndex.
 		count = raftStressWithSnapshot
 	} else if field := s.fields[raftStressEntries]; field >= 0 {
-		count = s.entries(v.Field(field), n[11:])
+		count = s.entries(raftStressField(v, field), n[11:])
 	} else if s.hasContainer {
 		count = raftStressNoEntries
 	}
@@ -253,9 +256,17 @@ func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	raftStressSendNumbers()
 }
 
+// isOnlySnapshot reports whether an AppendEntries does no more than an InstallSnapshot.
+func (s *raftStressShape) isOnlySnapshot(v reflect.Value) bool {
+	last, prev := s.number(v, raftStressLastIncludedIndex), s.number(v, raftStressPrevLogIndex)
+	entries := s.fields[raftStressEntries]
+	return last > 0 && (prev == 0 || prev == last) && raftStressIsSet(v, s.snapshots) &&
+		entries >= 0 && s.entries(raftStressField(v, entries), nil) == 0
+}
+
 func raftStressIsSet(v reflect.Value, fields []int) bool {
 	for _, field := range fields {
-		if !v.Field(field).IsZero() {
+		if !raftStressField(v, field).IsZero() {
 			return true
 		}
 	}
@@ -275,11 +286,18 @@ func (s *raftStressShape) entries(list reflect.Value, terms []int32) int {
 	if s.size == 0 {
 		return raftStressNoTerms
 	}
-	if list.Len() > len(terms) {
+	// Some labs send one entry at a time, as a pointer.
+	count := 1
+	if list.Kind() == reflect.Slice {
+		count = list.Len()
+	} else if list.IsNil() {
+		count = 0
+	}
+	if count > len(terms) {
 		return raftStressOddEntries
 	}
 	at := unsafe.Pointer(list.Pointer())
-	for i := 0; i < list.Len(); i++ {
+	for i := 0; i < count; i++ {
 		entry := unsafe.Pointer(uintptr(at) + uintptr(i)*s.size)
 		if s.isPointer {
 			entry = *(*unsafe.Pointer)(entry)
@@ -294,5 +312,5 @@ func (s *raftStressShape) entries(list reflect.Value, terms []int32) int {
 			terms[i] = raftStressInt32(reflect.NewAt(s.termType, term).Elem())
 		}
 	}
-	return list.Len()
+	return count
 }

@@ -29,6 +29,8 @@ export interface GoJob extends EngineJob {
   readonly isTraced?: boolean;
   /** With `hasTimeline`, how much of it to record. */
   readonly scope?: Scope;
+  /** Whether to return the calls between a lab's servers. */
+  readonly listsCalls?: boolean;
   /** Overrides the runner's `skippedInvariants`. */
   readonly skippedInvariants?: readonly string[] | undefined;
 }

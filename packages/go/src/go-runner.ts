@@ -17,6 +17,11 @@ import {
   type ReaderConfig,
 } from "./kinds.ts";
 import { noLab } from "./lab/instrumentation.ts";
+import { inferenceLine, withAdvice } from "./lab/recognition/advice.ts";
+import { confirmed } from "./lab/recognition/confirm.ts";
+import { withoutInferences } from "./lab/recognition/handlers.ts";
+import { layoutOf } from "./lab/recognition/layout.ts";
+import { type Recognition, recognise } from "./lab/recognition/recognise.ts";
 import { failureBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /** The race detector slows a run down by at most about this factor. */
@@ -39,12 +44,19 @@ export class GoRunner {
   /** By test, the minimum CPU time of a run with the race detector that passed or found a race. */
   readonly #minCpuMs = new Map<string, number>();
   #known: PackageFacts;
+  #recognition: Recognition;
+  /** Where the fields of a lab's messages are. It has inferences only once they are confirmed. */
+  #layout: string;
   #withoutDetector: Promise<BaseRunner> | undefined;
 
   constructor(options: GoRunnerOptions) {
     this.#options = options;
     this.timeoutMs = options.timeoutMs;
-    this.#known = { ...noLab, ...options.tests.placed };
+    // The handlers are of no use to the readers of runs, which get a copy of these facts.
+    const { handlers = [], ...known } = { ...noLab, ...options.tests.placed };
+    this.#known = known;
+    this.#recognition = recognise(handlers, options.names);
+    this.#layout = layoutOf(withoutInferences(this.#recognition.rpcs));
     const Runner = options.tests.engine === "wasm" ? WasmRunner : NativeRunner;
     this.binaries = [options.tests.placed];
     const onProgram = (placed: object) => this.binaries.push(placed);
@@ -75,8 +87,26 @@ export class GoRunner {
     return this.#engine.list(this.#setupOf({ test: "" }), onOutput);
   }
 
+  /**
+   * Runs some of a lab's `tests`, if inferences about its messages need to be confirmed. Returns a
+   * line about what was inferred, and warnings about --go-names. It must precede all other runs.
+   */
+  async recogniseMessages(tests: readonly string[], outputFile: string) {
+    const { rpcs, unused } = this.#recognition;
+    this.#layout = layoutOf(rpcs);
+    const result = await confirmed(rpcs, tests, async (job) => {
+      const { calls = [] } = await this.#runWith(this.#engine, { ...job, outputFile });
+      rmSync(outputFile, { force: true });
+      return calls;
+    });
+    this.#recognition = { ...this.#recognition, rpcs: result };
+    this.#layout = layoutOf(result);
+    return { inferred: inferenceLine(this.#recognition), warnings: unused };
+  }
+
   async run(job: GoJob): Promise<GoRun> {
-    const run = await this.#run(job);
+    const plain = await this.#run(job);
+    const run = plain.gaps ? { ...plain, gaps: withAdvice(plain.gaps, this.#recognition) } : plain;
     const blocks = this.#options.tests.coverage?.blocks;
     return blocks ? { ...run, reachedBlocks: (run.reached ?? []).map((i) => blocks[i]!) } : run;
   }
@@ -140,7 +170,7 @@ export class GoRunner {
 
   #setupOf(job: Partial<GoJob> & Pick<GoJob, "test">): RunSetup {
     const { test, variation = {}, timeoutMs = this.timeoutMs } = job;
-    const { directory, names = "", args = [], selectsSubtests = false } = this.#options;
+    const { directory, args = [], selectsSubtests = false } = this.#options;
     const [kind, { plan }] = [this.kindOf(test), variation];
     const limit = this.#options.formatLimit?.(timeoutMs) ?? `${timeoutMs}ms`;
     const reading: ReaderConfig = {
@@ -150,6 +180,7 @@ export class GoRunner {
       plan,
       isRecorded: !!(job.isRecorded || job.isTraced),
       scope: job.scope,
+      listsCalls: job.listsCalls,
       assertionMode: this.#options.assertions ?? "auto",
       skippedInvariants: job.skippedInvariants ?? this.#options.skippedInvariants ?? [],
       context: {
@@ -163,7 +194,7 @@ export class GoRunner {
     const environment = {
       ...(plan !== undefined && { RAFT_STRESS_PLAN: plan }),
       ...kind.environment?.(variation),
-      RAFT_STRESS_NAMES: names,
+      RAFT_STRESS_NAMES: this.#layout,
     };
     return { profile: kind.profile(test, plan), environment, reading };
   }

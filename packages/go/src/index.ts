@@ -19,5 +19,5 @@ export type { SwitchedLine, Switches } from "./engine/run/switches.ts";
 export type { Variation } from "./engine/run/variation.ts";
 export type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 export { GoRunner } from "./go-runner.ts";
-export { gapLine, gapsInHooks, uncheckedWith, unknownNames } from "./lab/gaps.ts";
+export { gapLine, gapsInHooks, uncheckedWith } from "./lab/gaps.ts";
 export { isTesterFile } from "./verdict/tester-files.ts";

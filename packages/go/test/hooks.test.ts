@@ -258,7 +258,7 @@ describe.runIf(has("go"))("hooks", () => {
   it("of the network number the requests that Call makes", async () => {
     const code = `type ClientEnd struct{ name any }; type Network struct{}; type reqMsg struct{}
       func (e *ClientEnd) Call(method string,
-        args, reply any) bool { e.callf(method, Marshall(args)); send(reqMsg{}) }
+        args, reply any, tag string) bool { e.callf(method, Marshall(args)); send(reqMsg{}) }
       func (e *ClientEnd) Forward() { send(reqMsg{args: nil}, ClientEnd{"a"}) }
       func (s *Server) dispatch(r reqMsg) { s.dispatchf(r.method, r.args) }
       func (s *Service) dispatch(r reqMsg) {

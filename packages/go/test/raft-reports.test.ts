@@ -258,8 +258,7 @@ it("ignores messages whose fields have other names, and reports their method", (
     unreadable: ["RequestVote"],
     gaps: [
       "RequestVote has no field Term; not checked: One Vote per Term, Election Quorum; " +
-        "partly checked: Stale Requests Refused, Write-Ahead Rule, Stable Storage" +
-        ". If your lab only uses a different name, pass --go-names Term=NAME",
+        "partly checked: Stale Requests Refused, Write-Ahead Rule, Stable Storage",
     ],
   });
 });

@@ -140,8 +140,8 @@ const go = {
     parse: (text) => (isNameList(text) ? text : undefined),
     hint: () => `the names in the paper are ${paperNames.join(", ")}`,
     description:
-      "What your lab calls the RPCs and fields of Figure 2, if the invariants do not " +
-      "recognise them, such as LeaderCommit=Committed,AppendEntries=Sync.",
+      "What your lab calls the RPCs and fields of Figure 2, if they are not recognised, such as " +
+      "AppendEntries=Sync,PrevLogIndex=Prev.At,Success=Err:OK.",
   }),
   engine: choice(
     ["auto", "native", "wasm"],

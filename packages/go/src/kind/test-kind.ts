@@ -49,6 +49,8 @@ export interface ReadRequest {
   readonly isRecorded: boolean;
   /** If it is given, a lab's records become a timeline instead of an explanation. */
   readonly scope?: Scope | undefined;
+  /** Whether to return the calls between a lab's servers. */
+  readonly listsCalls?: boolean | undefined;
   readonly skippedInvariants: readonly string[];
   /** Undefined if assertions are not checked. */
   readonly assertions?: AssertionReports | undefined;

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import {
   extentInGo,
   type GoInput,
@@ -6,7 +5,6 @@ import {
   invariantKeys,
   invariants,
 } from "@raft-stress/harness/results";
-import { sourcesBelow } from "../engine/arguments.ts";
 import type { Gap } from "../raft/calls.ts";
 import { missingNetworkHooks } from "./instrumentation.ts";
 
@@ -36,30 +34,20 @@ export function gapsInHooks(hooks: readonly string[], network = "labrpc"): reado
   return [{ inputs: goInputs, reason: `no function has the parameters of Make: ${parameters}` }];
 }
 
-/** Returns a warning for each pair of --go-names whose name occurs in no source below `root`. */
-export function unknownNames(list: string | undefined, root: string): readonly string[] {
-  if (!list) return [];
-  const text = sourcesBelow(root).map((path) => readFileSync(path, "utf8"));
-  const words = new Set(text.join("\n").match(/[\p{L}\d_]+/gu));
-  return list.split(",").flatMap((pair) => {
-    const name = pair.split("=")[1]!.trim();
-    if (words.has(name)) return [];
-    return `--go-names ${pair.trim()} has no effect: the lab has no method or field ${name}`;
-  });
-}
-
 /** Returns a line that names the invariants affected by a gap, and its reason. */
-export function gapLine({ inputs, reason, namesOption, isOccasional }: Gap): string {
+export function gapLine({ inputs, reason, advice, isOccasional }: Gap): string {
   if (inputs.length === 0) return reason;
-  const [none, part] = (["none", "part"] as const).map((it) => namesWith(it, inputs).join(", "));
-  const advice = namesOption
-    ? `. If your lab only uses a different name, pass --go-names ${namesOption}`
-    : "";
+  const [lost, weakened] = [namesWith("none", inputs), namesWith("part", inputs)];
+  // The advice is long, and must not get lost behind the names.
+  if (advice && lost.length > 0)
+    return `${reason}, so ${lost.length} invariants are off. ${advice}`;
+  const [none, part] = [lost.join(", "), weakened.join(", ")];
   if (namesWith("all", inputs).length === 0 && part === "")
-    return `no invariant is checked: ${reason}${advice}`;
+    return `no invariant is checked: ${reason}`;
   const lists = [none && `not checked: ${none}`, part && `partly checked: ${part}`];
   const scope = isOccasional ? " (only in the affected runs)" : "";
-  return `${reason}; ${lists.filter((list) => list !== "").join("; ")}${scope}${advice}`;
+  const line = `${reason}; ${lists.filter((list) => list !== "").join("; ")}${scope}`;
+  return advice ? `${line}. ${advice}` : line;
 }
 
 /** Returns the names of the invariants that these gaps prevent from being checked at all. */

@@ -13,6 +13,7 @@ import type { GoPackage } from "../engine/build/packages.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { planSources } from "./plans/sources.ts";
 import type { PlanSupport } from "./plans/tests.ts";
+import type { Handler } from "./recognition/handlers.ts";
 
 /** Information about a lab, collected during its build. */
 export interface LabFacts {
@@ -23,6 +24,8 @@ export interface LabFacts {
   /** The names of the hooks that were placed. */
   readonly hooks: readonly string[];
   readonly plans: PlanSupport;
+  /** The RPCs of its Raft. */
+  readonly handlers?: readonly Handler[];
 }
 
 export const noLab: LabFacts = { isLab: false, hooks: [], plans: { tests: [], lacks: {} } };
@@ -72,7 +75,8 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
   async function apply(place: PlaceHooks, whyNoPlans?: string): Promise<Instrumented> {
     const hasPlans = plans !== undefined && whyNoPlans === undefined;
     const request = { folders: directories, planTests: hasPlans ? plans.tests : {} };
-    const found: readonly (ChangedFile & { plans?: PlanSupport })[] = await place(request);
+    const found: readonly (ChangedFile & Partial<Pick<LabFacts, "plans" | "handlers">>)[] =
+      await place(request);
     const names = found.flatMap(({ hooks }) => hooks.map(({ name }) => name));
     const missing = missingNetworkHooks(names);
     if (hasPlans && missing.length > 0)
@@ -88,6 +92,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
       network: network!.name,
       hooks: [...new Set(names)].sort(),
       plans: found.find((file) => file.plans)?.plans ?? none,
+      handlers: found.flatMap(({ handlers = [] }) => handlers),
     };
     return { overlay, placed };
   }

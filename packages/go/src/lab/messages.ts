@@ -7,6 +7,7 @@ import {
 } from "@raft-stress/harness/invariants";
 import { type Gap, methodNames, type SentCall } from "../raft/calls.ts";
 import type { ObservedReply, ObservedRequest } from "../raft/event.ts";
+import { requestRoles } from "./recognition/handlers.ts";
 
 /** A request, as the instrumented code reports it. Indices are exactly those in the message. */
 interface Request extends RequestNumbers {
@@ -21,25 +22,17 @@ interface Request extends RequestNumbers {
 const missing = -(2 ** 31);
 const orUndefined = (number: number) => (number === missing ? undefined : number);
 
-/** For each kind of request: the names of its three numbers, and the inputs that need them. */
-const requestHeaders: Readonly<
-  Record<RpcKind, { names: readonly string[]; inputs: readonly GoInput[] }>
-> = {
-  [rpcKinds.requestVote]: { names: ["Term", "LastLogIndex", "LastLogTerm"], inputs: ["votes"] },
-  [rpcKinds.appendEntries]: {
-    names: ["Term", "PrevLogIndex", "PrevLogTerm"],
-    inputs: ["appends", "allRequests"],
-  },
-  [rpcKinds.installSnapshot]: {
-    names: ["Term", "LastIncludedIndex", "LastIncludedTerm"],
-    inputs: ["allRequests"],
-  },
+/** For each kind of request, the inputs that need its term and its log position. */
+const requestInputs: Readonly<Record<RpcKind, readonly GoInput[]>> = {
+  [rpcKinds.requestVote]: ["votes"],
+  [rpcKinds.appendEntries]: ["appends", "allRequests"],
+  [rpcKinds.installSnapshot]: ["allRequests"],
 };
 
 /** Why the entries are unreadable, keyed by the negative code that replaces their count. */
 const unreadableEntries: Readonly<Record<number, Omit<Gap, "inputs">>> = {
-  [-1]: { reason: "AppendEntries has no slice Entries", namesOption: "Entries=NAME" },
-  [-2]: { reason: "the entries of AppendEntries have no field Term", namesOption: "Term=NAME" },
+  [-1]: { reason: "AppendEntries has no slice Entries", method: "AppendEntries" },
+  [-2]: { reason: "the entries of AppendEntries have no field Term", method: "AppendEntries" },
   [-3]: { reason: "an AppendEntries has a nil entry, or more than 65,000", isOccasional: true },
   [-4]: { reason: "AppendEntries can also install a snapshot", isOccasional: true },
   [-5]: {
@@ -61,12 +54,11 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   const logTerm = numbers[7]!;
   const isOther = kind === rpcKinds.requestVote && numbers[4] !== 0;
   if (term === missing || index === missing || logTerm === missing) {
-    const { names, inputs } = requestHeaders[kind];
-    const name = names[[term, index, logTerm].indexOf(missing)];
+    const name = requestRoles[kind][[term, index, logTerm].indexOf(missing)];
     const gap = {
-      inputs,
+      inputs: requestInputs[kind],
       reason: `${methodNames[kind]} has no field ${name}`,
-      namesOption: `${name}=NAME`,
+      method: methodNames[kind],
       ...(kind === rpcKinds.installSnapshot && { isOccasional: true }),
     };
     if (kind !== rpcKinds.requestVote || term === missing || isOther) return { gap };
@@ -98,7 +90,7 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
     };
   if (commit !== undefined) return { request };
   const reason = "AppendEntries has no field LeaderCommit";
-  return { request, gap: { inputs: ["leaderCommit"], reason, namesOption: "LeaderCommit=NAME" } };
+  return { request, gap: { inputs: ["leaderCommit"], reason, method: "AppendEntries" } };
 }
 
 /** Returns a request with the field names of the paper. */
@@ -160,6 +152,6 @@ export function readReply(
   const reason = `the reply of ${methodNames[kind]} has no bool ${field}`;
   return {
     reply,
-    gap: { inputs: [isVote ? "votes" : "successes"], reason, namesOption: `${field}=NAME` },
+    gap: { inputs: [isVote ? "votes" : "successes"], reason, method: methodNames[kind] },
   };
 }

@@ -1,4 +1,4 @@
-// The user's names for the RPCs and fields of Figure 2. runtime/network_fields.go applies them.
+// The user's names for the RPCs and fields of Figure 2. recognition/recognise.ts applies them.
 
 export const paperNames = [
   ...["RequestVote", "AppendEntries", "InstallSnapshot", "Term", "LastLogIndex", "LastLogTerm"],
@@ -6,9 +6,25 @@ export const paperNames = [
   ...["LastIncludedIndex", "LastIncludedTerm"],
 ];
 
-/** Reports whether a text is a list such as `LeaderCommit=Committed,AppendEntries=Sync`. */
-export function isNameList(list: string): boolean {
-  const isPair = (pair: string) =>
-    paperNames.includes(/^\s*(\w+)\s*=\s*\p{Lu}[\p{L}\d_]*\s*$/u.exec(pair)?.[1] ?? "");
-  return list.split(",").every(isPair);
+/** A pair of --go-names, such as `LastIncludedIndex=Snapshot.Index` or `Success=Status:OK`. */
+export interface NamePair {
+  readonly text: string;
+  readonly paper: string;
+  readonly own: string;
+  /** The values of a result that mean yes. */
+  readonly values: readonly string[];
 }
+
+const pairPattern =
+  /^\s*(\w+)\s*=\s*((?:\p{Lu}[\p{L}\d_]*\.)*\p{Lu}[\p{L}\d_]*)((?::[^:]*?)*)\s*$/u;
+
+/** Returns undefined unless the text is a list such as `Term=Epoch,AppendEntries=Sync`. */
+export function parseNames(list: string): readonly NamePair[] | undefined {
+  const pairs = list.split(",").map((text) => {
+    const [, paper = "", own = "", values = ""] = pairPattern.exec(text) ?? [];
+    return { text: text.trim(), paper, own, values: values.split(":").slice(1) };
+  });
+  return pairs.every(({ paper }) => paperNames.includes(paper)) ? pairs : undefined;
+}
+
+export const isNameList = (list: string): boolean => parseNames(list) !== undefined;

@@ -69,6 +69,8 @@ export class RaftGroups {
   services = 0;
   /** The settings of each group's check of Apply Order. */
   applyOrder = { isEnabled: true, mayRefuseSnapshots: false };
+  /** The names of the invariants that the user has turned off. */
+  skippedInvariants: readonly string[] = [];
   readonly #report: ViolationReport;
   readonly #isRecorded: boolean;
   /** The running instances by the name of their server. */
@@ -103,12 +105,7 @@ export class RaftGroups {
     // A pre-vote changes nothing.
     const gap = /prevote/i.test(method)
       ? undefined
-      : {
-          inputs,
-          reason: `${method} ${notInPaper}`,
-          namesOption: `NAME=${method}`,
-          isOccasional: true,
-        };
+      : { inputs, reason: `${method} ${notInPaper}`, method, isOccasional: true };
     this.#otherMethods.set(method, gap);
     for (const group of this.all) this.markUnreadable(group, method, gap);
   }
@@ -208,6 +205,7 @@ export class RaftGroups {
       gaps: new Set(),
     };
     Object.assign(group.checks.applyOrder, this.applyOrder);
+    group.checks.turnOff(this.skippedInvariants);
     for (const [method, gap] of this.#otherMethods) this.markUnreadable(group, method, gap);
     this.all.push(group);
     return group;

@@ -13,6 +13,7 @@ import { RepetitionDetector } from "../raft/storms.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { messageOf, readReply, readRequest } from "./messages.ts";
 import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
+import type { ListedCall } from "./recognition/confirm.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
@@ -50,7 +51,10 @@ interface PendingCall {
    * Whether either the call or its handler has returned. The caller does not wait for a lost reply.
    */
   isHalfDone: boolean;
+  readonly listed: ListedCall | undefined;
 }
+
+const maxListedCalls = 5000;
 
 /** The stages of a call, as network.go numbers them. */
 export const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const;
@@ -68,9 +72,8 @@ const ambiguousMessages: Gap = {
 };
 
 /**
- * Checks the Raft invariants on the reports of an instrumented Go lab. Methods and fields are
- * recognised by their names in Figure 2 of the paper and by the variants in network_fields.go.
- * Anything else is reported as a gap.
+ * Checks the Raft invariants on the reports of an instrumented Go lab. A method or a field that was
+ * not recognised is reported as a gap.
  */
 export class RaftReports {
   readonly #groups: RaftGroups;
@@ -89,6 +92,8 @@ export class RaftReports {
   readonly #unsent = new Set<GoInput>(["votes", "appends"]);
   /** Whether the tester, rather than a service, has received the latest command. */
   isTesterReceiving = false;
+  /** If it is set, the first calls in the first group are added to it. */
+  listedCalls: ListedCall[] | undefined;
   readonly plan = new PlanCollector();
   /** The internal error that stopped the checks, if any. */
   fault: string | undefined;
@@ -306,6 +311,7 @@ export class RaftReports {
       this.#groups.emit(group, { type, server: sent.from, call: id });
     } else {
       const { reply, gap } = readReply(sent, numbers);
+      if (call.listed) call.listed.isGranted = reply.voteGranted ?? reply.success;
       if (gap !== undefined) this.#groups.markUnreadable(group, methodNames[sent.kind], gap);
       this.#groups.emit(group, { type: "replySent", server: sent.to, call: id, message: reply });
       if (!checks.isHandledByRunning(sent)) recording?.recordMissed("a killed server answers");
@@ -333,7 +339,14 @@ export class RaftReports {
       this.#unsent.delete(kind === rpcKinds.requestVote ? "votes" : "appends");
     const message = messageOf(kind, request);
     this.#groups.emit(group, { type: "requestSent", server: from.server, to, call: id, message });
-    if (group.checks.calls.has(id)) this.#calls.set(id, { group, isHalfDone: false });
+    let listed: ListedCall | undefined;
+    const isListed = this.listedCalls !== undefined && this.listedCalls.length < maxListedCalls;
+    if (isListed && group === this.#groups.all[0] && !request.isOther) {
+      // The terms are a view of the buffer of reports.
+      listed = { ...request, terms: request.terms?.slice(), kind, from: from.server, to };
+      this.listedCalls!.push(listed);
+    }
+    if (group.checks.calls.has(id)) this.#calls.set(id, { group, isHalfDone: false, listed });
     else if (!request.isOther) {
       const reason = "AppendEntries numbers entries from 0, but earlier requests from 1";
       this.#groups.markUnreadable(group, methodNames[kind], {

@@ -14,6 +14,7 @@ import { categorize } from "./explain/rules/categories.ts";
 import type { LabFacts } from "./instrumentation.ts";
 import { labLanguage } from "./plans/steps.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
+import type { ListedCall } from "./recognition/confirm.ts";
 import { RecordCollector } from "./records/collector.ts";
 import { LabTimeline } from "./timeline/lab-timeline.ts";
 
@@ -27,6 +28,8 @@ export interface LabFindings extends KindFindings {
   readonly notes?: Uint8Array;
   /** Only if the job has a scope. */
   readonly timeline?: Timeline | undefined;
+  /** Only if the job asks for them. */
+  readonly calls?: readonly ListedCall[] | undefined;
 }
 
 interface LabEvidence extends FinishedRun {
@@ -81,6 +84,8 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
       lateViolation ??= foundViolation(found, Infinity);
     else violation ??= foundViolation(found, reports.events);
   }, isRecorded);
+  reports.groups.skippedInvariants = skippedInvariants;
+  if (request.listsCalls) reports.listedCalls = [];
   reports.groups.applyOrder = {
     // Part X checks the order itself, and promises to accept what the lab's tester accepts.
     isEnabled: plan === undefined,
@@ -121,6 +126,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         unreadable: [...reports.unreadable],
         gaps: reports.gaps(),
         fault: reports.fault,
+        calls: reports.listedCalls,
         timeline: timeline?.finish(
           run,
           verdict.failure,

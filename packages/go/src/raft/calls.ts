@@ -16,8 +16,10 @@ export interface Gap {
   readonly inputs: readonly GoInput[];
   /** For example `AppendEntries has no field PrevLogTerm`. */
   readonly reason: string;
-  /** What to put into --go-names if only a name differs, such as `PrevLogTerm=NAME`. */
-  readonly namesOption?: string;
+  /** The RPC whose name or fields were not recognised, if that is the reason. */
+  readonly method?: string;
+  /** A sentence about what the user can do. */
+  readonly advice?: string | undefined;
   /** Whether other runs of the same lab may have these inputs. */
   readonly isOccasional?: boolean;
   /** Whether the course's tester causes it, so that every lab has it. */

@@ -16,8 +16,8 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
     text: gapLine(gap),
     key: gap.reason,
     // Prefer the warning with the fewest missing inputs, because a run that ends early lacks more
-    // of them.
-    rank: gap.inputs.length,
+    // of them. One with advice stands for several RPCs, of which a run may send only some.
+    rank: gap.advice ? -gap.inputs.length : gap.inputs.length,
   }));
   for (const text of uncheckedWith(gaps)) facts.push({ kind: "unchecked", text });
   if (fault !== undefined) {

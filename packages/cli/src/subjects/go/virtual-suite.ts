@@ -1,4 +1,4 @@
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import {
   CannotCompile,
   type CompiledTests,
@@ -7,7 +7,6 @@ import {
   gapLine,
   gapsInHooks,
   NeedsRealTime,
-  unknownNames,
   whyNotCompiled,
 } from "@raft-stress/go";
 import { selectsSubtests } from "@raft-stress/go/arguments";
@@ -90,7 +89,6 @@ export async function openVirtual(
     const tests = await withProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap), "checksOff");
     for (const line of scheduleWarnings(options, tests.isLab)) notify(line, "noEffect");
-    for (const line of unknownNames(options.goNames, tests.root)) notify(line);
     const runner = new GoRunner({
       tests,
       directory,
@@ -119,6 +117,9 @@ export async function openVirtual(
         await runner.close();
         throw error;
       });
+    const recognised = await runner.recogniseMessages(declared, join(scratch.path, "names"));
+    for (const line of recognised.warnings) notify(line);
+    if (recognised.inferred) announce(recognised.inferred);
     const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
     // Build tags may have excluded the file from the binary.
     const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));

@@ -16,6 +16,8 @@ const faults: readonly Change[] = [
   ["|| rf.votedFor != none &&", '|| bug != "two-votes" && rf.votedFor != none &&'],
   [/(?<=rf.votedFor = args.CandidateId\s+)rf.persist\(\)/g, 'if bug != "unsaved-vote" { $& }'],
   [/command := rf.log.*/g, '$&; if bug == "own-command" { command = rf.me }'],
+  [/majority := match.*/g, '$&; if bug == "own-majority" { majority = rf.log.last() }'],
+  [/^func \(rf \*Raft\) Start\(.*/gm, '$&\nif bug == "exits" { giveUp() }'],
 ];
 
 const added = `package raft
@@ -28,6 +30,8 @@ func TestStateAfterKill(t *testing.T) {
 	rf.Kill()
 	rf.GetState()
 }
+
+func giveUp() { println("lock taken twice"); os.Exit(2) }
 
 func init() { bug = os.Getenv("BUG") }
 `;
@@ -109,40 +113,92 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
     expect(text).toMatch(/note: the test itself also fails in this run: .*commit index=1 /);
   });
 
-  it("is checked for its votes if it is unknown whether AppendEntries is accepted", async () => {
-    const withCodes = labWith([
-      ["Success bool", "Code int"],
-      ["reply.Success = true", "reply.Code = 1"],
-      ["if reply.Success {", "if reply.Code == 1 {"],
+  it("is named by the line that exits, in every test", async () => {
+    const { text } = await restyled("exits", "TestBasicAgree2B", "TestFailAgree2B", "-n", "1");
+    expect(text).toMatch(
+      /os.Exit was called in raft.giveUp \S+ \[2 runs] lock taken twice .*raft.go:/,
+    );
+  });
+
+  const renamed = labWith([
+    ["rf.log.last(), rf.log.lastTerm()}", "Position{rf.log.last(), rf.log.lastTerm()}}"],
+    [/LastLogIndex +int\s+LastLogTerm +int/g, "Tail Position"],
+    ["args.LastLogIndex", "args.Tail.At"],
+    ["args.LastLogTerm", "args.Tail.Era"],
+    [/(?<=type RequestVote\w+ struct \{\s+)Term +int/g, "Envelope"],
+    ["RequestVoteArgs{rf.currentTerm,", "RequestVoteArgs{Envelope{rf.currentTerm},"],
+    ["PrevLogIndex", "Anchor"],
+    ["PrevLogTerm", "Seal"],
+    ["LeaderCommit", "Safe"],
+    [/(?<=Seal +int\s+)Entries +\[]Entry/g, "*Batch"],
+    [/Entries: +(.*),$/gm, "Batch: &Batch{0, $1},"],
+    ["Success bool", "Status status"],
+    ["reply.Success = true", "reply.Status = accepted"],
+    ["if reply.Success {", "if reply.Status == accepted {"],
+    [/(?<=type Entry struct \{\s+)Term/g, "Epoch"],
+    [/(?<=(?:Entries\[[^\]]+\]|entry)\.)Term/g, "Epoch"],
+    [/(?<=\{)Term(?=: term\})/g, "Epoch"],
+    [/\bInstallSnapshot\b/g, "TakeImage"],
+    ["LastIncluded", "Image"],
+    [
+      "type role int",
+      `$&; type Envelope struct{ Term int }; type Position struct{ At, Era int }
+      type Batch struct{ Id int; Entries []Entry }
+      type status int; const ( refused status = iota; accepted )`,
+    ],
+  ]);
+
+  it("gets every invariant with its own names, nested fields and a status", async () => {
+    const tests = ["TestPersist12C", "TestSnapshotInstall2D"];
+    const { text, exitCode } = await renamed("", ...tests, "-n", "1", "--strict");
+    expect(text.match(/inferred from your code[^:]*: \S+/g)).toEqual([
+      "inferred from your code, and confirmed on its messages: PrevLogIndex=Anchor," +
+        "PrevLogTerm=Seal,LeaderCommit=Safe,Term=Batch.Entries.Epoch,Success=Status:accepted," +
+        "LastLogIndex=Tail.At,LastLogTerm=Tail.Era,InstallSnapshot=TakeImage," +
+        "LastIncludedIndex=ImageIndex,LastIncludedTerm=ImageTerm",
     ]);
-    const { text } = await withCodes("unsaved-vote", "TestManyElections2A", "-n", "20", "-x");
-    expect(text).toContain("AppendEntries has no bool Success; not checked: Commit Rule, Durable");
+    expect(text).toMatch(/15 invariants checked(?!,)/);
+    expect(exitCode).toBe(0);
+  });
+
+  it("is found at fault through those fields", async () => {
+    const votes = await renamed("two-votes", "TestManyElections2A", "-n", "4");
+    expect(votes.text).toContain("One Vote per Term is violated");
+    const commits = await renamed("own-majority", "TestFailNoAgree2B", "-n", "1");
+    expect(commits.text).toContain("Commit Before Apply is violated");
+  });
+
+  // The name Committed suggests LeaderCommit, but the field is the end of the leader's log.
+  const misleading = labWith([
+    ["Success bool", "Code int"],
+    ["reply.Success = true", "reply.Code = 1 + 0*rf.me"],
+    ["if reply.Success {", "if reply.Code == 1 {"],
+    [/LeaderCommit +int/g, "Safe, Committed int"],
+    [/LeaderCommit: +rf.commitIndex/g, "Safe: rf.safe(), Committed: rf.end()"],
+    ["args.LeaderCommit", "args.Safe"],
+    [
+      "type role int",
+      `$&; func (rf *Raft) safe() int { return rf.commitIndex }
+      func (rf *Raft) end() int { return rf.log.last() }`,
+    ],
+  ]);
+
+  it("is not accused through a wrong inference, and takes --go-names instead", async () => {
+    const { text, exitCode } = await misleading("", "TestPersist12C", "-n", "1");
+    expect(text).toMatch(
+      /Committed did not fit.* --go-names LeaderCommit=Committed,Success=Code:1 /,
+    );
+    expect(exitCode).toBe(0);
+    const names = ["--go-names", "LeaderCommit=Safe,Success=Code:1"];
+    const named = await misleading("", "TestPersist12C", "-n", "1", ...names);
+    expect(named.text).toMatch(/15 invariants checked.* 1 passed/);
+  });
+
+  it("is checked for its votes if it is unknown whether AppendEntries is accepted", async () => {
+    const { text } = await misleading("unsaved-vote", "TestManyElections2A", "-n", "20", "-x");
     expect(text).toMatch(
       /the vote\. - S\d has not saved since it set rf\.votedFor - after a crash/,
     );
     expect(text).toMatch(/rf\.votedFor - after a crash it could vote again in that term #/);
-  });
-
-  it("names the invariants that need a field with another name", async () => {
-    const withEpochs = labWith([
-      [/(?<=type Entry struct \{\s+)Term/g, "Epoch"],
-      [/(?<=(?:Entries\[[^\]]+\]|entry)\.)Term/g, "Epoch"],
-      [/(?<=\{)Term(?=: term\})/g, "Epoch"],
-    ]);
-    const { text, exitCode } = await withEpochs("", "TestBasicAgree2B", "-n", "1");
-    expect(text).toContain("have no field Term; not checked: Log Matching, Log Terms, Commit Rule");
-    expect(text).toContain("If your lab only uses a different name, pass --go-names Term=NAME");
-    expect(exitCode).toBe(0);
-    const named = await withEpochs(
-      "",
-      "TestBasicAgree2B",
-      "-n",
-      "1",
-      "--go-names",
-      "Term=Epoch",
-      "--stats",
-    );
-    expect(named.text).not.toContain("not checked:");
-    expect(named.text).toMatch(/Log Matching\D+[1-9]/);
   });
 });
