@@ -14,6 +14,7 @@ export function excerptOf(timeline: Timeline, scope: Scope): Timeline {
   let previous = windowAt(scope, 0);
   for (const [position, entry] of timeline.entries.entries()) {
     const { event, topic, detail } = entry;
+    if (topic === "CODE") continue;
     const window = windowAt(scope, event);
     if (window !== previous && previous)
       entries.push(...resets(timeline, position, previous[1] + 1));

@@ -1,4 +1,7 @@
 export * from "./builder.ts";
+export { type Note, notesText } from "./code-notes.ts";
+export * from "./code-step.ts";
+export * from "./code-view.ts";
 export * from "./excerpt.ts";
 export * from "./queries.ts";
 export * from "./reported-state.ts";

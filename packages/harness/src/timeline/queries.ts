@@ -24,7 +24,7 @@ export function matcher(timeline: Timeline, { field, grep, servers, topics }: Qu
   const isWrite = field === undefined ? undefined : writesField(timeline, field);
   const isMention = grep === undefined ? undefined : mentions(timeline, grep);
   return (entry) =>
-    (topics?.includes(entry.topic) ?? entry.topic !== "SKIP") &&
+    (topics?.includes(entry.topic) ?? (entry.topic !== "SKIP" && entry.topic !== "CODE")) &&
     // What the test does explains what the servers do.
     (isChosen(servers, entry) || entry.topic === "TEST" || entry.topic === "FAIL") &&
     (isWrite?.(entry) ?? true) &&

@@ -30,6 +30,10 @@ export interface Scope {
    * the recorder reads all fields and passes them to `TimelineBuilder.addState`.
    */
   readonly windows: readonly EventWindow[];
+  /** In these events, which lie within `windows`, each step of the user's code is recorded too. */
+  readonly code?: readonly EventWindow[] | undefined;
+  /** Whether to record in `windows` where goroutines wait. */
+  readonly waits?: boolean | undefined;
   /** What else is recorded. Its `around` is ignored. */
   readonly query?: Query | undefined;
 }

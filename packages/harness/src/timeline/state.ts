@@ -1,7 +1,7 @@
 // The fields of the servers at a position of a timeline.
 import { reportedName } from "./reported-state.ts";
 import { wholeRun, windowAt } from "./scope.ts";
-import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
+import { type Actor, nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 import {
   applyChange,
   isUnread,
@@ -80,7 +80,7 @@ export const isUnreadRow = ({ values }: StateRow): boolean =>
   values.some(isUnread) && values.every((value) => value === undefined || isUnread(value));
 
 /** Reports whether an entry changes a server's value at a path, or a part of it. */
-export function changesValue(entry: TimelineEntry, state: ServerState, wanted: Path): boolean {
+export function changesValue(entry: TimelineEntry, state: Actor, wanted: Path): boolean {
   if (entry.server !== state.server || entry.group !== state.group) return false;
   return (entry.changes ?? []).some(
     ({ path, length }) =>

@@ -2,6 +2,7 @@
 // views of it, so this directory must not use Node's modules.
 import { machineName } from "../sim/sim-event.ts";
 import type { Detail, PacketDetail, TraceEntry } from "../sim/trace.ts";
+import type { CodeStep, Operand } from "./code-step.ts";
 import type { Scope } from "./scope.ts";
 import type { Change, Value } from "./values.ts";
 
@@ -49,12 +50,6 @@ export interface Write {
   readonly constant?: string | undefined;
 }
 
-/** A value with the expression that it came from. */
-export interface Operand {
-  readonly source: string;
-  readonly value?: Value | undefined;
-}
-
 export interface Message {
   readonly kind: "message";
   readonly stage: PacketDetail["kind"];
@@ -82,6 +77,7 @@ export type Content =
       readonly isResult: boolean;
     }
   | { readonly kind: "statement"; readonly source: string; readonly child?: number | undefined }
+  | CodeStep
   | Message
   // A client's operation begins or, with `results`, returns.
   | {
@@ -111,6 +107,20 @@ export type Content =
     }
   | { readonly kind: "boot"; readonly persisted: Value };
 
+/** A goroutine waits after the events from `from` to before `until`. */
+export interface GoroutineWait extends Actor {
+  readonly from: number;
+  readonly until: number;
+  readonly sinceMs: number;
+  /** As Go names it, such as `chan send`, or `RPC`. */
+  readonly reason: string;
+  readonly function: string;
+  /** The innermost line of the user's code. */
+  readonly place: string;
+  /** The places at which it took the locks that it holds. */
+  readonly locks: readonly string[];
+}
+
 export interface Timeline {
   /** In the order in which they happened. */
   readonly entries: readonly TimelineEntry[];
@@ -118,6 +128,8 @@ export interface Timeline {
   readonly scope?: Scope | undefined;
   /** Each is a line of the user's code, such as `raft.go:12`, followed by its callers. */
   readonly stacks: readonly (readonly string[])[];
+  /** In a Go lab, if the scope asks for them. */
+  readonly waits?: readonly GoroutineWait[] | undefined;
   /** Whether the run has several Raft groups. */
   readonly hasGroups: boolean;
   /** Says which fields could not be observed. */

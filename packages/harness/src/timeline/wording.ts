@@ -1,12 +1,6 @@
 // Words the entries of a timeline, for every view. docs/debugging.md lists the topics.
-import {
-  type Content,
-  type Message,
-  nameOf,
-  type Operand,
-  type TimelineEntry,
-  type Write,
-} from "./timeline.ts";
+import type { Operand } from "./code-step.ts";
+import { type Content, type Message, nameOf, type TimelineEntry, type Write } from "./timeline.ts";
 import { bareKey, type Change, formatPath, formatValue, isTargetOf, namesIn } from "./values.ts";
 
 export function textOf(entry: TimelineEntry): string {
@@ -35,6 +29,8 @@ function contentText(content: Content, entry: TimelineEntry): string {
     }
     case "statement":
       return content.child ? `${content.source} // starts g${content.child}` : content.source;
+    case "code":
+      return `${content.step} at line ${content.line}`;
     case "message":
       return messageText(content);
     case "operation": {

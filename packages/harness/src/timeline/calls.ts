@@ -1,0 +1,171 @@
+// Arranges the steps of a timeline as calls, each with the statements that it ran.
+import type { CodeStep, Operand, SourceFunction } from "./code-step.ts";
+import { placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
+import type { Value } from "./values.ts";
+
+export interface Call {
+  readonly function: SourceFunction;
+  readonly args: readonly Operand[] | undefined;
+  readonly caller: Call | undefined;
+  /** The position of its first entry in the timeline. */
+  readonly start: number;
+  readonly statements: Statement[];
+  results?: readonly Value[];
+  error?: string | undefined;
+  /** The position at which its caller went on. A call that is not awaited may outlast that. */
+  detachedAt: number;
+}
+
+/** One execution of a statement, or of all the statements on a line. */
+export interface Statement {
+  readonly call: Call;
+  readonly line: number;
+  lastLine: number;
+  /** If it begins a round of a loop, the last line of that loop. */
+  loopEnd?: number;
+  readonly start: number;
+  /** The positions of its steps, and of what it wrote, sent and saved. */
+  readonly positions: number[];
+  readonly calls: Call[];
+}
+
+export function stepOf({ content }: TimelineEntry): CodeStep | undefined {
+  return typeof content !== "string" && content.kind === "code" ? content : undefined;
+}
+
+export const isSameActor = (a: TimelineEntry, b: TimelineEntry): boolean =>
+  a.server === b.server && a.group === b.group && a.goroutine === b.goroutine;
+
+/** Returns, by the position of each entry, the statement that it belongs to. */
+export function statementsOf(timeline: Timeline): ReadonlyMap<number, Statement> {
+  if (!known.has(timeline.entries)) known.set(timeline.entries, arrange(timeline));
+  return known.get(timeline.entries)!;
+}
+
+const known = new WeakMap<Timeline["entries"], ReadonlyMap<number, Statement>>();
+
+function arrange(timeline: Timeline): ReadonlyMap<number, Statement> {
+  const owners = new Map<number, Statement>();
+  const calls = new Map<number, Call>();
+  const running = new Map<string, Call | undefined>();
+  const actorOf = ({ group, server, goroutine }: TimelineEntry) =>
+    `${group} ${server} ${goroutine}`;
+  const add = (statement: Statement, position: number) => {
+    statement.positions.push(position);
+    owners.set(position, statement);
+  };
+  for (const [position, entry] of timeline.entries.entries()) {
+    const step = stepOf(entry);
+    if (step === undefined) {
+      const call = calls.size > 0 && callAt(timeline, entry, running.get(actorOf(entry)));
+      if (call)
+        add(statementAt(call, splitPlace(placesOf(timeline, entry)[0]!).line, position), position);
+      continue;
+    }
+    if (step.step === "enter") {
+      const caller = calls.get(step.caller ?? -1);
+      const { function: source, args } = step;
+      const call = { function: source, args, caller, start: position, statements: [] };
+      calls.set(step.call, { ...call, detachedAt: Infinity });
+      if (caller) latestOf(caller, position).calls.push(calls.get(step.call)!);
+    }
+    const call = calls.get(step.call);
+    running.set(actorOf(entry), step.step === "leave" ? call?.caller : call);
+    if (call === undefined || step.step === "enter") continue;
+    for (const inner of call.statements.at(-1)?.calls ?? [])
+      inner.detachedAt = Math.min(inner.detachedAt, position);
+    if (step.step === "leave") [call.results, call.error] = [step.results, step.error];
+    add(statementFor(call, step, position), position);
+  }
+  return owners;
+}
+
+function begin(call: Call, line: number, start: number): Statement {
+  call.statements.push({ call, line, lastLine: line, start, positions: [], calls: [] });
+  return call.statements.at(-1)!;
+}
+
+const latestOf = (call: Call, position: number) =>
+  call.statements.at(-1) ?? begin(call, call.function.line, position);
+
+/** Returns the latest statement of a call if it has a line, and otherwise a new one. */
+function statementAt(call: Call, line: number, position: number): Statement {
+  const last = call.statements.at(-1);
+  return last && last.line <= line && line <= last.lastLine ? last : begin(call, line, position);
+}
+
+function statementFor(call: Call, step: CodeStep, position: number): Statement {
+  if (step.step === "leave") return latestOf(call, position);
+  const last = call.statements.at(-1);
+  const isNextRound = step.step === "round" && last?.loopEnd !== undefined;
+  const statement = (isNextRound ? begin : statementAt)(call, step.line, position);
+  // A loop tests its condition again without a step that begins the statement.
+  const isInTest = (it?: Call) =>
+    it && step.step === "condition" && step.source.includes(`${it.function.name || " "}(`);
+  while (statement !== last && isInTest(last?.calls.at(-1)))
+    statement.calls.unshift(last!.calls.pop()!);
+  if (step.step === "statement") statement.lastLine = Math.max(statement.lastLine, step.lastLine);
+  if (step.step === "round") statement.loopEnd = step.lastLine;
+  return statement;
+}
+
+/** Returns the call that made an entry: the innermost one whose function has the entry's line. */
+function callAt(timeline: Timeline, entry: TimelineEntry, innermost: Call | undefined) {
+  const { content } = entry;
+  // The steps say the same.
+  const isBranch =
+    typeof content !== "string" &&
+    (content.kind === "condition" || (content.kind === "statement" && !content.child));
+  const [place] = placesOf(timeline, entry);
+  if (isBranch || place === undefined) return undefined;
+  const { file, line } = splitPlace(place);
+  for (let call = innermost; call; call = call.caller) {
+    const { function: source } = call;
+    if (source.file === file && source.line <= line && line <= source.lastLine) return call;
+  }
+  return undefined;
+}
+
+/** Returns the outermost call that was waiting for a statement at a position. */
+export function outermost({ call }: Statement, position: number): Call {
+  let outer = call;
+  while (outer.caller && position < outer.detachedAt) outer = outer.caller;
+  return outer;
+}
+
+/** Returns the positions of the entries of statements and of their calls, up to `end`, in order. */
+export function positionsIn(statements: readonly Statement[], end = Infinity): readonly number[] {
+  const collect = (some: readonly Statement[], before: number): readonly number[] =>
+    some.flatMap(({ positions, calls }) => [
+      ...positions.filter((position) => position < before),
+      ...calls.flatMap((call) => collect(call.statements, Math.min(before, call.detachedAt))),
+    ]);
+  return collect(statements, end).toSorted((a, b) => a - b);
+}
+
+/** The rounds of one execution of a loop. Each begins with the loop's own line. */
+export interface Loop {
+  readonly rounds: readonly (readonly Statement[])[];
+}
+
+/** Groups statements by the outermost loops among them. */
+export function withLoops(statements: readonly Statement[]): readonly (Statement | Loop)[] {
+  const parts: (Statement | Loop)[] = [];
+  for (let i = 0; i < statements.length; ) {
+    const { line, loopEnd } = statements[i]!;
+    const rounds: Statement[][] = [];
+    for (let next = statements[i]; next && line <= next.line && next.line <= (loopEnd ?? 0); ) {
+      if (next.line === line && next.loopEnd !== undefined) rounds.push([]);
+      rounds.at(-1)!.push(next);
+      next = statements[++i];
+    }
+    // The recording may have begun in the middle of a round.
+    const isOfLoop = (part?: Statement | Loop) =>
+      part && "line" in part && line < part.line && part.line <= (loopEnd ?? 0);
+    const begun: Statement[] = [];
+    while (isOfLoop(parts.at(-1))) begun.unshift(parts.pop() as Statement);
+    if (begun.length > 0) rounds.unshift(begun);
+    parts.push(rounds.length > 0 ? { rounds } : statements[i++]!);
+  }
+  return parts;
+}

@@ -1,0 +1,234 @@
+// Words what is shown beside the lines of a call, and between them.
+import { type Call, positionsIn, type Statement, stepOf } from "./calls.ts";
+import type { CodeStep, Operand } from "./code-step.ts";
+import { windowAt } from "./scope.ts";
+import { changesValue } from "./state.ts";
+import { placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
+import { type Change, formatPath, formatValue, isUnread, type Path, type Value } from "./values.ts";
+import { shorten, textOf } from "./wording.ts";
+
+/** What happened at a line. The fields beside `text` are part of the JSON of `logs`. */
+export type Note = { readonly line: number; readonly text: string } & (
+  | { readonly kind: "condition"; readonly source: string; isTrue: boolean; operands: Value[] }
+  | { readonly kind: "value"; readonly name: string; readonly value: Value }
+  | { readonly kind: "result" | "call" | "cut" }
+  | { readonly kind: "entry"; readonly topic: string; readonly event: number }
+);
+
+const maxValueLength = 110;
+const valueText = (value: Value) => shorten(formatValue(value), maxValueLength);
+const argumentsText = (args: readonly Operand[] = []) =>
+  args.map(({ source, value }) =>
+    value === undefined ? source : `${source} = ${valueText(value)}`,
+  );
+
+/** Returns a text such as `termAt(index = 3)`. */
+export function callText({ function: { name }, args }: Call): string {
+  return `${name || "function"}(${args ? argumentsText(args).join(", ") : "…"})`;
+}
+
+function stepNotes(step: CodeStep, statement: Statement): readonly Note[] {
+  const { line } = step;
+  if (step.step === "condition") {
+    const { source, isTrue, operator, operands } = step;
+    const sides = operands.map(valueText);
+    const tested =
+      operator && sides[1] ? sides.join(` ${operator} `) : [source, ...sides].join(" is ");
+    const text = `${isTrue ? "yes" : "no"}: ${tested}`;
+    return [{ kind: "condition", line, text, source, isTrue, operands: [...operands] }];
+  }
+  if (step.step === "assign" || step.step === "round")
+    return step.values.flatMap(({ source: name, value }) =>
+      value === undefined || isUnread(value)
+        ? []
+        : { kind: "value", line, text: `${name} = ${valueText(value)}`, name, value },
+    );
+  if (step.step === "leave" && step.error !== undefined)
+    return [
+      {
+        kind: "result",
+        line: statement.line,
+        text: `throws ${shorten(step.error, maxValueLength)}`,
+      },
+    ];
+  if (step.step === "leave" && !step.results.every(isUnread)) {
+    const text = `returns ${step.results.map(valueText).join(", ")}`;
+    return [{ kind: "result", line: statement.line, text }];
+  }
+  return step.step === "cut"
+    ? [{ kind: "cut", line, text: "further rounds are not recorded" }]
+    : [];
+}
+
+function entryNote(entry: TimelineEntry, line: number): Note {
+  const { topic, event, content } = entry;
+  const child = typeof content !== "string" && content.kind === "statement" && content.child;
+  const said = shorten(textOf(entry), maxValueLength);
+  const text = child ? `starts g${child}` : topic === "SETS" ? said : `${topic} ${said}`;
+  return { kind: "entry", line, text, topic, event };
+}
+
+const isPlain = (result: Value | undefined) => typeof result === "boolean" || isUnread(result);
+
+const quietTopics = new Set(["INFO", "WARN", "LOGS"]);
+
+/** Reports whether an entry changes the server's state, or is seen from outside of the server. */
+export function isEffect({ topic, content, changes, detail }: TimelineEntry): boolean {
+  if (typeof content === "string") return detail !== undefined;
+  // A new timer or promise says nothing.
+  if (content.kind === "write") return changes?.some(({ value }) => !isUnread(value)) ?? false;
+  return content.kind !== "code" && !quietTopics.has(topic);
+}
+
+/** A call that is not `open` is folded to its result and its effects. */
+export function notesOf(
+  timeline: Timeline,
+  statement: Statement,
+  open: readonly Call[],
+  end: number,
+): readonly Note[] {
+  const { line } = statement;
+  const own = statement.positions.flatMap((position) => {
+    const entry = timeline.entries[position]!;
+    const step = stepOf(entry);
+    if (position >= end) return [];
+    if (step) return stepNotes(step, statement).map((note) => ({ position, note }));
+    return { position, note: entryNote(entry, splitPlace(placesOf(timeline, entry)[0]!).line) };
+  });
+  const shown = own.map(({ note }) => note.text).join(" ");
+  const ofCalls = statement.calls.flatMap((call): { position: number; note: Note }[] => {
+    const { start: position, results = [], function: source } = call;
+    if (open.includes(call)) {
+      const note = { kind: "call", line, text: callText(call) } as const;
+      return source.name ? [{ position, note }] : [];
+    }
+    const effects = positionsIn(call.statements, Math.min(end, call.detachedAt))
+      .filter((each) => isEffect(timeline.entries[each]!))
+      .map((each) => ({ position: each, note: entryNote(timeline.entries[each]!, line) }))
+      // Go may have deferred the call, so that the line does not name it.
+      .map((it, i) =>
+        i > 0 || !source.name
+          ? it
+          : { ...it, note: { ...it.note, text: `${source.name}: ${it.note.text}` } },
+      );
+    const result = results.map(valueText).join(", ");
+    // The result is usually an operand, or the value of a variable.
+    const isNew = source.name && !isPlain(results[0]) && !shown.includes(result);
+    const note = { kind: "call", line, text: `${source.name}() = ${result}` } as const;
+    return isNew ? [...effects, { position, note }] : effects;
+  });
+  return [...own, ...ofCalls].sort((a, b) => a.position - b.position).map(({ note }) => note);
+}
+
+/** Joins the notes of a line, without what its source already says. */
+export function notesText(notes: readonly Note[], source: string, room = Infinity): string {
+  const isWholeTest = (test: string) =>
+    [`(${test})`, `if ${test} {`, `for ${test} {`].some(
+      (whole) => source.includes(whole) && !source.includes(`!${whole}`),
+    );
+  const textOfNote = (note: Note) => {
+    if (note.kind !== "condition" || note.operands.length > 0) return note.text;
+    // Go records `ok`, where the reader sees `!ok`.
+    const isNegated = source.includes(`!${note.source}`);
+    const [test, isTrue] = isNegated
+      ? [`!${note.source}`, !note.isTrue]
+      : [note.source, note.isTrue];
+    return (isTrue ? "yes" : "no") + (isWholeTest(test) ? "" : `: ${test}`);
+  };
+  const texts = notes
+    .filter(({ text }, i) => !source.includes(text) && text !== notes[i - 1]?.text)
+    .map(textOfNote);
+  if (texts.join("; ").length <= room) return texts.join("; ");
+  // Long values and messages give way to the conditions after them.
+  const each = Math.max(room / texts.length, minNoteLength);
+  const cut = (text: string, length: number) =>
+    text.length <= length ? text : `${text.slice(0, length - 1).replace(/[\w.-]{0,20}$/, "")}…`;
+  return cut(texts.map((text) => cut(text, each)).join("; "), room);
+}
+
+const minNoteLength = 48;
+
+const fieldName = (path: Path) => formatPath(path.slice(1));
+
+/**
+ * Returns, by the position of their last change, the fields that were read at some positions of
+ * one server. The latest come first, and changes at those positions are left out.
+ */
+export function lastChanges({ entries }: Timeline, positions: readonly number[]) {
+  const [own, reader] = [new Set(positions), entries[positions[0] ?? -1]];
+  const writes = [...entries.keys()].filter(
+    (i) => entries[i]!.changes && entries[i]!.server === reader?.server,
+  );
+  const names = new Map<number, string[]>();
+  for (const position of positions)
+    for (const path of stepOf(entries[position]!)?.reads ?? []) {
+      const at = writes.findLast((i) => i < position && changesValue(entries[i]!, reader!, path));
+      if (at === undefined || own.has(at)) continue;
+      const [name, known] = [fieldName(path), names.get(at) ?? []];
+      const isPart = (whole: string) => `${name}.`.replaceAll("[", ".").startsWith(`${whole}.`);
+      if (!known.includes(name) && !known.some(isPart)) names.set(at, [...known, name]);
+    }
+  return new Map([...names].sort(([a], [b]) => b - a));
+}
+
+function placeText(timeline: Timeline, entry: TimelineEntry): string {
+  const [place] = placesOf(timeline, entry);
+  return place === undefined ? "" : ` at ${place.replace(/.*[\\/]/, "")}`;
+}
+
+/** Says where the fields that were read at some positions had been set, the latest first. */
+export function lastSet(timeline: Timeline, positions: readonly number[]): readonly string[] {
+  return [...lastChanges(timeline, positions)].flatMap(([position, fields]) => {
+    const entry = timeline.entries[position]!;
+    const { content, event, topic } = entry;
+    const cause = typeof content !== "string" && content.kind === "change" && content.cause;
+    // A value that the server has had since its start has no line.
+    if (topic === "BOOT" || cause === "start") return [];
+    const when = topic === "SKIP" ? `before #${event}` : `in #${event}`;
+    return `${fields.join(", ")} ${when}${placeText(timeline, entry)}`;
+  });
+}
+
+const maxChanged = 4;
+const minWaitMs = 5;
+
+/**
+ * Says what other code has changed on the server while a call waited between two positions, if
+ * anything happened. The fields that the call uses come first.
+ */
+export function gapText(timeline: Timeline, from: number, to: number, call: Call) {
+  const { entries, scope } = timeline;
+  const [before, after] = [entries[from]!, entries[to]!];
+  if (after.event <= before.event) return undefined;
+  const waitedMs = Math.round(after.atMs - before.atMs);
+  const head = `continues in #${after.event}, ${waitedMs} ms later`;
+  const recorded = { windows: scope?.code ?? [] };
+  if (windowAt(recorded, before.event) !== windowAt(recorded, after.event))
+    return `${head}; what it did in between is not recorded`;
+  const own = positionsIn(call.statements);
+  const changed = new Map<string, { first: Change; last: Change; event: number }>();
+  for (const [i, { server, group, event, changes = [], topic }] of entries
+    .slice(from, to)
+    .entries())
+    if (server === after.server && group === after.group && topic === "SETS")
+      for (const last of own.includes(from + i) ? [] : changes) {
+        const name = fieldName(last.path);
+        if (!last.isAlias)
+          changed.set(name, { first: changed.get(name)?.first ?? last, last, event });
+      }
+  // In Go, a new event need not mean that the goroutine has waited.
+  const hasWaited = after.goroutine === undefined || waitedMs >= minWaitMs;
+  if (changed.size === 0) return hasWaited ? `${head}; no field has changed` : undefined;
+  const used = own.flatMap((each) => stepOf(entries[each]!)?.reads ?? []).map((it) => it[1]);
+  const texts = [...changed]
+    .sort(([, a], [, b]) => +used.includes(b.last.path[1]) - +used.includes(a.last.path[1]))
+    .map(([name, { first, last, event }]) => {
+      const [old, value] = [first.old ?? first.oldLength, last.value ?? last.length];
+      const short = (it: Value) => shorten(formatValue(it), 24);
+      const now = value === undefined ? "deleted" : short(value);
+      const label = last.length === undefined ? name : `${name}.length`;
+      return `${label} ${old === undefined ? "=" : `${short(old)} →`} ${now} (#${event})`;
+    });
+  const more = texts.length > maxChanged ? `, and ${texts.length - maxChanged} more` : "";
+  return `${head}; meanwhile ${texts.slice(0, maxChanged).join(", ")}${more}`;
+}

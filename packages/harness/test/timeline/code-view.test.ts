@@ -1,0 +1,181 @@
+import { describe, expect, it } from "vitest";
+import { codeView, notesText, type TimelineEntry } from "../../src/timeline/index.ts";
+
+/** Writes the entries of a run by hand. All functions are in raft.ts. */
+class Run {
+  readonly entries: TimelineEntry[] = [];
+  readonly stacks: string[][] = [];
+  #origin = { event: 1, atMs: 10, server: 0 };
+
+  at(event: number, server = 0) {
+    this.#origin = { event, atMs: 10 * event, server };
+    return this;
+  }
+
+  step(call: number, line: number, step: string, more = {}) {
+    const content = { kind: "code", call, line, lastLine: line, step, ...more } as never;
+    this.entries.push({ ...this.#origin, topic: "CODE", content });
+    return this;
+  }
+
+  enter(call: number, name: string, line: number, caller?: number) {
+    const source = { name, file: "raft.ts", line, lastLine: line + 9 };
+    return this.step(call, line, "enter", { function: source, caller, args: [] });
+  }
+
+  run(call: number, ...lines: number[]) {
+    for (const line of lines) this.step(call, line, "statement");
+    return this;
+  }
+
+  compare(call: number, line: number, a: number, b: number, reads?: string[][]) {
+    const test = { source: "a < b", operator: "<", operands: [a, b], isTrue: a < b, reads };
+    return this.run(call, line).step(call, line, "condition", test);
+  }
+
+  leave(call: number, ...results: unknown[]) {
+    return this.step(call, 0, "leave", { results });
+  }
+
+  set(line: number, field: string, value: number, old?: number) {
+    const content = { kind: "write", target: `this.${field}`, operation: "set", value } as const;
+    const changes = old === undefined ? undefined : [{ path: ["Raft", field], value, old }];
+    const stack = this.stacks.push([`raft.ts:${line}`]) - 1;
+    this.entries.push({ ...this.#origin, topic: "SETS", content, changes, stack });
+    return this;
+  }
+
+  packet(kind: "request" | "arrival", line?: number) {
+    const detail = { kind, call: 7, peer: 1 - this.#origin.server, method: "Vote", fields: {} };
+    const stack = line && this.stacks.push([`raft.ts:${line}`]) - 1;
+    this.entries.push({ ...this.#origin, topic: "SEND", content: "Vote", detail, stack });
+    return this;
+  }
+
+  view(events: number[], room = 50) {
+    const { entries, stacks } = this;
+    const scope = { windows: [[0, 99]], code: [[0, 99]] } as const;
+    return codeView({ entries, stacks, hasGroups: false, scope }, events, { room });
+  }
+
+  /** Returns the rows of each call as text. */
+  rows(events: number[], room?: number) {
+    return this.view(events, room).calls.map(({ rows }) =>
+      rows.map((row) => {
+        const text = "remark" in row ? row.remark : `${row.line} ${notesText(row.notes, "")}`;
+        return `${">".repeat(row.depth)}${text}`.trim();
+      }),
+    );
+  }
+}
+
+describe("the code as it ran", () => {
+  it("shows a call that waits as one, with what other code changed meanwhile", () => {
+    const run = new Run().enter(1, "send", 10).run(1, 11).set(11, "sent", 1, 0).run(1, 12);
+    run.at(2).enter(2, "campaign", 30).run(2, 31).set(31, "term", 2, 1).leave(2);
+    run.at(3, 1).enter(3, "other", 30).run(3, 31).set(31, "term", 9, 1).leave(3);
+    run.at(4).compare(1, 13, 1, 2).leave(1);
+    expect(run.rows([4])).toEqual([
+      [
+        "11 this.sent = 1 (was 0)",
+        "12",
+        "continues in #4, 30 ms later; meanwhile term 1 → 2 (#2)",
+        "13 yes: 1 < 2",
+      ],
+    ]);
+  });
+
+  it("does not show a call that was not awaited within its caller", () => {
+    const run = new Run().enter(1, "campaign", 10).run(1, 11).enter(2, "ask", 20, 1).run(2, 21);
+    run.run(1, 12).leave(1).at(2).compare(2, 22, 3, 2).leave(2);
+    expect(run.view([2]).calls.map(({ text }) => text)).toEqual(["ask()"]);
+    expect(run.rows([1], Infinity)).toEqual([["11 ask()", ">21", "12"]]);
+  });
+
+  it("names the write that changed a field, and not a later one that repeated it", () => {
+    const run = new Run().set(31, "term", 2, 1).at(2).set(41, "term", 2);
+    run
+      .at(3)
+      .enter(1, "vote", 10)
+      .compare(1, 11, 2, 2, [["Raft", "term"]]);
+    expect(run.view([3]).calls[0]!.lastSet).toEqual(["term in #1 at raft.ts:31"]);
+  });
+
+  it("adds the sender's call, or names its event if there is no room", () => {
+    const run = new Run().enter(1, "ask", 10).run(1, 11, 12).packet("request", 12).leave(1);
+    run.at(2, 1).packet("arrival").enter(2, "vote", 20).run(2, 21, 22).leave(2, true);
+    expect(run.view([2]).calls.map(({ server, origin }) => [server, origin])).toEqual([
+      ["S0", undefined],
+      ["S1", "receives Vote from S0, sent in #1"],
+    ]);
+    expect(run.view([2], 6)).toMatchObject({ calls: [{ server: "S1" }], leftOut: [1] });
+  });
+
+  it("folds a call to its result and its writes, and opens one that decides first", () => {
+    const run = new Run().enter(1, "handle", 10).run(1, 11);
+    run.enter(2, "reset", 20, 1).run(2, 21, 22).set(22, "votes", 0, 2).leave(2, 5).run(1, 12);
+    run.enter(3, "check", 30, 1).compare(3, 31, 1, 2).run(3, 32).set(32, "term", 3, 2).leave(3);
+    expect(run.rows([1], 7)).toEqual([
+      [
+        "11 reset() = 5; reset: this.votes = 0 (was 2)",
+        "12 check()",
+        ">31 yes: 1 < 2",
+        ">32 this.term = 3 (was 2)",
+      ],
+    ]);
+  });
+
+  it("folds a loop to its first round, its last, and one that took another path", () => {
+    const run = new Run().enter(1, "search", 10).run(1, 11);
+    for (let i = 0; i < 6; i++) {
+      run.step(1, 11, "round", { lastLine: 13, values: [{ source: "i", value: i }] });
+      run.compare(1, 12, i === 3 ? 0 : 9, 5);
+    }
+    expect(run.rows([1])[0]!.filter((row) => !row.startsWith("12"))).toEqual([
+      "11 i = 0",
+      "2 rounds left out",
+      "11 i = 3",
+      "1 round left out",
+      "11 i = 5",
+    ]);
+  });
+
+  it("keeps a gap that lies in a round which is left out", () => {
+    const run = new Run().enter(1, "broadcast", 10).run(1, 11, 12);
+    for (let i = 0; i < 4; i++) {
+      if (i === 2) run.at(2).set(31, "term", 2, 1).at(3);
+      run.step(1, 12, "round", { lastLine: 14, values: [] }).run(1, 13);
+    }
+    expect(run.leave(1).rows([3])[0]).toContain(
+      "continues in #3, 20 ms later; meanwhile term 1 → 2 (#2)",
+    );
+  });
+
+  it("opens the calls through which an error is thrown", () => {
+    const run = new Run().enter(1, "send", 10).run(1, 11, 12).enter(2, "termAt", 20, 1).run(2, 21);
+    for (const call of [2, 1]) run.step(call, 0, "leave", { results: [], error: '"no entry"' });
+    expect(run.rows([1])[0]!.at(-1)).toBe('>21 throws "no entry"');
+  });
+
+  it("answers a negated Go condition as it is written", () => {
+    const note = {
+      kind: "condition",
+      line: 1,
+      source: "ok",
+      isTrue: false,
+      operands: [],
+      text: "no: ok",
+    };
+    expect(notesText([note as never], "if !ok {")).toBe("yes");
+    expect(notesText([note as never], "if ok && late {")).toBe("no: ok");
+  });
+
+  it("shows only the event's round of a loop that runs through many events", () => {
+    const run = new Run().enter(1, "ticker", 10).run(1, 11);
+    for (let event = 1; event < 6; event++) {
+      run.at(event).step(1, 11, "round", { lastLine: 13, values: [] });
+      run.run(1, 12).set(12, "ticks", event, event - 1);
+    }
+    expect(run.rows([3])).toEqual([["11", "12 this.ticks = 3 (was 2)"]]);
+  });
+});
