@@ -4,6 +4,7 @@ export type { SourceLine } from "./explain/event-lines.ts";
 export type { Evidence } from "./failure/evidence.ts";
 export type { Explanation, ShownEvent, ShownEvent as Step } from "./failure/explanation.ts";
 export type { Failure } from "./failure/run-failure.ts";
+export type { StepSite } from "./fields/frames.ts";
 export { type RecorderSetup, TimelineRecorder, type WriteSite } from "./fields/recorder.ts";
 export { type ProbeEnd, probe } from "./probe.ts";
 export * from "./results.ts";

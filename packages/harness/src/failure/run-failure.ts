@@ -57,6 +57,10 @@ export interface Observation {
   readonly value?: string | undefined;
   /** Whether nothing made progress. */
   readonly isStall?: boolean | undefined;
+  /** Whether a client got a wrong result. The last events of its explanation only read that. */
+  readonly isWrongResult?: boolean | undefined;
+  /** Whether the steps of the user's code can be recorded. */
+  readonly hasCode?: boolean | undefined;
 }
 
 /** Why a run did not pass, for every kind of test. Plain data, which runs.json stores. */

@@ -54,6 +54,15 @@ export class Mirror {
     return this.#placesOf(source).map((part) => pathOf(part)[0]!);
   }
 
+  /** Returns the path of a number, a string or the like. A list stands for its own length. */
+  leafPathOf(source: unknown, key: unknown): Path | undefined {
+    const [owner] = this.#placesOf(source);
+    if (owner === undefined) return undefined;
+    if (isCollection(source) && (key === "length" || key === "size")) return pathOf(owner);
+    const part = owner.parts!.get(key);
+    return part && Object(part.source) !== part.source ? pathOf(part) : undefined;
+  }
+
   /** Reads a value that need not be a part of the state. */
   peek(source: unknown): Value {
     const leaf = this.#reader.leafOf(source);

@@ -1,6 +1,6 @@
 // Reads one object of a user's Raft without running its code: getters and proxies are left alone.
 import { types } from "node:util";
-import { described, unread, type Value } from "../timeline/values.ts";
+import { described, formatValue, unread, type Value } from "../timeline/values.ts";
 
 /** Functions that read an object's #private fields, or the variables of a closure. */
 export type Accessors = Record<string, (owner: object) => unknown>;
@@ -29,6 +29,8 @@ export const isList = (source: unknown): source is Iterable<unknown> =>
   Array.isArray(source) || types.isSet(source) || types.isTypedArray(source);
 
 export const isCollection = (source: unknown) => isList(source) || types.isMap(source);
+
+const maxSummarised = { elements: 7, keys: 12 };
 
 export class ObjectReader {
   /** By the prototype of each of the user's classes and constructor functions. */
@@ -62,6 +64,23 @@ export class ObjectReader {
     // A literal has the constructor Object, also if its prototype is another literal.
     const name = Object.getPrototypeOf(source)?.constructor?.name ?? "Object";
     return name === "Object" ? undefined : unread(name || "object");
+  }
+
+  /** Reads as much of a value as fits beside a line of source code. */
+  summaryOf(source: unknown, depth = 0): Value {
+    const leaf = this.leafOf(source);
+    if (leaf !== undefined) return leaf;
+    const inner = (it: unknown) => this.summaryOf(it, depth + 1);
+    if (isCollection(source)) {
+      const { size, length = size } = source as { size?: number; length?: number };
+      const isShort = length === 0 || (depth < 2 && length! <= maxSummarised.elements);
+      if (!isShort) return described(`<length ${length}>`);
+      if (isList(source)) return Array.from(source, inner);
+    }
+    const keys = this.keysOf(source as object);
+    if (keys.length > (depth > 2 ? 0 : maxSummarised.keys)) return described("{…}");
+    const nameOf = (key: unknown) => (types.isMap(source) ? `[${formatValue(inner(key))}]` : key);
+    return Object.fromEntries(keys.map((it) => [nameOf(it), inner(this.read(source!, it))]));
   }
 
   /** Some keys may turn out to be `absent`. */

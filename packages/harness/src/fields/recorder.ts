@@ -7,16 +7,26 @@ import type { Host } from "../sim/sandbox.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import { entryAt, TimelineBuilder } from "../timeline/builder.ts";
+import type { CodeStep } from "../timeline/code-step.ts";
 import { matcher } from "../timeline/queries.ts";
 import { reportedName, withReportedState } from "../timeline/reported-state.ts";
 import { type EventWindow, needsTopic, type Scope, windowAt } from "../timeline/scope.ts";
 import {
+  type Content,
   entryOfLine,
   type Origin,
   type Timeline,
   type TimelineEntry,
 } from "../timeline/timeline.ts";
-import { bareKey, type Change, formatValue, hasParts, type Value } from "../timeline/values.ts";
+import {
+  bareKey,
+  type Change,
+  formatValue,
+  hasParts,
+  type Path,
+  type Value,
+} from "../timeline/values.ts";
+import { CallStack, type StepSink, type StepSite } from "./frames.ts";
 import { Mirror } from "./mirror.ts";
 import { type Accessors, absent, Closure, isCollection, ObjectReader } from "./object-reader.ts";
 
@@ -35,6 +45,9 @@ export interface WriteSite {
 export interface RecorderSetup {
   readonly scope: Scope;
   readonly sites: readonly WriteSite[];
+  readonly stepSites: readonly StepSite[];
+  /** Whether `placeOf` must see the stacks of conditions and returns too, which is slow. */
+  readonly isForExplanation?: boolean;
   /** The names in the source of the classes and functions that the bundler has renamed. */
   readonly originalNames?: ReadonlyMap<string, string>;
   /** Returns the line in the user's sources, if a frame has one. */
@@ -63,10 +76,10 @@ interface Incarnation {
 
 /** A server may have an object of a class for each peer. More are its data, not its parts. */
 const maxTwins = 9;
-/** In one event. Most have a few dozen, but a loop over the log may have any number. */
-const maxBranches = 2000;
 
-export class TimelineRecorder {
+export class TimelineRecorder implements StepSink {
+  readonly calls: CallStack;
+  hasSteps = false;
   readonly #setup: RecorderSetup;
   readonly #reader = new ObjectReader();
   readonly #incarnations = new WeakMap<Host, Incarnation>();
@@ -86,10 +99,11 @@ export class TimelineRecorder {
   #now = { event: 0, atMs: 0 };
   #window: EventWindow | undefined;
   #needsWrites = false;
-  #branchesLeft = 0;
+  #needsBranches = false;
 
   constructor(setup: RecorderSetup) {
     this.#setup = setup;
+    this.calls = new CallStack(this, setup.stepSites);
     this.#builder = new TimelineBuilder(setup.scope);
   }
 
@@ -112,9 +126,13 @@ export class TimelineRecorder {
   #moveTo(event: number, atMs: number): void {
     const [{ scope }, previous] = [this.#setup, this.#window];
     this.#now = { event, atMs };
-    this.#branchesLeft = maxBranches;
+    this.calls.beginEvent();
     this.#window = windowAt(scope, event);
     this.#needsWrites = this.#window !== undefined || needsTopic(scope, "SETS");
+    this.hasSteps = windowAt({ windows: scope.code ?? [] }, event) !== undefined;
+    const isAsked = this.#window || needsTopic(scope, "COND") || needsTopic(scope, "LINE");
+    // With steps, conditions get no entries of their own.
+    this.#needsBranches = scope.code ? this.hasSteps : Boolean(isAsked);
     if (this.#window === undefined || this.#window === previous) return;
     for (const host of this.#simulation!.hosts) {
       const mirror = host?.incarnation.alive ? this.#incarnations.get(host)?.mirror : undefined;
@@ -134,9 +152,9 @@ export class TimelineRecorder {
   }
 
   /** A stack costs more than all the rest of an entry, so it is captured last. */
-  #add(entry: TimelineEntry, isKept = false): void {
+  #add(entry: TimelineEntry, isKept = false, places = () => this.#places()): void {
     if (!isKept && !this.#builder.mayWant(entry)) return;
-    Object.assign(entry, { stack: this.#builder.stackOf(this.#places()) });
+    Object.assign(entry, { stack: this.#builder.stackOf(places()) });
     if (isKept) this.#builder.addIncomplete(entry);
     else this.#builder.add(entry);
   }
@@ -197,7 +215,7 @@ export class TimelineRecorder {
   }
 
   wrote<T>(writes: readonly PendingWrite[], result: T): T {
-    const incarnation = this.#current();
+    const [incarnation, known] = [this.#current(), this.#builder.entries.length];
     if (incarnation === undefined) return result;
     for (const write of writes) {
       if (!write.happens) continue;
@@ -205,16 +223,29 @@ export class TimelineRecorder {
       for (const root of roots) this.#shown.add(root);
       if (this.#needsWrites) this.#addWrite(incarnation, write, roots.length > 0);
     }
+    this.calls.isWriteRecorded = this.#builder.entries.length > known;
     return result;
   }
 
-  /** Records the outcome of an `if`, or a `return`. */
-  branch<T>(kind: "condition" | "statement", source: string, result: T): T {
-    const host = this.#window && this.#branchesLeft-- > 0 ? this.#current()?.host : undefined;
-    if (host === undefined) return result;
-    const content = { kind, source, isTrue: Boolean(result), operands: [], isResult: false };
-    this.#add(entryAt(this.#originOf(host), kind === "condition" ? "COND" : "LINE", content));
-    return result;
+  get isOn(): boolean {
+    return this.#needsBranches && !this.#simulation!.isInspecting && this.#current() !== undefined;
+  }
+
+  addStep(step: CodeStep): void {
+    this.#builder.add(entryAt(this.#originOf(this.#current()!.host), "CODE", step));
+  }
+
+  addBranch(topic: string, content: Content, places: () => readonly string[]): void {
+    const entry = entryAt(this.#originOf(this.#current()!.host), topic, content);
+    this.#add(entry, false, this.#setup.isForExplanation ? undefined : places);
+  }
+
+  pathOf(owner: unknown, key: unknown): Path | undefined {
+    return this.#current()!.mirror?.leafPathOf(owner, key);
+  }
+
+  read(source: unknown): Value {
+    return this.#reader.summaryOf(source);
   }
 
   #addWrite({ host, mirror }: Incarnation, write: PendingWrite, isState: boolean): void {

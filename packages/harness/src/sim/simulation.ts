@@ -106,6 +106,8 @@ export class Simulation {
    * errors and its output are ignored.
    */
   isReadingDisk = false;
+  /** Whether the invariants are calling the server's code, after its event. */
+  isInspecting = false;
 
   readonly queue: PendingEvents;
   private readonly options: SimulationOptions;
@@ -373,11 +375,13 @@ export class Simulation {
   finishEvent(): void {
     const { eventEndObserver, currentServer } = this;
     if (eventEndObserver !== undefined && currentServer !== TESTER) {
+      this.isInspecting = true;
       try {
         eventEndObserver.eventEnded(currentServer);
       } catch (thrown) {
         this.fail(thrown);
       }
+      this.isInspecting = false;
       // The observer calls inspect(), which may also use promises.
       if (!this.synchronousRaft) drain();
     }

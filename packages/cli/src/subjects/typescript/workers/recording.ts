@@ -6,12 +6,15 @@ import {
   type Job,
   type RunSettings,
   type SourceLine,
+  type StepSite,
   TimelineRecorder,
   type TraceLevel,
   type WriteSite,
 } from "@raft-stress/harness";
 import { type Scope, windowAt } from "@raft-stress/harness/timeline";
-import { Instrumenter, recorderName } from "../loading/instrument.ts";
+import { Instrumenter } from "../loading/instrument.ts";
+import { SourceEdits } from "../loading/source-edits.ts";
+import { recorderName } from "../loading/step-hooks.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
 interface Subject {
@@ -25,31 +28,33 @@ const setRecorder = runInThisContext(`let ${recorderName}; (it) => { ${recorderN
  * Returns the instrumented code, and the recorder that it calls. `lines` grows with the recording.
  * Throws SyntaxError for what only V8 can parse.
  */
-export function prepareRecording(setup: WorkerSetup, scope: Scope, hooksBranches = false) {
+export function prepareRecording(setup: WorkerSetup, scope: Scope, isForExplanation = false) {
   const sites: WriteSite[] = [];
-  const scripts = new Map(
-    bundlesOf(setup).map((it) => [
-      it.scriptName,
-      { instrumenter: new Instrumenter(it, sites, hooksBranches), code: it.code.split("\n") },
-    ]),
-  );
-  const [raft, kv] = [setup.raft, setup.kv].map(
-    (it) => it && scripts.get(it.scriptName)!.instrumenter.instrument(),
-  );
+  const stepSites: StepSite[] = [];
+  const scripts = new Map(bundlesOf(setup).map((it) => [it.scriptName, new SourceEdits(it)]));
+  const [raft, kv] = [setup.raft, setup.kv].map((it) => {
+    const edits = it && scripts.get(it.scriptName)!;
+    return edits && { ...it, code: new Instrumenter(edits, sites, stepSites).instrument() };
+  });
   const lines = new Map<string, SourceLine>();
   const placeOf = (frame: NodeJS.CallSite) => {
     const script = scripts.get(frame.getFileName()!);
-    const place = script?.instrumenter.placeOf(frame);
+    const place = script?.placeOf(frame);
     if (place === undefined || lines.has(place)) return place;
     const start = `${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`;
-    const code = script!.code[frame.getLineNumber()! - 1]!;
+    const code = script!.code.split("\n")[frame.getLineNumber()! - 1]!;
     lines.set(place, { place, code, functionId: `${frame.getFunctionName()} ${start}` });
     return place;
   };
-  const originalNames = new Map(
-    [...scripts.values()].flatMap((it) => [...it.instrumenter.originalNames]),
-  );
-  const recorder = new TimelineRecorder({ scope, sites, placeOf, originalNames });
+  const originalNames = new Map([...scripts.values()].flatMap((it) => [...it.originalNames]));
+  const recorder = new TimelineRecorder({
+    scope,
+    sites,
+    stepSites,
+    placeOf,
+    originalNames,
+    isForExplanation,
+  });
   setRecorder(recorder);
   return { instrumented: { ...setup, raft, kv }, recorder, lines };
 }

@@ -56,9 +56,11 @@ export async function loadSubject(
         loadRecording().recordWindows({ ...setup, settings: plain }, job, scope, load);
       const given = isUsers && plain.record ? { ...plain, recordTimeline } : plain;
       const userTest = userTests.find(({ name }) => name === job.test);
-      return userTest === undefined
-        ? runIteration(job, implementation.makeRaft, given, services)
-        : runTest(userTest, job, implementation.makeRaft, { ...given, synchronous: false });
+      const result =
+        userTest === undefined
+          ? runIteration(job, implementation.makeRaft, given, services)
+          : runTest(userTest, job, implementation.makeRaft, { ...given, synchronous: false });
+      return isUsers ? result.then(withCode) : result;
     },
     raft: implementation,
     userTests: userTests.map(describeUserTest),
@@ -67,6 +69,13 @@ export async function loadSubject(
         .find((test) => test.name === name)
         ?.service?.needs.find((part) => !(part in service)),
   };
+}
+
+/** Lets a report suggest `logs --code`, which cannot show the built-in Raft. */
+function withCode(result: IterationResult): IterationResult {
+  const { failure } = result;
+  if (failure === undefined) return result;
+  return { ...result, failure: { ...failure, observed: { ...failure.observed, hasCode: true } } };
 }
 
 /** Loads the bundle that records timelines. */

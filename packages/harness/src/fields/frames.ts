@@ -1,0 +1,272 @@
+// Records the steps of the user's TypeScript. Each of their functions creates a `Frame` and reports
+// to it; cli/src/subjects/typescript/loading/step-hooks.ts has inserted those calls.
+import { types } from "node:util";
+import type { CodeStep, Operand, SourceFunction } from "../timeline/code-step.ts";
+import type { Content } from "../timeline/timeline.ts";
+import { formatValue, type Path, type Value } from "../timeline/values.ts";
+
+/** What is known about a hook without running it. */
+export interface StepSite {
+  readonly line: number;
+  readonly lastLine?: number;
+  readonly source?: string;
+  readonly operator?: string;
+  /** The names of the values that the hook gets. */
+  readonly names?: readonly string[];
+  readonly function?: SourceFunction;
+  /** Whether the assignment has the hooks of a write too. */
+  readonly isWrite?: boolean;
+}
+
+/** Where the frames of a run record their steps. */
+export interface StepSink {
+  /** `isOn` is false while nothing is to be recorded, and `hasSteps` while only conditions are. */
+  readonly isOn: boolean;
+  readonly hasSteps: boolean;
+  addStep(step: CodeStep): void;
+  addBranch(topic: "COND" | "LINE", content: Content, places: () => readonly string[]): void;
+  /** Returns the path of a field, if it belongs to the running server. */
+  pathOf(owner: unknown, key: unknown): Path | undefined;
+  read(source: unknown): Value;
+}
+
+/** In one event, a loop or a callback may run once for each entry of a long log. */
+export const maxRepeats = 200;
+
+/** The harness calls these to observe a server. */
+const observers = new Set(["inspect", "state", "toRaftMessage"]);
+
+export class CallStack {
+  readonly sink: StepSink;
+  readonly sites: readonly StepSite[];
+  current: Frame | undefined;
+  calls = 0;
+  /** Whether the latest write has got an entry of its own. */
+  isWriteRecorded = false;
+  /** By site, how often it has run in this event. */
+  readonly #repeats = new Map<number, number>();
+
+  constructor(sink: StepSink, sites: readonly StepSite[]) {
+    this.sink = sink;
+    this.sites = sites;
+  }
+
+  beginEvent(): void {
+    this.current = undefined;
+    if (this.#repeats.size > 0) this.#repeats.clear();
+  }
+
+  enter(site: number, args: readonly unknown[]): Frame {
+    return new Frame(this, site, args);
+  }
+
+  /** Counts an execution of a site, and reports whether it is one too many to record. */
+  isExcess(site: number): boolean {
+    const count = (this.#repeats.get(site) ?? 0) + 1;
+    this.#repeats.set(site, count);
+    return count > maxRepeats;
+  }
+}
+
+type Fields<Step> = Step extends CodeStep ? Omit<Step, "kind" | "call"> : never;
+
+/** One call of one of the user's functions. */
+class Frame {
+  readonly #stack: CallStack;
+  readonly #function: SourceFunction;
+  /** The frame that runs when this one returns or awaits. */
+  #below: Frame | undefined;
+  #isSuspended = false;
+  /** While the current line is in this range, nothing is recorded. */
+  #muted: { readonly line: number; readonly lastLine?: number } | undefined;
+  #line: number;
+  /** Zero until the call has a step. */
+  #number = 0;
+  /** It gets the fields that are read until the next step. */
+  #latest: { reads?: readonly Path[] | undefined } = {};
+  readonly #operands: unknown[] = [];
+  #results: readonly Value[] = [];
+  #error: string | undefined;
+
+  constructor(stack: CallStack, site: number, args: readonly unknown[]) {
+    const [source, caller] = [stack.sites[site]!, stack.current];
+    this.#stack = stack;
+    this.#function = source.function!;
+    this.#line = source.line;
+    this.#below = caller;
+    stack.current = this;
+    if (!stack.sink.isOn) return;
+    const isCallerMuted = caller !== undefined && caller.#muted !== undefined;
+    if (isCallerMuted || observers.has(this.#function.name)) this.#muted = { line: 0 };
+    else if (stack.isExcess(site)) {
+      this.#muted = { line: 0 };
+      if (caller) caller.#cut();
+    } else if (this.#hasSteps) this.#enter(this.#named(source, args));
+  }
+
+  get #isOn(): boolean {
+    return this.#stack.sink.isOn && this.#muted === undefined;
+  }
+
+  get #hasSteps(): boolean {
+    return this.#stack.sink.hasSteps && this.#isOn;
+  }
+
+  /** `closures` hold the variables that the statement names. */
+  statement(site: number, closures?: readonly unknown[]): void {
+    const { line, lastLine = line, names } = this.#at(site);
+    if (!this.#hasSteps) return;
+    this.#add({ step: "statement", line, lastLine });
+    for (const [i, closure] of closures?.entries() ?? []) this.#read(closure, names![i]);
+  }
+
+  round(site: number, variables: readonly unknown[]): void {
+    const source = this.#at(site);
+    if (!this.#isOn) return;
+    const { line, lastLine = line } = source;
+    if (this.#stack.isExcess(site)) {
+      this.#cut();
+      this.#muted = source;
+    } else if (this.#hasSteps)
+      this.#add({ step: "round", line, lastLine, values: this.#named(source, variables) });
+  }
+
+  operand<T>(value: T): T {
+    this.#operands.push(value);
+    return value;
+  }
+
+  /** A comparison has passed both of its sides to `operand`. */
+  condition<T>(site: number, result: T): T {
+    const { line, source = "", operator } = this.#stack.sites[site]!;
+    const right = operator ? this.#operands.pop() : result;
+    const left = operator && this.#operands.pop();
+    if (!this.#isOn) return result;
+    const { sink } = this.#stack;
+    const sides = operator ? [left, right] : typeof result === "boolean" ? [] : [result];
+    const test = { source, isTrue: Boolean(result), operands: sides.map((it) => sink.read(it)) };
+    if (sink.hasSteps) this.#add({ step: "condition", line, operator, ...test });
+    else
+      sink.addBranch("COND", { kind: "condition", ...test, isResult: false }, () =>
+        this.#places(line),
+      );
+    return result;
+  }
+
+  /** Without `values`, the result is the new value of the only target. */
+  assigned<T>(site: number, result: T, values?: readonly unknown[]): T {
+    if (!this.#hasSteps) return result;
+    const source = this.#stack.sites[site]!;
+    if (source.isWrite && this.#stack.isWriteRecorded) return result;
+    // The result of `a.b++` is the old value.
+    const step = { "++": 1, "--": -1 }[source.operator ?? ""];
+    const value = step && typeof result === "number" ? result + step : result;
+    this.#add({
+      step: "assign",
+      line: source.line,
+      values: this.#named(source, values ?? [value]),
+    });
+    return result;
+  }
+
+  field<T>(owner: T, name: string): T {
+    if (this.#hasSteps) this.#read(owner, name);
+    return owner;
+  }
+
+  /** The owner of the element has been passed to `operand`. */
+  element<T>(key: T): T {
+    const owner = this.#operands.pop();
+    if (this.#hasSteps) this.#read(owner, key);
+    return key;
+  }
+
+  returns<T>(site: number, ...result: T[]): T | undefined {
+    if (this.#isOn) {
+      const { line, source } = this.#stack.sites[site]!;
+      const { sink } = this.#stack;
+      if (sink.hasSteps) this.#results = result.map((it) => sink.read(it));
+      else if (source)
+        sink.addBranch("LINE", { kind: "statement", source }, () => this.#places(line));
+    }
+    return result[0];
+  }
+
+  suspends<T>(awaited?: T): T | undefined {
+    if (this.#stack.current === this) this.#stack.current = this.#below;
+    this.#isSuspended = true;
+    // A limit on repeats holds for one event.
+    this.#muted = undefined;
+    return awaited;
+  }
+
+  resumes<T>(result: T): T {
+    this.#run();
+    if (this.#hasSteps) this.#add({ step: "assign", line: this.#line, values: [] });
+    return result;
+  }
+
+  throws<T>(thrown: T): T {
+    if (!this.#hasSteps) return thrown;
+    const own = types.isNativeError(thrown) && Object.getOwnPropertyDescriptor(thrown, "message");
+    this.#error = formatValue(this.#stack.sink.read(own ? own.value : thrown));
+    return thrown;
+  }
+
+  leave(): void {
+    this.#run();
+    if (this.#muted?.lastLine !== undefined) this.#muted = undefined;
+    if (this.#hasSteps)
+      this.#add({ step: "leave", line: this.#line, results: this.#results, error: this.#error });
+    this.#stack.current = this.#below;
+  }
+
+  #run(): void {
+    if (this.#isSuspended) this.#below = this.#stack.current;
+    this.#isSuspended = false;
+    this.#stack.current = this;
+  }
+
+  #at(site: number): StepSite {
+    const source = this.#stack.sites[site]!;
+    this.#run();
+    this.#line = source.line;
+    const { line = 0, lastLine = Infinity } = this.#muted ?? {};
+    if (source.line < line || source.line > lastLine) this.#muted = undefined;
+    return source;
+  }
+
+  #enter(args: readonly Operand[] | undefined): void {
+    const below = this.#below;
+    if (below && below.#number === 0) below.#enter(undefined);
+    this.#number = ++this.#stack.calls;
+    const [{ line }, caller] = [this.#function, below ? below.#number : undefined];
+    this.#add({ step: "enter", line, function: this.#function, caller, args });
+  }
+
+  #cut(): void {
+    if (this.#hasSteps) this.#add({ step: "cut", line: this.#line });
+  }
+
+  #add(step: Fields<CodeStep>): void {
+    if (this.#number === 0) this.#enter(undefined);
+    this.#latest = Object.assign(step, { kind: "code", call: this.#number } as const);
+    this.#stack.sink.addStep(this.#latest as CodeStep);
+  }
+
+  #read(owner: unknown, key: unknown): void {
+    const path = this.#stack.sink.pathOf(owner, key);
+    if (path !== undefined) this.#latest.reads = [...(this.#latest.reads ?? []), path];
+  }
+
+  #named({ names = [] }: StepSite, values: readonly unknown[]): readonly Operand[] {
+    return names.map((source, i) => ({ source, value: this.#stack.sink.read(values[i]) }));
+  }
+
+  #places(line: number): readonly string[] {
+    const places = [`${this.#function.file}:${line}`];
+    for (let it = this.#below; it && places.length < 8; it = it.#below)
+      places.push(`${it.#function.file}:${it.#line}`);
+    return places;
+  }
+}
