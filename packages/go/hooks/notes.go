@@ -23,6 +23,12 @@ func placeNotes(p *Package) {
 		return
 	}
 	raft, tables := raftTypes(p), tablesIn(p)
+	p.functions(func(f *File, function *ast.FuncDecl) {
+		if signature := p.signatureOf(function); signature != nil {
+			labelConstructor(f, function, signature)
+		}
+	})
+	known := newVariables(p, raft)
 	noteDeclaration := func(f *File, declaration ast.Decl, isTrifle bool) {
 		ast.Inspect(declaration, func(node ast.Node) bool {
 			notePath(f, node)
@@ -33,12 +39,8 @@ func placeNotes(p *Package) {
 			return !isTrifle
 		})
 		noteWrites(f, declaration, raft, isTrifle)
+		noteSteps(f, declaration, known, isTrifle)
 	}
-	p.functions(func(f *File, function *ast.FuncDecl) {
-		if signature := p.signatureOf(function); signature != nil {
-			labelConstructor(f, function, signature)
-		}
-	})
 	p.functions(func(f *File, function *ast.FuncDecl) {
 		if signature := p.signatureOf(function); signature != nil {
 			noteMethod(f, function, signature, raft)

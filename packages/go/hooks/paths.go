@@ -3,48 +3,67 @@
 package main
 
 import (
+	"fmt"
 	"go/ast"
-	"go/constant"
 	"go/token"
 	"go/types"
 	"regexp"
 	"strings"
 )
 
-// notePath notes the results of a node's conditions, and the statements in it that leave early.
+// notePath notes the cases of a switch with a tag, and the statements in a node that leave early.
 func notePath(f *File, node ast.Node) {
 	switch n := node.(type) {
 	case *ast.IfStmt:
-		noteCondition(f, n.Cond, n)
 		noteExit(f, n.Body.List)
 		if block, ok := n.Else.(*ast.BlockStmt); ok {
 			noteExit(f, block.List)
 		}
-	case *ast.ForStmt:
-		// Loops that count decide nothing.
-		if n.Cond != nil && n.Post == nil {
-			noteCondition(f, n.Cond, n)
-		}
 	case *ast.SwitchStmt:
-		for _, statement := range n.Body.List {
-			clause := statement.(*ast.CaseClause)
-			if n.Tag != nil {
-				f.begin("noteCase", &ast.BlockStmt{Lbrace: clause.Colon}, "raftStressTest(%q, %d, true)",
-					caseText(n, clause), f.pkg.positions.Position(clause.End()).Line)
-				continue
-			}
-			for _, condition := range clause.List {
-				noteCondition(f, condition, clause)
-			}
-		}
-	case *ast.ReturnStmt:
-		// Such a function stands for a condition of its caller.
-		if len(n.Results) == 1 && is[*ast.BinaryExpr](n.Results[0]) &&
-			f.pkg.info.TypeOf(n.Results[0]) == types.Typ[types.Bool] {
-			noteCondition(f, n.Results[0], nil)
+		for i := 0; n.Tag != nil && i < len(n.Body.List); i++ {
+			clause := n.Body.List[i].(*ast.CaseClause)
+			f.begin("noteCase", &ast.BlockStmt{Lbrace: clause.Colon}, `raftStressTest("", %q, %d, true)`,
+				caseText(n, clause), f.lineOf(clause.End()))
 		}
 	case *ast.CaseClause, *ast.CommClause:
 		noteExit(f, statementsIn(node))
+	}
+}
+
+// noteConditions notes the results of a node's conditions. Some are only steps, and do not explain
+// a failure.
+func (s stepper) noteConditions(node ast.Node) {
+	// Whether a comparison of unknown types is a bool, and not of another boolean type.
+	values, isBool := []ast.Expr(nil), false
+	switch n := node.(type) {
+	case *ast.IfStmt:
+		s.noteCondition(n.Cond, s.lineOf(n.End()), true)
+	case *ast.ForStmt:
+		// Loops that count decide nothing.
+		if n.Cond != nil {
+			s.noteCondition(n.Cond, s.lineOf(n.End()), n.Post == nil)
+		}
+	case *ast.SwitchStmt:
+		for i := 0; n.Tag == nil && i < len(n.Body.List); i++ {
+			for _, condition := range n.Body.List[i].(*ast.CaseClause).List {
+				s.noteCondition(condition, s.lineOf(n.Body.List[i].End()), true)
+			}
+		}
+	case *ast.ReturnStmt:
+		values, isBool = n.Results, s.returnsBool
+	case *ast.AssignStmt:
+		values, isBool = n.Rhs, n.Tok == token.DEFINE && len(n.Lhs) == 1
+	case *ast.ValueSpec:
+		values = n.Values
+	}
+	for _, value := range values {
+		c, ok := value.(*ast.BinaryExpr)
+		if ok && s.info.TypeOf(c) == types.Typ[types.Bool] {
+			// A function that returns only this stands for a condition of its caller.
+			s.noteCondition(c, 0, is[*ast.ReturnStmt](node) && len(values) == 1)
+		} else if ok && isBool && (accepted[c.Op] != 0 || c.Op == token.LAND || c.Op == token.LOR) {
+			s.noteCondition(c, 0, false)
+		}
 	}
 }
 
@@ -76,45 +95,82 @@ func noteExit(f *File, block []ast.Stmt) {
 var routine = regexp.MustCompile(`(?i)^[\w.]*(killed\(\)|debug\w*)( [=!>]=? \w+)?$`)
 
 // noteCondition notes each part of a condition, so that the last note shows which one decided.
-func noteCondition(f *File, condition ast.Expr, governed ast.Node) {
-	parts, lastLine := partsOf(condition), 0
-	if governed != nil {
-		lastLine = f.pkg.positions.Position(governed.End()).Line
-	}
-	if len(parts) == 1 && routine.MatchString(types.ExprString(parts[0])) {
-		return
+func (s stepper) noteCondition(condition ast.Expr, lastLine int, explains bool) {
+	parts := partsOf(condition)
+	explains = explains && !s.isQuiet &&
+		(len(parts) > 1 || !routine.MatchString(types.ExprString(parts[0])))
+	for _, part := range parts {
+		if known := s.info.Types[part]; known.Value != nil && !is[*types.Basic](known.Type) {
+			return
+		} else if known.Value != nil {
+			explains = false
+		}
 	}
 	for _, part := range parts {
 		// The compiler must still be able to drop the code behind a constant, such as Debug.
-		if f.pkg.info.Types[part].Value != nil {
-			return
+		if s.info.Types[part].Value != nil {
+			continue
 		}
-	}
-	for _, part := range parts {
-		f.placed("noteCondition", part)
 		text := types.ExprString(part)
-		if c, ok := part.(*ast.BinaryExpr); ok && fits(f, c.X, c.Op) && fits(f, c.Y, c.Op) {
-			bits := accepted[c.Op]
-			if f.pkg.info.TypeOf(c.X).Underlying().(*types.Basic).Info()&types.IsUnsigned != 0 {
-				bits |= unsigned
-			}
-			f.insert(c.Pos(), " raftStressCompare(%q, %d, %d, int64(", text, lastLine, bits)
-			f.insert(c.X.End(), ")")
-			f.replace(c.OpPos, len(c.Op.String()), ", int64(")
-			f.insert(c.End(), "))")
-		} else {
-			f.insert(part.Pos(), " raftStressTest(%q, %d, bool(", text, lastLine)
-			f.insert(part.End(), "))")
+		described := step{Step: "condition", Sources: []string{text}, Reads: s.readsOf(part)}
+		if !explains {
+			text = ""
 		}
+		hook, convert := s.comparison(part)
+		if c, _ := part.(*ast.BinaryExpr); hook != "" {
+			described.Operator = c.Op.String()
+			s.insert(c.X.End(), ")")
+			s.replace(c.OpPos, len(c.Op.String()), ", "+convert+"(")
+		} else {
+			hook, convert = "raftStressTest(", "bool"
+		}
+		s.insert(part.Pos(), " %s%s, %q, %d, %s(", hook, s.site(part.Pos(), described), text, lastLine,
+			convert)
+		s.insert(part.End(), "))")
 	}
 }
 
-// The bit in the argument of raftStressCompare for unsigned operands.
-const unsigned = 8
+// comparison returns the beginning of the hook that gets both sides of a condition, and the
+// conversion that they need. It returns "" if there is none.
+func (s stepper) comparison(condition ast.Expr) (hook, convert string) {
+	c, ok := condition.(*ast.BinaryExpr)
+	if !ok || accepted[c.Op] == 0 {
+		return "", ""
+	}
+	x, y := s.info.TypeOf(c.X), s.info.TypeOf(c.Y)
+	both := func(info types.BasicInfo) bool { return basicInfo(x)&basicInfo(y)&info != 0 }
+	isOrder, bits := c.Op != token.EQL && c.Op != token.NEQ, accepted[c.Op]
+	// Both sides of < have one type, so it is enough to know one of them.
+	switch isInteger := s.fits(c.X) && s.fits(c.Y) ||
+		isOrder && (s.fits(c.X) && !isKnown(y) || s.fits(c.Y) && !isKnown(x)); {
+	case isInteger && (basicInfo(x)|basicInfo(y))&types.IsUnsigned != 0:
+		return fmt.Sprintf("raftStressCompareUnsigned(%d, ", bits), "uint64"
+	case isInteger:
+		return fmt.Sprintf("%s(%d, ", integerHooks[bits], bits), "int64"
+	case isOrder:
+		return "", ""
+	case both(types.IsString):
+		convert = "raftStressString"
+	case both(types.IsBoolean):
+		convert = "bool"
+	case !isKnown(x) || !isKnown(y) || !types.Identical(x, y) || !isSmall(x) || basicInfo(x) != 0 ||
+		// Pointers and channels are compared by their addresses, which a note does not show.
+		s.info.Types[c.X].IsNil() || s.info.Types[c.Y].IsNil() ||
+		is[*types.Pointer](x.Underlying()) || is[*types.Chan](x.Underlying()):
+		return "", ""
+	}
+	return fmt.Sprintf("raftStressEqual(%t, ", c.Op == token.EQL), convert
+}
 
-// The argument of raftStressCompare for each operator.
+// For each operator, the bits 1, 2 and 4 say whether it accepts a left side that is less than,
+// equal to and greater than the right one.
 var accepted = map[token.Token]int{
 	token.LSS: 1, token.EQL: 2, token.LEQ: 3, token.GTR: 4, token.NEQ: 5, token.GEQ: 6,
+}
+
+var integerHooks = [...]string{
+	1: "raftStressLess", 2: "raftStressSame", 4: "raftStressGreater",
+	6: "!raftStressLess", 5: "!raftStressSame", 3: "!raftStressGreater",
 }
 
 // partsOf returns the operands of !, && and || in a condition.
@@ -134,21 +190,21 @@ func partsOf(condition ast.Expr) []ast.Expr {
 	return []ast.Expr{condition}
 }
 
-// fits reports whether an operand is an integer that compares in the same way as an int64.
-func fits(f *File, operand ast.Expr, operator token.Token) bool {
-	t := f.pkg.info.TypeOf(operand)
-	if t == nil {
-		return false
+// fits reports whether an operand is an integer of a known type, or the result of time.Since.
+func (s stepper) fits(operand ast.Expr) bool {
+	call, isCall := operand.(*ast.CallExpr)
+	return basicInfo(s.info.TypeOf(operand))&(types.IsInteger|types.IsUntyped) == types.IsInteger ||
+		isCall && types.ExprString(call.Fun) == "time.Since"
+}
+
+// isKnown reports false for what depends on the standard library, and for an untyped constant.
+func isKnown(t types.Type) bool {
+	return t != nil && t.Underlying() != types.Typ[types.Invalid] && basicInfo(t)&types.IsUntyped == 0
+}
+
+func basicInfo(t types.Type) types.BasicInfo {
+	if t != nil && is[*types.Basic](t.Underlying()) {
+		return t.Underlying().(*types.Basic).Info()
 	}
-	basic, ok := t.Underlying().(*types.Basic)
-	if !ok || basic.Info()&(types.IsInteger|types.IsUntyped) != types.IsInteger {
-		return false
-	}
-	if basic.Info()&types.IsUnsigned == 0 {
-		return true
-	}
-	// A large constant cannot be converted.
-	value := f.pkg.info.Types[operand].Value
-	return (operator == token.EQL || operator == token.NEQ) &&
-		(value == nil || constant.BitLen(constant.ToInt(value)) < 64)
+	return 0
 }

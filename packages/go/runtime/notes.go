@@ -25,34 +25,73 @@ func raftStressNoteReturn(unwinding int, kind string, values ...interface{}) {
 
 // raftStressTest notes the result of a condition, and returns it. The statement that the
 // condition governs ends in lastLine.
-func raftStressTest(text string, lastLine int, result bool) bool {
+func raftStressTest(site, text string, lastLine int, result bool) bool {
 	if runtime.RaftStressHasNotes() {
-		kind := "false"
-		if result {
-			kind = "true"
-		}
-		runtime.RaftStressNote(kind, false, []interface{}{text, lastLine})
+		runtime.RaftStressCondition(site, text, lastLine, result, nil, nil)
 	}
 	return result
 }
 
-// raftStressCompare does the same for a comparison. The bits 1, 2 and 4 of accepted say whether it
-// is true if a is less than, equal to and greater than b. The bit 8 marks unsigned integers.
-func raftStressCompare(text string, lastLine, accepted int, a, b int64) bool {
+// The next three do the same for integers, and are small enough to be inlined. The hook of a <= b
+// is the negation of the last one, so `accepted` names the operator; see hooks/paths.go.
+func raftStressLess(accepted int, site, text string, lastLine int, a, b int64) bool {
+	if runtime.RaftStressHasNotes() {
+		runtime.RaftStressCompare(accepted, site, text, lastLine, a, b)
+	}
+	return a < b
+}
+
+func raftStressSame(accepted int, site, text string, lastLine int, a, b int64) bool {
+	if runtime.RaftStressHasNotes() {
+		runtime.RaftStressCompare(accepted, site, text, lastLine, a, b)
+	}
+	return a == b
+}
+
+func raftStressGreater(accepted int, site, text string, lastLine int, a, b int64) bool {
+	if runtime.RaftStressHasNotes() {
+		runtime.RaftStressCompare(accepted, site, text, lastLine, a, b)
+	}
+	return a > b
+}
+
+func raftStressCompareUnsigned(accepted int, site, text string, lastLine int, a, b uint64) bool {
 	result := a < b && accepted&1 != 0 || a == b && accepted&2 != 0 || a > b && accepted&4 != 0
 	if runtime.RaftStressHasNotes() {
-		kind := "false"
-		if result {
-			kind = "true"
-		}
-		if accepted&8 != 0 {
-			runtime.RaftStressNote(kind, false, []interface{}{text, lastLine, uint64(a), uint64(b)})
-		} else {
-			runtime.RaftStressNote(kind, false, []interface{}{text, lastLine, a, b})
-		}
+		runtime.RaftStressCondition(site, text, lastLine, result, a, b)
 	}
 	return result
 }
+
+// A variable of the user may be named string.
+type raftStressString = string
+
+func raftStressEqual(isEqual bool, site, text string, lastLine int, a, b interface{}) bool {
+	result := a == b == isEqual
+	if runtime.RaftStressHasNotes() {
+		runtime.RaftStressCondition(site, text, lastLine, result, a, b)
+	}
+	return result
+}
+
+func raftStressHasSteps() bool { return runtime.RaftStressHasSteps }
+
+const raftStressNoCall uint64 = 0
+
+// These are nosplit for the reason in steps.go of library/runtime.
+//
+//go:nosplit
+func raftStressBeginCall(site string, args ...interface{}) uint64 {
+	return runtime.RaftStressBeginCall(site, args)
+}
+
+//go:nosplit
+func raftStressEndCall(site string, outer uint64, results ...interface{}) {
+	runtime.RaftStressEndCall(site, outer, results)
+}
+
+//go:nosplit
+func raftStressStep(site string, values ...interface{}) { runtime.RaftStressStep(site, values) }
 
 // raftStressDecoded notes that a decoder gets the address of a field, and returns that address.
 func raftStressDecoded(owner, field string, address interface{}) interface{} {

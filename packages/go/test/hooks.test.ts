@@ -4,6 +4,7 @@ import { has } from "../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
 import { type HookedPackage, placeHooks } from "../src/engine/build/hooks.ts";
 import type { CodeSite } from "../src/lab/records/code.ts";
+import type { StepSite } from "../src/lab/records/records.ts";
 
 function folder(name: string, text: string, helpers: readonly string[]): HookedPackage {
   const directory = join("/src", name);
@@ -35,7 +36,15 @@ describe.runIf(has("go"))("hooks", () => {
     return { text, hooks: hooks.map(({ name, line }) => `${name}:${line}`).join(" ") };
   }
 
-  async function noted(statement: string, methods = "func (r *R) GetState();") {
+  /** The hook of a step, and the first argument of that of a condition. */
+  const stepHook = /(?:; )?if raftStressHasSteps\(\) \{ raftStressStep\("\{.*?\}"[^"]*?\) \}/g;
+  const site = /"\{\\"step.*?\d\}"/g;
+
+  async function noted(statement: string, methods?: string) {
+    return (await withSteps(statement, methods)).replace(stepHook, "").replace(site, "_");
+  }
+
+  async function withSteps(statement: string, methods = "func (r *R) GetState();") {
     const code = `type L struct{ base int }; func f() int; const debug = false
       type R struct{ n int; next []int; votes map[int]int; log *L }
       ${methods} func (r *R) Start(reply *Reply, m map[int]int) { ${statement} }
@@ -173,19 +182,52 @@ describe.runIf(has("go"))("hooks", () => {
   });
 
   it.each([
-    ["if r.n <= f() {}", 'if  raftStressCompare("r.n <= f()", 3, 3, int64(r.n) , int64( f())) {}'],
-    ["for !(reply.ok) {\n}", 'for !( raftStressTest("reply.ok", 4, bool(reply.ok))) {'],
-    ["if debug && r.n > 0 { return }", 'if debug && r.n > 0 { raftStressNote("leave"); return }'],
-    ["_ = func() bool { return r.n > 0 }", 'return  raftStressCompare("r.n > 0", 0, 4, int64(r.n)'],
+    ["if r.n <= f() {}", '!raftStressGreater(3, _, "r.n <= f()", 3, int64(r.n) , int64( f())) {'],
+    ["for !(reply.ok) {\n}", 'for !( raftStressTest(_, "reply.ok", 4, bool(reply.ok))) {'],
+    ["if debug && r.n > 0 { return }", 'if debug &&  raftStressGreater(4, _, "", 3, int64(r.n)'],
+    ["if debug { return }", 'raftStressNote("leave"); return }'],
+    ["_ = func() bool { return r.n > 0 }", 'return  raftStressGreater(4, _, "r.n > 0", 0, '],
     ["type B bool; _ = func() B { return r.n > 0 }; r.n++", "return r.n > 0 }"],
-    ["if u := uint64(1); u != 1<<63 && u > 1 {}", 'bool(u != 1<<63)) &&  raftStressTest("u > 1"'],
-    ["if u := uint64(1); u == u+1 {}", 'raftStressCompare("u == u + 1", 3, 10, int64(u)'],
-    ["switch r.n { case 1: }", 'case 1: raftStressTest("r.n == 1", 3, true);'],
+    ["if u := uint64(1); u > 1<<63 {}", 'Unsigned(4, _, "u > 1 << 63", 3, uint64(u)'],
+    ["if time.Since(t) > limit {}", "int64(time.Since(t)) , int64( limit))"],
+    ["if t.Seconds() > 1 {}", "bool(t.Seconds() > 1))"],
+    ["switch r.n { case 1: }", 'case 1: raftStressTest("", "r.n == 1", 3, true);'],
     ["go r.Start(&Reply{}, nil)", 'raftStressNote("make"); raftStressNoteGo(); go r.Start('],
     ["D{}.Decode(&r.n)", 'Decode(raftStressDecoded("raft", "r.n", &r.n))'],
   ])("note the path through %j", async (statement, text) => {
     expect(await noted(statement)).toContain(text);
   });
+
+  it.each([
+    ["a, b := 1, 2; f(a)", ["a"]],
+    // The compiler must still refuse a variable that is not used.
+    ["a := 1; a = 2", []],
+    // Go would copy this one to the heap.
+    ["var a [200]int; f(a)", []],
+    ["var a [2]int; a[1] = 2", ["a", "a[1]"]],
+    ["var a int; D{}.Decode(&a)", ["a", "a"]],
+    ["r.n, m[1] = 1, 2", []],
+  ])("show the variables of %j", async (statement, names) => {
+    const sites = await sitesOfSteps(statement);
+    expect(sites.flatMap((it) => (it.step === "assign" ? it.sources! : []))).toEqual(names);
+  });
+
+  it.each([
+    ["r.n = r.log.base + r.next[r.n]", ["R.log.base", "R.next", "R.n"]],
+    ["r.next[r.n]++; r.votes[1] = 2", ["R.next", "R.n"]],
+    ["if l := r.log; l.base > 0 && reply.ok {}", ["R.log", "R.log.base"]],
+    ["copied := *r.log; f(copied.base)", ["R.log"]],
+  ])("know the fields that %j reads", async (statement, paths) => {
+    const sites = await sitesOfSteps(statement);
+    expect(sites.flatMap(({ reads = [] }) => reads.map((path) => path.join(".")))).toEqual(paths);
+  });
+
+  async function sitesOfSteps(statement: string): Promise<StepSite[]> {
+    const make = `type ClientEnd struct{}; type Persister struct{}; func (r *R) GetState()
+      func Make(p []*ClientEnd, me int, d *Persister) *R { return nil };`;
+    const sites = (await withSteps(statement, make)).match(site)!;
+    return sites.map((text) => JSON.parse(JSON.parse(text)));
+  }
 
   it.each([
     ['for get() != "{" { // for {\n}', "loop:1", '"{" { raftStressLoop(); // for {'],

@@ -2,7 +2,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { beforeAll, describe, expect, it } from "vitest";
+import { compileTests, type GoRun, GoRunner } from "@raft-stress/go";
+import {
+  type CodeStep,
+  placesOf,
+  plainValue,
+  type Scope,
+  wholeRun,
+} from "@raft-stress/harness/timeline";
+import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { repetition } from "../../../../scripts/tiers.mjs";
 import {
@@ -62,6 +70,59 @@ function faultIn(entries: readonly Entry[], write: GeneratedWrite, { values }: P
   return missing === undefined ? undefined : `lacks the value ${missing}: ${texts}`;
 }
 
+/** Returns a step as steps_test.go in fixtures/generated prints it. */
+function asPrinted(step: CodeStep): readonly unknown[] {
+  if (step.step === "leave") return [0, "leave", ...step.results.map(plainValue)];
+  if (step.step === "condition")
+    return [step.line, step.step, step.isTrue, ...step.operands.map(plainValue)];
+  const variables = step.step === "enter" ? step.args! : "values" in step ? step.values : [];
+  return [step.line, step.step, ...variables.flatMap((it) => [it.source, plainValue(it.value!)])];
+}
+
+const isProgram = (step: CodeStep) => step.step === "enter" && /^steps\d/.test(step.function.name);
+
+/** Returns the lines, conditions and variables of some printed steps, without their order. */
+function factsIn(steps: readonly unknown[][]): Set<string> {
+  const facts = steps.flatMap(([line, kind, ...values]) => {
+    if (kind === "enter" || kind === "leave") return [];
+    if (kind === "condition") return [[line], [line, ...values]];
+    return [[line], ...values.flatMap((it, i) => (i % 2 ? [] : [[line, it, values[i + 1]]]))];
+  });
+  return new Set(facts.map((fact) => JSON.stringify(fact)));
+}
+
+/** Runs TestSteps, and expects that its steps change neither the run nor any other entry. */
+async function recordSteps(lab: string, engine: "native" | "wasm") {
+  const directory = join(lab, "raft");
+  const tests = await compileTests({ directory, tags: undefined, engine });
+  const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
+  onTestFinished(() => runner.close());
+  const [outputFile, seed] = [join(lab, "output"), "0000000000000001"];
+  const run = (test: string, scope?: Scope) => {
+    const recording = scope && { isRecorded: true, hasTimeline: true, scope };
+    return runner.run({ test, seed, isHarsh: false, variation: {}, outputFile, ...recording });
+  };
+  const others = ({ timeline }: GoRun) =>
+    timeline!.entries
+      .filter(({ topic }) => topic !== "CODE")
+      .map((it) => ({ ...it, record: 0, stack: placesOf(timeline!, it) }));
+  let last!: GoRun;
+  for (const test of ["TestGenerated", "TestReElection2A", "TestSteps"]) {
+    const [plain, whole] = [await run(test), await run(test, wholeRun)];
+    const stepped = await run(test, { ...wholeRun, code: wholeRun.windows, waits: true });
+    expect([stepped.exitCode, stepped.traceHash]).toEqual([0, plain.traceHash]);
+    expect(others(stepped)).toEqual(others(whole));
+    last = stepped;
+  }
+  const lines = `${last.output}`.matchAll(/^step (.*)/gm);
+  const entries = last.timeline!.entries.filter(({ server }) => server < 0);
+  return {
+    starts: entries.filter(({ content }) => isProgram(content as CodeStep)).map((it) => it.event),
+    printedSteps: Array.from(lines, ([, json]): unknown[] => JSON.parse(json!)),
+    steps: entries.flatMap((entry) => (entry.topic === "CODE" ? (entry.content as CodeStep) : [])),
+  };
+}
+
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i);
 const batches = [
   { engine: "native", from: 0, to: 20 },
@@ -70,12 +131,13 @@ const batches = [
     usual: [],
     nightly: range(1, 6).map((i) => ({ engine: "native", from: 100 * i, to: 100 * i + 100 })),
   }),
-];
+] as { engine: "native" | "wasm"; from: number; to: number }[];
 
 describe.runIf(has("linux", "go")).each(batches)(
   "the timeline of the Go programs $from to $to on the engine $engine",
   { tags: "ci" },
   ({ engine, from, to }) => {
+    let cwd: string;
     let writes: readonly GeneratedWrite[];
     let printed: readonly Printed[];
     let all: readonly Entry[];
@@ -85,7 +147,7 @@ describe.runIf(has("linux", "go")).each(batches)(
     const isGenerated = (field: string) => keysOf(field)[0]! in printed[0]!.fields;
 
     beforeAll(async () => {
-      const cwd = newDirectory();
+      cwd = newDirectory();
       writes = writeGeneratedLab(cwd, range(from, to));
       const command = `--go raft TestGenerated -n 1 -p 1 -a -o logs --engine ${engine}`;
       const run = await start(command.split(" "), { cwd });
@@ -126,6 +188,49 @@ describe.runIf(has("linux", "go")).each(batches)(
       }
       expect(since).toEqual([]);
       expect([...faults].map((pair) => pair.join(" "))).toEqual([]);
+    });
+
+    it("has the steps that the programs print, and is the same run with them", async () => {
+      const { steps, printedSteps, starts } = await recordSteps(cwd, engine);
+      expect(printedSteps.length).toBeGreaterThan(500);
+      const search = steps.findIndex((it) => it.step === "enter" && it.function.name === "search");
+      expect(steps.slice(0, search).map(asPrinted)).toEqual(printedSteps);
+      const calls: number[] = [];
+      for (const step of steps) {
+        if (step.step === "enter") expect(step.caller).toBe(calls.at(-1));
+        if (step.step === "enter") calls.push(step.call);
+        expect(step.call).toBe(step.step === "leave" ? calls.pop() : calls.at(-1));
+      }
+      expect(steps.length - search).toBeLessThan(200);
+      expect(steps.slice(-4)).toMatchObject([
+        { step: "cut" },
+        { step: "condition", operands: [1000, 1000] },
+        { step: "statement" },
+        { step: "leave", results: [1000] },
+      ]);
+
+      const command = `--go raft TestSteps -n 1 --seed 1 -a -o steps --engine ${engine}`;
+      await start(command.split(" "), { cwd });
+      const log = join("steps", logsIn(join(cwd, "steps"))[0]!);
+      const answer = await start(["logs", log, "--code", `${starts[0]}`, "--json", "-"], { cwd });
+      expect(answer.exitCode, answer.stderr).toBe(0);
+      const views = answer.stdout
+        .trim()
+        .split("\n")
+        .map((line) => JSON.parse(line));
+      const { lines } = views.find(({ text }) => text === `steps${from}()`);
+      const shown = lines.flatMap(({ line, notes = [] }: { line?: number; notes?: Fields[] }) =>
+        notes.flatMap(({ kind, isTrue, operands, name, value }) => {
+          if (kind === "condition") return [[line, kind, isTrue, ...(operands as unknown[])]];
+          return kind === "value" ? [[line, "assign", name, value]] : [];
+        }),
+      );
+      const second = steps.findIndex((step, i) => i > 0 && isProgram(step));
+      const expected = printedSteps.slice(0, second);
+      const rows = lines
+        .map(({ line }: Fields) => [line])
+        .filter(([line]: unknown[]) => expected.some(([it]) => it === line));
+      expect(factsIn([...rows, ...shown])).toEqual(factsIn(expected));
     });
 
     it("has the printed fields in --state", async () => {

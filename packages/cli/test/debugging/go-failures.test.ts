@@ -63,6 +63,26 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
       expect(Math.abs(state.atMs - atMs)).toBeLessThan(1);
     });
 
+    it("says where the goroutines wait at the end", async () => {
+      const command = `raft TestReElection2A -T 15s --engine ${engine}`;
+      const { failure, ask } = await fail("blocked-voter", command);
+      const waits = (await ask("--state", "end")).flatMap(({ waiting }) => waiting);
+      // The report has its waits from the stacks that Go prints.
+      const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
+      const reported = steps.filter(({ text }) => text.includes("began to wait"));
+      expect(reported).not.toEqual([]);
+      for (const { place, atMs } of reported) {
+        const times = waits.flatMap((it) => (it.place === place ? it.goroutines : []));
+        expect(
+          times.some(({ sinceMs }) => Math.abs(sinceMs - atMs) < 1),
+          place,
+        ).toBe(true);
+      }
+      expect(waits.filter(({ locks }) => locks.length > 0)).not.toEqual([]);
+      const locked = waits.filter(({ reason }) => reason === "sync.Mutex.Lock");
+      expect(locked.some(({ goroutines }) => goroutines.length > 1)).toBe(true);
+    });
+
     it("shows no result for a call of Start that panics", async () => {
       const { ask } = await fail("start-panics", `raft TestBasicAgree2B --engine ${engine}`);
       const all = await ask();

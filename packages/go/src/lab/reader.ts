@@ -116,7 +116,8 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         violation: lateViolation,
       });
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
-      const failure = hasTimeline && verdict.failure && { ...verdict.failure, observed: {} };
+      const failure = hasTimeline &&
+        verdict.failure && { ...verdict.failure, observed: { hasCode: true } };
       return {
         verdict: withPlan(labLanguage, failure ? { ...verdict, failure } : verdict, plan, planRun),
         violation,

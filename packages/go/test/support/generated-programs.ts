@@ -3,6 +3,7 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { generatedSteps, stepsFile } from "./generated-steps.ts";
 
 export const generatedFile = "raft/programs.go";
 
@@ -321,5 +322,8 @@ export function writeGeneratedLab(folder: string, seeds: readonly number[]): Gen
   const raft = join(folder, "raft/raft.go");
   writeFileSync(raft, readFileSync(raft, "utf8").replace("type Raft struct {", `$&${fields}`));
   writeFileSync(join(folder, generatedFile), `${text}\n`);
+  const { plain, printing } = generatedSteps(seeds);
+  writeFileSync(join(folder, stepsFile), plain);
+  writeFileSync(join(folder, "raft/printing_steps_test.go"), printing);
   return found;
 }

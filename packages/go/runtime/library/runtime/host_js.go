@@ -82,9 +82,16 @@ func raftStressSendText(call uintptr, text string) {
 
 func RaftStressIsViolated() bool { return raftStressState.isViolated }
 
-func RaftStressReport(text string) { raftStressSendText(raftStressCallText, text) }
+// The classes of notes that the host wants in this event; all bits until it has been asked.
+var raftStressWish int32 = -1
+
+func RaftStressReport(text string) {
+	raftStressWish = -1
+	raftStressSendText(raftStressCallText, text)
+}
 
 func RaftStressReportNumbers(numbers []int32) {
+	raftStressWish = -1
 	wasmWrite(raftStressCallNumbers, unsafe.Pointer(&numbers[0]), int32(4*len(numbers)))
 }
 

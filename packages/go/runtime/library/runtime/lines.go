@@ -162,6 +162,7 @@ func raftStressParking() {
 // raftStressWoken is called when a goroutine runs again after a wait.
 func raftStressWoken() {
 	gp := getg()
+	raftStressEndWait()
 	if raftStressSchedule.isWatched != 0 && raftStressWaitsAtLine(gp) && raftStressMaySwitch(gp) {
 		gp.raftStress.at = raftStressVisit(gp.raftStress.at.line)
 		raftStressBeSlow(gp)

@@ -29,6 +29,7 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 			return
 		}
 		wanted := raftStressWantedNotes()
+		raftStressListWaits(wanted)
 		hasChanges := hidden.observe(wanted)
 		if hidden.isOfClass(wanted) && (hasChanges || hidden.kind != "+wrote") {
 			hidden.write()
@@ -93,6 +94,10 @@ const (
 	raftStressMessageNotes
 	raftStressOtherNotes
 	raftStressOutputNotes
+	raftStressWaitNotes
+	raftStressStepNotes
+	// Steps are wanted in this event or in a later one.
+	raftStressLaterSteps
 	raftStressFirstWindow
 )
 
@@ -138,7 +143,8 @@ func (note *raftStressNote) isRepeated() bool {
 	if note.kind == "pick" {
 		hash = (hash + uint64(nilinterhash(noescape(unsafe.Pointer(&note.values[1])), 0))) * prime
 	}
-	var pcs [3]uintptr
+	// Up to three frames are those of the hook.
+	var pcs [5]uintptr
 	for _, pc := range pcs[:raftStressCallersOfNote(note, pcs[:])] {
 		hash = (hash + uint64(pc)) * prime
 	}
@@ -150,7 +156,7 @@ func (note *raftStressNote) isRepeated() bool {
 
 func (note *raftStressNote) write() {
 	mp := acquirem()
-	callers := 8
+	callers := 10
 	if note.kind == "wait" {
 		// The frames of the scheduler and of package sync come first.
 		callers = 16
@@ -171,32 +177,42 @@ func raftStressEndNote() {
 	raftStressCountNote()
 }
 
-func (note *raftStressNote) writeHead(callers int) {
-	mp := getg().m
+func (note *raftStressNote) writeHead(callers int) { note.writeHeadOf(getg().m.curg, callers) }
+
+func (note *raftStressNote) writeHeadOf(gp *g, callers int) {
 	raftStressPut("[")
 	raftStressPutQuoted(note.kind)
-	for _, number := range [...]int64{int64(raftStressOwnNumber()), int64(mp.curg.goid)} {
+	for _, number := range [...]int64{int64(raftStressOwnNumber()), int64(gp.goid)} {
 		raftStressPut(",")
 		raftStressPutInt(number)
 	}
 	raftStressPut(",")
-	raftStressWriteServer(mp.curg)
+	raftStressWriteServer(gp)
 	raftStressPut(",[")
 	var pcs [20]uintptr
-	for i, pc := range pcs[:raftStressCallersOfNote(note, pcs[:callers])] {
+	if note.kind == "+wait" {
+		callers = gcallers(gp, 0, pcs[:callers])
+	} else if callers > 0 {
+		callers = raftStressCallersOfNote(note, pcs[:callers])
+	}
+	for i, pc := range pcs[:callers] {
 		raftStressPutComma(i)
 		raftStressWritePlace(pc)
 	}
 	raftStressPut("]")
 }
 
-// The return addresses that have been described lately.
-var raftStressDescribed [1 << 12]uintptr
+// The return addresses and the sites of steps that have been described lately.
+var raftStressDescribed [1 << 13]uintptr
+
+func raftStressDescription(address uintptr) *uintptr {
+	return &raftStressDescribed[(address^address>>13)%uintptr(len(raftStressDescribed))]
+}
 
 // raftStressWritePlace writes a return address; the first time, with the functions that are inlined
 // there: [address, [function, file, line]...].
 func raftStressWritePlace(pc uintptr) {
-	known, function := &raftStressDescribed[(pc^pc>>12)%uintptr(len(raftStressDescribed))], funcInfo{}
+	known, function := raftStressDescription(pc), funcInfo{}
 	if *known != pc {
 		*known, function = pc, findfunc(pc-1)
 	}

@@ -12,6 +12,7 @@ var raftStressHasNotes, raftStressIsTimeline bool
 func init() {
 	notes := gogetenv("RAFT_STRESS_NOTES")
 	raftStressHasNotes, raftStressIsTimeline = notes == "1" || notes == "2", notes == "2"
+	RaftStressHasSteps = raftStressIsTimeline
 }
 
 // RaftStressHasNotes lets frequent hooks save the work of collecting their values.
@@ -34,9 +35,21 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 
 func raftStressHasTimeline() bool { return raftStressIsTimeline }
 
+//go:nosplit
+func raftStressKnownWish() int32 { return raftStressWish }
+
+// The host is asked again in each event.
+var raftStressQuestions int32
+
+func raftStressEventMark() int32 { return raftStressQuestions }
+
 func raftStressWantedNotes() int32 {
-	wasmWrite(raftStressCallWantedNotes, nil, 0)
-	return raftStressState.result
+	if raftStressWish < 0 {
+		raftStressQuestions++
+		wasmWrite(raftStressCallWantedNotes, nil, 0)
+		raftStressWish = raftStressState.result
+	}
+	return raftStressWish
 }
 
 // Only native programs can be debugged.

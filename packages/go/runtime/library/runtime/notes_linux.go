@@ -30,10 +30,25 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 //go:nosplit
 func raftStressHasTimeline() bool { return raftStressShared.hasTimeline }
 
+func init() { RaftStressHasSteps = raftStressHasTimeline() }
+
+// raftStressKnownWish returns the host's latest answer, or all bits if that holds no longer.
+//
+//go:nosplit
+func raftStressKnownWish() int32 {
+	if shared := raftStressShared; shared.events+shared.turns < shared.wantedUntil {
+		return shared.wantedNotes
+	}
+	return -1
+}
+
+// raftStressEventMark returns another number in each event.
+func raftStressEventMark() int32 { return raftStressShared.events + raftStressShared.turns }
+
 // raftStressWantedNotes asks the host, whose answer holds up to an event.
 func raftStressWantedNotes() int32 {
 	shared := raftStressShared
-	if shared.events+shared.turns >= shared.wantedUntil {
+	if raftStressKnownWish() < 0 {
 		answer := raftStressAsk("\x05")
 		shared.wantedNotes, shared.wantedUntil = answer[0], answer[1]
 	}

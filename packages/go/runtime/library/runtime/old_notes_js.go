@@ -4,6 +4,14 @@
 
 package runtime
 
+const RaftStressHasSteps = false
+
+func RaftStressStep(string, []any)                             {}
+func RaftStressBeginCall(string, []any) uint64                 { return 0 }
+func RaftStressEndCall(string, uint64, []any)                  {}
+func RaftStressCompare(int, string, string, int, int64, int64) {}
+func RaftStressCondition(string, string, int, bool, any, any)  {}
+
 func RaftStressNote(string, bool, []any)                   {}
 func RaftStressHasNotes() bool                             { return false }
 func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
@@ -14,4 +22,6 @@ func RaftStressEnter(any) int32                            { return 0 }
 func RaftStressLeave(int32)                                {}
 func RaftStressKill(any)                                   {}
 func raftStressIsKilled(*g) bool                           { return false }
+func raftStressBeginWait(gp *g)                            { gp.waitsince = raftStressNow() }
+func raftStressEndWait()                                   {}
 func raftStressShowServer(*g)                              {}

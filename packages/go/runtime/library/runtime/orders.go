@@ -73,6 +73,8 @@ type raftStressGoroutine struct {
 	// The labels of the server that it works for and of the last one that it has made; see
 	// servers.go.
 	server, made int32
+	// The number of its innermost call, and in the upper half that of the caller; see steps.go.
+	calls uint64
 }
 
 func init() {

@@ -88,6 +88,7 @@ func raftStressSwitch(gp *g) {
 	if !gp.raftStress.hasYielded {
 		state.turns++
 	}
+	raftStressWish = -1
 	state.hash = raftStressMix(state.hash ^ gp.raftStress.random)
 	state.mayChooseProcess = raftStressMayChooseProcess()
 	raftStressCountWork(gp, raftStressEvents)

@@ -150,7 +150,7 @@ export const commonChanges: Changes = {
     ],
 
     // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.
-    "park_m(gp)": { begin: "gp.waitsince = raftStressNow()" },
+    "park_m(gp)": { begin: "raftStressBeginWait(gp)" },
     "traceback1(pc, sp, lr, gp, flags)": after("printcreatedby(gp)", "raftStressShowWait(gp)"),
     "type hchan": [
       { end: "raftStressSender, raftStressReceiver uint64" },

@@ -125,8 +125,10 @@ function addExplanation(
   const locks = failure.kind === "failed" || isStall ? heldLocks(evidence, texts) : [];
   const facts = [...locks, ...(clues.facts ?? []), ...remarks.slice(0, 1), ...labgobErrors];
   const observation = failure.observed && {
+    ...failure.observed,
     field: checkedField(evidence, added, steps.at(-1)?.server),
     value: clues.key,
+    isWrongResult: ["wrongValue", "wrongCount", "notLinearizable"].includes(category.kind),
     // If a request or a goroutine is stuck, its own events say more than the servers' states.
     isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !steps[0]),
   };

@@ -1,6 +1,7 @@
 // Parses execution records. Each describes one statement, call or message of a run. The Go runtime
 // calls them notes: hooks/notes.go inserts the hooks, and runtime/library/runtime/notes.go writes
 // the records.
+import type { CodeStep, SourceFunction } from "@raft-stress/harness/timeline";
 import type { GoFrame, ServerLabel } from "../../verdict/frames.ts";
 
 export type { GoFrame, ServerLabel };
@@ -26,6 +27,14 @@ export type Patch = readonly [
   changed: readonly (readonly [key: Value, part: Patch | Value])[],
   keys?: readonly Value[],
 ];
+
+/** The type `step` of hooks/steps.go. */
+export interface StepSite extends Pick<CodeStep, "step" | "line" | "reads"> {
+  readonly function: Omit<SourceFunction, "file">;
+  readonly lastLine: number;
+  readonly sources?: readonly string[];
+  readonly operator?: string;
+}
 
 /** The fields of each kind of record. */
 interface Fields {
@@ -70,7 +79,7 @@ interface Fields {
   };
   /**
    * The result of one operand of a condition. Its statement ends at `lastLine`, which is 0 in a
-   * `return`. `operands` are the integers that it compared.
+   * `return`. `operands` are the values that it compared.
    */
   test: { isTrue: boolean; text: string; lastLine: number; operands: readonly Value[] };
   /**
@@ -105,6 +114,20 @@ interface Fields {
   /** The next statement sends to the channel `text`, or encodes that expression. */
   "+send": { text: string; value?: Value };
   "+encode": { text: string; value?: Value };
+  /** A goroutine waits, or did so when a window began. `locks` says where it took its locks. */
+  "+wait": { reason: string; waitedNs: number; locks: readonly GoFrame[] };
+  "+woken": unknown;
+  /**
+   * A step of the user's code, in the call with the number `frame`; see steps.go. It has callers
+   * and a `site` only the first time that `address` occurs. The address 0 marks a cut.
+   */
+  "+step": {
+    frame: number;
+    outerFrame: number;
+    address: number;
+    site: StepSite | null;
+    values: readonly Value[];
+  };
 }
 
 export type Kind = keyof Fields;
@@ -143,6 +166,9 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   "+output": ["text"],
   "+send": ["text", "value"],
   "+encode": ["text", "value"],
+  "+wait": ["reason", "waitedNs", "...locks"],
+  "+woken": [],
+  "+step": ["frame", "outerFrame", "address", "site", "...values"],
 };
 
 export type ExecutionRecord<Kinds extends Kind = Kind> = {

@@ -17,10 +17,12 @@ import {
   windowAt,
 } from "@raft-stress/harness/timeline";
 import type { RunEnd } from "../../engine/run/runner.ts";
-import { moduleFrames, ownFrames } from "../../verdict/frames.ts";
+import { moduleFrames, ownFrames, type ServerLabel } from "../../verdict/frames.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
 import { type ExecutionRecord, type GoFrame, recordParser } from "../records/records.ts";
+import { CodeSteps } from "./code-steps.ts";
 import { FieldWrites } from "./field-writes.ts";
+import { GoroutineWaits } from "./goroutine-waits.ts";
 import { RecordContents } from "./record-contents.ts";
 import { shortValue, wholeValue } from "./values.ts";
 import { type WantedRecords, wantedRecords } from "./wanted-records.ts";
@@ -55,6 +57,8 @@ export class LabTimeline {
   readonly #decoder = new StringDecoder();
   readonly #contents = new RecordContents();
   readonly #writes: FieldWrites;
+  readonly #code = new CodeSteps();
+  readonly #waits = new GoroutineWaits();
   /** By goroutine, the server on which it has last called `Kill`. */
   readonly #killed = new Map<number, ExecutionRecord["server"]>();
   readonly #stacks = new Map<readonly GoFrame[], number | undefined>();
@@ -145,7 +149,8 @@ export class LabTimeline {
       ? undefined
       : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
         "and a constructor that gets the peers and returns a pointer to a struct";
-    return { ...this.#builder.result(), fieldsNote, unobservedTopics };
+    const waits = this.#waits.all.length > 0 ? this.#waits.all : undefined;
+    return { ...this.#builder.result(), fieldsNote, unobservedTopics, waits };
   }
 
   #add(...parts: Parameters<typeof entryAt>): Entry {
@@ -201,11 +206,20 @@ export class LabTimeline {
   }
 
   #addRecord(record: ExecutionRecord): void {
-    const origin = this.#originOf(record);
+    if (record.kind === "+step") {
+      this.#addSteps(record);
+      return;
+    }
+    if (record.kind === "+wait" || record.kind === "+woken") {
+      this.#waits.take(record, originOf(record, record.server));
+      return;
+    }
+    const origin = originOf(record, this.#serverOf(record), this.#stackOf(record));
     this.#writes.take(record, origin);
     if (record.kind === "boot" && record.server) {
       this.#builder.hasGroups ||= (this.#bootedGroup ?? origin.group) !== origin.group;
       this.#bootedGroup = origin.group;
+      this.#waits.forget(origin);
       const { mu: _, ...saved } = record.persister ?? { "#type": "" };
       const content = { kind: "boot", persisted: wholeValue(saved) } as const;
       this.#add(origin, "BOOT", content, [{ path: [], value: {} }]);
@@ -220,6 +234,14 @@ export class LabTimeline {
       const isTesters = record.kind === "+output" || record.kind === "start";
       if (found && !(isTesters && origin.stack === undefined)) this.#add(origin, ...found);
     }
+  }
+
+  #addSteps(record: ExecutionRecord<"+step">): void {
+    const { steps, isInKill } = this.#code.take(record);
+    const killed = isInKill ? this.#killed.get(record.goroutine) : undefined;
+    const origin = originOf(record, record.server ?? killed ?? null);
+    this.#writes.flush();
+    for (const step of steps) this.#builder.add(entryAt(origin, "CODE", step));
   }
 
   #addRpc(record: RpcRecord, origin: Origin): void {
@@ -264,9 +286,7 @@ export class LabTimeline {
     return killed && callers.some(({ name }) => name.endsWith(".Kill")) ? killed : server;
   }
 
-  #originOf(record: ExecutionRecord): Origin {
-    const { kind, event, atMs, goroutine, callers, position } = record;
-    const server = this.#serverOf(record);
+  #stackOf({ kind, callers }: ExecutionRecord): number | undefined {
     if (!this.#stacks.has(callers)) {
       const own = ownFrames(callers);
       const frames = own.length > 0 || kind !== "+output" ? own : moduleFrames(callers);
@@ -277,21 +297,22 @@ export class LabTimeline {
         .map((it) => `${shownPath(it.file)}:${it.line}`);
       this.#stacks.set(callers, this.#builder.stackOf(places));
     }
-    const [group, stack] = [
-      server ? String(server[1] || server[0]) : undefined,
-      this.#stacks.get(callers),
-    ];
-    return {
-      event,
-      atMs,
-      server: server?.[2] ?? testerEntry,
-      group,
-      goroutine,
-      stack,
-      record: position + 1,
-      isKilled: server?.[3] || undefined,
-    };
+    return this.#stacks.get(callers);
   }
+}
+
+function originOf(record: ExecutionRecord, server: ServerLabel | null, stack?: number): Origin {
+  const { event, atMs, goroutine, position } = record;
+  return {
+    event,
+    atMs,
+    server: server?.[2] ?? testerEntry,
+    group: server ? String(server[1] || server[0]) : undefined,
+    goroutine,
+    stack,
+    record: position + 1,
+    isKilled: server?.[3] || undefined,
+  };
 }
 
 /** Leaves out what is not needed to name a peer. */

@@ -42,7 +42,7 @@ export class RecordContents {
   of(record: ExecutionRecord): readonly [topic: string, Content] | undefined {
     switch (record.kind) {
       case "test": {
-        const [{ text: source, isTrue }, operands] = [record, record.operands.map(wholeValue)];
+        const [{ text: source, isTrue }, operands] = [record, record.operands.map(shortValue)];
         return [
           "COND",
           { kind: "condition", source, isTrue, operands, isResult: record.lastLine === 0 },

@@ -30,6 +30,7 @@ function convert(value: GoValue, isWhole: boolean): Value {
     return type && Object.keys(fields).length === 0 ? described(`${type}{}`) : fields;
   }
   const { "#int": digits, "#length": length, "#bytes": bytes, "#end": end, "#ms": ms } = parts;
+  if ("#float" in parts) return floatOf(parts["#float"]!);
   if (digits !== undefined) return described(String(digits));
   if (length !== undefined) return described(`<length ${length}>`);
   if (bytes !== undefined)
@@ -39,6 +40,12 @@ function convert(value: GoValue, isWhole: boolean): Value {
   if ("#unread" in parts) return unread(String(parts["#unread"]));
   const pairs = parts["#map"] as readonly [GoValue, GoValue][];
   return Object.fromEntries(pairs.map(([key, it]) => [keyOf(key), convert(it, isWhole)]));
+}
+
+function floatOf(bits: GoValue): Value {
+  const digits = typeof bits === "number" ? bits : String((bits as Struct)["#int"]);
+  const [value] = new Float64Array(BigUint64Array.of(BigInt(digits)).buffer);
+  return Number.isFinite(value) ? value! : described(String(value));
 }
 
 export const wholeValue = (value: GoValue): Value => convert(value, true);

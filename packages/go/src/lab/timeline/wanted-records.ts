@@ -1,5 +1,5 @@
 // Tells the Go runtime which records a scope needs; see `isOfClass` in notes.go.
-import { endless, needsTopic, type Scope } from "@raft-stress/harness/timeline";
+import { type EventWindow, endless, needsTopic, type Scope } from "@raft-stress/harness/timeline";
 
 export interface WantedRecords {
   /** A bit for each class of records, and above them the number of the window. */
@@ -17,13 +17,26 @@ const classTopics = [
   ["LOGS"],
 ];
 
+/** The next bits: waits are wanted, steps are wanted now, and steps are wanted now or later. */
+const waits = 1 << classTopics.length;
+const [steps, laterSteps] = [2 * waits, 4 * waits];
+
+/** Returns the window that has an event or follows it, and the event at which that changes. */
+function nextWindow(windows: readonly EventWindow[], event: number) {
+  const position = windows.findIndex(([, last]) => event <= last);
+  const [first, last] = windows[position] ?? [endless, endless];
+  const isOpen = first <= event;
+  return { position, first, isOpen, until: isOpen ? Math.min(last + 1, endless) : first };
+}
+
 export function wantedRecords(scope: Scope, event: number): WantedRecords {
-  const next = scope.windows.findIndex(([, last]) => event <= last);
-  const [first, last] = scope.windows[next] ?? [endless, endless];
-  const all = (1 << classTopics.length) - 1;
+  const [next, code] = [nextWindow(scope.windows, event), nextWindow(scope.code ?? [], event)];
+  const bits = classTopics.map(
+    (topics, i) => +(next.isOpen || topics.some((it) => needsTopic(scope, it))) << i,
+  );
   // A window from the start follows no gap.
-  const window = first === 0 ? 0 : (next + 1) << classTopics.length;
-  if (first <= event) return { classes: window | all, until: Math.min(last + 1, endless) };
-  const bits = classTopics.map((topics, i) => +topics.some((it) => needsTopic(scope, it)) << i);
-  return { classes: bits.reduce((sum, bit) => sum | bit), until: first };
+  if (next.isOpen && next.first > 0) bits.push((next.position + 1) * 2 * laterSteps);
+  if (next.isOpen && scope.waits) bits.push(waits);
+  if (code.position >= 0) bits.push(laterSteps, code.isOpen ? steps : 0);
+  return { classes: bits.reduce((sum, bit) => sum | bit), until: Math.min(next.until, code.until) };
 }

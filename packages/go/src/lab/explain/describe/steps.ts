@@ -200,7 +200,9 @@ function triggerText(run: RecordedRun, record: ExecutionRecord): string {
 
 /** Formats a condition with its result and operands, such as `` `a < b` true (3 and 5) ``. */
 function conditionText({ text, isTrue, operands }: ExecutionRecord<"test">): string {
-  const [left, right] = operands.map(formatValue);
+  // The result implies booleans, and nanoseconds would be abbreviated as if they were ids.
+  const isImplied = typeof operands[0] === "boolean" || text.includes("time.Since(");
+  const [left, right] = isImplied ? [] : operands.map(formatValue);
   const values = /[<>=] -?\d+$/.test(text) ? left : `${left} and ${right}`;
   // If the operands of `==` or `!=` are equal, showing their values adds nothing.
   const isPlain = left === undefined || (left === right && /^[^<>]* [=!]= /.test(text));

@@ -1,0 +1,101 @@
+// Turns the records of the user's code, as it ran, into the steps of a timeline.
+import { shownPath } from "@raft-stress/harness/results";
+import { type CodeStep, isUnread, type SourceFunction } from "@raft-stress/harness/timeline";
+import { moduleFrames } from "../../verdict/frames.ts";
+import type { ExecutionRecord, StepSite } from "../records/records.ts";
+import { shortValue } from "./values.ts";
+
+type Site = StepSite & { readonly function: SourceFunction };
+
+/** A call that has been recorded and has not ended. */
+interface OpenCall {
+  readonly call: number;
+  readonly function: SourceFunction;
+  readonly caller: OpenCall | undefined;
+  /** The test's goroutine does not have the label of the server that it kills. */
+  readonly isInKill: boolean;
+  /** The line of its latest step. */
+  line: number;
+}
+
+/** Addresses and the numbers of calls are unique only within a process. */
+const idOf = (process: number, number: number) => process * 2 ** 32 + number;
+
+export class CodeSteps {
+  readonly #sites = new Map<number, Site>();
+  readonly #calls = new Map<number, OpenCall>();
+
+  take(record: ExecutionRecord<"+step">): { steps: readonly CodeStep[]; isInKill: boolean } {
+    const [id, steps] = [idOf(record.process, record.frame), [] as CodeStep[]];
+    const caller = this.#calls.get(idOf(record.process, record.outerFrame));
+    let open = this.#calls.get(id);
+    if (record.address === 0) {
+      open ??= caller;
+      if (open) steps.push({ kind: "code", call: open.call, line: open.line, step: "cut" });
+      return { steps, isInKill: open?.isInKill ?? false };
+    }
+    const site = this.#siteOf(record);
+    if (open === undefined) {
+      const isInKill = site.function.name === "Kill" || caller?.isInKill === true;
+      open = { call: id, function: site.function, caller, isInKill, line: site.line };
+      this.#calls.set(id, open);
+      steps.push({
+        kind: "code",
+        call: id,
+        line: site.function.line,
+        step: "enter",
+        function: site.function,
+        caller: caller?.call,
+        args: site.step === "enter" ? operandsOf(site, record) : undefined,
+      });
+    }
+    // An iterator calls the body of a loop over it.
+    while (open.caller && !isSameFunction(open.function, site.function)) open = open.caller;
+    open.line = site.line;
+    const step = stepOf(open.call, site, record);
+    if (step !== undefined) steps.push(step);
+    if (site.step === "leave") this.#calls.delete(id);
+    return { steps, isInKill: open.isInKill };
+  }
+
+  #siteOf({ process, address, site, callers }: ExecutionRecord<"+step">): Site {
+    if (site !== null) {
+      const file = shownPath(moduleFrames(callers)[0]?.file ?? "");
+      this.#sites.set(idOf(process, address), { ...site, function: { ...site.function, file } });
+    }
+    return this.#sites.get(idOf(process, address))!;
+  }
+}
+
+const isSameFunction = (a: SourceFunction, b: SourceFunction) =>
+  a.line === b.line && a.lastLine === b.lastLine && a.file === b.file;
+
+/** Leaves out locks, timers, encoders and servers. */
+const operandsOf = ({ sources }: Site, { values }: ExecutionRecord<"+step">) =>
+  values
+    .map((value, i) => ({ source: sources![i]!, value: shortValue(value) }))
+    .filter(({ value }) => !isUnread(value));
+
+function stepOf(call: number, site: Site, record: ExecutionRecord<"+step">): CodeStep | undefined {
+  const { step, line, lastLine, reads, operator } = site;
+  const kind = "code";
+  switch (step) {
+    case "statement":
+      return { kind, call, line, reads, step, lastLine };
+    case "round":
+      return { kind, call, line, step, lastLine, values: operandsOf(site, record) };
+    case "assign": {
+      const values = operandsOf(site, record);
+      return values.length === 0 ? undefined : { kind, call, line, step, values };
+    }
+    case "condition": {
+      const [result, ...operands] = record.values.map(shortValue);
+      const [source, isTrue] = [site.sources![0]!, result === true];
+      return { kind, call, line, reads, step, source, isTrue, operator, operands };
+    }
+    case "leave":
+      return { kind, call, line, step, results: record.values.map(shortValue) };
+    default:
+      return undefined;
+  }
+}
