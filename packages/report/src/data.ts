@@ -1,5 +1,5 @@
 import type { Explanation } from "@raft-stress/harness";
-import type { Timeline } from "@raft-stress/harness/timeline";
+import type { CodeRow as RanLine, Timeline } from "@raft-stress/harness/timeline";
 
 /** The data of a report. It is written into the page as JSON. */
 export interface ReportData {
@@ -91,6 +91,8 @@ export interface CauseReport {
 export interface RunData extends Partial<Timeline> {
   readonly servers: number;
   readonly entries: Timeline["entries"];
-  /** The files that `stacks` name. */
+  /** By key event, the lines that ran in its calls. */
+  readonly code?: Readonly<Record<number, readonly RanLine[]>>;
+  /** The files that `stacks` and `code` name. */
   readonly sources?: Readonly<Record<string, string>>;
 }

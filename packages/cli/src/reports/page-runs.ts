@@ -2,11 +2,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ShownEvent } from "@raft-stress/harness";
 import {
+  codeView,
   entryOfLine,
   excerptOf,
   type Scope,
   select,
   splitPlace,
+  type Timeline,
   textOf,
   wholeRun,
   windowsAround,
@@ -22,19 +24,45 @@ const maxSize = { events: 6000, diagram: 60_000 };
 /** Selects the entries that a diagram draws. */
 const diagramQuery = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", "CALL"] };
 
+/** The events around a key event whose steps are recorded. */
+const codeMargin = { before: 20, after: 3 };
+const maxCodeLines = 200;
+
+const keyEventsOf = (failure: RunResult["failure"]) =>
+  (failure?.explanation?.steps ?? failure?.evidence ?? []).flatMap(({ event }) => event || []);
+
+/** Returns, by key event, the lines that ran in its calls. */
+function codeOf(timeline: Timeline, events: readonly number[]): NonNullable<RunData["code"]> {
+  const rowsOf = (event: number) =>
+    codeView(timeline, [event], { room: maxCodeLines, omitsOrigins: true }).calls.flatMap(
+      ({ rows }) => rows,
+    );
+  return Object.fromEntries([...new Set(events)].map((event) => [event, rowsOf(event)]));
+}
+
 /** Of a long run, the page has the first election and what surrounds the key events and the end. */
 function scopeOf({ failure, entries = [] }: RunResult, runs: number): Scope {
   const [end, events] = [entries.at(-1)?.event ?? 0, maxSize.events / runs];
-  if (end <= events) return wholeRun;
   const steps = failure?.explanation?.steps ?? failure?.evidence ?? [];
+  const code = windowsAround(keyEventsOf(failure), codeMargin.before, codeMargin.after);
+  if (end <= events) return { ...wholeRun, code };
   // The fields at the first request show how a log is numbered.
   const first = entries.find(({ detail }) => detail?.kind === "request");
   const failed = entries.findLast(({ topic }) => topic === "FAIL");
   const centres = [first, ...steps, failed, entries.at(-1)].flatMap((it) => it?.event ?? []);
   // What leads to an event matters more than what follows it.
   const share = events / windowsAround(centres, 100, 0).length;
-  const windows = windowsAround(centres, Math.ceil(0.8 * share), Math.ceil(0.2 * share));
-  return { windows, query: entries.length <= maxSize.diagram / runs ? diagramQuery : undefined };
+  const before = Math.max(Math.ceil(0.8 * share), codeMargin.before);
+  const windows = windowsAround(
+    centres,
+    before,
+    Math.max(Math.ceil(0.2 * share), codeMargin.after),
+  );
+  return {
+    windows,
+    code,
+    query: entries.length <= maxSize.diagram / runs ? diagramQuery : undefined,
+  };
 }
 
 /** Records the fields and source lines of a cause's run. `causes` is how many share the page. */
@@ -58,7 +86,11 @@ export async function withTimeline(
     );
     signal.throwIfAborted();
     return timeline !== undefined && traceHash === run.traceHash
-      ? { ...found, timeline: excerptOf(timeline, scope) }
+      ? {
+          ...found,
+          timeline: excerptOf(timeline, scope),
+          code: codeOf(timeline, keyEventsOf(run.failure)),
+        }
       : { ...found, whyNoTimeline: "the recording was another run" };
   } catch (error) {
     // The verdict and the diagram are valid without it.
@@ -73,7 +105,7 @@ export async function withTimeline(
 
 /** Returns the shortest failing run, to which the key events refer. */
 export function pageRun(investigation: Investigation, causes: number): RunData | undefined {
-  const { run, whyNoTimeline } = investigation;
+  const { run, whyNoTimeline, code = {} } = investigation;
   // A run that ends its process cannot be recorded, and one without events has no diagram.
   if (!run.entries?.length) return undefined;
   const timelineFromTrace = () => ({
@@ -86,8 +118,9 @@ export function pageRun(investigation: Investigation, causes: number): RunData |
   });
   const timeline = investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(run, causes));
   const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
+  for (const row of Object.values(code).flat()) if ("file" in row) files.add(row.file);
   const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
-  return { servers: run.servers ?? 0, ...timeline, sources: Object.fromEntries(sources) };
+  return { servers: run.servers ?? 0, ...timeline, code, sources: Object.fromEntries(sources) };
 }
 
 /**

@@ -1,6 +1,6 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
 import type { Proof } from "@raft-stress/harness/failure";
-import type { Timeline } from "@raft-stress/harness/timeline";
+import type { CodeRow, Timeline } from "@raft-stress/harness/timeline";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
 
@@ -31,6 +31,8 @@ export interface Investigation {
   readonly isShrunk?: boolean;
   /** The run with the user's fields and source lines, or the reason why they were not recorded. */
   readonly timeline?: Timeline;
+  /** By key event, the lines that ran in it. */
+  readonly code?: Readonly<Record<number, readonly CodeRow[]>>;
   readonly whyNoTimeline?: string;
   /**
    * For a safety failure, the remaining steps of the shortest run. `isMinimal`: whether the failure

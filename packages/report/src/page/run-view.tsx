@@ -146,8 +146,9 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
           <EventList entries={entries} shown={shown} selected={selected} choose={choose} />
           {model.stacks.length > 0 && (
             <SourceView
-              key={places.join()}
+              key={`${event} ${places}`}
               places={places}
+              ran={run.code?.[event] ?? []}
               sources={run.sources ?? {}}
               search={(place) =>
                 setFilter({ ...filter, words: place.includes(" ") ? `"${place}"` : place })
