@@ -73,7 +73,7 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
 }
 
 function questionOf(
-  { field, state, grep, around, servers, topics }: GivenFlags,
+  { field, state, grep, around, code, servers, topics }: GivenFlags,
   hasAllTopics: boolean,
 ): Question {
   if (field?.trim() === "" || grep === "")
@@ -89,6 +89,7 @@ function questionOf(
     grep,
     state: eventOf("--state", state),
     around: eventOf("--around", around),
+    code: code?.split(",").map((text) => eventOf("--code", text)!),
     servers: servers?.split(",").map(serverChoice),
     // The console of a TypeScript server writes these topics.
     topics: hasAllTopics

@@ -22,6 +22,7 @@ import { UserError } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { entryJson, entryLines } from "./entry-lines.ts";
 import { fold } from "./folding.ts";
+import { waitLines, waitsJson } from "./goroutines.ts";
 import type { LoggedTimeline } from "./of-log.ts";
 import { eventOf, lastEventOf, type Question } from "./question.ts";
 import { firstLines, lastRequests, matchingRows, stateTable } from "./state-table.ts";
@@ -44,7 +45,7 @@ const usualTopics = (
 
 /** Returns the lines of the answer. Throws UserError if there is none. */
 export function answer(timeline: Timeline, question: Question, format: Format): readonly string[] {
-  const { state, around, ...query } = question;
+  const { state, around, code: _, ...query } = question;
   const [moment, last] = [state ?? around, lastEventOf(timeline)];
   const event = moment === undefined ? undefined : eventOf(timeline, moment);
   if (event !== undefined && event > last)
@@ -55,7 +56,7 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
       `logs: --servers names a server that this run lacks; it has ${names.join(", ")}`,
     );
   }
-  if (state !== undefined) return stateLines(timeline, event!, query, format);
+  if (state !== undefined) return stateLines(timeline, event!, question, format);
   const entries = select(timeline, { ...query, around: event });
   if (entries.length === 0) throw noMatch(timeline, query);
   if (format.isJson) return entries.map((entry) => jsonLine(entryJson(timeline, entry)));
@@ -73,7 +74,7 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
 /** Returns what limits the answer to a question. */
 export function caveats(timeline: LoggedTimeline, question: Question): readonly string[] {
   const { fieldsNote, unobservedTopics = [], cutAt, entries, isEdited } = timeline;
-  const { field, state, grep = "", topics } = question;
+  const { field, state, grep = "", topics, code } = question;
   const unobserved = unobservedTopics.filter((topic) => topics?.includes(topic));
   const unknown = topics?.filter(
     (name) => !usualTopics.includes(name) && !entries.some(({ topic }) => topic === name),
@@ -98,17 +99,19 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
     unknown?.[0] !== undefined &&
       `no entry has the topic ${unknown.join(" or ")}; the usual ones are ${usualTopics.join(" ")}`,
     /\.go:\d/.test(grep) &&
-      "assignments to local variables are not recorded, and a condition that a loop repeats with " +
-        "the same result is shown once",
+      !code &&
+      "only --code shows local variables, and a condition that a loop repeats with the same " +
+        "result is shown once",
     /\.[cm]?[jt]sx?:\d/.test(grep) &&
-      "only lines that write a field, send, save or print are recorded, and their callers",
+      !code &&
+      "only lines that decide, write a field, send, save or print match; --code shows the others",
     cutAt !== undefined &&
       `the answer is so long that it ends at event ${cutAt}; a narrower question gets all of it`,
     (entries[0]?.atMs ?? 0) > 1000 && `the recording begins at event ${entries[0]!.event}`,
   ].filter((line) => typeof line === "string");
 }
 
-function noMatch(timeline: Timeline, { field }: Query): UserError {
+export function noMatch(timeline: Timeline, { field }: Query): UserError {
   const names = fieldNames(timeline);
   const isKnown = (name: string) => containsKeys(keysOf(name), nameResolver(timeline)(field!));
   if (field === undefined || select(timeline, { field }).length > 0 || names.some(isKnown))
@@ -123,8 +126,9 @@ function noMatch(timeline: Timeline, { field }: Query): UserError {
   );
 }
 
-function stateLines(timeline: Timeline, event: number, question: Query, format: Format) {
+function stateLines(timeline: Timeline, event: number, question: Question, format: Format) {
   const [{ servers, field, grep }, { isJson, width }] = [question, format];
+  const hasWaits = question.state === "end" && (field ?? grep) === undefined && !!timeline.waits;
   const position = endOfEvent(timeline, event);
   const all = stateAt(timeline, position).filter((state) => isChosen(servers, state));
   if (all.length === 0) throw new UserError(`logs: no server has started at event ${event}`);
@@ -133,9 +137,9 @@ function stateLines(timeline: Timeline, event: number, question: Query, format: 
   const isWhole = format.isWhole || (field ?? grep) !== undefined;
   const tables = [...new Set(all.map(kindOf))]
     .map((kind) => all.filter((state) => kindOf(state) === kind))
-    .map((states) => ({ states, rows: matchingRows(timeline, states, question) }))
+    .map((states) => ({ states, rows: matchingRows(timeline, states, { field, grep }) }))
     .filter(({ rows }) => rows.length > 0 || !isWhole);
-  if (tables.length === 0) throw noMatch(timeline, question);
+  if (tables.length === 0) throw noMatch(timeline, { field });
   // The output of real servers has the number of the event before it, and a later time.
   const { atMs } = timeline.entries.find((it) => it.event === event) ?? timeline.entries[position]!;
   if (!isJson) {
@@ -147,7 +151,8 @@ function stateLines(timeline: Timeline, event: number, question: Query, format: 
       ...stateTable(states, rows, width, size, activityOf(states)),
     ]);
     const head = `After event ${event}, at ${formatSeconds(atMs)}`;
-    return [head, ...(size === "brief" ? firstLines(lines) : lines)];
+    const waits = hasWaits ? waitLines(timeline, all, event, size === "brief") : [];
+    return [head, ...(size === "brief" ? firstLines(lines) : lines), ...waits];
   }
   return tables.flatMap(({ states, rows }) =>
     states.map(({ name, isDown }, i) => {
@@ -155,7 +160,8 @@ function stateLines(timeline: Timeline, event: number, question: Query, format: 
       const fields = Object.fromEntries(
         own.map((it) => [formatPath(it.path), plainValue(it.values[i]!)]),
       );
-      return jsonLine({ event, atMs, server: name, down: isDown, fields });
+      const waiting = hasWaits && { waiting: waitsJson(timeline, states[i]!, event) };
+      return jsonLine({ event, atMs, server: name, down: isDown, fields, ...waiting });
     }),
   );
 }

@@ -1,5 +1,5 @@
 // Answers a question about a log from replays of its run, or else from the log's own lines.
-import type { Timeline } from "@raft-stress/harness/timeline";
+import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { checkReportFiles } from "../options/report-names.ts";
 import type { TraceLine } from "../results/log-file.ts";
@@ -8,7 +8,8 @@ import { logRequest, readHeader } from "../sessions/replay/log-request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";
 import { answer, caveats, type Format } from "./answer.ts";
-import { type LoggedTimeline, loggedRun } from "./of-log.ts";
+import { codeAnswer, codeTimeline } from "./code-question.ts";
+import { type LoggedRun, type LoggedTimeline, loggedRun } from "./of-log.ts";
 import { type Question, timelineFor } from "./question.ts";
 
 interface Log {
@@ -26,37 +27,62 @@ export async function ask(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   checkReportFiles(log.chosen.options);
-  const { state, around, topics, field } = question;
-  const hasBoth = state !== undefined && (around ?? topics) !== undefined;
-  const sharesScreen = hasBoth && around !== undefined;
-  const parts = hasBoth ? [{ ...question, state: undefined }, question] : [question];
-  const timelines = await record(log, parts, signal).catch((error: unknown) => {
-    const hasLines = log.lines.length > 0 && (state ?? field) === undefined;
-    if (!(error instanceof UserError) || !hasLines) throw error;
-    output.notify(`raft-stress: ${error.message}`);
-    output.notify("raft-stress: this answer is partial, because it has only the log's own lines");
-    return [timelineOfLines(log.lines)];
-  });
-  for (const caveat of new Set(parts.flatMap((part, i) => caveats(timelines[i]!, part))))
-    output.notify(`raft-stress: ${caveat}`);
-  return parts.flatMap((part, i) => [
-    ...(i > 0 && !format.isJson ? [""] : []),
-    ...answer(timelines[i]!, part, { ...format, sharesScreen }),
-  ]);
+  const notify = (text: string) => output.notify(`raft-stress: ${text}`);
+  const said = new Set<string>();
+  const warn = (text: string) => said.has(text) || (said.add(text) && notify(text));
+  const header = readHeader(log.file);
+  let run: LoggedRun | undefined;
+  const record = async (scope: Scope) => {
+    if (run === undefined) {
+      const request = await logRequest(header, log.chosen, log.file);
+      run = await loggedRun(
+        header,
+        await openRequest({ ...request, replayedLog: log.file }),
+        signal,
+      );
+    }
+    return run.record(scope);
+  };
+  const parts = partsOf(question);
+  const sharesScreen = parts.length > 1 && (question.around ?? question.code) !== undefined;
+  const answerPart = async (part: Question): Promise<readonly string[]> => {
+    const recorded = part.code
+      ? codeTimeline(part, record, header.events)
+      : timelineFor(part, record, header.events);
+    const timeline: LoggedTimeline = await recorded.catch((error: unknown) => {
+      const hasLines = log.lines.length > 0 && (question.state ?? question.field) === undefined;
+      if (!(error instanceof UserError) || !hasLines) throw error;
+      warn(error.message);
+      warn("this answer is partial, because it has only the log's own lines");
+      return timelineOfLines(log.lines);
+    });
+    for (const caveat of caveats(timeline, part)) warn(caveat);
+    if (part.code === undefined) return answer(timeline, part, { ...format, sharesScreen });
+    const shown = codeAnswer(timeline, part, { ...format, sharesScreen });
+    if (typeof shown !== "string") return shown;
+    if (format.isJson) throw new UserError(`logs: ${shown}; ask for the entries with --around`);
+    warn(`${shown}; these are the entries around it`);
+    return answerPart({ ...part, code: undefined, around: part.code[0] });
+  };
+  try {
+    const answers: (readonly string[])[] = [];
+    for (const part of parts)
+      answers.push(answers[0] && !format.isJson ? [""] : [], await answerPart(part));
+    return answers.flat();
+  } finally {
+    await run?.close?.();
+  }
 }
 
-async function record({ file, chosen }: Log, questions: readonly Question[], signal: AbortSignal) {
-  const header = readHeader(file);
-  const request = await logRequest(header, chosen, file);
-  const run = await loggedRun(header, await openRequest({ ...request, replayedLog: file }), signal);
-  const timelines: LoggedTimeline[] = [];
-  try {
-    for (const each of questions)
-      timelines.push(await timelineFor(each, run.record, header.events));
-    return timelines;
-  } finally {
-    await run.close?.();
-  }
+/** Entries, code and states each need a recording of their own. */
+function partsOf(question: Question): readonly Question[] {
+  const { state, around, topics, code } = question;
+  const hasEntries = (around ?? topics) !== undefined || (state ?? code) === undefined;
+  return [
+    ...(hasEntries ? [{ ...question, state: undefined, code: undefined }] : []),
+    ...(code ? [{ ...question, state: undefined, around: undefined, topics: undefined }] : []),
+    ...(state === undefined ? [] : [{ ...question, around: around ?? code?.[0], code: undefined }]),
+  ];
 }
 
 function timelineOfLines(lines: readonly TraceLine[]): Timeline {

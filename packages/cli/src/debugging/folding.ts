@@ -67,7 +67,11 @@ function routine(timeline: Timeline, focus: TimelineEntry | undefined): Reason {
   // A write to a reply changes no field either, but is news.
   const isField = (target: string) =>
     /^(?:this\.|[\w$]+$)/.test(target) || objects.has(resolve(target)[0]);
+  // If a server fails while it starts, its fields have never been read, so no write has changes.
+  const failed = timeline.entries.findLast(({ topic }) => topic === "FAIL")?.event;
+  const isFailedStart = timeline.entries.some((it) => it.topic === "BOOT" && it.event === failed);
   return ({ event, goroutine, content, changes, isKilled }) => {
+    if (isFailedStart && event === failed) return undefined;
     const isInFocus = goroutine ? goroutine === focus?.goroutine : event === focus?.event;
     if (typeof content === "string" || isInFocus) return undefined;
     if (content.kind === "statement") return "plain statement";

@@ -52,9 +52,11 @@ export async function loggedRun(
   return {
     ...subject,
     async record(scope) {
+      // The steps of a whole run would be too many.
+      if (scope.code !== undefined) return subject.record(scope);
       if (whole === undefined) {
         if (process.stderr.isTTY) opened.output.notify("raft-stress: recording the run ...");
-        whole = await subject.record(wholeRun);
+        whole = await subject.record({ ...wholeRun, waits: true });
         try {
           writeCached(key, whole);
         } catch (error) {

@@ -15,6 +15,8 @@ export interface Question extends Omit<Query, "around"> {
   readonly around?: Moment | undefined;
   /** The event after which to show the servers' fields. */
   readonly state?: Moment | undefined;
+  /** The events whose code to show, the most important first. */
+  readonly code?: readonly Moment[] | undefined;
 }
 
 /** `end` is the event of the failure. */
@@ -25,7 +27,7 @@ const firstMargin = 400;
 
 /** `events` is the length of the run according to its log, and only a guess at its `end`. */
 export async function timelineFor<Recorded extends Timeline>(
-  { state, around, ...query }: Question,
+  { state, around, code: _, ...query }: Question,
   record: (scope: Scope) => Promise<Recorded>,
   events = 0,
 ): Promise<Recorded> {
@@ -39,7 +41,8 @@ export async function timelineFor<Recorded extends Timeline>(
   for (let margin = firstMargin; ; margin *= 16) {
     const first = Math.max(centre - margin, 0);
     const last = moment === "end" ? endless : Math.min(centre + margin, endless);
-    const timeline = await record({ windows: [[first, last]], query: outside });
+    const waits = state === "end";
+    const timeline = await record({ windows: [[first, last]], query: outside, waits });
     centre = eventOf(timeline, moment);
     const isEnough = state === undefined ? hasEventsAround : hasStateAt;
     if (timeline.cutAt !== undefined || isEnough(timeline, centre, query)) return timeline;

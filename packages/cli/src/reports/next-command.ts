@@ -7,6 +7,7 @@ import { shellWord } from "../options/shell.ts";
 import type { FailedRun } from "../results/tally.ts";
 
 const nearEvents = 5;
+const maxEvents = 6;
 
 /** Returns undefined for a run that has no timeline, such as a stopped one or a plain test's. */
 export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
@@ -17,13 +18,27 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const { observed, plan, aspect, explanation } = failure;
   const isRepeatable = observed || (outcome !== "timeout" && (failure.event ?? plan));
   if (!step && !isRepeatable) return;
+  const { field, value, isStall, hasCode } = observed ?? {};
+  const hasStalled = isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation));
+  const racingLine = value === undefined ? racingWrite(failure) : undefined;
+  // The cause comes first, and then what led to the failure, usually the latest first.
+  const leading = observed?.isWrongResult ? numbered : numbered.toReversed();
+  const causes = numbered.filter(({ isCause }) => isCause);
+  const ordered = [...causes, ...leading, ...(numbered[0] ? [] : [failure])];
+  const events = [...new Set(ordered.flatMap(({ event }) => event || []))].slice(0, maxEvents);
+  const code = (some: readonly number[]) =>
+    `${logsCommand(log)} --code ${shellWord(some.join() || "end")}`;
+  if (hasCode && racingLine === undefined) {
+    if (numbered.some(({ server }) => server !== undefined)) return code(events);
+    if (value !== undefined) return `${code(events.slice(0, 1))} --grep ${shellWord(value)}`;
+    if (failure.server !== undefined && !hasStalled) return code(events);
+  }
   const command = (options: string, servers: readonly string[] = []) =>
     `${logsCommand(log)} ${options}--around ${step?.event ?? (failure.event || "end")}` +
     (servers[0] ? ` --servers ${shellWord([...new Set(servers)].sort().join())}` : "");
-  const { field, value = racingWrite(failure), isStall } = observed ?? {};
-  if (value !== undefined) return command(`--grep ${shellWord(value)} `);
-  if (isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation)))
-    return command("--state end ", step?.group ? [`${step.group}/`] : []);
+  if ((value ?? racingLine) !== undefined)
+    return command(`--grep ${shellWord((value ?? racingLine)!)} `);
+  if (hasStalled) return command("--state end ", step?.group ? [`${step.group}/`] : []);
   if (step?.server === undefined) return command("");
   if (field !== undefined) return command(`--field ${shellWord(field)} `, [serverOf(step)]);
   // The server that has just answered may be the one at fault.

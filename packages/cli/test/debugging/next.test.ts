@@ -43,29 +43,28 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     const code = readFileSync(join(cwd, "raft.ts"), "utf8");
     writeFileSync(join(cwd, "raft.ts"), code.replaceAll(/(?<=this\.|private )votedFor/g, name));
     const { question, answer } = await next("--raft raft.ts TestManyElections2A -n 99", cwd);
-    expect(question).toMatch(/^--field votedFor --around \d+ --servers \d$/);
-    expect(answer).toMatch(/votedFor = \d|vote for S\d/);
+    expect(question).toMatch(/^--code [\d,]+$/);
+    expect(answer).toMatch(new RegExp(`this.${name} = \\d \\(was \\d\\)`));
   });
 
-  it("shows the states if no leader is elected", async () => {
+  it("shows a refused vote if no leader is elected", async () => {
     const cwd = copyOf("examples/lab-style", "raft.ts", "Index >= lastIndex", "Index > lastIndex");
     const { answer } = await next("--raft raft.ts TestInitialElection2A -n 1", cwd);
-    expect(answer).toMatch(/^\(last request sent\)(?: +\d\.\d+ s){3}$/m);
-    expect(answer).not.toContain("inspect.");
+    expect(answer).toMatch(/args.lastLogIndex > lastIndex.* no: 0 > 0$/m);
+    expect(answer).not.toContain("inspect");
   });
 
-  it("begins the lines of a single server at the left margin", async () => {
+  it("shows the wrong majority of an adapted Raft", async () => {
     const cwd = copyOf("examples/existing", "node.ts", "[matches.length >> 1]", "[0]");
     const { answer } = await next("--raft raft.ts TestBasicAgree2B -n 1", cwd);
-    expect(answer).toMatch(/^.{10,24} S\d +\w{4} /m);
-    expect(answer).not.toMatch(/ {20}/);
+    expect(answer).toMatch(/const onMajority = .*\[0\]!; +onMajority = \d/);
   });
 
   it("shows the value that a service has appended twice", async () => {
     const cwd = copyOf("packages/kv/src", "store.ts", "number <= (", "number < (");
     const { question, answer } = await next("--kv index.ts TestUnreliableOneKey3A -n 9", cwd);
-    const [, value] = /^--grep '(".*")' --around \d+$/.exec(question)!;
-    expect(answer).toMatch(new RegExp(`CALL .*${value}`));
+    expect(question).toMatch(/^--code \d+ --grep '".*"'$/);
+    expect(answer).toMatch(/if \(number < .* no: (\d+) < \1$/m);
   });
 
   it("is missing in real time", async () => {

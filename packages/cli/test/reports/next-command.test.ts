@@ -29,6 +29,20 @@ it("asks about what the check has observed", () => {
   expect(question({ observed: {} }, [], { outcome: "timeout" })).toBe("--around end");
 });
 
+it("asks for the code of the events, the cause first", () => {
+  const [observed, steps] = [{ hasCode: true }, [step(3, 0), step(20, 2), step(22, 1)]];
+  expect(question({ observed }, steps)).toBe(`--code ${shellWord("22,20,3")}`);
+  expect(question({ observed }, [step(1, 0, { isCause: true }), ...steps])).toBe(
+    `--code ${shellWord("1,22,20,3")}`,
+  );
+  expect(question({ observed: { ...observed, isWrongResult: true } }, steps)).toBe(
+    `--code ${shellWord("3,20,22")}`,
+  );
+  expect(question({ observed, event: 9, server: 1 })).toBe("--code 9");
+  expect(question({ observed: { ...observed, value: "k3" } })).toBe("--code end --grep k3");
+  expect(question({ observed: { ...observed, isStall: true } })).toBe("--state end --around end");
+});
+
 it("asks about the line of a data race only if the timeline has it", () => {
   const of = (place: string, source: string) => question({ observed: {}, ...write(place, source) });
   expect(of("raft/raft.go:7", "rf.role = leader")).toBe("--grep raft/raft.go:7 --around end");

@@ -1,0 +1,106 @@
+// Decides which events `logs --code` is about, and records their steps.
+import {
+  codeView,
+  hasWholeCalls,
+  isChosen,
+  matcher,
+  type Query,
+  type Scope,
+  select,
+  type Timeline,
+  type TimelineEntry,
+  windowsAround,
+} from "@raft-stress/harness/timeline";
+import { UserError } from "../terminal/exit-codes.ts";
+import { type Format, noMatch } from "./answer.ts";
+import { callJson, callLines, readSources, whyNoSource } from "./code-answer.ts";
+import { eventOf, lastEventOf, type Question } from "./question.ts";
+
+/** The events that are recorded before and after one that is asked for. A long call needs more. */
+const margins = { before: [100, 800, 6400], after: 20 };
+/** A call may wait from one of the events to another, so nearer ones are recorded as one stretch. */
+const maxGap = 400;
+
+/** Of a run with at most so many events, all writes are recorded, to say where fields were set. */
+const maxShortRun = 3000;
+
+/** The lines of an answer that fit on a screen. */
+const screen = { alone: 54, besideState: 30 };
+
+/** A search shows the calls of this many events. */
+const maxFound = 4;
+
+interface CodeTimeline extends Timeline {
+  readonly asked?: readonly number[];
+}
+
+/** `length` is the number of events according to the log. */
+export async function codeTimeline<Recorded extends Timeline>(
+  { code = [], field, grep, servers }: Question,
+  record: (scope: Scope) => Promise<Recorded>,
+  length = 0,
+): Promise<Recorded & CodeTimeline> {
+  let asked = code.filter((it) => it !== "end");
+  if ((field ?? grep) !== undefined || code.includes("end")) {
+    const query = (field ?? grep) === undefined ? undefined : { field, grep, servers };
+    const found = await record({ windows: [], query });
+    asked = code.map((moment) => eventOf(found, moment));
+    if (query) asked = lastMatches(found, query, asked[0]!);
+  }
+  let timeline!: Recorded;
+  for (const before of margins.before) {
+    const windows = windowsAround(asked, Math.max(before, maxGap), margins.after).map(
+      ([first, last]) =>
+        [Math.max(Math.min(...asked.filter((it) => it >= first)) - before, 0), last] as const,
+    );
+    const query = length <= maxShortRun ? { topics: ["SETS"] } : undefined;
+    timeline = await record({ windows, code: windows, query });
+    if (timeline.cutAt !== undefined || windows[0]![0] === 0) break;
+    if (hasWholeCalls(timeline, asked.slice(0, 1))) break;
+  }
+  return { ...timeline, asked };
+}
+
+/** Returns the last events up to `end` that match, and prefers those in which something changed. */
+function lastMatches(timeline: Timeline, query: Query, end: number): number[] {
+  const found = select(timeline, query).filter(({ event, server }) => event <= end && server >= 0);
+  if (found.length === 0) throw noMatch(timeline, query);
+  const changing = found.filter(({ changes }) => changes !== undefined);
+  const events = (changing.length > 0 ? changing : found).map(({ event }) => event);
+  return [...new Set(events.reverse())].slice(0, maxFound);
+}
+
+/** Returns the lines of the answer, or else why the code cannot be shown. */
+export function codeAnswer(timeline: CodeTimeline, question: Question, format: Format) {
+  const [{ asked = [] }, { field, grep, servers }] = [timeline, question];
+  const last = lastEventOf(timeline);
+  const late = asked.find((event) => event > last);
+  if (late !== undefined)
+    throw new UserError(`logs: the last recorded event is ${last}, got ${late}`);
+  const isWhole = format.isWhole || format.isJson;
+  const room = isWhole ? Infinity : format.sharesScreen ? screen.besideState : screen.alone;
+  const isWanted = (field ?? grep) === undefined ? undefined : matcher(timeline, { field, grep });
+  const isKept = (it: TimelineEntry) => it.topic !== "CODE" || isChosen(servers, it);
+  const entries = servers ? timeline.entries.filter(isKept) : timeline.entries;
+  const view = codeView({ ...timeline, entries }, asked, { room, isWanted });
+  if (timeline.unobservedTopics?.includes("COND"))
+    return "the code as it ran is available only for TypeScript and for Go labs";
+  if (view.calls.length === 0) return `no line of your code was seen to run in event ${asked[0]}`;
+  const sources = readSources();
+  const why = whyNoSource(view, sources);
+  if (why !== undefined) return why;
+  if (format.isJson) return view.calls.map((call) => callJson(call, sources));
+  const rest = [
+    view.withoutCode[0] !== undefined &&
+      `None of your code ran in #${view.withoutCode.join(", #")}.`,
+    view.leftOut[0] !== undefined && `For related calls, use --code ${view.leftOut.slice(0, 4)}.`,
+    view.isFolded && "To unfold all calls and loops, add --topics all",
+  ].filter((it) => it !== false);
+  return [
+    ...view.calls.flatMap((call, i) => [
+      ...(i > 0 ? [""] : []),
+      ...callLines(call, sources, format),
+    ]),
+    ...(rest[0] ? [format.paint.dim(rest.join(" "))] : []),
+  ];
+}

@@ -1,0 +1,70 @@
+// Says where the goroutines of a lab's servers wait.
+import { formatSeconds } from "@raft-stress/harness/results";
+import {
+  type GoroutineWait,
+  nameOf,
+  type ServerState,
+  type Timeline,
+} from "@raft-stress/harness/timeline";
+
+/** Returns the waits after an event, the longest first. Those of a group differ only in time. */
+function groupsOf(timeline: Timeline, states: readonly ServerState[], event: number) {
+  const names = states.filter(({ isDown }) => !isDown).map(({ name }) => name);
+  const waits = (timeline.waits ?? [])
+    .filter((it) => it.from <= event && event < it.until && names.includes(nameOf(timeline, it)))
+    .sort((a, b) => a.sinceMs - b.sinceMs);
+  const groups = new Map<string, GoroutineWait[]>();
+  for (const wait of waits) {
+    const key = [wait.reason, wait.place, ...wait.locks].join();
+    groups.set(key, groups.get(key) ?? []);
+    groups.get(key)!.push(wait);
+  }
+  return [...groups.values()];
+}
+
+/** docs/debugging.md describes these fields, which are stable. */
+export function waitsJson(timeline: Timeline, state: ServerState, event: number) {
+  return groupsOf(timeline, [state], event).map((group) => {
+    const { reason, function: name, place, locks } = group[0]!;
+    const goroutines = group.map(({ goroutine, sinceMs }) => ({ id: goroutine, sinceMs }));
+    return { reason, function: name, place, locks, goroutines };
+  });
+}
+
+/** A brief list joins the servers, and has so many lines. */
+const maxBriefLines = 5;
+
+/** An applier waits long in every run, but a lock should soon be free. */
+const hasLock = ([wait]: readonly GoroutineWait[]) =>
+  Number(wait!.locks.length > 0 || wait!.reason.includes("Lock"));
+
+export function waitLines(
+  timeline: Timeline,
+  states: readonly ServerState[],
+  event: number,
+  isBrief: boolean,
+): readonly string[] {
+  const all = isBrief
+    ? groupsOf(timeline, states, event).sort((a, b) => hasLock(b) - hasLock(a))
+    : states.flatMap((state) => groupsOf(timeline, [state], event));
+  const rows = all.slice(0, isBrief ? maxBriefLines : undefined).map((group) => {
+    const { goroutine, reason, function: name, place, locks } = group[0]!;
+    const times = new Set([group[0]!, group.at(-1)!].map(({ sinceMs }) => formatSeconds(sinceMs)));
+    return [
+      [...new Set(group.map((wait) => nameOf(timeline, wait)))].sort().join(" "),
+      group.length === 1 ? `g${goroutine}` : `${group.length} goroutines`,
+      `since ${[...times].join(" to ")}`,
+      reason,
+      `${name} at ${place}${locks.map((lock) => `, holding the lock of ${lock}`).join("")}`,
+    ];
+  });
+  if (rows.length === 0) return [];
+  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
+  const aligned = (row: string[]) => row.map((cell, i) => cell.padEnd(widths[i]!)).join("  ");
+  const more = all.length - rows.length;
+  return [
+    "",
+    `Goroutines that wait${more > 0 ? ` (--state end alone shows ${more} more places)` : ""}:`,
+    ...rows.map((row) => aligned(row).trimEnd()),
+  ];
+}
