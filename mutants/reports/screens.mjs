@@ -33,7 +33,7 @@ function command(cwd, args) {
  * @param {Subject} subject
  * @param {Mutant} mutant
  */
-export function textsOf({ source }, { name, file, find, replace }) {
+function textsOf({ source }, { name, file, find, replace }) {
   const original = readFileSync(join(root, source, file), "utf8");
   const mistake = (/** @type {number} */ times) => `the text of ${name} occurs ${times} times`;
   return { original, faulty: replaceOnce(original, find, replace, mistake) };

@@ -18,7 +18,7 @@ import { eventOf, lastEventOf, type Question } from "./question.ts";
 
 /** The events that are recorded before and after one that is asked for. A long call needs more. */
 const margins = { before: [100, 800, 6400], after: 20 };
-/** A call may wait from one of the events to another, so nearer ones are recorded as one stretch. */
+/** A call may wait from one event to another, so nearer ones are recorded as one stretch. */
 const maxGap = 400;
 
 /** Of a run with at most so many events, all writes are recorded, to say where fields were set. */

@@ -31,7 +31,7 @@ export interface StepSink {
 }
 
 /** In one event, a loop or a callback may run once for each entry of a long log. */
-export const maxRepeats = 200;
+const maxRepeats = 200;
 
 /** The harness calls these to observe a server. */
 const observers = new Set(["inspect", "state", "toRaftMessage"]);
