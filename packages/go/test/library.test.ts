@@ -16,10 +16,10 @@ import { isAboutLibrary } from "../src/engine/build/binary.ts";
 import { changedSources, commonChanges } from "../src/engine/build/changes.ts";
 import { type GoSettings, goSettings, NotSupported } from "../src/engine/build/go-tool.ts";
 import { loggingChanges } from "../src/engine/build/logging.ts";
+import { networkChanges } from "../src/engine/build/network.ts";
 import { orderChanges } from "../src/engine/build/orders.ts";
 import { ownProgram } from "../src/engine/build/own-programs.ts";
 import { changedLibrary, libraryChanges } from "../src/engine/native/library.ts";
-import { networkChanges } from "../src/engine/native/network.ts";
 import { realTimeChanges } from "../src/engine/programs/real-time.ts";
 
 describe.runIf(has("go"))("the changes of Go's library", () => {

@@ -205,11 +205,14 @@ const testName = /(?:Test|Fuzz|Example)[\p{L}\p{N}_]*/u.source;
 
 /** Returns the tests, examples and fuzz tests that the sources in a directory declare. */
 export function declaredTests(directory: string): readonly string[] {
-  const head = new RegExp(`\\bfunc\\s+(${testName})\\s*\\((?![^)]*\\bM\\s*\\))`, "gu");
   return goFilesIn(directory)
     .filter((name) => name.endsWith("_test.go"))
-    .flatMap((name) => [...readFileSync(join(directory, name), "utf8").matchAll(head)])
-    .map(([, name]) => name!);
+    .flatMap((name) => testsDeclaredIn(readFileSync(join(directory, name), "utf8")));
+}
+
+export function testsDeclaredIn(source: string): readonly string[] {
+  const head = new RegExp(`\\bfunc\\s+(${testName})\\s*\\((?![^)]*\\bM\\s*\\))`, "gu");
+  return [...source.matchAll(head)].map(([, name]) => name!);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import { moduleFile, sourcesBelow } from "./arguments.ts";
 import { cachedBinary } from "./build/binary.ts";
 import { findingsFile, hashOf, hooksFile } from "./build/cache.ts";
@@ -12,6 +12,7 @@ import {
   NotSupported,
   whyNotCompiled,
 } from "./build/go-tool.ts";
+import { differencesFromHost } from "./build/host-build.ts";
 import type { Instrument } from "./build/instrumentation.ts";
 import { ownProgram } from "./build/own-programs.ts";
 import { packagesOf } from "./build/packages.ts";
@@ -60,7 +61,17 @@ export async function compileBinary(request: BinaryRequest): Promise<TestBinary>
 async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<TestBinary> {
   const { directory, onCompile, instrument } = request;
   const { engine, wasmExec, flags } = plain;
-  const original = await packagesOf(directory, plain);
+  const [original, differences] = await Promise.all([
+    packagesOf(directory, plain),
+    engine === "wasm" ? differencesFromHost(directory, plain) : undefined,
+  ]);
+  // The user's own code would be different, so that the result would say little about it.
+  if (request.engine === undefined && differences?.files.length) {
+    const names = differences.files.map((file) => basename(file)).join(", ");
+    throw new NeedsRealTime(
+      `go test and WebAssembly compile different files (${names}); --engine wasm accepts that`,
+    );
+  }
   const build = { packages: original, isRace: false, tested: directory };
   const coverage = request.cover
     ? await coverPackage(directory, original, plain, instrument(build).isFramework)
@@ -72,9 +83,6 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     .flatMap(({ sources }) => [...sources.values()])
     .join("\n");
   const startsPrograms = /\bexec\.Command/.test(ownSources);
-  // The labs from before 2016 create partitions by linking to Unix sockets.
-  if (/\bos\.Link\(/.test(ownSources) && ownSources.includes('"unix"'))
-    throw new NeedsRealTime("the tests make links to sockets, which are in memory");
   const file = await cachedBinary({ target, directory, packages, onCompile, instrument });
   const placed = JSON.parse(readFileSync(hooksFile(file), "utf8")) as object;
   const goMod = moduleFile(directory);
@@ -89,6 +97,7 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     ...(wasmExec !== undefined && { wasmExec }),
     ...(engine === "native" && { launcher: await ownProgram("launcher", plain.settings) }),
     whyNotNative: undefined,
+    differences,
     ignoredFlags: unsuitableIn(plain.settings.flags),
     file,
     codeHash: hashOf([file, programs]).slice(0, 16),

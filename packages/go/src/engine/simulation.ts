@@ -5,17 +5,17 @@ import { hashOf } from "./build/cache.ts";
 import { commonChanges } from "./build/changes.ts";
 import { hookSources } from "./build/hooks.ts";
 import { loggingChanges, raceLoggingChanges } from "./build/logging.ts";
+import { networkChanges } from "./build/network.ts";
 import { orderChanges } from "./build/orders.ts";
 import type { BuildTarget, SimulationIdentity } from "./build/target.ts";
 import { libraryChanges } from "./native/library.ts";
-import { networkChanges } from "./native/network.ts";
 import { wasmChanges } from "./wasm/library.ts";
 
 /**
  * Increase this when a change in run/ or wasm/ gives a seed a different run. Changes to the Go
  * sources of this package and to the standard library patches are detected automatically.
  */
-const revision = 4;
+const revision = 5;
 
 /** Returns what determines the run of a seed, apart from the user's code and options. */
 export function simulationOf({ engine, settings }: BuildTarget): SimulationIdentity {

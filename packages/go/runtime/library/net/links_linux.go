@@ -17,6 +17,12 @@ import (
 	"unsafe"
 )
 
+//go:linkname raftStressUseSocket runtime.raftStressSocket
+func raftStressUseSocket()
+
+//go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
+func raftStressNeedRealTime(reason string)
+
 //go:linkname raftStressPost runtime.raftStressPost
 func raftStressPost(process, kind, link int32, content []byte)
 
@@ -60,9 +66,6 @@ func raftStressBufferBytes() int {
 // The reader confirms what it has read in steps of this size.
 func raftStressStepBytes() int64 { return int64(min(1<<18, raftStressBufferBytes()/4)) }
 
-// The shared counters of package net.
-const raftStressPorts, raftStressLinkNumbers = 0, 1
-
 // raftStressLink is one end of a connection between two processes.
 type raftStressLink struct {
 	process, number int32
@@ -83,9 +86,6 @@ var (
 )
 
 func init() { raftStressStartReceiver(raftStressDeliver) }
-
-// raftStressNextPort returns one of the ports that Linux chooses for sockets.
-func raftStressNextPort() int32 { return 32768 + (raftStressCount(raftStressPorts)-1)%32768 }
 
 // raftStressOther returns the other process that has a socket at an address, or on all addresses.
 func raftStressOther(at fakeSockAddr) int32 { return raftStressLookUp(at, raftStressOwner) }

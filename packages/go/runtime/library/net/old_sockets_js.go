@@ -6,9 +6,7 @@ package net
 
 import "runtime"
 
-func raftStressHasPrograms() bool { return runtime.RaftStressHasPrograms() }
-
-func raftStressOpen(string, sockaddr, sockaddr) (*netFD, error) {
+func raftStressOpen(string, sockaddr, sockaddr, bool) (*netFD, error) {
 	runtime.RaftStressNeedRealTime("may start programs and uses a socket, which needs Go 1.22")
 	return nil, nil
 }

@@ -12,13 +12,15 @@ import (
 	"time"
 )
 
-// raftStressSocket is the host's handle of a socket; 0 for a socket of Go's own fake network.
-type raftStressSocket int
+// raftStressHandle is the host's handle of a socket; 0 for a socket of Go's own fake network.
+type raftStressHandle int
 
 // The errors of the host, by their negative results.
-var raftStressErrors = [...]error{1: ErrClosed, syscall.EADDRINUSE, syscall.ENOENT, syscall.EPIPE}
+var raftStressErrors = [...]error{
+	1: ErrClosed, syscall.EADDRINUSE, syscall.ECONNREFUSED, syscall.EPIPE,
+}
 
-func raftStressCall(name string, call uintptr, socket raftStressSocket, data []byte) (int, error) {
+func raftStressCall(name string, call uintptr, socket raftStressHandle, data []byte) (int, error) {
 	result := runtime.RaftStressCall(call, int(socket), data)
 	if result >= 0 {
 		return result, nil
@@ -26,35 +28,46 @@ func raftStressCall(name string, call uintptr, socket raftStressSocket, data []b
 	return 0, wrapSyscallError(name, raftStressErrors[-result])
 }
 
-func raftStressHasPrograms() bool { return runtime.RaftStressHasPrograms() }
-
-func raftStressOpen(network string, local, remote sockaddr) (*netFD, error) {
+func raftStressOpen(network string, local, remote sockaddr, hasControl bool) (*netFD, error) {
 	if network != "unix" || local != nil && remote != nil {
 		runtime.RaftStressNeedRealTime("may start programs, and uses a " + network + " socket")
+	} else if hasControl {
+		raftStressNeedKernel()
 	}
-	name, call, address := "connect", uintptr(runtime.RaftStressCallDial), remote
 	if remote == nil {
-		name, call, address = "bind", runtime.RaftStressCallListen, local
+		return raftStressListen(&UnixAddr{Name: local.String(), Net: network})
 	}
-	handle, err := raftStressCall(name, call, 0, []byte(address.String()))
+	if err := raftStressFind(remote); err != nil {
+		return nil, wrapSyscallError("connect", err)
+	}
+	handle, err := raftStressCall("connect", runtime.RaftStressCallDial, 0, []byte(remote.String()))
 	if err != nil {
 		return nil, err
-	} else if remote == nil {
-		return raftStressNewFD(handle, local, nil), nil
 	}
 	return raftStressNewFD(handle, raftStressUnnamed(), remote), nil
 }
 
-func raftStressUnnamed() Addr { return &UnixAddr{Name: "@", Net: "unix"} }
+func raftStressListen(local *UnixAddr) (*netFD, error) {
+	if err := raftStressBindName(local); err != nil {
+		return nil, wrapSyscallError("bind", err)
+	}
+	handle := runtime.RaftStressCall(runtime.RaftStressCallListen, 0, []byte(local.Name))
+	if handle < 0 {
+		return nil, wrapSyscallError("bind", raftStressInUse(local))
+	}
+	return raftStressNewFD(handle, local, nil), nil
+}
+
+func raftStressUnnamed() Addr { return &UnixAddr{Name: raftStressNoName, Net: "unix"} }
 
 func raftStressNewFD(handle int, local, remote Addr) *netFD {
 	return &netFD{
 		family: syscall.AF_UNIX, sotype: syscall.SOCK_STREAM, net: "unix", laddr: local, raddr: remote,
-		raftStress: raftStressSocket(handle),
+		raftStress: raftStressHandle(handle),
 	}
 }
 
-func (s raftStressSocket) accept(local Addr) (*netFD, error) {
+func (s raftStressHandle) accept(local Addr) (*netFD, error) {
 	handle, err := raftStressCall("accept", runtime.RaftStressCallAccept, s, nil)
 	if err != nil {
 		return nil, err
@@ -62,7 +75,7 @@ func (s raftStressSocket) accept(local Addr) (*netFD, error) {
 	return raftStressNewFD(handle, local, raftStressUnnamed()), nil
 }
 
-func (s raftStressSocket) read(p []byte) (int, error) {
+func (s raftStressHandle) read(p []byte) (int, error) {
 	n, err := raftStressCall("read", runtime.RaftStressCallRead, s, p)
 	if n == 0 && err == nil && len(p) > 0 {
 		err = io.EOF
@@ -70,21 +83,21 @@ func (s raftStressSocket) read(p []byte) (int, error) {
 	return n, err
 }
 
-func (s raftStressSocket) write(p []byte) (int, error) {
+func (s raftStressHandle) write(p []byte) (int, error) {
 	return raftStressCall("write", runtime.RaftStressCallWrite, s, p)
 }
 
-func (s raftStressSocket) close() error {
+func (s raftStressHandle) close() error {
 	_, err := raftStressCall("close", runtime.RaftStressCallClose, s, nil)
 	return err
 }
 
-func (raftStressSocket) shutdown() error {
+func (raftStressHandle) shutdown() error {
 	runtime.RaftStressNeedRealTime("may start programs, and closes one direction of a socket")
 	return nil
 }
 
-func (raftStressSocket) setDeadline(t time.Time) error {
+func (raftStressHandle) setDeadline(t time.Time) error {
 	if !t.IsZero() {
 		runtime.RaftStressNeedRealTime("may start programs, and sets a deadline on a socket")
 	}

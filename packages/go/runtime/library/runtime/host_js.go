@@ -30,6 +30,7 @@ const (
 	RaftStressCallRead
 	RaftStressCallWrite
 	RaftStressCallClose
+	raftStressCallSources
 )
 
 // The host knows the address and the layout of this variable.
@@ -88,6 +89,14 @@ var raftStressWish int32 = -1
 func RaftStressReport(text string) {
 	raftStressWish = -1
 	raftStressSendText(raftStressCallText, text)
+}
+
+// RaftStressIsMeasuring reports whether testing.AllocsPerRun is running.
+func RaftStressIsMeasuring() bool { return raftStressMeasurements > 0 }
+
+// raftStressReadPath is for sources.go. The host has the paths by their numbers.
+func raftStressReadPath(number int, to *[4096]byte) string {
+	return unsafe.String(&to[0], RaftStressCall(raftStressCallSources, number, to[:]))
 }
 
 func RaftStressReportNumbers(numbers []int32) {

@@ -40,6 +40,9 @@ func raftStressWallClock() int64 {
 	return faketime + shared.machines.clockOffsetsNs[shared.processes[raftStressSelf.slot].machine]
 }
 
+//go:linkname raftStressStartTime
+func raftStressStartTime() int64 { return raftStress.start }
+
 // raftStressMachineOf returns the machine of a process that has not been waited for.
 //
 //go:linkname raftStressMachineOf

@@ -10,10 +10,15 @@ const raftStressKilled = 1 << 8
 
 func raftStressStart(path string, args []string, attr *ProcAttr) (int, uintptr, error) {
 	if !runtime.RaftStressHasPrograms() {
-		RaftStressNeedRealTime("runs " + path)
+		raftStressNeedRealTime("runs " + path)
 	}
 	if !raftStressHasUsualFiles(attr.Files) {
-		RaftStressNeedRealTime("redirects the input or output of a program")
+		raftStressNeedRealTime("redirects the input or output of a program")
+	}
+	if attr.Dir != "" {
+		if _, _, err := raftStressPeek(attr.Dir + "/"); err != nil {
+			return 0, 0, err
+		}
 	}
 	text := ""
 	for _, list := range [...][]string{{attr.Dir, path}, args, attr.Env} {
@@ -25,7 +30,7 @@ func raftStressStart(path string, args []string, attr *ProcAttr) (int, uintptr, 
 	pid := runtime.RaftStressCall(runtime.RaftStressCallStart, 0, []byte(text))
 	if pid < 0 {
 		// The host knows the reason, and needs the stack.
-		RaftStressNeedRealTime("")
+		raftStressNeedRealTime("")
 	}
 	return pid, 0, nil
 }
@@ -52,7 +57,7 @@ func raftStressWait(pid int, status *WaitStatus) (int, error) {
 
 func raftStressKill(pid int, signal Signal) error {
 	if signal != SIGKILL || runtime.RaftStressCall(runtime.RaftStressCallKill, pid, nil) < 0 {
-		RaftStressNeedRealTime("sends a signal, other than SIGKILL to a program that it has started")
+		raftStressNeedRealTime("sends a signal, other than SIGKILL to a program that it has started")
 	}
 	return nil
 }

@@ -29,10 +29,14 @@ func raftStressNow() int64
 //go:linkname raftStressWallClock runtime.raftStressWallClock
 func raftStressWallClock() int64
 
+//go:linkname raftStressStartTime runtime.raftStressStartTime
+func raftStressStartTime() int64
+
 // RaftStressStat follows the links that raft-stress has made. Otherwise filepath.Walk would find no
 // files in testdata.
 func RaftStressStat(at int, path string, stat *Stat_t, flags int) error {
-	path = raftStressRealPath(path)
+	defer raftStressHideTimes(stat)
+	path = raftStressSocketFile(raftStressRealPath(path))
 	err := raftStressFstatat(at, path, stat, flags)
 	if err != nil || stat.Mode&S_IFMT != S_IFLNK {
 		return err
@@ -57,9 +61,52 @@ func fstatat(at int, path string, stat *Stat_t, flags int) error {
 	return RaftStressStat(at, path, stat, flags)
 }
 
+func Fstat(fd int, stat *Stat_t) error {
+	defer raftStressHideTimes(stat)
+	return raftStressFstat(fd, stat)
+}
+
+// raftStressHideTimes replaces the times that the kernel has taken from the real clock with the
+// second before the run. So a file that the run has not changed is older than any that it writes.
+func raftStressHideTimes(stat *Stat_t) {
+	var folder Stat_t
+	var realNow Timespec
+	RawSyscall6(SYS_FSTAT, 40, uintptr(unsafe.Pointer(&folder)), 0, 0, 0, 0)
+	RawSyscall6(SYS_CLOCK_GETTIME, 0, uintptr(unsafe.Pointer(&realNow)), 0, 0, 0, 0)
+	realStart, start := folder.Ctim.Nano(), raftStressStartTime()
+	isReal := func(time Timespec) bool {
+		at := time.Nano()
+		return stat.Ctim.Nano() < realStart ||
+			realStart <= at && at <= realNow.Nano() && (at < start || at > raftStressWallClock())
+	}
+	if isReal(stat.Mtim) {
+		stat.Mtim = NsecToTimespec(start - 1e9)
+	}
+	if isReal(stat.Atim) {
+		stat.Atim = stat.Mtim
+	}
+	stat.Ctim = stat.Mtim
+}
+
+// The next three functions are for socket_files.go.
+
+func raftStressSeconds() int64 { return raftStressWallClock() / 1e9 }
+
+func raftStressMknod(path string) error { return Mknod(path, S_IFSOCK|0o777, 0) }
+
+func raftStressPeek(path string) (isSocket bool, accessNs int64, err error) {
+	var stat Stat_t
+	err = raftStressFstatat(_AT_FDCWD, path, &stat, 0)
+	return stat.Mode&S_IFMT == S_IFSOCK, stat.Atim.Nsec, err
+}
+
 // Getcwd hides the real path of the run's folder.
 func Getcwd(path []byte) (int, error) {
 	length, err := raftStressGetcwd(path)
+	if err == ENAMETOOLONG {
+		// os.Getwd would climb through the real directories.
+		raftStressNeedRealTime("has a working directory whose path is too long")
+	}
 	var folder [PathMax]byte
 	end, _ := Readlink(raftStressFolder, folder[:])
 	if err != nil || end < len(raftStressFolder) || end >= length ||
@@ -84,7 +131,7 @@ func openat(at int, path string, flags int, mode uint32) (int, error) {
 		raftStressIsOwn[fd] = flags&(O_WRONLY|O_RDWR) != 0 &&
 			(path[0] != '/' || stringslite.HasPrefix(path, raftStressFolder))
 		var stat Stat_t
-		if flags&(O_CREAT|O_TRUNC) != 0 && Fstat(fd, &stat) == nil && stat.Size == 0 {
+		if flags&(O_CREAT|O_TRUNC) != 0 && raftStressFstat(fd, &stat) == nil && stat.Size == 0 {
 			raftStressTouch(fd)
 			raftStressTouchParent(at, path)
 		}

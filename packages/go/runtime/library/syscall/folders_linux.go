@@ -28,6 +28,7 @@ func Mkdirat(at int, path string, mode uint32) error {
 }
 
 func unlinkat(at int, path string, flags int) error {
+	path = raftStressSocketFile(path)
 	err := raftStressUnlinkat(at, path, flags)
 	if err == nil {
 		raftStressTouchParent(at, path)
@@ -39,6 +40,7 @@ func unlinkat(at int, path string, flags int) error {
 func RaftStressUnlink(at int, path string, flags int) error { return unlinkat(at, path, flags) }
 
 func Renameat(fromAt int, from string, at int, path string) error {
+	raftStressKeepSocket(from)
 	err := raftStressRenameat(fromAt, from, at, path)
 	if err == nil {
 		raftStressTouchParent(fromAt, from)

@@ -15,4 +15,4 @@ func RaftStressSetName(name string) {
 	runtime.RaftStressCall(runtime.RaftStressCallSetName, 0, []byte(name))
 }
 
-func RaftStressNeedRealTime(reason string) { runtime.RaftStressNeedRealTime(reason) }
+func raftStressNeedRealTime(reason string) { runtime.RaftStressNeedRealTime(reason) }

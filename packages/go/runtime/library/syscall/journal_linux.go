@@ -272,7 +272,7 @@ func raftStressPathOf(fd int) string { return "/proc/self/fd/" + raftStressDecim
 func (c *raftStressCall) describe(fd int) raftStressRecord {
 	const keepsSize, appends = 1, 0x10 // FALLOC_FL_KEEP_SIZE, RWF_APPEND
 	var stat Stat_t
-	Fstat(fd, &stat)
+	raftStressFstat(fd, &stat)
 	r := raftStressRecord{kind: raftStressResized, file: raftStressIdentity(&stat), oldSize: stat.Size}
 	n, start, length := &c.numbers, int64(-1), int64(c.numbers[2])
 	switch c.trap {

@@ -169,3 +169,13 @@ func raftStressSend(
 	n, err := socket.Send(raftStressJoined(vectors), to)
 	return uintptr(n), err
 }
+
+// raftStressCheckSocket refuses a socket of the kernel, which cannot reach those in memory.
+func raftStressCheckSocket(fd int, address Sockaddr) {
+	switch address.(type) {
+	case *SockaddrUnix, *SockaddrInet4, *SockaddrInet6:
+		if raftStressSocketAt(uintptr(fd)) == nil {
+			raftStressNeedRealTime("needs a real socket")
+		}
+	}
+}

@@ -149,6 +149,8 @@ export const commonChanges: Changes = {
       { from: "mProf_Malloc(mp, x, size)", to: "raftStressCompute(mp)", since: 23 },
     ],
 
+    "(*Frames) Next": { from: "= file, int(line)", to: "= raftStressOwnPath(file), int(line)" },
+
     // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.
     "park_m(gp)": { begin: "raftStressBeginWait(gp)" },
     "traceback1(pc, sp, lr, gp, flags)": after("printcreatedby(gp)", "raftStressShowWait(gp)"),
@@ -166,6 +168,11 @@ export const commonChanges: Changes = {
     selectgo: closedChannelEdit("send on closed channel", 1),
   },
   syscall: renamed(["Getenv", "Unsetenv", "Environ"]),
+  os: {
+    "RemoveAll(path)": {
+      begin: 'if own := syscall.RaftStressPrivatePath(path); own != "" { removeAll(own) }',
+    },
+  },
   "os/exec": {
     "(c *Cmd) environ": { from: "env := c.Env", to: "env := syscall.RaftStressWithoutUser(c.Env)" },
   },

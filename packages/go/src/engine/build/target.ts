@@ -62,6 +62,19 @@ export interface SimulationIdentity extends Pick<BuildTarget, "engine"> {
   readonly version: string;
 }
 
+/** How a build for WebAssembly differs from that of `go test` on this machine. */
+export interface HostDifferences {
+  /** The tests that only `go test` has, each with the name of its file. */
+  readonly missingTests: ReadonlyMap<string, string>;
+  readonly addedTests: readonly string[];
+  /** The user's files that only one of the builds has, unless they merely hold `missingTests`. */
+  readonly files: readonly string[];
+  /** The user's files that may take another branch, because of `runtime.GOOS` or `GOARCH`. */
+  readonly platformChecks: readonly string[];
+  /** The import paths of the dependencies that are compiled from other files. */
+  readonly dependencies: readonly string[];
+}
+
 export interface TestBinary extends Pick<BuildTarget, "engine" | "wasmExec"> {
   /** See `Instrumented`. */
   readonly placed: object;
@@ -69,6 +82,8 @@ export interface TestBinary extends Pick<BuildTarget, "engine" | "wasmExec"> {
   readonly goMinorVersion: number;
   /** Why the tests do not run natively, with a remedy; undefined if WebAssembly was requested. */
   readonly whyNotNative: string | undefined;
+  /** Only for WebAssembly. */
+  readonly differences?: HostDifferences | undefined;
   /** A warning for each flag in GOFLAGS that is ignored. */
   readonly ignoredFlags: readonly string[];
   /** The program that starts native runs. */

@@ -86,7 +86,6 @@ export const libraryChanges: Changes = {
     // Programs often derive their number of goroutines from the CPU count.
     "GOMAXPROCS(n)": returning("raftStressSetProcessors(n)"),
     NumCPU: returning("raftStressProcessors"),
-    "(*Frames) Next": { from: "= file, int(line)", to: "= raftStressOwnPath(file), int(line)" },
     SetCPUProfileRate: { begin: 'raftStressNeedRealTime("starts a CPU profile")' },
   },
   plugin: { Open: { begin: 'raftStressNeedRealTime("opens a plugin")' } },
@@ -105,9 +104,16 @@ export const libraryChanges: Changes = {
     ...renamed(["forkExec", "Getpid", "Getppid", "Getpgid", "Kill"]),
     Exec: { begin: 'raftStressNeedRealTime("replaces its process with syscall.Exec")' },
     Wait4: { from: "wait4(", to: "raftStressWait(" },
+    // Sockets that the program has made itself.
+    "Connect(fd, to)": { begin: "raftStressCheckSocket(fd, to)" },
+    "Sendto(fd, p, flags, to)": { begin: "raftStressCheckSocket(fd, to)" },
+    "Bind(fd, at)": { begin: "raftStressCheckSocket(fd, at)" },
     // Files.
     ...renamed(["Flock", "Getcwd", "fstatat", "openat", "read", "write", "pwrite"]),
-    ...renamed(["Mkdirat", "Renameat", "unlinkat"]),
+    ...renamed(["Mkdirat", "Renameat", "unlinkat", "Fstat"]),
+    "Fchmodat(at, path, mode, flags)": { begin: "path = raftStressSocketFile(path)" },
+    "Fchownat(at, path, user, group, flags)": { begin: "path = raftStressSocketFile(path)" },
+    "Link(from, to)": { begin: "raftStressKeepSocket(from)" },
   },
   os: {
     checkPidfd: returning("syscall.ENOSYS"),

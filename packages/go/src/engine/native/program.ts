@@ -1,8 +1,15 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
 import type { LaunchOptions } from "../run/base-runner.ts";
-import { hashOfOutput, takeOutput, wholeOutput } from "../run/output.ts";
+import {
+  hashOfOutput,
+  type SourcePaths,
+  takeOutput,
+  wholeOutput,
+  withRealPaths,
+  writeRealPaths,
+} from "../run/output.ts";
 import { type CreateReader, collectReached, type Report, type RunReader } from "../run/reader.ts";
 import { filesLeftIn, type RunLayout, removeRunDirectory } from "../run/run-layout.ts";
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
@@ -141,7 +148,7 @@ class Program {
     collectReached(report, this.#reached);
     const read =
       typeof report === "string" && this.#reader.hasSourcePaths?.(report)
-        ? withRealPaths(Buffer.from(report), this.#task.layout).toString()
+        ? withRealPaths(Buffer.from(report), sourcesOf(this.#task.layout)).toString()
         : report;
     const isViolation = this.#reader.take(read, virtualMs, event);
     if (this.#task.breakAt !== undefined)
@@ -284,7 +291,8 @@ class Program {
       readFileSync(outputFile).includes("WARNING: DATA RACE");
     const exitCode = hasRace ? raceStatus : status.exitCode;
     const output = takeOutput(outputFile, exitCode !== 0);
-    if (exitCode !== 0) writeRealPaths(outputFile, layout);
+    const sources = sourcesOf(layout);
+    if (exitCode !== 0) writeRealPaths(outputFile, sources);
     // Hitting a system resource limit is not a test failure.
     const lacksThread = exitCode !== 0 && noThread.test(output.toString("latin1"));
     const limitErrno =
@@ -300,7 +308,7 @@ class Program {
       ...(corruption !== undefined && { corruption }),
       memoryLimitBytes,
       ...(this.#firstViolationAt > 0 && { violationAt: this.#firstViolationAt }),
-      output: withRealPaths(output, layout),
+      output: withRealPaths(output, sources),
       readVariables: [...this.#readVariables],
       cpuMs: end?.cpuMs ?? cpuMs,
       ...(end && {
@@ -349,29 +357,8 @@ class Program {
 /** Go prints this if the system refuses to create a thread. */
 const noThread = /^runtime(?:: failed to create new OS thread|\/cgo: pthread_create failed)/m;
 
-/**
- * Rewrites paths in the run's directory to the user's real files, which still exist after the run.
- */
-function withRealPaths(output: Buffer, { source, top }: RunLayout): Buffer {
-  const virtual = `${virtualRunDirectory}/${top}`;
-  if (!output.includes(virtual)) return output;
-  const real = Buffer.from(source).toString("latin1");
-  return Buffer.from(
-    output.toString("latin1").replaceAll(virtual, () => real),
-    "latin1",
-  );
-}
-
-/** Larger output files are not rewritten, because they could exceed the maximum string length. */
-const maxRewrittenBytes = 256 * 1024 * 1024;
-
-/** Applies `withRealPaths` to the beginning of a long output, which remains in its file. */
-function writeRealPaths(file: string, layout: RunLayout): void {
-  const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-  if (size === 0 || size > maxRewrittenBytes) return;
-  const output = readFileSync(file);
-  const real = withRealPaths(output, layout);
-  if (real !== output) writeFileSync(file, real);
+function sourcesOf({ source, top }: RunLayout): SourcePaths {
+  return [source, `${virtualRunDirectory}/${top}`];
 }
 
 /** Returns why a test that the watchdog stopped needs real time, if it does. */

@@ -3,11 +3,12 @@ import { commonChanges } from "../build/changes.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { loggingChanges, raceLoggingChanges } from "../build/logging.ts";
+import { networkChanges } from "../build/network.ts";
 import { orderChanges } from "../build/orders.ts";
 import { programSources } from "../build/own-programs.ts";
 import type { BuildTarget } from "../build/target.ts";
 import { changedLibrary, libraryChanges, raceDetectorBypass } from "./library.ts";
-import { networkChanges, networkInMemory } from "./network.ts";
+import { networkInMemory } from "./network.ts";
 
 /** The oldest minor version of Go 1 to which all runtime patches apply. */
 const minVersion = 23;

@@ -5,8 +5,11 @@ import {
   fstatSync,
   ftruncateSync,
   openSync,
+  readFileSync,
   readSync,
   rmSync,
+  statSync,
+  writeFileSync,
 } from "node:fs";
 import { LimitedLog } from "./log-limit.ts";
 
@@ -75,4 +78,31 @@ function withoutThreadStacks(output: Buffer): Buffer {
   const text = output.toString("latin1");
   const masked = text.replace(/\b0x[\da-f]+\?/g, "_").replace(/\b0x7[\da-f]{11}\b/g, "0x7f...");
   return Buffer.from(masked, "latin1");
+}
+
+/** The directory of the user's sources, and the one that stands for it in a run. */
+export type SourcePaths = readonly [real: string, own: string];
+
+/**
+ * Rewrites paths in the run's directory to the user's real files, which still exist after the run.
+ */
+export function withRealPaths(output: Buffer, [source, own]: SourcePaths): Buffer {
+  if (!output.includes(own)) return output;
+  const real = Buffer.from(source).toString("latin1");
+  return Buffer.from(
+    output.toString("latin1").replaceAll(own, () => real),
+    "latin1",
+  );
+}
+
+/** Larger output files are not rewritten, because they could exceed the maximum string length. */
+const maxRewrittenBytes = 256 * 1024 * 1024;
+
+/** Applies `withRealPaths` to the beginning of a long output, which remains in its file. */
+export function writeRealPaths(file: string, sources: SourcePaths): void {
+  const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+  if (size === 0 || size > maxRewrittenBytes) return;
+  const output = readFileSync(file);
+  const real = withRealPaths(output, sources);
+  if (real !== output) writeFileSync(file, real);
 }

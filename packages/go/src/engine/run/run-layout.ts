@@ -3,9 +3,11 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
+  renameSync,
   rmSync,
   symlinkSync,
 } from "node:fs";
@@ -15,7 +17,8 @@ import type { TestBinary } from "../build/target.ts";
 
 /**
  * The layout of a run's directory: `tmp`, and `work` with links to the files of the user's module.
- * Tests thus find their files, while new files stay in the run's directory.
+ * Tests thus find their files, while new files stay in the run's directory. See socket_files.go for
+ * `sockets`.
  */
 export interface RunLayout {
   /** The real path of the user's directory that the run mirrors with links. */
@@ -84,7 +87,7 @@ export function runLayoutOf(
 ): RunLayout {
   // The labs locate their programs by looking for `src` in the path of the working directory.
   const top = basename(source) === "src" ? "src" : "work";
-  const subdirectories = ["tmp", top];
+  const subdirectories = ["tmp", "sockets", top];
   const links: [path: string, target: string][] = [];
   let from = source;
   let to = top;
@@ -121,10 +124,17 @@ export function removeRunDirectory(path: string): void {
   }
 }
 
-function restorePermissions(directory: string): void {
-  chmodSync(directory, 0o700);
+/** With one more name, a path of this length is still short enough for every system. */
+const maxDirectoryLength = 700;
+
+/** Also moves deep directories to `top`, because their paths may be too long to use. */
+function restorePermissions(given: string, top = given): void {
+  chmodSync(given, 0o700);
+  const isDeep = given !== top && given.length > maxDirectoryLength;
+  const directory = isDeep ? join(mkdtempSync(join(top, "deep-")), "moved") : given;
+  if (isDeep) renameSync(given, directory);
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    if (entry.isDirectory()) restorePermissions(join(directory, entry.name));
+    if (entry.isDirectory()) restorePermissions(join(directory, entry.name), top);
     else if (entry.isFile() && lstatSync(join(directory, entry.name)).nlink === 1)
       chmodSync(join(directory, entry.name), 0o600);
   }

@@ -14,6 +14,8 @@ const onHostSocket = (call: string): Edit => ({
   since,
 });
 
+const notOnHostSocket: Edit = { begin: "if ffd == nil { raftStressNeedKernel() }", since };
+
 export const wasmChanges: Changes = {
   runtime: {
     "mrandinit(mp)": {
@@ -38,6 +40,17 @@ export const wasmChanges: Changes = {
       { from: "FuncID_handleAsyncEvent", to: "FuncID_runtime_main", since: 21 },
     ],
 
+    // The host gets the time of the next timer, instead of a delay in whole milliseconds.
+    "beforeIdle(now, pollUntil)": [
+      { from: "scheduleTimeoutEvent(delay)", to: "scheduleTimeoutEvent(pollUntil)" },
+      {
+        from: "idleTimeout.diff(pollUntil) > 1e6",
+        to: '$& || raftStressTesterFiles == "" && idleTimeout.time != pollUntil',
+        since: 21,
+      },
+    ],
+    notetsleepg: { from: "scheduleTimeoutEvent(delay)", to: "scheduleTimeoutEvent(deadline)" },
+
     schedule: { begin: "raftStressShare()" },
     handleEvent: [
       { begin: "if raftStressResume() { return }" },
@@ -53,9 +66,38 @@ export const wasmChanges: Changes = {
     fatal: { begin: 'raftStressHeading("CRASH")' },
     "os_beforeExit(exitCode)": { begin: "raftStressShowFatal(exitCode)" },
   },
-  time: { Since: { begin: "raftStressReadClock()" } },
+  time: {
+    Since: { begin: "raftStressReadClock()" },
+    initLocal: { begin: "if raftStressLoadZone() { return }" },
+  },
   syscall: {
+    // Whatever Go has not implemented for JavaScript needs real time.
+    "*": { from: "ENOSYS }", to: "raftStressRefuse() }" },
+    // Closing a file calls this, and ignores the result.
+    StopIO: returning("nil"),
+    // The messages of Linux; see target.ts.
+    "(e Errno) Error": { from: "errorstr", to: "raftStressErrors", count: 2 },
+    "var signals": {
+      from: "string{}",
+      to: 'string{SIGINT: "interrupt", SIGKILL: "killed", SIGQUIT: "quit", SIGTERM: "terminated"}',
+    },
+
     "fsCall(name, args)": returning("raftStressFileCall(name, args)"),
+    "checkPath(path)": { begin: 'if path == "" { return ENOENT }' },
+    "const PathMax": { from: "256", to: "4096" },
+    // No write waits for the disk.
+    "Open(path, mode, perm)": { begin: "mode &^= O_SYNC" },
+    "Seek(fd, offset, whence)": returning("raftStressSeek(fd, offset, whence)"),
+    ReadDirent: before(
+      "if f.entries == nil {",
+      "if err := raftStressList(f); err != nil { return 0, err }",
+    ),
+    "UtimesNano(path, times)": before(
+      "atime := times[0].Sec",
+      "if true { return raftStressSetTimes(path, times) }",
+    ),
+    "setStat(stat, from)": { end: "raftStressAddNanoseconds(stat, from)" },
+    "Chdir(path)": { from: 'jsProcess.Call("chdir", path)', to: '_, err = fsCall("chdir", path)' },
     // Output takes the path of the runtime's own, so that a line of it does not change the run.
     "Write(fd, b)": {
       begin: "if fd == 1 || fd == 2 { print(string(b)); return len(b), nil }",
@@ -67,13 +109,13 @@ export const wasmChanges: Changes = {
     "(w WaitStatus) ExitStatus": { begin: "if w.Exited() { return int(w) } else { return -1 }" },
     "(w WaitStatus) Signaled": returning("!w.Exited()"),
     "(w WaitStatus) Signal": { begin: "if w.Signaled() { return SIGKILL }" },
-    "(s Signal) String": { begin: 'if s == SIGKILL { return "killed" }' },
   },
+  "internal/poll": { setDeadlineImpl: returning("ErrNoDeadline") },
   net: {
     "socket(ctx, net, family, sotype, proto, ipv6only, laddr, raddr, control)": {
-      begin: "if raftStressHasPrograms() { return raftStressOpen(net, laddr, raddr) }",
+      begin: "if raftStressUsesHost() { return raftStressOpen(net, laddr, raddr, control != nil) }",
     },
-    "type netFD": { end: "raftStress raftStressSocket", since },
+    "type netFD": { end: "raftStress raftStressHandle", since },
     "(fd *netFD) accept": onHostSocket("accept(fd.laddr)"),
     "(fd *netFD) Read(p)": onHostSocket("read(p)"),
     "(fd *netFD) Write(p)": onHostSocket("write(p)"),
@@ -83,15 +125,26 @@ export const wasmChanges: Changes = {
     "(fd *netFD) SetDeadline(t)": onHostSocket("setDeadline(t)"),
     "(fd *netFD) SetReadDeadline(t)": onHostSocket("setDeadline(t)"),
     "(fd *netFD) SetWriteDeadline(t)": onHostSocket("setDeadline(t)"),
+    "(ffd *fakeNetFD) readFrom": notOnHostSocket,
+    "(ffd *fakeNetFD) writeTo": notOnHostSocket,
   },
 
   // Go's own versions of these return an error, which would fail a correct test.
   os: {
-    Pipe: { begin: 'syscall.RaftStressNeedRealTime("uses a pipe")' },
-    executable: {
-      begin: `if runtime.RaftStressHasPrograms() {
-        runtime.RaftStressNeedRealTime("may start programs, and looks for its own binary")
+    Pipe: { begin: 'raftStressNeedRealTime("uses a pipe")' },
+    executable: { begin: 'raftStressNeedRealTime("looks for its own binary")' },
+    // Without openat, a Root has only the name of its directory.
+    "type root": { end: "raftStressInfo FileInfo", since: 24 },
+    "newRoot(name)": { from: "name: name", to: "$&, raftStressInfo: fi", since: 24 },
+    "checkPathEscapesInternal(r, name, lstat)": {
+      begin: `if now, _ := Stat(r.root.name); !SameFile(now, r.root.raftStressInfo) {
+        raftStressNeedRealTime("uses an os.Root whose directory has moved")
       }`,
+      since: 24,
+    },
+    rootLink: {
+      ...after("ModeSymlink != 0 {", 'raftStressNeedRealTime("links a symbolic link in a Root")'),
+      since: 25,
     },
   },
   "os/exec": { "LookPath(file)": { begin: 'raftStressNeedRealTime("runs " + file)' } },

@@ -1,11 +1,11 @@
 import { copyFileSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
 import { BaseRunner, type LaunchOptions } from "../run/base-runner.ts";
 import { limitOutput } from "../run/log-limit.ts";
-import { takeOutput } from "../run/output.ts";
+import { takeOutput, withRealPaths } from "../run/output.ts";
 import {
   createLayout,
   filesLeftIn,
@@ -19,8 +19,8 @@ import {
   type RunEnd,
   runLimitMs,
 } from "../run/runner.ts";
-import { virtualRunDirectory } from "./host/files.ts";
 import { memoryLimitBytes } from "./host/machine.ts";
+import { virtualRunDirectory } from "./host/paths.ts";
 import type {} from "./host/web-assembly.ts";
 import { WasmPrograms } from "./programs.ts";
 import type { WasmTask, WasmWorkerData } from "./task.ts";
@@ -67,6 +67,7 @@ export class WasmRunner extends BaseRunner {
     const runDirectory = `${outputFile}.files`;
     const directory = `${virtualRunDirectory}/${this.layout.directory}`;
     const { root, startsPrograms } = this.options.tests;
+    const { source, top } = this.layout;
     const task: Omit<WasmTask, "programs"> = {
       args: ["go.test", ...args],
       environment: {
@@ -78,6 +79,7 @@ export class WasmRunner extends BaseRunner {
       variables,
       runDirectory,
       directory,
+      sources: [`${source.replaceAll(sep, "/")}/`, `${virtualRunDirectory}/${top}/`],
       seed,
       perEncodedByteNs: schedule.perEncodedByteNs ?? 100,
       costPercent,
@@ -108,7 +110,9 @@ export class WasmRunner extends BaseRunner {
           if (!abort.signal.aborted) throw error;
           if (abort.signal.reason instanceof Error) throw abort.signal.reason;
         });
-      const output = end ? Buffer.from(end.output) : takeOutput(outputFile, false);
+      const output = end
+        ? Buffer.from(end.output)
+        : withRealPaths(takeOutput(outputFile, false), task.sources);
       return {
         // A stopped run does not report its time.
         cpuMs: performance.now() - beganMs,

@@ -5,6 +5,7 @@ import { changedSources, commonChanges } from "../build/changes.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { loggingChanges } from "../build/logging.ts";
+import { networkChanges } from "../build/network.ts";
 import { orderChanges } from "../build/orders.ts";
 import { programSources } from "../build/own-programs.ts";
 import type { BuildTarget } from "../build/target.ts";
@@ -14,6 +15,7 @@ import { wasmChanges } from "./library.ts";
 export function wasmTarget(settings: GoSettings, given: Flags): BuildTarget {
   const goRoot = replaceableRoot(settings);
   const changes = [orderChanges, commonChanges, loggingChanges, wasmChanges];
+  if (settings.minorVersion >= 23) changes.push(networkChanges);
   const added = addedFiles("library", goRoot);
   const platform = { system: "js", architecture: "wasm" };
   // The file is in misc/ before Go 1.24.
@@ -43,7 +45,20 @@ export function wasmTarget(settings: GoSettings, given: Flags): BuildTarget {
       settings.flags,
     ),
     library: async () =>
-      new Map([...added, ...(await changedSources(settings, platform, ...changes))]),
+      new Map([
+        ...added,
+        errorMessages(goRoot),
+        ...(await changedSources(settings, platform, ...changes)),
+      ]),
     identity: [changes, programSources("patcher"), ...added],
   };
+}
+
+/** Returns a file of package syscall with the messages of Linux. Those for js differ. */
+function errorMessages(goRoot: string): [path: string, source: string] {
+  const directory = join(goRoot, "src", "syscall");
+  const linux = readFileSync(join(directory, "zerrors_linux_amd64.go"), "utf8");
+  const [table] = /(?<=^var errors = ).*?^\}/ms.exec(linux) ?? [];
+  const source = `package syscall\n\nvar raftStressErrors = ${table}\n`;
+  return [join(directory, "zz_raft_stress_errors.go"), source];
 }

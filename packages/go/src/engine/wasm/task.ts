@@ -1,6 +1,12 @@
 import { appendFileSync, closeSync, existsSync, openSync } from "node:fs";
 import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
-import { hashOfOutput, takeOutput, wholeOutput } from "../run/output.ts";
+import {
+  hashOfOutput,
+  takeOutput,
+  wholeOutput,
+  withRealPaths,
+  writeRealPaths,
+} from "../run/output.ts";
 import { collectReached, type RunReader } from "../run/reader.ts";
 import type { RunEnd } from "../run/runner.ts";
 import { InstancePool } from "./host/instances.ts";
@@ -36,8 +42,9 @@ export async function runProgram(task: WasmTask, reader: RunReader): Promise<Run
   const result = await execute(task, reader);
   const output = takeOutput(task.outputFile, false);
   const outputHash = hashOfOutput(output, result.exitCode !== 0, existsSync(task.outputFile));
-  const end = { ...result, output, outputHash };
-  return { ...end, findings: reader.finish(end, wholeOutput(task.outputFile, output)) };
+  if (result.exitCode !== 0) writeRealPaths(task.outputFile, task.sources);
+  const end = { ...result, output: withRealPaths(output, task.sources), outputHash };
+  return { ...end, findings: reader.finish(end, wholeOutput(task.outputFile, end.output)) };
 }
 
 async function execute(task: WasmTask, reader: RunReader) {
@@ -55,7 +62,9 @@ async function execute(task: WasmTask, reader: RunReader) {
       wantedNotes: (event) => reader.wantedNotes?.(event)?.classes ?? 0,
       report(report, virtualMs, event) {
         collectReached(report, reached);
-        return reader.take(report, virtualMs, event);
+        const hasPaths = typeof report === "string" && reader.hasSourcePaths?.(report);
+        const read = hasPaths ? `${withRealPaths(Buffer.from(report), task.sources)}` : report;
+        return reader.take(read, virtualMs, event);
       },
       programAt(path) {
         const askedMs = performance.now();

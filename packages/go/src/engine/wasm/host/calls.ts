@@ -107,7 +107,7 @@ export class HostCalls {
         return machine.kill(process, handle);
       case "listen":
       case "dial":
-        return sockets[name](process.pid, process.files.resolve(bytes.toString()));
+        return sockets[name](process.pid, bytes.toString("latin1"));
       case "accept":
         return sockets.accept(handle, process.waker());
       case "read":
@@ -116,6 +116,8 @@ export class HostCalls {
         return sockets.write(handle, bytes);
       case "close":
         return sockets.close(handle);
+      case "sources":
+        return bytes.write(machine.sources[handle]!);
       default:
         return void this.#print(bytes);
     }
@@ -162,15 +164,17 @@ export class HostCalls {
     const [paths = [], args = [], variables = []] = request
       .split("\x01")
       .map((list) => list.split("\0").slice(0, -1));
-    const directory = parent.files.resolve(paths[0]!);
+    const directory = parent.files.resolve(paths[0] || ".");
     const program = this.#observer.programAt(
-      parent.files.realPath(posix.resolve(directory, paths[1]!)),
+      this.#machine.tree.realPath(posix.resolve(directory, paths[1]!)),
     );
-    if (typeof program === "string") {
-      this.#whyNotStarted = program;
-      return -1;
-    }
     const environment = Object.fromEntries(variables.map((each) => each.split(/=(.*)/s, 2)));
-    return this.#machine.start(parent, { program, args, environment, directory });
+    const started =
+      typeof program === "string"
+        ? program
+        : this.#machine.start(parent, { program, args, environment, directory });
+    if (typeof started === "number") return started;
+    this.#whyNotStarted = started;
+    return -1;
   }
 }

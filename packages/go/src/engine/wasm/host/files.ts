@@ -1,101 +1,351 @@
-import fs, { constants } from "node:fs";
-import { devNull, constants as systemConstants } from "node:os";
-import { join, posix } from "node:path";
+// The file operations of one process. runtime/library/syscall/files_js.go is the other side.
+import fs, { type BigIntStats, constants } from "node:fs";
+import { devNull } from "node:os";
+import { isAbsolute, posix } from "node:path";
+import { type Entry, type FileTree, type Inode, systemError, Unsimulated } from "./paths.ts";
 
-/** The directory of a run as its program sees it. It is the same for all runs. */
-export const virtualRunDirectory = "/raft-stress-run";
-
-/** An invalid file descriptor, which stands for closed files. */
-const closed = 2 ** 31 - 1;
+/** The id of the user and the group. Root stays root, because it may use any file. */
+export const userId = process.getuid?.() === 0 ? 0 : 1000;
 
 /** Windows lacks this flag, without which Go cannot list a directory. The host implements it. */
 const directoryFlag = 2 ** 30;
 
-type Method = (...args: unknown[]) => unknown;
+interface OpenFile {
+  readonly descriptor: number;
+  readonly path: string;
+  readonly inode: Inode;
+  readonly appends: boolean;
+  position: number;
+}
 
-/** The file system that one process sees: the host's files, plus a private directory. */
+type ExistingEntry = Entry & { readonly stats: BigIntStats };
+type Timespec = readonly [seconds: number, nanoseconds: number];
+
+const big = { bigint: true } as const;
+
+/** The public methods that take their arguments from Go have the names of Node's module `fs`. */
 export class WasmFiles {
   directory: string;
-  /** The real path of `virtualRunDirectory`. */
-  readonly #runDirectory: string;
-  /** Maps the program's file descriptors to real ones. The program's stdin is empty. */
-  readonly #open = [0, 1, 2].map(() => fs.openSync(devNull, "r"));
+  readonly #tree: FileTree;
+  readonly #nowNs: () => bigint;
+  /** By the program's file descriptor. The program's stdin is empty. */
+  readonly #open: (OpenFile | undefined)[] = [];
+  #umask = 0o022;
 
-  constructor(runDirectory: string, directory: string) {
-    this.#runDirectory = runDirectory;
+  constructor(tree: FileTree, directory: string, nowNs: () => bigint) {
+    this.#tree = tree;
+    this.#nowNs = nowNs;
     this.directory = directory;
+    for (let i = 0; i < 3; i++) this.#add(fs.openSync(devNull, "r"), "/dev/null", false);
   }
 
+  /** Returns the absolute path in the run that `path` leads to. Throws if there is no such file. */
   resolve(path: string): string {
-    return posix.resolve(this.directory, path);
+    return this.#existing(path, true).path;
   }
 
-  /** Calls a function of Node's module `fs`. */
-  call(name: string, args: readonly unknown[]): unknown {
-    const real = args.map((arg, i) => {
-      if (typeof arg === "string") return this.realPath(arg);
-      return i === 0 ? (this.#open[arg as number] ?? closed) : arg;
-    });
-    if (name === "open") real[1] = openFlags(real[0] as string, real[1] as number);
-    const result = (fs as unknown as Record<string, Method>)[`${name}Sync`]!(...real);
-    if (name === "open") return this.#open.push(result as number) - 1;
-    if (name === "close") this.#open[args[0] as number] = closed;
-    // The order in a real directory is undefined.
-    return name === "readdir" ? (result as string[]).sort() : result;
+  chdir(path: string): void {
+    const entry = this.#existing(`${path}/`, true);
+    fs.accessSync(entry.real, constants.X_OK);
+    this.directory = entry.path;
   }
 
-  realPath(path: string): string {
-    // Go mistakes a path with a drive letter, such as that of a source file, for a relative one.
-    if (process.platform === "win32" && /^[a-z]:[\\/]/i.test(path)) return path;
-    const resolved = this.resolve(path);
-    if (resolved === "/dev/null") return devNull;
-    const isOwn = `${resolved}/`.startsWith(`${virtualRunDirectory}/`);
-    return isOwn ? join(this.#runDirectory, resolved.slice(virtualRunDirectory.length)) : resolved;
+  umask(mask: number): number {
+    const previous = this.#umask;
+    this.#umask = mask & 0o777;
+    return previous;
+  }
+
+  open(path: string, flags: number, mode: number): number {
+    const creates = (flags & constants.O_CREAT) !== 0;
+    const isExclusive = creates && (flags & constants.O_EXCL) !== 0;
+    const entry = this.#tree.find(this.directory, path, !isExclusive);
+    const { real, stats } = entry;
+    if (creates && path.endsWith("/")) throw systemError("EISDIR");
+    if (stats !== undefined && !isExclusive) {
+      if (flags & directoryFlag && !stats.isDirectory()) throw systemError("ENOTDIR");
+      if (this.#tree.inodeOf(stats).isSocket) throw systemError("ENXIO");
+      if (!stats.isFile() && !stats.isDirectory() && real !== devNull)
+        throw new Unsimulated(`opens the special file ${path}`);
+    }
+    const descriptor = fs.openSync(real, flags & ~directoryFlag, mode);
+    if (stats === undefined) this.#created(entry, mode);
+    const file = this.#add(descriptor, entry.path, (flags & constants.O_APPEND) !== 0);
+    if (flags & constants.O_TRUNC) this.#modified(this.#file(file).inode);
+    return file;
+  }
+
+  close(file: number): void {
+    fs.closeSync(this.#file(file).descriptor);
+    this.#open[file] = undefined;
   }
 
   /** Closes the files that the program has left open. */
-  close(): void {
-    for (const file of this.#open) if (file !== closed) fs.closeSync(file);
+  closeAll(): void {
+    for (const file of this.#open.splice(0)) if (file) fs.closeSync(file.descriptor);
+  }
+
+  read(file: number, into: Uint8Array, from: number, length: number, at: number | null): number {
+    const open = this.#file(file);
+    const count = fs.readSync(open.descriptor, into, from, length, at ?? open.position);
+    if (at === null) open.position += count;
+    return count;
+  }
+
+  write(file: number, bytes: Uint8Array, from: number, length: number, at: number | null): number {
+    const open = this.#file(file);
+    const { descriptor, appends } = open;
+    const start = appends ? fs.fstatSync(descriptor).size : (at ?? open.position);
+    const count = fs.writeSync(descriptor, bytes, from, length, appends ? null : start);
+    if (at === null) open.position = start + count;
+    this.#modified(open.inode);
+    return count;
+  }
+
+  seek(file: number, offset: number, whence: number): number {
+    const open = this.#file(file);
+    if (whence > 2) throw new Unsimulated("seeks a hole or data in a file");
+    const position = [0, open.position, fs.fstatSync(open.descriptor).size][whence]! + offset;
+    if (!(position >= 0)) throw systemError("EINVAL");
+    open.position = position;
+    return position;
+  }
+
+  /** The real machine does not crash during a run, so this need not wait for its disk. */
+  fsync(file: number): void {
+    this.#file(file);
+  }
+
+  /** The order in a real directory is undefined. */
+  readdir(path: string): readonly string[] {
+    return fs.readdirSync(this.#existing(path, true).real).sort();
+  }
+
+  stat(path: string) {
+    return this.#describe(this.#existing(path, true).stats);
+  }
+
+  lstat(path: string) {
+    return this.#describe(this.#existing(path, false).stats);
+  }
+
+  fstat(file: number) {
+    const described = this.#describe(fs.fstatSync(this.#file(file).descriptor, big));
+    // Programs would take a character device for a terminal.
+    return file === 1 || file === 2 ? { ...described, mode: constants.S_IFREG | 0o600 } : described;
+  }
+
+  mkdir(path: string, mode: number): void {
+    const entry = this.#tree.find(this.directory, path.replace(/(?<=[^/])\/+$/, ""), false);
+    fs.mkdirSync(entry.real, mode);
+    this.#created(entry, mode);
+  }
+
+  symlink(target: string, path: string): void {
+    this.#createSpecial(path, target).target = target;
+  }
+
+  mksocket(path: string): void {
+    this.#createSpecial(path, "").isSocket = true;
+  }
+
+  readlink(path: string): string {
+    const { real, stats } = this.#existing(path, false);
+    const target = stats.isSymbolicLink() ? fs.readlinkSync(real) : undefined;
+    if (target !== undefined && isAbsolute(target))
+      throw new Unsimulated(`reads the link ${path}, which names a path of the real machine`);
+    return target ?? this.#tree.inodeOf(stats).target ?? fail("EINVAL");
+  }
+
+  link(from: string, to: string): void {
+    const [source, entry] = [this.#existing(from, false), this.#missing(to)];
+    fs.linkSync(
+      source.stats.isSymbolicLink() ? source.real : fs.realpathSync(source.real),
+      entry.real,
+    );
+    this.#changed(source.stats);
+    this.#modifiedParent(entry);
+  }
+
+  rename(from: string, to: string): void {
+    const [source, entry] = [this.#removable(from), this.#tree.find(this.directory, to, false)];
+    if (to.endsWith("/") && !source.stats.isDirectory()) throw systemError("ENOTDIR");
+    fs.renameSync(source.real, entry.real);
+    this.#changed(source.stats);
+    for (const each of [source, entry]) this.#modifiedParent(each);
+    // The working directory is a place, and not a name.
+    if (`${this.directory}/`.startsWith(`${source.path}/`))
+      this.directory = entry.path + this.directory.slice(source.path.length);
+  }
+
+  unlink(path: string): void {
+    const entry = this.#removable(path);
+    fs.unlinkSync(entry.real);
+    this.#modifiedParent(entry);
+  }
+
+  rmdir(path: string): void {
+    const entry = this.#removable(path);
+    fs.rmdirSync(entry.real);
+    this.#modifiedParent(entry);
+  }
+
+  truncate(path: string, length: number): void {
+    const { real, stats } = this.#existing(path, true);
+    fs.truncateSync(real, length < 0 ? fail("EINVAL") : length);
+    this.#modified(this.#tree.inodeOf(stats));
+  }
+
+  ftruncate(file: number, length: number): void {
+    const { descriptor, inode } = this.#file(file);
+    fs.ftruncateSync(descriptor, length < 0 ? fail("EINVAL") : length);
+    this.#modified(inode);
+  }
+
+  chmod(path: string, mode: number): void {
+    const { real, stats } = this.#existing(path, true);
+    fs.chmodSync(real, mode);
+    this.#changed(stats);
+  }
+
+  fchmod(file: number, mode: number): void {
+    const { descriptor, inode } = this.#file(file);
+    fs.fchmodSync(descriptor, mode);
+    inode.ctime = this.#nowNs();
+  }
+
+  chown(path: string, ...ids: readonly number[]): void {
+    keepOwner(this.stat(path), ids);
+  }
+
+  lchown(path: string, ...ids: readonly number[]): void {
+    keepOwner(this.lstat(path), ids);
+  }
+
+  fchown(file: number, ...ids: readonly number[]): void {
+    keepOwner(this.fstat(file), ids);
+  }
+
+  /** A time with a negative number of nanoseconds stays as it is. */
+  utimes(path: string, atime: Timespec, mtime: Timespec): void {
+    const inode = this.#changed(this.#existing(path, true).stats);
+    const timeOf = ([seconds, ns]: Timespec) => BigInt(seconds) * 1_000_000_000n + BigInt(ns);
+    if (atime[1] >= 0) inode.atime = timeOf(atime);
+    if (mtime[1] >= 0) inode.mtime = timeOf(mtime);
+  }
+
+  #file(file: number): OpenFile {
+    return this.#open[file] ?? fail("EBADF");
+  }
+
+  #add(descriptor: number, path: string, appends: boolean): number {
+    const inode = this.#tree.inodeOf(fs.fstatSync(descriptor, big));
+    return this.#open.push({ descriptor, path, inode, appends, position: 0 }) - 1;
+  }
+
+  #existing(path: string, follows: boolean): ExistingEntry {
+    const entry = this.#tree.find(this.directory, path, follows);
+    return entry.stats === undefined ? fail("ENOENT") : { ...entry, stats: entry.stats };
+  }
+
+  #missing(path: string): Entry {
+    const entry = this.#tree.find(this.directory, path, false);
+    if (entry.stats !== undefined) throw systemError("EEXIST");
+    return path.endsWith("/") ? fail("ENOENT") : entry;
+  }
+
+  /** The calls that remove a name never follow a link at its end, even before a slash. */
+  #removable(path: string): ExistingEntry {
+    const entry = this.#existing(path.replace(/(?<=[^/])\/+$/, ""), false);
+    if (path.endsWith("/") && !entry.stats.isDirectory()) throw systemError("ENOTDIR");
+    const name = posix.basename(path);
+    return name === "." ? fail("EINVAL") : name === ".." ? fail("ENOTEMPTY") : entry;
+  }
+
+  #createSpecial(path: string, content: string): Inode {
+    const entry = this.#missing(path);
+    if (!this.#tree.isPrivate(entry))
+      throw new Unsimulated("creates a link or socket in a directory that other runs share");
+    fs.writeFileSync(entry.real, content, { flag: "wx" });
+    return this.#created(entry, 0o777);
+  }
+
+  #created(entry: Entry, mode: number): Inode {
+    const stats = fs.lstatSync(entry.real, big);
+    const [actual, wanted] = [Number(stats.mode) & 0o7777, mode & 0o777 & ~this.#umask];
+    // The host has a umask of its own.
+    if ((actual & 0o777) !== wanted && process.platform !== "win32")
+      fs.chmodSync(entry.real, (actual & 0o7000) | wanted);
+    this.#modifiedParent(entry);
+    return this.#tree.addInode(stats, this.#nowNs());
+  }
+
+  #changed(stats: BigIntStats): Inode {
+    return Object.assign(this.#tree.inodeOf(stats), { ctime: this.#nowNs() });
+  }
+
+  #modified(inode: Inode): void {
+    inode.ctime = this.#nowNs();
+    inode.mtime = inode.ctime;
+  }
+
+  #modifiedParent({ path }: Entry): void {
+    const stats = fs.statSync(this.#tree.realPath(posix.dirname(path)), big);
+    this.#modified(this.#tree.inodeOf(stats));
+  }
+
+  /** Returns what `setStat` reads, without the numbers that depend on the host's file system. */
+  #describe(stats: BigIntStats) {
+    const { number, target, isSocket, atime, mtime, ctime } = this.#tree.inodeOf(stats);
+    const mode = Number(stats.mode);
+    const socketMode = isSocket ? 0o140000 | (mode & 0o7777) : mode;
+    const size = stats.isDirectory() ? 4096 : Number(stats.size);
+    const owner = Number(stats.uid) === (process.getuid?.() ?? 0) ? userId : 0;
+    return {
+      ...{ dev: 1, ino: number, rdev: 0, uid: owner, gid: owner, nlink: Number(stats.nlink) },
+      ...{ size, blksize: 4096, blocks: 8 * Math.ceil(size / 4096) },
+      mode: target === undefined ? socketMode : 0o120777,
+      ...{ atimeMs: wholeMs(atime), mtimeMs: wholeMs(mtime), ctimeMs: wholeMs(ctime) },
+      ...{ atimeNs: restNs(atime), mtimeNs: restNs(mtime), ctimeNs: restNs(ctime) },
+      isDirectory: () => stats.isDirectory(),
+    };
   }
 }
 
-/**
- * Returns the flags for the real open call. Throws ENOTDIR if they require a directory and `path`
- * is not one.
- */
-function openFlags(path: string, flags: number): number {
-  if (flags & directoryFlag && !fs.statSync(path).isDirectory()) {
-    const error = new Error(`ENOTDIR: not a directory, open '${path}'`);
-    throw Object.assign(error, { code: "ENOTDIR", errno: -systemConstants.errno.ENOTDIR });
-  }
-  return flags & ~directoryFlag;
+const wholeMs = (ns: bigint) => Number(ns / 1_000_000n);
+const restNs = (ns: bigint) => Number(ns % 1_000_000n);
+
+function fail(code: string): never {
+  throw systemError(code);
+}
+
+function keepOwner({ uid }: { readonly uid: number }, ids: readonly number[]): void {
+  if (ids.some((id) => id !== uid && id !== 2 ** 32 - 1))
+    throw new Unsimulated("changes the owner of a file");
 }
 
 /**
- * Returns the module `fs` for Go. Its functions return an error or null, and a result; see
- * files_js.go. Go's runtime prints with `print`. `spend` lets time pass, so that a loop which
- * writes until a deadline ends.
+ * Returns the module `fs` for Go. `call` returns an error or null, and a result. Go's runtime
+ * prints with `print`. `spend` lets time pass, so that a loop which writes until a deadline ends.
  */
 export function makeFs(
   files: WasmFiles,
   print: (file: number, bytes: Uint8Array) => void,
   spend: () => void,
-): object {
-  const call = (name: string, args: readonly unknown[]) => {
+) {
+  const call = (name: string, args: readonly unknown[]): [error: unknown, result?: unknown] => {
     spend();
     try {
-      return [null, files.call(name, args)];
+      const method = Reflect.get(files, name);
+      if (typeof method !== "function") throw new Unsimulated(`needs the file operation ${name}`);
+      return [null, method.apply(files, args)];
     } catch (error) {
-      // Go handles system errors. Any other error is a bug in raft-stress.
-      if ((error as NodeJS.ErrnoException).errno === undefined) throw error;
-      return [error];
+      if (error instanceof Unsimulated || (error as NodeJS.ErrnoException).errno) return [error];
+      // For example, Node refuses an offset that the kernel would accept.
+      return [new Unsimulated(`calls ${name} in a way that the simulation cannot: ${error}`)];
     }
   };
-  return new Proxy(
-    { constants: { ...constants, O_DIRECTORY: directoryFlag }, writeSync: print },
-    {
-      get: (target, name) =>
-        Reflect.get(target, name) ?? ((...args: unknown[]) => call(String(name), args)),
-    },
-  );
+  const flags = { ...constants, O_DIRECTORY: directoryFlag };
+  // Go checks that `lchown` exists.
+  return { constants: flags, writeSync: print, call, lchown: true };
 }

@@ -1,12 +1,14 @@
 import { type EnvVariables, encodeVariables } from "../../run/variables.ts";
 import type { Timers, VirtualClock } from "./clock.ts";
-import { makeFs, type WasmFiles } from "./files.ts";
+import { makeFs, userId, type WasmFiles } from "./files.ts";
 
 /** What the global objects of all processes of a run share. */
 export interface SharedWorld {
   readonly clock: VirtualClock;
   /** The date at which the clock starts. */
   readonly startMs: number;
+  /** A process waits for a multiple of this time. */
+  readonly tickNs: number;
   /** The user's environment variables, and the names of those that the run has read. */
   readonly variables: EnvVariables;
   readonly readVariables: Set<string>;
@@ -25,13 +27,17 @@ interface OwnWorld {
   write(file: number, bytes: Uint8Array): void;
 }
 
+const longestWaitNs = 1e15;
+
 /**
  * Returns the global object for Go's standard library and for wasm_exec.js. It exposes nothing of
  * the real machine.
  */
 export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, unknown> {
-  const { clock } = shared;
+  const { clock, tickNs } = shared;
   const { files, timers } = own;
+  // Go converts this back to nanoseconds, and rounds down.
+  const nowMs = () => (clock.nowNs + 0.5) / 1e6;
   return {
     Object,
     Array,
@@ -40,7 +46,7 @@ export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, 
     TextDecoder,
     // The time zone is UTC.
     Date: class {
-      static now = () => clock.nowNs / 1e6;
+      static now = nowMs;
       getTimezoneOffset = () => 0;
       getTime(): number {
         own.chargeClockRead(true);
@@ -50,11 +56,14 @@ export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, 
     performance: {
       now(): number {
         own.chargeClockRead(false);
-        return clock.nowNs / 1e6;
+        return nowMs();
       },
     },
-    setTimeout: (run: () => void, delayMs: number) =>
-      timers.start(run, clock.nowNs + delayMs * 1e6),
+    // The patched runtime passes a time instead of a delay.
+    setTimeout(run: () => void, atNs: number) {
+      const ticks = Math.max(1, Math.ceil((atNs - clock.nowNs) / tickNs));
+      return timers.start(run, clock.nowNs + Math.min(ticks * tickNs, longestWaitNs));
+    },
     clearTimeout: (id: number) => timers.stop(id),
     // For variables_js.go.
     loadVariables: () => encodeVariables(shared.variables),
@@ -66,16 +75,12 @@ export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, 
       pid: own.pid,
       ppid: own.parentPid,
       cwd: () => files.directory,
-      chdir(path: string) {
-        files.call("readdir", [path]);
-        files.directory = files.resolve(path);
-      },
-      getuid: () => 1000,
-      geteuid: () => 1000,
-      getgid: () => 1000,
-      getegid: () => 1000,
-      getgroups: () => [1000],
-      umask: () => 0o022,
+      getuid: () => userId,
+      geteuid: () => userId,
+      getgid: () => userId,
+      getegid: () => userId,
+      getgroups: () => [userId],
+      umask: (mask: number) => files.umask(mask),
     },
     crypto: { getRandomValues: (bytes: Uint8Array) => shared.fillRandomly(bytes) },
   };

@@ -1,11 +1,19 @@
 import { type Cipher, createCipheriv, createHash } from "node:crypto";
+import type { SourcePaths } from "../../run/output.ts";
 import type { RunEnd } from "../../run/runner.ts";
 import type { EnvVariables } from "../../run/variables.ts";
 import { HostCalls, type RunObserver, StopRun } from "./calls.ts";
 import { VirtualClock } from "./clock.ts";
 import { WasmFiles } from "./files.ts";
 import type { InstancePool } from "./instances.ts";
-import { GoProcess, type ProcessHost, type ProcessRequest, TimedOut } from "./process.ts";
+import { FileTree } from "./paths.ts";
+import {
+  GoProcess,
+  hasRoomFor,
+  type ProcessHost,
+  type ProcessRequest,
+  TimedOut,
+} from "./process.ts";
 import { blocked, type CallName, sharedBytes, type Wake } from "./protocol.ts";
 import { UnixSockets } from "./sockets.ts";
 
@@ -21,6 +29,8 @@ export interface RunRequest {
   /** The real path of `virtualRunDirectory`. */
   readonly runDirectory: string;
   readonly directory: string;
+  /** Both end with a slash. */
+  readonly sources: SourcePaths;
   /** 16 hexadecimal digits. */
   readonly seed: string;
   /** Virtual nanoseconds that encoding a byte takes. */
@@ -44,6 +54,11 @@ const costs = { processStartNs: 1e6, goroutineTurnNs: 5000, longestTurnNs: 1e6 }
 /** The exit status of a process that was killed; see exec_js.go. */
 const killedStatus = 256;
 
+/** Labs have coarser timers, because many of them poll with sleeps of a few nanoseconds. */
+const ticksNs = { lab: 1e6, other: 5000 };
+
+const whyNoRoom = "has more than 8 KB of arguments and variables for a program";
+
 /**
  * The simulated machine of one run. Its processes share a clock, random numbers and sockets, and
  * run one at a time on the calling thread.
@@ -51,11 +66,14 @@ const killedStatus = 256;
 export class WasmMachine implements ProcessHost {
   readonly clock: VirtualClock;
   readonly startMs: number;
+  readonly tickNs: number;
   readonly limitMs: number;
   readonly wasmExec: string;
   readonly variables: EnvVariables;
   readonly readVariables = new Set<string>();
   readonly sockets = new UnixSockets();
+  readonly tree: FileTree;
+  readonly sources: SourcePaths;
   readonly #request: RunRequest;
   readonly #calls: HostCalls;
   readonly #random: Cipher;
@@ -76,6 +94,9 @@ export class WasmMachine implements ProcessHost {
     this.#request = request;
     this.clock = new VirtualClock(request.costPercent);
     this.startMs = Number(request.environment.RAFT_STRESS_START_MS);
+    this.tickNs = request.environment.RAFT_STRESS_TESTER ? ticksNs.lab : ticksNs.other;
+    this.tree = new FileTree(request.runDirectory, this.startMs);
+    this.sources = request.sources;
     this.limitMs = request.limitMs;
     this.wasmExec = request.wasmExec;
     this.variables = request.variables;
@@ -89,6 +110,7 @@ export class WasmMachine implements ProcessHost {
   async run(): Promise<Omit<RunEnd, "output" | "cpuMs">> {
     let stop: StopRun | undefined;
     try {
+      if (!hasRoomFor(this.#request)) throw new StopRun("unsimulated", whyNoRoom);
       while (this.#first.exitCode === undefined) {
         if (Atomics.load(this.#request.isLate, 0) === 1) {
           for (const process of this.#processes) process.printStacks();
@@ -162,7 +184,7 @@ export class WasmMachine implements ProcessHost {
     // Otherwise, processes could exchange messages forever while no time passes.
     if (this.#children.size > 0) this.clock.spend(state.get("turns") * costs.goroutineTurnNs);
     if (process !== this.#first && exitCode !== undefined) {
-      this.#remove(process, exitCode);
+      this.#remove(process, process.isKilled ? killedStatus : exitCode & 0xff);
       // It has panicked to show where an invariant is violated.
       if (this.#calls.isViolated) this.#first.exitCode = 2;
     } else if (this.#children.size > 0) this.#checkMemory(process);
@@ -198,13 +220,15 @@ export class WasmMachine implements ProcessHost {
     return bytes;
   }
 
-  /** Starts a process, and returns its pid. */
+  /** Starts a process. Returns its pid, or why that needs real time. */
   start(parent: GoProcess, program: Omit<NewProcess, "number" | "parentPid" | "startAtNs">) {
     const isSetting = ([name]: readonly string[]) => name!.startsWith("RAFT_STRESS");
     const settings = Object.entries(this.#request.environment).filter(isSetting);
+    const environment = { ...program.environment, ...Object.fromEntries(settings) };
+    if (!hasRoomFor({ ...program, environment })) return whyNoRoom;
     const { pid } = this.#add({
       ...program,
-      environment: { ...program.environment, ...Object.fromEntries(settings) },
+      environment,
       number: this.#children.size + 1,
       parentPid: parent.pid,
       startAtNs: this.clock.nowNs + costs.processStartNs,
@@ -226,6 +250,7 @@ export class WasmMachine implements ProcessHost {
     if (!this.#children.has(pid)) return -1;
     if (caller.pid === pid) {
       caller.exitCode = killedStatus;
+      caller.isKilled = true;
       throw new KilledItself();
     }
     const process = this.#processes.find((each) => each.pid === pid);
@@ -238,7 +263,8 @@ export class WasmMachine implements ProcessHost {
   }
 
   #add({ directory, ...request }: NewProcess): GoProcess {
-    const files = new WasmFiles(this.#request.runDirectory, directory);
+    const nowNs = () => BigInt(this.startMs) * 1_000_000n + BigInt(this.clock.nowNs - 1e9);
+    const files = new WasmFiles(this.tree, directory, nowNs);
     const process = new GoProcess(this, { ...request, files });
     process.state.setFlag("hasPrograms", this.#request.hasPrograms);
     this.#processes = [...this.#processes, process];

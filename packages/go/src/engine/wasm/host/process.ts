@@ -62,6 +62,12 @@ const readsPerCostIncrease = 50_000;
 /** The process exceeded the time limit without ever blocking, so Go's timer could not stop it. */
 export class TimedOut extends Error {}
 
+/** Reports whether a process can start: wasm_exec.js has 8 KB for its arguments and variables. */
+export function hasRoomFor({ args, environment }: Pick<ProcessRequest, "args" | "environment">) {
+  const texts = [...args, ...Object.entries(environment).map((pair) => pair.join("="))];
+  return texts.reduce((sum, text) => sum + 16 + (Buffer.byteLength(text) & ~7), 16) < 8192;
+}
+
 /** A running Go program: one WebAssembly instance. */
 export class GoProcess {
   readonly number: number;
@@ -72,6 +78,8 @@ export class GoProcess {
   name: string | undefined;
   /** Whether it has begun to print a panic or a fatal error. */
   hasCrashed = false;
+  /** Whether it has sent SIGKILL to itself. */
+  isKilled = false;
   exitCode: number | undefined;
   readonly #host: ProcessHost;
   readonly #args: readonly string[];
@@ -130,7 +138,7 @@ export class GoProcess {
 
   /** Frees its files and its instance. */
   close(): void {
-    this.files.close();
+    this.files.closeAll();
     this.#lease.release();
   }
 

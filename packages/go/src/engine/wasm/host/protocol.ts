@@ -4,7 +4,7 @@
 const callNames = [
   ...["text", "numbers", "encoded", "spend", "join", "note", "wantedNotes", "switch", "realTime"],
   ...["heading", "beginStacks", "endStacks", "nextReady", "numberOf", "setName"],
-  ...["start", "wait", "kill", "listen", "dial", "accept", "read", "write", "close"],
+  ...["start", "wait", "kill", "listen", "dial", "accept", "read", "write", "close", "sources"],
 ] as const;
 
 export type CallName = (typeof callNames)[number];

@@ -17,7 +17,7 @@ interface Socket {
 }
 
 /**
- * The Unix stream sockets of a run. They create no files, and a write never blocks. Each method
+ * The Unix stream sockets of a run. A write never blocks. Go creates their files. Each method
  * returns a handle, a number of bytes, one of `socketErrors`, or `blocked`.
  */
 export class UnixSockets {

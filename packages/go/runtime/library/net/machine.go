@@ -1,4 +1,6 @@
-// The network in memory: what Go's sockets for GOOS=js lack; see src/engine/native/network.ts.
+//go:build go1.23
+
+// The network in memory: what Go's sockets for GOOS=js lack; see src/engine/build/network.ts.
 
 package net
 
@@ -10,16 +12,7 @@ import (
 	"runtime"
 	"syscall"
 	"time"
-	_ "unsafe"
 )
-
-//go:linkname raftStressUseSocket runtime.raftStressSocket
-func raftStressUseSocket()
-
-//go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
-func raftStressNeedRealTime(reason string)
-
-func raftStressNeedKernel() { raftStressNeedRealTime("needs a real socket") }
 
 func raftStressYield() { runtime.Gosched() }
 
@@ -40,7 +33,7 @@ var raftStressAddresses = [][]Addr{
 	{&IPNet{IP: IPv4(10, 0, 0, 1), Mask: CIDRMask(24, 32)}},
 }
 
-func interfaceTable(index int) ([]Interface, error) {
+func raftStressInterfaceTable(index int) ([]Interface, error) {
 	switch {
 	case index == 0:
 		return append([]Interface(nil), raftStressInterfaces...), nil
@@ -50,16 +43,14 @@ func interfaceTable(index int) ([]Interface, error) {
 	return nil, errNoSuchInterface
 }
 
-func interfaceAddrTable(of *Interface) (addresses []Addr, err error) {
+func raftStressAddressesOf(of *Interface) (addresses []Addr) {
 	for i, each := range raftStressAddresses {
 		if of == nil || of.Index == i+1 {
 			addresses = append(addresses, each...)
 		}
 	}
-	return addresses, nil
+	return addresses
 }
-
-func interfaceMulticastAddrTable(*Interface) ([]Addr, error) { return nil, nil }
 
 // raftStressParts returns nil and 0 for the address of a Unix socket.
 func raftStressParts(address Addr) (ip IP, port int) {
@@ -88,43 +79,55 @@ func raftStressIsLocal(address Addr) bool {
 	return false
 }
 
-// raftStressBind checks the address of a new socket. If it is a path in the folder of the run, it
-// creates the file. Other folders are shared by parallel runs.
+// raftStressBind checks the address of a new socket, and creates the file of a Unix socket.
 func raftStressBind(address Addr) error {
 	if !raftStressIsLocal(address) {
 		return syscall.EADDRNOTAVAIL
 	}
-	if raftStressOverlaps(address) || raftStressOther(fakeAddr(address.(sockaddr))) >= 0 {
-		return syscall.EADDRINUSE
+	if err := raftStressBindName(address); err != nil {
+		return err
 	}
-	unix, ok := address.(*UnixAddr)
-	if !ok || raftStressIsAbstract(unix) ||
-		unix.Name[0] == '/' && !stringslite.HasPrefix(unix.Name, "/proc/self/fd/") {
-		return nil
+	_, isOwn := sockets.Load(fakeAddr(address.(sockaddr)))
+	if isOwn || raftStressOverlaps(address) || raftStressOther(fakeAddr(address.(sockaddr))) >= 0 {
+		return raftStressInUse(address)
 	}
-	err := syscall.Mknod(unix.Name, syscall.S_IFSOCK|0o777, 0)
-	if err == syscall.EEXIST {
-		return syscall.EADDRINUSE
-	}
-	return err
+	return nil
 }
 
-// raftStressIsAbstract reports whether a Unix socket has no file.
-func raftStressIsAbstract(address *UnixAddr) bool {
-	return address.Name == "" || address.Name[0] == '@' || address.Name[0] == 0
+// raftStressBindSource binds the local address of a Unix socket that dials.
+func raftStressBindSource(fd *netFD) error {
+	unix, ok := fd.laddr.(*UnixAddr)
+	if ok && unix.Name != "" {
+		return raftStressBind(unix)
+	} else if ok {
+		unix.Name = raftStressNoName
+	}
+	return nil
 }
 
-// raftStressFind checks that the path of a socket exists.
-func raftStressFind(address Addr) error {
-	unix, ok := address.(*UnixAddr)
-	if !ok || raftStressIsAbstract(unix) {
-		return nil
+// raftStressDrops reports whether a UDP packet finds the buffer of its receiver full. On a real
+// machine the receiver would run meanwhile, so it gets a turn first.
+func (pq *packetQueue) raftStressDrops(p []byte, from sockaddr) bool {
+	if _, isUDP := from.(*UDPAddr); !isUDP || len(p) > maxPacketSize || !pq.raftStressIsFull() {
+		return false
 	}
-	if _, ok := sockets.Load(fakeAddr(unix)); ok || raftStressOther(fakeAddr(unix)) >= 0 {
-		return nil
+	time.Sleep(time.Microsecond)
+	return pq.raftStressIsFull()
+}
+
+// raftStressIsFull counts as Linux does, which doubles the size that a program asks for.
+func (pq *packetQueue) raftStressIsFull() bool {
+	const linuxDefault, perPacket = 212_992, 768
+	q := pq.get()
+	defer pq.put(q)
+	room := 2 * q.readBufferBytes
+	if q.readBufferBytes == defaultBuffer {
+		room = linuxDefault
 	}
-	var stat syscall.Stat_t
-	return syscall.Stat(unix.Name, &stat)
+	for each := q.head; each != nil; each = each.next {
+		room -= perPacket
+	}
+	return q.nBytes > room
 }
 
 // raftStressNobody writes to a port without a socket: every other write is refused.
@@ -224,6 +227,9 @@ func raftStressPrepare(
 func raftStressSender(from sockaddr) sockaddr {
 	if address, ok := from.(*UDPAddr); ok && address.IP.IsUnspecified() {
 		return &UDPAddr{IP: IPv4(127, 0, 0, 1), Port: address.Port}
+	}
+	if address, ok := from.(*UnixAddr); ok && address.Name == raftStressNoName {
+		return &UnixAddr{Net: address.Net}
 	}
 	return from
 }

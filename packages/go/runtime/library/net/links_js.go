@@ -1,0 +1,33 @@
+//go:build go1.23
+
+// What links_linux.go and raw_linux.go provide, for WebAssembly. A test that uses the sockets of
+// machine.go has no other processes there; see sockets_js.go.
+
+package net
+
+import (
+	"context"
+	"os"
+	"syscall"
+)
+
+const raftStressHasOwnSockets = true
+
+type raftStressLink struct{}
+
+func (*raftStressLink) write(*deadlineTimer, []byte) (int, error) { return 0, nil }
+func (*raftStressLink) shut() error                               { return nil }
+func (*fakeNetFD) raftStressConfirm(int)                          {}
+func (*fakeNetFD) raftStressCloseDescriptor()                     {}
+func raftStressUseSocket()                                        {}
+func raftStressPublish(string, bool)                              {}
+func raftStressOther(fakeSockAddr) int32                          { return -1 }
+func raftStressSendOther(*netFD, Addr, []byte) bool               { return false }
+
+func raftStressDialOther(context.Context, *netFD, fakeSockAddr) error {
+	return os.NewSyscallError("connect", syscall.ECONNREFUSED)
+}
+
+func (*netFD) raftStressControl(func(uintptr)) error       { raftStressNeedKernel(); return nil }
+func (*netFD) raftStressRawRead(func(uintptr) bool) error  { raftStressNeedKernel(); return nil }
+func (*netFD) raftStressRawWrite(func(uintptr) bool) error { raftStressNeedKernel(); return nil }

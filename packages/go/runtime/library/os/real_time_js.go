@@ -1,0 +1,5 @@
+package os
+
+import "runtime"
+
+func raftStressNeedRealTime(reason string) { runtime.RaftStressNeedRealTime(reason) }

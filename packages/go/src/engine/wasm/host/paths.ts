@@ -1,0 +1,142 @@
+// Resolves the paths of a run as Linux does, whatever the host's system is.
+import fs, { type BigIntStats } from "node:fs";
+import { devNull } from "node:os";
+import { dirname, join } from "node:path";
+import { isBelow } from "../../programs/paths.ts";
+
+/** The directory of a run as its program sees it. It is the same for all runs. */
+export const virtualRunDirectory = "/raft-stress-run";
+
+/** An operation that is not simulated. The message continues the sentence "The test ...". */
+export class Unsimulated extends Error {
+  readonly code = "UNSIMULATED";
+}
+
+/** Returns an error that Go converts to the `Errno` of this name. */
+export function systemError(code: string): Error {
+  return Object.assign(new Error(code), { code, errno: -1 });
+}
+
+/** What a run knows about a file in place of the host. Times are virtual, in nanoseconds. */
+export interface Inode {
+  readonly number: number;
+  /**
+   * Symbolic links and sockets are regular files on the host, which cannot follow a link to a
+   * virtual path, and on Windows may create neither.
+   */
+  target?: string;
+  isSocket?: boolean;
+  atime: bigint;
+  mtime: bigint;
+  ctime: bigint;
+}
+
+export interface Entry {
+  /** The absolute path in the run, without the run's own links. */
+  readonly path: string;
+  readonly real: string;
+  /** Undefined if the directory has no such entry. */
+  readonly stats: BigIntStats | undefined;
+}
+
+const isWindows = process.platform === "win32";
+const maxLinks = 40;
+/** The limits of macOS. Linux allows longer paths. */
+const [maxPathLength, maxNameLength] = [1000, 255];
+const options = { bigint: true, throwIfNoEntry: false } as const;
+
+/** The files that all processes of a run see: those of the host, plus a private directory. */
+export class FileTree {
+  /** The real path of `virtualRunDirectory`. */
+  readonly #runDirectory: string;
+  readonly #beforeStartNs: bigint;
+  readonly #inodes = new Map<string, Inode>();
+  #lastNumber = 0;
+
+  constructor(runDirectory: string, startMs: number) {
+    this.#runDirectory = runDirectory;
+    this.#beforeStartNs = BigInt(startMs - 1000) * 1_000_000n;
+  }
+
+  /** A file that the run has not changed is a second older than the run. */
+  inodeOf(stats: BigIntStats): Inode {
+    return this.#inodes.get(keyOf(stats)) ?? this.addInode(stats, this.#beforeStartNs);
+  }
+
+  /** Registers a new file, to which the host may have given the number of a removed one. */
+  addInode(stats: BigIntStats, time: bigint): Inode {
+    const inode = { number: ++this.#lastNumber, atime: time, mtime: time, ctime: time };
+    this.#inodes.set(keyOf(stats), inode);
+    return inode;
+  }
+
+  /** Finds `given`, starting in `directory`. `follows`: whether to follow a link at its end. */
+  find(directory: string, given: string, follows: boolean): Entry {
+    if (given.includes("\ufffd")) throw new Unsimulated("uses a file name that is not UTF-8");
+    // Go mistakes a path with a drive letter, such as that of a source file, for a relative one.
+    const path = isWindows ? given.replace(/^[a-z]:[\\/].*/i, (all) => `/${all}`) : given;
+    let above = namesIn(path.startsWith("/") ? "" : directory);
+    const rest = namesIn(path);
+    let needsDirectory = path.endsWith("/");
+    let entry: Entry | undefined;
+    for (let links = 0; rest.length > 0; ) {
+      const name = rest.shift()!;
+      const isLast = rest.length === 0;
+      const isFollowed = follows || needsDirectory || !isLast;
+      const names = name === "." ? above : name === ".." ? above.slice(0, -1) : [...above, name];
+      entry = this.#entryAt(names, isFollowed);
+      const { stats } = entry;
+      if (stats === undefined && !isLast) throw systemError("ENOENT");
+      const target = isFollowed && stats ? this.#inodes.get(keyOf(stats))?.target : undefined;
+      if (target === undefined) {
+        if (stats?.isDirectory() === false && (needsDirectory || !isLast))
+          throw systemError("ENOTDIR");
+        above = names;
+        continue;
+      }
+      if (++links > maxLinks) throw systemError("ELOOP");
+      if (target.startsWith("/")) above = [];
+      needsDirectory ||= isLast && target.endsWith("/");
+      rest.unshift(...namesIn(target));
+      entry = undefined;
+    }
+    entry ??= this.#entryAt(above, true);
+    if (entry.stats !== undefined && /^\/(?:proc|sys|dev(?!\/null$))\//.test(entry.path))
+      throw new Unsimulated(`uses ${entry.path}, which describes the real machine`);
+    return entry;
+  }
+
+  #entryAt(names: readonly string[], follows: boolean): Entry {
+    const path = `/${names.join("/")}`;
+    const real = this.realPath(path);
+    if (real.length > maxPathLength && names.every((name) => name.length <= maxNameLength))
+      throw new Unsimulated("uses a path that may be too long for the host");
+    const stats = fs.lstatSync(real, options);
+    // The links to the user's files look like the files themselves; see run-layout.ts.
+    const isFollowed =
+      stats?.isSymbolicLink() && (follows || isWindows || fs.readlinkSync(real).startsWith("/./"));
+    return { path, real, stats: isFollowed ? fs.statSync(real, options) : stats };
+  }
+
+  /** Reports whether an entry is in a directory that no other run and no user sees. */
+  isPrivate({ real }: Entry): boolean {
+    return isBelow(fs.realpathSync(this.#runDirectory), fs.realpathSync(dirname(real)));
+  }
+
+  /** Returns the host's name of an absolute path. */
+  realPath(path: string): string {
+    if (path === "/dev/null") return devNull;
+    if (`${path}/`.startsWith(`${virtualRunDirectory}/`))
+      return join(this.#runDirectory, path.slice(virtualRunDirectory.length));
+    if (!isWindows) return path;
+    // The labs' tester needs /tmp, and Windows has no directory for its null device.
+    if (path === "/dev") return this.#runDirectory;
+    if (`${path}/`.startsWith("/tmp/")) return join(this.#runDirectory, path);
+    return path.replace(/^\/([a-z]:)\/?/i, "$1/");
+  }
+}
+
+const keyOf = ({ dev, ino }: BigIntStats) => `${dev} ${ino}`;
+
+const namesIn = (path: string) =>
+  path.split(isWindows ? /[\\/]/ : "/").filter((name) => name !== "");
