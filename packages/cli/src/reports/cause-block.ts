@@ -19,6 +19,7 @@ import { pluralise } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { formatSeconds, hardWrap, rowLines, stepLines, truncate } from "./rows.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
+import { simulationRemark } from "./simulation-remark.ts";
 
 /**
  * The width of a cause's block, even in a file or a pipe. Only commands and paths may be longer.
@@ -49,7 +50,10 @@ export function causeBlock(
   const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
   const hasCount = isBrief && cause.count > 1;
   const headline = hasCount ? `${shown.headline} [${cause.count}\u00a0runs]` : shown.headline;
+  const remark = simulationRemark(cause, shown);
   const head = [
+    ...(remark ? paragraph(remark.sentence) : []),
+    ...(remark?.command ? [`  real:   ${remark.command}`] : []),
     ...excerpt.map((line) => `    ${truncate(line, width - 4)}`),
     // That a plan was shrunk is plain from the plan.
     ...(isProven && !(isBrief && proof.type === "plan")

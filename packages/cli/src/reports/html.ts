@@ -17,6 +17,7 @@ import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
 import { remarks } from "./remarks.ts";
 import { shownCause } from "./shown-cause.ts";
+import { simulationRemark } from "./simulation-remark.ts";
 
 export interface ReportParts {
   readonly session: Session;
@@ -72,6 +73,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const { job, log: path, sources = {} } = run;
   const recorded = investigation && pageRun(investigation, parts.investigations.size);
   const size = sizeText(investigation);
+  const remark = simulationRemark(cause, shown);
   const output = !recorded && path !== undefined && endOfLog(path);
   const log = path === undefined ? [] : [{ label: "log", line: path }];
   // A headline such as "a server stays behind" comes first, because the sentences only add details
@@ -89,6 +91,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     ...(isInLibrary && { title: headline }),
     sentence,
     facts: [
+      ...(remark ? [`${remark.sentence} ${remark.command ?? ""}`.trim()] : []),
       ...others,
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),

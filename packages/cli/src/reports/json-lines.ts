@@ -23,6 +23,7 @@ import {
 import type { CommandGoal } from "../running/goal.ts";
 import type { Session } from "../running/request.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { stalledRuns } from "./simulation-remark.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */
 const v = 1;
@@ -214,19 +215,23 @@ function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally)
 
 /** `merge` writes no lines for runs, so the summary must say why they failed. */
 function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly object[] {
-  return causesOf(tally).map(({ text, count, tests, shortest: { job, failure, log } }) => ({
-    cause: text,
-    id: failure?.id,
-    reason: failure?.reason,
-    failed: count,
-    tests: tests.map(({ tally: { test }, found }) => ({
-      ...testFields(test),
-      failed: found.count,
-    })),
-    seed: job.seed,
-    log,
-    replay: failure?.proof?.command ?? replayCommand(job.test, job.seed, log),
-  }));
+  return causesOf(tally).map(
+    ({ text, count, tests, shortest: { job, failure, log, control } }) => ({
+      cause: text,
+      id: failure?.id,
+      reason: failure?.reason,
+      failed: count,
+      stalled: stalledRuns(tests) || undefined,
+      control,
+      tests: tests.map(({ tally: { test }, found }) => ({
+        ...testFields(test),
+        failed: found.count,
+      })),
+      seed: job.seed,
+      log,
+      replay: failure?.proof?.command ?? replayCommand(job.test, job.seed, log),
+    }),
+  );
 }
 
 function testFields({ name, command }: TestTally["test"]): object {

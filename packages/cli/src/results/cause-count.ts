@@ -15,6 +15,8 @@ export interface CauseCount {
   count: number;
   /** How many of these failed runs started while the machine was overloaded. */
   underLoad: number;
+  /** How many of them had the Go schedule `stalls`. */
+  stalled?: number;
   /** Number of runs of the test up to and including its first failure with this cause. */
   readonly firstAt: number;
   shortest: FailedRun;
@@ -47,6 +49,15 @@ export interface FailedRun
    * because the code may change.
    */
   readonly sources?: Readonly<Record<string, string>>;
+  readonly control?: ControlRun;
+}
+
+/** A run in real time of a Go test that has failed in every simulated run. */
+export interface ControlRun {
+  /** `unfinished`: it had no result within its time. */
+  readonly outcome: "pass" | "skip" | "fail" | "unfinished";
+  /** Repeats the run. Absent if it has not begun. */
+  readonly command?: string;
 }
 
 /** The maximum number of causes counted separately for a test. The rest count as `otherCauses`. */
@@ -99,6 +110,7 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
       first.cause === second.cause && { id: second.id, idVersion: second.idVersion }),
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
+    ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
     shortest: runToShow(first.shortest, second.shortest),
     ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
     ...(second.lines && { lines: mergeLines(first.lines, second.lines) }),
@@ -130,6 +142,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
       idVersion: each?.id && idVersion,
       count: 1,
       underLoad: external?.underLoad ? 1 : 0,
+      ...(result.schedule === "stalls" && { stalled: 1 }),
       firstAt,
       shortest,
       ...(subtests && { subtests: Object.fromEntries(subtests) }),

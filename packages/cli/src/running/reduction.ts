@@ -1,6 +1,7 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
 import type { Proof } from "@raft-stress/harness/failure";
 import type { CodeRow, Timeline } from "@raft-stress/harness/timeline";
+import type { ControlRun } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
 
@@ -11,6 +12,8 @@ export interface ReduceRequest {
   /** The text of the cause, and its shortest failed run. */
   readonly cause: string;
   readonly run: FailedRun;
+  /** Whether every run of that test has failed. */
+  readonly failsAlways?: boolean;
   /** With --for, this cause's share of the real time. --explain-budget overrides it. */
   readonly shareMs: number;
   /** Cancels the reduction, which then returns its best result so far. */
@@ -51,7 +54,9 @@ export type Investigations = ReadonlyMap<string, Investigation>;
  */
 export type Refine = (shareMs: number) => Promise<Reduction | undefined>;
 
-export type Reduction =
+export type Reduction = ReducedRun & { readonly control?: ControlRun };
+
+type ReducedRun =
   /** The failure of `run` carries the cause, and the proof if there is one. */
   | ({ readonly type: "recorded"; readonly refine?: Refine | undefined } & Investigation)
   /** The run cannot be recorded, or the time ran out. */

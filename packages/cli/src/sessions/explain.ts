@@ -51,7 +51,8 @@ export async function explain(
     1000 * Math.floor((endMs - performance.now()) / searches / 1000);
   const keep = (cause: Cause, reduction: Reduction): Cause => {
     if (reduction.type === "recorded") found.set(cause.key, reduction);
-    const shortest = reducedRun(reduction, cause.shortest);
+    const { control } = reduction;
+    const shortest = { ...reducedRun(reduction, cause.shortest), ...(control && { control }) };
     replaceShortest(tally, cause, shortest);
     onReduced();
     return { ...cause, shortest };
@@ -64,6 +65,9 @@ export async function explain(
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
+      failsAlways: cause.tests.some(
+        ({ tally }) => tally.test.name === cause.shortest.job.test && tally.failed === tally.total,
+      ),
       shareMs: Math.max(fairMs, i < mainCauses ? minShareMs : minOtherShareMs),
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),

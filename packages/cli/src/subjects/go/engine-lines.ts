@@ -1,5 +1,6 @@
 // Warnings about the features that the current engine lacks, and how to enable them.
 import type { CompiledTests } from "@raft-stress/go";
+import { shownPath } from "@raft-stress/harness/results";
 import { runCommand } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
 import type { OpenRequest } from "../../running/request.ts";
@@ -19,7 +20,21 @@ export function engineLines(
     lines.push(
       `data races are not detected: ${howToDetectRaces(tests, request.patterns, options)}`,
     );
-  return lines;
+  return [...lines, ...differenceLines(tests)];
+}
+
+/** Names the code that WebAssembly runs otherwise than `go test` does. */
+function differenceLines({ differences }: CompiledTests): readonly string[] {
+  const { files = [], platformChecks = [], dependencies = [] } = differences ?? {};
+  const lines = [
+    ["only one of go test and WebAssembly compiles these files", files.map((it) => shownPath(it))],
+    [
+      "these files see that GOOS is js and GOARCH is wasm",
+      platformChecks.map((it) => shownPath(it)),
+    ],
+    ["on WebAssembly, these dependencies have other files than with go test", dependencies],
+  ] as const;
+  return lines.flatMap(([text, names]) => (names.length > 0 ? `${text}: ${names.join(", ")}` : []));
 }
 
 function howToDetectRaces(tests: CompiledTests, patterns: readonly string[], options: Options) {

@@ -1,4 +1,7 @@
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Job } from "@raft-stress/harness";
+import type { ControlRun } from "../../results/cause-count.ts";
 import type { CommandFact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { BatchEnd, CurrentRun } from "../../running/executor.ts";
@@ -22,7 +25,12 @@ export class RealTimeTests {
   }
 
   has(test: string): boolean {
-    return this.#reasons.has(test);
+    return this.#reasonOf(test) !== undefined;
+  }
+
+  /** A subtest needs real time if its test does. */
+  #reasonOf(test: string): string | undefined {
+    return this.#reasons.get(test) ?? this.#reasons.get(test.split("/")[0]!);
   }
 
   /** `reason` continues the sentence "The test ...". */
@@ -32,17 +40,44 @@ export class RealTimeTests {
 
   async run(job: Job, onResult: (result: RunResult) => void): Promise<BatchEnd> {
     try {
-      this.#opening ??= this.#open(`${job.test} ${this.#reasons.get(job.test)}`);
+      this.#opening ??= this.#open(`${job.test} ${this.#reasonOf(job.test)}`);
       this.#backend = await this.#opening;
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       return { type: "notLoaded", what: `${job.test} needs real time;`, why: error.message };
     }
     return this.#backend.executor.run({ jobs: [job] }, (results) => {
-      const facts = [{ kind: "realTime", text: this.#reasons.get(job.test)! } as const];
+      const facts = [{ kind: "realTime", text: this.#reasonOf(job.test)! } as const];
       for (const [, result] of results)
         onResult({ ...result, facts: [...(result.facts ?? []), ...facts] });
     });
+  }
+
+  /**
+   * Runs a test once, without counting the run. Stops waiting for it at the signal or after
+   * `limitMs`; `close` then ends it.
+   */
+  async control(job: Job, signal: AbortSignal, limitMs?: number): Promise<ControlRun> {
+    let control: ControlRun = { outcome: "unfinished" };
+    const run = async () => {
+      this.#opening ??= this.#open(`${job.test} fails in every simulated run`);
+      const { executor, replayCommand } = await this.#opening;
+      if (signal.aborted) return;
+      const command = replayCommand(job.test, job.seed);
+      control = { ...control, command };
+      const ended = executor.run({ jobs: [job] }, (results) => {
+        for (const [, { outcome, isSkipped }] of results)
+          control = { outcome: isSkipped ? "skip" : outcome === "pass" ? "pass" : "fail", command };
+      });
+      const limit = limitMs === undefined ? [] : [sleep(limitMs, undefined, { ref: false })];
+      await Promise.race([ended, ...limit]);
+    };
+    try {
+      if (!signal.aborted) await Promise.race([run(), once(signal, "abort")]);
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+    }
+    return control;
   }
 
   currentRuns(): readonly CurrentRun[] {

@@ -3,25 +3,29 @@ import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
 import type { ReduceRequest, Reduction } from "../../running/reduction.ts";
 import type { Session } from "../../running/request.ts";
+import { controlRun } from "./control.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
-import { prove } from "./shrinking/prove.ts";
+import { minBudgetMs, prove } from "./shrinking/prove.ts";
 
 /** With --for, the extra time beyond the budget for recording the run that the report shows. */
 const recordingWithForMs = 10_000;
 
 /** Reduces a failure according to the options, and displays the progress. */
-export function reduceGo(
+export async function reduceGo(
   experiments: Experiments,
   request: ReduceRequest,
   { options, output, request: { replayedLog } }: Session,
 ): Promise<Reduction> {
-  const { explainBudget, plan, slowLines } = options;
+  const { explainBudget, plan, slowLines, startTime } = options;
   const { job, log } = request.run;
   const defaultMs = Math.min(experiments.budgetMs(job.test), request.shareMs);
   // A command with --plan or --slow-lines replays a failure that has already been reduced.
   const budgetMs = slowLines || isTrialPlan(plan) ? 0 : (explainBudget ?? (plan ? 0 : defaultMs));
   const replay = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
-  return prove(experiments, request, {
+  // A replay repeats a known failure, and real time has no --start-time.
+  const needsControl = budgetMs >= minBudgetMs && !replayedLog && !startTime;
+  const controlling = needsControl ? controlRun(experiments, request, budgetMs) : undefined;
+  const proving = prove(experiments, request, {
     budgetMs,
     recordingMs: options.for === undefined ? Number.POSITIVE_INFINITY : recordingWithForMs,
     isBudgetGiven: explainBudget !== undefined,
@@ -29,4 +33,6 @@ export function reduceGo(
     withMoreTime: `${replay} --explain-budget ${formatDuration(Math.max(6 * budgetMs, 60_000))}`,
     notify: (line) => output.notify(`raft-stress: ${line}`),
   });
+  const [reduction, control] = await Promise.all([proving, controlling]);
+  return control ? { ...reduction, control } : reduction;
 }

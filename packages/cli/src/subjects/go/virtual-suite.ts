@@ -126,7 +126,14 @@ export async function openVirtual(
     const saveTrial = trialSaver(opened, tested.go, originOf(options, tested.go, tests));
     const cluster =
       file && isBuilt ? new ClusterRuns(file, runner, scratch, options, saveTrial) : undefined;
-    const names = [...declared, ...(cluster ? file!.tests : [])];
+    const { missingTests = new Map<string, string>(), addedTests = [] } = tests.differences ?? {};
+    const names = [
+      ...new Set([
+        ...declared.filter((name) => !addedTests.includes(name)),
+        ...missingTests.keys(),
+      ]),
+      ...(cluster ? file!.tests : []),
+    ];
     if (names.length === 0) {
       await runner.close();
       const [first] = output.trim().split("\n");
@@ -152,6 +159,8 @@ export async function openVirtual(
           const suite = await tested.openReal();
           return suite.start(...started);
         });
+        for (const [test, name] of missingTests)
+          realTime.add(test, `is in ${name}, which is not compiled for WebAssembly`);
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
         return backend(session, tested, tests, { runner, realTime, scratch, pending, cluster });
@@ -209,6 +218,7 @@ function backend(
     },
     runTrial: (...trial) => executor.runTrial(...trial),
     record: (...shown) => executor.record(...shown),
+    runInRealTime: (...control) => realTime.control(...control),
     budgetMs: (test) => runner.kindOf(test).explainBudgetMs,
     planOf: (job) => executor.runs.planOf(job),
     command({ test, seed }, variation, runs) {

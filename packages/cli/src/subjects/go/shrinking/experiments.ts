@@ -1,5 +1,6 @@
 import type { Variation } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
+import type { ControlRun } from "../../../results/cause-count.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { FailedRun } from "../../../results/tally.ts";
 import type { TestedPackage } from "./lines/find-lines.ts";
@@ -24,6 +25,8 @@ export interface Experiments extends TestedPackage {
   readonly runTrial: RunTrial;
   /** Returns undefined for a test without plans. */
   planOf(job: Job): string | undefined;
+  /** See `RealTimeTests.control`. */
+  runInRealTime(job: Job, signal: AbortSignal, limitMs?: number): Promise<ControlRun>;
   /** The default of --explain-budget for a test. */
   budgetMs(test: string): number;
   /** Runs a job and explains its failure. Its files exist only during the call of `onResult`. */

@@ -30,7 +30,7 @@ export interface ProveOptions extends Pick<TrialsOptions, "budgetMs"> {
 }
 
 /** No experiment can finish in less time. */
-const minBudgetMs = 100;
+export const minBudgetMs = 100;
 /** How many failed runs of a finding are explained before it is attributed to a different bug. */
 const maxShownRuns = 3;
 /** The real time allowed after Ctrl-C for recording the best run found so far. */

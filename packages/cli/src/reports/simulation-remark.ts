@@ -1,0 +1,29 @@
+// What a report says first: whether a failure may come from the simulation of a Go test.
+import type { Cause } from "../results/tally.ts";
+import type { ShownCause } from "./shown-cause.ts";
+
+const controlTexts = {
+  pass: "The simulation may be at fault: the test fails in every run, but passed in real time.",
+  skip: "The simulation may be at fault: the test fails in every run, but is skipped in real time.",
+  unfinished: "The test fails in every run. A control run in real time had no result in time.",
+  fail: undefined,
+};
+
+/** Returns the number of a cause's failed runs that had injected stalls. */
+export function stalledRuns(tests: Cause["tests"]): number {
+  return tests.reduce((sum, { found }) => sum + (found.stalled ?? 0), 0);
+}
+
+/** Returns a sentence, if there is one, and the command of the control run that it mentions. */
+export function simulationRemark({ count, tests, shortest }: Cause, { failure }: ShownCause) {
+  const { control } = shortest;
+  if (control !== undefined) {
+    const sentence = controlTexts[control.outcome];
+    return sentence === undefined ? undefined : { sentence, command: control.command };
+  }
+  // Experiments may have shown that the failure does not need the stalls.
+  const isRefuted = ["noPreemption", "inTurn", "timeOfDay"].includes(failure.proof?.type ?? "");
+  if (stalledRuns(tests) < count || isRefuted) return undefined;
+  const runs = count === 1 ? "The failed run" : `All ${count} failed runs`;
+  return { sentence: `${runs} had injected stalls, as on a busy machine.`, command: undefined };
+}
