@@ -44,6 +44,7 @@ expectSilence(join(goRoot, "bin", "gofmt"), ["-l", ...files], ".", "run gofmt -w
 const vetted = [
   ...new Set(files.flatMap((file) => /^packages\/go\/\w+(?=\/main\w*\.go$)/.exec(file) ?? [])),
   "packages/go/runtime/plan",
+  "packages/go/test/standard-tests",
   "packages/go/test/fixtures/processes",
   "packages/go/test/fixtures/cluster",
   "examples/go-lab",

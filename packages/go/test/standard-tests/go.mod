@@ -1,0 +1,3 @@
+module standardtests
+
+go 1.23
