@@ -288,7 +288,11 @@ async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): P
   const sources = {
     "raft.go": Array.from({ length: 99 }, (_, i) => `line ${i + 1} ${markup}`).join("\n"),
   };
-  const run = { servers: 2, sources };
+  const ran = (line: number, ...texts: string[]) => {
+    const notes = texts.map((text) => ({ kind: "result", line, text }));
+    return { depth: 0, file: "raft.go", line, event: 6, notes };
+  };
+  const run = { servers: 2, sources, code: { 6: [ran(3), ran(4, `returns ${markup}`), ran(6)] } };
   const cause = {
     sentence: "a long sentence ".repeat(60),
     facts: Array.from({ length: 60 }, (_, i) => `fact ${i}`),
@@ -316,6 +320,16 @@ describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
     }
     expect(await page.locator(".code .current").textContent()).toBe(`8line 8 ${markup}`);
     expect(await page.locator("img").count()).toBe(0);
+  });
+
+  it("shows the values beside the lines that ran in a key event, and dims the others", async () => {
+    const page = await openLab();
+    expect(await page.locator(".code .skipped").count()).toBe(0);
+    await page.locator(".key-events button").first().click();
+    await expect.poll(() => page.locator(".code .current").textContent()).toContain("line 6");
+    expect(await page.locator(".code ins").allTextContents()).toEqual([`returns ${markup}`]);
+    const shown = await page.locator(".code div:not(.skipped) button").allTextContents();
+    expect(shown).toEqual(["3", "4", "6"]);
   });
 
   it("has a row for a server that has not started, and a message in flight to it", async () => {

@@ -199,7 +199,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(Number(events)).toBeGreaterThanOrEqual(all.at(-1).event);
     const [, next] = /^ {2}next: .*\.log (.*)$/m.exec(report)!;
     expect((await ask(...next!.split(" "))).stdout).toMatch(
-      /ANSW .* RequestVote.*VoteGranted:true/,
+      /reply.VoteGranted = true/,
     );
     expectPrintedInPage(join(log, ".."), ["Raft", "probe"]);
   });

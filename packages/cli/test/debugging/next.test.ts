@@ -77,14 +77,14 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
 
 describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, () => {
   it.each([
-    ["two-votes", "raft TestManyElections2A -n 30", /^--around /, /"two-votes" is true/],
-    ["no-commit", "raft TestBasicAgree2B", /^--state end /, /^Raft.commitIndex +0 +0 +0$/m],
-    ["no-commit", "raft TestBasicAgree2B --engine wasm", /^--state end /, /^Raft.log/m],
-    ["append-lost", "kv TestLostAppend", /^--around /, /result.op != op is true/],
-    ["append-lost", "kv TestLostAppend --engine wasm", /^--around /, /result.op != op is true/],
-    ["blocked-applier", "kv TestLateApply -T 15s", /^--around /, /kv\/server.go:1\d\d/],
+    ["two-votes", "raft TestManyElections2A -n 30", /^--code /, /votedFor = \d \(was \d\)/],
+    ["no-commit", "raft TestBasicAgree2B", /^--code /, /rf.matched\(peer, /],
+    ["no-commit", "raft TestBasicAgree2B --engine wasm", /^--code /, /rf.matched\(peer, /],
+    ["append-lost", "kv TestLostAppend", /^--code /, /result.op != op .* yes: \{Kind/],
+    ["append-lost", "kv TestLostAppend --engine wasm", /^--code /, /result.op != op .* yes: \{Kind/],
+    ["blocked-applier", "kv TestLateApply -T 15s", /^--code /, /kv\/server.go:1\d\d/],
     ["no fault", "kv TestStateAfterRestart -T 100ms", /--around /, /FAIL still running/],
-    ["no-commit", "raft TestPartitions2X", /--around /, /replication.go:\d/],
+    ["no-commit", "raft TestPartitions2X", /^--code /, /rf.matched\(peer, /],
   ])("of %s in %s", async (BUG, command, wanted, shown) => {
     const { question, answer } = await next(`-n 2 --go ${command}`, faultyLab(), { BUG });
     expect(question).toMatch(wanted);
@@ -96,8 +96,8 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     const panics = `${line}if index == 30 { panic("thirty") }\n`;
     const cwd = copyOf("examples/go-lab", "raft/raft.go", line, panics);
     const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", cwd);
-    expect(answer).toContain("index == 30 is true");
-    expect(answer).toMatch(/^Left out: .* add --topics all$/m);
+    expect(answer).toMatch(/if index == 30 .* yes: 30 == 30$/m);
+    expect(answer).toMatch(/ add --topics all$/m);
   });
 
   it.runIf(has("cc"))("shows the writes of a data race", async () => {

@@ -41,7 +41,7 @@ async function outputOf(line: string, cwd: string): Promise<string> {
     // go-repeats.test.ts compares them.
     .replaceAll(/^Checks of each invariant.*/gm, (counts) => counts.replaceAll(/\d+(,\d+)*/g, "#"))
     // Whether a step is slow enough to be announced depends on the machine and its caches.
-    .replaceAll(/^raft-stress: .* \.\.\.\n/gm, "");
+    .replaceAll(/^raft-stress: (.* \.\.\.|this includes the standard library, .*)\n/gm, "");
   const shown = line.includes("--exec") ? withoutTableTimes(text) : text;
   return `${shown === "" ? "" : `${shown}\n`}${exitCode === 0 ? "" : `exit status ${exitCode}\n`}`;
 }
