@@ -15,11 +15,10 @@ export async function printSteps(run: SteppedRun, first: number, output: Output)
     failure?.explanation?.steps.filter(({ isCause }) => isCause).map(({ event }) => event),
   );
   const shown: EventText[] = [];
-  for (const [i, line] of entryLines(timeline, timeline.entries, {
-    paint,
-    isWhole: false,
-  }).entries()) {
-    const { event } = timeline.entries[i]!;
+  // Conditions and returns would make an event several screens long; `logs --code` shows them.
+  const entries = timeline.entries.filter(({ topic }) => topic !== "COND" && topic !== "LINE");
+  for (const [i, line] of entryLines(timeline, entries, { paint, isWhole: false }).entries()) {
+    const { event } = entries[i]!;
     if (shown.at(-1)?.event === event) shown.at(-1)!.text += `\n${line}`;
     else
       shown.push({ event, text: causes.has(event) ? `${line}  ${paint.red("<- cause")}` : line });

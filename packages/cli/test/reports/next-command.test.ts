@@ -36,7 +36,7 @@ it("asks for the code of the events, the cause first", () => {
     `--code ${shellWord("1,22,20,3")}`,
   );
   expect(question({ observed: { ...observed, isWrongResult: true } }, steps)).toBe(
-    `--code ${shellWord("3,20,22")}`,
+    `--code ${shellWord("3,22,20")}`,
   );
   expect(question({ observed, event: 9, server: 1 })).toBe("--code 9");
   expect(question({ observed: { ...observed, value: "k3" } })).toBe("--code end --grep k3");
