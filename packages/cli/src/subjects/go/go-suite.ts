@@ -258,7 +258,8 @@ async function openPackage(
   const real = await openReal((text) => (findings = text), virtual.why);
   if (options.engine !== "auto") {
     await real.close();
-    throw loadError(`--engine ${options.engine} cannot be used: ${virtual.why}`);
+    const remedy = "Leave out --engine to fall back to another engine or to real time.";
+    throw loadError(`--engine ${options.engine} cannot be used: ${virtual.why}\n${remedy}`);
   }
   // With a new Go version, the patches may compile but fail at run time, so fall back to
   // WebAssembly.

@@ -91,6 +91,11 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     }
   });
 
+  it.each(engines)("have the addresses of IPv6 on the engine %s", async (engine) => {
+    const args = [...alone, "TestSimulatedIPv6", "--engine", engine, "-n", "2"];
+    expect((await start(args)).stdout).toContain("2 passed, 0 failed");
+  });
+
   it("have timers below a millisecond on WebAssembly", async () => {
     const args = [...alone, "TestSimulatedTimers", "--engine", "wasm", "--schedules", "plain"];
     expect((await start([...args, "-n", "20"])).stdout).toContain("20 passed, 0 failed");

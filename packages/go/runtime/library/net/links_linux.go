@@ -156,7 +156,7 @@ func raftStressDialOther(ctx context.Context, fd *netFD, at fakeSockAddr) error 
 func raftStressSendOther(fd *netFD, to Addr, p []byte) bool {
 	owner := raftStressOther(fakeAddr(to.(sockaddr)))
 	if owner >= 0 {
-		envelope := raftStressEnvelope(to, raftStressSender(fd.laddr.(sockaddr)))
+		envelope := raftStressEnvelope(to, raftStressSender(fd.laddr.(sockaddr), to))
 		raftStressPost(owner, raftStressPacket, 0, append(envelope, p...))
 	}
 	return owner >= 0
@@ -294,7 +294,8 @@ func raftStressTake(head raftStressHead, content []byte) {
 		}
 	case raftStressPacket:
 		to, from, packet := raftStressOpenEnvelope(content)
-		if fd, ok := raftStressSocket(fakeAddr(to)); ok && fd.(*netFD).queue != nil {
+		fd, ok := raftStressSocket(fakeAddr(to))
+		if ok && fd.(*netFD).queue != nil && !raftStressIgnores(fd.(*netFD), from) {
 			fd.(*netFD).queue.send(raftStressNever, packet, from, false)
 		}
 	case raftStressBytes:

@@ -224,14 +224,29 @@ func raftStressPrepare(
 }
 
 // raftStressSender returns the address that the receiver of a packet sees.
-func raftStressSender(from sockaddr) sockaddr {
+func raftStressSender(from sockaddr, to Addr) sockaddr {
 	if address, ok := from.(*UDPAddr); ok && address.IP.IsUnspecified() {
+		if raftStressIsLoopback6(to) {
+			return &UDPAddr{IP: IPv6loopback, Port: address.Port}
+		}
 		return &UDPAddr{IP: IPv4(127, 0, 0, 1), Port: address.Port}
 	}
 	if address, ok := from.(*UnixAddr); ok && address.Name == raftStressNoName {
 		return &UnixAddr{Net: address.Net}
 	}
 	return from
+}
+
+func raftStressIsLoopback6(address Addr) bool {
+	ip, _ := raftStressParts(address)
+	return ip.Equal(IPv6loopback)
+}
+
+// raftStressIgnores reports whether a UDP socket is connected to another port than the sender's.
+func raftStressIgnores(receiver *netFD, from Addr) bool {
+	peer, isConnected := receiver.raddr.(*UDPAddr)
+	_, port := raftStressParts(from)
+	return isConnected && peer != nil && peer.Port != port
 }
 
 // raftStressAllAddresses returns the address of a socket that no address was given for.

@@ -2,7 +2,10 @@ import { after, before, type Changes, type Edit, returning } from "./changes.ts"
 
 const requireKernel: Edit = { begin: "raftStressNeedKernel()" };
 const findRemoteSockets: Edit = { from: "sockets.Load(", to: "raftStressSocket(" };
-const setSenderAddress: Edit = { from: "ffd.fd.laddr.(sockaddr)", to: "raftStressSender($&)" };
+const setSenderAddress = (receiver: string): Edit => ({
+  from: "ffd.fd.laddr.(sockaddr)",
+  to: `raftStressSender($&, ${receiver})`,
+});
 const treatLinuxAsJs: Edit = { from: '"js", "wasip1"', to: '$&, "linux"' };
 /** Setting an option succeeds and has no effect. */
 const ignoreOption: Edit = {
@@ -50,12 +53,12 @@ export const networkChanges: Changes = {
     "interfaceTable(index)": returning("raftStressInterfaceTable(index)"),
     "interfaceAddrTable(of)": returning("raftStressAddressesOf(of), nil"),
     "(ffd *fakeNetFD) assignFakeAddr": [
-      // A listener without an address listens on all local addresses.
+      // A listener without an address listens on all local addresses. A client of ::1 is there too.
       before(
         "if ip == nil { ip = IPv4(127, 0, 0, 1)",
         `if ffd.fd.raddr == nil && (len(ip) == 0 || ip.IsUnspecified()) {
           ip = raftStressAllAddresses(ffd.fd.family)
-        }`,
+        } else if ip == nil && raftStressIsLoopback6(ffd.fd.raddr) { ip = IPv6loopback }`,
       ),
       { from: "nextPortCounter.Add(1)", to: "raftStressNextPort()" },
       {
@@ -113,13 +116,14 @@ export const networkChanges: Changes = {
         "return peer.queue.write(",
         "if _, isUDP := ffd.fd.laddr.(*UDPAddr); isUDP { return ffd.writeTo(p, nil) }",
       ),
-      setSenderAddress,
+      setSenderAddress("ffd.fd.raddr"),
     ],
     "(ffd *fakeNetFD) writeTo(p, sa)": [
       returnIfClosed("0, ErrClosed"),
       findRemoteSockets,
       after("sockets.Load(fakeAddr(raddr.(sockaddr)))", sendToOtherProcess("raddr")),
-      setSenderAddress,
+      before("block := true", "if raftStressIgnores(peer, ffd.fd.laddr) { return len(p), nil }"),
+      setSenderAddress("raddr"),
     ],
     "(pq *packetQueue) write(dt, b, from)": {
       begin: "if pq.link != nil { return pq.link.write(dt, b) }",
