@@ -2,19 +2,14 @@ import type { Action, StatePart } from "../failure/action.ts";
 import type { ShownEvent } from "../failure/explanation.ts";
 import type { TracedCall } from "./packets.ts";
 
-/**
- * An event that may have led to the failure. It is reported as the cause only if the run does not
- * fail without it.
- */
+/** A recorded event that may have led to the failure. Its text says only what was recorded. */
 export interface Suspect {
   readonly event: number;
   readonly atMs: number;
   readonly server: number;
-  /** For example, `S1 counted S2's vote of term 1`. */
+  /** For example, `S1, in term 2, received the vote of S2 for term 1`. */
   readonly text: string;
   readonly action?: Action;
-  /** What the trace shows for certain, if `text` includes an interpretation. */
-  readonly seen?: string;
   /** The request that reveals the bug, if the server sent it itself. */
   readonly request?: TracedCall;
 }
@@ -50,9 +45,12 @@ export interface Analysis {
   readonly suspectValues?: readonly SuspectValue[];
 }
 
+/** What a rule adds to the sentence and the evidence of the failed check. */
+export type Additions = Partial<Analysis & Pick<Draft, "facts">>;
+
 /** A preliminary explanation whose suspects have not yet been tested by replaying the run. */
 export interface Draft extends Analysis {
-  /** What went wrong: one fact, in a sentence without its full stop. */
+  /** The sentence of the failed check. No rule can replace it. */
   readonly violation: string;
   /** Additional details about the violation. */
   readonly remarks: readonly string[];

@@ -1,17 +1,14 @@
 import type { Action, StatePart } from "../failure/action.ts";
-import { type RpcKind, rpcKindOf, rpcKinds } from "../invariants/facts/figure2.ts";
+import { rpcKindOf } from "../invariants/facts/figure2.ts";
 import type { StateDetail } from "../sim/trace.ts";
 import { splitPlace, type TimelineEntry, targetOf } from "../timeline/timeline.ts";
 import { bareKey, type Change, hasParts } from "../timeline/values.ts";
 import type { StateChange, TraceHistory } from "./history.ts";
-import { methodOf } from "./packets.ts";
 import { isPathOf } from "./variables.ts";
 
 export interface SourceLine {
   /** For example, `raft.ts:238`. */
   readonly place: string;
-  /** The line without types and comments. */
-  readonly code: string;
   /** The name of the function that it is in, and where that starts. */
   readonly functionId: string;
 }
@@ -20,13 +17,6 @@ export interface SourceLine {
 type Stack = readonly SourceLine[];
 
 type Entry = TimelineEntry & { readonly lines: Stack };
-
-/** Matches the fields that identify code as handling one kind of RPC, except after `this.`. */
-const rpcFieldPatterns: Readonly<Record<RpcKind, RegExp>> = {
-  [rpcKinds.requestVote]: /(?<!this\.#?)\b(?:voteGranted|lastLogTerm)\b(?!\()/i,
-  [rpcKinds.appendEntries]: /(?<!this\.#?)\b(?:success|prevLogIndex|leaderCommit)\b(?!\()/i,
-  [rpcKinds.installSnapshot]: /(?<!this\.#?)\blastIncludedIndex\b(?!\()/i,
-};
 
 /** The usual names of the fields that inspect() reports. */
 const fieldPatterns: Readonly<Record<StatePart, RegExp>> = {
@@ -43,51 +33,61 @@ const isIndex = (key: string) => key.startsWith("[");
 const isOfEntries = ({ path, value, length }: Change) =>
   length !== undefined || (path.some(isIndex) && hasParts(value));
 
+/** Whether a change removes the end of a list, as a truncation does and a compaction does not. */
+const isCut = ({ length, old, value }: Change) =>
+  length !== undefined ||
+  (Array.isArray(old) &&
+    Array.isArray(value) &&
+    value.length < old.length &&
+    JSON.stringify(value.at(-1)) !== JSON.stringify(old.at(-1)));
+
+const isKind = ({ content }: Entry, kind: "condition" | "statement") =>
+  typeof content !== "string" && content.kind === kind;
+
 const logText = (state: StateDetail | undefined) =>
   state && `${state.firstIndex} ${state.lastIndex} ${state.terms}`;
 
-/** Finds the line that performed an action, among the timeline's entries of one event. */
+/**
+ * Finds the recorded entry of an action in one event, and chooses among the lines of its stack. It
+ * never reads the text of a line.
+ */
 export class EventLines {
   readonly #entries: readonly Entry[];
   readonly #stateChange: StateChange | undefined;
   readonly #handlesReply: boolean;
-  /**
-   * The handler of the event's message is the first function that uses the message's fields.
-   * Earlier functions only dispatch it, and later ones are helpers or loops that the handler woke.
-   */
-  readonly #handlerId: string | undefined;
-  /** The entries of the handler and of the functions that it calls. */
-  readonly #handled: readonly Entry[];
+  readonly #transport: ReadonlySet<string>;
 
-  constructor(entries: Entry[], history: TraceHistory, at: Pick<Entry, "event" | "server">) {
-    const packet = history.handledIn(at);
-    const rpc = packet && rpcKindOf(methodOf(packet));
+  /** `transport` has the places that send several kinds of messages. */
+  constructor(
+    entries: Entry[],
+    history: TraceHistory,
+    at: Pick<Entry, "event" | "server">,
+    transport: ReadonlySet<string>,
+  ) {
     this.#entries = entries;
     this.#stateChange = history.changesOf(at.server).find(({ entry }) => entry.event === at.event);
-    this.#handlesReply = packet?.detail.kind === "reply";
-    const entered = entries.flatMap(({ lines }) => lines.toReversed());
-    const uses = entered.filter(({ code }) => rpc && rpcFieldPatterns[rpc].test(code));
-    const users = new Set(uses.map(({ functionId }) => functionId));
-    this.#handlerId = entered.find(({ functionId }) => users.has(functionId))?.functionId;
-    this.#handled = entries.filter(({ lines }) => this.#lineInHandler(lines));
+    this.#handlesReply = history.handledIn(at)?.detail.kind === "reply";
+    this.#transport = transport;
   }
 
   /** Returns the line, followed by its caller if the decision may have been made there. */
   linesOf(action: Action): readonly (SourceLine | undefined)[] {
-    if (action.kind === "send") return [this.#sendLine(action)];
-    if (action.kind === "answer") return [this.#replyLine()];
-    if (action.kind === "write") return this.#writeOf(action.name) ?? [];
-    if (action.kind === "keep") return this.#linesThatKept(action.name);
+    if (action.kind === "send") return this.#sendLines(action);
+    if (action.kind === "answer") return this.#replyLines();
+    if (action.kind === "write" || action.kind === "keep") return this.#writeOf(action.name) ?? [];
     if (action.kind === "save")
       return this.#entries.findLast(({ topic }) => topic === "PERS")?.lines ?? [];
-    const stack = this.#writeOf(action.part);
-    if (action.kind === "set") return [stack?.[0]];
-    if (stack === undefined) return [this.#replyLine() ?? this.#voteCountLine()];
-    const handling = this.#lineInHandler(stack);
+    const write = this.#writeOf(action.part);
+    if (action.kind === "set") return [write?.[0]];
+    if (write === undefined) {
+      if (!this.#handlesReply) return this.#replyLines();
+      return [this.#decidingLine(this.#conditionLines())];
+    }
+    const deciding = this.#decidingLine(write);
+    if (action.part !== "log") return [deciding];
     // A call into the log's module is more informative than a line inside that module.
-    const { file } = splitPlace((handling ?? stack.at(-1)!).place);
-    const inner = stack.find(({ place }) => splitPlace(place).file === file);
-    return action.part === "log" ? [inner, handling] : [handling ?? inner];
+    const { file } = splitPlace(write.at(-1)!.place);
+    return [write.find(({ place }) => splitPlace(place).file === file), deciding];
   }
 
   #writeOf(name: string): Stack | undefined {
@@ -101,11 +101,12 @@ export class EventLines {
   #writeOfPart(part: StatePart): Stack | undefined {
     const isNamed = (key: string) => fieldPatterns[part].test(bareKey(key));
     const { before, after } = this.#stateChange ?? {};
-    // The first write to the log matters, because it is truncated before it is appended to.
     if (part === "log") {
-      const [named] = this.#entriesWith(({ path }) => path.slice(1).some(isNamed));
-      if (named || logText(before) === logText(after)) return named?.lines;
-      return this.#entriesWith(isOfEntries)[0]?.lines;
+      const named = this.#entriesWith(({ path }) => path.slice(1).some(isNamed));
+      const hasChanged = logText(before) !== logText(after);
+      const writes = named.length > 0 || !hasChanged ? named : this.#entriesWith(isOfEntries);
+      const isLogCut = (change: Change) => isCut(change) && isNamed(change.path.at(-1)!);
+      return (writes.find(({ changes }) => changes!.some(isLogCut)) ?? writes[0])?.lines;
     }
     const isField = ({ path }: Change) => !path.some(isIndex);
     const named = this.#entriesWith((it) => isField(it) && isNamed(it.path.at(-1)!));
@@ -123,59 +124,44 @@ export class EventLines {
     return this.#entries.filter(({ changes }) => changes?.some(test));
   }
 
-  /**
-   * Returns the line responsible for leaving a value unchanged: the last one that assigns it while
-   * the message is handled, else the last one that tests it, else the handler's final line.
-   */
-  #linesThatKept(name: string): readonly (SourceLine | undefined)[] {
-    const field = name.replace(/\[.*/, "");
-    const last = (pattern: string) =>
-      this.#handled.findLast(({ lines }) => RegExp(pattern, "i").test(lines[0]!.code))?.lines;
-    // A condition may guard a helper, such as `commitUpTo`.
-    const stem = field.replace(/(?<=commit)Index/, "");
-    const stack = last(`\\b${field}(?:\\[.*?\\])? [-+]?= `) ?? last(`\\bif \\(.*\\b${stem}`);
-    if (stack === undefined) return [this.#handlerLines().at(-1)];
-    return this.#lineInHandler(stack) === stack[0] ? stack.slice(0, 1) : stack;
+  #sendLines({ call, rpc }: Action & { readonly kind: "send" }): Stack {
+    const sent = this.#entries.find(({ detail }) => {
+      if (detail?.kind !== "request") return false;
+      const kind = rpcKindOf(detail.readAs ?? detail.method);
+      return call === undefined ? kind === rpcKindOf(rpc!) : detail.call === call;
+    });
+    return this.#aboveTransport(sent?.lines ?? []);
   }
 
-  /** Prefers a line that names the RPC to a generic helper that sends all kinds of requests. */
-  #sendLine({ call, rpc }: Action & { readonly kind: "send" }): SourceLine | undefined {
-    for (const { detail, lines } of this.#entries) {
-      if (detail?.kind !== "request") continue;
-      const method = detail.readAs ?? detail.method;
-      if (call === undefined ? rpcKindOf(method) !== rpcKindOf(rpc!) : detail.call !== call)
-        continue;
-      const name = method.split(".").at(-1)!.toLowerCase();
-      const mentioning = (word: string) =>
-        lines.find(({ functionId, code }) => `${functionId} ${code}`.toLowerCase().includes(word));
-      // The Raft may have its own name for it, such as `vote_request` or `sendEntries`.
-      const stem = /vote|entries|snapshot/.exec(name)?.[0] ?? name;
-      return mentioning(name) ?? mentioning(stem) ?? lines[0];
-    }
-    return undefined;
+  /** Returns the call that sent a reply, or else the `return` of the function that handled it. */
+  #replyLines(): Stack {
+    const sent = this.#entries.find(({ detail }) => detail?.kind === "answer");
+    if (sent !== undefined) return this.#aboveTransport(sent.lines);
+    // The handler runs first. Later stacks with another root belong to loops that it woke.
+    const root = this.#entries[0]?.lines.at(-1)?.functionId;
+    const returns = this.#entries.filter(
+      (entry) => isKind(entry, "statement") && entry.lines.at(-1)?.functionId === root,
+    );
+    // A dispatcher returns last, with the result of a function that made the decisions.
+    const line = this.#decidingLine(returns.flatMap(({ lines }) => lines.slice(0, 1)));
+    return line === undefined ? [] : [line];
   }
 
-  #replyLine(): SourceLine | undefined {
-    const sent = this.#entries.find(({ detail }) => detail?.kind === "answer")?.lines;
-    // The innermost lines of a stand-alone reply belong to the transport layer.
-    const isReply = ({ code }: SourceLine) => /repl[yi]|respon/i.test(code);
-    if (sent !== undefined) return this.#lineInHandler(sent) ?? sent.find(isReply) ?? sent[0];
-    const answers = ({ code }: SourceLine) =>
-      /\breturn\b|\b(?:reply|respond|resolve)\w*\(/.test(code);
-    return this.#handlesReply ? undefined : this.#handlerLines().findLast(answers);
+  #aboveTransport(stack: Stack): Stack {
+    const line = stack.find(({ place }) => !this.#transport.has(place));
+    // If only one kind of message has been sent, the innermost line may still be a general helper.
+    return this.#transport.size === 0 || line === undefined ? stack : [line];
   }
 
-  /** Counting a vote changes nothing that inspect() reports, unless it completes a majority. */
-  #voteCountLine(): SourceLine | undefined {
-    if (!this.#handlesReply) return undefined;
-    return this.#handlerLines().findLast(({ code }) => /\bvoteGranted\b/i.test(code));
+  #conditionLines(): Stack {
+    return this.#entries.flatMap((it) => (isKind(it, "condition") ? it.lines.slice(0, 1) : []));
   }
 
-  #handlerLines(): Stack {
-    return this.#handled.map(({ lines }) => this.#lineInHandler(lines)!);
-  }
-
-  #lineInHandler(stack: Stack): SourceLine | undefined {
-    return stack.find(({ functionId }) => functionId === this.#handlerId);
+  /** Returns the line whose function evaluated the most conditions; the last one of several. */
+  #decidingLine(lines: Stack): SourceLine | undefined {
+    const conditions = [...new Set(this.#conditionLines())];
+    const countOf = ({ functionId }: SourceLine) =>
+      conditions.filter((line) => line.functionId === functionId).length;
+    return lines.toSorted((a, b) => countOf(a) - countOf(b)).at(-1);
   }
 }

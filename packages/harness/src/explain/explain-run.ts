@@ -44,7 +44,7 @@ export async function explainRun(
     if (eventsLeft < stopAtEvent) return undefined;
     const { failure: other } = await repeat({ without, stopAtEvent });
     eventsLeft -= other?.event ?? stopAtEvent;
-    return other?.cause === failure.cause && other.atMs <= failure.atMs;
+    return other !== undefined && other.atMs <= failure.atMs;
   };
   const watch = async (servers: number) => {
     const observer = new WriteLog(servers);

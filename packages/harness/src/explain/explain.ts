@@ -15,14 +15,14 @@ import type { WriteLog } from "./variables.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
 
 /**
- * Repeats the failed run without one of its steps, up to the time of the failure. Returns whether
- * it still fails for the same cause; undefined if that would take too many events.
+ * Repeats the failed run without one of its steps. Returns whether it fails, in any way, by the
+ * time of the failure; undefined if that would take too many events.
  */
 export type Experiment = (without: Omission) => Promise<boolean | undefined>;
 
 /**
  * Derives from a trace at level `trace` why the run failed. Returns undefined if the trace shows no
- * more than the failure itself. An event is reported as the cause only if an experiment proves it.
+ * more than the failure itself. An event is marked as the cause only after an experiment.
  * `continuation` is the trace of the same run continued past the failure. `watch` repeats the run
  * to record the variables of a user's Raft.
  */
@@ -34,7 +34,7 @@ export async function explainByExperiments(
   watch?: (servers: number) => Promise<WriteLog>,
 ): Promise<Explanation | undefined> {
   const history = new TraceHistory(entries);
-  if (failure.aspect === "progress")
+  if (isStall(failure))
     return explainProgressFailure(failure, history, await watch?.(history.servers));
   const draft = explainViolation(failure, history, continuation && new TraceHistory(continuation));
   if (draft === undefined) return undefined;
@@ -42,7 +42,9 @@ export async function explainByExperiments(
   for (const suspect of draft.suspects.slice(0, maxExperiments)) {
     const omission = omissionOf(history, suspect);
     if (omission === undefined) continue;
-    const stillFails = await experiment(omission.without);
+    // No run fails without its failing event, so omitting that one would show nothing.
+    const isFailing = (suspect.request?.arrival ?? suspect).atMs >= failure.atMs;
+    const stillFails = isFailing ? undefined : await experiment(omission.without);
     if (stillFails === undefined) {
       untried = suspect;
       break;
@@ -67,6 +69,10 @@ export async function explainByExperiments(
   return withoutCause({ ...draft, observations: allObservations }, untried, history, writes);
 }
 
+function isStall({ aspect, symptom }: Failure): boolean {
+  return aspect === "progress" || symptom?.kind === "obstructedWait";
+}
+
 function explainProgressFailure(failure: Failure, history: TraceHistory, writes?: WriteLog) {
   const explanation = explainStall(history, failure.symptom?.kind, writes);
   return (
@@ -80,7 +86,7 @@ const maxExperiments = 12;
 /** Like `explainByExperiments`, but only states what the trace shows, and names no cause. */
 export function explain(failure: Failure, entries: readonly TraceEntry[]): Explanation | undefined {
   const history = new TraceHistory(entries);
-  if (failure.aspect === "progress") return explainProgressFailure(failure, history);
+  if (isStall(failure)) return explainProgressFailure(failure, history);
   const draft = explainViolation(failure, history);
   if (draft === undefined) return undefined;
   const observations = withCaveat(draft.observations, undefined);
@@ -98,9 +104,7 @@ function withoutCause(
   writes?: WriteLog,
 ): Explanation {
   const { violation, remarks, observations, suspectValues = [], facts, steps } = draft;
-  const seen: readonly Observation[] = untried
-    ? [{ ...untried, text: untried.seen ?? untried.text }]
-    : [];
+  const seen: readonly Observation[] = untried ? [untried] : [];
   const written = lastWrites(history, writes, suspectValues);
   const isSuspect = (fact: Observation) =>
     (draft.suspects as readonly Observation[]).includes(fact);
@@ -125,37 +129,20 @@ function withFullStop(text: string): string {
   return text.replace(/\.?$/, ".");
 }
 
-/** States no more than the experiment has shown: the replay may fail later, or in another way. */
-function proofText({ property, stack, atMs }: Failure, without: string): string {
-  const other = stack === undefined ? "fail in this way" : "throw this error";
-  const fail = property === undefined ? other : `violate ${property}`;
-  return `a replay without ${without} does not ${fail} up to ${formatSeconds(atMs)}`;
+/** The replay may still fail later. */
+function proofText({ atMs }: Failure, without: string): string {
+  return `a replay without ${without} had no failure up to ${formatSeconds(atMs)}`;
 }
 
-/** Above this length, the cause goes into a separate sentence for readability. */
-const maxWords = 25;
-
 function withCause(
-  draft: Draft,
+  { violation, remarks, facts, steps }: Draft,
   cause: Suspect,
   proof: string,
   history: TraceHistory,
 ): Explanation {
-  const { violation, remarks, facts, steps } = draft;
-  const name = `S${cause.server} `;
-  const isOnlyName =
-    violation.startsWith(name) && !/\bS\d/.test(violation.replaceAll(name.trim(), ""));
-  const clause = isOnlyName ? cause.text.replace(name, "it ") : cause.text;
-  const both = `${violation}, because ${clause}.`;
-  const isShort = both.split(" ").length <= maxWords;
   return {
-    sentence: isShort ? both : withFullStop(violation),
-    facts: [
-      ...remarks,
-      ...(isShort ? [] : [`this happened because ${cause.text}`]),
-      proof,
-      ...facts,
-    ],
+    sentence: withFullStop(violation),
+    facts: [...remarks, cause.text, proof, ...facts],
     steps: sortSteps([...causeSteps(history, cause), ...steps]),
   };
 }
@@ -175,8 +162,8 @@ const maxSteps = 12;
  * the cause.
  */
 function sortSteps(steps: readonly ShownEvent[]): readonly ShownEvent[] {
-  const isFirst = (step: ShownEvent) =>
-    steps.find(({ event, text }) => event === step.event && text === step.text) === step;
+  const isFirst = (step: ShownEvent, i: number) =>
+    steps.findIndex(({ event, text }) => event === step.event && text === step.text) === i;
   const sorted = steps
     .filter(isFirst)
     .map(toShownEvent)

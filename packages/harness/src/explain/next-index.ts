@@ -32,6 +32,12 @@ export function endOf(history: TraceHistory, call: TracedCall): number {
   return history.lastIndexOf(call) ?? history.indexIn(call, "lastIncludedIndex") ?? 0;
 }
 
+/** The index that a successful reply acknowledges: its matchIndex, or else the request's end. */
+export function acknowledgedIndex(history: TraceHistory, call: TracedCall): number {
+  const claimed = numberOf(call.reply, "matchIndex");
+  return claimed === undefined ? endOf(history, call) : claimed + history.indexShift;
+}
+
 /** Whether the leader has received a successful reply to the call by `event`. */
 export function isAcknowledged(call: TracedCall, event: number): boolean {
   const { kind, reply } = call;
@@ -74,7 +80,7 @@ function ignoredReply(
   index: number,
 ): readonly ShownEvent[] {
   const sent = `sent S${next.to} prevLogIndex ${numberOf(next.sent, "prevLogIndex")}`;
-  const end = endOf(history, last);
+  const end = acknowledgedIndex(history, last);
   if (isAcknowledged(last, next.sent.event))
     return index < end
       ? [stepAt(next.sent, `${sent} after S${next.to} had acknowledged index ${end}`)]
@@ -117,7 +123,7 @@ export function leaderLastIndexAtReply(history: TraceHistory, { from, reply }: T
 
 export function shortAcknowledgement(history: TraceHistory, call: TracedCall): Clue {
   const subject = call.kind === rpcKinds.installSnapshot ? "the snapshot up to index" : "index";
-  const reply = `S${call.to}'s acknowledgement of ${subject} ${endOf(history, call)}`;
+  const reply = `S${call.to}'s acknowledgement of ${subject} ${acknowledgedIndex(history, call)}`;
   const leaderLastIndex = leaderLastIndexAtReply(history, call);
   const text = `received ${reply} when its own log already ended at ${leaderLastIndex}`;
   return { ...stepAt(call.reply!, text, { kind: "keep", name: "matchIndex" }), call };
@@ -144,7 +150,7 @@ function earlierTermClue(
 }
 
 export function formerAcknowledgement(history: TraceHistory, call: TracedCall): Clue {
-  const subject = `S${call.to}'s acknowledgement of index ${endOf(history, call)}`;
+  const subject = `S${call.to}'s acknowledgement of index ${acknowledgedIndex(history, call)}`;
   const text = `had received ${subject} when it led the earlier term ${termOfCall(call)}`;
   return { ...stepAt(call.reply!, text), call };
 }

@@ -17,7 +17,7 @@ export type Action =
   | { readonly kind: "handle"; readonly part: StatePart }
   /** The server changed a state field, or a variable tracked by `explain/variables.ts`. */
   | { readonly kind: "write"; readonly name: string }
-  /** The server handled a message that concerns that state or variable, but left it unchanged. */
+  /** The server left that state or variable unchanged. It may have assigned the same value. */
   | { readonly kind: "keep"; readonly name: string }
   /** The server called save() or write() on its persister. */
   | { readonly kind: "save" };

@@ -2,7 +2,7 @@ import type { Action, StatePart } from "./action.ts";
 
 /** Why a run failed, derived from its trace. Plain data. */
 export interface Explanation {
-  /** What went wrong: one fact of at most about 25 words, with its cause if there is room. */
+  /** What went wrong: one fact of at most about 25 words. */
   readonly sentence: string;
   /** The observations behind the sentence, one sentence each, the most important first. */
   readonly facts: readonly string[];
@@ -38,6 +38,6 @@ export interface ShownEvent {
   readonly place?: string;
   /** The calling line, if `place` is inside a helper function. */
   readonly caller?: string;
-  /** Whether the server's state became wrong in this event. */
+  /** Whether a replay without this event had no failure up to the time of this one. */
   readonly isCause?: boolean;
 }

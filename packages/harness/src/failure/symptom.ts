@@ -14,7 +14,9 @@ type OtherKind =
   | "noTransfer"
   | "noStepDown"
   | "noCommandAccepted"
-  | "noMemberChange";
+  | "noMemberChange"
+  // A user's test waited in vain while its own message rules or clock rates were in effect.
+  | "obstructedWait";
 
 export type SymptomKind = InvariantKey | OtherKind;
 

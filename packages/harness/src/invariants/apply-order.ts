@@ -68,7 +68,10 @@ export class ApplyOrder extends Check {
     const expected = isSnapshot ? `${last} or above` : `${last + 1}`;
     this.violated(
       server,
-      `S${server} applied ${subject} after index ${last}, expected ${expected}`,
+      [
+        `S${server} applied ${subject} after index ${last}, expected ${expected}`,
+        ...this.numbering(server, index),
+      ],
       [
         evidence(latest, server, `S${server} had applied everything up to index ${last}`),
         this.now(server, `S${server} applied ${subject}`),

@@ -21,6 +21,18 @@ export abstract class Check {
     return evidence(this.facts.now, server, text, action);
   }
 
+  /** Returns a remark if `index`, which the service received, is not that of the log entry. */
+  protected numbering(server: number, index: number): readonly string[] {
+    const record = this.facts.records[server];
+    if (!record?.hasServiceIndex || record.raft === undefined) return [];
+    const logIndex = record.logIndexOf(index);
+    if (logIndex === undefined || logIndex === index) return [];
+    const remark = "applied indices count only commands, not no-ops or membership changes";
+    // The position of a command within a snapshot is unknown.
+    const isInLog = logIndex >= record.raft.inspect!().firstIndex;
+    return [isInLog ? `${remark}: index ${index} is log index ${logIndex} on S${server}` : remark];
+  }
+
   /**
    * Reports a violation by `server`. `sentence` says what happened, with servers, terms and
    * indices, in at most about 25 words. It may also be a list with further facts. `events` are the

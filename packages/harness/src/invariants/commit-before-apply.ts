@@ -25,7 +25,11 @@ export class CommitBeforeApply extends Check {
     const action = `S${server} applied ${showCommand(command)} at index ${index}`;
     this.violated(
       server,
-      [`${action} before it was committed`, `its commitIndex is ${commitIndex}`],
+      [
+        `${action} before it was committed`,
+        `its commitIndex is ${commitIndex}`,
+        ...this.numbering(server, index),
+      ],
       [this.now(server, `${action}; its commitIndex is ${commitIndex}`)],
     );
   }

@@ -180,10 +180,16 @@ export class LogMatching extends Check {
     const textOf = (term: number) =>
       term === 0 && known.index === 1 ? "no entry" : `an entry of term ${term}`;
     const [theirs, ours] = [textOf(known.prevTerm), textOf(prevTerm)];
-    const other = former.server === server ? `later ${ours}` : `${ours} on S${server}`;
+    const where = (owner: number, seen: EntrySign) =>
+      seen === "sent" ? `in S${owner}'s request` : `on S${owner}`;
+    const [first, second] = [where(former.server, former.sign), where(server, sign)];
+    const again = sign === "sent" ? `${ours} in a later one` : `later ${ours}`;
+    const other = first === second ? again : `${ours} ${second}`;
+    const isSent = former.sign === "sent" || sign === "sent";
+    const remarks = isSent ? ["the first entry of a request follows its prevLogTerm"] : [];
     this.violated(
       server,
-      `${entry} follows ${theirs} on S${former.server}, but ${other}`,
+      [`${entry} follows ${theirs} ${first}, but ${other}`, ...remarks],
       [
         evidence(
           former,

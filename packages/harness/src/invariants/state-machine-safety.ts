@@ -39,7 +39,7 @@ export class StateMachineSafety extends Check {
     const ours = `S${server} applied ${showCommand(command)}`;
     this.violated(
       server,
-      `${theirs}, but ${ours}`,
+      [`${theirs}, but ${ours}`, ...this.numbering(server, index)],
       [evidence(former, former.server, theirs), this.now(server, `${ours} at index ${index}`)],
       { index },
     );

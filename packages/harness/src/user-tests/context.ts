@@ -60,8 +60,9 @@ export function noProgress(
   const seen = describeCluster(context);
   if (!cluster.servers.some((server) => view.isMajority(server)))
     return site.mistake(`${name} waits while no majority can communicate`, seen);
-  const aspect = obstacles(context).length > 0 ? "scenario" : "progress";
-  return site.failure(aspect, { check: `scenario/${kind}` }, summary, seen);
+  const id = { check: `scenario/${kind}` };
+  if (obstacles(context).length === 0) return site.failure("progress", id, summary, seen);
+  return site.failure("scenario", id, summary, seen, { symptom: { kind: "obstructedWait" } });
 }
 
 /** Checks the server of a request that may be refused. One that is down cannot even refuse. */

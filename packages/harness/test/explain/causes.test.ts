@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeRaft as builtInRaft } from "@raft-stress/raft";
 import type { MakeRaft } from "@raft-stress/raft/api";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, vi } from "vitest";
 import { atOnce, importRaft, jobOf, writeRaft } from "../../../../mutants/index.mjs";
 import { explainByExperiments } from "../../src/explain/explain.ts";
 import { TraceHistory } from "../../src/explain/history.ts";
@@ -117,17 +117,22 @@ it.each(["TestSingleConflicts2X", "TestSnapshotRaces2X", "TestCrashesAtSaves2X"]
 );
 
 it.each([
-  ["if the run fails without the step, too", true],
-  ["if there is no time for an experiment", undefined],
-])("no cause is named %s", async (_, stillFails) => {
+  ["a replay without the suspect passes", false, true],
+  ["it fails too", true, false],
+  ["there is no time for it", undefined, false],
+])("marks a cause only after a replay that passes: %s", async (_, stillFails, isMarked) => {
   const { failure, entries } = await failureOf("counts-votes-over-terms", "TestReElection2A");
-  expect(failure.explanation!.sentence).toContain(", because it counted ");
-  const tried: unknown[] = [];
-  const explanation = await explainByExperiments(failure, entries, async (without) => {
-    tried.push(without);
-    return stillFails;
-  });
-  expect(tried.length).toBeGreaterThan(0);
-  expect([explanation!.sentence, ...explanation!.facts].join()).not.toContain("because");
-  expect(explanation!.steps.some(({ isCause }) => isCause)).toBe(false);
+  const experiment = vi.fn(async () => stillFails);
+  const { sentence, steps } = (await explainByExperiments(failure, entries, experiment))!;
+  expect(experiment).toHaveBeenCalled();
+  expect(failure.reason).toContain(sentence.slice(0, -1));
+  expect(steps.some(({ isCause }) => isCause)).toBe(isMarked);
+});
+
+it("makes no experiment that omits the failing event", async () => {
+  const { failure, entries } = await failureOf("no-consistency-check", "TestFailAgree2B");
+  const experiment = vi.fn(async () => false);
+  const { facts } = (await explainByExperiments(failure, entries, experiment))!;
+  expect(experiment).not.toHaveBeenCalled();
+  expect(facts[0]).toMatch(/^S\d received S\d's AppendEntries with prevLogIndex/);
 });

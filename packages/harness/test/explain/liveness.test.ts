@@ -106,9 +106,10 @@ describe("explains that a cluster has no leader", () => {
     }));
     const { sentence, facts } = await explanationOf("TestInitialElection2A", raft);
     expect([sentence, ...facts]).toEqual([
-      "S0 could win an election, but has started none for 5.0 s",
-      "S1 could win too, but has started none for 5.0 s",
-      "S2 could win too, but has started none for 5.0 s",
+      "S0 has started no election for 5.0 s",
+      "the log of S0 is at least as up-to-date as those of a majority",
+      "S1 has such a log too, and has started none for 5.0 s",
+      "S2 has such a log too, and has started none for 5.0 s",
     ]);
   });
 
@@ -134,9 +135,7 @@ describe("explains that a cluster has no leader", () => {
       )(env);
     };
     const { sentence, steps } = await explanationOf("TestInitialElection2A", raft);
-    expect(sentence).toMatch(
-      /^S\d(, S\d)? and S\d wait for each other: each has sent a request that /,
-    );
+    expect(sentence).toMatch(/^S\d has not answered RequestVote of S\d for /);
     expect(steps[0]!.text).toMatch(/RequestVote/);
   });
 });

@@ -85,11 +85,10 @@ function explainByMessages(
   if (leaderCommit < index && isOfCurrentTerm) {
     const holders = accepted.filter((_, i) => matched[i]! >= index).map(({ follower }) => follower);
     const sentence =
-      `S${leader}, the leader, does not commit index ${index}, although ` +
-      `${serverNames(holders)} acknowledged it`;
-    const facts = [`S${leader} still sends leaderCommit ${leaderCommit}`];
+      `S${leader}, the leader, still sends leaderCommit ${leaderCommit}, although ` +
+      `${serverNames(holders)} acknowledged index ${index}`;
     const steps = [stepAt(latest.sent, `sends S${latest.to} AppendEntries`)];
-    return { sentence, facts, steps, stalled: { server: leader, part: "commitIndex" } };
+    return { sentence, steps, stalled: { server: leader, part: "commitIndex" } };
   }
   if (delivered.every((last) => last === 0)) return undefined;
   const leaderCommits = sent.filter((call) => isSettled(call.sent, stall)).map(leaderCommitOf);

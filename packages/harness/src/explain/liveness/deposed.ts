@@ -42,23 +42,20 @@ export function explainDeposed(stall: Stall): Finding | undefined {
   return {
     sentence: silent.includes(former)
       ? `${leader} sent no AppendEntries`
-      : `${started}, although ${leader} was available`,
+      : `S${former.server} led term ${former.term}, and ${started}${after}`,
     suspectValues: contact
       ? [{ server: candidate, value: "timer", event: firstRequest.event - 1, onlyIfWrong: true }]
       : [],
     facts: [
       ...timingFacts(stall),
-      ...(contact || silent.includes(former) ? [`${started}${after}`] : []),
+      ...(silent.includes(former) ? [`${started}${after}`] : []),
       ...(silent.length < 2
         ? []
         : [`${silent.length} of the last ${recent.length} leaders sent none`]),
       ...describeBlockedLeader(former, candidate, firstRequest, stall),
       ...(recent.length < 2
         ? []
-        : [
-            `the leader changed ${times(recent.length - 1)} in ` +
-              `${duration(stall.endMs - startMs)} without a fault`,
-          ]),
+        : [`the leader changed ${times(recent.length - 1)} in ${duration(stall.endMs - startMs)}`]),
     ],
     steps: [
       ...(contact === undefined ? [] : [stepAt(contact.entry, `last ${contact.description}`)]),
@@ -83,7 +80,7 @@ export function explainRemovedCandidate({ calls, members, history }: Stall) {
   if (adopted.length < 3) return undefined;
   const { from, to, answer } = adopted.at(-1)!;
   const removed = `S${from}, which is no longer a voter, requested votes`;
-  const sentence = `${removed}, and S${to}, the leader, stepped down instead of ignoring it (§6)`;
+  const sentence = `${removed}, and S${to}, the leader, stepped down (§6)`;
   return { sentence, steps: [stepAt(answer!, "steps down", sets("role"))] };
 }
 
@@ -141,7 +138,7 @@ function describeBlockedLeader(
   );
   if (silentMs < usualHeartbeatMs) return [];
   const request = pending && `${requestText(pending.sent)} to S${pending.to}`;
-  const waits = request === undefined ? "" : `; its ${request} was still unanswered`;
+  const waits = request === undefined ? "" : `; its ${request} had no reply yet`;
   return [`S${server} had sent S${candidate} nothing for ${duration(silentMs)}${waits}`];
 }
 

@@ -31,7 +31,7 @@ export function explainStall(
   const stall = readStall(history, kind);
   const found = findingOf(stall);
   if (found === undefined) return undefined;
-  const { sentence, idle, stalled, suspectValues = [], steps = [] } = found;
+  const { sentence, stalled, suspectValues = [], steps = [] } = found;
   // The first fact says which value is wrong.
   const written = lastWrites(history, variables, suspectValues);
   const facts = withCaveat(found.facts ?? [], variables).toSpliced(1, 0, ...written);
@@ -40,15 +40,9 @@ export function explainStall(
   const sortedSteps = [...others, ...factSteps].toSorted((a, b) => a.event - b.event);
   const writes = stall.running.flatMap((server) => incompleteWrite(history, server, Infinity));
   const rejected = writes.filter(({ isRejected }) => isRejected);
-  // A rejected write may be the reason why the idle server has stopped.
-  const idleServerWrite = rejected.find(({ server }) => server === idle);
   return {
-    sentence: idleServerWrite?.text ?? sentence,
-    facts: [
-      ...(idleServerWrite ? [sentence] : []),
-      ...facts.map(textOf),
-      ...rejected.filter((write) => write !== idleServerWrite).map(({ text }) => text),
-    ],
+    sentence,
+    facts: [...rejected.map(({ text }) => text), ...facts.map(textOf)],
     steps: sortedSteps.slice(0, maxSteps),
     ...(stalled && { stalled }),
   };

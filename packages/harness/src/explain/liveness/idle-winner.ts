@@ -11,8 +11,8 @@ import type { Finding, Stall } from "./stall.ts";
 const maxElectionTimeoutMs = 3000;
 
 /**
- * Explains a leaderless cluster in which a server never starts an election, although it could win
- * one: its log is at least as up-to-date as those of a majority (§5.4.1).
+ * Explains a leaderless cluster in which a server never starts an election, although
+ * its log is at least as up-to-date as those of a majority (§5.4.1).
  */
 export function explainIdleWinner(stall: Stall): Finding | undefined {
   const { voters, running, members, states, startMs, endMs, history } = stall;
@@ -34,17 +34,18 @@ export function explainIdleWinner(stall: Stall): Finding | undefined {
   const quietText = `for ${duration(quietMs(server))}`;
 
   return {
-    sentence: `S${server} could win an election, but has started none ${since?.text ?? quietText}`,
+    sentence: `S${server} has started no election ${since?.text ?? quietText}`,
     idle: server,
     stalled: { server, part: "currentTerm" },
     suspectValues: [{ server, value: "timer", event: Infinity }],
     facts: [
+      `the log of S${server} is at least as up-to-date as those of a majority`,
       ...(voters.includes(server)
         ? describeRejectedRequests(stall, server)
         : [`S${server} is removed by an entry that no voter has yet`]),
       ...others.map((other) => {
         const text = idleSince(history, other)?.text ?? `for ${duration(quietMs(other))}`;
-        return `S${other} could win too, but has started none ${text}`;
+        return `S${other} has such a log too, and has started none ${text}`;
       }),
     ],
     steps: since === undefined ? [] : [since.step],

@@ -11,7 +11,6 @@ export function explainRefusedProposals(leader: LeaderTerm, stall: Stall): Findi
   if (sentence === undefined) return undefined;
   return {
     sentence,
-    idle: leader.server,
     steps: [leadsStep(leader)],
   };
 }
@@ -21,14 +20,15 @@ function refusedChange({ server, term }: LeaderTerm, stall: Stall): string | und
   const leads = `S${server} leads term ${term}`;
   if (!members.all.includes(server)) return `${leads}, although it is not among ${members.text}`;
   if (kind !== "noMemberChange") return undefined;
-  return states[server]?.lastTerm === term
-    ? `${leads}, but does not complete a membership change: it still uses ${members.text}`
-    : `${leads} without an entry of that term: it must commit one before a membership change`;
+  const hasNoEntry = (states[server]?.lastTerm ?? term) !== term;
+  return hasNoEntry
+    ? `${leads}, and its log has no entry of that term`
+    : `${leads}, and the latest configuration still has ${members.text}`;
 }
 
 function refusedCommands({ server, term, since }: LeaderTerm, { history, endMs, kind }: Stall) {
-  // Some tests propose nothing, and the traces of Go tests contain no commands.
-  if (kind !== "noCommandAccepted" && history.last("command") === undefined) return undefined;
+  // The trace has no refused proposals, so only this failure shows that there were any.
+  if (kind !== "noCommandAccepted") return undefined;
   const sinceMs = Math.max(history.last("command", server)?.atMs ?? 0, since.atMs);
   if (endMs - sinceMs < maxCommandGapMs) return undefined;
   return (

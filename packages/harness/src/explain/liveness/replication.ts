@@ -92,7 +92,7 @@ function whyRefused(call: TracedCall, history: TraceHistory): string | undefined
   if (followerState === undefined) {
     const anomaly = history.implied?.anomalies.find(({ server }) => server === to);
     const log = history.logAfter(to, answer!.event);
-    if (anomaly !== undefined) return anomaly.seen ?? anomaly.text;
+    if (anomaly !== undefined) return anomaly.text;
     return log && index > log.lastIndex
       ? `as far as the messages show, the log of S${to} ${logEnd(log.lastIndex, log.lastTerm)}`
       : undefined;
@@ -401,7 +401,6 @@ function explainNoRequests(
     sentence:
       `S${leader}, the leader, has sent S${follower}${learner} no AppendEntries for ` +
       `${duration(endMs - lastMs)}`,
-    idle: leader,
     steps: appends
       .slice(-1)
       .map(({ sent }) => stepAt(sent, `sends S${follower} its last AppendEntries`)),

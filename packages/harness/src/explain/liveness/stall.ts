@@ -29,7 +29,7 @@ export interface Finding {
   readonly sentence: string;
   readonly facts?: readonly Observation[];
   readonly steps?: readonly ShownEvent[];
-  /** The server that does not act, if the finding is about one. */
+  /** The server that starts no election, if the finding is about one. */
   readonly idle?: number;
   readonly stalled?: Stalled;
   /** The values whose last writes the explanation shows. */

@@ -38,8 +38,7 @@ export function explainStepDown(stall: Stall): Finding | undefined {
   return {
     sentence:
       `S${server}, the leader of term ${term}, stepped down at ` +
-      `${formatSeconds(atMs)}, although it ` +
-      "knew of no later term",
+      `${formatSeconds(atMs)}, and stayed in that term`,
     facts: [
       ...(activity === undefined ? [] : [`this happened when S${server} ${activity.text}`]),
       ...(responders.length === 0

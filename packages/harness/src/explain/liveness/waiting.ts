@@ -1,6 +1,5 @@
 import type { ShownEvent } from "../../failure/explanation.ts";
 import { formatSeconds } from "../../failure/wording.ts";
-import { serverNames } from "../../sim/sim-event.ts";
 import { numberOf, type TracedCall } from "../packets.ts";
 import { duration, stepAt } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
@@ -13,22 +12,11 @@ export function explainWaiting(stall: Stall): Finding | undefined {
   const unanswered = oldestOfEachLink(stall.calls.filter((call) => isStuck(call, stall)));
   const oldest = unanswered[0];
   if (oldest === undefined) return undefined;
-  const cycle = findCycle(unanswered);
-  const { to } = oldest;
-  const blocker = cycle ? "" : describeBlockingCall(oldest, stall) || lastActionText(oldest, stall);
-  const sentence =
-    cycle === undefined
-      ? `S${to} has not answered ${oldest.method} of S${oldest.from} for ` +
-        waitingTime(oldest, stall)
-      : `${serverNames(cycle)} wait for each other: each has sent a request that ` +
-        `${cycle.length === 2 ? "the other" : "another of them"} has not answered`;
+  const { from, to, method } = oldest;
+  const blocker = describeBlockingCall(oldest, stall) || lastActionText(oldest, stall);
   return {
-    sentence,
-    idle: to,
-    facts: [
-      ...(blocker === "" ? [] : [blocker]),
-      ...unanswered.slice(0, 4).map((call) => factOf(call, stall)),
-    ],
+    sentence: `S${to} has not answered ${method} of S${from} for ${waitingTime(oldest, stall)}`,
+    facts: blocker === "" ? [] : [blocker],
     steps: stepsOf(unanswered, stall),
   };
 }
@@ -40,6 +28,14 @@ function isStuck(
   if (arrival === undefined || answer !== undefined) return false;
   if (!available.includes(to) || !available.includes(from) || endMs - arrival.atMs < blockedAfterMs)
     return false;
+  // After a crash or a disconnection of either server, the trace may lack the answer.
+  const isInterrupted = history.entries.some(
+    ({ event, detail }) =>
+      event >= sent.event &&
+      (detail?.kind === "crash" || detail?.kind === "disconnect" || detail?.kind === "pause") &&
+      detail.servers.some((server) => server === from || server === to),
+  );
+  if (isInterrupted) return false;
   const { readAs, isStandalone } = sent.detail;
   if (readAs === undefined) return true;
   if (readAs === "unreadable" || readAs === "Other") return !isStandalone;
@@ -62,31 +58,6 @@ function oldestOfEachLink(calls: readonly TracedCall[]): TracedCall[] {
 
 function waitingTime({ arrival }: TracedCall, { endMs }: Stall): string {
   return duration(endMs - arrival!.atMs);
-}
-
-function factOf(call: TracedCall, stall: Stall): string {
-  return (
-    `S${call.to} received ${call.method} of S${call.from} ${waitingTime(call, stall)} before ` +
-    "the end and has not answered it"
-  );
-}
-
-/** Finds servers that wait for each other: each has an unanswered request to the next one. */
-function findCycle(unanswered: readonly TracedCall[]): number[] | undefined {
-  const search = (path: readonly number[]): number[] | undefined => {
-    for (const { from, to } of unanswered) {
-      if (from !== path.at(-1)) continue;
-      const start = path.indexOf(to);
-      const found = start >= 0 ? path.slice(start) : search([...path, to]);
-      if (found !== undefined) return found;
-    }
-    return undefined;
-  };
-  for (const { from } of unanswered) {
-    const cycle = search([from]);
-    if (cycle !== undefined) return cycle.toSorted((a, b) => a - b);
-  }
-  return undefined;
 }
 
 /** The last thing that a server did, up to an event. */
@@ -141,7 +112,7 @@ function stepsOf(unanswered: readonly TracedCall[], stall: Stall): ShownEvent[] 
   const steps = unanswered
     .slice(0, 5)
     .map(({ from, method, arrival }) =>
-      stepAt(arrival!, `receives ${method} of S${from} and never answers it`),
+      stepAt(arrival!, `receives ${method} of S${from}, and has not answered it`),
     );
   const blocking = findBlockingCall(unanswered[0]!, stall);
   if (blocking !== undefined)

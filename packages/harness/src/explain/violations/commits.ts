@@ -1,10 +1,11 @@
-import { handles, sets } from "../../failure/action.ts";
+import { answers, handles } from "../../failure/action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import { contentsText, packetText, whenText } from "../activity.ts";
 import type { Analysis, Observation, Suspect } from "../draft.ts";
 import type { StateChange, TraceHistory } from "../history.ts";
 import {
+  acknowledgedIndex,
   callsTo,
   endOf,
   formerAcknowledgement,
@@ -94,11 +95,13 @@ function explainLeaderCommit(
   const committed = `S${server} committed it${when}`;
   const acknowledged = acknowledgedFacts(history, server, index, event);
   const observations = [committed, ...acknowledged];
-  // If a majority acknowledged the index, `acknowledged` has only the one fact that says so.
-  const wasCounted = acknowledged.length > 1;
+  const wasCounted = !history
+    .votersOf(server, event - 1)
+    .isQuorum(holdersOf(history, server, index, event));
+  const claims = excessClaims(history, server, index, event).slice(-1);
   const found = {
-    suspects: [],
-    observations,
+    suspects: claims,
+    observations: [...claims, ...observations],
     suspectValues: [{ server, value: "matchIndex", event, onlyIfWrong: true, wasCounted }],
   } as const;
   const term = numberOf(call?.sent, "term");
@@ -107,11 +110,28 @@ function explainLeaderCommit(
   const isOld = term !== undefined && term < after.currentTerm;
   const isRefusal = fieldOf(packet, "success") === false;
   if (!isOld && !isRefusal) return found;
-  const reply = isRefusal ? `S${call.to}'s refusal` : `S${call.to}'s reply`;
-  const request = isOld ? ` to a request of term ${term} in term ${after.currentTerm}` : "";
-  const text = `counted ${reply}${request}${isRefusal ? " as an acknowledgement" : ""}`;
-  const seen = `S${server} received ${packetText(history, packet)} in term ${after.currentTerm}`;
-  return { ...found, suspects: [{ ...stepAt(entry, text, handles("commitIndex")), seen }] };
+  const text = `received ${packetText(history, packet)} in term ${after.currentTerm}`;
+  return { ...found, suspects: [stepAt(entry, text, handles("commitIndex")), ...claims] };
+}
+
+/** Finds replies whose matchIndex covers `index` although their request did not. */
+function excessClaims(history: TraceHistory, leader: number, index: number, event: number) {
+  const term = history.stateAfter(leader, event)?.currentTerm;
+  return history.calls.flatMap((call) => {
+    if (call.from !== leader || termOfCall(call) !== term || !isAcknowledged(call, event))
+      return [];
+    const end = endOf(history, call);
+    if (end >= index || acknowledgedIndex(history, call) < index) return [];
+    const claim = `replied with matchIndex ${numberOf(call.reply, "matchIndex")}`;
+    const request = `${packetText(history, call.sent)}, which ended at index ${end}`;
+    return [stepAt(call.answer!, `${claim} to ${request}`, answers)];
+  });
+}
+
+/** Returns the leader, followed by the servers that had acknowledged an index to it. */
+function holdersOf(history: TraceHistory, leader: number, index: number, event: number) {
+  const highest = [...acknowledgements(history, leader, event)];
+  return [leader, ...highest.filter(([, last]) => last >= index).map(([server]) => server)];
 }
 
 /** States which servers had acknowledged an index, and what else the leader may have counted. */
@@ -125,9 +145,8 @@ export function acknowledgedFacts(
   // entry.
   const voters = history.votersOf(leader, event - 1);
   if (voters.isQuorum([leader])) return [`S${leader} is the only voter`];
-  const highest = [...acknowledgements(history, leader, event)];
-  const others = highest.filter(([, last]) => last >= index).map(([server]) => server);
-  const holders = [leader, ...others];
+  const holders = holdersOf(history, leader, index, event);
+  const others = holders.slice(1);
   const who = `${serverNames(others)} had acknowledged index ${index}`;
   const count = `together with S${leader}, that is ${voters.count(holders)}`;
   if (voters.isQuorum(holders)) return [`${who}: ${count}`];
@@ -144,7 +163,7 @@ export function acknowledgedFacts(
     if (voters.isQuorum([...holders, ...found.map(({ follower }) => follower)]))
       return [tooFew, ...found.slice(0, 2).map(({ step }) => step)];
   }
-  return [tooFew, explainMiscount(history, leader, index, event, holders.length)];
+  return [tooFew];
 }
 
 /** Finds a re-elected leader that may have kept the matchIndex of its earlier term. */
@@ -176,36 +195,6 @@ function ownLastIndexClue(
   return call && shortAcknowledgement(history, call);
 }
 
-/**
- * No reply accounts for the missing servers, so either the initial matchIndex or the counting is
- * wrong.
- */
-function explainMiscount(
-  history: TraceHistory,
-  leader: number,
-  index: number,
-  event: number,
-  holders: number,
-): Observation {
-  const election = history
-    .changesOf(leader)
-    .findLast(
-      ({ entry, before, after }) =>
-        entry.event <= event && after.role === "leader" && before.role !== "leader",
-    );
-  if (election !== undefined && election.after.lastIndex >= index)
-    return stepAt(
-      election.entry,
-      `became leader with a log that ended at index ${election.after.lastIndex}`,
-      sets("role"),
-    );
-  const servers = holders === 1 ? "one copy" : `${holders} copies`;
-  return (
-    `S${leader} committed with only ${servers}: even stale or late acknowledgements do not add ` +
-    "up to a majority"
-  );
-}
-
 /** Returns the highest index that each follower had acknowledged to the leader in its term. */
 export function acknowledgements(
   history: TraceHistory,
@@ -216,7 +205,7 @@ export function acknowledgements(
   const highest = new Map<number, number>();
   for (const call of history.calls) {
     if (call.from !== leader || termOfCall(call) !== term || !isAcknowledged(call, event)) continue;
-    highest.set(call.to, Math.max(highest.get(call.to) ?? 0, endOf(history, call)));
+    highest.set(call.to, Math.max(highest.get(call.to) ?? 0, acknowledgedIndex(history, call)));
   }
   return highest;
 }

@@ -1,8 +1,11 @@
 import type { Failure } from "../../failure/run-failure.ts";
+import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import { whenText } from "../activity.ts";
 import type { Analysis } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
+import { numberOf } from "../packets.ts";
+import { stepAt } from "../texts.ts";
 import { lateDelivery } from "./late.ts";
 import { restartedWith } from "./restarts.ts";
 
@@ -48,7 +51,8 @@ export function explainDeliveries(context: {
   return {
     suspectValues: jumpOf(history, server, before, call),
     observations: [
-      `S${server} passed ${nameOf(call)} to env.apply() ${first}${when}`,
+      ...(before === undefined ? [] : beyondSnapshot(history, before)),
+      `S${server} delivered ${nameOf(call)} ${first}${when}`,
       ...lateDelivery(continuation ?? history, call.entry, expected),
       ...restartedWith(history, server, failure.event),
       ...missingSnapshot(history, server, before, call),
@@ -97,7 +101,30 @@ function missingSnapshot(
     index <= Math.max(before?.index ?? 0, baseAfter(restart?.entry.event ?? 0))
   )
     return [];
-  return [`S${server} has a snapshot up to index ${index}, but had not passed it to env.apply()`];
+  return [`S${server} has a snapshot up to index ${index}, but had not delivered it`];
+}
+
+/** Finds a delivery that went beyond the snapshot that the server was installing. */
+function beyondSnapshot(history: TraceHistory, delivery: Delivery) {
+  const { server, event } = delivery.entry;
+  const call = history.calls.findLast(
+    ({ to, kind, arrival, answer }) =>
+      to === server &&
+      kind === rpcKinds.installSnapshot &&
+      (arrival?.event ?? Infinity) <= event &&
+      event <= (answer?.event ?? Infinity),
+  );
+  const last = call && history.indexIn(call, "lastIncludedIndex");
+  const state = history.stateAfter(server, call?.answer?.event ?? event);
+  if (call === undefined || state === undefined || state.firstIndex - 1 !== last) return [];
+  const end = state.commands?.compacted ?? last;
+  if (delivery.index <= end || state.commitIndex > last) return [];
+  const installed = `installed S${call.from}'s snapshot, which should end at index ${end}`;
+  const field = `lastIncludedIndex ${numberOf(call.sent, "lastIncludedIndex")}`;
+  return [
+    stepAt(delivery.entry, `delivered ${nameOf(delivery)} while it ${installed}`),
+    stepAt(call.sent, `sent that snapshot with ${field}`),
+  ];
 }
 
 function nameOf({ index, isSnapshot }: Delivery): string {

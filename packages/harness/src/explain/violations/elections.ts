@@ -85,10 +85,11 @@ export function electionOf(
     ...found,
     suspects: replies.toReversed().flatMap((reply, i) => {
       const earlier = replies.slice(0, replies.length - 1 - i);
-      const counted = wronglyCounted(reply, earlier, term, voters);
-      if (counted === undefined || (!isVoter && reply.packet.event < entry.event)) return [];
-      const seen = `S${server} received ${packetText(history, reply.packet)}`;
-      return [{ ...stepAt(reply.packet, `counted ${counted}`, handles("role")), seen }];
+      const text = invalidVote(reply, earlier, term, voters);
+      if (text === undefined || (!isVoter && reply.packet.event < entry.event)) return [];
+      const state = history.stateBefore(server, reply.packet.event);
+      const when = state && state.currentTerm !== reply.term ? ` in term ${state.currentTerm}` : "";
+      return [stepAt(reply.packet, `received ${text}${when}`, handles("role"))];
     }),
     observations: [
       ...(isVoter
@@ -140,22 +141,21 @@ function repliesOf(history: TraceHistory, server: number, event: number): VoteRe
   });
 }
 
-/** Describes why a reply is not a valid vote for the term. Returns undefined if it is valid. */
-function wronglyCounted(
+/** Names a reply that is not a valid vote for the term. Returns undefined for a valid one. */
+function invalidVote(
   { voter, term: votedIn, isGranted }: VoteReply,
   earlier: readonly VoteReply[],
   term: number,
   { all, learners }: Voters,
 ): string | undefined {
-  if (!isGranted)
-    return `S${voter}'s refusal${votedIn === term ? "" : ` of term ${votedIn}`} as a vote`;
+  if (!isGranted) return `S${voter}'s refusal of RequestVote of term ${votedIn}`;
   if (votedIn < term) return `S${voter}'s vote of term ${votedIn}`;
   if (!all.includes(voter))
     return `the vote of S${voter}, which is ${learners.includes(voter) ? "a learner" : "no voter"}`;
   const isRepeated = earlier.some(
     (other) => other.voter === voter && other.term === term && other.isGranted,
   );
-  return isRepeated ? `S${voter}'s vote twice` : undefined;
+  return isRepeated ? `S${voter}'s vote a second time` : undefined;
 }
 
 /** Describes the event of an election with too few votes. */
@@ -193,34 +193,4 @@ function electedText(
 export function votesText({ server, term, votes, refusals }: Election): string {
   const others = refusals.length === 0 ? "" : `, and refusals from ${serverNames(refusals)}`;
   return `S${server} became leader of term ${term} with votes from ${serverNames(votes)}${others}`;
-}
-
-/**
- * Explains entries of a term whose leader was never seen: a candidate may win, append an entry and
- * step down within one event.
- */
-export function briefLeadership(
-  history: TraceHistory,
-  server: number,
-  event: number,
-  term: number,
-) {
-  const change = history.changesOf(server).find(({ entry }) => entry.event === event);
-  if (change === undefined || change.hasRestarted) return undefined;
-  const { entry, before, after } = change;
-  if (after.role !== "follower" || after.currentTerm !== term || after.votedFor !== server)
-    return undefined;
-  const packet = history.packetOf(entry);
-  const isVote = before.role === "candidate" && fieldOf(packet, "voteGranted") === true;
-  if (!isVote && (packet !== undefined || before.currentTerm === term)) return undefined;
-  const when = packet ? `received ${packetText(history, packet)}` : "started an election";
-  return {
-    violation:
-      `S${server} appended an entry of term ${term} when it ${when}, but was a follower ` +
-      "after that event",
-    observations: [
-      `only a leader appends entries: S${server} may have won and stepped down in this one event`,
-      stepAt(entry, `became a follower in term ${term}`, sets("role")),
-    ],
-  };
 }

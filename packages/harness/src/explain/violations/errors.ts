@@ -37,7 +37,7 @@ export function explainError(
   const suspects = [
     ...(mismatch === undefined
       ? []
-      : [stepAt(packet!, `did not refuse S${call!.from}'s AppendEntries ${mismatch}`)]),
+      : [stepAt(packet!, `received S${call!.from}'s AppendEntries ${mismatch}`)]),
     ...oldReplies(history, server, event),
   ];
   const contradiction = state && (loweredText(before, state) ?? contradictionIn(state));
@@ -76,11 +76,8 @@ function oldReplies(history: TraceHistory, server: number, event: number): reado
       const term = numberOf(sent, "term");
       if (state === undefined || term === undefined || term >= state.currentTerm) return [];
       if (state.role !== "leader" && reply.event < event) return [];
-      const { currentTerm, role } = state;
       const message = `S${reply.detail.peer}'s reply to ${methodOf(reply)} of term ${term}`;
-      const text = `used ${message} in term ${currentTerm}`;
-      const seen = `S${server}, ${role} of term ${currentTerm}, received ${message}`;
-      return [{ ...stepAt(reply, text), seen }];
+      return [stepAt(reply, `received ${message} as a ${state.role} in term ${state.currentTerm}`)];
     })
     .toSorted((a, b) => b.event - a.event)
     .slice(0, 3);

@@ -2,12 +2,12 @@ import type { Evidence } from "../../failure/evidence.ts";
 import type { Failure } from "../../failure/run-failure.ts";
 import type { SymptomKind, SymptomValues } from "../../failure/symptom.ts";
 import { activityIn } from "../activity.ts";
-import type { Draft, Observation, Suspect } from "../draft.ts";
+import type { Additions, Draft, Observation, Suspect } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
 import { incompleteWrite } from "../writes.ts";
 import { explainCommitIndex } from "./commits.ts";
 import { explainDeliveries } from "./deliveries.ts";
-import { briefLeadership, earlierVotes, electionOf, votesText } from "./elections.ts";
+import { earlierVotes, electionOf, votesText } from "./elections.ts";
 import { behindSnapshot, explainError, lastSave } from "./errors.ts";
 import { interruptedWrite } from "./files.ts";
 import { formerLogEnd, lateSave, slowHandler } from "./late.ts";
@@ -24,8 +24,6 @@ interface ViolationContext {
   /** The same run continued past the failure; undefined if it was not repeated. */
   readonly continuation: TraceHistory | undefined;
   readonly failure: Failure;
-  /** The violation without the name of the invariant. */
-  readonly sentence: string;
   readonly symptom: SymptomValues & { readonly kind?: SymptomKind };
   /** The server that the failure is about; -1 for none. */
   readonly server: number;
@@ -38,7 +36,7 @@ interface ViolationContext {
   readonly servers: readonly number[];
 }
 
-type Explain = (context: ViolationContext) => Partial<Draft>;
+type Explain = (context: ViolationContext) => Additions;
 
 const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   electionSafety: explainElection,
@@ -47,18 +45,12 @@ const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
     explainImplicitVote(context) ?? explainLostVotes(context) ?? explainRestarts(context),
   electionRestriction: fromFacts(formerLogEnd),
   logMatching: explainLogMismatch,
-  entryOrigin: (context) =>
-    briefLeadership(
-      context.history,
-      context.server,
-      context.failure.event,
-      context.symptom.term!,
-    ) ?? explainLogMismatch(context),
+  entryOrigin: explainLogMismatch,
   logTerms: explainLogMismatch,
   sentEntries: explainLogMismatch,
   acknowledgedEntries: explainLogChange,
-  leaderAppendOnly: explainDeletedEntries,
-  logTruncation: explainDeletedEntries,
+  leaderAppendOnly: explainByActivity,
+  logTruncation: explainByActivity,
   writeAhead: (context) =>
     explainImplicitVote(context) ?? explainLostVotes(context) ?? explainUnsavedState(context),
   stableStorage: (context) =>
@@ -77,10 +69,7 @@ const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   // A leader may send requests forever if it has discarded entries that the follower needs.
   endlessEvents: fromFacts(behindSnapshot),
   stateTooLarge: fromFacts(missedCompaction),
-  staleRead: (context) => ({
-    violation: context.history.last("read")?.text ?? context.sentence,
-    ...fromFacts(staleRead)(context),
-  }),
+  staleRead: fromFacts(staleRead),
   applyOrder: explainDeliveries,
   appliedOutOfOrder: explainDeliveries,
 };
@@ -145,7 +134,6 @@ export function explainViolation(
     history,
     continuation,
     failure,
-    sentence,
     symptom,
     server: subject,
     evidence: evidence.map((seen) => ({ ...seen, server: seen.server ?? servers[0] ?? -1 })),
@@ -172,7 +160,7 @@ export function explainViolation(
   const failureEvent = {
     event,
     atMs,
-    text: found?.violation ?? sentence,
+    text: sentence,
     ...(server !== undefined && { server }),
   };
   return {
@@ -227,14 +215,10 @@ function explainElection({
 
   return {
     ...(isFollower && {
-      violation: `${last.text} as a follower, although S${evidence[0]!.server} led that term`,
       suspectValues: [{ server: last.server, value: "role", event: last.event } as const],
     }),
     suspects: ofTerm.flatMap(({ suspects }) => suspects),
-    observations: [
-      ...ofTerm.flatMap(({ observations }) => observations),
-      ...(notLeading.length === 0 || isFollower ? [] : [notLeading.at(-1)!]),
-    ],
+    observations: [...ofTerm.flatMap(({ observations }) => observations), ...notLeading.slice(-1)],
     facts: [
       ...(isQuorum ? [] : ofTerm.map(votesText)),
       ...ofTerm.flatMap((each) => earlierVotes(history, each)),
@@ -242,28 +226,19 @@ function explainElection({
   };
 }
 
-/**
- * Rewords a violation that counts a RequestVote as a vote for its sender, if the sender never cast
- * that vote.
- */
+/** Explains a violation that counts a RequestVote as a vote that its sender did not record. */
 function explainImplicitVote({
   history,
   failure,
   server,
-  symptom,
-  evidence,
-}: ViolationContext): ReturnType<Explain> | undefined {
-  const { term, votes } = symptom;
+  symptom: { term, votes },
+}: ViolationContext): Additions | undefined {
   if (term === undefined || !votes?.includes(server)) return undefined;
-  const remarks = ["a RequestVote counts as the vote of its sender for itself"];
-  if (history.changesOf(server).length === 0 && votes[1] === server) {
-    const voted = `S${server} voted for S${votes[0]} in term ${term}`;
-    return { violation: `${voted}, and then sent RequestVote of the same term`, remarks };
-  }
+  const remark = "a RequestVote counts as the vote of its sender for itself";
+  if (history.changesOf(server).length === 0 && votes[1] === server)
+    return { observations: [remark] };
   const request = requestWithoutVote(history, server, failure.event, term);
-  if (request === undefined) return undefined;
-  const others = evidence.filter(({ event }) => event !== request.event);
-  return { violation: request.text, remarks, steps: [request, ...others] };
+  return request && { observations: [remark, request] };
 }
 
 /** Explains a vote that was cleared in memory, which is not a storage problem. */
@@ -334,17 +309,6 @@ function explainLogChange(context: ViolationContext): ReturnType<Explain> {
   const acceptances = servers.flatMap((each) => wrongAcceptances(history, each, event));
   if (loss === undefined) return { suspects: acceptances, ...explainByActivity(context) };
   return { suspects: acceptances, observations: [loss] };
-}
-
-/** Distinguishes deleted entries from entries that only moved to other indices. */
-function explainDeletedEntries(context: ViolationContext): ReturnType<Explain> {
-  const moved = findSnapshotRollback(context.history, context.server, context.failure.event);
-  return moved?.event === context.failure.event
-    ? {
-        violation: `the entries in the log of S${context.server} have moved to different indices`,
-        steps: [],
-      }
-    : explainByActivity(context);
 }
 
 function explainThrownError({ history, failure }: ViolationContext): ReturnType<Explain> {

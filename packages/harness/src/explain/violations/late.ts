@@ -83,7 +83,7 @@ export function lateDelivery(
   if (late === undefined || indexOf(early) <= index) return [];
   const when =
     late.event === early.event ? "in the same event" : `${duration(late.atMs - early.atMs)} later`;
-  return [`S${early.server} does not skip index ${index}: it passes it to env.apply() ${when}`];
+  return [`S${early.server} does not skip index ${index}: it delivers it ${when}`];
 }
 
 /**

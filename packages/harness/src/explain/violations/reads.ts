@@ -8,6 +8,11 @@ import type { TraceHistory } from "../history.ts";
  * entry of its own term, and must have heard from a majority after the call.
  */
 export function staleRead(history: TraceHistory, server: number, event: number): readonly string[] {
+  const read = history.last("read");
+  return read === undefined ? [] : [read.text, ...readFacts(history, server, event)];
+}
+
+function readFacts(history: TraceHistory, server: number, event: number): readonly string[] {
   const { began = event, index = 0 } = history.last("read")?.detail ?? {};
   const called = history.stateAfter(server, began);
   if (called === undefined && history.implied === undefined) return [];
@@ -34,9 +39,7 @@ export function staleRead(history: TraceHistory, server: number, event: number):
     "replies to requests sent before the call, which do not prove that it was still the leader";
   if (answered.length > 0) return [`after the call it had received only ${late}`];
   const rate = history.last("clock", server, event)?.detail.rate ?? 1;
-  const clock = `its clock ran at ${rate} times the normal rate, which extends any lease`;
-  const none =
-    "after the call it had heard from no server: it could not know whether it was still the " +
-    "leader";
+  const clock = `its clock ran at ${rate} times the normal rate`;
+  const none = "after the call it had received no reply to AppendEntries";
   return rate < 1 ? [none, clock] : [none];
 }

@@ -42,8 +42,7 @@ export function prepareRecording(setup: WorkerSetup, scope: Scope, isForExplanat
     const place = script?.placeOf(frame);
     if (place === undefined || lines.has(place)) return place;
     const start = `${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`;
-    const code = script!.code.split("\n")[frame.getLineNumber()! - 1]!;
-    lines.set(place, { place, code, functionId: `${frame.getFunctionName()} ${start}` });
+    lines.set(place, { place, functionId: `${frame.getFunctionName()} ${start}` });
     return place;
   };
   const originalNames = new Map([...scripts.values()].flatMap((it) => [...it.originalNames]));

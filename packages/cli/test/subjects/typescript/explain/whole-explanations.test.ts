@@ -93,7 +93,10 @@ it("keeps the explanation, and says why it has no lines, if recording fails", as
   // Only the instrumented code has the recorder's name in its functions.
   const refusal = 'if (String(() => { return 0; }).includes("__raft")) throw new Error("edited");';
   const { explanation } = (await failureOf(fault, (code) => `${code}\n${refusal}\n`))!;
-  expect(explanation!.steps.map(({ place }) => place)).toEqual(Array(4).fill(undefined));
+  expect(explanation!.steps.length).toBeGreaterThan(2);
+  expect(explanation!.steps.map(({ place }) => place)).toEqual(
+    explanation!.steps.map(() => undefined),
+  );
   expect(explanation!.facts.at(-1)).toMatch(/could not find the source lines.*edited/);
 });
 

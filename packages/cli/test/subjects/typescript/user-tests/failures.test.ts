@@ -288,7 +288,7 @@ describe("on the built-in Raft", () => {
     expect(startOf(failure?.reason, `HERE: ${reason}`)).toBe(`HERE: ${reason}`);
     expect([outcome, failure!.id!.location]).toEqual(["fail", "HERE"]);
     expect(failure!.excerpt![0]).toContain(body);
-    // Only this aspect would get an explanation of what the Raft did wrong.
+    // This aspect would say that the Raft is at fault.
     expect(failure!.aspect).not.toBe("progress");
   });
 

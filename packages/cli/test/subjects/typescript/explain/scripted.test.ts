@@ -1,0 +1,113 @@
+// Reports on scripted runs, in which a wrong sentence or a wrong line is close at hand.
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { newDirectory, start } from "../../../support/command.ts";
+import { change } from "../../../support/plan-faults.ts";
+import { fileOf } from "../../../support/rafts.ts";
+
+/** Runs a script on an example with one edit. Returns the report, and the edit's last line. */
+async function reportOf(file: string, [before, after]: readonly [string, string], script: string) {
+  const [example, name] = file.split("/") as [string, string];
+  const cwd = newDirectory();
+  cpSync(fileOf(`examples/${example}`), cwd, { recursive: true });
+  change(join(cwd, name), before, after);
+  const test = `import { test } from "raft-stress/test"; test("t", async (c) => { ${script} });`;
+  writeFileSync(join(cwd, "script.ts"), test);
+  const options = "--raft raft.ts --tests script.ts -n 2 -p 1 --seed 1 --explain-budget 0";
+  const { stdout } = await start([...options.split(" "), "-o", "logs", "--no-report"], { cwd });
+  const code = readFileSync(join(cwd, name), "utf8");
+  const line = code.slice(0, code.indexOf(after) + after.length).split("\n").length;
+  return { report: stdout.replaceAll(/\s+/g, " "), stdout, place: `${name}:${line}` };
+}
+
+it("places a deletion at the write that removed the entries", async () => {
+  const trims = "if (isPrefix) log.trimTo(lastIncludedIndex, lastIncludedTerm);";
+  const { stdout, place } = await reportOf(
+    "lab-style/raft.ts",
+    [trims, `${trims}\nif (isPrefix) log.truncateFrom(lastIncludedIndex + 1);`],
+    `await c.elect(0);
+    await c.commit("a");
+    const toS2 = c.hold((m) => m.type === "AppendEntries" && m.to === 2);
+    const acks = c.hold((m) => m.type === "AppendEntriesReply" && m.from === 1);
+    const snapshots = c.hold((m) => m.type === "InstallSnapshot");
+    await c.propose(0, "b");
+    await c.until(() => c.state(1).log.lastIndex === 2);
+    c.drop((m) => m.type === "AppendEntries" && m.to === 1);
+    await c.propose(0, "c");
+    await c.until(() => toS2.matched.some((m) => m.prevLogIndex === 2));
+    await acks.release();
+    await c.until(() => c.applied(0).includes("b"));
+    await c.snapshot(0);
+    await c.until(() => toS2.matched.some((m) => m.prevLogIndex === 3));
+    await toS2.deliver((m) => m.prevLogIndex === 3);
+    await c.until(() => snapshots.matched.length > 0);
+    for (const index of [1, 2]) await toS2.deliver((m) => m.prevLogIndex === index);
+    await c.until(() => c.applied(0).includes("c"));
+    await snapshots.release();
+    await c.sleep(5);`,
+  );
+  expect(stdout).toMatch(RegExp(`deleted entry.*${place}\\b`));
+});
+
+it("shows the follower whose reply claims more than the request had", async () => {
+  const { report } = await reportOf(
+    "existing/node.ts",
+    ['"append_response", ok, matchIndex }', '"append_response", ok, matchIndex: matchIndex + 1 }'],
+    `await c.elect(0);
+    await c.commit("a");
+    await c.sleep(100);
+    c.drop((m) => m.type === "AppendEntries");
+    await c.propose(0, "b");
+    await c.sleep(100);`,
+  );
+  expect(report).toMatch(/S\d replied with matchIndex \d+ to S0's AppendEntries/);
+  expect(report).not.toContain("no follower had acknowledged");
+});
+
+it("names a snapshot that holds more than its index", async () => {
+  const { report } = await reportOf(
+    "existing/node.ts",
+    ["snapshotTerm, data: data! }", "snapshotTerm, data: this.#options.stateMachine.snapshot() }"],
+    `await c.elect(0);
+    await c.crash(2);
+    await c.commit("a");
+    await c.snapshot(0);
+    await c.commit("b");
+    await c.restart(2);
+    await c.commit("c");`,
+  );
+  expect(report).toContain("S2 delivered index 2 while it installed S0's snapshot");
+  expect(report).toMatch(/S0 sent that snapshot with lastIncludedIndex 2 node.ts:\d+/);
+  expect(report).not.toContain("env.apply()");
+});
+
+it("gives the log index of a command that follows no-ops", async () => {
+  const { report } = await reportOf(
+    "existing/node.ts",
+    ["apply(index, entry.command)", 'apply(index, this.role === "leader" ? entry.command : "x")'],
+    `for (const server of [0, 1, 0, 1]) {
+      await c.elect(server);
+      await c.sleep(200);
+    }
+    await c.commit("a");`,
+  );
+  expect(report).toContain("index 1 is log index 5 on S");
+});
+
+it("explains a wait that times out while a clock rate is in effect", async () => {
+  const { report } = await reportOf(
+    "lab-style/raft.ts",
+    ["    if (voteGranted) {", "    this.resetElectionTimer();\n    if (voteGranted) {"],
+    `await c.elect(0);
+    c.partition([2]);
+    await c.commit("a");
+    c.setClockRate(2, 3);
+    await c.crash(0);
+    c.heal();
+    await c.leader();`,
+  );
+  expect(report).toContain("S2 has clock rate 3");
+  expect(report).toContain("S1 has started no election");
+  expect(report).toMatch(/raft\.ts:\d+/);
+});
