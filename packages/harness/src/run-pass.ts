@@ -58,8 +58,6 @@ export interface PassOptions {
   readonly isReplay?: boolean;
   /** A step to omit, for an experiment. */
   readonly without?: Omission;
-  /** Defaults to `settings.isUnchecked`. */
-  readonly isUnchecked?: boolean;
   /** Defaults to `settings.stopAtEvent`. */
   readonly stopAtEvent?: number;
 }
@@ -79,7 +77,7 @@ export async function runPass(
 ): Promise<Pass> {
   const { progress } = settings;
   const { observer, diskAt = [], without, stopAtEvent = settings.stopAtEvent } = options;
-  const isUnchecked = options.isUnchecked ?? settings.isUnchecked ?? false;
+  const isUnchecked = settings.isUnchecked ?? false;
   const seed = without === undefined ? runSeed : { ...runSeed, without };
   if (progress !== undefined) Atomics.add(progress, progressCells.pass, 1);
   // Observed passes and replays always wait for promises. If a Raft is wrongly declared
@@ -116,7 +114,6 @@ export async function runPass(
 
   const service = test.service?.of(kv);
   const cluster = new SimCluster(simulation, makeRaft, { ...setup, monitor, service });
-  observer?.attach?.((server) => cluster.raft(server));
   const lab = new Lab(simulation, cluster, test);
   // If the run fails, the script never settles and is garbage-collected.
   void runScript(lab, test, kv);

@@ -169,8 +169,7 @@ async function conclude(
     };
   if (settings.confirmFailures === false) return { outcome, failure, log: undefined };
   if (settings.record) {
-    const repeat: Repeat = ({ isRecorded, ...options }) =>
-      pass(isRecorded ? "trace" : "none", options);
+    const repeat: Repeat = (options) => pass("none", options);
     const { entries } = simulation.trace;
     const explanation = await explainRun(failure, entries, repeat, settings.recordTimeline);
     const explained = withExplanation(failure, simulation, explanation);

@@ -1,3 +1,5 @@
+import { type StatePart, sets } from "../failure/action.ts";
+import type { ShownEvent } from "../failure/explanation.ts";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
 import { entriesText } from "../invariants/violation.ts";
 import type { TraceHistory } from "./history.ts";
@@ -10,63 +12,55 @@ import {
   type TracedCall,
   voteTermOf,
 } from "./packets.ts";
+import { stepAt } from "./texts.ts";
 
-/** What a server did in an event. */
-interface Activity {
-  readonly kind: "restart" | "election" | "message" | "command" | "apply" | "snapshot" | "append";
-  /** A verb phrase, such as `handled S2's AppendEntries of term 3` or `became leader`. */
-  readonly text: string;
-}
-
-/** Returns undefined if the trace does not show what the server did. */
-export function activityIn(
-  history: TraceHistory,
-  server: number,
-  event: number,
-): Activity | undefined {
+/**
+ * Returns what a server did in an event, such as `handled S2's AppendEntries of term 3`. Returns
+ * undefined if the trace does not show it.
+ */
+export function activityIn(history: TraceHistory, server: number, event: number) {
   const change = history.changesOf(server).find(({ entry }) => entry.event === event);
-  if (change?.hasRestarted) return { kind: "restart", text: "restarted" };
+  if (change?.hasRestarted) return "restarted";
   const packet = history.packetOf({ server, event });
-  const handled = packet && `handled ${packetText(history, packet)}`;
-  if (change !== undefined) {
-    const { before, after } = change;
-    if (after.role === "leader" && before.role !== "leader")
-      return {
-        kind: "election",
-        text: handled ? `became leader as it ${handled}` : "became leader",
-      };
-    if (after.currentTerm > before.currentTerm && packet !== undefined)
-      return { kind: "message", text: `adopted term ${after.currentTerm} as it ${handled}` };
-  }
-  if (handled !== undefined) return { kind: "message", text: handled };
+  if (packet !== undefined) return `handled ${packetText(history, packet)}`;
   const entries = history.entriesOf(event);
-  const serverEntries = entries.filter((entry) => entry.server === server);
-  const accepts = entries.some(
-    ({ detail }) => detail?.kind === "command" && detail.server === server,
-  );
-  if (accepts) return { kind: "command", text: "accepted a command in start()" };
-  const applied = serverEntries.find(({ detail }) => detail?.kind === "apply")?.detail;
-  const snapshot = serverEntries.find(({ detail }) => detail?.kind === "snapshot")?.detail;
-  if (snapshot?.kind === "snapshot")
-    return { kind: "snapshot", text: `handled its service's call of snapshot(${snapshot.index})` };
-  if (applied?.kind === "apply") return { kind: "apply", text: `applied index ${applied.index}` };
-  if (change?.before.role === "leader" && change.after.role === "leader") {
-    const [first, last] = [change.before.lastIndex + 1, change.after.lastIndex];
-    if (first <= last) return { kind: "append", text: `appended ${entriesText(first, last)}` };
-  }
-  const sent = serverEntries.filter(isPacket).filter(({ detail }) => detail.kind === "request");
+  if (entries.some(({ detail }) => detail?.kind === "command" && detail.server === server))
+    return "accepted a command in start()";
+  const own = entries.filter((entry) => entry.server === server);
+  for (const { detail } of own)
+    if (detail?.kind === "snapshot")
+      return `handled its service's call of snapshot(${detail.index})`;
+  const sent = own.filter(isPacket).filter(({ detail }) => detail.kind === "request");
   return sent.some((request) => /vote/i.test(methodOf(request)))
-    ? { kind: "election", text: "started an election" }
+    ? "started an election"
     : undefined;
 }
 
-/**
- * Returns the activity as a trailing clause, such as ` when it became leader`. Empty if it is
- * unknown.
- */
+/** Returns the activity as a trailing clause, such as ` when it restarted`, or an empty string. */
 export function whenText(history: TraceHistory, server: number, event: number): string {
   const activity = activityIn(history, server, event);
-  return activity === undefined ? "" : ` when it ${activity.text}`;
+  return activity === undefined ? "" : ` when it ${activity}`;
+}
+
+/** Returns the last change of a part of a server's state, unless that was a restart. */
+export function lastChange(
+  history: TraceHistory,
+  server: number,
+  part: Exclude<StatePart, "log">,
+  event: number,
+): readonly ShownEvent[] {
+  const change = history
+    .changesOf(server)
+    .findLast(({ entry, before, after }) => entry.event <= event && before[part] !== after[part]);
+  if (change === undefined || change.hasRestarted) return [];
+  const when = whenText(history, server, change.entry.event);
+  return [stepAt(change.entry, `set ${part} to ${change.after[part]}${when}`, sets(part))];
+}
+
+/** Returns the step in which a packet arrived, if it did. */
+export function receipt(history: TraceHistory, packet: PacketEntry | undefined): ShownEvent[] {
+  if (packet === undefined) return [];
+  return [stepAt(packet, `received ${packetText(history, packet)}`, { kind: "handle" })];
 }
 
 /** Names a packet: `S1's AppendEntries of term 3`, `S1's vote`, `S1's refusal of AppendEntries`. */

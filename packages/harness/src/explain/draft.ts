@@ -1,4 +1,4 @@
-import type { Action, StatePart } from "../failure/action.ts";
+import type { Action } from "../failure/action.ts";
 import type { ShownEvent } from "../failure/explanation.ts";
 import type { TracedCall } from "./packets.ts";
 
@@ -17,32 +17,16 @@ export interface Suspect {
 /** A sentence without its full stop, or an event, which also appears in the list of events. */
 export type Observation = string | ShownEvent;
 
-/** A variable of a server that may have a wrong value, judging by the failure. */
-export interface SuspectValue {
-  readonly server: number;
-  readonly value: Exclude<StatePart, "log"> | "nextIndex" | "matchIndex" | "timer";
-  /** The follower that a `nextIndex` or `matchIndex` belongs to. If absent, all are examined. */
-  readonly peer?: number;
-  /** Only writes up to this event are considered. */
-  readonly event: number;
-  /** Whether the server received a message in that event that should have changed the value. */
-  readonly shouldHaveChanged?: boolean;
-  /** Whether to show the value only if the messages prove it wrong. */
-  readonly onlyIfWrong?: boolean;
-  /**
-   * Whether the leader used `matchIndex` to commit in that event. If no value is provably wrong,
-   * all are shown.
-   */
-  readonly wasCounted?: boolean;
-}
-
 export interface Analysis {
   /** Most likely first. */
   readonly suspects: readonly Suspect[];
   /** Shown instead of a cause if none is proved. Most important first. */
   readonly observations: readonly Observation[];
-  /** The values whose last writes are shown with the observations. */
-  readonly suspectValues?: readonly SuspectValue[];
+  /**
+   * Events in which a server could have acted otherwise, so that `next:` shows their code. A Go lab
+   * finds these in its slice instead.
+   */
+  readonly decisions?: readonly ShownEvent[];
 }
 
 /** What a rule adds to the sentence and the evidence of the failed check. */

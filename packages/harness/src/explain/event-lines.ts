@@ -1,10 +1,9 @@
 import type { Action, StatePart } from "../failure/action.ts";
 import { rpcKindOf } from "../invariants/facts/figure2.ts";
 import type { StateDetail } from "../sim/trace.ts";
-import { splitPlace, type TimelineEntry, targetOf } from "../timeline/timeline.ts";
+import { splitPlace, type TimelineEntry } from "../timeline/timeline.ts";
 import { bareKey, type Change, hasParts } from "../timeline/values.ts";
 import type { StateChange, TraceHistory } from "./history.ts";
-import { isPathOf } from "./variables.ts";
 
 export interface SourceLine {
   /** For example, `raft.ts:238`. */
@@ -74,14 +73,15 @@ export class EventLines {
   linesOf(action: Action): readonly (SourceLine | undefined)[] {
     if (action.kind === "send") return this.#sendLines(action);
     if (action.kind === "answer") return this.#replyLines();
-    if (action.kind === "write" || action.kind === "keep") return this.#writeOf(action.name) ?? [];
     if (action.kind === "save")
       return this.#entries.findLast(({ topic }) => topic === "PERS")?.lines ?? [];
-    const write = this.#writeOf(action.part);
+    const write = action.part && this.#writeOf(action.part);
     if (action.kind === "set") return [write?.[0]];
     if (write === undefined) {
       if (!this.#handlesReply) return this.#replyLines();
-      return [this.#decidingLine(this.#conditionLines())];
+      // The first write is the handler's. Later entries may belong to loops that it woke.
+      const first = this.#entries.find(({ topic }) => topic === "SETS");
+      return [this.#decidingLine(first?.lines ?? this.#conditionLines())];
     }
     const deciding = this.#decidingLine(write);
     if (action.part !== "log") return [deciding];
@@ -90,15 +90,8 @@ export class EventLines {
     return [write.find(({ place }) => splitPlace(place).file === file), deciding];
   }
 
-  #writeOf(name: string): Stack | undefined {
-    if (name in fieldPatterns) return this.#writeOfPart(name as StatePart);
-    const changed = this.#entriesWith(({ path }) => isPathOf(name, path)).at(-1);
-    // The timeline does not read timers, so a new one is no change.
-    return (changed ?? this.#entries.findLast((it) => targetOf(it)?.endsWith(`.${name}`)))?.lines;
-  }
-
   /** Recognizes the field by its name, or else by the value that inspect() reports. */
-  #writeOfPart(part: StatePart): Stack | undefined {
+  #writeOf(part: StatePart): Stack | undefined {
     const isNamed = (key: string) => fieldPatterns[part].test(bareKey(key));
     const { before, after } = this.#stateChange ?? {};
     if (part === "log") {

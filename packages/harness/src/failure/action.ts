@@ -13,12 +13,8 @@ export type Action =
   | { readonly kind: "answer" }
   /** The server assigned one of its state fields. */
   | { readonly kind: "set"; readonly part: StatePart }
-  /** While handling a message, the server changed a state field, or failed to. */
-  | { readonly kind: "handle"; readonly part: StatePart }
-  /** The server changed a state field, or a variable tracked by `explain/variables.ts`. */
-  | { readonly kind: "write"; readonly name: string }
-  /** The server left that state or variable unchanged. It may have assigned the same value. */
-  | { readonly kind: "keep"; readonly name: string }
+  /** The server handled a message. It changed the state field `part`, or failed to. */
+  | { readonly kind: "handle"; readonly part?: StatePart }
   /** The server called save() or write() on its persister. */
   | { readonly kind: "save" };
 

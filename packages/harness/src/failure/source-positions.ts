@@ -167,11 +167,6 @@ export function shownPath(path: string): string {
   return shown === ".." || shown.startsWith(`..${sep}`) || isAbsolute(shown) ? path : shown;
 }
 
-/** Whether any user code is loaded. User code always runs from registered scripts. */
-export function hasUserScripts(): boolean {
-  return scripts.size > 0;
-}
-
 function isInScript(stack: string): boolean {
   return [...scripts.keys()].some((name) => stack.includes(`${name}:`));
 }

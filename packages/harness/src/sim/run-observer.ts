@@ -1,13 +1,7 @@
-import type { Raft } from "@raft-stress/raft/api";
 import type { SimEvent } from "./sim-event.ts";
-
-/** Returns the Raft of a server; undefined while it is down. */
-export type RaftOf = (server: number) => Raft | undefined;
 
 /** Receives each event of a run and its effects. Ordinary runs have no observer. */
 export interface RunObserver {
-  /** Called before the first event. */
-  attach?(raftOf: RaftOf): void;
   /** Called before an event runs. */
   begin(event: SimEvent): void;
   /** Called when code schedules an event: a timer, a request, a reply or a delivery. */

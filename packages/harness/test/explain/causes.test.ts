@@ -130,9 +130,9 @@ it.each([
 });
 
 it("makes no experiment that omits the failing event", async () => {
-  const { failure, entries } = await failureOf("no-consistency-check", "TestFailAgree2B");
+  const { failure, entries } = await failureOf("commits-leaderCommit-unbounded", "TestRejoin2B");
   const experiment = vi.fn(async () => false);
   const { facts } = (await explainByExperiments(failure, entries, experiment))!;
   expect(experiment).not.toHaveBeenCalled();
-  expect(facts[0]).toMatch(/^S\d received S\d's AppendEntries with prevLogIndex/);
+  expect(facts[0]).toMatch(/^S\d raised its commitIndex to /);
 });

@@ -108,8 +108,6 @@ describe("explains that a cluster has no leader", () => {
     expect([sentence, ...facts]).toEqual([
       "S0 has started no election for 5.0 s",
       "the log of S0 is at least as up-to-date as those of a majority",
-      "S1 has such a log too, and has started none for 5.0 s",
-      "S2 has such a log too, and has started none for 5.0 s",
     ]);
   });
 
@@ -181,9 +179,7 @@ describe("explains that followers do not catch up", () => {
       }),
     );
     const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(
-      /^S\d needs a snapshot from S(\d), the leader, but S\1 has sent it none for /,
-    );
+    expect(sentence).toMatch(/^S\d needs a snapshot, and S\d, the leader, has sent it none for /);
     expect(facts[0]).toMatch(/^the log of /);
   });
 
@@ -191,9 +187,9 @@ describe("explains that followers do not catch up", () => {
     const raft = faulty(same, (_, name, handler) =>
       name === "InstallSnapshot" ? (args) => ({ term: (args as Message).term }) : handler,
     );
-    const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(/, but has not installed the one up to index \d+$/);
-    expect(facts[0]).toMatch(/^S\d received it .* ago, and answered the request$/);
+    const { sentence, steps } = await explanationOf("TestSnapshotInstall2D", raft);
+    expect(sentence).toMatch(/^S\d needs a snapshot/);
+    expect(steps.map(({ text }) => text).join()).toMatch(/S\d answers InstallSnapshot/);
   });
 
   it("because a follower installs none of many snapshots", async () => {
@@ -208,8 +204,8 @@ describe("explains that followers do not catch up", () => {
         name === "InstallSnapshot" ? (args) => ({ term: (args as Message).term }) : handler,
     );
     const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(/, but has installed none$/);
-    expect(facts[0]).toMatch(/^S\d sent it \d+ in /);
+    expect(sentence).toMatch(/^S\d needs a snapshot, and S\d, the leader, has sent it \d+ in /);
+    expect(facts[0]).toMatch(/^the log of /);
   });
 
   it("because nothing is delivered to the services", async () => {

@@ -2,18 +2,13 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
-import { endOf, isAcknowledged, nextIndexOrigin } from "../next-index.ts";
+import { lastChange, receipt } from "../activity.ts";
+import { ignoredReply } from "../next-index.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration, entriesOnlyUpTo, stepAt } from "../texts.ts";
-import { acknowledgedFacts } from "../violations/commits.ts";
+import { acknowledgementsOf, acknowledgingCalls } from "../violations/commits.ts";
 import { restartedWith } from "../violations/restarts.ts";
-import {
-  type Exchange,
-  exchangesOf,
-  nextIndexOf,
-  stateFacts,
-  suspectValuesOf,
-} from "./exchanges.ts";
+import { type Exchange, exchangesOf, lastReplies, nextIndexOf } from "./exchanges.ts";
 import { type Finding, type LeaderTerm, maxReplicationDelayMs, type Stall } from "./stall.ts";
 
 /**
@@ -43,13 +38,12 @@ export function explainCommit(leadership: LeaderTerm, stall: Stall): Finding | u
     );
   }
   if (settled === undefined) return undefined;
-  const found =
+  return (
     explainLaggingFollower(exchanges, settled.lastIndex, stall) ??
     explainUncommittedEntry(leader, leaderState, settled, stall) ??
-    explainLaggingCommitIndex(exchanges, leader, settled) ??
-    explainUndeliveredEntry(stall);
-  if (found === undefined) return undefined;
-  return { ...found, facts: [...(found.facts ?? []), ...stateFacts(stall)] };
+    explainLaggingCommitIndex(exchanges, settled, stall) ??
+    explainUndeliveredEntry(stall)
+  );
 }
 
 /**
@@ -179,10 +173,10 @@ function explainLaggingFollower(
     facts: [
       `in the last ${duration(stall.endMs - stall.startMs)}, S${leader} sent ` +
         `S${follower} ${entries} entries in ${appends.length} AppendEntries`,
-      ...(latest === undefined ? [] : nextIndexOrigin(stall.history, latest)),
+      ...(latest === undefined ? [] : ignoredReply(stall.history, latest)),
     ],
     stalled: nextIndexOf(last),
-    suspectValues: suspectValuesOf(last),
+    decisions: lastReplies(last, stall),
   };
 }
 
@@ -203,42 +197,22 @@ function explainUncommittedEntry(
   );
   if (!stall.members.isQuorum(holders)) return undefined;
   const { history } = stall;
-  const call = history.calls.findLast(
-    (each) =>
-      each.from === leader &&
-      isAcknowledged(each, Infinity) &&
-      endOf(history, each) >= leaderState.lastIndex,
-  );
-  const missedUpdate = call && {
-    server: leader,
-    event: call.reply!.event,
-    shouldHaveChanged: true,
-  };
+  const [first] = acknowledgingCalls(history, leader, leaderState.lastIndex, Infinity);
+  const last = history.calls.findLast(({ from, reply }) => from === leader && reply);
   return {
-    ...(missedUpdate && {
-      suspectValues: [
-        {
-          ...missedUpdate,
-          value: "matchIndex",
-          peer: call.to,
-          onlyIfWrong: true,
-          wasCounted: true,
-        },
-        { ...missedUpdate, value: "commitIndex" },
-      ],
-    }),
+    decisions: [...receipt(history, first?.reply), ...receipt(history, last?.reply)],
     sentence:
       `S${leader}, the leader, has committed ` +
       `${entriesOnlyUpTo(leaderState.commitIndex)}, although a ` +
       `majority has index ${leaderState.lastIndex}`,
-    facts: acknowledgedFacts(stall.history, leader, leaderState.lastIndex, Infinity).slice(0, 1),
+    facts: [acknowledgementsOf(history, leader, leaderState.lastIndex, Infinity).text],
   };
 }
 
 function explainLaggingCommitIndex(
   exchanges: readonly Exchange[],
-  leader: number,
   leaderState: StateDetail,
+  { history }: Stall,
 ): Finding | undefined {
   const behind = exchanges.find(
     ({ followerState }) => followerState && followerState.commitIndex < leaderState.commitIndex,
@@ -252,19 +226,12 @@ function explainLaggingCommitIndex(
     sentence:
       `S${behind.follower} has committed ` +
       `${entriesOnlyUpTo(behind.followerState!.commitIndex)}, although ` +
-      `S${leader}, the leader, has committed index ${leaderState.commitIndex}`,
+      `S${behind.leader}, the leader, has committed index ${leaderState.commitIndex}`,
     facts:
       leaderCommit === undefined
         ? []
         : [`${lastRequest} had leaderCommit ${leaderCommit}${entries}`],
-    suspectValues: [
-      {
-        server: behind.follower,
-        value: "commitIndex",
-        event: last.arrival!.event,
-        shouldHaveChanged: true,
-      },
-    ],
+    decisions: receipt(history, last.arrival),
   };
 }
 
@@ -283,7 +250,9 @@ function explainUndeliveredEntry(stall: Stall): Finding | undefined {
           `S${server} has committed index ${committed} but has delivered ` +
           `${entriesOnlyUpTo(delivered)} to its service`,
         facts: restartedWith(stall.history, server, Infinity),
-        suspectValues: [{ server, value: "lastApplied", event: Infinity }],
+        decisions: (["commitIndex", "lastApplied"] as const).flatMap((part) =>
+          lastChange(stall.history, server, part, Infinity),
+        ),
       };
   }
   return undefined;

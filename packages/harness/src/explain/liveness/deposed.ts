@@ -37,21 +37,15 @@ export function explainDeposed(stall: Stall): Finding | undefined {
       ? ""
       : `, ${duration(firstRequest.atMs - contact.entry.atMs)} after it last ` +
         contact.description;
-  const silent = recent.filter((leadership) => isSilent(leadership, stall));
+  const sentNothing = isSilent(former, stall);
   const leader = `S${former.server}, the leader of term ${former.term},`;
   return {
-    sentence: silent.includes(former)
+    sentence: sentNothing
       ? `${leader} sent no AppendEntries`
       : `S${former.server} led term ${former.term}, and ${started}${after}`,
-    suspectValues: contact
-      ? [{ server: candidate, value: "timer", event: firstRequest.event - 1, onlyIfWrong: true }]
-      : [],
     facts: [
       ...timingFacts(stall),
-      ...(silent.includes(former) ? [`${started}${after}`] : []),
-      ...(silent.length < 2
-        ? []
-        : [`${silent.length} of the last ${recent.length} leaders sent none`]),
+      ...(sentNothing ? [`${started}${after}`] : []),
       ...describeBlockedLeader(former, candidate, firstRequest, stall),
       ...(recent.length < 2
         ? []

@@ -1,9 +1,8 @@
 import type { Stalled } from "../../failure/explanation.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { StateDetail } from "../../sim/trace.ts";
-import type { SuspectValue } from "../draft.ts";
+import { receipt } from "../activity.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
-import { logEnd } from "../texts.ts";
 import type { LeaderTerm, Stall } from "./stall.ts";
 
 /** What a leader sent to one follower since the last fault. */
@@ -25,20 +24,11 @@ export function nextIndexOf({ leader, follower }: Exchange): Stalled {
   return { server: leader, part: "nextIndex", peer: follower };
 }
 
-/**
- * Returns the leader's nextIndex and matchIndex for the follower. The last reply should have
- * changed nextIndex, unless a wrong matchIndex prevented it.
- */
-export function suspectValuesOf({ leader: server, follower, appends, snapshots }: Exchange) {
-  const event = [...appends, ...snapshots].reduce(
-    (last, { reply }) => Math.max(last, reply?.event ?? 0),
-    0,
+/** Returns the last replies to AppendEntries and InstallSnapshot, from which nextIndex comes. */
+export function lastReplies({ appends, snapshots }: Exchange, { history }: Stall) {
+  return [appends, snapshots].flatMap((calls) =>
+    receipt(history, calls.findLast(({ reply }) => reply)?.reply),
   );
-  const suspectValues: readonly SuspectValue[] = [
-    { server, value: "matchIndex", peer: follower, event, onlyIfWrong: true },
-    { server, value: "nextIndex", peer: follower, event, shouldHaveChanged: true },
-  ];
-  return event === 0 ? [] : suspectValues;
 }
 
 export function exchangesOf(
@@ -65,17 +55,4 @@ export function exchangesOf(
         snapshots: sent.filter(({ kind }) => kind === rpcKinds.installSnapshot),
       };
     });
-}
-
-/** Describes the state of each available server at the end. */
-export function stateFacts(stall: Stall): string[] {
-  return stall.available.flatMap((server) => {
-    const state = stall.states[server];
-    return state === undefined
-      ? []
-      : [
-          `S${server}: ${state.role} in term ${state.currentTerm}, its log ` +
-            `${logEnd(state.lastIndex, state.lastTerm)}, commitIndex ${state.commitIndex}`,
-        ];
-  });
 }

@@ -1,15 +1,9 @@
-import type { Explanation } from "../../failure/explanation.ts";
 import type { SymptomKind } from "../../failure/symptom.ts";
-import { withCaveat } from "../clues.ts";
-import { stepsIn, textOf } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
-import { lastWrites } from "../last-writes.ts";
 import { numberOf, type PacketEntry } from "../packets.ts";
-import type { WriteLog } from "../variables.ts";
 import { incompleteWrite } from "../writes.ts";
 import { explainCommit } from "./commit.ts";
 import { explainDeposed, explainRemovedCandidate } from "./deposed.ts";
-import { stateFacts } from "./exchanges.ts";
 import { explainIgnoredTerms, explainOldLeader } from "./ignored-terms.ts";
 import { explainLoneLeader } from "./lone-leader.ts";
 import { explainLostElection, explainNoLeader } from "./no-leader.ts";
@@ -26,26 +20,13 @@ import { explainWaiting } from "./waiting.ts";
 export function explainStall(
   history: TraceHistory,
   kind: SymptomKind | undefined,
-  variables?: WriteLog,
-): Explanation | undefined {
+): Finding | undefined {
   const stall = readStall(history, kind);
   const found = findingOf(stall);
-  if (found === undefined) return undefined;
-  const { sentence, stalled, suspectValues = [], steps = [] } = found;
-  // The first fact says which value is wrong.
-  const written = lastWrites(history, variables, suspectValues);
-  const facts = withCaveat(found.facts ?? [], variables).toSpliced(1, 0, ...written);
-  const factSteps = stepsIn(facts);
-  const others = steps.filter(({ event }) => !factSteps.some((step) => step.event === event));
-  const sortedSteps = [...others, ...factSteps].toSorted((a, b) => a.event - b.event);
-  const writes = stall.running.flatMap((server) => incompleteWrite(history, server, Infinity));
-  const rejected = writes.filter(({ isRejected }) => isRejected);
-  return {
-    sentence,
-    facts: [...rejected.map(({ text }) => text), ...facts.map(textOf)],
-    steps: sortedSteps.slice(0, maxSteps),
-    ...(stalled && { stalled }),
-  };
+  const rejected = stall.running
+    .flatMap((server) => incompleteWrite(history, server, Infinity))
+    .flatMap(({ isRejected, text }) => (isRejected ? text : []));
+  return found && { ...found, facts: [...rejected, ...(found.facts ?? [])] };
 }
 
 function findingOf(stall: Stall): Finding | undefined {
@@ -102,11 +83,9 @@ function explainUnclear(stall: Stall, isAboutVotes: boolean): Finding | undefine
     sentence: unreadable
       ? "the cause is unknown, because some messages could not be read: add toRaftMessage()"
       : "the cause is unknown, because some replies fit several requests: give them a requestId",
-    facts: [`for example #${event}: S${server} ${text}`, ...stateFacts(stall)],
+    facts: [`for example #${event}: S${server} ${text}`],
   };
 }
-
-const maxSteps = 12;
 
 /** Leaders send heartbeats more often than this. */
 const maxHeartbeatMs = 1000;

@@ -1,10 +1,8 @@
-import { sets } from "../../failure/action.ts";
-import { formatSeconds } from "../../failure/wording.ts";
 import { isAhead } from "../../invariants/facts/log.ts";
-import { activityIn } from "../activity.ts";
+import { lastChange, receipt } from "../activity.ts";
 import type { TraceHistory } from "../history.ts";
-import { fieldOf, isPacket, methodOf, numberOf } from "../packets.ts";
-import { duration, stepAt } from "../texts.ts";
+import { fieldOf, methodOf } from "../packets.ts";
+import { duration } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
 
 /** Election timeouts are shorter than this. */
@@ -23,32 +21,28 @@ export function explainIdleWinner(stall: Stall): Finding | undefined {
   const isNeeded = (server: number) =>
     !voters.includes(server) &&
     voters.every((voter) => history.votersOf(voter).all.includes(server));
-  const [server, ...others] = [...voters, ...running.filter(isNeeded)].filter((candidate) => {
+  const [server] = [...voters, ...running.filter(isNeeded)].filter((candidate) => {
     const granting = voters.filter((voter) => !isAhead(logs[voter]!, logs[candidate]!));
     return members.isQuorum(granting) && quietMs(candidate) >= maxElectionTimeoutMs;
   });
   if (server === undefined) return undefined;
-  const since = idleSince(history, server);
+  const quiet = duration(quietMs(server));
+  const changes = lastChange(history, server, "role", Infinity);
   if (members.isQuorum([server]) && states[server]?.role === "candidate")
-    return { sentence: `S${server} is the only voter, but has not become leader ${since?.text}` };
-  const quietText = `for ${duration(quietMs(server))}`;
-
+    return { sentence: `S${server} is the only voter, but still a candidate`, steps: changes };
+  // Any request may have restarted its election timer, even one that it refused.
+  const received = stall.calls.filter(({ to, arrival }) => to === server && arrival);
   return {
-    sentence: `S${server} has started no election ${since?.text ?? quietText}`,
+    sentence: `S${server} has started no election for ${quiet}`,
     idle: server,
     stalled: { server, part: "currentTerm" },
-    suspectValues: [{ server, value: "timer", event: Infinity }],
     facts: [
       `the log of S${server} is at least as up-to-date as those of a majority`,
       ...(voters.includes(server)
-        ? describeRejectedRequests(stall, server)
+        ? []
         : [`S${server} is removed by an entry that no voter has yet`]),
-      ...others.map((other) => {
-        const text = idleSince(history, other)?.text ?? `for ${duration(quietMs(other))}`;
-        return `S${other} has such a log too, and has started none ${text}`;
-      }),
     ],
-    steps: since === undefined ? [] : [since.step],
+    decisions: [...changes, ...receipt(history, received.at(-1)?.arrival)],
   };
 }
 
@@ -69,64 +63,4 @@ function lastActionMs(history: TraceHistory, server: number): number {
     return to === server && isAccepted ? [answer!.atMs] : [];
   });
   return times.reduce((latest, atMs) => Math.max(latest, atMs), vote?.entry.atMs ?? -Infinity);
-}
-
-/** Describes when the server last changed its role or restarted. */
-function idleSince(history: TraceHistory, server: number) {
-  const change = history
-    .changesOf(server)
-    .findLast(({ before, after, hasRestarted }) => hasRestarted || before.role !== after.role);
-  if (change === undefined) return undefined;
-  const { entry, before, after, hasRestarted } = change;
-  const atSeconds = `at ${formatSeconds(entry.atMs)}`;
-  if (after.role === "candidate")
-    return {
-      text: `since it became a candidate in term ${after.currentTerm} ${atSeconds}`,
-      step: stepAt(entry, `became a candidate in term ${after.currentTerm}`, sets("role")),
-    };
-  const description = hasRestarted
-    ? "restarted"
-    : before.role === "leader"
-      ? "stepped down"
-      : "stopped being a candidate";
-  const activity = hasRestarted ? undefined : activityIn(history, server, entry.event);
-  return {
-    text: `since it ${description} ${atSeconds}`,
-    step: stepAt(
-      entry,
-      activity === undefined ? description : `${description} when it ${activity.text}`,
-      sets("role"),
-    ),
-  };
-}
-
-/**
- * Counts the requests that a server received and should have refused, also those that arrived late
- * or twice. A server that restarts its election timer at each of them starts no election.
- */
-function describeRejectedRequests(stall: Stall, server: number): readonly string[] {
-  const { history, startMs, endMs } = stall;
-  const counts = new Map<string, number>();
-  let total = 0;
-  let highestReplyTerm = 0;
-  for (const entry of history.entries) {
-    if (entry.server !== server || entry.atMs < startMs || !isPacket(entry)) continue;
-    // A duplicated request gets its own reply, which is not recorded in its call.
-    if (entry.detail.kind === "answer")
-      highestReplyTerm = Math.max(highestReplyTerm, numberOf(entry, "term") ?? 0);
-    if (entry.detail.kind !== "arrival") continue;
-    const term = numberOf(entry, "term");
-    const call = history.callOf(entry);
-    const currentTerm = history.stateBefore(server, entry.event)?.currentTerm;
-    highestReplyTerm = Math.max(highestReplyTerm, numberOf(call?.answer, "term") ?? 0);
-    const isOld = term !== undefined && term < (currentTerm ?? highestReplyTerm);
-    const isDenied = fieldOf(call?.answer, "voteGranted") === false;
-    if (!isOld && !isDenied) continue;
-    const method = `${methodOf(entry)} ${isOld ? "of older terms" : "that it refused"}`;
-    counts.set(method, (counts.get(method) ?? 0) + 1);
-    total++;
-  }
-  if (total < 5) return [];
-  const methods = [...counts].map(([method, count]) => `${count} ${method}`).join(", and ");
-  return [`in the last ${duration(endMs - startMs)}, S${server} received ${methods}`];
 }

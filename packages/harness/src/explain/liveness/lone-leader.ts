@@ -39,10 +39,7 @@ export function explainLoneLeader(stall: Stall): Finding | undefined {
       `S${server} still leads term ${term}, although of ${members.text} only ` +
       `${serverNames(followers)} ${have} answered it for ` +
       `${duration(endMs - Math.max(startMs, since.atMs))}`,
-    facts: [
-      `S${last.to} refuses its vote to the others`,
-      `S${last.to} refused ${refused.length} requests, the last one of S${last.from}`,
-    ],
+    facts: [`its followers refused ${refused.length} requests for votes`],
     steps: [leadsStep(leader), stepAt(last.answer!, `refuses its vote to S${last.from}`)],
   };
 }

@@ -1,9 +1,7 @@
-import { sets } from "../../failure/action.ts";
 import type { ShownEvent } from "../../failure/explanation.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import type { TraceEntry } from "../../sim/trace.ts";
-import { activityIn } from "../activity.ts";
-import { numberOf } from "../packets.ts";
+import { lastChange, receipt } from "../activity.ts";
+import { numberOf, type PacketEntry } from "../packets.ts";
 import { duration, stepAt, termList } from "../texts.ts";
 import {
   type Campaign,
@@ -79,24 +77,9 @@ function explainNoCandidate(stall: Stall): Finding | undefined {
     sentence:
       `${serverNames(voters)} had no leader for ${duration(endMs - startMs)}, and none of ` +
       "them started an election",
-    facts: [
-      ...(last === undefined
-        ? []
-        : [
-            `${refused.length} of ${preVotes.length} pre-votes were refused, the last one of ` +
-              `S${last.from} by S${last.to}`,
-          ]),
-      ...voters.map((server) => `S${server} sent ${requestsOf(server, stall)}`),
-    ],
+    facts: last ? [`${refused.length} of ${preVotes.length} pre-votes were refused`] : [],
+    steps: last ? [stepAt(last.answer!, `refuses its pre-vote to S${last.from}`)] : [],
   };
-}
-
-/** Summarizes how many requests a server has sent since the last fault, e.g. `14 PreVote`. */
-function requestsOf(server: number, { calls, startMs }: Stall): string {
-  const counts = new Map<string, number>();
-  for (const { from, method, sent } of calls)
-    if (from === server && sent.atMs >= startMs) counts.set(method, (counts.get(method) ?? 0) + 1);
-  return [...counts].map(([method, count]) => `${count} ${method}`).join(", ") || "no requests";
 }
 
 function explainWinWithoutLeadership(
@@ -113,8 +96,6 @@ function explainWinWithoutLeadership(
   );
   const last = won.at(-1);
   if (last === undefined) return undefined;
-  const abandoned = explainAbandonedElection(last, stall);
-  if (abandoned !== undefined) return abandoned;
   const { candidate, term } = last;
   const terms = won.filter((other) => other.candidate === candidate).map((other) => other.term);
   // Without inspect(), a leader that sends nothing looks like a candidate.
@@ -124,23 +105,18 @@ function explainWinWithoutLeadership(
     `in ${termList(terms)}, but ${problem}`;
   const stalled = { server: candidate, part: "role" } as const;
   const vote = decisiveVote(last.requests, last.votes, stall);
-  const suspectValues = vote
-    ? [{ server: candidate, value: "role", event: vote.event, shouldHaveChanged: true } as const]
-    : [];
+  const decisions = [
+    ...receipt(stall.history, vote),
+    ...lastChange(stall.history, candidate, "role", vote?.event ?? 0),
+  ];
   const otherTerm = last.requests
     .filter(({ to }) => last.votes.includes(to))
     .map((call) => ({ voter: call.to, replyTerm: numberOf(call.answer, "term") }))
     .find(({ replyTerm }) => replyTerm !== undefined && replyTerm !== term);
-  return otherTerm === undefined
-    ? { sentence, stalled, suspectValues }
-    : {
-        sentence,
-        stalled,
-        facts: [
-          `S${otherTerm.voter} granted its vote for term ${term} in a reply with term ` +
-            `${otherTerm.replyTerm}`,
-        ],
-      };
+  if (otherTerm === undefined) return { sentence, stalled, decisions };
+  const { voter, replyTerm } = otherTerm;
+  const fact = `S${voter} granted its vote for term ${term} in a reply with term ${replyTerm}`;
+  return { sentence, stalled, facts: [fact] };
 }
 
 /** Reports whether the candidate was still in its term when the deciding vote arrived. */
@@ -155,7 +131,7 @@ function decisiveVote(
   requests: Campaign["requests"],
   votes: readonly number[],
   { members }: Stall,
-): TraceEntry | undefined {
+): PacketEntry | undefined {
   const replies = requests
     .filter((call) => votes.includes(call.to) && isGranted(call))
     .flatMap(({ reply }) => reply ?? [])
@@ -165,33 +141,6 @@ function decisiveVote(
     const voters = replies.slice(0, i + 1).map(({ detail }) => detail.peer);
     return members.isQuorum([candidate!, ...voters]);
   });
-}
-
-/** Explains a candidate that became a follower in its own term before it had a majority. */
-function explainAbandonedElection(
-  { candidate, term }: Campaign,
-  stall: Stall,
-): Finding | undefined {
-  const { history, leaderships } = stall;
-  if (leaderships.some((leadership) => leadership.term === term)) return undefined;
-  const change = history
-    .changesOf(candidate)
-    .findLast(
-      ({ before, after }) =>
-        before.role === "candidate" &&
-        after.role === "follower" &&
-        before.currentTerm === term &&
-        after.currentTerm === term,
-    );
-  const activity = change && activityIn(history, candidate, change.entry.event);
-  if (change === undefined || activity === undefined) return undefined;
-  return {
-    sentence:
-      `S${candidate}, a candidate in term ${term}, became a follower in the same term, although ` +
-      "no server led that term",
-    facts: [stepAt(change.entry, `became a follower when it ${activity.text}`, sets("role"))],
-    steps: [],
-  };
 }
 
 /** A correct candidate starts another election within this time. */

@@ -1,17 +1,10 @@
 import type { ShownEvent } from "../../failure/explanation.ts";
-import { formatSeconds } from "../../failure/wording.ts";
 import { termIn } from "../../invariants/facts/log.ts";
 import type { TraceHistory } from "../history.ts";
-import { nextIndexOrigin } from "../next-index.ts";
+import { ignoredReply } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
-import { duration, logEnd, median, stepAt, times } from "../texts.ts";
-import {
-  type Exchange,
-  exchangesOf,
-  nextIndexOf,
-  stateFacts,
-  suspectValuesOf,
-} from "./exchanges.ts";
+import { duration, logEnd, stepAt, times } from "../texts.ts";
+import { type Exchange, exchangesOf, lastReplies, nextIndexOf } from "./exchanges.ts";
 import type { Finding, LeaderTerm, Stall } from "./stall.ts";
 
 /** Explains why the log of a follower does not catch up with that of the leader. */
@@ -30,9 +23,8 @@ export function explainReplication(leadership: LeaderTerm, stall: Stall): Findin
       if (found !== undefined)
         return {
           stalled: nextIndexOf(exchange),
-          suspectValues: explain === explainNoRequests ? [] : suspectValuesOf(exchange),
+          decisions: lastReplies(exchange, stall),
           ...found,
-          facts: [...(found.facts ?? []), ...stateFacts(stall)],
         };
     }
   }
@@ -71,9 +63,7 @@ function explainRejections(exchange: Exchange, { history }: Stall): Finding | un
     facts: [
       describePrevLogIndices(indices, leader, isStuck),
       ...[whyRefused(last, history) ?? []].flat(),
-      ...nextIndexOrigin(history, last),
-      ...higherTermFacts(last, follower),
-      ...snapshotFact(exchange, history),
+      ...ignoredReply(history, last),
       ...messagesOf(last),
     ],
     steps: refusalSteps(refusals, follower),
@@ -135,10 +125,7 @@ function explainRepeatedSnapshot(
         `${duration(last.sent.atMs - same[0]!.sent.atMs)}, up to index ${index}`,
       ...(followerState ? [`S${follower} has installed it`] : []),
     ],
-    steps: [
-      stepAt(last.sent, `sends S${follower} the same snapshot again`),
-      stepAt(last.answer!, "answers InstallSnapshot"),
-    ],
+    steps: snapshotSteps(last),
   };
 }
 
@@ -185,25 +172,17 @@ function explainMissingSnapshot(exchange: Exchange, stall: Stall): Finding | und
   const sinceMs = latest?.sent.atMs ?? stall.startMs;
   const isWaiting = last.sent.atMs - sinceMs >= 1000;
   if (!isWaiting && snapshots.length < minRepetitions) return undefined;
-  const index = latest && stall.history.indexIn(latest, "lastIncludedIndex");
-  const isInstalled = index !== undefined && followerState.firstIndex > index;
-  const [clause, ...details] = isInstalled
-    ? installedText(exchange, index, stall, isWaiting)
-    : missingText(exchange, index, stall, isWaiting);
+  const sent = isWaiting
+    ? `has sent it none for ${duration(stall.endMs - sinceMs)}`
+    : `has sent it ${snapshots.length} in ${duration(sinceMs - snapshots[0]!.sent.atMs)}`;
   return {
-    sentence:
-      `S${follower} needs a ${isInstalled ? "newer " : ""}snapshot from S${leader}, the leader, ` +
-      `but ${clause}`,
+    sentence: `S${follower} needs a snapshot, and S${leader}, the leader, ${sent}`,
     facts: [
-      ...details,
       `the log of S${follower} ${logEnd(followerState.lastIndex, followerState.lastTerm)}, ` +
         `and that of S${leader} begins at index ${leaderState.firstIndex}`,
-      ...(isWaiting ? unansweredSnapshot(exchange) : []),
-      `S${leader} sent ${messageOf(last.sent)}`,
     ],
     steps: [
-      ...(latest === undefined ? [] : [stepAt(latest.sent, `sends S${follower} InstallSnapshot`)]),
-      ...(latest?.lost === undefined ? [] : [stepAt(latest.lost, "receives no reply")]),
+      ...snapshotSteps(latest),
       ...(refusals.length > 0
         ? refusalSteps(refusals.slice(-1), follower)
         : [stepAt(last.sent, `sends S${follower} another AppendEntries`)]),
@@ -211,52 +190,15 @@ function explainMissingSnapshot(exchange: Exchange, stall: Stall): Finding | und
   };
 }
 
-/**
- * Describes a follower that has installed the latest snapshot, up to `index`, but needs a newer
- * one.
- */
-function installedText(
-  { leader, follower, appends, snapshots }: Exchange,
-  index: number,
-  { endMs }: Stall,
-  isWaiting: boolean,
-): readonly string[] {
-  const { sent } = snapshots.at(-1)!;
-  const installed = `S${follower} has installed the one up to index ${index}`;
-  if (!isWaiting)
-    return [
-      `S${leader} sends the same one again after each answer`,
-      installed,
-      `S${leader} sent ${snapshots.length} in ${duration(sent.atMs - snapshots[0]!.sent.atMs)}`,
-    ];
+function snapshotSteps(call: TracedCall | undefined): ShownEvent[] {
+  if (call === undefined) return [];
+  const { to, sent, answer, lost } = call;
+  const index = numberOf(sent, "lastIncludedIndex");
   return [
-    `S${leader} has sent it none for ${duration(endMs - sent.atMs)}`,
-    installed,
-    `S${leader} now sends prevLogIndex ${numberOf(appends.at(-1)?.sent, "prevLogIndex")}`,
+    stepAt(sent, `sends S${to} InstallSnapshot up to index ${index}`),
+    ...(answer === undefined ? [] : [stepAt(answer, "answers InstallSnapshot")]),
+    ...(lost === undefined ? [] : [stepAt(lost, "receives no reply")]),
   ];
-}
-
-/** Describes a follower that has not installed the latest snapshot, or was never sent one. */
-function missingText(
-  { leader, follower, snapshots }: Exchange,
-  index: number | undefined,
-  { startMs, endMs }: Stall,
-  isWaiting: boolean,
-): readonly string[] {
-  const latest = snapshots.at(-1);
-  const sentMs = latest?.sent.atMs ?? startMs;
-  if (!isWaiting)
-    return [
-      "has installed none",
-      `S${leader} sent it ${snapshots.length} in ${duration(sentMs - snapshots[0]!.sent.atMs)}`,
-    ];
-  const ago = duration(endMs - sentMs);
-  return latest?.answer !== undefined && latest.reply !== undefined
-    ? [
-        `has not installed the one up to index ${index}`,
-        `S${follower} received it ${ago} ago, and answered the request`,
-      ]
-    : [`S${leader} has sent it none for ${ago}`];
 }
 
 /** Describes how prevLogIndex changed over the refused requests, especially the last ones. */
@@ -277,12 +219,10 @@ function describePrevLogIndices(
     return `S${leader} lowers prevLogIndex by only 1 after each refusal, from ${first} to ${last}`;
   if (same >= minRepetitions && isStuck)
     return `the last ${same} had prevLogIndex ${last}: S${leader} does not retry at a lower index`;
-  const pace = `by about ${median(steps)} at a time`;
-  if (steps.every((step) => step > 0))
-    return `S${leader} lowered prevLogIndex from ${first} to ${last}, ${pace}`;
   const recent = [...new Set(indices.slice(-10))].toSorted((a, b) => a - b);
   // With reordered requests, the index goes up and down even though the leader makes progress.
-  if (indices.slice(0, indices.length / 2).every((index) => index > recent.at(-1)!))
+  const isFalling = indices.slice(0, indices.length / 2).every((index) => index > recent.at(-1)!);
+  if (isFalling || steps.every((step) => step > 0))
     return `S${leader} lowered prevLogIndex from ${first} to ${last}`;
   return `the last ones had prevLogIndex ${recent.slice(0, 4).join(", ")} again and again`;
 }
@@ -294,34 +234,6 @@ function messageOf({ text, detail }: PacketEntry): string {
 
 function messagesOf({ from, to, sent, answer }: TracedCall): string[] {
   return [`S${from} sent ${messageOf(sent)}`, `S${to} answered ${messageOf(answer!)}`];
-}
-
-function unansweredSnapshot({ leader, follower, snapshots }: Exchange): string[] {
-  const last = snapshots.at(-1);
-  if (last === undefined || last.reply !== undefined) return [];
-  const clause = `S${leader} received no reply to its last InstallSnapshot to S${follower}`;
-  return [`${clause}, sent at ${formatSeconds(last.sent.atMs)}`];
-}
-
-/**
- * Describes whether the last InstallSnapshot was answered. If so, the next entry should follow that
- * snapshot.
- */
-function snapshotFact(exchange: Exchange, history: TraceHistory): string[] {
-  const { leader, follower, snapshots } = exchange;
-  const last = snapshots.at(-1);
-  const index = last && history.indexIn(last, "lastIncludedIndex");
-  if (last?.reply === undefined || index === undefined) return unansweredSnapshot(exchange);
-  const text = `S${follower} answered the last InstallSnapshot of S${leader}, up to index ${index}`;
-  return [`${text}, at ${formatSeconds(last.answer!.atMs)}`];
-}
-
-function higherTermFacts(refusal: TracedCall, follower: number): string[] {
-  const term = numberOf(refusal.sent, "term")!;
-  const replyTerm = numberOf(refusal.answer, "term") ?? term;
-  return replyTerm > term
-    ? [`S${follower} is in term ${replyTerm}, but S${refusal.from} remains leader of term ${term}`]
-    : [];
 }
 
 function refusalSteps(refusals: readonly TracedCall[], follower: number): ShownEvent[] {
@@ -348,12 +260,7 @@ function explainOnlyHeartbeats(exchange: Exchange, { history }: Stall): Finding 
   const recent = appends.filter(({ sent }) => sent.atMs > appends.at(-1)!.sent.atMs - 2000);
   if (recent.length < minRepetitions || recent.some(({ sent }) => numberOf(sent, "entries") !== 0))
     return undefined;
-  const empty = appends.filter(({ sent }) => numberOf(sent, "entries") === 0);
-  const snapshot = snapshots.at(-1);
-  const last = empty.at(-1)!;
-  const answered = empty.findLast(({ answer }) => answer !== undefined);
-  const isAccepted = fieldOf(answered?.answer, "success") === true;
-  const index = numberOf(answered?.sent, "prevLogIndex");
+  const last = recent.at(-1)!;
   const logs =
     exchange.leaderState === undefined
       ? `S${follower} has acknowledged only index ${followerLog.lastIndex}, ` +
@@ -364,26 +271,9 @@ function explainOnlyHeartbeats(exchange: Exchange, { history }: Stall): Finding 
     sentence:
       `S${leader}, the leader, sends S${follower} only heartbeats, although S${follower} ` +
       (exchange.leaderState ? "lacks entries" : "has not acknowledged all entries"),
-    facts: [
-      logs,
-      ...nextIndexOrigin(history, last),
-      ...(isAccepted && index !== undefined
-        ? [
-            `S${follower} accepts them at prevLogIndex ${index}, but S${leader} does not send ` +
-              "the entries after it",
-          ]
-        : []),
-      `S${leader} sent S${follower} ${empty.length} AppendEntries without entries in ` +
-        `${duration(last.sent.atMs - empty[0]!.sent.atMs)}`,
-      ...unansweredSnapshot(exchange),
-    ],
+    facts: [logs, ...ignoredReply(history, last)],
     steps: [
-      ...(snapshot === undefined
-        ? []
-        : [
-            stepAt(snapshot.sent, `sends S${follower} InstallSnapshot`),
-            ...(snapshot.lost === undefined ? [] : [stepAt(snapshot.lost, "receives no reply")]),
-          ]),
+      ...snapshotSteps(snapshots.at(-1)),
       stepAt(last.sent, `sends S${follower} another AppendEntries without entries`),
     ],
   };

@@ -4,7 +4,7 @@ import type { SymptomKind } from "../../failure/symptom.ts";
 import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
 import { isAhead } from "../../invariants/facts/log.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
-import type { Observation, SuspectValue } from "../draft.ts";
+import type { Analysis, Observation } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
 import { isPacket, numberOf, type TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";
@@ -24,7 +24,7 @@ export const maxReplicationDelayMs = 1000;
 /**
  * The parts of an explanation. Only the sentence is required, and the steps may be in any order.
  */
-export interface Finding {
+export interface Finding extends Pick<Analysis, "decisions"> {
   /** One fact of at most about 25 words. */
   readonly sentence: string;
   readonly facts?: readonly Observation[];
@@ -32,8 +32,6 @@ export interface Finding {
   /** The server that starts no election, if the finding is about one. */
   readonly idle?: number;
   readonly stalled?: Stalled;
-  /** The values whose last writes the explanation shows. */
-  readonly suspectValues?: readonly SuspectValue[];
 }
 
 /** The final period of a run that made no progress: from the last fault, and at most 10 s long. */

@@ -1,7 +1,6 @@
 import { sets } from "../../failure/action.ts";
 import { formatSeconds } from "../../failure/wording.ts";
-import { serverNames } from "../../sim/sim-event.ts";
-import { activityIn } from "../activity.ts";
+import { whenText } from "../activity.ts";
 import { stepAt } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
 
@@ -29,28 +28,11 @@ export function explainStepDown(stall: Stall): Finding | undefined {
   // A single step-down explains the stall only if no other leader was elected afterwards.
   const hasSuccessor = stall.leaderships.some((other) => other.term > term);
   if (stepDowns.length < 2 && hasSuccessor) return undefined;
-  const answers = stall.calls.flatMap(({ from, to, reply }) =>
-    from === server && reply && reply.event <= event && atMs - reply.atMs < 200 ? [to] : [],
-  );
-  const responders = [...new Set(answers)].toSorted((a, b) => a - b);
-  const count = stall.members.count([server, ...responders]);
-  const activity = activityIn(history, server, event);
   return {
     sentence:
       `S${server}, the leader of term ${term}, stepped down at ` +
       `${formatSeconds(atMs)}, and stayed in that term`,
-    facts: [
-      ...(activity === undefined ? [] : [`this happened when S${server} ${activity.text}`]),
-      ...(responders.length === 0
-        ? []
-        : [
-            `${serverNames(responders)} had answered it in the last 200 ms; ` +
-              `including itself, that is ${count}`,
-          ]),
-      ...(stepDowns.length < 2
-        ? []
-        : [`leaders stepped down in their own term ${stepDowns.length} times`]),
-    ],
-    steps: [stepAt(last.entry, `stepped down in term ${term}`, sets("role"))],
+    facts: stepDowns.length < 2 ? [] : [`leaders did so ${stepDowns.length} times`],
+    steps: [stepAt(last.entry, `stepped down${whenText(history, server, event)}`, sets("role"))],
   };
 }

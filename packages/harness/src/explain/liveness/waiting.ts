@@ -1,5 +1,4 @@
-import type { ShownEvent } from "../../failure/explanation.ts";
-import { formatSeconds } from "../../failure/wording.ts";
+import { whenText } from "../activity.ts";
 import { numberOf, type TracedCall } from "../packets.ts";
 import { duration, stepAt } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
@@ -9,15 +8,22 @@ const blockedAfterMs = 1000;
 
 /** Explains a stall caused by request handlers that never return. */
 export function explainWaiting(stall: Stall): Finding | undefined {
-  const unanswered = oldestOfEachLink(stall.calls.filter((call) => isStuck(call, stall)));
-  const oldest = unanswered[0];
+  const oldest = stall.calls.find((call) => isStuck(call, stall));
   if (oldest === undefined) return undefined;
-  const { from, to, method } = oldest;
-  const blocker = describeBlockingCall(oldest, stall) || lastActionText(oldest, stall);
+  const { from, to, method, arrival } = oldest;
+  const time = duration(stall.endMs - arrival!.atMs);
+  const last = stall.history.entries.findLast(
+    ({ server, event, detail }) =>
+      server === to &&
+      event <= arrival!.event &&
+      ["request", "answer", "deliver", "snapshot"].includes(detail?.kind ?? ""),
+  );
+  const when = last ? whenText(stall.history, to, last.event) : "";
   return {
-    sentence: `S${to} has not answered ${method} of S${from} for ${waitingTime(oldest, stall)}`,
-    facts: blocker === "" ? [] : [blocker],
-    steps: stepsOf(unanswered, stall),
+    sentence: `S${to} has not answered ${method} of S${from} for ${time}`,
+    steps: [stepAt(arrival!, `receives ${method} of S${from}, and has not answered it`)],
+    // The server may still hold a lock from its last action.
+    decisions: last ? [stepAt(last, `last acted before that request${when}`)] : [],
   };
 }
 
@@ -47,77 +53,4 @@ function isStuck(
       server === to && (detail?.kind === "request" || detail?.kind === "answer"),
   );
   return readAs === "AppendEntries" && !isStale && (last?.event ?? 0) < arrival.event;
-}
-
-/** Keeps the oldest unanswered call of each pair of servers. */
-function oldestOfEachLink(calls: readonly TracedCall[]): TracedCall[] {
-  return calls.filter(
-    (call) => calls.find(({ from, to }) => from === call.from && to === call.to) === call,
-  );
-}
-
-function waitingTime({ arrival }: TracedCall, { endMs }: Stall): string {
-  return duration(endMs - arrival!.atMs);
-}
-
-/** The last thing that a server did, up to an event. */
-function lastAction(server: number, event: number, { history }: Stall) {
-  return history.entries.findLast(
-    (entry) =>
-      entry.server === server &&
-      entry.event <= event &&
-      ["request", "answer", "deliver", "snapshot"].includes(entry.detail?.kind ?? ""),
-  );
-}
-
-/**
- * Finds a call that may be blocking the handler of an unanswered request: the server's last action
- * before the request arrived, if that call still had no reply. A call that failed long ago cannot
- * explain a server that is still silent.
- */
-function findBlockingCall({ to: server, arrival }: TracedCall, stall: Stall) {
-  const last = lastAction(server, arrival!.event, stall)?.event;
-  const isSilent = lastAction(server, Infinity, stall)?.event === last;
-  return stall.calls.find(
-    ({ from, sent, reply, lost }) =>
-      from === server &&
-      sent.event === last &&
-      reply === undefined &&
-      (lost === undefined ||
-        (lost.event > arrival!.event && (!isSilent || stall.endMs - lost.atMs < blockedAfterMs))),
-  );
-}
-
-function describeBlockingCall(unanswered: TracedCall, stall: Stall): string {
-  const blocking = findBlockingCall(unanswered, stall);
-  if (blocking === undefined) return "";
-  const state = stall.available.includes(blocking.to) ? "" : ", which is unavailable";
-  return (
-    `S${blocking.from} itself received no reply to its ${blocking.method} ` +
-    `to S${blocking.to}${state}`
-  );
-}
-
-/** States since when the server has sent nothing, if that is before it received the request. */
-function lastActionText({ to, arrival }: TracedCall, stall: Stall): string {
-  const last = lastAction(to, Infinity, stall);
-  if (last === undefined || last.event >= arrival!.event) return "";
-  const time = formatSeconds(last.atMs);
-  return last.detail?.kind === "snapshot"
-    ? `S${to} has sent nothing since its service called snapshot(${last.detail.index}) at ${time}`
-    : `S${to} has sent nothing since ${time}`;
-}
-
-function stepsOf(unanswered: readonly TracedCall[], stall: Stall): ShownEvent[] {
-  const steps = unanswered
-    .slice(0, 5)
-    .map(({ from, method, arrival }) =>
-      stepAt(arrival!, `receives ${method} of S${from}, and has not answered it`),
-    );
-  const blocking = findBlockingCall(unanswered[0]!, stall);
-  if (blocking !== undefined)
-    steps.push(
-      stepAt(blocking.sent, `sends ${blocking.method} to S${blocking.to} and receives no reply`),
-    );
-  return steps;
 }

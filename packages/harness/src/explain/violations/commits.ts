@@ -1,19 +1,10 @@
 import { answers, handles } from "../../failure/action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import { contentsText, packetText, whenText } from "../activity.ts";
-import type { Analysis, Observation, Suspect } from "../draft.ts";
+import { packetText, receipt } from "../activity.ts";
+import type { Analysis, Suspect } from "../draft.ts";
 import type { StateChange, TraceHistory } from "../history.ts";
-import {
-  acknowledgedIndex,
-  callsTo,
-  endOf,
-  formerAcknowledgement,
-  isAcknowledged,
-  leaderLastIndexAtReply,
-  shortAcknowledgement,
-  termOfCall,
-} from "../next-index.ts";
+import { acknowledgedIndex, callsTo, endOf, isAcknowledged, termOfCall } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";
 
@@ -42,7 +33,7 @@ export function explainCommitIndex(
   if (packet?.detail.kind === "arrival" && call !== undefined)
     return explainFollowerCommit(history, change, packet, call);
   if (change.after.role !== "leader") return undefined;
-  return explainLeaderCommit(history, change, index, packet, call);
+  return explainLeaderCommit(history, change, index);
 }
 
 /**
@@ -55,7 +46,7 @@ function explainFollowerCommit(
   packet: PacketEntry,
   call: TracedCall,
 ): Analysis {
-  const { server, event } = entry;
+  const { event } = entry;
   const request = packetText(history, packet);
   const committed = `raised its commitIndex to ${after.commitIndex}`;
   const found = (suspect: Suspect) => ({ suspects: [suspect], observations: [suspect] });
@@ -73,139 +64,87 @@ function explainFollowerCommit(
       `${sender.commitIndex}`;
     return found({ ...stepAt(call.sent, text), request: call });
   }
-  return { suspects: [], observations: [`S${server} committed it when it handled ${request}`] };
+  return { suspects: [], observations: [] };
 }
 
 /** A leader may commit an entry of its term that a majority has acknowledged in that term. */
 function explainLeaderCommit(
   history: TraceHistory,
-  { entry, after }: StateChange,
+  { entry }: StateChange,
   index: number,
-  packet: PacketEntry | undefined,
-  call: TracedCall | undefined,
 ): Analysis {
   const { server, event } = entry;
-  // Show the request's contents if the leader counted more than the follower acknowledged.
-  const isShort = call !== undefined && (history.lastIndexOf(call) ?? index) < index;
-  const contents = isShort ? contentsText(history, call) : "";
-  const when =
-    packet === undefined
-      ? whenText(history, server, event)
-      : ` when it received ${packetText(history, packet)}${contents}`;
-  const committed = `S${server} committed it${when}`;
-  const acknowledged = acknowledgedFacts(history, server, index, event);
-  const observations = [committed, ...acknowledged];
-  const wasCounted = !history
-    .votersOf(server, event - 1)
-    .isQuorum(holdersOf(history, server, index, event));
+  const { text, missing } = acknowledgementsOf(history, server, index, event);
+  const replies = missing.flatMap((follower) =>
+    callsTo(history, server, follower, event).filter((call) => isAcknowledged(call, event)),
+  );
+  // The leader may have taken a reply for more than it says, once its own log had reached `index`.
+  const lastReplies = missing.flatMap((follower) => {
+    const call = replies.findLast(
+      (each) =>
+        each.to === follower &&
+        (history.stateAfter(server, each.reply!.event)?.lastIndex ?? 0) >= index,
+    );
+    return receipt(history, call?.reply);
+  });
   const claims = excessClaims(history, server, index, event).slice(-1);
-  const found = {
+  return {
     suspects: claims,
-    observations: [...claims, ...observations],
-    suspectValues: [{ server, value: "matchIndex", event, onlyIfWrong: true, wasCounted }],
-  } as const;
-  const term = numberOf(call?.sent, "term");
-  if (packet === undefined || call === undefined || call.kind === rpcKinds.requestVote)
-    return found;
-  const isOld = term !== undefined && term < after.currentTerm;
-  const isRefusal = fieldOf(packet, "success") === false;
-  if (!isOld && !isRefusal) return found;
-  const text = `received ${packetText(history, packet)} in term ${after.currentTerm}`;
-  return { ...found, suspects: [stepAt(entry, text, handles("commitIndex")), ...claims] };
+    observations: [...claims, text],
+    decisions: [
+      ...receipt(history, history.packetOf(entry)),
+      ...lastReplies
+        .filter((step) => step.event !== event)
+        .toSorted((a, b) => a.event - b.event)
+        .slice(-2),
+    ],
+  };
 }
 
 /** Finds replies whose matchIndex covers `index` although their request did not. */
 function excessClaims(history: TraceHistory, leader: number, index: number, event: number) {
-  const term = history.stateAfter(leader, event)?.currentTerm;
-  return history.calls.flatMap((call) => {
-    if (call.from !== leader || termOfCall(call) !== term || !isAcknowledged(call, event))
-      return [];
+  return acknowledgingCalls(history, leader, index, event).flatMap((call) => {
     const end = endOf(history, call);
-    if (end >= index || acknowledgedIndex(history, call) < index) return [];
     const claim = `replied with matchIndex ${numberOf(call.reply, "matchIndex")}`;
     const request = `${packetText(history, call.sent)}, which ended at index ${end}`;
-    return [stepAt(call.answer!, `${claim} to ${request}`, answers)];
+    return end < index ? [stepAt(call.answer!, `${claim} to ${request}`, answers)] : [];
   });
 }
 
-/** Returns the leader, followed by the servers that had acknowledged an index to it. */
-function holdersOf(history: TraceHistory, leader: number, index: number, event: number) {
-  const highest = [...acknowledgements(history, leader, event)];
-  return [leader, ...highest.filter(([, last]) => last >= index).map(([server]) => server)];
-}
-
-/** States which servers had acknowledged an index, and what else the leader may have counted. */
-export function acknowledgedFacts(
+/** Returns the calls of the leader's term whose replies had acknowledged an index by an event. */
+export function acknowledgingCalls(
   history: TraceHistory,
   leader: number,
   index: number,
   event: number,
-): readonly Observation[] {
+) {
+  const term = history.stateAfter(leader, event)?.currentTerm;
+  return history.calls
+    .filter((call) => call.from === leader && termOfCall(call) === term)
+    .filter((call) => isAcknowledged(call, event) && acknowledgedIndex(history, call) >= index);
+}
+
+/** States who had acknowledged an index. `missing` has the other voters if those are too few. */
+export function acknowledgementsOf(
+  history: TraceHistory,
+  leader: number,
+  index: number,
+  event: number,
+) {
   // Use the previous configuration: the leader counts replicas before it appends a configuration
   // entry.
   const voters = history.votersOf(leader, event - 1);
-  if (voters.isQuorum([leader])) return [`S${leader} is the only voter`];
-  const holders = holdersOf(history, leader, index, event);
-  const others = holders.slice(1);
+  if (voters.isQuorum([leader])) return { text: `S${leader} is the only voter`, missing: [] };
+  const others = [
+    ...new Set(acknowledgingCalls(history, leader, index, event).map(({ to }) => to)),
+  ];
+  const holders = [leader, ...others];
   const who = `${serverNames(others)} had acknowledged index ${index}`;
   const count = `together with S${leader}, that is ${voters.count(holders)}`;
-  if (voters.isQuorum(holders)) return [`${who}: ${count}`];
-  const tooFew =
+  if (voters.isQuorum(holders)) return { text: `${who}: ${count}`, missing: [] };
+  const text =
     others.length === 0
-      ? `no follower had acknowledged index ${index}`
-      : `only ${who}: ${count}, but a majority is ${voters.majority}`;
-  const missing = voters.all.filter((voter) => !holders.includes(voter));
-  for (const findClue of [earlierTermClue, ownLastIndexClue]) {
-    const found = missing.flatMap((follower) => {
-      const step = findClue(history, callsTo(history, leader, follower, event), index, event);
-      return step === undefined ? [] : [{ follower, step }];
-    });
-    if (voters.isQuorum([...holders, ...found.map(({ follower }) => follower)]))
-      return [tooFew, ...found.slice(0, 2).map(({ step }) => step)];
-  }
-  return [tooFew];
-}
-
-/** Finds a re-elected leader that may have kept the matchIndex of its earlier term. */
-function earlierTermClue(
-  history: TraceHistory,
-  calls: readonly TracedCall[],
-  index: number,
-  event: number,
-) {
-  const call = calls.findLast(
-    (each) => isAcknowledged(each, event) && endOf(history, each) >= index,
-  );
-  return call && formerAcknowledgement(history, call);
-}
-
-/** Finds a leader that may have used its own last index when a shorter request was acknowledged. */
-function ownLastIndexClue(
-  history: TraceHistory,
-  calls: readonly TracedCall[],
-  index: number,
-  event: number,
-) {
-  const call = calls.findLast(
-    (each) =>
-      isAcknowledged(each, event) &&
-      termOfCall(each) === history.stateAfter(each.from, event)?.currentTerm &&
-      leaderLastIndexAtReply(history, each) >= index,
-  );
-  return call && shortAcknowledgement(history, call);
-}
-
-/** Returns the highest index that each follower had acknowledged to the leader in its term. */
-export function acknowledgements(
-  history: TraceHistory,
-  leader: number,
-  event: number,
-): ReadonlyMap<number, number> {
-  const term = history.stateAfter(leader, event)?.currentTerm;
-  const highest = new Map<number, number>();
-  for (const call of history.calls) {
-    if (call.from !== leader || termOfCall(call) !== term || !isAcknowledged(call, event)) continue;
-    highest.set(call.to, Math.max(highest.get(call.to) ?? 0, acknowledgedIndex(history, call)));
-  }
-  return highest;
+      ? `no follower had acknowledged index ${index} in this term`
+      : `in this term only ${who}: ${count}, but a majority is ${voters.majority}`;
+  return { text, missing: voters.all.filter((voter) => !holders.includes(voter)) };
 }

@@ -1,12 +1,11 @@
 import type { Failure } from "../../failure/run-failure.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
-import { whenText } from "../activity.ts";
+import { lastChange, receipt, whenText } from "../activity.ts";
 import type { Analysis } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
 import { numberOf } from "../packets.ts";
 import { stepAt } from "../texts.ts";
-import { lateDelivery } from "./late.ts";
 import { restartedWith } from "./restarts.ts";
 
 interface Delivery {
@@ -19,11 +18,10 @@ interface Delivery {
 /** Explains an out-of-order delivery to the service by examining the calls to env.apply(). */
 export function explainDeliveries(context: {
   readonly history: TraceHistory;
-  readonly continuation: TraceHistory | undefined;
   readonly failure: Failure;
   readonly servers: readonly number[];
 }): Partial<Analysis> {
-  const { history, continuation, failure, servers } = context;
+  const { history, failure, servers } = context;
   const [server] = servers;
   if (server === undefined) return {};
   const bootEvent = history.bootOf(server, failure.event);
@@ -47,73 +45,34 @@ export function explainDeliveries(context: {
   const when = whenText(history, server, call.entry.event);
   const first =
     before === undefined ? "as its first message since its start" : `after ${nameOf(before)}`;
-  const expected = failure.symptom?.index ?? call.index - 1;
   return {
-    suspectValues: jumpOf(history, server, before, call),
     observations: [
       ...(before === undefined ? [] : beyondSnapshot(history, before)),
-      `S${server} delivered ${nameOf(call)} ${first}${when}`,
-      ...lateDelivery(continuation ?? history, call.entry, expected),
+      stepAt(call.entry, `delivered ${nameOf(call)} ${first}${when}`),
       ...restartedWith(history, server, failure.event),
-      ...missingSnapshot(history, server, before, call),
+    ],
+    decisions: [
+      ...lastChange(history, server, "lastApplied", call.entry.event - 1),
+      ...receipt(history, lastSnapshot(history, server, call.entry.event)?.arrival).filter(
+        ({ event }) => event >= (before?.entry.event ?? bootEvent),
+      ),
     ],
   };
 }
 
-/** Finds the change of lastApplied that skipped the next index or moved backwards. */
-function jumpOf(
-  history: TraceHistory,
-  server: number,
-  before: Delivery | undefined,
-  call: Delivery,
-) {
-  const last = before?.index;
-  if (last === undefined) return [];
-  const jump = history
-    .changesOf(server)
-    .filter(({ entry }) => entry.event >= before!.entry.event && entry.event <= call.entry.event)
-    .find(({ before: { lastApplied }, after }) =>
-      call.index > last
-        ? after.lastApplied > Math.max(last, lastApplied)
-        : after.lastApplied < lastApplied,
-    );
-  return jump ? [{ server, value: "lastApplied", event: jump.entry.event } as const] : [];
-}
-
-/**
- * Finds a snapshot that the server installed between two calls of env.apply(), but never delivered.
- */
-function missingSnapshot(
-  history: TraceHistory,
-  server: number,
-  before: Delivery | undefined,
-  call: Delivery,
-): readonly string[] {
-  const { event } = call.entry;
-  const baseAfter = (atEvent: number) => (history.stateAfter(server, atEvent)?.firstIndex ?? 1) - 1;
-  const index = baseAfter(event);
-  // After a restart, the service reads the snapshot itself.
-  const restart = history
-    .changesOf(server)
-    .findLast(({ entry, hasRestarted }) => hasRestarted && entry.event <= event);
-  if (
-    call.isSnapshot ||
-    index <= Math.max(before?.index ?? 0, baseAfter(restart?.entry.event ?? 0))
-  )
-    return [];
-  return [`S${server} has a snapshot up to index ${index}, but had not delivered it`];
+/** Returns the last InstallSnapshot that had reached a server by an event. */
+function lastSnapshot({ calls }: TraceHistory, server: number, event: number) {
+  return calls.findLast(
+    ({ to, kind, arrival }) =>
+      to === server && kind === rpcKinds.installSnapshot && (arrival?.event ?? Infinity) <= event,
+  );
 }
 
 /** Finds a delivery that went beyond the snapshot that the server was installing. */
 function beyondSnapshot(history: TraceHistory, delivery: Delivery) {
   const { server, event } = delivery.entry;
-  const call = history.calls.findLast(
-    ({ to, kind, arrival, answer }) =>
-      to === server &&
-      kind === rpcKinds.installSnapshot &&
-      (arrival?.event ?? Infinity) <= event &&
-      event <= (answer?.event ?? Infinity),
-  );
+  const call = lastSnapshot(history, server, event);
+  if (event > (call?.answer?.event ?? Infinity)) return [];
   const last = call && history.indexIn(call, "lastIncludedIndex");
   const state = history.stateAfter(server, call?.answer?.event ?? event);
   if (call === undefined || state === undefined || state.firstIndex - 1 !== last) return [];

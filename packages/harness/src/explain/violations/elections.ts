@@ -1,8 +1,6 @@
 import { handles, sets } from "../../failure/action.ts";
-import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import type { TraceEntry } from "../../sim/trace.ts";
-import { packetText } from "../activity.ts";
+import { whenText } from "../activity.ts";
 import type { Suspect } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
 import { fieldOf, isPacket, type PacketEntry, voteTermOf } from "../packets.ts";
@@ -15,7 +13,6 @@ export interface Election {
   readonly term: number;
   /** The server, and the servers whose votes for the term had reached it. */
   readonly votes: readonly number[];
-  readonly refusals: readonly number[];
   readonly suspects: readonly Suspect[];
   /** Facts about an election without enough votes. */
   readonly observations: readonly string[];
@@ -60,19 +57,10 @@ export function electionOf(
   if (replies.some(({ isGranted }) => isGranted === undefined)) return undefined;
   const valid = replies.filter((reply) => reply.isGranted && reply.term === term);
   const votes = [...new Set([server, ...valid.map(({ voter }) => voter)])];
-  const refusals = replies.filter((reply) => !reply.isGranted && reply.term === term);
-  const found = {
-    server,
-    term,
-    votes,
-    refusals: [...new Set(refusals.map(({ voter }) => voter))],
-    suspects: [],
-    observations: [],
-  };
+  const found = { server, term, votes, suspects: [], observations: [] };
   if (change?.before.role === "leader" && change.before.currentTerm < term) {
     const { before, entry } = change;
-    const packet = history.packetOf(entry);
-    const trigger = packet === undefined ? "" : ` when it handled ${packetText(history, packet)}`;
+    const trigger = whenText(history, server, entry.event);
     const text = `went from term ${before.currentTerm} to ${term} and remained leader`;
     return { ...found, suspects: [stepAt(entry, `${text}${trigger}`, sets("currentTerm"))] };
   }
@@ -81,6 +69,7 @@ export function electionOf(
   // A non-voter that counted its own vote explains the election, so earlier replies are not
   // suspected.
   const isVoter = voters.all.includes(server);
+  const reached = `the votes of ${voters.count(votes)} had reached S${server}`;
   return {
     ...found,
     suspects: replies.toReversed().flatMap((reply, i) => {
@@ -92,16 +81,9 @@ export function electionOf(
       return [stepAt(reply.packet, `received ${text}${when}`, handles("role"))];
     }),
     observations: [
-      ...(isVoter
-        ? []
-        : [`S${server} is not among ${voters.text}, so its own vote does not count`]),
-      ...[electedText(history, entry) ?? []].flat(),
-      ...(isVoter
-        ? [
-            `the votes of ${voters.count(votes)} had reached S${server}, but ` +
-              `a majority is ${voters.majority}`,
-          ]
-        : []),
+      isVoter
+        ? `${reached}, but a majority is ${voters.majority}`
+        : `S${server} is not among ${voters.text}, so its own vote does not count`,
     ],
   };
 }
@@ -158,39 +140,7 @@ function invalidVote(
   return isRepeated ? `S${voter}'s vote a second time` : undefined;
 }
 
-/** Describes the event of an election with too few votes. */
-function electedText(
-  history: TraceHistory,
-  entry: Pick<TraceEntry, "server" | "event">,
-): string | undefined {
-  const name = `S${entry.server}`;
-  const packet = history.packetOf(entry);
-
-  const requests = history
-    .entriesOf(entry.event)
-    .some((sent) => isPacket(sent) && history.callOf(sent)?.kind === rpcKinds.requestVote);
-  if (packet !== undefined)
-    return `${name} became leader when it received ${packetText(history, packet)}`;
-  if (!requests)
-    return history.changesOf(entry.server).length === 0
-      ? undefined
-      : `${name} became leader without a new vote`;
-  const boot = history.bootOf(entry.server, entry.event);
-  const terms = history.calls
-    .filter(
-      ({ from, sent }) => from === entry.server && sent.event >= boot && sent.event < entry.event,
-    )
-    .flatMap((call) => voteTermOf(call) ?? []);
-  const earlier = new Set(terms).size;
-  const which = earlier === 0 ? "the election" : `its election number ${earlier + 1}`;
-  return (
-    `${name} became leader when it started ${which}, before any reply to it` +
-    `${earlier === 0 ? "" : ", but not when it started the first one"}`
-  );
-}
-
 /** Describes who voted for a leader, and who refused. */
-export function votesText({ server, term, votes, refusals }: Election): string {
-  const others = refusals.length === 0 ? "" : `, and refusals from ${serverNames(refusals)}`;
-  return `S${server} became leader of term ${term} with votes from ${serverNames(votes)}${others}`;
+export function votesText({ server, term, votes }: Election): string {
+  return `S${server} became leader of term ${term} with votes from ${serverNames(votes)}`;
 }

@@ -1,19 +1,19 @@
 import type { Evidence } from "../../failure/evidence.ts";
 import type { Failure } from "../../failure/run-failure.ts";
 import type { SymptomKind, SymptomValues } from "../../failure/symptom.ts";
-import { activityIn } from "../activity.ts";
+import { activityIn, lastChange } from "../activity.ts";
 import type { Additions, Draft, Observation, Suspect } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
 import { incompleteWrite } from "../writes.ts";
 import { explainCommitIndex } from "./commits.ts";
 import { explainDeliveries } from "./deliveries.ts";
 import { earlierVotes, electionOf, votesText } from "./elections.ts";
-import { behindSnapshot, explainError, lastSave } from "./errors.ts";
+import { explainError, lastSave } from "./errors.ts";
 import { interruptedWrite } from "./files.ts";
-import { formerLogEnd, lateSave, slowHandler } from "./late.ts";
-import { lossAt, originText, wrongAcceptances, wrongRequests } from "./logs.ts";
+import { lossAt, wrongAcceptances, wrongRequests } from "./logs.ts";
 import { staleRead } from "./reads.ts";
 import { restartedWith } from "./restarts.ts";
+import { slowHandler } from "./slow-handlers.ts";
 import { findSnapshotRollback, missedCompaction, wrongSnapshots } from "./snapshots.ts";
 import { explainTraffic } from "./traffic.ts";
 import { requestWithoutVote, restartLosses, voteChanges } from "./votes.ts";
@@ -21,8 +21,6 @@ import { requestWithoutVote, restartLosses, voteChanges } from "./votes.ts";
 /** The input of an explainer. */
 interface ViolationContext {
   readonly history: TraceHistory;
-  /** The same run continued past the failure; undefined if it was not repeated. */
-  readonly continuation: TraceHistory | undefined;
   readonly failure: Failure;
   readonly symptom: SymptomValues & { readonly kind?: SymptomKind };
   /** The server that the failure is about; -1 for none. */
@@ -38,12 +36,13 @@ interface ViolationContext {
 
 type Explain = (context: ViolationContext) => Additions;
 
+const explainExcessTraffic: Explain = ({ history, failure }) => explainTraffic(history, failure);
+const explainThrownError: Explain = ({ history, failure }) => explainError(failure, history) ?? {};
+
 const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   electionSafety: explainElection,
   electionQuorum: explainElection,
-  oneVote: (context) =>
-    explainImplicitVote(context) ?? explainLostVotes(context) ?? explainRestarts(context),
-  electionRestriction: fromFacts(formerLogEnd),
+  oneVote: (context) => explainVote(context) ?? explainRestarts(context),
   logMatching: explainLogMismatch,
   entryOrigin: explainLogMismatch,
   logTerms: explainLogMismatch,
@@ -51,10 +50,8 @@ const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   acknowledgedEntries: explainLogChange,
   leaderAppendOnly: explainByActivity,
   logTruncation: explainByActivity,
-  writeAhead: (context) =>
-    explainImplicitVote(context) ?? explainLostVotes(context) ?? explainUnsavedState(context),
-  stableStorage: (context) =>
-    explainImplicitVote(context) ?? explainLostVotes(context) ?? fromFacts(lastSave)(context),
+  writeAhead: (context) => explainVote(context) ?? {},
+  stableStorage: (context) => explainVote(context) ?? fromFacts(lastSave)(context),
   monotoneTerm: explainByActivity,
   monotoneCommit: explainLogChange,
   snapshotConsistency: explainByActivity,
@@ -66,8 +63,7 @@ const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   stateMachineSafety: explainWrongCommit,
   differentCommands: explainWrongCommit,
   eventStorm: explainExcessTraffic,
-  // A leader may send requests forever if it has discarded entries that the follower needs.
-  endlessEvents: fromFacts(behindSnapshot),
+  endlessEvents: explainByActivity,
   stateTooLarge: fromFacts(missedCompaction),
   staleRead: fromFacts(staleRead),
   applyOrder: explainDeliveries,
@@ -99,19 +95,11 @@ function lacksMessages(explain: Explain | undefined, { unclear }: TraceHistory):
   return unclear.some(({ detail }) => detail.readAs === "unreadable" || detail.fields[resultField]);
 }
 
-function explainExcessTraffic({ history, failure }: ViolationContext) {
-  return explainTraffic(history, failure);
-}
-
 /**
  * Explains a violation using the contradicting events and the steps that may have corrupted the
  * state. Returns undefined for failures that are neither a violation nor a known cause.
  */
-export function explainViolation(
-  failure: Failure,
-  history: TraceHistory,
-  continuation?: TraceHistory,
-): Draft | undefined {
+export function explainViolation(failure: Failure, history: TraceHistory): Draft | undefined {
   const { property, cause: title, reason, evidence = [], event, atMs, server } = failure;
   const symptom: ViolationContext["symptom"] = failure.symptom ?? {};
   const { kind } = symptom;
@@ -130,9 +118,8 @@ export function explainViolation(
   const latestFirst = evidence.toReversed().map((seen) => seen.server);
   const servers = [...new Set([...latestFirst, server])].filter((each) => each !== undefined);
   const subject = server ?? symptom.server ?? -1;
-  const found: ReturnType<Explain> | undefined = explain?.({
+  const found: Additions | undefined = explain?.({
     history,
-    continuation,
     failure,
     symptom,
     server: subject,
@@ -183,12 +170,7 @@ export function explainViolation(
   };
 }
 
-function explainElection({
-  history,
-  failure,
-  symptom,
-  evidence,
-}: ViolationContext): ReturnType<Explain> {
+function explainElection({ history, failure, symptom, evidence }: ViolationContext): Additions {
   const term = symptom.term!;
   const isQuorum = symptom.kind === "electionQuorum";
   const ofTerm = evidence
@@ -197,28 +179,15 @@ function explainElection({
     .flatMap(({ server, event }) => electionOf(history, server, event, term) ?? [])
     .filter((each) => each.term === term)
     .filter(({ server }, i, all) => all.findIndex((each) => each.server === server) === i);
-  const notLeading = evidence.flatMap(({ server, event }) => {
-    // The remaining evidence is about the voters.
-    if (isQuorum && server !== failure.server) return [];
-    const state = history.stateAfter(server, event);
-    if (state === undefined || ofTerm.some((each) => each.server === server)) return [];
-    const { role, currentTerm } = state;
-    if (role === "leader" && currentTerm === term) {
-      const activity = activityIn(history, server, event);
-      return activity === undefined ? [] : `S${server} ${activity.text}`;
-    }
-    return `inspect() says that S${server} was a ${role} in term ${currentTerm} then`;
-  });
   // A server that is not a leader may still send a leader's messages.
-  const last = evidence.at(-1)!;
-  const isFollower = !isQuorum && history.stateAfter(last.server, last.event)?.role === "follower";
-
+  const { server, event } = evidence.at(-1)!;
+  const isFollower = !isQuorum && history.stateAfter(server, event)?.role === "follower";
   return {
-    ...(isFollower && {
-      suspectValues: [{ server: last.server, value: "role", event: last.event } as const],
-    }),
     suspects: ofTerm.flatMap(({ suspects }) => suspects),
-    observations: [...ofTerm.flatMap(({ observations }) => observations), ...notLeading.slice(-1)],
+    observations: [
+      ...ofTerm.flatMap(({ observations }) => observations),
+      ...(isFollower ? lastChange(history, server, "role", event) : []),
+    ],
     facts: [
       ...(isQuorum ? [] : ofTerm.map(votesText)),
       ...ofTerm.flatMap((each) => earlierVotes(history, each)),
@@ -226,83 +195,41 @@ function explainElection({
   };
 }
 
-/** Explains a violation that counts a RequestVote as a vote that its sender did not record. */
-function explainImplicitVote({
+/**
+ * Explains a RequestVote that counts as a vote which its sender did not record, or a vote that was
+ * cleared in memory. Neither is a storage problem.
+ */
+function explainVote({
   history,
   failure,
   server,
-  symptom: { term, votes },
+  symptom,
 }: ViolationContext): Additions | undefined {
-  if (term === undefined || !votes?.includes(server)) return undefined;
+  const { term, votes = [] } = symptom;
+  if (term === undefined) return undefined;
   const remark = "a RequestVote counts as the vote of its sender for itself";
   if (history.changesOf(server).length === 0 && votes[1] === server)
     return { observations: [remark] };
   const request = requestWithoutVote(history, server, failure.event, term);
-  return request && { observations: [remark, request] };
-}
-
-/** Explains a vote that was cleared in memory, which is not a storage problem. */
-function explainLostVotes({
-  history,
-  failure,
-  server,
-  symptom: { term },
-}: ViolationContext): ReturnType<Explain> | undefined {
-  const changes = term === undefined ? [] : voteChanges(history, server, failure.event, term);
+  if (request !== undefined && votes.includes(server)) return { observations: [remark, request] };
+  const changes = voteChanges(history, server, failure.event, term);
   return changes.length === 0 ? undefined : { suspects: changes, observations: changes.slice(-1) };
 }
 
-function explainRestarts({
-  history,
-  failure,
-  server,
-  symptom,
-}: ViolationContext): ReturnType<Explain> {
+function explainRestarts({ history, failure, server, symptom }: ViolationContext): Additions {
   const losses = restartLosses(history, server, failure.event, symptom.term);
   return { suspects: losses, observations: losses.slice(0, 1) };
 }
 
-/** A violation before the first save of a run is reported at that save, after its last evidence. */
-function explainUnsavedState({
-  history,
-  continuation,
-  server,
-  evidence,
-}: ViolationContext): ReturnType<Explain> {
-  // With persister.write(), the disk determines when the save completes.
-  if (history.last("write", server) !== undefined) return { observations: [] };
-  return {
-    observations: continuation ? lateSave(continuation, server, evidence.at(-1)!.event) : [],
-  };
+function explainLogMismatch({ history, failure: { event }, servers }: ViolationContext) {
+  const suspects = [
+    ...wrongRequests(history, event),
+    ...findLogCorruption(history, servers, event),
+  ];
+  return { suspects, observations: suspects.filter((step) => step.event === event).slice(0, 1) };
 }
 
-function explainLogMismatch({
-  history,
-  failure: { event },
-  symptom,
-  evidence,
-  servers,
-}: ViolationContext) {
-  const { index } = symptom;
-  const requests = wrongRequests(history, event);
-  // A request that is itself the violation cannot be omitted in an experiment.
-  const violatingRequests = requests.filter((request) => request.event === event);
-  const origins = evidence
-    .toReversed()
-    .flatMap(({ server, event }) =>
-      index === undefined ? [] : (originText(history, server, index, event) ?? []),
-    );
-  const corruption = findLogCorruption(history, servers, event);
-  const present = corruption.filter((step) => step.event === event);
-  return {
-    suspects: [...requests, ...corruption],
-    observations: symptom.hasTwoCommands
-      ? evidence.slice(-1).map(({ text }) => text)
-      : [...violatingRequests, ...present, ...origins].slice(0, 1),
-  };
-}
-
-function explainLogChange(context: ViolationContext): ReturnType<Explain> {
+function explainLogChange(context: ViolationContext): Additions {
   const { history, server, servers } = context;
   const { event } = context.failure;
   const loss = lossAt(history, server, event);
@@ -311,24 +238,13 @@ function explainLogChange(context: ViolationContext): ReturnType<Explain> {
   return { suspects: acceptances, observations: [loss] };
 }
 
-function explainThrownError({ history, failure }: ViolationContext): ReturnType<Explain> {
-  return explainError(failure, history) ?? {};
-}
-
 /** Explains a state change that is itself the violation by describing what the server was doing. */
-function explainByActivity({
-  history,
-  failure,
-  symptom,
-  server,
-}: ViolationContext): ReturnType<Explain> {
+function explainByActivity({ history, failure, symptom, server }: ViolationContext): Additions {
   const activity = activityIn(history, server, failure.event);
   const isAboutIndices = symptom.kind === "monotoneCommit" || symptom.kind === "commitBeforeApply";
-  const isWorthShowing =
-    activity !== undefined && (activity.kind !== "apply" || symptom.kind === "monotoneCommit");
   return {
     observations: [
-      ...(isWorthShowing ? [`this happened when S${server} ${activity.text}`] : []),
+      ...(activity ? [`this happened when S${server} ${activity}`] : []),
       ...(isAboutIndices ? restartedWith(history, server, failure.event) : []),
     ],
   };
@@ -342,8 +258,6 @@ function explainWrongCommit(context: ViolationContext) {
   const commits = evidence
     .toReversed()
     .flatMap(({ server, event }) => explainCommitIndex(history, server, index, event) ?? []);
-  const saved = history.stateAfter(server, history.last("save", server, event)?.event ?? 0);
-  const isUnsaved = symptom.kind === "durableQuorum" && (saved?.lastIndex ?? 0) < index;
   // A leader may lack a committed entry because it was elected without a majority.
   const election =
     symptom.kind === "leaderCompleteness" ? electionOf(history, server, event) : undefined;
@@ -354,13 +268,8 @@ function explainWrongCommit(context: ViolationContext) {
       ...wrongRequests(history, event),
       ...findLogCorruption(history, servers, event),
     ],
-    suspectValues: commits[0]?.suspectValues ?? [],
-    observations: election?.observations.length
-      ? election.observations
-      : [
-          ...(commits[0]?.observations ?? []),
-          ...(isUnsaved ? explainUnsavedState(context).observations! : []),
-        ],
+    decisions: commits[0]?.decisions ?? [],
+    observations: [...(election?.observations ?? []), ...(commits[0]?.observations ?? [])],
   };
 }
 

@@ -3,7 +3,7 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { termIn } from "../../invariants/facts/log.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import type { StateDetail } from "../../sim/trace.ts";
-import { activityIn, contentsText, whenText } from "../activity.ts";
+import { contentsText, whenText } from "../activity.ts";
 import type { Suspect } from "../draft.ts";
 import type { StateChange, TraceHistory } from "../history.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
@@ -114,11 +114,7 @@ function keptTail(
 }
 
 /** Compares prevLogIndex and prevLogTerm of an AppendEntries with the receiver's log. */
-export function mismatchOf(
-  history: TraceHistory,
-  call: TracedCall,
-  log: StateDetail,
-): string | undefined {
+function mismatchOf(history: TraceHistory, call: TracedCall, log: StateDetail): string | undefined {
   const index = history.indexIn(call, "prevLogIndex") ?? 0;
   const term = numberOf(call.sent, "prevLogTerm");
   if (index < log.firstIndex) return undefined;
@@ -132,29 +128,6 @@ export function mismatchOf(
     ? undefined
     : `with prevLogIndex ${index} and prevLogTerm ${term}, although its own entry ${index} was ` +
         `of term ${storedTerm}`;
-}
-
-/** Describes the event in which the entry at an index was added to a server's log. */
-export function originText(
-  history: TraceHistory,
-  server: number,
-  index: number,
-  event: number,
-): string | undefined {
-  const latest = history.stateAfter(server, event);
-  const term = latest && termIn(latest, index);
-  if (term === undefined) return undefined;
-  const origin = history
-    .changesOf(server)
-    .findLast(
-      ({ before, after, entry }) =>
-        entry.event <= event && termIn(after, index) === term && termIn(before, index) !== term,
-    );
-  if (origin === undefined) return undefined;
-  const activity = activityIn(history, server, origin.entry.event);
-  if (activity !== undefined) return `S${server} got this entry when it ${activity.text}`;
-  const { role, currentTerm } = origin.after;
-  return `S${server} got this entry as a ${role} of term ${currentTerm}, without a message`;
 }
 
 /**

@@ -1,15 +1,13 @@
 import { handles } from "../../failure/action.ts";
-import { formatSeconds } from "../../failure/wording.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
-import { termIn } from "../../invariants/facts/log.ts";
 import { whenText } from "../activity.ts";
 import type { Suspect } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
-import { numberOf, type TracedCall } from "../packets.ts";
+import type { TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";
 
 /**
- * Finds snapshots that were sent with a different index or term than the sender's own snapshot has.
+ * Finds snapshots that were sent with a different index than the sender's own snapshot has.
  */
 export function wrongSnapshots(
   history: TraceHistory,
@@ -37,12 +35,8 @@ function describeWrongSnapshot(history: TraceHistory, call: TracedCall): string 
   const wasBase = history
     .changesOf(from)
     .some(({ entry, after }) => entry.event <= sent.event && after.firstIndex === index + 1);
-  if (!keepsEntries && !wasBase)
-    return `sent InstallSnapshot with lastIncludedIndex ${index}, but its own ended at ${base}`;
-  const [term, ownTerm] = [numberOf(sent, "lastIncludedTerm"), termIn(senderState, index)];
-  return term === undefined || (ownTerm ?? -1) < 0 || term === ownTerm
-    ? undefined
-    : `sent lastIncludedTerm ${term} for index ${index}, but its own entry is of term ${ownTerm}`;
+  if (keepsEntries || wasBase) return undefined;
+  return `sent InstallSnapshot with lastIncludedIndex ${index}, but its own ended at ${base}`;
 }
 
 /** Finds the last event since its boot in which a server returned to an older snapshot. */
@@ -64,17 +58,12 @@ export function findSnapshotRollback(
   return stepAt(entry, `${moved}${whenText(history, server, entry.event)}`, handles("log"));
 }
 
-/** Compares the log of a server whose persisted state is too large with its service's snapshots. */
-export function missedCompaction(
-  history: TraceHistory,
-  server: number,
-  event: number,
-): readonly string[] {
-  const lastSnapshot = history.last("snapshot", server, event);
+/** Shows the last call of snapshot() on a server whose persisted state is too large. */
+export function missedCompaction(history: TraceHistory, server: number, event: number) {
+  const call = history.last("snapshot", server, event);
   const state = history.stateAfter(server, event);
-  if (lastSnapshot === undefined || state === undefined) return [];
-  const { index } = lastSnapshot.detail;
-  const begins = `its log begins at index ${state.firstIndex} and ends at index ${state.lastIndex}`;
-  const took = `took a snapshot up to index ${index} at ${formatSeconds(lastSnapshot.atMs)}`;
-  return [`the service of S${server} ${took}, and ${begins}`];
+  if (call === undefined || state === undefined) return [];
+  const begins = `and its log now begins at index ${state.firstIndex}`;
+  const text = `last got a call of snapshot(${call.detail.index}), ${begins}`;
+  return [stepAt(call, text, { kind: "handle" })];
 }

@@ -1,8 +1,9 @@
 import type { Failure } from "../../failure/run-failure.ts";
 import { termIn } from "../../invariants/facts/log.ts";
+import { receipt } from "../activity.ts";
 import type { Analysis } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
-import { nextIndexOrigin } from "../next-index.ts";
+import { ignoredReply, replyBefore } from "../next-index.ts";
 import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration } from "../texts.ts";
 
@@ -54,20 +55,10 @@ export function explainTraffic(
     ...(redundant > 1
       ? [`${redundant} of the ${entries} entries in them were already in the log of S${to}`]
       : []),
-    ...(latest === undefined ? [] : nextIndexOrigin(history, latest)),
+    ...(latest === undefined ? [] : ignoredReply(history, latest)),
   ];
-  const reply =
-    latest && busiest.findLast(({ reply }) => reply && reply.event < latest.sent.event)?.reply;
-  const suspectValue =
-    reply &&
-    ({
-      server: from,
-      value: "nextIndex",
-      peer: to,
-      event: reply.event,
-      shouldHaveChanged: true,
-    } as const);
-  return { observations, suspectValues: suspectValue ? [suspectValue] : [] };
+  const reply = latest && replyBefore(history, latest)?.reply;
+  return { observations, decisions: receipt(history, reply) };
 }
 
 function entriesIn({ sent }: TracedCall): number {

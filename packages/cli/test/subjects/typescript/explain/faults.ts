@@ -5,8 +5,6 @@ export interface Fault {
   readonly edits: readonly (readonly [before: string, after: string])[];
   /** Default: examples/lab-style/raft.ts. */
   readonly file?: string;
-  /** Whether matchIndex gets another name, so that it cannot be read. */
-  readonly hidesMatchIndex?: boolean;
 }
 
 const members = "examples/members/raft.ts";
@@ -231,11 +229,6 @@ const twoCopies = {
 /** Faults whose runs have a clue that may be a coincidence, or whose value is wrong for long. */
 export const clues: Readonly<Record<string, Fault>> = {
   "two copies suffice, and a reply happens to be overtaken": twoCopies,
-  "the same, if matchIndex cannot be read": { ...twoCopies, hidesMatchIndex: true },
-  "a leader takes its own last index for a matchIndex that cannot be read": {
-    ...earlier["a leader takes its own last index for matchIndex"]!,
-    hidesMatchIndex: true,
-  },
   "a leader does not count itself": {
     test: "TestFailAgree2B",
     edits: [["this.recordMatch(this.env.me, this.log.lastIndex);", ""]],

@@ -21,7 +21,7 @@ async function failureOf(fault: Fault, change = (code: string) => code) {
     code = code.replace(before, after);
   }
   code = change(code);
-  writeFileSync(path, fault.hidesMatchIndex ? code.replaceAll("matchIndex", "known") : code);
+  writeFileSync(path, code);
   const raft = await bundle(path);
   for (const job of jobsOf(test, seeds)) {
     const [quick] = await runAll(raft, [job], { confirmFailures: false });
