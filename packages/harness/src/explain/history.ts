@@ -111,11 +111,11 @@ export class TraceHistory {
     );
   }
 
-  /** The event in which a server last started, up to `event`. */
+  /** The event in which a server last started, up to `event`; -1 if that is not recorded. */
   bootOf(server: number, event: number): number {
     const isStart = ({ detail, event: startEvent }: TraceEntry) =>
       startEvent <= event && detail?.kind === "start" && detail.servers.includes(server);
-    return this.entries.findLast(isStart)?.event ?? 0;
+    return this.entries.findLast(isStart)?.event ?? -1;
   }
 
   /** All changes of a server's state, oldest first. Needs inspect(). */

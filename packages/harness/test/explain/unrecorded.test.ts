@@ -3,7 +3,7 @@ import { explain, Trace, tracePacket } from "../../src/explain/index.ts";
 import type { Failure } from "../../src/failure/run-failure.ts";
 
 /** S0 receives a request of S1, and no answer is recorded in the next 5 s. */
-function sentenceAfter(meanwhile: (trace: Trace) => void) {
+function sentenceAfter(meanwhile: (trace: Trace) => void, dropped = 0) {
   const moment = { events: 1, nowMs: 0 };
   const trace = new Trace("trace", moment);
   for (const kind of ["start", "connect"] as const) trace.test(kind, { kind, servers: [0, 1, 2] });
@@ -17,11 +17,19 @@ function sentenceAfter(meanwhile: (trace: Trace) => void) {
   Object.assign(moment, { events: 5, nowMs: 5000 });
   trace.test("no leader");
   const failure = { cause: "", reason: "", aspect: "progress", event: 5, atMs: 5000 };
-  return explain(failure as Failure, trace.entries)?.sentence;
+  return explain(failure as Failure, trace.entries.slice(dropped))?.sentence;
 }
 
 it("reports a request that a running server has not answered", () => {
   expect(sentenceAfter(() => {})).toBe("S0 has not answered RequestVote of S1 for 5.0 s");
+});
+
+it("says nothing about a stall if the starts of the servers were dropped", () => {
+  const restart = (trace: Trace) => {
+    for (const kind of ["start", "connect"] as const) trace.test(kind, { kind, servers: [2] });
+  };
+  expect(sentenceAfter(restart)).toBeDefined();
+  expect(sentenceAfter(restart, 2)).toBeUndefined();
 });
 
 it.each([0, 1])("misses no answer across a crash of S%i", (server) => {

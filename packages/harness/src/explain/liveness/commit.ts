@@ -197,7 +197,7 @@ function explainUncommittedEntry(
   );
   if (!stall.members.isQuorum(holders)) return undefined;
   const { history } = stall;
-  const [first] = acknowledgingCalls(history, leader, leaderState.lastIndex, Infinity);
+  const [first] = acknowledgingCalls(history, leader, leaderState.lastIndex, Infinity) ?? [];
   const last = history.calls.findLast(({ from, reply }) => from === leader && reply);
   return {
     decisions: [...receipt(history, first?.reply), ...receipt(history, last?.reply)],
@@ -205,7 +205,7 @@ function explainUncommittedEntry(
       `S${leader}, the leader, has committed ` +
       `${entriesOnlyUpTo(leaderState.commitIndex)}, although a ` +
       `majority has index ${leaderState.lastIndex}`,
-    facts: [acknowledgementsOf(history, leader, leaderState.lastIndex, Infinity).text],
+    facts: acknowledgementsOf(history, leader, leaderState.lastIndex, Infinity).facts,
   };
 }
 

@@ -1,5 +1,6 @@
 import type { SymptomKind } from "../../failure/symptom.ts";
 import type { TraceHistory } from "../history.ts";
+import { recordedInterval } from "../interval.ts";
 import { numberOf, type PacketEntry } from "../packets.ts";
 import { incompleteWrite } from "../writes.ts";
 import { explainCommit } from "./commit.ts";
@@ -21,6 +22,12 @@ export function explainStall(
   history: TraceHistory,
   kind: SymptomKind | undefined,
 ): Finding | undefined {
+  // The rules count what the servers have done since they started.
+  const senders = new Set(
+    history.calls.flatMap((call) => (call.kind === undefined ? [] : call.from)),
+  );
+  const from = Math.min(...Array.from(senders, (server) => history.bootOf(server, Infinity)));
+  if (recordedInterval(history, { from, to: Infinity }) === undefined) return undefined;
   const stall = readStall(history, kind);
   const found = findingOf(stall);
   const rejected = stall.running

@@ -1,4 +1,5 @@
 import { whenText } from "../activity.ts";
+import { recordedInterval } from "../interval.ts";
 import { numberOf, type TracedCall } from "../packets.ts";
 import { duration, stepAt } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
@@ -35,20 +36,19 @@ function isStuck(
   if (!available.includes(to) || !available.includes(from) || endMs - arrival.atMs < blockedAfterMs)
     return false;
   // After a crash or a disconnection of either server, the trace may lack the answer.
-  const isInterrupted = history.entries.some(
-    ({ event, detail }) =>
-      event >= sent.event &&
-      (detail?.kind === "crash" || detail?.kind === "disconnect" || detail?.kind === "pause") &&
-      detail.servers.some((server) => server === from || server === to),
-  );
-  if (isInterrupted) return false;
+  const since = recordedInterval(history, {
+    from: sent.event,
+    to: Infinity,
+    undisturbed: [from, to],
+  });
+  if (since === undefined) return false;
   const { readAs, isStandalone } = sent.detail;
   if (readAs === undefined) return true;
   if (readAs === "unreadable" || readAs === "Other") return !isStandalone;
   // A one-way request may legitimately be ignored, so the server counts as blocked only if it has
   // sent nothing since.
   const isStale = numberOf(sent, "term")! < (history.stateAfter(to, Infinity)?.currentTerm ?? 0);
-  const last = history.entries.findLast(
+  const last = since.entries.findLast(
     ({ server, detail }) =>
       server === to && (detail?.kind === "request" || detail?.kind === "answer"),
   );

@@ -4,6 +4,7 @@ import { serverNames } from "../../sim/sim-event.ts";
 import { packetText, receipt } from "../activity.ts";
 import type { Analysis, Suspect } from "../draft.ts";
 import type { StateChange, TraceHistory } from "../history.ts";
+import { recordedInterval } from "../interval.ts";
 import { acknowledgedIndex, callsTo, endOf, isAcknowledged, termOfCall } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";
@@ -74,7 +75,7 @@ function explainLeaderCommit(
   index: number,
 ): Analysis {
   const { server, event } = entry;
-  const { text, missing } = acknowledgementsOf(history, server, index, event);
+  const { facts, missing } = acknowledgementsOf(history, server, index, event);
   const replies = missing.flatMap((follower) =>
     callsTo(history, server, follower, event).filter((call) => isAcknowledged(call, event)),
   );
@@ -90,7 +91,7 @@ function explainLeaderCommit(
   const claims = excessClaims(history, server, index, event).slice(-1);
   return {
     suspects: claims,
-    observations: [...claims, text],
+    observations: [...claims, ...facts],
     decisions: [
       ...receipt(history, history.packetOf(entry)),
       ...lastReplies
@@ -103,7 +104,7 @@ function explainLeaderCommit(
 
 /** Finds replies whose matchIndex covers `index` although their request did not. */
 function excessClaims(history: TraceHistory, leader: number, index: number, event: number) {
-  return acknowledgingCalls(history, leader, index, event).flatMap((call) => {
+  return (acknowledgingCalls(history, leader, index, event) ?? []).flatMap((call) => {
     const end = endOf(history, call);
     const claim = `replied with matchIndex ${numberOf(call.reply, "matchIndex")}`;
     const request = `${packetText(history, call.sent)}, which ended at index ${end}`;
@@ -111,7 +112,10 @@ function excessClaims(history: TraceHistory, leader: number, index: number, even
   });
 }
 
-/** Returns the calls of the leader's term whose replies had acknowledged an index by an event. */
+/**
+ * Returns the calls of the leader's term whose replies had acknowledged an index by an event, or
+ * undefined if some may be missing.
+ */
 export function acknowledgingCalls(
   history: TraceHistory,
   leader: number,
@@ -119,8 +123,9 @@ export function acknowledgingCalls(
   event: number,
 ) {
   const term = history.stateAfter(leader, event)?.currentTerm;
-  return history.calls
-    .filter((call) => call.from === leader && termOfCall(call) === term)
+  const from = history.bootOf(leader, event);
+  return recordedInterval(history, { from, to: event, replies: "success" })
+    ?.calls.filter((call) => call.from === leader && termOfCall(call) === term)
     .filter((call) => isAcknowledged(call, event) && acknowledgedIndex(history, call) >= index);
 }
 
@@ -134,17 +139,17 @@ export function acknowledgementsOf(
   // Use the previous configuration: the leader counts replicas before it appends a configuration
   // entry.
   const voters = history.votersOf(leader, event - 1);
-  if (voters.isQuorum([leader])) return { text: `S${leader} is the only voter`, missing: [] };
-  const others = [
-    ...new Set(acknowledgingCalls(history, leader, index, event).map(({ to }) => to)),
-  ];
+  if (voters.isQuorum([leader])) return { facts: [`S${leader} is the only voter`], missing: [] };
+  const calls = acknowledgingCalls(history, leader, index, event);
+  if (calls === undefined) return { facts: [], missing: [] };
+  const others = [...new Set(calls.map(({ to }) => to))];
   const holders = [leader, ...others];
   const who = `${serverNames(others)} had acknowledged index ${index}`;
   const count = `together with S${leader}, that is ${voters.count(holders)}`;
-  if (voters.isQuorum(holders)) return { text: `${who}: ${count}`, missing: [] };
+  if (voters.isQuorum(holders)) return { facts: [`${who}: ${count}`], missing: [] };
   const text =
     others.length === 0
       ? `no follower had acknowledged index ${index} in this term`
       : `in this term only ${who}: ${count}, but a majority is ${voters.majority}`;
-  return { text, missing: voters.all.filter((voter) => !holders.includes(voter)) };
+  return { facts: [text], missing: voters.all.filter((voter) => !holders.includes(voter)) };
 }

@@ -4,6 +4,7 @@ import type { TraceEntry } from "../../sim/trace.ts";
 import { lastChange, receipt, whenText } from "../activity.ts";
 import type { Analysis } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
+import { recordedInterval } from "../interval.ts";
 import { numberOf } from "../packets.ts";
 import { stepAt } from "../texts.ts";
 import { restartedWith } from "./restarts.ts";
@@ -25,16 +26,12 @@ export function explainDeliveries(context: {
   const [server] = servers;
   if (server === undefined) return {};
   const bootEvent = history.bootOf(server, failure.event);
+  const sinceBoot = recordedInterval(history, { from: bootEvent, to: failure.event });
+  if (sinceBoot === undefined) return {};
   const read = (kind: "deliver" | "apply"): Delivery[] =>
-    history.entries.flatMap((entry) => {
-      const { server: owner, event, detail } = entry;
-      return owner === server &&
-        event >= bootEvent &&
-        event <= failure.event &&
-        detail?.kind === kind
-        ? [{ entry, index: detail.index, isSnapshot: detail.isSnapshot }]
-        : [];
-    });
+    sinceBoot.entries.flatMap((entry) =>
+      entry.server === server && entry.detail?.kind === kind ? { ...entry.detail, entry } : [],
+    );
   const calls = read("deliver");
   // Messages are applied in the order of the calls. The last one may be missing from the trace.
   const applied = read("apply");

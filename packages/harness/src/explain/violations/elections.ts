@@ -3,6 +3,7 @@ import { serverNames } from "../../sim/sim-event.ts";
 import { whenText } from "../activity.ts";
 import type { Suspect } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
+import { recordedInterval } from "../interval.ts";
 import { fieldOf, isPacket, type PacketEntry, voteTermOf } from "../packets.ts";
 import { stepAt } from "../texts.ts";
 import type { Voters } from "../voters.ts";
@@ -54,7 +55,7 @@ export function electionOf(
   );
   if (!isReadable) return undefined;
   const replies = repliesOf(history, server, entry.event);
-  if (replies.some(({ isGranted }) => isGranted === undefined)) return undefined;
+  if (!replies || replies.some(({ isGranted }) => isGranted === undefined)) return undefined;
   const valid = replies.filter((reply) => reply.isGranted && reply.term === term);
   const votes = [...new Set([server, ...valid.map(({ voter }) => voter)])];
   const found = { server, term, votes, suspects: [], observations: [] };
@@ -98,7 +99,7 @@ export function earlierVotes(
 ): string[] {
   if (history.changesOf(server).length > 0) return [];
   const candidacy = history.calls.find((call) => call.from === server && voteTermOf(call) === term);
-  return repliesOf(history, server, suspects[0]?.event ?? 0)
+  return (repliesOf(history, server, suspects[0]?.event ?? 0) ?? [])
     .filter((reply) => reply.isGranted && reply.term < term)
     .filter(({ packet }) => packet.event > (candidacy?.sent.event ?? Infinity))
     .map(
@@ -107,12 +108,12 @@ export function earlierVotes(
     );
 }
 
-/** All replies to a server's RequestVotes since its last boot, up to an event. */
-function repliesOf(history: TraceHistory, server: number, event: number): VoteReply[] {
-  const boot = history.bootOf(server, event);
-  return history.entries.flatMap((entry) => {
-    if (entry.server !== server || entry.event > event) return [];
-    if (entry.event < boot) return [];
+/** All replies to a server's RequestVotes since its last boot; undefined if some may be missing. */
+function repliesOf(history: TraceHistory, server: number, event: number): VoteReply[] | undefined {
+  const from = history.bootOf(server, event);
+  const since = recordedInterval(history, { from, to: event, replies: "voteGranted" });
+  return since?.entries.flatMap((entry) => {
+    if (entry.server !== server) return [];
     if (!isPacket(entry) || entry.detail.kind !== "reply") return [];
     const call = history.callOf(entry);
     const term = call && voteTermOf(call);

@@ -86,16 +86,6 @@ function fromFacts(
 }
 
 /**
- * Reports whether an explainer counts votes or acknowledgements, and some of those could not be
- * read.
- */
-function lacksMessages(explain: Explain | undefined, { unclear }: TraceHistory): boolean {
-  if (explain !== explainElection && explain !== explainWrongCommit) return false;
-  const resultField = explain === explainElection ? "voteGranted" : "success";
-  return unclear.some(({ detail }) => detail.readAs === "unreadable" || detail.fields[resultField]);
-}
-
-/**
  * Explains a violation using the contradicting events and the steps that may have corrupted the
  * state. Returns undefined for failures that are neither a violation nor a known cause.
  */
@@ -103,14 +93,13 @@ export function explainViolation(failure: Failure, history: TraceHistory): Draft
   const { property, cause: title, reason, evidence = [], event, atMs, server } = failure;
   const symptom: ViolationContext["symptom"] = failure.symptom ?? {};
   const { kind } = symptom;
-  const defaultExplainer =
+  const explain =
     (kind && explainers[kind]) ??
     (failure.aspect === "economy"
       ? explainExcessTraffic
       : failure.stack === undefined
         ? undefined
         : explainThrownError);
-  const explain = lacksMessages(defaultExplainer, history) ? explainByActivity : defaultExplainer;
   if (property === undefined && explain === undefined) return undefined;
   const [sentence = "", ...remarks] = failure.statements ?? [
     reason.replace(`${property ?? title}: `, ""),

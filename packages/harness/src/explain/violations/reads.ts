@@ -2,6 +2,7 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { termIn } from "../../invariants/facts/log.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceHistory } from "../history.ts";
+import { recordedInterval } from "../interval.ts";
 
 /**
  * Explains why readIndex() returned a stale index in an event. §8: a leader must have committed an
@@ -22,6 +23,7 @@ function readFacts(history: TraceHistory, server: number, event: number): readon
     return ["when it returned the index, it had stepped down"];
   const committed = called?.commands?.committed ?? called?.commitIndex ?? 0;
   if (committed > index) return [`at the call it had itself committed index ${committed}`];
+  if (!recordedInterval(history, { from: began, to: event, replies: "success" })) return [];
   const answered = history.calls
     .filter(({ from, kind }) => from === server && kind === rpcKinds.appendEntries)
     .filter(({ reply }) => reply !== undefined && reply.event > began && reply.event <= event);
