@@ -164,6 +164,7 @@ describe("a violation", () => {
     ["Member Changes", committed().change(3, [0, 1, 2, 3]).change(4, [0, 1, 2, 3, 4])],
   ])("of %s is attributed to the library, and can be skipped (%#)", (name, run) => {
     expect(run.check().failure?.cause).toBe(`${name} is violated in hashicorp/raft`);
+    expect(run.check().failure?.explanation?.facts.join()).toContain("no other culprit was found");
     expect(run.check([name]).failure?.property).not.toBe(name);
   });
 

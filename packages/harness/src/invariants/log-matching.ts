@@ -76,20 +76,23 @@ export class LogMatching extends Check {
     term: number,
     prevTerm: number,
     sign: EntrySign,
+    isPrevLogTerm = false,
   ): EntryRecord {
     this.checked++;
     const known = this.find(index, term);
     if (known === undefined) {
       const entry = this.add(server, index, term, prevTerm, sign);
+      entry.isPrevLogTerm = isPrevLogTerm;
       this.onNewEntry(entry);
       return entry;
     }
     if (prevTerm < 0 || known.prevTerm === prevTerm) return known;
     if (known.prevTerm < 0) {
       known.prevTerm = prevTerm;
+      known.isPrevLogTerm = isPrevLogTerm;
       const { event, atUs } = this.facts.now;
       known.prevObservation = { server, sign, event, atUs };
-    } else this.mismatch(known, server, prevTerm, sign);
+    } else this.mismatch(known, server, prevTerm, sign, isPrevLogTerm);
     return known;
   }
 
@@ -157,6 +160,7 @@ export class LogMatching extends Check {
       index,
       term,
       prevTerm,
+      isPrevLogTerm: false,
       prevObservation: undefined,
       hasCommand: false,
       command: undefined,
@@ -174,22 +178,29 @@ export class LogMatching extends Check {
     return entry;
   }
 
-  private mismatch(known: EntryRecord, server: number, prevTerm: number, sign: EntrySign): void {
+  private mismatch(
+    known: EntryRecord,
+    server: number,
+    prevTerm: number,
+    sign: EntrySign,
+    isPrevLogTerm: boolean,
+  ): void {
     const entry = `entry ${known.index} of term ${known.term}`;
     const former = known.prevObservation ?? known;
-    const textOf = (term: number) =>
-      term === 0 && known.index === 1 ? "no entry" : `an entry of term ${term}`;
-    const [theirs, ours] = [textOf(known.prevTerm), textOf(prevTerm)];
-    const where = (owner: number, seen: EntrySign) =>
-      seen === "sent" ? `in S${owner}'s request` : `on S${owner}`;
-    const [first, second] = [where(former.server, former.sign), where(server, sign)];
-    const again = sign === "sent" ? `${ours} in a later one` : `later ${ours}`;
-    const other = first === second ? again : `${ours} ${second}`;
-    const isSent = former.sign === "sent" || sign === "sent";
-    const remarks = isSent ? ["the first entry of a request follows its prevLogTerm"] : [];
+    const textOf = (term: number, isField: boolean) => {
+      if (isField) return `prevLogTerm ${term}`;
+      return term === 0 && known.index === 1 ? "no entry" : `an entry of term ${term}`;
+    };
+    // A request may differ from the log of its sender.
+    const placeOf = (at: number, how: EntrySign) =>
+      how === "sent" ? `in a request of S${at}` : `on S${at}`;
+    const theirs = textOf(known.prevTerm, known.isPrevLogTerm);
+    const ours = textOf(prevTerm, isPrevLogTerm);
+    const [first, second] = [placeOf(former.server, former.sign), placeOf(server, sign)];
+    const later = sign === "sent" ? `${ours} in a later one` : `later ${ours}`;
     this.violated(
       server,
-      [`${entry} follows ${theirs} ${first}, but ${other}`, ...remarks],
+      `${entry} follows ${theirs} ${first}, but ${first === second ? later : `${ours} ${second}`}`,
       [
         evidence(
           former,

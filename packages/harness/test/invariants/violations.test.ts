@@ -600,6 +600,26 @@ it.each([false, true])(
   },
 );
 
+it("Log Matching: requests that disagree are not taken for the log of their sender", () => {
+  const world = new CheckWorld({ withoutInspect: [0] }).bootAll();
+  for (const prevLogTerm of [2, 1])
+    world.event(0, () => {
+      world.save(0);
+      const entries = [{ term: 2, command: "b" }];
+      world.send(0, "AppendEntries", {
+        ...noEntries,
+        term: 2,
+        prevLogIndex: 1,
+        prevLogTerm,
+        entries,
+      });
+    });
+  expect(world.found).toBe(
+    "Log Matching: entry 2 of term 2 follows prevLogTerm 2 in a request of S0, " +
+      "but prevLogTerm 1 in a later one",
+  );
+});
+
 it("Election Restriction: a vote for a candidate whose log is shorter by one entry", () => {
   const world = new CheckWorld().bootAll();
   becomeLeader(world, 0, 1, [0]);

@@ -200,7 +200,7 @@ function unusualFaults(steps: readonly Step[]): readonly string[] {
   ]);
   if (never.size === 0) return [];
   const faults = [...never].join(", or ");
-  return [`the course's tests never ${faults}, but may still trigger this bug`];
+  return [`the course's tests never ${faults}; whether this bug needs that is not known`];
 }
 
 /** Returns the total size in bytes of the large commands in a plan. */

@@ -58,8 +58,8 @@ export function blameSeparateBootstrap(
     component: "bootstrap",
     culprit: "by servers that were bootstrapped separately",
     facts: [
-      `the configurations of S${first} and S${second} have no voter in common: bootstrap only ` +
-        "one server, or give all servers the same initial configuration",
+      `the configurations of S${first} and S${second} have had no voter in common, as after ` +
+        "separate bootstraps: bootstrap only one server, or give all the same configuration",
     ],
     sites: startSites(reportsOf(second)[0]!.report, context.library),
   };
@@ -96,6 +96,8 @@ export function blame(
       culprit: `by the state that the application restores for ${library.name}`,
       faultyStorageServer: restart.server,
       facts: [
+        `the violation is in the state that S${restart.server} restarted with; its writes ` +
+          "to disk are not recorded",
         "the HardState, entries and snapshot of a Ready must be synced before its replies are " +
           "sent, and must all be restored after a crash",
       ],
@@ -107,7 +109,10 @@ export function blame(
     component: library.name,
     culprit: `in ${library.name}`,
     functionName: innermostFrame && functionOf(innermostFrame),
-    facts: [],
+    facts: [
+      `${library.name} is named because no other culprit was found; your storage, your ` +
+        "transport or your use of the library may be at fault instead",
+    ],
     sites: frames.map((frame, i) => (i === 0 ? innermostSite(frame) : siteOf("from", frame))),
   };
 }

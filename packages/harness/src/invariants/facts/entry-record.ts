@@ -27,6 +27,8 @@ export interface EntryRecord extends EntryObservation {
   readonly term: number;
   /** Term of the preceding entry; 0 if there is none, -1 while unknown. */
   prevTerm: number;
+  /** Whether `prevTerm` was the prevLogTerm of a request, rather than the term of an entry. */
+  isPrevLogTerm: boolean;
   /** Where and when `prevTerm` was first seen, if that was later than the entry. */
   prevObservation: EntryObservation | undefined;
   /** Whether `command` is known. */

@@ -278,7 +278,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
         (entry.command === command || this.plainCommands === false);
       if (entry === undefined || !isSentAgain) {
         logTerms.entry(server, first + i, term, prevTerm, callTerm, true);
-        entry = logMatching.entrySeen(server, first + i, term, prevTerm, "sent");
+        entry = logMatching.entrySeen(server, first + i, term, prevTerm, "sent", i === 0);
         if (callTerm > entry.sentTerm) entry.sentTerm = callTerm;
         if (!numbering.hasInternalEntries) this.compareCommand(entry, server, command);
       }

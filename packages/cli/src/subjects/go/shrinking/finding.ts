@@ -1,6 +1,5 @@
 // The possible results of the experiments on a Go test's failure, and the sentence for each.
 
-import { qualifiedLineOf } from "@raft-stress/go/diagnose";
 import {
   formatTimeOfDay,
   type Line,
@@ -12,7 +11,7 @@ import { formatDuration } from "../../../options/durations.ts";
 import { formatPercent } from "../../../results/statistics.ts";
 import { pluralise } from "../../../terminal/text.ts";
 import type { TunedLine } from "./lines/tuning.ts";
-import { clauseOf, type Row, rowOf } from "./lines/wording.ts";
+import { clauseOf, namedPlaceOf, type Row, rowOf } from "./lines/wording.ts";
 import type { Rate } from "./trials.ts";
 
 /** Options that reproduce a failure, and seeds that fail under those options. */
@@ -231,7 +230,7 @@ function unprovenText({
     ...(control.runs > 0
       ? [`${pluralise(control.runs, "run")} without preemption did not fail this way`]
       : []),
-    ...(last ? [`this one needs a preemption at ${qualifiedLineOf(last)}`] : []),
+    ...(last ? [`this one needs a preemption at ${namedPlaceOf(last)}`] : []),
   ];
   const result = isUnfinished
     ? "no slow line has been found yet"

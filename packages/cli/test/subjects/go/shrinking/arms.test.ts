@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
 import { Arm, failsMoreOften } from "../../../../src/subjects/go/shrinking/arms.ts";
+import { proofOf } from "../../../../src/subjects/go/shrinking/finding.ts";
 import { findLines } from "../../../../src/subjects/go/shrinking/lines/find-lines.ts";
 import { type RunTrial, Trials } from "../../../../src/subjects/go/shrinking/trials.ts";
 
@@ -69,5 +70,7 @@ it("no line is named that does nothing without the user's schedules", async () =
     { switches },
   );
   const tested = { isLab: false, root: "/m", nameOf: () => ({ file: "a.go" }) };
-  expect(await findLines(trials, tested)).toMatchObject({ type: "unproven", isUnfinished: false });
+  const finding = await findLines(trials, tested);
+  expect(finding).toMatchObject({ type: "unproven", isUnfinished: false });
+  expect(proofOf(finding).sentence).toMatch(/needs a preemption at \/m\/a\.go:1$/);
 });

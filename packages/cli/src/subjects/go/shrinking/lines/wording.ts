@@ -10,6 +10,12 @@ export type Row = NonNullable<Proof["lines"]>[number];
 
 export const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
 
+/** Names a line of a module in Go's cache by that module, and any other line by its path. */
+export function namedPlaceOf(line: Line): string {
+  const qualified = qualifiedLineOf(line);
+  return qualified.includes("/") ? qualified : placeOf(line);
+}
+
 /** Returns the text of a line; empty if its file cannot be read. */
 export function sourceOf({ file, line }: Line): string {
   return readLines(file)[line - 1]?.trim() ?? "";
