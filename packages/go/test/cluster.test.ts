@@ -162,6 +162,14 @@ describe("the output of servers", () => {
     expect(causeOf(behind())).toBe(symptom);
   });
 
+  it("mentions no faults in the headline of a trial, and keeps its cause", () => {
+    const run = { record: recordOf(behind()), usualWaits: new Set<string>(), output: "" };
+    expect(judge(clusterCheckers, { ...run, isTrial: true }).failure).toMatchObject({
+      headline: "a server stays behind",
+      cause: "a server stays behind after the faults",
+    });
+  });
+
   it("has lines that only the failed runs of a plan print", () => {
     const contrast = new LogComparison();
     const printing = (...lines: readonly string[]) => recordOf(lines.map((it) => ["log", 0, it]));

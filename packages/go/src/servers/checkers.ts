@@ -23,6 +23,8 @@ export interface ClusterRun {
   readonly output: string;
   /** The source locations at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
+  /** Whether it is the run without faults that precedes the tests. */
+  readonly isTrial?: boolean;
 }
 
 /** In order of precedence. Liveness comes last, because a safety failure often causes a stall. */
@@ -31,8 +33,8 @@ export const clusterCheckers: readonly Checker<ClusterRun>[] = [
   checkerOf(({ record }) => historyFailure(record)),
   ({ record: { end } }) =>
     end?.kind === "none" || end?.kind === "decided" ? { outcome: "pass" } : undefined,
-  checkerOf(({ record }) =>
-    record.end?.kind === "stalled" ? stalledWorkloadFailure(record) : undefined,
+  checkerOf(({ record, isTrial }) =>
+    record.end?.kind === "stalled" ? stalledWorkloadFailure(record, isTrial) : undefined,
   ),
   checkerOf(({ record }) =>
     record.end?.kind === "hung" ? hungWorkloadFailure(record) : undefined,
@@ -91,6 +93,7 @@ function idleFailure({ end, system }: ClusterRecord): NewFailure {
   };
 }
 
+/** These are parts of stored causes. */
 const symptoms: Readonly<Record<string, string>> = {
   hook: "AfterFirstStart keeps failing",
   form: "the cluster does not form",
@@ -98,13 +101,21 @@ const symptoms: Readonly<Record<string, string>> = {
   progress: "no write succeeds while a minority is faulty",
   stop: "a server does not exit after SIGTERM",
   start: "no write succeeds after the first start",
-  write: "no write succeeds after the faults",
-  majority: "a bare majority takes no write after the faults",
-  read: "no read succeeds after the faults",
-  behind: "a server stays behind after the faults",
-  lead: "a server cannot become the leader after the faults",
-  change: "a change of members does not end after the faults",
 };
+const symptomsAfterFaults: Readonly<Record<string, string>> = {
+  write: "no write succeeds",
+  majority: "a bare majority takes no write",
+  read: "no read succeeds",
+  behind: "a server stays behind",
+  lead: "a server cannot become the leader",
+  change: "a change of members does not end",
+};
+
+function headlineOf(kind: string, isTrial = false): string {
+  if (kind === "majority") return "a bare majority accepts no write in the final check";
+  const text = kind === "change" ? "a membership change does not end" : symptomsAfterFaults[kind];
+  return symptoms[kind] ?? `${text}${isTrial ? "" : " after the faults"}`;
+}
 
 /**
  * One symptom can have several causes, so the cause includes the best available clue: the leader's
@@ -141,17 +152,14 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
     );
   const line = answer !== undefined && answer !== noAnswer ? answer : last?.text;
   const shownClue = line === undefined ? clue : shownLine(line);
-  const shownSymptom = symptoms[kind]!.replace("change of members", "membership change").replace(
-    "takes no write after the faults",
-    "accepts no write in the final check",
-  );
+  const symptom = symptoms[kind] ?? `${symptomsAfterFaults[kind]} after the faults`;
   return {
     id: {
       ...idAt(`liveness/${kind}`, wait && positionOf(wait.frame)),
       ...(message && { message }),
     },
-    cause: symptoms[kind] + (clue === undefined ? "" : `: ${clue}`),
-    headline: shownSymptom + (shownClue === undefined ? "" : `: ${shownClue}`),
+    cause: symptom + (clue === undefined ? "" : `: ${clue}`),
+    headline: headlineOf(kind, run.isTrial) + (shownClue === undefined ? "" : `: ${shownClue}`),
     reason: [
       ...(kind === "form"
         ? [`no write has reached ${record.silentServers}, so not all servers take part`]

@@ -72,10 +72,7 @@ export function eventCoverage(
   const canChange = has("AddMember") || has("RemoveMember");
   const howToChange = canChange ? "run TestClusterMembers" : "define AddMember and RemoveMember";
   add("membershipChanges", changed, howToChange);
-  // Each line describes the lost writes to one file, or one lost change to a directory.
-  const lost = losses
-    .filter(({ text }) => text.startsWith("lost: "))
-    .reduce((sum, { text }) => sum + Number(/^lost: (\d+) of/.exec(text)?.[1] ?? 1), 0);
+  const lost = losses.reduce((sum, it) => sum + (it.isKept ? 0 : (it.writes?.lost ?? 1)), 0);
   add("lostDiskWrites", lost, "run more plans of TestClusterPowerLoss");
   return covered;
 }

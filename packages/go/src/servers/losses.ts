@@ -6,7 +6,7 @@ import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeconds } from "@raft-stress/harness/results";
 import type { FailureHints } from "./failure.ts";
 import type { LibraryRun } from "./libraries/run-checks.ts";
-import type { ClusterRecord, LogLine } from "./record.ts";
+import type { ClusterRecord, DiskLoss, LogLine } from "./record.ts";
 
 const stricterThanExt4 =
   "real disks lose unsynced writes too; the simulation is stricter than ext4 (auto_da_alloc) " +
@@ -19,30 +19,28 @@ export function withLossNotes(
 ): RunFailure & FailureHints {
   const failureText = [failure.headline, failure.reason, ...(failure.excerpt ?? [])].join(" ");
   const words = new Set(failureText.split(/[^\w.-]+/));
-  const isNamed = ({ text }: LogLine) => words.has(text.split(/[ /]/).at(-1)!);
+  const isNamed = ({ file }: DiskLoss) => words.has(file);
   const isSuspect = suspectFilter(failure, record, libraryRun);
-  const rank = (loss: LogLine) =>
+  const rank = (loss: DiskLoss) =>
     4 * Number(loss.server === record.end?.server) +
     2 * Number(isNamed(loss)) +
-    Number(loss.text.includes(" writes"));
-  const notes = record.losses
+    Number(loss.writes !== undefined);
+  const relevant = record.losses
     .filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity))
     .filter((loss) => isSuspect(loss) || (failure.kind !== "violation" && isNamed(loss)))
-    .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs)
-    .map(
-      ({ server, atMs, text }) =>
-        `S${server} ${text.replace(/^lost:/, "lost")} (restart at ${formatSeconds(atMs)})`,
-    );
-  const all = [...new Set(notes)];
+    .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs);
+  const all = [...new Map(relevant.map((loss) => [noteOf(loss), loss])).values()];
   if (all.length === 0) return failure;
-  const shown =
-    all.length > 3
-      ? [...all.slice(0, 2), `the log lists ${all.length - 2} more lost disk changes`]
-      : all;
-  if (shown.some((text) => /lost (\d+) of \1 unsynced writes/.test(text)))
+  const listed = all.length > 3 ? all.slice(0, 2) : all;
+  const shown = listed.map(noteOf);
+  if (all.length > 3) shown.push(`the log lists ${all.length - 2} more lost disk changes`);
+  if (listed.some(({ isKept, writes }) => !isKept && writes?.isAllUnsynced))
     shown.push(stricterThanExt4);
   return { ...failure, notes: [...shown, ...(failure.notes ?? [])] };
 }
+
+const noteOf = ({ server, atMs, text, isKept, change }: DiskLoss) =>
+  `S${server} ${isKept ? text : `lost ${change}`} (restart at ${formatSeconds(atMs)})`;
 
 /** Returns a test for whether a loss can have caused the failure, whatever files it mentions. */
 function suspectFilter(

@@ -106,7 +106,7 @@ export function serversReader(
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, context, record, usualWaits };
       if (plan === undefined || plan.startsWith(trialPlan)) {
-        const verdict = judge(trialCheckers, evidence);
+        const verdict = judge(trialCheckers, { ...evidence, isTrial: true });
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
         const entries = new EventSequence(driven, isRecorded).finish(verdict.failure) ?? [];

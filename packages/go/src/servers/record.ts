@@ -79,6 +79,17 @@ export interface LogLine {
   readonly text: string;
 }
 
+/** An unsynced change of a disk at a power loss. */
+export interface DiskLoss extends LogLine {
+  /** Whether the simulation had to keep the change, although a real disk could lose it. */
+  readonly isKept: boolean;
+  readonly change: string;
+  /** The file that the change names last, without its directory. */
+  readonly file: string;
+  /** Undefined for a change of a directory or of a file's size. */
+  readonly writes: { readonly lost: number; readonly isAllUnsynced: boolean } | undefined;
+}
+
 interface FaultSpan {
   readonly server: number;
   /** Such as `down`, or `cut` for the link to `peer`. */
@@ -127,8 +138,7 @@ export interface ClusterRecord {
   readonly invocations: Map<number, Invocation>;
   readonly workloadLogs: LogLine[];
   readonly lines: LogLine[];
-  /** The disk changes that power losses discarded. */
-  readonly losses: LogLine[];
+  readonly losses: DiskLoss[];
   /** How the files of servers were damaged. */
   readonly damages: LogLine[];
   readonly faults: FaultSpan[];
@@ -186,11 +196,23 @@ export class ClusterRecorder {
 
 const listByReportKind = {
   log: "lines",
-  lost: "losses",
   remark: "workloadLogs",
   damaged: "damages",
   intervention: "interventions",
 } as const;
+
+/** Decodes a line of RaftStressBoot in runtime/library/syscall/power_linux.go. */
+function diskLossOf(line: LogLine): DiskLoss {
+  const change = line.text.slice(line.text.indexOf(": ") + 2);
+  const [, lost, all, unsynced] = /^(\d+) of (\d+) (unsynced )?writes/.exec(change) ?? [];
+  return {
+    ...line,
+    isKept: line.text.startsWith("kept"),
+    change,
+    file: change.split(/[ /]/).at(-1)!,
+    writes: lost ? { lost: Number(lost), isAllUnsynced: !!unsynced && lost === all } : undefined,
+  };
+}
 
 function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): void {
   switch (report[1]) {
@@ -237,8 +259,10 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
       else record.faults.findLast(isSame)!.toMs = atMs;
       break;
     }
-    case "log":
     case "lost":
+      record.losses.push(diskLossOf({ server: report[2], atMs, text: report[3] }));
+      break;
+    case "log":
     case "remark":
     case "damaged":
     case "intervention":

@@ -36,18 +36,22 @@ export function workloadFailure({ end }: ClusterRecord): ClusterFailure {
 
 const symptoms: Readonly<Record<string, string>> = {
   Setup: "cannot be set up",
-  Invoke: "completes no operation after the faults",
-  Check: "does not complete its check after the faults",
+  Invoke: "completes no operation",
+  Check: "does not complete its check",
 };
 
 /** A method of the workload has not returned nil within the time for recovery. */
-export function stalledWorkloadFailure({ end, system }: ClusterRecord): ClusterFailure {
+export function stalledWorkloadFailure(
+  { end, system }: ClusterRecord,
+  isTrial = false,
+): ClusterFailure {
   const [name, method = "", error = ""] = end!.details;
   const symptom = `the workload ${name} ${symptoms[method]}`;
+  const when = method === "Setup" ? "" : " after the faults";
   return {
     id: { check: `liveness/workload${method}`, component: name, message: patternOf(error) },
-    cause: `${symptom}: ${patternOf(error)}`,
-    headline: `${symptom}: ${shownLine(error)}`,
+    cause: `${symptom}${when}: ${patternOf(error)}`,
+    headline: `${symptom}${isTrial ? "" : when}: ${shownLine(error)}`,
     reason: `no call of ${method} returned nil within RecoveryTime, ${system!.recoveryMs / 1000} s`,
   };
 }

@@ -40,6 +40,8 @@ export interface SymptomValues {
   readonly hasTwoCommands?: boolean;
   /** The candidates that the server is assumed to have voted for in `term`, in order. */
   readonly votes?: readonly number[];
+  /** What a server lacks after a restart. It is part of the stored identity for real servers. */
+  readonly lost?: "term" | "vote" | "entry" | "snapshot";
 }
 
 /**

@@ -29,6 +29,7 @@ export class StableStorage extends Check {
       `it had sent a message of term ${highestSentTerm}, but never ` +
         (this.facts.usesFiles ? "completed a write to a file" : "called env.persister.save()"),
       evidence(highestSentTermAt, server, `S${server} sent a message of term ${highestSentTerm}`),
+      { lost: "term" },
     );
   }
 
@@ -65,7 +66,7 @@ export class StableStorage extends Check {
           `S${server} ${voted} in term ${currentTerm}`,
           voteAction(server, vote.candidate),
         ),
-        { term: currentTerm, votes: [vote.candidate] },
+        { term: currentTerm, votes: [vote.candidate], lost: "vote" },
       );
     } else if (view.lastIndex < record.acknowledgedSnapshot) this.snapshotLost(record, view);
     // If the server crashed right after a save, inspect() may not have shown what it saved, such as
@@ -81,6 +82,7 @@ export class StableStorage extends Check {
       `in term ${term}`,
       `it had ${sent}`,
       evidence(highestSentTermAt, server, `S${server} ${sent}`),
+      { lost: "term" },
     );
   }
 
@@ -97,10 +99,13 @@ export class StableStorage extends Check {
   /** An acknowledgement arrived after its sender had restarted without the entries. */
   acknowledgedLostEntry(server: number, index: number, sent: Moment, restart: Moment): void {
     const restarted = `S${server} restarted without entry ${index}`;
-    this.violated(server, `${restarted}: it had acknowledged that entry`, [
+    const events = [
       evidence(sent, server, `S${server} acknowledged its log up to entry ${index}`, answers),
       evidence(restart, server, restarted),
-    ]);
+    ];
+    this.violated(server, `${restarted}: it had acknowledged that entry`, events, {
+      lost: "entry",
+    });
   }
 
   /** A server without inspect() requested votes. */
@@ -129,6 +134,7 @@ export class StableStorage extends Check {
       `without ${snapshot}`,
       `it had acknowledged InstallSnapshot, but its log ends at ${lastIndex}`,
       evidence(acknowledgedSnapshotAt, server, `S${server} acknowledged ${snapshot}`, answers),
+      { lost: "snapshot" },
     );
   }
 
@@ -153,6 +159,7 @@ export class StableStorage extends Check {
           `S${server} acknowledged its log up to entry ${acknowledgedIndex}`,
           answers,
         ),
+        { lost: "entry" },
       );
       return;
     }
@@ -167,7 +174,7 @@ export class StableStorage extends Check {
     state: string,
     contradiction: string,
     sent: Evidence,
-    info?: ViolationInfo,
+    info: ViolationInfo,
   ): void {
     const restart = `S${server} restarted ${state}`;
     this.violated(server, `${restart}: ${contradiction}`, [sent, this.now(server, restart)], info);

@@ -146,10 +146,9 @@ function findStoreFault(
   const servers = [event.server, ...evidence.map(({ server }) => server)];
   const faultsAtRestart = context.storeFaults.filter((storeFault) => storeFault.report === report);
   // A lost snapshot also looks like lost entries, so treat the log and snapshot stores as one.
+  const isOfLog = symptom?.lost === "entry" || symptom?.lost === "snapshot";
   if (symptom?.kind === "stableStorage")
-    return faultsAtRestart.find(
-      ({ store }) => (store === "StableStore") !== lossIn(violation).isOfLog,
-    );
+    return faultsAtRestart.find(({ store }) => (store === "StableStore") !== isOfLog);
   const suspects: readonly string[] = termInvariants.includes(symptom!.kind)
     ? ["StableStore"]
     : ["LogStore", ...(symptom!.kind === "writeAhead" ? ["StableStore"] : [])];
@@ -161,19 +160,4 @@ function findStoreFault(
         atMs <= report.atMs && servers.includes(server) && suspects.includes(store),
     )
   );
-}
-
-const losses = [
-  { pattern: /restarted without the snapshot/, part: "lost snapshot", isOfLog: true },
-  { pattern: /restarted without entry/, part: "lost entry", isOfLog: true },
-  { pattern: /it had voted/, part: "lost vote", isOfLog: false },
-  { pattern: /it had sent a message of term/, part: "lost term", isOfLog: false },
-];
-
-/**
- * Returns which part of the state was lost. Different code persists each part, so accepting one
- * loss must not accept the others.
- */
-export function lossIn({ message }: InvariantViolation): { part?: string; isOfLog: boolean } {
-  return losses.find(({ pattern }) => pattern.test(message)) ?? { isOfLog: false };
 }

@@ -3,7 +3,7 @@ import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { RaftEvent } from "../../raft/event.ts";
 import { qualifiedLineOf } from "../../verdict/frames.ts";
 import type { ClusterFailure } from "../failure.ts";
-import { type BlameContext, blame, blameSeparateBootstrap, lossIn, restartOf } from "./blame.ts";
+import { type BlameContext, blame, blameSeparateBootstrap, restartOf } from "./blame.ts";
 import { framesOf, functionOf, shownFrames } from "./sites.ts";
 import { isTermWrite, isVoteWrite } from "./translation.ts";
 
@@ -28,8 +28,9 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
       context,
       isTorn && precedingStep ? byNumber.get(precedingStep.event)!.report : report,
     );
-  const detail =
-    functionName ?? (restartOf(violation, context) ? lossIn(violation).part : undefined);
+  // Different code persists each part of the state, so accepting one loss must not accept others.
+  const lost = restartOf(violation, context) && details.symptom?.lost;
+  const detail = functionName ?? (lost && `lost ${lost}`);
   // The id and cause have no line number, so an accepted failure survives a library upgrade.
   const id = { ...details.id, component: detail ? `${component} (${detail})` : component };
   const cause = `${details.cause} ${culprit}${detail ? ` (${detail})` : ""}`;
@@ -89,7 +90,7 @@ function lastRoleChange({ type, server }: RaftEvent, { byNumber }: BlameContext)
  */
 function racingWrites(violation: InvariantViolation, { byNumber, eventNumber }: BlameContext) {
   const { server } = byNumber.get(eventNumber)!.event;
-  const isOnDisk = lossIn(violation).part === "lost term";
+  const isOnDisk = violation.details.symptom?.lost === "term";
   if (!isOnDisk && violation.details.symptom?.kind !== "monotoneTerm") return [];
   const serverEvents = [...byNumber].filter(
     ([at, it]) => it.event.server === server && at <= eventNumber,

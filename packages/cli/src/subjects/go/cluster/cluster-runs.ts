@@ -99,7 +99,7 @@ export class ClusterRuns {
     if (run.stopped === undefined && !(failure ? stopsLivelockEarly : skipsFinalChecks))
       this.#logComparison.add(record, sharedPlan, failure?.cause, result.job.seed);
     const facts = [...(result.facts ?? [])];
-    const kept = record.losses.find(({ text }) => text.startsWith("kept"))?.text;
+    const kept = record.losses.find(({ isKept }) => isKept)?.text;
     if (kept)
       facts.push({
         kind: "warning",

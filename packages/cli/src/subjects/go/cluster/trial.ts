@@ -56,10 +56,11 @@ export async function runClusterTrial(
     // The first bare-majority check isolates S0. If it passes, the servers do form a cluster, so a
     // later failure is a bug for the tests to report. So is blocking while holding a lock, or data
     // that only a later leader lacks.
-    const isFirstMajority = run.planRun?.check?.text.includes("isolate S0");
+    const isFirstMajority = () =>
+      isIsolated(run, 0) && !isIsolated(run, record.system!.servers - 1);
     const isBug =
       (record.end?.kind === "majority" &&
-        (!isFirstMajority || waits.some(({ heldLock }) => heldLock))) ||
+        (!isFirstMajority() || waits.some(({ heldLock }) => heldLock))) ||
       (record.end?.kind === "none" && failsUnderOtherLeader(record));
     if (isBug || (failure === undefined && record.end !== undefined)) {
       const usualWaits = new Set(waits.map(({ place }) => place));
@@ -88,6 +89,16 @@ export async function runClusterTrial(
       });
   }
   throw new UserError(errorMessage, exitCodes.notLoaded);
+}
+
+/** Reports whether a run ended while a server had no link to any other. */
+function isIsolated({ cluster }: GoRun, id: number): boolean {
+  const { faults, system } = cluster!;
+  const cuts = faults.filter(
+    ({ server, fault, peer, toMs }) =>
+      server === id && fault === "cut" && peer! < system!.servers && toMs === undefined,
+  );
+  return cuts.length === system!.servers - 1;
 }
 
 /**
@@ -161,7 +172,7 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
   if (end === "workload" || end === "stalled" || end === "hung")
     return [
       `${shownPath(path)}: a workload fails even without any fault, so no test was run.`,
-      `  ${headline.replace(" after the faults", "")}`,
+      `  ${headline}`,
       `  ${reason.split("\n").at(-1)}`,
       ...sites.map(({ role, place, source = "" }) => `  ${role}: ${place}  ${source}`),
       "Either the workload or the system is wrong. --workloads can leave that workload out.",
@@ -186,9 +197,7 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
         "has a bug, or this file or the settings of the servers are wrong.";
   return [
     `${shownPath(path)}: ${problem}`,
-    ...new Set(
-      [headline.replace(" after the faults", ""), ...reason.split("\n")].map((line) => `  ${line}`),
-    ),
+    ...new Set([headline, ...reason.split("\n")].map((line) => `  ${line}`)),
     ...hint,
     ...lastLines(run),
   ].join("\n");
