@@ -68,21 +68,20 @@ describe("a panic", () => {
         S0/${changer} 240 set "rf.role", 0 | Raft.role <-
         S0/send 221 set "rf.last", 5 | Raft.last <-
         S0/send 222 make | <- Raft.last`,
-      )[0];
+      ).join();
+    const change = "set rf.role to 0";
 
-    it("says that another goroutine has outdated it", () => {
-      expect(checked("rf.role == leader", "other")).toBe(
-        "- S0 checked rf.role at raft.go:219, but it changed before S0 acted",
-      );
+    it("shows the assignment by which another goroutine has outdated it", () => {
+      expect(checked("rf.role == leader", "other")).toContain(change);
     });
 
-    it("does not say so of a check in the constructor", () => {
-      expect(checked("rf.role == leader", "other", "boot null")).not.toContain("checked");
+    it("does not for a check in the constructor", () => {
+      expect(checked("rf.role == leader", "other", "boot null")).not.toContain(change);
     });
 
-    it("does not say so of the goroutine's own change, nor of values that differed", () => {
-      expect(checked("rf.role == leader", "send")).not.toContain("checked");
-      expect(checked("rf.role != candidate", "other")).not.toContain("checked");
+    it("does not for the goroutine's own change, nor for values that differed", () => {
+      expect(checked("rf.role == leader", "send")).not.toContain(change);
+      expect(checked("rf.role != candidate", "other")).not.toContain(change);
     });
   });
 });
@@ -121,7 +120,7 @@ describe("a missing value", () => {
   const executed = `${apply("S1/a", 1, op("(one)"))}\n${write("(one)").replace("S0", "S1")}`;
 
   it("was read from a server that had not got it yet", () => {
-    expect(missing("")).toContain("- S1 had not received index 1 when the Get arrived");
+    expect(missing("")).toContain("- S1 had not received index 1 from Raft when the Get arrived");
     expect(missing(executed).join()).not.toContain("had not received");
   });
 
@@ -129,9 +128,9 @@ describe("a missing value", () => {
     const skipped = 'S1/a 4 true "kv.leads", 7 | <- KV.leads ! KV.data';
     expect(missing(`${apply("S1/a", 1, op("(one)"))}\n${skipped}`)).toMatchInlineSnapshot(`
       [
-        ""(one)" is missing.",
-        "- Append("k", "(one)") was committed at index 1",
-        "S1 received index 1, and did not assign kv.data",
+        "- "(one)" is missing",
+        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1",
+        "S1 received index 1; no write to kv.data is recorded since",
         "S1 found \`kv.leads\` true at kv.go:4",
         "S1 answered Get with {Value:""} at kv.go:9",
       ]
@@ -142,9 +141,9 @@ describe("a missing value", () => {
     const early = get("S1", "").replace("S1/get 9", `S1/get 8 pick "data", "k"\n${executed}\n$&`);
     expect(missing("", early)).toMatchInlineSnapshot(`
       [
-        ""(one)" is missing.",
-        "- Append("k", "(one)") was committed at index 1",
-        "- S1 had not received index 1 when the Get arrived",
+        "- "(one)" is missing",
+        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1",
+        "- S1 had not received index 1 from Raft when the Get arrived",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
         "S1 read data["k"] at kv.go:8",
         "S1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",

@@ -117,27 +117,19 @@ it("states what a server delivered before a command that is out of order", () =>
     const failure = { cause: reason, reason, kind: "failed" } as const;
     const job = { test: "TestSnapshotInstall2D", iteration: 0, seed: "0000000000000001" };
     const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
-    return explainMessages(result, trace.entries, true).failure!.explanation;
+    const { explanation } = explainMessages(result, trace.entries, true).failure!;
+    expect(explanation?.sentence ?? reason).toBe(reason);
+    return explanation?.steps.map(({ text }) => text);
   };
   deliver(3);
   deliver(4);
   expect(explained(4)).toBeUndefined();
-  const fields = { lastIncludedIndex: 9 };
-  trace.line("RECV", 1, "", {
-    kind: "arrival",
-    call: 1,
-    peer: 0,
-    method: "InstallSnapshot",
-    fields,
-  });
   deliver(10);
-  expect(explained(10)).toMatchObject({
-    sentence: "S1 delivered index 10 right after index 4",
-    facts: ["it had received the snapshot up to index 9, but not delivered it"],
-  });
+  expect(explained(10)).toEqual(["S1 delivered index 4", "S1 delivered index 10"]);
   deliver(19, true);
   deliver(11);
-  expect(explained(11)?.sentence).toBe(
-    "S1 delivered index 11 right after the snapshot up to index 19",
-  );
+  expect(explained(11)).toEqual([
+    "S1 delivered the snapshot up to index 19",
+    "S1 delivered index 11",
+  ]);
 });

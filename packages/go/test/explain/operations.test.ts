@@ -18,11 +18,11 @@ it("finds the operations that a history cannot order, and follows them", () => {
     );
   expect(lines("")).toMatchInlineSnapshot(`
     [
-      "Get(k) returned "" at 0.02 s, but Put(k, one) had returned at 0.01 s.",
-      "- Put("k", "one") was committed at index 1",
-      "- S1 had not received index 1 when the Get arrived",
+      "- Get(k) returned "" at 0.02 s, but Put(k, one) had returned at 0.01 s",
       "- client 1, from 0.002 to 0.011 s: Put(k, one)",
       "- client 0, from 0.012 to 0.021 s: Get(k) = """,
+      "- the command of Put("k", "one"), or an equal one, was committed at index 1",
+      "- S1 had not received index 1 from Raft when the Get arrived",
       "S0 set kv.data["k"] to "one" for index 1 at kv.go:5",
       "S1 answered Get with {Value:""} at kv.go:9",
     ]
@@ -95,8 +95,8 @@ it("shows why another group has answered for a shard that it lacks", () => {
   expect(explainedFailure(reason, records, more).observed!.value).toBe('"k"');
   expect(wrongValue("(one)", "", "is missing", records)).toMatchInlineSnapshot(`
     [
-      ""(one)" is missing.",
-      "- Append("k", "(one)") was committed at index 1 of group 1",
+      "- "(one)" is missing",
+      "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 of group 1",
       "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
       "S0 of group 2 set kv.shards[3] to true for index 2 at kv.go:30",
       "S0 of group 2 found \`kv.owns(key)\` true at kv.go:7",
@@ -118,25 +118,13 @@ it("follows a change that a later query does not show", () => {
   expect(lines(attempt(2, op("second"), skip))).toContain(
     "S0 found `op.Id <= kv.seen` true (7 and 7) at kv.go:4",
   );
-  expect(lines("")[0]).toBe("- Join(2) returned, but no leader had called Start since it began");
+  expect(lines("")).toContain("a clerk returned from its operation");
   expect(lines(attempt(2, op("second"), write("second"))).join()).not.toMatch(/found|Join/);
 });
 
-it("names the table that fills a snapshot", () => {
-  const seen = (id: number) => `S0 6 set "kv.seen[]", true, ${id} | KV.seen <-`;
-  const waits = (id: number) => `S0 7 set "kv.waiting[]", null, ${id} | KV.waiting <-`;
-  const records = `${[1, 2, 3].map(seen).join("\n")}
-    ${[1, 2, 3, 4].map(waits).join("\n")}
-    S0 5 set "kv.data[]", "v", "k" | KV.data <-
-    S0 8 true "kv.size() > kv.limit", 10, 9, -1 | <- KV.limit
+it("shows the condition that led to an unwanted snapshot", () => {
+  const records = `S0 8 true "kv.size() > kv.limit", 10, 9, -1 | <- KV.limit
     S0 9 snapshot 3 | Snapshot$1 <- KV.data KV.seen`;
-  expect(explained("snapshot too large (900 > 500)", records)).toMatchInlineSnapshot(`
-    [
-      "- the snapshots of S0 contain kv.seen, of which it has assigned 3 elements",
-      "S0 set kv.seen[3] to true at kv.go:6",
-      "S0 made a snapshot up to index 3 at kv.go:9",
-    ]
-  `);
   const unwanted = "snapshot too large (900), should not be used when maxraftstate = -1";
   expect(explained(unwanted, records)).toMatchInlineSnapshot(`
     [
@@ -158,7 +146,7 @@ it("finds a service that has gone back to an old snapshot", () => {
     )[0];
   const restore = 'set "kv.data", {"#length": 2} | KV.data <- saved';
   expect(first(restore, 10)).toBe(
-    "- S0 restored a snapshot up to index 7 after index 9, and continued with 10",
+    "- S0 received index 9, then a snapshot up to index 7, and then index 10",
   );
   expect(first(restore, 8)).toBeUndefined();
   expect(first("leave", 10)).toBeUndefined();

@@ -63,12 +63,21 @@ describe("an entry that is acknowledged before it is saved", () => {
     `);
   });
 
-  it("is said not to be in the log if the handler has assigned none", () => {
+  it("shows the append, and keeps the check's sentence, if the log is never saved", () => {
+    const work = 'S1/h 220 set "rf.entries", {"#length": 2} | Raft.entries <-\nS1/h 221 leave';
+    expect(acknowledged(work)).toMatchInlineSnapshot(`
+      [
+        "S1 set rf.entries to length 2 in AppendEntries at raft.go:220",
+        "S1 broke it at raft.go:221",
+      ]
+    `);
+  });
+
+  it("claims nothing about the log if the handler has assigned none", () => {
     const work = `S1/h 215 true "args.Prev < rf.base", 217, 0, 4 | <- Raft.base
       S1/h 216 leave`;
     expect(acknowledged(work)).toMatchInlineSnapshot(`
       [
-        "S1 acknowledged entry 1, but did not add it to its log.",
         "S1 found \`args.Prev < rf.base\` true (0 and 4) at raft.go:215",
         "S1 broke it at raft.go:216",
       ]
@@ -87,9 +96,9 @@ it("shows an assignment to the log between the making of a request and its sendi
       S0/h 208 set "rf.log", {"#length": 2} | Raft.log <-
       S0 210 call 1, "Raft.AppendEntries", T("Args", {Entries: ${list}})`,
     );
-  const fact = "- S0 built the message at raft.go:205, and set rf.log before it was sent";
-  expect(lines('{"#length": 1}')).toContain(fact);
-  expect(lines('{"#length": 0}')).not.toContain(fact);
+  const write = "S0 set rf.log to length 2 at raft.go:208";
+  expect(lines('{"#length": 1}')).toContain(write);
+  expect(lines('{"#length": 0}')).not.toContain(write);
 });
 
 it("follows a leaderCommit to the assignment of commitIndex", () => {
@@ -150,7 +159,26 @@ it("shows the first vote that a second one overwrites", () => {
   `);
 });
 
-it("names the field in which two commands differ, and the index that Start had given", () => {
+it("shows an assignment that lowered the term, whichever invariant it led to", () => {
+  const lines = (between: string) =>
+    violated(
+      { kind: "oneVote" },
+      "RequestVote",
+      [[5, "request", { term: 1 }]],
+      `S0/t 201 set "rf.currentTerm", 5 | Raft.currentTerm <-
+      ${between}
+      S0/r 202 set "rf.currentTerm", 0 | Raft.currentTerm <-
+      S0/t 201 set "rf.currentTerm", 1 | Raft.currentTerm <-
+      S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})`,
+    );
+  expect(lines("S0/b 0 leave").slice(0, 2)).toEqual([
+    "- rf.currentTerm of S0 fell from 5 to 0",
+    "S0 set rf.currentTerm to 0 at raft.go:202",
+  ]);
+  expect(lines("S0/b 0 boot null").join()).not.toContain("fell");
+});
+
+it("shows both deliveries of an index with two commands", () => {
   const command = (key: string) => `T("Op", {Kind: "Put", Key: "${key}"})`;
   const records = `S0 0 boot null
     S0 1 start ${command("b")}, 1, 1, true
@@ -158,8 +186,7 @@ it("names the field in which two commands differ, and the index that Start had g
     ${apply("S1", 2, command("b"))}`;
   expect(explained("commit index=2 server=1 x != server=0 y", records)).toMatchInlineSnapshot(`
     [
-      "- Command.Key is "a" at S0, but "b" at S1",
-      "- Start had given index 1 to the command that S1 applied",
+      "S0 received index 2",
       "S1 received index 2",
     ]
   `);
@@ -175,10 +202,10 @@ describe("a restart", () => {
         `S0 8 snapshot 18\n${boot(9)}\n${read}\n${apply("S0/b", 19, "1")}`,
       );
     expect(lines("S0/b 210 load")).toEqual([
-      "- S0 restarted with a snapshot up to index 18, " +
-        "but its service neither read nor received it",
+      "- S0 restarted with a snapshot, and its service began with index 19; " +
+        "no call of ReadSnapshot by the service is recorded in between",
       "S0 restarted at kv.go:1",
-      "S0 began with index 19",
+      "S0 received index 19",
     ]);
     expect(lines("S0/b 3 load")).toEqual([]);
   });
@@ -194,8 +221,8 @@ describe("a restart", () => {
       );
     expect(lines(0)).toMatchInlineSnapshot(`
       [
-        "- S0 saved an empty snapshot over its last one, and restarted without one",
-        "S0 saved an empty snapshot at raft.go:211",
+        "- S0 saved an empty snapshot over its last, and restarted without one",
+        "S0 saved its state and an empty snapshot at raft.go:211",
         "S0 received index 19",
       ]
     `);

@@ -27,14 +27,13 @@ describe("a value that occurs twice", () => {
   it("belongs to one operation although its attempts differ", () => {
     expect(twice("", "")).toMatchInlineSnapshot(`
       [
-        ""(one)" occurs twice.",
-        "- Append("k", "(one)") was committed at index 1 and 2",
-        "- no condition has read kv.seen between receiving it again and executing it",
+        "- "(one)" occurs twice",
+        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2",
         "a clerk sent Append {Id:7} to S0 at kv.go:1",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
         "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
         "S0 answered Append with {Err:"OK"} at kv.go:2",
-        "a clerk got no reply and sent it again at kv.go:1",
+        "a clerk got no reply from Append at kv.go:1",
         "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
       ]
     `);
@@ -53,7 +52,7 @@ describe("a value that occurs twice", () => {
       clerk 1 end
       ${get("S0", "(one)(one)")}`;
     expect(wrongValue("(one)", "(one)(one)", "occurs twice", records)).toContain(
-      '- Append("k", "(one)") was committed at index 1 and 2',
+      '- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2',
     );
   });
 
@@ -64,13 +63,11 @@ describe("a value that occurs twice", () => {
       S0/b 3 set "kv.data", {"#length": 1} | KV.data <- saved`;
     expect(twice(restart, check)).toMatchInlineSnapshot(`
       [
-        ""(one)" occurs twice.",
-        "- Append("k", "(one)") was committed at index 1 and 2",
-        "- kv.seen is not among what S0 puts into its snapshots",
+        "- "(one)" occurs twice",
+        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
-        "a clerk got no reply and sent it again at kv.go:1",
-        "S0 restarted, and did not restore kv.seen",
+        "a clerk got no reply from Append at kv.go:1",
+        "S0 restarted; no write to kv.seen is recorded before its first message",
         "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
         "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
       ]
@@ -80,7 +77,7 @@ describe("a value that occurs twice", () => {
   it("does not expect a service without a snapshot to restore anything", () => {
     const lines = twice('S0/b 0 boot T("Persister", {snapshot: {"#length": 0}})', check);
     expect(lines).toContain("S0 restarted");
-    expect(lines.join()).not.toContain("did not restore");
+    expect(lines.join()).not.toContain("no write to");
   });
 
   it("does not miss a record in the snapshot if that has what holds it", () => {
@@ -89,13 +86,25 @@ describe("a value that occurs twice", () => {
       S0/a 8 snapshot 1 | Snapshot$1 <- KV.all
       S0/b 0 boot null
       S0/b 3 set "kv.all", {"#length": 1} | KV.all KV.* <- saved`;
-    expect(twice(restart, check).join()).not.toMatch(/not among|did not restore/);
+    expect(twice(restart, check).join()).not.toMatch(/no write to/);
   });
 
-  it("names the field that a condition has read, and that differs between the attempts", () => {
+  it("goes back to the field that a condition has read, and that differs between attempts", () => {
     const lines = twice("", check.replace("<- KV.seen", "<- KV.seen ~Op.Attempt"));
-    expect(lines).toContain("- Command.Attempt was 1 the first time, and 2 the second");
-    expect(twice("", check).join()).not.toContain("Attempt was");
+    expect(lines).toContain("a clerk sent Append {Attempt:2} to S0 at kv.go:1");
+    expect(twice("", check).join()).not.toContain("Attempt:");
+  });
+
+  it("states no absence and no count for a part of the run that was dropped", () => {
+    const boot = 'S0/b 0 boot T("Persister", {snapshot: {"#length": 9}})';
+    const lines = (isTruncated: boolean) =>
+      explained(
+        "logs were not trimmed",
+        `${boot}\nclerk 0 gap ${isTruncated}\nS0/a 7 leave`,
+      ).join();
+    expect(lines(false)).toContain("has saved no snapshot");
+    expect(lines(true)).toBe("");
+    expect(twice(`${boot}\nclerk 0 gap true`, check).join()).not.toMatch(/no write|committed/);
   });
 
   it("claims nothing of a struct that an interface may hold", () => {
@@ -103,17 +112,18 @@ describe("a value that occurs twice", () => {
       S0/a 8 snapshot 1 | Snapshot$1 <- Server.store
       S0/b 0 boot T("Persister", {snapshot: {"#length": 9}})
       S0/b 3 set "kv.store", null | Server.store <- saved`;
-    expect(twice(restart, check).join()).not.toMatch(/not among|did not restore/);
+    expect(twice(restart, check).join()).not.toMatch(/no write to/);
   });
 
   it("goes back to a snapshot from which the record was not restored", () => {
     const snapshot = (index: number) =>
       `S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: ${index}})`;
     expect(twice(snapshot(2), check)).toContain(
-      "S0 received a snapshot up to index 2, and did not assign kv.data and kv.seen",
+      "S0 received a snapshot up to index 2; no write to kv.data and kv.seen is recorded " +
+        "before its next ApplyMsg",
     );
     const ofRaft = `S0/r 2 set "rf.seen", 1 | KV.seen <-\n${apply("S0/a", 1, "1")}\n${tableWrite}`;
-    expect(twice(`${ofRaft}\n${snapshot(2)}`, check).join()).not.toMatch(/not assign[^,]*seen/);
+    expect(twice(`${ofRaft}\n${snapshot(2)}`, check).join()).not.toMatch(/no write to[^,]*seen/);
     // It has index 1 already.
     expect(twice(snapshot(1), check).join()).not.toContain("snapshot");
   });
@@ -143,8 +153,8 @@ it("follows a missing value through the request that has moved its shard", () =>
   );
   expect(lines).toMatchInlineSnapshot(`
     [
-      ""(one)" is missing.",
-      "- Append("k", "(one)") was committed at index 1 of group 1",
+      "- "(one)" is missing",
+      "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 of group 1",
       "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
       "S0 of group 1 answered Pull with {Data:<0 elements>} at kv.go:21",
       "S0 of group 2 set kv.data to length 0 for index 4 at kv.go:23",
@@ -167,9 +177,9 @@ it("blames the Put that should have removed a value", () => {
     }),
   ).toMatchInlineSnapshot(`
     [
-      ""wxyz" should not be in the value.",
-      "- Put("k", "abcd") was committed at index 2",
-      "S0 received index 2, and did not assign kv.data",
+      "- "wxyz" should not be in the value",
+      "- the command of Put("k", "abcd"), or an equal one, was committed at index 2",
+      "S0 received index 2; no write to kv.data is recorded since",
       "S0 found \`op.Id > kv.seen\` false (7 and 7) at kv.go:4",
       "S0 answered Append with {Err:"OK"} at kv.go:2",
     ]
@@ -184,7 +194,7 @@ it("does not count the Query of a sharded clerk as a part of its operation", () 
     clerk 100 end 1${attempt(3, op("(one)"), write("(one)"))}
     clerk 3 end${get("S0", "")}`;
   expect(wrongValue("(one)", "", "is missing", records)).toContain(
-    '- Append("k", "(one)") was committed at index 3',
+    '- the command of Append("k", "(one)"), or an equal one, was committed at index 3',
   );
 });
 
@@ -193,7 +203,7 @@ it("finds a clerk that does not wait for its request", () => {
     clerk 3 begin "Append", "k", "(one)"
     clerk 4 end${get("S0", "")}`;
   expect(wrongValue("(one)", "", "is missing", records)).toContain(
-    'Append("k", "(one)") returned before any reply had come at kv.go:4',
+    "a clerk returned from its operation at kv.go:4",
   );
   const throughAnother = records.replace(
     "clerk 4 end",
@@ -203,7 +213,9 @@ it("finds a clerk that does not wait for its request", () => {
     clerk 102 end
     $&`,
   );
-  expect(wrongValue("(one)", "", "is missing", throughAnother).join()).not.toContain("any reply");
+  expect(wrongValue("(one)", "", "is missing", throughAnother).join()).not.toContain(
+    "returned from",
+  );
 });
 
 it("shows a reply that was used again only if it has kept a field", () => {
@@ -218,7 +230,8 @@ it("shows a reply that was used again only if it has kept a field", () => {
       clerk 1 return -1, true, T("Reply", {Wrong: ${Wrong}, Value: "a"})
       clerk 0 end "a"`,
     ).join("\n");
-  expect(read(true)).toContain('a clerk read the reply as {Wrong:true Value:"a"}');
+  expect(read(true)).toContain("sent with a zero value in Wrong, which gob omits");
+  expect(read(true)).toContain('a clerk got {Wrong:true Value:"a"} from Get');
   expect(read(false)).toBe('S0 answered Get with {Value:"a"}');
 });
 
@@ -233,7 +246,9 @@ describe("a general finding", () => {
     });
 
   it("that replicas differ is told only if the failed check has read that field", () => {
-    expect(lines("KV.data")[0]).toBe("- after index 1, kv.owner[3] is 101 at S0, but 100 at S1");
+    expect(lines("KV.data")[0]).toBe(
+      "- for index 1, kv.owner[3] was set to 101 at S0, but 100 at S1",
+    );
     expect(lines("KV.owner").join()).not.toContain("kv.owner");
   });
 
@@ -257,7 +272,7 @@ it("finds Puts that have taken effect although they were refused, or share a ver
   const read = 'reader 0 begin "Get", "k"\nreader 0 end "mine", 5, "OK"';
   const first = (records: string) => explained("Wrong number of puts", records)[0];
   expect(first(put("clerk", "mine", "ErrVersion") + read)).toBe(
-    'Put("k", "mine", 4) took effect, but returned ErrVersion.',
+    '- Put("k", "mine", 4) returned ErrVersion, but a Get read its value with the next version',
   );
   expect(first(put("clerk", "mine", "ErrMaybe") + read)).toBeUndefined();
   // Another clerk has written what was read.
@@ -265,7 +280,7 @@ it("finds Puts that have taken effect although they were refused, or share a ver
     first(put("other", "mine", "OK") + put("clerk", "mine", "ErrVersion") + read),
   ).toBeUndefined();
   expect(first(put("other", "theirs", "OK") + put("clerk", "mine", "OK"))).toBe(
-    'Put("k", "mine", 4) returned OK, as did another Put with that version.',
+    '- Put("k", "mine", 4) returned OK, as did another Put with that version',
   );
 });
 
@@ -347,8 +362,8 @@ describe("a request that does not end", () => {
     expect(explained("still running", records, timeout)).toMatchInlineSnapshot(`
       [
         "- a clerk has waited for Append("k", "v") for 5.0 s",
-        "- S0 got index 8 for it from Start, but has not received that index",
-        "S0 got this far with the request at kv.go:2",
+        "- S0 got index 8 from Start, but has not received it from Raft",
+        "S0 got index 8 in term 1 from Start at kv.go:2",
         "S0 found \`rf.applied < rf.commit\` false (7 and 7) at kv.go:40",
       ]
     `);
@@ -360,18 +375,19 @@ it("shows what keeps a log from being trimmed", () => {
   const never = 'S0 7 false "kv.size() > kv.limit", 9, 5, 8 | <- KV.limit ! Snapshot()';
   expect(explained("logs were not trimmed", records(never))).toMatchInlineSnapshot(`
     [
-      "- S0 has never saved a snapshot",
+      "- S0 has saved no snapshot since it started at #0",
       "S0 found \`kv.size() > kv.limit\` false (5 and 8) at kv.go:7",
     ]
   `);
   // Before 2021, the method has any name.
   const saved = records(`S0 201 save {"#length": 9}\n${never}`);
-  expect(explained("logs were not trimmed", saved).join()).not.toContain("never");
+  expect(explained("logs were not trimmed", saved).join()).not.toContain("no snapshot");
   const refused =
     'S0 8 snapshot 1\nS0 50 true "index <= rf.base", 52, 1, 4 | <- Raft.base ! Save()';
   expect(explained("logs were not trimmed", records(refused))).toMatchInlineSnapshot(`
     [
-      "S0 called Snapshot, and has saved no snapshot since at kv.go:8",
+      "- S0 has saved no snapshot since it called Snapshot at #2",
+      "S0 made a snapshot up to index 1 at kv.go:8",
       "S0 found \`index <= rf.base\` true (1 and 4) at kv.go:50",
     ]
   `);
@@ -399,8 +415,8 @@ it("counts the loops that send, if they were started at different times", () => 
     @4000 S0/two 12 call 1, "Raft.AppendEntries", T("Args", {})
     S0/one 12 call 2, "Raft.AppendEntries", T("Args", {})`;
   expect(explained("too many RPCs (99)", records).slice(1)).toEqual([
-    "- 2 goroutines of S0 send them, started at 1 ms and 2.0 s",
-    "S0 started the last one at kv.go:8",
+    "- goroutines of S0 that started at 1 ms and 2.0 s still send them",
+    "S0 started a goroutine at kv.go:8",
   ]);
 });
 
@@ -437,13 +453,13 @@ describe("goroutines that wait", () => {
     const first = waiting(10, "sync.Mutex.Lock", lock(20));
     expect(stuck(first + waiting(20, "chan send"))).toMatchInlineSnapshot(`
       [
-        "S1 has waited to send to a channel for 5.0 s.",
+        "- S1 has waited to send to a channel for 5.0 s",
         "S1 began to wait for a lock at raft.go:10",
         "S1 began to wait to send to a channel, with the lock of raft.go:7 at raft.go:20",
       ]
     `);
     expect(stuck(first)[0]).toMatch(
-      /; a goroutine took it at raft.go:7, and ended without Unlock\.$/,
+      /; a goroutine took it at raft.go:7, and ended without Unlock$/,
     );
     expect(stuck(waiting(20, "sync.Mutex.Lock", lock(20)))[0]).toMatch(
       /the same goroutine took it/,
@@ -464,7 +480,7 @@ describe("goroutines that wait", () => {
     const stacks = waiting(20, "chan send").replace('"raft",0,1,false', '"kv",0,1,true');
     const first = (records: string) =>
       explained("timed out", `${records}\n@9000 clerk 1 leave`, { stacks, usual: "none" })[0];
-    expect(first("@6000 S1 9 leave")).toBe("S1 has waited to send to a channel for 5.0 s.");
+    expect(first("@6000 S1 9 leave")).toBe("- S1 has waited to send to a channel for 5.0 s");
     expect(first("@4000 S1 9 leave")).toBeUndefined();
     expect(first("@6000 S1 9 leave\nS1 0 boot null")).toBeUndefined();
   });
@@ -477,7 +493,7 @@ describe("goroutines that wait", () => {
   it("show how far the holder of their lock got before it ended", () => {
     const stacks = waiting(10, "sync.Mutex.Lock", lock(1)).replace('"raft"', '"kv"');
     expect(explained("timed out", "S1 9 leave", { stacks })).toContain(
-      "S1 got this far in that goroutine at kv.go:9",
+      "S1 reached this line at kv.go:9",
     );
   });
 
@@ -493,8 +509,8 @@ it("says how a value is wrong if no operation explains it", () => {
     const output = `Get(k): expected:\n        ${start}bc\n        received:\n        ${start}xy\n`;
     return explained("Get returned a wrong value", get("S0", `${start}xy`), { output })[0];
   };
-  expect(first("a")).toBe('Get returned "axy" instead of "abc".');
-  expect(first("a".repeat(30))).toBe('From character 31 on, "bc" was expected and "xy" received.');
+  expect(first("a")).toBe('- Get returned "axy" instead of "abc"');
+  expect(first("a".repeat(30))).toBe('- from character 31 on, "bc" was expected and "xy" received');
 });
 
 it("finds the refusal that goes on if the trace cannot read the messages", () => {
@@ -514,24 +530,4 @@ it("finds the refusal that goes on if the trace cannot read the messages", () =>
       "S0 found \`reply.Done\` false at kv.go:62",
     ]
   `);
-});
-
-it("finds a follower that stays behind with its deliveries, without the trace", () => {
-  const records = (index: number) => `
-    ${apply("S0/a", 9, "1")}
-    ${apply("S1/a", index, "1")}
-    S1/a 0 apply T("ApplyMsg", {CommandValid: false, TermChanged: true})
-    @3000 S0/c 60 call 1, "Raft.Sync", T("Args", {PrevIndex: 9})
-    S1 0 handle 1, T("Args", {PrevIndex: 9})
-    S1 0 answer 1, T("Reply", {Done: true})
-    S0/c 60 return 1, true, T("Reply", {Done: true})
-    S1/r 70 true "rf.applied < rf.base", 72, 4, 8 | <- Raft.base ! apply()`;
-  expect(explained("one(1) failed to reach agreement", records(4))).toMatchInlineSnapshot(`
-    [
-      "- S1 has delivered up to index 4, but S0 up to 9",
-      "S1 received index 4",
-      "S1 found \`rf.applied < rf.base\` true (4 and 8) at kv.go:70",
-    ]
-  `);
-  expect(explained("one(1) failed to reach agreement", records(9)).join()).not.toContain("deliver");
 });

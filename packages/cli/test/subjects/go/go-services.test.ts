@@ -73,7 +73,7 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
     expect(counts.stdout).toMatch(/^rsm.rsm_test.go:\d+: got \S+ commands/m);
     expect(counts.stdout).toContain("Apply Order is violated, too: S");
     const { stdout } = await run("raft TestSnapshotBasic2D", "repeats");
-    expect(stdout).toMatch(/apply out of order.*delivered index 2 right after index 4/s);
+    expect(stdout).toMatch(/apply out of order.*delivered index 4 .*deliver(?:ed)? index 2 /s);
     expect(stdout).not.toContain("Apply Order");
   });
 });

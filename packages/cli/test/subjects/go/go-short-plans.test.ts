@@ -102,7 +102,7 @@ describe.runIf(has("go"))("part X", () => {
       "-x",
     );
     expect(stdout).toMatch(line);
-    expect(stdout).not.toMatch(/did not restore|no service sees harm|election\.go:6[48]/);
+    expect(stdout).not.toMatch(/no write to|no service sees harm|election\.go:6[48]/);
   });
 
   it("passes a plan of more than three minutes", async () => {

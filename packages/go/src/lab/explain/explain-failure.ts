@@ -7,16 +7,17 @@ import { lineOf } from "../../verdict/frames.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
 import { isTesterFile } from "../../verdict/tester-files.ts";
 import type { LabFindings } from "../reader.ts";
-import { isField, type Key, overlap, partsOf } from "../records/code.ts";
+import { isField, type Key, overlap } from "../records/code.ts";
 import { type ExecutionRecord, parseRecords } from "../records/records.ts";
-import { linesOf, nameOf, stepOf, targetOf } from "./describe/steps.ts";
+import { factsOf } from "./describe/findings.ts";
+import { linesOf, stepOf } from "./describe/steps.ts";
 import { categorize, type FailureCategory } from "./rules/categories.ts";
 import { divergence } from "./rules/corruption.ts";
-import { heldLocks } from "./rules/held-locks.ts";
 import { explainMessages } from "./rules/messages.ts";
 import { labelOf } from "./rules/raft.ts";
 import { erasedSnapshot, hasNothingToApply } from "./rules/snapshots.ts";
 import { cluesFor } from "./rules/starting-points.ts";
+import { heldLock } from "./rules/stuck.ts";
 import { backwardSlice, type Slice, type SliceNode } from "./slice/backward-slice.ts";
 import { type Clues, mergeClues, type RunEvidence } from "./slice/clues.ts";
 import { siteFor } from "./slice/dependences.ts";
@@ -28,15 +29,7 @@ import {
   isSameServer,
   RecordedRun,
 } from "./slice/recorded-run.ts";
-import {
-  type AssignmentRecord,
-  covers,
-  isRaftWrite,
-  isStateWrite,
-  keysOf,
-  savedFields,
-} from "./slice/state.ts";
-import { lengthOf } from "./slice/values.ts";
+import { type AssignmentRecord, isRaftWrite } from "./slice/state.ts";
 
 /**
  * Size limits for the facts and steps in a failure report. A step longer than `shortStep`
@@ -87,10 +80,10 @@ function addExplanation(
   const { run, failure } = evidence;
   const isStall = category.kind === "noProgress" || category.kind === "noAnswer";
   const sliceOf = (clues: Clues) => backwardSlice(run, clues, isStall);
-  const label =
-    failure.explanation || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
-  run.namedGroup = label && groupOf(label);
   const observed = cluesFor(category, evidence);
+  const traced = observed.isBlocked ? undefined : failure.explanation;
+  const label = traced || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
+  run.namedGroup = label && groupOf(label);
   // Corruption is reported only if the failed check depends on the corrupted state.
   const firstSlice = sliceOf(observed);
   const isRead = (key: Key) => keysRead(run, firstSlice).some((each) => overlap(each, key));
@@ -103,27 +96,15 @@ function addExplanation(
   );
   const clues = mergeClues(corruption, observed);
   const slice = corruption.starts?.length ? sliceOf(clues) : firstSlice;
-  const { steps, added } = chooseSteps(run, clues, slice);
+  const { findings = [] } = clues;
+  const found = findings.flatMap((finding) => factsOf(run, finding));
+  const { steps, added } = chooseSteps(run, clues, slice, found.length);
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
   });
-  // A field that was not persisted matters only if a restart lost its value.
-  const lost = added.flatMap(({ record, keys }) => {
-    if (record.kind !== "boot") return [];
-    const filled = run
-      .pathFrom(record)
-      .filter(isStateWrite)
-      .filter(({ value }) => lengthOf(value) !== 0);
-    const restored = filled.flatMap((each) => keysOf(run, each));
-    return [...keys].filter((key) => isField(key) && !covers(run, record, restored, key));
-  });
-  const saves = [...slice.reached.values()].filter(({ keys }) => lost.some((key) => keys.has(key)));
-  const notable = [...added.filter(({ invalidates }) => invalidates), ...saves];
-  const remarks = notable.flatMap((each) => remarksOn(run, each, lost));
-  const texts = [clues.sentence ?? "", ...(clues.facts ?? []), ...steps.map(({ text }) => text)];
-  const locks = failure.kind === "failed" || isStall ? heldLocks(evidence, texts) : [];
-  const facts = [...locks, ...(clues.facts ?? []), ...remarks.slice(0, 1), ...labgobErrors];
+  const lock = failure.kind === "failed" || isStall ? heldLock(evidence, findings) : undefined;
+  const facts = [lock ? factsOf(run, lock) : [], found, labgobErrors].flat();
   const observation = failure.observed && {
     ...failure.observed,
     field: checkedField(evidence, added, steps.at(-1)?.server),
@@ -133,17 +114,17 @@ function addExplanation(
     isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !steps[0]),
   };
   const annotated = { ...failure, ...(observation && { observed: observation }) };
-  if (!clues.sentence && facts.length + steps.length === 0) return annotated;
+  if (facts.length + steps.length === 0) return annotated;
   const { place: reported, ...rest } = annotated;
   const [headline, ...others] = failure.statements ?? [failure.reason];
-  const known = failure.explanation ?? { sentence: headline!, facts: others };
+  const known = traced ?? { sentence: headline!, facts: others };
   const group = label && run.hasGroups ? `In ${groupOf(label)}, ` : "";
   const frame = category.kind === "violation" && frameOfViolation(evidence, clues, added);
   const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
   const place = frame ? `${lineOf(frame)} (${basename(frame.name)})` : isOwn && reported;
   const explanation = {
-    sentence: group + (clues.sentence ?? known.sentence),
-    facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
+    sentence: group + known.sentence,
+    facts: [...new Set([...facts, ...known.facts])],
     steps,
   };
   const delivery =
@@ -206,7 +187,12 @@ function keysRead(run: RecordedRun, { reached }: Slice): readonly Key[] {
  * Returns the steps to show in chronological order: those from the clues, plus the most relevant
  * records of the slice. The latter are also returned as `added`.
  */
-function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice) {
+function chooseSteps(
+  run: RecordedRun,
+  clues: Clues,
+  { reached, ranked }: Slice,
+  factCount: number,
+) {
   const shown = [...new Map(clues.shown?.map((each) => [each.record, each])).values()];
   const rows = [
     ...(clues.steps ?? []).map((step) => ({
@@ -227,7 +213,7 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice)
     if (isInService && isInRaftPackage(record) && isOfElection(run, record)) continue;
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // Take at least two steps from the slice, even if the clues already use all the space.
-    const isFull = rows.length >= maxSteps || used + (clues.facts?.length ?? 0) >= maxLines;
+    const isFull = rows.length >= maxSteps || used + factCount >= maxLines;
     if (isFull && added.length >= 2) break;
     const step = stepOf(run, record, [...keys]);
     const isShown = rows.some(
@@ -261,35 +247,4 @@ function isOfElection(run: RecordedRun, record: ExecutionRecord): boolean {
 function duplicates(record: ExecutionRecord, other: ExecutionRecord): boolean {
   if (record === other || record.kind !== "set" || other.kind !== "set") return record === other;
   return other.position === record.position - 1 && other.target.startsWith(`${record.target}[]`);
-}
-
-/**
- * Returns facts about a record in the slice: a stale check or message, or a field that is not
- * saved.
- */
-function remarksOn(
-  run: RecordedRun,
-  { record, keys, invalidates }: SliceNode,
-  lost: readonly Key[],
-) {
-  const name = run.name(record.server);
-  const checked = invalidates && lineOf(frameOf(invalidates)!);
-  if (invalidates?.kind === "make" && record.kind === "set")
-    return [
-      `${name} built the message at ${checked}, and set ${targetOf(record)} before it was sent`,
-    ];
-  if (invalidates && record.kind === "set")
-    return [
-      `${name} checked ${targetOf(record)} at ${checked}, but it changed before ${name} acted`,
-    ];
-  if (record.kind !== "save" && record.kind !== "snapshot") return [];
-  const saved = savedFields(run, record);
-  // The fields of other structs may be saved through a pointer or an interface.
-  const isStructSaved = (key: Key) => saved.some((it) => partsOf(it)[0] === partsOf(key)[0]);
-  const key = lost.find(
-    (it) => keys.has(it) && isStructSaved(it) && !covers(run, record, saved, it),
-  );
-  const what = record.kind === "save" ? "saves" : "puts into its snapshots";
-  if (key === undefined) return [];
-  return [`${nameOf(run, record, key)} is not among what ${name} ${what}`];
 }

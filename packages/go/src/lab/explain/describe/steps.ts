@@ -5,23 +5,17 @@ import { isField, isTransient, type Key, overlap, partsOf } from "../../records/
 import type { ExecutionRecord, GoFrame, Value } from "../../records/records.ts";
 import { originOfTransient, siteFor } from "../slice/dependences.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
-import {
-  framesOf,
-  isInGroup,
-  isInRaftPackage,
-  methodOf,
-  outermostOf,
-} from "../slice/recorded-run.ts";
+import { framesOf, isInGroup, isSameServer, methodOf, outermostOf } from "../slice/recorded-run.ts";
 import type { AssignmentRecord } from "../slice/state.ts";
 import {
   covers,
   historyOf,
   isRaftWrite,
-  isStateWrite,
   keysOf,
   setsUnknown,
   unsavedBefore,
 } from "../slice/state.ts";
+import { tally } from "../slice/tally.ts";
 import {
   contentOf,
   fieldsOf,
@@ -73,14 +67,6 @@ export function linesOf(
   record: ExecutionRecord,
   keys: readonly Key[],
 ): readonly GoFrame[] {
-  if (record.kind === "apply") {
-    // A missing assignment has no line of its own. It probably should be near the existing
-    // assignment with the deepest stack.
-    const sets = keys.some((key) => !isTransient(key))
-      ? run.pathFrom(record).filter((it) => isStateWrite(it) && !isInRaftPackage(it))
-      : [];
-    return sets.map(framesOf).toSorted((a, b) => b.length - a.length)[0] ?? [];
-  }
   // These records are written inside the callee, so use the caller's frame.
   if (record.kind === "snapshot" || record.kind === "start")
     return framesOf(record).slice(framesOf(record).length > 1 ? 1 : 0);
@@ -108,19 +94,6 @@ export function linesOf(
 function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonly Key[]): string {
   const rpc = run.rpcOf(record);
   const fields = keys.filter((key) => isField(key) && !isTransient(key));
-  const omissionText = (verb: string) => {
-    const sets = run.pathFrom(record).filter((it) => it.kind === "set");
-    const set = sets.flatMap((it) => keysOf(run, it));
-    // An assigned interface or pointer value may contain the fields of any other struct.
-    const mayHold = (key: Key) =>
-      sets.some((it) => setsUnknown(it) && it.indices.length === 0) &&
-      !set.some((it) => partsOf(it)[0] === partsOf(key)[0]);
-    const lost = fields.filter((key) => !covers(run, record, set, key) && !mayHold(key));
-    const names = formatList(lost.map((key) => nameOf(run, record, key)));
-    return lost.length > 0 && run.isPathComplete(record, "state")
-      ? `, and did not ${verb} ${names}`
-      : "";
-  };
   switch (record.kind) {
     case "set":
       return `${assignmentText(run, record)}${triggerText(run, record)}`;
@@ -136,31 +109,65 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
     }
     case "answer":
       return `answered ${rpc ? `${methodOf(rpc)} with ` : ""}${messageText(record.message, keys)}`;
+    case "return": {
+      const reply = record.hasReply ? messageText(record.message, keys) : "no reply";
+      return `got ${reply} from ${rpc ? methodOf(rpc) : "a call"}`;
+    }
+    case "wait":
+      return "began to wait";
+    case "go":
+      return "started a goroutine";
+    case "end":
+      return "returned from its operation";
     case "offer":
       return `delivered ${applyText(record)}`;
     case "apply":
-      return `received ${applyText(record)}${omissionText("assign")}`;
+      return `received ${applyText(record)}${unwrittenText(run, record, fields)}`;
     case "start":
       return `got index ${record.index} in term ${record.term} from Start`;
     case "snapshot":
       return `made a snapshot up to index ${record.index}`;
     case "save":
-      return fields.length > 0 ? "saved for the last time before its crash" : "saved its state";
+      return `saved its state${lengthOf(record.snapshot) === 0 ? " and an empty snapshot" : ""}`;
     case "boot": {
       const [unsaved] = fields.flatMap((key) => unsavedBefore(run, record, key) ?? []);
       if (unsaved) return `restarted, and had not saved since it set ${targetOf(unsaved)}`;
       // Without a snapshot, a service rebuilds its state by replaying the commands.
       const wasSet = fields.some((key) => historyOf(run, record, key).slice(-1).some(isRaftWrite));
       const mustRestore = wasSet || lengthOf(record.persister?.snapshot) !== 0;
-      return `restarted${mustRestore ? omissionText("restore") : ""}`;
+      return `restarted${mustRestore ? unwrittenText(run, record, fields) : ""}`;
     }
     default:
       return "reached this line";
   }
 }
 
+/** Names the `fields` that a server did not assign between a record and its next message. */
+function unwrittenText(run: RecordedRun, from: ExecutionRecord, fields: readonly Key[]): string {
+  const isBoot = from.kind === "boot";
+  const ends = isBoot ? ["boot", "apply", "handle", "return"] : ["boot", "apply"];
+  const to = run
+    .ofServer(from.server)
+    .find(({ kind, position }) => position > from.position && ends.includes(kind));
+  const sets = tally(run, "set", { from, to }, (it) => isSameServer(it.server, from.server))?.found;
+  if (sets === undefined) return "";
+  const set = sets.flatMap((it) => keysOf(run, it));
+  // An assigned interface or pointer value may contain the fields of any other struct.
+  const mayHold = (key: Key) =>
+    sets.some((it) => setsUnknown(it) && it.indices.length === 0) &&
+    !set.some((it) => partsOf(it)[0] === partsOf(key)[0]);
+  const lost = fields.filter((key) => !covers(run, from, set, key) && !mayHold(key));
+  const names = formatList(lost.map((key) => nameOf(run, from, key)));
+  const next = isBoot ? "its first message" : "its next ApplyMsg";
+  const until = to === undefined ? "since" : `before ${to.kind === "boot" ? "its restart" : next}`;
+  return names && `; no write to ${names} is recorded ${until}`;
+}
+
+export const operationText = ({ method, args }: ExecutionRecord<"begin">): string =>
+  `${method}(${args.map(formatValue).join(", ")})`;
+
 /** Returns a field's name as written in the source, such as `kv.lastSeq` for `KVServer.lastSeq`. */
-export function nameOf(run: RecordedRun, record: ExecutionRecord, key: Key): string {
+function nameOf(run: RecordedRun, record: ExecutionRecord, key: Key): string {
   const writesKey = (each: ExecutionRecord): each is AssignmentRecord =>
     each.kind === "set" && keysOf(run, each).some((it) => overlap(it, key));
   const local = run.ofServer(record.server).filter(writesKey);

@@ -8,7 +8,7 @@ export type FailureCategory =
   /** Raft has made no progress, or something else has not happened in time. */
   | { readonly kind: "noProgress" | "noAnswer" }
   | { readonly kind: "tooManyRpcs" | "tooManyBytes" | "tooManyIdleRpcs" | "tooSlow" | "notTrimmed" }
-  | { readonly kind: "unwantedSnapshot" | "largeSnapshot" | "notLinearizable" | "wrongCount" }
+  | { readonly kind: "largeSnapshot" | "notLinearizable" | "wrongCount" }
   | {
       readonly kind: "outOfOrder" | "otherCommand";
       readonly server: number;
@@ -27,8 +27,7 @@ const testerMessages: readonly (readonly [RegExp, FailureCategory["kind"]])[] = 
   [/too many (?:or few )?RPC.*idleness/, "tooManyIdleRpcs"],
   [/too many RPC bytes/, "tooManyBytes"],
   [/too many (?:or few )?RPC/, "tooManyRpcs"],
-  [/maxraftstate (?:=|is) -1/, "unwantedSnapshot"],
-  [/snapshot too large|Raft state are too big/, "largeSnapshot"],
+  [/maxraftstate (?:=|is) -1|snapshot too large|Raft state are too big/, "largeSnapshot"],
   [/not trimmed|log size too large|but maxraftstate/i, "notTrimmed"],
   [/too slow|an operation takes/i, "tooSlow"],
   [

@@ -1,11 +1,10 @@
 // Detects state corruption, after which a service can fail in arbitrary ways. A correct lab has
 // none.
 import type { ExecutionRecord } from "../../records/records.ts";
-import { targetOf } from "../describe/steps.ts";
 import { type Clues, mergeClues, showAndSlice } from "../slice/clues.ts";
 import { groupOf, isSameServer, type RecordedRun, serverId } from "../slice/recorded-run.ts";
 import type { AssignmentRecord } from "../slice/state.ts";
-import { formatValue, indexOf, isEqual } from "../slice/values.ts";
+import { indexOf, isEqual } from "../slice/values.ts";
 
 /** Finds two calls of Start for which a server returned the same index in the same term. */
 export function duplicateIndex(run: RecordedRun): Clues {
@@ -15,9 +14,8 @@ export function duplicateIndex(run: RecordedRun): Clues {
     if (record.kind !== "start" || !record.isLeader || record.server === null) continue;
     const { message, index, term, server } = record;
     const other = startsByIndex.get(`${serverId(server)} ${index} ${term}`);
-    const name = run.name(server);
-    const fact = `Start of ${name} returned index ${index} in term ${term} for two commands`;
-    if (other && !isEqual(other.message, message)) return mergeClues(fact, showAndSlice(record));
+    if (other && !isEqual(other.message, message))
+      return mergeClues({ kind: "duplicateIndex", start: record }, showAndSlice(record));
     startsByIndex.set(`${serverId(server)} ${index} ${term}`, record);
   }
   return {};
@@ -64,12 +62,10 @@ export function divergence(run: RecordedRun, isRead: (key: string) => boolean): 
       )
         continue;
       if (!isFinished(first) || !isFinished(record)) continue;
-      const [name, otherName] = [assignment, other].map(({ server }) => run.name(server));
-      const fact =
-        `after index ${indexOf(record)}, ${targetOf(assignment)} is ` +
-        `${formatValue(assignment.value)} at ${name}, ` +
-        `but ${formatValue(other.value)} at ${otherName}`;
-      return mergeClues(fact, showAndSlice(assignment));
+      return mergeClues(
+        { kind: "divergence", applied: record, write: assignment, other },
+        showAndSlice(assignment),
+      );
     }
   }
   return {};

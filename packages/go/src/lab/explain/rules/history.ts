@@ -61,17 +61,12 @@ function explain<State, Input extends Strings | Versioned, Output>(
 ): Clues {
   const [part] = checker.findViolations(model, operations);
   if (part === undefined) return {};
-  const { sentence, operations: conflicting } = checker.explainViolation(model, part);
+  const contradiction = checker.explainViolation(model, part);
   // The tester reads the clock just before it calls the clerk, but its time origin may differ.
   const offsetMs =
     (requests.operations.find(({ begin }) => !begin.server)?.begin.atMs ?? 0) -
     Math.min(...operations.map(({ callMs }) => callMs));
-  const time = (ms: number) => (ms / 1000).toFixed(3);
-  const facts = conflicting.map(
-    ({ client, text, callMs, returnMs }) =>
-      `client ${client}, from ${time(callMs)} to ${time(returnMs)} s: ${text}`,
-  );
-  const inputs = conflicting.map(
+  const inputs = contradiction.operations.map(
     ({ callMs, client }) => part.find((it) => it.callMs === callMs && it.client === client)!,
   );
   const find = (operation: Operation<Input, Output> | undefined) => {
@@ -91,6 +86,5 @@ function explain<State, Input extends Strings | Versioned, Output>(
   const [write, read] = [false, true].map((isRead) =>
     find(inputs.findLast(({ input }) => (input.type === "get") === isRead)),
   );
-  const writeClues = traceWrite(run, write, read);
-  return mergeClues({ sentence: `${sentence}.` }, writeClues, { facts });
+  return mergeClues({ kind: "contradiction", ...contradiction }, traceWrite(run, write, read));
 }

@@ -75,7 +75,7 @@ function deliveryAfterKill(
   const delivered = `S${server} delivered ${messageOf(delivery)}`;
   const steps = changes.map((entry) => stepOf(entry, server, entry.text));
   steps.push(stepOf(delivery, server, `the killed instance of ${delivered}`));
-  const explanation = { sentence: `${delivered} after the test had killed it`, facts: [], steps };
+  const explanation = { sentence: failure.reason, facts: [], steps };
   const cause = `${failure.cause} (from the killed instance of the server)`;
   return { ...failure, id: { ...failure.id, check: "killed-instance" }, cause, explanation };
 }
@@ -91,28 +91,15 @@ function outOfOrder(
 ): RunFailure {
   const { server, event, detail } = delivery;
   const start = restartsBefore(delivery, entries).at(-1);
-  const serverEntries = entries.filter(
-    (entry) => entry.server === server && entry.event > (start?.event ?? 0) && entry.event <= event,
-  );
-  const deliveries = serverEntries.filter(isDelivery).filter(({ detail }) => !detail.isKilled);
+  const deliveries = entries
+    .filter(isDelivery)
+    .filter((it) => it.server === server && it.event > (start?.event ?? 0) && it.event <= event)
+    .filter(({ detail }) => !detail.isKilled);
   const previous = deliveries.at(-2);
   if (detail.isSnapshot || previous?.detail.index === detail.index - 1) return failure;
-  const hasArrived = serverEntries.some(
-    ({ detail: packet }) =>
-      packet?.kind === "arrival" && packet.fields.lastIncludedIndex === detail.index - 1,
-  );
-  const snapshot = `the snapshot up to index ${detail.index - 1}`;
-  const isDelivered = deliveries.some(
-    (each) => each.detail.isSnapshot && each.detail.index === detail.index - 1,
-  );
-  const facts =
-    hasArrived && !isDelivered ? [`it had received ${snapshot}, but not delivered it`] : [];
   const steps = deliveries
     .slice(-2)
     .map((each) => stepOf(each, server, `S${server} delivered ${messageOf(each)}`));
-  const sentence = previous
-    ? `S${server} delivered ${messageOf(delivery)} right after ${messageOf(previous)}`
-    : `S${server} began with ${messageOf(delivery)} after its start`;
   const symptom = { kind: "appliedOutOfOrder", server, index: detail.index } as const;
-  return { ...failure, symptom, explanation: { sentence, facts, steps } };
+  return { ...failure, symptom, explanation: { sentence: failure.reason, facts: [], steps } };
 }

@@ -1,5 +1,6 @@
 // Reconstructs the clerks' operations, and what happened to their requests at the servers.
 import type { ExecutionRecord } from "../../records/records.ts";
+import { operationText } from "../describe/steps.ts";
 import {
   frameOf,
   goroutineOf,
@@ -9,7 +10,7 @@ import {
   serverId,
 } from "../slice/recorded-run.ts";
 import { type AssignmentRecord, isStateWrite } from "../slice/state.ts";
-import { addTo, formatValue, indexOf, leavesOf } from "../slice/values.ts";
+import { addTo, indexOf, leavesOf } from "../slice/values.ts";
 
 /** A call of a clerk's method. All requests that it sends belong to it, even if they differ. */
 export interface ClerkOperation {
@@ -54,7 +55,7 @@ export function requestsIn(run: RecordedRun): Requests {
       const isNested =
         outer &&
         (frameOf(outer.begin)?.file === frameOf(record)?.file ||
-          operationText(outer) === operationText({ begin: record, attempts: [] }));
+          operationText(outer.begin) === operationText(record));
       if (!isNested) operations.push({ begin: record, attempts: [] });
       addTo(open, id, isNested ? outer : operations.at(-1)!);
     } else if (record.kind === "end") {
@@ -89,9 +90,6 @@ export function requestsIn(run: RecordedRun): Requests {
   }
   return { operations, attempts: [...attempts.values()] };
 }
-
-export const operationText = ({ begin }: ClerkOperation): string =>
-  `${begin.method}(${begin.args.map(formatValue).join(", ")})`;
 
 /** Returns the assignment that stored a command's value, recognised by its key or value. */
 export function writeOf(

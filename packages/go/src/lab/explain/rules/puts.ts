@@ -2,7 +2,7 @@
 import { type Clues, mergeClues, sliceFrom } from "../slice/clues.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
 import { contentOf } from "../slice/values.ts";
-import { type ClerkOperation, operationText, type Requests } from "./operations.ts";
+import type { ClerkOperation, Requests } from "./operations.ts";
 import { traceWrite } from "./writes.ts";
 
 export function wrongCount(run: RecordedRun, { operations }: Requests): Clues {
@@ -12,8 +12,7 @@ export function wrongCount(run: RecordedRun, { operations }: Requests): Clues {
   const done = new Map<string, ClerkOperation>();
   for (const put of puts.filter((each) => errorOf(each) === "OK")) {
     const other = done.get(versionOf(put));
-    const sentence = `${operationText(put)} returned OK, as did another Put with that version.`;
-    if (other) return mergeClues({ sentence }, traceWrite(run, put));
+    if (other) return mergeClues({ kind: "sameVersion", put: put.begin }, traceWrite(run, put));
     done.set(versionOf(put), put);
   }
   // A Put took effect if a Get returned its value with the next version.
@@ -30,7 +29,10 @@ export function wrongCount(run: RecordedRun, { operations }: Requests): Clues {
     (it) => errorOf(it) === "ErrVersion" && read.has(contentOf(it.begin.args)) && isUnique(it),
   );
   if (put === undefined) return {};
-  const sentence = `${operationText(put)} took effect, but returned ErrVersion.`;
   const decisions = run.pathTo(put.end!).filter(({ kind }) => kind === "test");
-  return mergeClues({ sentence }, sliceFrom(decisions.slice(0, 2)), traceWrite(run, put));
+  return mergeClues(
+    { kind: "refusedPut", put: put.begin },
+    sliceFrom(decisions.slice(0, 2)),
+    traceWrite(run, put),
+  );
 }

@@ -8,16 +8,18 @@ import { targetOf } from "../describe/steps.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
 import { keysIn, mergeClues, showAndSlice, sliceFrom, sliceFromSkips } from "../slice/clues.ts";
 import { readDependences } from "../slice/dependences.ts";
-import { isInGroup, isSameServer, outermostOf, type RecordedRun } from "../slice/recorded-run.ts";
+import { isSameServer, outermostOf, type RecordedRun } from "../slice/recorded-run.ts";
 import {
   type AssignmentRecord,
+  isRaftWrite,
   isStateWrite,
   keysOf,
   recentRecords,
   savedFields,
   writersOf,
 } from "../slice/state.ts";
-import { contentOf, formatList, formatValue, indexOf, isEqual, isStruct } from "../slice/values.ts";
+import { absence } from "../slice/tally.ts";
+import { contentOf, indexOf, isEqual, lengthOf } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 
 /**
@@ -171,77 +173,56 @@ export function deliveryClues(
 }
 
 /**
- * Describes how two commands at the same index differ, and whether `Start` returned a different
- * index for one of them.
+ * Shows the assignments to persistent state since a server's last save. If there are none, the
+ * server may have left a field out of its saves, so the handler's assignments are shown.
  */
-export function conflictingCommands(run: RecordedRun, server: ServerLabel, index: number): Clues {
-  const applies = run.all("apply").filter((it) => isInGroup(it, server) && indexOf(it) === index);
-  const later = applies.at(-1);
-  const first = applies.find(({ message }) => !isEqual(message.Command, later?.message.Command));
-  if (first === undefined || later === undefined) return {};
-  const [path, a, b] = differenceOf(first.message.Command!, later.message.Command!);
-  const [before, after] = isSameServer(first.server, later.server)
-    ? ["at first", "later"]
-    : [first, later].map((record) => `at ${run.name(record.server)}`);
-  const isTable = (value: Value) => typeof value === "object" && !isStruct(value);
-  const isShared = isTable(a) && isTable(b) && path !== "Command";
-  const difference = isShared
-    ? `${path} has different elements ${after} than it had ${before}`
-    : `${path} is ${formatValue(a)} ${before}, but ${formatValue(b)} ${after}`;
-  const moved = [later, first].flatMap(({ message, server }) => {
-    const starts = run
-      .all("start")
-      .filter((it) => it.isLeader && isInGroup(it, server) && isEqual(it.message, message.Command));
-    if (starts.length !== 1 || starts[0]!.index === index) return [];
-    return [
-      `Start had given index ${starts[0]!.index} to the command that ${run.name(server)} applied`,
-    ];
-  });
-  // If a service stores a command's map without copying it, later writes also modify the log entry.
-  const aliases = run
-    .pathFrom(first)
-    .filter(
-      (record) =>
-        isShared && isStateWrite(record) && typeof record.value === "object" && record.value,
-    );
-  return mergeClues(isStruct(first.message.Command) && difference, ...moved, sliceFrom(aliases));
-}
-
-/** Returns the innermost field in which two values differ, and its values. */
-export function differenceOf(a: Value, b: Value, path = "Command"): [string, Value, Value] {
-  if (!isStruct(a) || !isStruct(b)) return [path, a, b];
-  const differs = (it: string) => /^\p{Lu}/u.test(it) && it in b && !isEqual(a[it], b[it]);
-  const name = Object.keys(a).find(differs);
-  return name ? differenceOf(a[name]!, b[name]!, `${path}.${name}`) : [path, a, b];
-}
-
-/** Lists the persistent state that a server has assigned since its last save. */
 export function unsavedState(evidence: RunEvidence, me: number | undefined): Clues {
-  const { run, entries, failure } = evidence;
-  const serverRecords = run.ofServer(labelOf(evidence, me) ?? null);
-  const save = serverRecords.findLast((record) => record.kind === "save");
-  const answer = serverRecords.findLast((record) => record.kind === "answer");
-  if (save === undefined || answer === undefined || answer.server === null) return {};
+  const { run } = evidence;
+  const server = labelOf(evidence, me) ?? null;
+  const [save, answer] = [run.last(server, "save"), run.last(server, "answer")];
+  if (save === undefined || answer === undefined || server === null) return {};
   const persistent = savedFields(run, save);
-  const isPersistent = (record: ExecutionRecord): record is AssignmentRecord =>
-    isStateWrite(record) &&
+  const isPersistent = (record: AssignmentRecord) =>
     keysOf(run, record).some((key) => persistent.some((it) => overlap(it, key)));
-  const since = serverRecords.slice(
-    serverRecords.findLastIndex(({ kind }) => kind === "save" || kind === "boot"),
+  const from = run.last(server, "save", "boot")!;
+  const changes = run
+    .ofServer(server)
+    .filter(isStateWrite)
+    .filter((it) => it.position > from.position && run.triggerOf(it)?.kind !== "boot");
+  const byField = new Map(changes.map((record) => [keysOf(run, record).join(), record]));
+  const writes = [...byField.values()].filter(isPersistent);
+  const saves = absence(run, "save", { from }, (it) => isSameServer(it.server, server));
+  if (writes.length === 0 || saves === undefined) {
+    const lists = run.pathTo(answer).filter((it) => isStateWrite(it) && lengthOf(it.value));
+    return showAndSlice(lists[0], [], startDistance.showOnly);
+  }
+  return mergeClues(
+    { kind: "unsaved", writes, saves },
+    ...writes.map((record) => showAndSlice(record, [], startDistance.showOnly)),
   );
-  const changes = since
-    .filter(isPersistent)
-    .filter((record) => run.triggerOf(record)?.kind !== "boot");
-  const last = [...new Map(changes.map((record) => [keysOf(run, record).join(), record])).values()];
-  const name = run.name(answer.server);
-  const requests = entries.flatMap(({ detail }) => (detail?.kind === "request" ? detail : []));
-  const { fields } = requests.find(({ call }) => call === answer.call) ?? {};
-  if (last.length > 0)
-    return mergeClues(
-      `${name} has not saved since it set ${formatList(last.map(targetOf))}`,
-      ...last.map((record) => showAndSlice(record, [], startDistance.showOnly)),
-    );
-  if (persistent.length === 0 || fields?.prevLogIndex === undefined) return {};
-  const index = failure.symptom?.index ?? Number(fields.prevLogIndex) + Number(fields.entries);
-  return { sentence: `${name} acknowledged entry ${index}, but did not add it to its log.` };
+}
+
+/**
+ * Finds the last assignment that lowered the term of a server in the failure. No message need show
+ * it, and it can lead to the violation of any invariant, or to a stall.
+ */
+export function loweredTerm(evidence: RunEvidence): Clues {
+  const { run, failure } = evidence;
+  const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
+  const { alias } = checkedFields.monotoneTerm!;
+  const latest = new Map<string, AssignmentRecord>();
+  let found: Clues = {};
+  for (const me of new Set(steps.flatMap(({ server }) => server ?? []))) {
+    for (const after of run.ofServer(labelOf(evidence, me) ?? null)) {
+      if (after.kind === "boot") latest.clear();
+      if (!isStateWrite(after) || !isRaftWrite(after) || typeof after.value !== "number") continue;
+      if (!alias.test(after.target.slice(after.target.indexOf(".") + 1))) continue;
+      const before = latest.get(after.target);
+      if (before && Number(before.value) > after.value && run.triggerOf(after)?.kind !== "boot")
+        found = mergeClues({ kind: "loweredTerm", before, after }, { shown: [{ record: after }] });
+      latest.set(after.target, after);
+    }
+    latest.clear();
+  }
+  return found;
 }

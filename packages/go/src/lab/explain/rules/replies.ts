@@ -4,10 +4,12 @@ import type { ExecutionRecord } from "../../records/records.ts";
 import { backwardSlice } from "../slice/backward-slice.ts";
 import { type Clues, isStatus, keysIn, mergeClues, showAndSlice } from "../slice/clues.ts";
 import { siteFor } from "../slice/dependences.ts";
-import type { RecordedRun } from "../slice/recorded-run.ts";
-import { contentOf, formatValue, isEqual, isStruct } from "../slice/values.ts";
+import type { Finding } from "../slice/finding.ts";
+import { isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
+import { absence } from "../slice/tally.ts";
+import { contentOf, fieldsOf, isEqual, isStruct, lastIndexOf } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
-import { type Attempt, type ClerkOperation, operationText } from "./operations.ts";
+import type { Attempt, ClerkOperation } from "./operations.ts";
 
 /** Returns the attempt whose reply the clerk accepted, which is the last one that it received. */
 export const acceptedAttempt = ({ attempts, end }: ClerkOperation) =>
@@ -15,17 +17,26 @@ export const acceptedAttempt = ({ attempts, end }: ClerkOperation) =>
     ({ rpc }) => rpc.return?.hasReply && rpc.return.position < (end?.position ?? Infinity),
   );
 
-/** Detects a server that replied without having applied the command that it passed to Start. */
+/** Finds that the server of `at` received nothing at or beyond `index` in an interval. */
+export function notReceived(
+  run: RecordedRun,
+  at: ExecutionRecord,
+  index: number,
+  from: ExecutionRecord,
+  to?: ExecutionRecord,
+): Finding | undefined {
+  const reaches = (it: ExecutionRecord<"apply">) =>
+    isSameServer(it.server, at.server) && (lastIndexOf(it) ?? 0) >= index;
+  const applies = absence(run, "apply", { from, to }, reaches);
+  return applies && { kind: "notReceived", at, index, applies };
+}
+
+/** Detects a server that replied before it had received the index that Start returned. */
 export function prematureReply(run: RecordedRun, attempt: Attempt | undefined): Clues | undefined {
-  const { rpc, start, applied } = attempt ?? {};
+  const { rpc, start } = attempt ?? {};
   if (!rpc?.answer || !start) return undefined;
-  const name = run.name(start.server);
-  const early = `${name} answered before it had received index ${start.index} from Raft`;
-  if (applied === undefined || applied.position > rpc.answer.position)
-    return mergeClues(early, { shown: [{ record: start }] });
-  if (isEqual(applied.message.Command, start.message)) return undefined;
-  const text = `${name} received another command at index ${start.index}`;
-  return { shown: [{ record: start }, { record: applied, text }] };
+  const early = notReceived(run, start, start.index, rpc.handle!, rpc.answer);
+  return early && mergeClues(early, { shown: [{ record: start }] });
 }
 
 /** Returns clues that start the backward slice at the reply that an operation returned. */
@@ -38,26 +49,26 @@ export function replyClues(
   const { answer, return: returned } = attempt?.rpc ?? {};
   if (!operation?.end) return {};
   if (!answer || !returned) {
-    const text = `${operationText(operation)} returned before any reply had come`;
     // A clerk may delegate its requests to another clerk.
     const { begin, end } = operation;
     const isWithin = (it: ExecutionRecord) =>
       !it.server && it.position > begin.position && it.position < end.position;
-    return run.all("return").some(isWithin) ? {} : showAndSlice(operation.end, [], distance, text);
+    return run.all("return").some(isWithin) ? {} : showAndSlice(operation.end, [], distance);
   }
   const results = operation.end.results.map(contentOf);
   const keys = keysIn(answer.message, (name, value) =>
     results.length === 0 ? isStatus(name) : results.includes(contentOf(value)),
   );
   // When a reply struct is reused, gob keeps a field's old value if the new value is zero.
-  const read = `${run.name(returned.server)} read the reply as ${formatValue(returned.message)}`;
+  const read = new Map(fieldsOf(returned.message));
+  const names = fieldsOf(answer.message)
+    .filter(([name, value]) => contentOf(value) === "" && contentOf(read.get(name)) !== "")
+    .flatMap(([name]) => (/^\p{Lu}/u.test(name) ? name : []));
   const stale =
     !isEqual(answer.message, returned.message) &&
-    showAndSlice(
-      returned,
-      [],
-      startDistance.background,
-      `${read}: gob omits fields with zero values`,
+    mergeClues(
+      names.length > 0 && { kind: "keptFields", names },
+      showAndSlice(returned, [], startDistance.background),
     );
   const premature = prematureReply(run, attempt);
   const received = operation.end.results.filter((it) => typeof it === "string" || isStruct(it));

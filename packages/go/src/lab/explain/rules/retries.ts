@@ -1,7 +1,5 @@
 // Finds the request to a service that has still not succeeded at the end of a run.
-import { pluralise } from "@raft-stress/harness/results";
 import type { ExecutionRecord } from "../../records/records.ts";
-import { messageText } from "../describe/steps.ts";
 import {
   type Clues,
   isStatus,
@@ -14,14 +12,16 @@ import {
 import {
   frameOf,
   isLeaderRequest,
-  methodOf,
+  isSameServer,
   type RecordedRun,
   serverId,
 } from "../slice/recorded-run.ts";
 import { recentRecords } from "../slice/state.ts";
-import { addTo, contentOf, formatDuration, formatList, isEqual } from "../slice/values.ts";
+import { tally } from "../slice/tally.ts";
+import { addTo, contentOf } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
-import { type Attempt, operationText, type Requests } from "./operations.ts";
+import type { Attempt, Requests } from "./operations.ts";
+import { notReceived } from "./replies.ts";
 
 /** Shorter retry loops are normal during an election. */
 const minRetryMs = 900;
@@ -36,44 +36,37 @@ export function pendingRequest(run: RecordedRun, { operations, attempts }: Reque
     const { server, method, message } = attempt.rpc.call;
     addTo(repeated, `${serverId(server)} ${method} ${contentOf(message)}`, attempt);
   }
-  const textOf = ([first]: readonly Attempt[]) =>
-    `${methodOf(first!.rpc)} ${messageText(first!.rpc.call.message, [])}`;
   const isOngoing = (all: readonly Attempt[]) =>
     all.length >= 10 && all.at(-1)!.rpc.call.atMs > run.endMs - minRetryMs;
   // Servers' requests come first, because a clerk that waits for a blocked server is less
   // informative.
   const [found] = [
-    ...[...repeated.values()].filter(isOngoing).map((all) => ({ all, text: textOf(all) })),
+    ...[...repeated.values()].filter(isOngoing).map((all) => ({ all, request: all[0]!.rpc.call })),
     ...operations
       .filter(({ end }) => !end)
-      .map((each) => ({ all: each.attempts, text: operationText(each) })),
+      .map((each) => ({ all: each.attempts, request: each.begin })),
   ]
     .filter(
       ({ all }) => all[0] && (run.isTruncated || all[0].rpc.call.atMs <= run.endMs - minRetryMs),
     )
     .filter(({ all }) => isAlive(run, all.at(-1)!.rpc.call));
   if (found === undefined) return {};
-  const { all, text } = found;
+  const { all, request } = found;
   const last = all.at(-1)!.rpc;
   const isWaiting = all.length === 1 || last.call.atMs < run.endMs - maxCallMs;
   // A clerk that asks all servers at once may wait for another call than its last.
   const open = isWaiting ? all.findLast(({ rpc }) => !rpc.return) : undefined;
-  const { call } = isWaiting ? (open?.rpc ?? last) : all[0]!.rpc;
-  const replies = new Map<string, unknown[]>();
-  for (const { rpc } of all.filter(({ rpc }) => rpc.return))
-    addTo(replies, rpc.return!.hasReply ? messageText(rpc.return!.message, []) : "no reply", rpc);
-  const results = [...replies]
-    .toSorted((a, b) => b[1].length - a[1].length)
-    .map(([reply, { length }]) => `${pluralise(length, "time")} ${reply}`);
-  const time = `${formatDuration(run.endMs - call.atMs)}${run.isTruncated ? " or more" : ""}`;
-  const servers = new Set(all.map(({ rpc }) => rpc.handle && run.name(rpc.handle.server)));
-  const [onlyServer] = servers.size === 1 && run.all("start").length > 0 ? servers : [];
-  const name = run.name(call.server);
-  const where = onlyServer ? `, always at ${onlyServer},` : "";
-  const fact = !isWaiting
-    ? `${name} has repeated ${text}${where} for ${time}: ${formatList(results)}`
-    : `${name} has waited for ${text} for ${time}`;
-  return mergeClues(fact, handlerClues(run, open?.rpc.handle ? [open] : all));
+  const handler = handlerClues(run, open?.rpc.handle ? [open] : all);
+  if (isWaiting)
+    return mergeClues({ kind: "openCall", request, call: (open?.rpc ?? last).call }, handler);
+  const rpcs = new Set(all.map(({ rpc }) => rpc));
+  const returns = tally(run, "return", { from: all[0]!.rpc.call }, (it) =>
+    rpcs.has(run.rpcOf(it)!),
+  );
+  const first = last.handle?.server ?? null;
+  const isOnly = all.every(({ rpc }) => rpc.handle && isSameServer(rpc.handle.server, first));
+  const server = isOnly && run.all("start").length > 0 ? first : null;
+  return mergeClues(returns && { kind: "retries", request, returns, server }, handler);
 }
 
 /** Reports whether the sender has not restarted since the request. A restart ends its requests. */
@@ -98,35 +91,27 @@ function handlerClues(run: RecordedRun, all: readonly Attempt[]): Clues {
   if (best === undefined) return sliceFrom(all.slice(-1).map(({ rpc }) => rpc.call));
   const { rpc, start, applied } = best;
   const handlerRecords = run.ofGoroutine(rpc.handle!);
-  const reached = `${run.name(rpc.handle!.server)} got this far with the request`;
   const end = rpc.answer
     ? showAndSlice(rpc.answer, keysIn(rpc.answer.message, isStatus))
-    : showAndSlice(handlerRecords.findLast(frameOf), [], 0, reached);
+    : showAndSlice(handlerRecords.findLast(frameOf));
   const returned = rpc.return && run.pathFrom(rpc.return).find(({ kind }) => kind === "test");
   const rejection = mergeClues(end, returned && sliceFrom([returned], startDistance.remote));
   if (start === undefined) return rejection;
-  const name = run.name(start.server);
   if (applied === undefined) {
     const last = run.ofServer(start.server).at(-1)!;
-    const facts = [
-      `${name} got index ${start.index} for it from Start, but has not received that index`,
-    ];
     // A handler that is still blocked may not have noticed that its server lost leadership.
     const handler = rpc.answer ? sliceFrom([rpc.answer], startDistance.remote) : end;
     return mergeClues(
-      { facts },
+      notReceived(run, start, start.index, rpc.handle!),
       handler,
       sliceFromSkips(run, recentRecords(run, last), ["apply()"]),
     );
   }
-  const which = isEqual(applied.message.Command, start.message) ? "it" : "another command";
-  const after = formatDuration(Math.max(0, applied.atMs - start.atMs));
-  const text = `${name} received ${which} at index ${start.index}, ${after} after Start`;
   const decisions = run
     .pathFrom(applied)
     .filter((record) => record.kind === "test" && !/state|snapshot|kill/i.test(record.text));
   return mergeClues(
-    { shown: [{ record: applied, text }] },
+    { shown: [{ record: applied }] },
     rejection,
     sliceFrom(decisions.slice(-3).toReversed(), startDistance.related),
   );

@@ -5,14 +5,6 @@ import type { Attempt, Requests } from "./operations.ts";
 
 const minOperations = 10;
 
-const phases = [
-  "from the arrival of the request to the return of Start",
-  "from Start to the first AppendEntries with the entry",
-  "from the first AppendEntries until the leader's service receives the command",
-  "from the receipt of the command until the handler returns",
-  "from the return of the handler until the next request arrives at the leader",
-];
-
 export function latencyBreakdown({ attempts }: Requests, entries: readonly TraceEntry[]): Clues {
   const done = attempts.filter(({ start, applied, rpc }) => start && applied && rpc.answer);
   const sends = entries.flatMap(({ server, atMs, detail }) => {
@@ -32,20 +24,14 @@ export function latencyBreakdown({ attempts }: Requests, entries: readonly Trace
     if (times.includes(undefined) || times[5]! < times[4]!) return [];
     // A goroutine may send the entry before Start has returned.
     const ordered = times.map((_, phase) => Math.min(...(times.slice(phase) as number[])));
-    return [phases.map((_, phase) => ordered[phase + 1]! - ordered[phase]!)];
+    return [ordered.slice(1).map((ms, phase) => ms - ordered[phase]!)];
   });
   // The breakdown is only meaningful if the operations are sequential.
   if (rows.length < Math.max(minOperations, done.length / 2)) return {};
-  const means = phases.map((text, phase) => ({
-    text,
-    ms: rows.reduce((sum, row) => sum + row[phase]!, 0) / rows.length,
-  }));
-  const totalMs = means.reduce((sum, { ms }) => sum + ms, 0);
-  const [longest, ...others] = means
-    .toSorted((a, b) => b.ms - a.ms)
-    .filter(({ ms }) => ms >= totalMs / 20)
-    .map(({ ms, text }) => `${ms.toFixed(1)} ms ${text}`);
+  const phasesMs = rows[0]!.map(
+    (_, i) => rows.reduce((sum, row) => sum + row[i]!, 0) / rows.length,
+  );
   const { start, applied, rpc } = done.at(-2)!;
-  const facts = [`an operation takes ${totalMs.toFixed(1)} ms on average: ${longest}`, ...others];
-  return { facts, shown: [start!, applied!, rpc.answer!].map((record) => ({ record })) };
+  const shown = [start!, applied!, rpc.answer!].map((record) => ({ record }));
+  return { findings: [{ kind: "latency", phasesMs }], shown };
 }

@@ -1,5 +1,4 @@
 // Detects bugs in how a server creates, persists and restores its snapshots.
-import { pluralise } from "@raft-stress/harness/results";
 import type { ExecutionRecord } from "../../records/records.ts";
 import {
   type Clues,
@@ -10,14 +9,8 @@ import {
   sliceFromSkips,
 } from "../slice/clues.ts";
 import { frameOf, isInRaftPackage, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
-import {
-  type AssignmentRecord,
-  covers,
-  isStateWrite,
-  keysOf,
-  recentRecords,
-  savedFields,
-} from "../slice/state.ts";
+import { type AssignmentRecord, isStateWrite, recentRecords } from "../slice/state.ts";
+import { absence } from "../slice/tally.ts";
 import { indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
 import { labelOf } from "./raft.ts";
 
@@ -37,23 +30,17 @@ export function unreadSnapshot(run: RecordedRun): Clues {
   const isRead = (record: ExecutionRecord) =>
     !isInRaftPackage(record) &&
     (record.kind === "load" ||
-      (record.kind === "set" && run.siteOf(record)?.reads.includes("saved")));
+      (record.kind === "set" && !!run.siteOf(record)?.reads.includes("saved")));
   for (const boot of run.all("boot").toReversed().slice(0, 20)) {
     if (!lengthOf(boot.persister?.snapshot) || isInRaftPackage(boot)) continue;
     const instance = instanceRecords(run, boot);
     const first = instance.find((record) => record.kind === "apply");
     const index = first && indexOf(first);
     if (!first || !index || index === 1 || instance.some(isRead)) continue;
-    const name = run.name(boot.server);
-    const hasOwnSnapshot = run
-      .ofServer(boot.server)
-      .some((it) => it.kind === "snapshot" && it.index === index - 1);
-    const what = hasOwnSnapshot ? `a snapshot up to index ${index - 1}` : "a snapshot";
-    const text = `${name} began with index ${index}`;
-    return {
-      facts: [`${name} restarted with ${what}, but its service neither read nor received it`],
-      shown: [{ record: boot }, { record: first, text }],
-    };
+    const isOwn = (it: ExecutionRecord) => isSameServer(it.server, boot.server) && isRead(it);
+    const loads = absence(run, "load", { from: boot, to: first }, isOwn);
+    const shown = [{ record: boot }, { record: first }];
+    if (loads) return mergeClues({ kind: "unreadSnapshot", first, loads }, { shown });
   }
   return {};
 }
@@ -81,9 +68,8 @@ export function snapshotRollback(run: RecordedRun): Clues {
       if (index === undefined || !before || !next || lastIndexOf(before)! <= index) continue;
       const restore = run.pathFrom(record).filter(isStateWrite).find(restores);
       if (restore === undefined || (indexOf(next) ?? 0) <= index + 1) continue;
-      const order = `after index ${lastIndexOf(before)}, and continued with ${indexOf(next)}`;
-      const fact = `${run.name(record.server)} restored a snapshot up to index ${index} ${order}`;
-      return mergeClues(fact, { shown: [{ record: restore }] });
+      const shown = [{ record: restore }];
+      return mergeClues({ kind: "olderSnapshot", before, snapshot: record, next }, { shown });
     }
   }
   return {};
@@ -105,15 +91,11 @@ export function erasedSnapshot(
     const lastNonEmpty = saves.findLastIndex(({ snapshot }) => lengthOf(snapshot) !== 0);
     const erased = lastNonEmpty === -1 ? undefined : saves[lastNonEmpty + 1];
     if (erased === undefined) continue;
-    const name = run.name(boot.server);
     const argument = run.code
       .at(frameOf(erased))
       .flatMap(({ writes = [] }) => writes)
       .filter((key) => key.endsWith("$1"));
-    return mergeClues(
-      `${name} saved an empty snapshot over its last one, and restarted without one`,
-      showAndSlice(erased, argument, 0, `${name} saved an empty snapshot`),
-    );
+    return mergeClues({ kind: "erasedSnapshot", boot }, showAndSlice(erased, argument));
   }
   return {};
 }
@@ -130,51 +112,15 @@ export function lastCompaction(run: RecordedRun): Clues {
   const recent = recentRecords(run, run.last(boot.server, "apply") ?? boot);
   const inRaft = snapshot ? run.pathFrom(snapshot) : [];
   const save = inRaft.find(({ kind }) => kind === "save");
-  const name = run.name(boot.server);
-  const unsavedText = `${name} called Snapshot, and has saved no snapshot since`;
+  const hasSnapshot = (it: ExecutionRecord<"save">) =>
+    isSameServer(it.server, boot.server) && !!lengthOf(it.snapshot);
+  const saves = absence(run, "save", { from: snapshot ?? boot }, hasSnapshot);
   return mergeClues(
-    !snapshot && !isSaved(run, boot) && `${name} has never saved a snapshot`,
-    snapshot && {
-      shown: [{ record: snapshot, ...(!isSaved(run, snapshot) && { text: unsavedText }) }],
-    },
+    saves && { kind: "noSnapshot", saves },
+    snapshot && { shown: [{ record: snapshot }] },
     sliceFromSkips(run, recent.concat(run.pathFrom(recent.at(-1) ?? boot)), ["Snapshot()"]),
     save
       ? sliceFrom(inRaft.filter((it) => it.kind === "set" && it.owner === "raft"))
       : sliceFromSkips(run, inRaft, ["Save()"]),
   );
-}
-
-function isSaved(run: RecordedRun, since: ExecutionRecord): boolean {
-  const isLaterSave = (record: ExecutionRecord) =>
-    record.kind === "save" &&
-    record.position > since.position &&
-    !!lengthOf(record.snapshot ?? null);
-  return run.ofServer(since.server).some(isLaterSave);
-}
-
-/** Finds the largest map or slice that a server includes in its snapshots. */
-export function largestField(run: RecordedRun): Clues {
-  const snapshot = run.all("snapshot").at(-1);
-  if (snapshot === undefined) return {};
-  const saved = savedFields(run, snapshot);
-  const tables = new Map<string, Map<string, AssignmentRecord>>();
-  for (const record of run.ofServer(snapshot.server).filter(isStateWrite)) {
-    const name = record.target.split("[")[0]!;
-    // A server that restores a table assigns it as a whole.
-    if (record.indices.length === 0 || !tables.has(name)) tables.set(name, new Map());
-    const elements = tables.get(name)!;
-    if (record.operation === "delete") elements.delete(JSON.stringify(record.indices));
-    else if (record.indices.length > 0) elements.set(JSON.stringify(record.indices), record);
-  }
-  const [[name, elements] = []] = [...tables]
-    .map(([name, elements]) => [name, [...elements.values()]] as const)
-    .filter(
-      ([, [record]]) =>
-        record && keysOf(run, record).some((it) => covers(run, snapshot, saved, it)),
-    )
-    .toSorted((a, b) => b[1].length - a[1].length);
-  if (elements === undefined) return showAndSlice(snapshot);
-  const table = `${name}, of which it has assigned ${pluralise(elements.length, "element")}`;
-  const fact = `the snapshots of ${run.name(snapshot.server)} contain ${table}`;
-  return { facts: [fact], shown: [{ record: elements.at(-1)! }, { record: snapshot }] };
 }

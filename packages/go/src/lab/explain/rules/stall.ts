@@ -4,14 +4,7 @@ import { lineOf } from "../../../verdict/frames.ts";
 import { type Key, partsOf } from "../../records/code.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
-import {
-  isStatus,
-  keysIn,
-  mergeClues,
-  showAndSlice,
-  sliceFrom,
-  sliceFromSkips,
-} from "../slice/clues.ts";
+import { isStatus, keysIn, mergeClues, showAndSlice, sliceFrom } from "../slice/clues.ts";
 import type { RecordedRun, Rpc } from "../slice/recorded-run.ts";
 import {
   frameOf,
@@ -20,12 +13,12 @@ import {
   isLeaderRequest,
   isRaftCall,
   isSameServer,
-  methodOf,
 } from "../slice/recorded-run.ts";
 import { isStateWrite, keysOf, recentRecords, skipsAmong } from "../slice/state.ts";
-import { addTo, fieldsOf, formatDuration, formatList, lastIndexOf } from "../slice/values.ts";
+import { absence, tally } from "../slice/tally.ts";
+import { addTo, fieldsOf } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
-import { deliveryClues, labelOf, logPositionFields } from "./raft.ts";
+import { labelOf, logPositionFields } from "./raft.ts";
 
 type Part = NonNullable<Explanation["stalled"]>["part"];
 
@@ -92,13 +85,13 @@ export function missedHeartbeat(run: RecordedRun, steps: readonly ExecutionRecor
   if (last === undefined || campaign.atMs - last.atMs < silenceMs) return {};
   const go = [...run.before(last)].find(({ goroutine }) => goroutine !== last.goroutine) ?? last;
   const wait = run.ofGoroutine(go).findLast((record) => record.position < campaign.position);
-  const time = formatDuration(campaign.atMs - last.atMs);
   if (wait?.kind !== "wait" || wait.position < go.position || !frameOf(wait)) return {};
-  const name = run.name(last.server);
-  const fact = `${name} waited at ${lineOf(frameOf(wait)!)}, and sent no AppendEntries for ${time}`;
+  const isOwn = (it: ExecutionRecord) =>
+    isSameServer(it.server, last.server) && isLeaderRequest(it);
+  const requests = absence(run, "call", { from: last, to: campaign }, isOwn);
   return mergeClues(
-    fact,
-    showAndSlice(wait, [], startDistance.background, `${name} began to wait`),
+    requests && { kind: "silentLeader", wait, requests },
+    showAndSlice(wait, [], startDistance.background),
   );
 }
 
@@ -107,26 +100,23 @@ export function busiestSender(run: RecordedRun): Clues {
   const byLine = new Map<string, { call: ExecutionRecord<"call">; loop: ExecutionRecord }[]>();
   for (const call of run.all("call").filter(isRaftCall)) {
     const loop = run.pathTo(call).find((it) => it === run.goStatementOf(call)) ?? call;
-    const lines = framesOf(loop).slice(0, 2).map(lineOf);
-    addTo(byLine, `${methodOf({ call })} from ${lines.join(", called at ")}`, { call, loop });
+    addTo(byLine, `${call.method} ${framesOf(loop).slice(0, 2).map(lineOf)}`, { call, loop });
   }
-  const [text, sent] = [...byLine].toSorted((a, b) => b[1].length - a[1].length)[0] ?? [];
+  const [sent] = [...byLine.values()].toSorted((a, b) => b.length - a.length);
   if (sent === undefined) return {};
-  const { call } = sent.at(-1)!;
-  const facts = [`the servers sent ${sent.length} ${text}`];
+  const { call, loop: sender } = sent.at(-1)!;
+  const own = new Set(sent.map((it) => it.call));
+  // The go statements before a gap were dropped, so earlier calls cannot be attributed to a line.
+  const calls = tally(run, "call", { from: run.all("gap")[0] }, (it) => own.has(it));
+  const count = mergeClues(!!calls?.found[0] && { kind: "busiestLine", sender, calls });
   // Look for loops that were started long ago and are still sending.
   const isRecent = (it: ExecutionRecord) =>
     isSameServer(it.server, call.server) && it.atMs > call.atMs - 500;
   const starts = sent.flatMap(({ loop }) => (isRecent(loop) && run.goStatementOf(loop)) || []);
   const old = run.all("go").filter((it) => it.atMs < call.atMs - 1000 && starts.includes(it));
-  const times = old.map(({ atMs }) => formatDuration(atMs));
-  if (times[0] === times.at(-1)) return mergeClues({ facts }, showAndSlice(call));
-  const name = run.name(call.server);
-  facts.push(`${old.length} goroutines of ${name} send them, started at ${formatList(times)}`);
-  return mergeClues(
-    { facts },
-    showAndSlice(old.at(-1), [], startDistance.background, `${name} started the last one`),
-  );
+  if (!old[0] || old.at(-1)!.atMs - old[0].atMs < 100) return mergeClues(count, showAndSlice(call));
+  const last = showAndSlice(old.at(-1), [], startDistance.background);
+  return mergeClues(count, { kind: "senderLoops", starts: old }, last);
 }
 
 /**
@@ -151,8 +141,6 @@ export function stallFromRecords({ run, failure }: RunEvidence): Clues {
   const leaderRpcs = recent.filter(({ call }) => isLeaderRequest(call));
   const rpc = leaderRpcs.findLast(isRejected) ?? leaderRpcs.at(-1) ?? recent.at(-1);
   if (rpc === undefined) return {};
-  const behind = isRejected(rpc) ? undefined : laggingFollower(run, rpc.call, leaderRpcs);
-  if (behind) return behind;
   const after = run.pathFrom(rpc.return!);
   const part = !leaderRpcs.includes(rpc) ? "role" : isRejected(rpc) ? "nextIndex" : "commitIndex";
   const isWanted = (key: Key) => stateNames[part].test(partsOf(key)[1] ?? "");
@@ -164,36 +152,5 @@ export function stallFromRecords({ run, failure }: RunEvidence): Clues {
     showAndSlice(rpc.call, logKeys, distance),
     showAndSlice(rpc.answer, flagsOf(rpc).slice(0, 1), distance),
     showAndSlice(skips[0] ?? after.findLast(({ kind }) => kind === "test" || kind === "set")),
-  );
-}
-
-/**
- * Finds a follower that accepts requests, but has lagged behind its leader's applied index for a
- * long time.
- */
-function laggingFollower(
-  run: RecordedRun,
-  { server: leader }: ExecutionRecord,
-  accepted: readonly Rpc[],
-) {
-  const lastOf = (server: ExecutionRecord["server"]) => {
-    const record = run
-      .all("apply")
-      .findLast((it) => isSameServer(it.server, server) && lastIndexOf(it) !== undefined);
-    return record && { record, index: lastIndexOf(record)! };
-  };
-  const ahead = lastOf(leader);
-  if (ahead === undefined || ahead.record.atMs > run.endMs - 1000) return undefined;
-  const answer = accepted.findLast(
-    ({ answer }) => (lastOf(answer!.server)?.index ?? 0) < ahead.index,
-  )?.answer;
-  if (answer === undefined) return undefined;
-  const { record, index = 0 } = lastOf(answer.server) ?? {};
-  const [name, other] = [answer.server, leader].map((server) => run.name(server));
-  const recent = recentRecords(run, run.ofServer(answer.server).at(-1)!);
-  return mergeClues(
-    `${name} has delivered up to index ${index}, but ${other} up to ${ahead.index}`,
-    record && deliveryClues(run, record, /Index$/, startDistance.related),
-    sliceFromSkips(run, recent, ["apply()"]),
   );
 }

@@ -4,19 +4,19 @@ import { ownFrames } from "../../../verdict/frames.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
 import { applyText } from "../describe/steps.ts";
 import { type Clues, mergeClues, type RunEvidence, showAndSlice } from "../slice/clues.ts";
-import { methodOf } from "../slice/recorded-run.ts";
-import { indexOf } from "../slice/values.ts";
+import { isInGroup, methodOf } from "../slice/recorded-run.ts";
+import { indexOf, isEqual } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import type { FailureCategory } from "./categories.ts";
 import { duplicateIndex } from "./corruption.ts";
 import { contradictionIn } from "./history.ts";
 import { requestsIn } from "./operations.ts";
 import { wrongCount } from "./puts.ts";
-import { conflictingCommands, deliveryClues, labelOf, traceClues, unsavedState } from "./raft.ts";
+import { deliveryClues, labelOf, loweredTerm, traceClues, unsavedState } from "./raft.ts";
 import { replyClues } from "./replies.ts";
 import { pendingRequest } from "./retries.ts";
 import { latencyBreakdown } from "./slowness.ts";
-import { largestField, lastCompaction, snapshotRollback, unreadSnapshot } from "./snapshots.ts";
+import { lastCompaction, snapshotRollback, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
 import { stuckGoroutines } from "./stuck.ts";
 import { ineffectiveChange } from "./writes.ts";
@@ -26,7 +26,7 @@ import { wrongValue } from "./wrong-values.ts";
 const maxCheckMs = 5;
 
 export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clues {
-  const clues = observedBy(category, evidence);
+  const clues = mergeClues(loweredTerm(evidence), observedBy(category, evidence));
   // At a time limit, handlers wait for many reasons. A test's own deadline is about one call.
   if (category.kind !== "noAnswer" || evidence.failure.kind !== "failed") return clues;
   const handlers = stuckGoroutines(evidence, { isCallOverdue: true });
@@ -53,16 +53,14 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
       if (waits.shown) return mergeClues(traceClues(evidence, true), waits);
       const pending = pendingRequest(run, requests);
-      const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.facts?.length });
-      const isKnown = evidence.failure.explanation || pending.facts?.length;
+      const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.findings?.length });
+      const isKnown = evidence.failure.explanation || pending.findings?.length;
       const stall = category.kind === "noProgress" && !isKnown ? stallFromRecords(evidence) : {};
       // An applier that waits for entries is a result of the stall, not its cause.
       if (stall.shown?.length && stuck.isIdle) return stall;
       if (stuck.steps?.length) {
         // The messages only show consequences of the blocked goroutine, so it is reported first.
-        const [sentence, ...facts] = [...stuck.facts!, ...(pending.facts?.slice(0, 1) ?? [])];
-        if (stuck.isIdle) return { ...stuck, facts: [sentence!, ...facts] };
-        return { ...stuck, sentence: `${sentence}.`, facts };
+        return mergeClues(stuck, pending.findings?.[0], { isBlocked: !stuck.isIdle });
       }
       // Operations are still completing, so the test simply ran out of time.
       if (!isKnown) return latencyBreakdown(requests, entries);
@@ -85,10 +83,8 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       const stuck = stuckGoroutines(evidence);
       return stuck.steps?.length && !stuck.isIdle ? stuck : lastCompaction(run);
     }
-    case "unwantedSnapshot":
-      return showAndSlice(run.all("snapshot").at(-1));
     case "largeSnapshot":
-      return largestField(run);
+      return showAndSlice(run.all("snapshot").at(-1));
     case "notLinearizable":
       return mergeClues(findCorruption(), contradictionIn(run, requests, evidence.startMs));
     case "wrongCount":
@@ -104,7 +100,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   const stuck = stuckGoroutines(evidence);
   if (stuck.steps?.length) return stuck;
   const corruption = findCorruption();
-  if (corruption.facts?.length) return corruption;
+  if (corruption.findings?.length) return corruption;
   // A test usually fails on the last result that it received.
   const last = run.records.findLast(
     (record) =>
@@ -115,7 +111,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   if (last === undefined || last.atMs < run.endMs - 1000) return pending;
   // Another clerk may be waiting meanwhile, for a partition to heal or for a lock.
   const isChecked = last.kind === "end" && last.atMs > run.endMs - maxCheckMs;
-  if (pending.facts?.length && !isChecked) return pending;
+  if (pending.findings?.length && !isChecked) return pending;
   if (last.kind === "start") return last.isLeader ? showAndSlice(last) : {};
   const operation = requests.operations.findLast(({ end }) => end === last);
   const change = requests.operations.findLast(({ end }) => end?.results.length === 0);
@@ -128,14 +124,8 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
 
 function violationClues(evidence: RunEvidence): Clues {
   const { symptom, server: me } = evidence.failure;
-  const server = labelOf(evidence, symptom?.server ?? me);
   const lost = symptom?.kind === "writeAhead" ? unsavedState(evidence, symptom.server ?? me) : {};
-  const differs = symptom?.kind === "stateMachineSafety" && server;
-  return mergeClues(
-    lost,
-    differs ? conflictingCommands(evidence.run, server, symptom.index!) : {},
-    traceClues(evidence, !!lost.facts?.length),
-  );
+  return mergeClues(lost, traceClues(evidence, !!lost.findings?.length));
 }
 
 /** Returns the clues for an ApplyMsg that the tester rejected. */
@@ -149,9 +139,18 @@ function commandClues(evidence: RunEvidence, me: number, index: number): Clues {
       (record): record is ExecutionRecord<"apply"> =>
         record.kind === "apply" && indexOf(record) === index,
     );
+  if (applied === undefined) return {};
+  const other = run
+    .all("apply")
+    .find(
+      (it) =>
+        isInGroup(it, server) &&
+        indexOf(it) === index &&
+        !isEqual(it.message.Command, applied.message.Command),
+    );
   return mergeClues(
-    conflictingCommands(run, server, index),
-    applied && deliveryClues(run, applied, /^Command$/, 0),
+    other && deliveryClues(run, other, /^Command$/, startDistance.earlier),
+    deliveryClues(run, applied, /^Command$/, 0),
   );
 }
 

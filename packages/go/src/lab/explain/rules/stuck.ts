@@ -7,10 +7,11 @@ import { siteOf } from "../../../verdict/sites.ts";
 import { followWaits, holderOf, type WaitChain } from "../../../verdict/waits.ts";
 import type { GoFrame } from "../../records/records.ts";
 import { placeOf } from "../describe/steps.ts";
+import { activityOf, waitText } from "../describe/waits.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
+import type { Finding } from "../slice/finding.ts";
 import { framesOf } from "../slice/recorded-run.ts";
-import { addTo, formatDuration, formatList } from "../slice/values.ts";
-import { blockedText } from "./held-locks.ts";
+import { addTo } from "../slice/values.ts";
 
 const longWaitMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds even in passing runs. */
@@ -70,7 +71,7 @@ export function stuckGoroutines(
     .slice(0, 2)
     .filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
   const endMs = Math.max(run.endMs, ...chains.map(({ links }) => links[0]!.waitedMs));
-  const stepOf = (each: Goroutine, text: string): ShownEvent => {
+  const stepOf = (each: Goroutine, before: Goroutine | undefined): ShownEvent => {
     const { server, id, waitedMs } = each;
     const last = run.ofServer(server ?? null).findLast(({ goroutine }) => goroutine === id);
     // A very long run drops its early waits, so the nearest record stands in for one.
@@ -81,44 +82,15 @@ export function stuckGoroutines(
     return {
       event,
       atMs,
-      text: `${server ? run.name(server) : "a goroutine"} ${text}`,
+      text: waitText(run, each, before),
       ...(server && { server: server[2], ...(run.hasGroups && { group: server[1] }) }),
       place: lineOf(each),
     };
   };
   const steps = reported.flatMap(([chain]) =>
-    chain!.links.map((each, i, links) => {
-      const before = links[i - 1];
-      const lock = before?.holders.length && `with the lock of ${holderOf(before).line}`;
-      const instead = `instead of receiving${/receive/.test(each.state) ? " from another" : ""}`;
-      const role = before ? `, ${lock || instead}` : "";
-      return stepOf(each, `began to wait ${purposeOf(each)}${role}`);
-    }),
+    chain!.links.map((each, i, links) => stepOf(each, links[i - 1])),
   );
-  const facts = reported.map((sameRoot) => {
-    const { links, end, other } = sameRoot[0]!;
-    const last = links.at(-1)!;
-    const names = sameRoot
-      .map((it) => it.links.at(-1)!.server)
-      .map((it) => (it ? run.name(it) : "a goroutine"));
-    const verb = new Set(names).size > 1 ? "have" : "has";
-    const minWaitedMs = Math.min(...sameRoot.map((it) => it.links.at(-1)!.waitedMs));
-    const time = `${formatDuration(minWaitedMs)}${sameRoot.length > 1 ? " or more" : ""}`;
-    const start = `${formatList(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${time}`;
-    if (last.holders.length === 0)
-      return end === "ended" ? `${start}; its last receiver has ended` : start;
-    const acquired = `took it at ${holderOf(last).line}`;
-    if (end === "ended") return `${start}; a goroutine ${acquired}, and ended without Unlock`;
-    if (end === "itself") return `${start}; the same goroutine ${acquired}`;
-    const blocked = other && blockedText(other);
-    // Each server has its own lock. If their holders call each other, that is a deadlock.
-    const servers = new Set(sameRoot.flatMap((it) => it.links.at(-1)!.server?.join() ?? []));
-    const where = servers.size > 1 ? "on each server, " : "";
-    if (blocked) return `${start}; ${where}a goroutine ${acquired}, and ${blocked}`;
-    const currentFunction = other && frameOf(other)?.name.split(".").at(-1);
-    const position = currentFunction ? `, and is now in ${currentFunction}` : "";
-    return `${start}; a goroutine ${acquired}${position}`;
-  });
+  const findings = reported.map((chains) => ({ kind: "blocked", chains, isLab }) as const);
   const exits = reported.flatMap((sameRoot) => {
     const { links, end } = sameRoot.find((it) => it.links.at(-1)!.server) ?? sameRoot[0]!;
     const waiter = links.at(-1)!;
@@ -127,11 +99,37 @@ export function stuckGoroutines(
     const record = records.findLast(
       (it) => it.goroutine === holderOf(waiter).id && framesOf(it)[0],
     );
-    return record
-      ? [{ record, text: `${run.name(record.server)} got this far in that goroutine` }]
-      : [];
+    return record ? [{ record }] : [];
   });
-  return { facts, steps, shown: exits, isIdle: chains.every(({ links }) => links.every(isIdle)) };
+  return {
+    findings,
+    steps,
+    shown: exits,
+    isIdle: chains.every(({ links }) => links.every(isIdle)),
+  };
+}
+
+/**
+ * Finds a goroutine that sleeps or blocks while it holds a lock that another needs. Each wait may
+ * be too short to count as stuck, but the server barely responds.
+ */
+export function heldLock(
+  { processes }: RunEvidence,
+  known: readonly Finding[],
+): Finding | undefined {
+  const found = processes.flatMap((all) =>
+    all.flatMap((waiter) => {
+      const { holders, server, frames } = waiter;
+      if (holders.length === 0 || !ownFrames(frames)[0] || !server || server[3]) return [];
+      const holder = all.find(({ id }) => id === holderOf(waiter).id);
+      return holder && activityOf(holder) ? [{ kind: "heldLock", waiter, holder } as const] : [];
+    }),
+  );
+  const [longest] = found.toSorted((a, b) => b.waiter.waitedMs - a.waiter.waitedMs);
+  const lines = known
+    .flatMap((it) => (it.kind === "blocked" ? it.chains[0]!.links : []))
+    .flatMap(({ holders }) => holders.map(({ line }) => line));
+  return longest && !lines.includes(holderOf(longest.waiter).line) ? longest : undefined;
 }
 
 const isDispatch = ({ name }: GoFrame) => name.endsWith("(*Service).dispatch");
@@ -169,17 +167,3 @@ function looksUnusual({ state, creator, partner }: Goroutine, frame: GoFrame): b
     partner === undefined && !/appl|done|kill|stop|quit|shut/i.test(siteOf("", frame).source ?? "")
   );
 }
-
-const purposes: readonly (readonly [RegExp, string])[] = [
-  [/Lock/, "for a lock"],
-  [/^chan send \(nil/, "to send to a nil channel"],
-  [/^chan receive \(nil/, "to receive from a nil channel"],
-  [/^chan send/, "to send to a channel"],
-  [/^chan receive/, "to receive from a channel"],
-  [/^sleep/, "in time.Sleep"],
-  [/Cond/, "for a condition"],
-  [/WaitGroup/, "for a WaitGroup"],
-];
-
-const purposeOf = ({ state }: Goroutine) =>
-  purposes.find(([pattern]) => pattern.test(state))?.[1] ?? `in ${state}`;

@@ -1,28 +1,17 @@
 // Follows a write from its clerk to the state of the servers, and on to a later read.
-import { isTransient, type Key, overlap, partsOf } from "../../records/code.ts";
+import { isTransient, type Key, partsOf } from "../../records/code.ts";
 import type { ExecutionRecord, Value } from "../../records/records.ts";
-import { nameOf } from "../describe/steps.ts";
 import { type Clues, mergeClues, showAndSlice, sliceFrom, sliceFromSkips } from "../slice/clues.ts";
-import { groupOf, isInGroup, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
+import { isInGroup, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
 import { type AssignmentRecord, isDurable, isStateWrite, keysOf } from "../slice/state.ts";
-import {
-  contentOf,
-  formatList,
-  formatValue,
-  indexOf,
-  lastIndexOf,
-  leavesOf,
-} from "../slice/values.ts";
+import { type Tally, tally } from "../slice/tally.ts";
+import { contentOf, fieldsOf, indexOf, isEqual, leavesOf, structsIn } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
-import { type ClerkOperation, operationText, writeOf } from "./operations.ts";
-import { differenceOf } from "./raft.ts";
-import { acceptedAttempt, fieldsRead, replyClues } from "./replies.ts";
+import { type ClerkOperation, writeOf } from "./operations.ts";
+import { acceptedAttempt, fieldsRead, notReceived, replyClues } from "./replies.ts";
 
-/** Returns the records at which servers received the commands of an operation. */
-export function appliesOf(
-  run: RecordedRun,
-  write: ClerkOperation,
-): readonly ExecutionRecord<"apply">[] {
+/** Returns where servers received the commands of an operation; undefined if none is known. */
+export function appliesOf(run: RecordedRun, write: ClerkOperation): Tally<"apply"> | undefined {
   const { begin, end, attempts } = write;
   const commands = new Set(
     attempts.flatMap(({ start }) => (start ? contentOf(start.message) : [])),
@@ -37,9 +26,9 @@ export function appliesOf(
   if (commands.size === 0)
     for (const start of run.all("start").filter(isUnattributed))
       commands.add(contentOf(start.message));
-  const isOwn = ({ message, server, position }: ExecutionRecord<"apply">) =>
-    server && position > begin.position && commands.has(contentOf(message.Command));
-  return run.all("apply").filter(isOwn);
+  const isOwn = ({ message, server }: ExecutionRecord<"apply">) =>
+    !!server && commands.has(contentOf(message.Command));
+  return commands.size === 0 ? undefined : tally(run, "apply", { from: begin }, isOwn);
 }
 
 /** Finds where a write was lost or executed twice. `read` is the operation that revealed it. */
@@ -50,16 +39,14 @@ export function traceWrite(
 ): Clues {
   if (write === undefined) return replyClues(run, read, 0);
   const values: readonly Value[] = write.begin.args;
-  const applies = appliesOf(run, write);
-  const slotOf = (record: ExecutionRecord<"apply">) =>
-    `${indexOf(record)}${run.hasGroups ? ` of ${groupOf(record.server!)}` : ""}`;
-  const name = operationText(write);
-  if (applies.length === 0) {
-    const facts = run.all("boot").length > 0 ? [`no server has received ${name} from Raft`] : [];
-    return mergeClues({ facts, values }, replyClues(run, write, 0));
-  }
+  const received = appliesOf(run, write);
+  const applies = received?.found ?? [];
+  const committed = mergeClues(
+    received && { kind: "committed", operation: write.begin, applies: received },
+    { values },
+  );
+  if (applies.length === 0) return mergeClues(committed, replyClues(run, write, 0));
   const executed = applies.filter((record) => writeOf(run, record));
-  const facts = [`${name} was committed at index ${formatList(applies.map(slotOf))}`];
   const reader = (read && acceptedAttempt(read)?.rpc.answer?.server) ?? null;
   const [first] = executed;
   const missed = first ? skippedApply(run, reader, applies) : applies[0];
@@ -68,35 +55,29 @@ export function traceWrite(
     const example = first ?? run.all("apply").findLast((record) => writeOf(run, record));
     const keys = example ? keysOf(run, writeOf(run, example)!) : [];
     return mergeClues(
-      { facts, values },
+      committed,
       showAndSlice(missed, keys.slice(-1), startDistance.related),
       sliceFromSkips(run, run.pathFrom(missed!), example ? keys : fieldsRead(run, read)),
       // If other writes work but no server executed this one, the reply to this write is wrong.
       replyClues(run, example && !first ? write : (read ?? write), startDistance.related),
     );
   }
-  const others = executed.filter((record) => slotOf(record) !== slotOf(first));
+  const others = executed.filter((record) => run.slotOf(record) !== run.slotOf(first));
   const second = others.find(({ server }) => isSameServer(server, reader)) ?? others[0];
   if (second === undefined)
     return mergeClues(
-      { facts: [...facts, ...staleRead(run, read, applies)], values },
+      committed,
+      staleRead(run, write, read, applies[0]!),
       { shown: [{ record: writeOf(run, first)! }] },
       replyClues(run, read ?? write, 0),
       missingFromReply(run, first, read),
     );
   const before = write.attempts.find(({ start }) => start?.index === indexOf(first))?.rpc.return;
-  const got = before?.hasReply ? formatValue(before.message) : "no reply";
   const isResent = write.attempts.some(({ rpc }) => before && rpc.call.position > before.position);
   return mergeClues(
-    { facts, values, shown: [{ record: writeOf(run, first)! }] },
-    before && isResent
-      ? showAndSlice(
-          before,
-          [],
-          startDistance.background,
-          `${run.name(before.server)} got ${got} and sent it again`,
-        )
-      : {},
+    committed,
+    { shown: [{ record: writeOf(run, first)! }] },
+    isResent && showAndSlice(before, [], startDistance.background),
     showAndSlice(writeOf(run, second)),
     missedDuplicate(run, first, second),
   );
@@ -108,7 +89,7 @@ export function ineffectiveChange(
   change: ClerkOperation,
   read?: ClerkOperation,
 ): Clues {
-  const [applied] = appliesOf(run, change);
+  const applied = appliesOf(run, change)?.found[0];
   if (applied !== undefined) {
     const path = run.pathFrom(applied);
     const assigned = path.filter(isStateWrite).flatMap((record) => keysOf(run, record));
@@ -116,9 +97,8 @@ export function ineffectiveChange(
     return sliceFromSkips(run, path, fieldsRead(run, read).filter(isUnassigned));
   }
   const last = run.all("start").findLast((it) => it.isLeader && it.position < change.end!.position);
-  if (last === undefined || last.position > change.begin.position) return {};
-  const fact = `${operationText(change)} returned, but no leader had called Start since it began`;
-  return mergeClues(fact, replyClues(run, change, 0));
+  // If no leader called Start meanwhile, the reply to the change is wrong.
+  return last && last.position < change.begin.position ? replyClues(run, change, 0) : {};
 }
 
 /** Finds why the reply to `read` lacks a write that a server executed at `first`. */
@@ -153,18 +133,13 @@ function missingFromReply(
 /** Detects a server that read its local state, bypassing Raft, before a write had reached it. */
 function staleRead(
   run: RecordedRun,
+  write: ClerkOperation,
   read: ClerkOperation | undefined,
-  applies: readonly ExecutionRecord<"apply">[],
+  first: ExecutionRecord<"apply">,
 ) {
   const { rpc, start } = (read && acceptedAttempt(read)) ?? {};
-  const { server, position } = rpc?.handle ?? {};
-  const [first] = applies;
-  if (start || !server || !isInGroup(first!, server)) return [];
-  const index = indexOf(first!)!;
-  const hasReceived = (record: ExecutionRecord) =>
-    record.kind === "apply" && record.position < position! && (lastIndexOf(record) ?? 0) >= index;
-  if (run.ofServer(server).some(hasReceived)) return [];
-  return [`${run.name(server)} had not received index ${index} when the Get arrived`];
+  if (start || !rpc?.handle || !isInGroup(first, rpc.handle.server)) return undefined;
+  return notReceived(run, rpc.handle, indexOf(first)!, write.begin, rpc.handle);
 }
 
 /**
@@ -185,9 +160,7 @@ function skippedApply(
     : received[0];
 }
 
-/**
- * Detects a service that did not consult its duplicate table, or did not find the request in it.
- */
+/** Starts the slice at what should have identified `second` as a duplicate of `first`. */
 function missedDuplicate(
   run: RecordedRun,
   first: ExecutionRecord<"apply">,
@@ -199,27 +172,15 @@ function missedDuplicate(
     record.operation === "set" &&
     record.indices.length > 0 &&
     record.target !== write.target;
-  const tableWrite = run.pathFrom(first).find(isTableWrite);
-  const keys = tableWrite ? keysOf(run, tableWrite) : [];
   const tests = run.pathTo(write).filter((record) => record.kind === "test");
-  const reads = tests.flatMap((record) => run.siteOf(record)?.reads ?? []);
-  const [path, firstValue, secondValue] = differenceOf(
-    first.message.Command!,
-    second.message.Command!,
-  );
+  const valueIn = ({ message }: ExecutionRecord<"apply">, key: Key) =>
+    structsIn(message.Command)
+      .flatMap(fieldsOf)
+      .find(([name]) => name === partsOf(key)[1])?.[1];
   // Fields that no condition reads, such as a hint, may well differ from attempt to attempt.
-  const key = reads.find((it) => isTransient(it) && path.endsWith(`.${partsOf(it)[1]}`));
-  if (key !== undefined) {
-    const facts = [
-      `${path} was ${formatValue(firstValue)} the first time, ` +
-        `and ${formatValue(secondValue)} the second`,
-    ];
-    return { facts, starts: [{ record: second, key, distance: 0 }] };
-  }
-  if (keys.length === 0 || second.position < run.detailsFrom) return {};
-  if (reads.some((read) => keys.some((key) => overlap(key, read))))
-    return sliceFrom([tableWrite!], startDistance.record);
-  const name = nameOf(run, write, keys.at(-1)!);
-  const fact = `no condition has read ${name} between receiving it again and executing it`;
-  return mergeClues(fact, sliceFrom([tableWrite!], startDistance.record));
+  const key = tests
+    .flatMap((record) => run.siteOf(record)?.reads ?? [])
+    .find((it) => isTransient(it) && !isEqual(valueIn(first, it), valueIn(second, it)));
+  if (key !== undefined) return { starts: [{ record: second, key, distance: 0 }] };
+  return sliceFrom(run.pathFrom(first).filter(isTableWrite).slice(0, 1), startDistance.record);
 }

@@ -1,41 +1,29 @@
 // Finds the write whose value is duplicated in, or missing from, the result of a Get.
-import { differenceText, occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
+import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import { type Clues, mergeClues } from "../slice/clues.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
-import { formatValue, indexOf } from "../slice/values.ts";
+import { indexOf } from "../slice/values.ts";
 import type { ClerkOperation, Requests } from "./operations.ts";
 import { acceptedAttempt, prematureReply } from "./replies.ts";
 import { appliesOf, traceWrite } from "./writes.ts";
 
 export function wrongValue(run: RecordedRun, requests: Requests, wrong: WrongValue): Clues {
-  const { expected = "", received, difference } = wrong;
+  const { expected = "", received } = wrong;
   const read = requests.operations.findLast(({ end }) => end?.results.includes(received));
   const values = read?.begin.args ?? [];
   // If the Get was answered prematurely, the bug is in the Get and the writes may be correct.
   const isPrematureRead = read && prematureReply(run, acceptedAttempt(read)) !== undefined;
-  const part = isPrematureRead ? undefined : (wrong.part ?? wrongPart(requests, wrong));
-  if (part === undefined) {
-    const isShort = Math.max(expected.length, received.length) <= 20;
-    let index = 0;
-    while (index < expected.length && expected[index] === received[index]) index++;
-    const [want, got] = [expected, received].map((text) => formatValue(text.slice(index)));
-    const sentence = wrong.part
-      ? `${differenceText(wrong)}: ${formatValue(wrong.part)}.`
-      : isShort
-        ? `Get returned ${formatValue(received)} instead of ${formatValue(expected)}.`
-        : `From character ${index + 1} on, ${want} was expected and ${got} received.`;
+  const part = wrong.part ?? wrongPart(requests, wrong);
+  const finding = { kind: "wrongValue", wrong, part } as const;
+  if (part === undefined || isPrematureRead) {
     // A Put of the expected value had no effect, or was overwritten by another one.
     const put = requests.operations.findLast(
       ({ begin }) =>
         !isPrematureRead && [...values, expected].every((it) => begin.args.includes(it)),
     );
-    return mergeClues({ sentence, values }, traceWrite(run, put, read));
+    return mergeClues(finding, { values }, traceWrite(run, put, read));
   }
   const count = occurrences(received, part);
-  const times = count > 2 ? `${count} times` : "twice";
-  const states = { order: "is out of order", twice: `occurs ${times}` };
-  const state =
-    states[difference as "order"] ?? (count === 0 ? "is missing" : "should not be in the value");
   // Another round of the test may have written the same value, possibly to a different key.
   const writes = requests.operations.filter(({ begin }) => begin.args.includes(part));
   const write =
@@ -51,11 +39,8 @@ export function wrongValue(run: RecordedRun, requests: Requests, wrong: WrongVal
   const isCommittedOnce =
     write &&
     (write.begin.position < (put?.begin.position ?? 0) ||
-      new Set(appliesOf(run, write).map(indexOf)).size <= 1);
-  return mergeClues(
-    { sentence: `${formatValue(part)} ${state}.` },
-    traceWrite(run, put && isCommittedOnce ? put : write, read),
-  );
+      new Set(appliesOf(run, write)?.found.map(indexOf)).size <= 1);
+  return mergeClues(finding, traceWrite(run, put && isCommittedOnce ? put : write, read));
 }
 
 /**

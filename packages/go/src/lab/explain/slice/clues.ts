@@ -4,6 +4,7 @@ import type { Goroutine } from "../../../verdict/goroutines.ts";
 import type { Key } from "../../records/code.ts";
 import type { ExecutionRecord, Value } from "../../records/records.ts";
 import type { Dependence } from "./dependences.ts";
+import type { Finding } from "./finding.ts";
 import type { RecordedRun } from "./recorded-run.ts";
 import { skipsAmong } from "./state.ts";
 import { fieldsOf, isStruct } from "./values.ts";
@@ -24,9 +25,7 @@ export interface RunEvidence {
 
 /** What the failed check observed. The backward slice starts there. */
 export interface Clues {
-  /** Replaces the test's own failure message. */
-  readonly sentence?: string;
-  readonly facts?: readonly string[];
+  readonly findings?: readonly Finding[];
   /** Records that are always shown as steps. */
   readonly shown?: readonly ShownRecord[];
   /** Steps that have no record. */
@@ -41,25 +40,23 @@ export interface Clues {
   readonly results?: readonly Value[];
   /** A key whose history says more than the events around the last step. */
   readonly key?: string | undefined;
+  /** Whether a goroutine is blocked, so that the messages show only the consequences. */
+  readonly isBlocked?: boolean;
 }
 
 interface ShownRecord {
   readonly record: ExecutionRecord;
   readonly keys?: readonly Key[];
-  /** Replaces the default description. */
+  /** How the check or the trace has worded this event. */
   readonly text?: string;
 }
 
-/** Merges clues. A string becomes a fact, and the first `sentence` wins. */
-export function mergeClues(...parts: readonly (Clues | string | false | undefined)[]): Clues {
-  const all = parts.map(
-    (each): Clues => (typeof each === "string" ? { facts: [each] } : each || {}),
-  );
-  const sentence = all.find((each) => each.sentence)?.sentence;
+export function mergeClues(...parts: readonly (Clues | Finding | false | undefined)[]): Clues {
+  const all = parts.map((it): Clues => (it && "kind" in it ? { findings: [it] } : it || {}));
   return {
-    ...(sentence && { sentence }),
     key: all.find((each) => each.key)?.key,
-    facts: all.flatMap((each) => each.facts ?? []),
+    isBlocked: all.some((each) => each.isBlocked),
+    findings: all.flatMap((each) => each.findings ?? []),
     shown: all.flatMap((each) => each.shown ?? []),
     steps: all.flatMap((each) => each.steps ?? []),
     starts: all.flatMap((each) => each.starts ?? []),

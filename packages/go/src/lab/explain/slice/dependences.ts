@@ -32,8 +32,6 @@ export interface Dependence {
   readonly key?: Key | undefined;
   /** The distance from the record that depends on it; see weights.ts. */
   readonly distance: number;
-  /** The condition or message that this assignment made stale before its goroutine continued. */
-  readonly invalidates?: ExecutionRecord<"test" | "make">;
   /** Whether the record is a condition that caused a statement to be skipped. */
   readonly isSkip?: boolean;
 }
@@ -117,7 +115,7 @@ function sharedWrites(
   return (siteFor(run, origin, key)?.reads ?? [])
     .flatMap((read) => writersOf(run, record, read, hints))
     .filter((it) => it.kind === "set" && it.position > origin.position && lengthOf(it.value))
-    .map((it) => ({ record: it, distance: edgeDistance.invalidation, invalidates: origin }));
+    .map((it) => ({ record: it, distance: edgeDistance.invalidation }));
 }
 
 /** Returns the site of a record within its statement, or the site that assigns `key`. */
@@ -366,8 +364,7 @@ function conditionsOf(run: RecordedRun, record: ExecutionRecord, distance: numbe
     for (const key of reads) checked.add(key);
     const change = usesState && changeSince(run, each, record, reads);
     causes.push({ record: each, distance: change ? edgeDistance.staleCheck : distance + extra });
-    if (change)
-      causes.push({ record: change, distance: edgeDistance.invalidation, invalidates: each });
+    if (change) causes.push({ record: change, distance: edgeDistance.invalidation });
   }
   return causes;
 }

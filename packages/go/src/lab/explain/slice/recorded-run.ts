@@ -3,7 +3,7 @@
 import { ownFrames } from "../../../verdict/frames.ts";
 import { Code, type CodeSite } from "../../records/code.ts";
 import type { ExecutionRecord, GoFrame, Kind, ServerLabel } from "../../records/records.ts";
-import { addTo } from "./values.ts";
+import { addTo, indexOf } from "./values.ts";
 
 export interface Rpc {
   readonly call: ExecutionRecord<"call">;
@@ -141,10 +141,9 @@ export class RecordedRun {
     return end === -1 ? after : after.slice(0, end);
   }
 
-  /** Reports whether `pathFrom(record)` is complete, or at least has all writes of server state. */
-  isPathComplete(record: ExecutionRecord, part: "all" | "state" = "all"): boolean {
-    const isKept = record.position >= this.detailsFrom || (part === "state" && !this.isTruncated);
-    return isKept && this.pathFrom(record).length < maxPathLength;
+  /** Reports whether `pathFrom(record)` is complete. */
+  isPathComplete(record: ExecutionRecord): boolean {
+    return record.position >= this.detailsFrom && this.pathFrom(record).length < maxPathLength;
   }
 
   /** Returns the message that the goroutine was handling at a record, or the boot of its server. */
@@ -159,6 +158,11 @@ export class RecordedRun {
 
   siteOf(record: ExecutionRecord<"set" | "test">): CodeSite | undefined {
     return this.code.withText(frameOf(record), record.kind === "set" ? record.target : record.text);
+  }
+
+  /** Returns the index of a command, with its group if the test has several. */
+  slotOf(applied: ExecutionRecord<"apply">): string {
+    return `${indexOf(applied)}${this.hasGroups ? ` of ${groupOf(applied.server!)}` : ""}`;
   }
 
   /** Returns a server's display name: `S1`, or `S1 of group 100` if the test has several groups. */
@@ -205,7 +209,7 @@ export const methodOf = ({ call }: Rpc): string => call.method.split(".").at(-1)
 
 /** Returns how many records of a sorted list precede the given one. */
 export function countBefore(
-  records: readonly ExecutionRecord[],
+  records: readonly Pick<ExecutionRecord, "position">[],
   { position }: Pick<ExecutionRecord, "position">,
 ): number {
   let [low, high] = [0, records.length];

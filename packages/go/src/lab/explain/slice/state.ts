@@ -2,6 +2,7 @@
 import { isField, isTransient, type Key, overlap } from "../../records/code.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
 import { countBefore, frameOf, framesOf, isSameServer, type RecordedRun } from "./recorded-run.ts";
+import { absence } from "./tally.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
 export type AssignmentRecord = ExecutionRecord<"set">;
@@ -160,10 +161,10 @@ export function unsavedBefore(
   key: Key,
 ): AssignmentRecord | undefined {
   const last = historyOf(run, boot, key).at(-1);
-  if (last?.kind !== "set" || last.owner !== "raft" || run.isTruncated) return undefined;
-  const since = run.ofServer(boot.server).slice(countBefore(run.ofServer(boot.server), last));
-  const isSaved = since.find(({ kind }) => kind === "save" || kind === "boot")?.kind === "save";
-  return isSaved || run.triggerOf(last)?.kind === "boot" ? undefined : last;
+  if (last?.kind !== "set" || last.owner !== "raft") return undefined;
+  const isOwn = ({ server }: ExecutionRecord) => isSameServer(server, boot.server);
+  const saves = absence(run, "save", { from: last, to: boot }, isOwn);
+  return saves && run.triggerOf(last)?.kind !== "boot" ? last : undefined;
 }
 
 /**

@@ -1,0 +1,170 @@
+// Words the findings of the rules. A sentence says only what the records in its finding show.
+import { pluralise } from "@raft-stress/harness/results";
+import { lineOf } from "../../../verdict/frames.ts";
+import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
+import type { ExecutionRecord } from "../../records/records.ts";
+import type { Finding } from "../slice/finding.ts";
+import { frameOf, framesOf, methodOf, type RecordedRun } from "../slice/recorded-run.ts";
+import { formatDuration, formatList, formatValue } from "../slice/values.ts";
+import { applyText, messageText, operationText, targetOf } from "./steps.ts";
+import { blockedText, heldLockText } from "./waits.ts";
+
+export function factsOf(run: RecordedRun, it: Finding): string | readonly string[] {
+  const name = ({ server }: ExecutionRecord) => run.name(server);
+  switch (it.kind) {
+    case "loweredTerm": {
+      const { before, after } = it;
+      return `${targetOf(after)} of ${name(after)} fell from ${before.value} to ${after.value}`;
+    }
+    case "unsaved": {
+      const fields = formatList(it.writes.map(targetOf));
+      return `${name(it.saves.from!)} has not saved since it set ${fields}`;
+    }
+    case "duplicateIndex": {
+      const { index, term } = it.start;
+      return `Start of ${name(it.start)} returned index ${index} in term ${term} for two commands`;
+    }
+    case "divergence": {
+      const [own, other] = [it.write, it.other].map(
+        (write) => `${formatValue(write.value)} at ${name(write)}`,
+      );
+      return `for ${applyText(it.applied)}, ${targetOf(it.write)} was set to ${own}, but ${other}`;
+    }
+    case "silentLeader": {
+      const time = formatDuration(it.requests.to!.atMs - it.requests.from!.atMs);
+      const line = lineOf(frameOf(it.wait)!);
+      return `${name(it.wait)} waited at ${line}, and sent no AppendEntries for ${time}`;
+    }
+    case "busiestLine": {
+      const { found, from } = it.calls;
+      const lines = framesOf(it.sender).slice(0, 2).map(lineOf).join(", called at ");
+      const since = from ? `, from #${found[0]!.event} on` : "";
+      const method = methodOf({ call: found[0]! });
+      return `the servers sent ${found.length} ${method} from ${lines}${since}`;
+    }
+    case "senderLoops": {
+      const times = formatList(it.starts.map(({ atMs }) => formatDuration(atMs)));
+      return `goroutines of ${name(it.starts[0]!)} that started at ${times} still send them`;
+    }
+    case "unreadSnapshot":
+      return (
+        `${name(it.first)} restarted with a snapshot, and its service began with ` +
+        `${applyText(it.first)}; no call of ReadSnapshot by the service is recorded in between`
+      );
+    case "olderSnapshot": {
+      const [before, snapshot, next] = [it.before, it.snapshot, it.next].map(applyText);
+      return `${name(it.snapshot)} received ${before}, then ${snapshot}, and then ${next}`;
+    }
+    case "erasedSnapshot":
+      return `${name(it.boot)} saved an empty snapshot over its last, and restarted without one`;
+    case "noSnapshot": {
+      const from = it.saves.from!;
+      const since = from.kind === "boot" ? "started" : "called Snapshot";
+      return `${name(from)} has saved no snapshot since it ${since} at #${from.event}`;
+    }
+    case "wrongValue":
+      return wrongValueText(it.wrong, it.part);
+    case "contradiction": {
+      const time = (ms: number) => (ms / 1000).toFixed(3);
+      const operations = it.operations.map(
+        ({ client, text, callMs, returnMs }) =>
+          `client ${client}, from ${time(callMs)} to ${time(returnMs)} s: ${text}`,
+      );
+      return [it.sentence, ...operations];
+    }
+    case "sameVersion":
+      return `${operationText(it.put)} returned OK, as did another Put with that version`;
+    case "refusedPut":
+      return (
+        `${operationText(it.put)} returned ErrVersion, ` +
+        "but a Get read its value with the next version"
+      );
+    case "committed": {
+      const slots = formatList(it.applies.found.map((applied) => run.slotOf(applied)));
+      const operation = operationText(it.operation);
+      if (slots === "") return `no ApplyMsg for ${operation} is recorded`;
+      return `the command of ${operation}, or an equal one, was committed at index ${slots}`;
+    }
+    case "notReceived": {
+      const { to } = it.applies;
+      if (to === undefined)
+        return `${name(it.at)} got index ${it.index} from Start, but has not received it from Raft`;
+      const when = to.kind === "answer" ? "it answered" : `the ${methodOf(run.rpcOf(to)!)} arrived`;
+      return `${name(it.at)} had not received index ${it.index} from Raft when ${when}`;
+    }
+    case "keptFields":
+      return (
+        `the reply was sent with a zero value in ${formatList(it.names)}, which gob omits, ` +
+        "and read with another value"
+      );
+    case "openCall": {
+      const time = timeSince(run, it.call);
+      return `${name(it.call)} has waited for ${requestText(it.request)} for ${time}`;
+    }
+    case "retries": {
+      const { from, found } = it.returns;
+      const counts = new Map<string, number>();
+      for (const { hasReply, message } of found) {
+        const reply = hasReply ? messageText(message, []) : "no reply";
+        counts.set(reply, (counts.get(reply) ?? 0) + 1);
+      }
+      const replies = [...counts]
+        .toSorted((a, b) => b[1] - a[1])
+        .map(([reply, count]) => `${pluralise(count, "time")} ${reply}`);
+      const what =
+        requestText(it.request) + (it.server ? `, always at ${run.name(it.server)},` : "");
+      const time = timeSince(run, from!);
+      return `${name(from!)} has repeated ${what} for ${time}: ${formatList(replies)}`;
+    }
+    case "latency":
+      return latencyTexts(it.phasesMs);
+    case "blocked":
+      return blockedText(run, it.chains, it.isLab);
+    case "heldLock":
+      return heldLockText(run, it.waiter, it.holder);
+  }
+}
+
+const requestText = (request: ExecutionRecord<"begin" | "call">) =>
+  request.kind === "begin"
+    ? operationText(request)
+    : `${methodOf({ call: request })} ${messageText(request.message, [])}`;
+
+const timeSince = (run: RecordedRun, { atMs }: ExecutionRecord) =>
+  `${formatDuration(run.endMs - atMs)}${run.isTruncated ? " or more" : ""}`;
+
+function wrongValueText(
+  { expected = "", received, difference }: WrongValue,
+  part?: string,
+): string {
+  if (part !== undefined) {
+    const count = occurrences(received, part);
+    if (difference === "order") return `${formatValue(part)} is out of order`;
+    if (difference === "twice")
+      return `${formatValue(part)} occurs ${count > 2 ? `${count} times` : "twice"}`;
+    return `${formatValue(part)} ${count === 0 ? "is missing" : "should not be in the value"}`;
+  }
+  if (Math.max(expected.length, received.length) <= 20)
+    return `Get returned ${formatValue(received)} instead of ${formatValue(expected)}`;
+  let index = 0;
+  while (index < expected.length && expected[index] === received[index]) index++;
+  const [want, got] = [expected, received].map((text) => formatValue(text.slice(index)));
+  return `from character ${index + 1} on, ${want} was expected and ${got} received`;
+}
+
+const phases = [
+  "from the arrival of the request to the return of Start",
+  "from Start to the first AppendEntries with the entry",
+  "from the first AppendEntries until the leader's service receives the command",
+  "from the receipt of the command until the handler returns",
+  "from the return of the handler until the next request arrives at the leader",
+];
+
+function latencyTexts(phasesMs: readonly number[]): readonly string[] {
+  const totalMs = phasesMs.reduce((sum, ms) => sum + ms, 0);
+  const [longest, ...others] = [...phasesMs.entries()]
+    .toSorted((a, b) => b[1] - a[1])
+    .filter(([, ms]) => ms >= totalMs / 20)
+    .map(([phase, ms]) => `${ms.toFixed(1)} ms ${phases[phase]}`);
+  return [`an operation takes ${totalMs.toFixed(1)} ms on average: ${longest}`, ...others];
+}

@@ -1,0 +1,55 @@
+// What a rule can report besides steps. A rule writes no text: describe/findings.ts words these,
+// and a finding that states a count or an absence must hold its `Tally`.
+import type { explainViolation } from "@raft-stress/harness/linearizability";
+import type { Goroutine } from "../../../verdict/goroutines.ts";
+import type { WaitChain } from "../../../verdict/waits.ts";
+import type { WrongValue } from "../../../verdict/wrong-value.ts";
+import type { ExecutionRecord } from "../../records/records.ts";
+import type { Absence, Tally } from "./tally.ts";
+
+type Write = ExecutionRecord<"set">;
+type Apply = ExecutionRecord<"apply">;
+type Call = ExecutionRecord<"call">;
+type Operation = ExecutionRecord<"begin">;
+
+interface Fields {
+  loweredTerm: { before: Write; after: Write };
+  unsaved: { writes: readonly Write[]; saves: Absence };
+  duplicateIndex: { start: ExecutionRecord<"start"> };
+  divergence: { applied: Apply; write: Write; other: Write };
+  /** The interval lies between a leader's last request and an election. */
+  silentLeader: { wait: ExecutionRecord; requests: Absence };
+  /** `sender` is the statement that starts the goroutines of the calls, or one of the calls. */
+  busiestLine: { sender: ExecutionRecord; calls: Tally<"call"> };
+  senderLoops: { starts: readonly ExecutionRecord<"go">[] };
+  /** The interval lies between a restart and the first command. */
+  unreadSnapshot: { first: Apply; loads: Absence };
+  olderSnapshot: { before: Apply; snapshot: Apply; next: Apply };
+  erasedSnapshot: { boot: ExecutionRecord };
+  /** The interval begins at a start of the server, or at a call of Snapshot. */
+  noSnapshot: { saves: Absence };
+  wrongValue: { wrong: WrongValue; part: string | undefined };
+  contradiction: ReturnType<typeof explainViolation>;
+  sameVersion: { put: Operation };
+  refusedPut: { put: Operation };
+  committed: { operation: Operation; applies: Tally<"apply"> };
+  /** The interval ends at the arrival of a request, at its answer, or at the failure. */
+  notReceived: { at: ExecutionRecord; index: number; applies: Absence };
+  keptFields: { names: readonly string[] };
+  openCall: { request: Operation | Call; call: Call };
+  /** The interval begins at the first call. `server` is set if it got all of them. */
+  retries: {
+    request: Operation | Call;
+    returns: Tally<"return">;
+    server: ExecutionRecord["server"];
+  };
+  /** The mean duration of each phase of an operation. */
+  latency: { phasesMs: readonly number[] };
+  /** The chains end at the same line. `isLab` is needed to tell which frames are the user's. */
+  blocked: { chains: readonly WaitChain[]; isLab: boolean };
+  heldLock: { waiter: Goroutine; holder: Goroutine };
+}
+
+export type Finding = {
+  [Kind in keyof Fields]: { readonly kind: Kind } & Readonly<Fields[Kind]>;
+}[keyof Fields];
