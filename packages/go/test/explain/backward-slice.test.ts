@@ -99,7 +99,7 @@ it("goes back from the message at which the tester has stopped", () => {
     explained("panic: no snapshot", records, { failure: { kind: "panic" }, output }),
   ).toMatchInlineSnapshot(`
     [
-      "S0 set rf.snapshot to length 5 at raft.go:210",
+      "S0 set rf.snapshot to <length 5> at raft.go:210",
       "S0 delivered a snapshot up to index 9 at raft.go:220",
     ]
   `);

@@ -2,7 +2,7 @@
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { describe, expect, it } from "vitest";
 import { hasNothingToApply } from "../../src/lab/explain/rules/snapshots.ts";
-import { explained, explainedFailure, recordedRunOf } from "../support/records.ts";
+import { explained, recordedRunOf } from "../support/records.ts";
 import { apply } from "../support/requests.ts";
 
 type Packet = readonly [event: number, kind: "request" | "arrival" | "answer", fields: object];
@@ -57,7 +57,7 @@ describe("an entry that is acknowledged before it is saved", () => {
     expect(acknowledged(work)).toMatchInlineSnapshot(`
       [
         "- S1 has not saved since it set rf.log",
-        "S1 set rf.log to length 2 in AppendEntries at raft.go:220",
+        "S1 set rf.log to <length 2> in AppendEntries at raft.go:220",
         "S1 broke it at raft.go:221",
       ]
     `);
@@ -67,7 +67,7 @@ describe("an entry that is acknowledged before it is saved", () => {
     const work = 'S1/h 220 set "rf.entries", {"#length": 2} | Raft.entries <-\nS1/h 221 leave';
     expect(acknowledged(work)).toMatchInlineSnapshot(`
       [
-        "S1 set rf.entries to length 2 in AppendEntries at raft.go:220",
+        "S1 set rf.entries to <length 2> in AppendEntries at raft.go:220",
         "S1 broke it at raft.go:221",
       ]
     `);
@@ -96,7 +96,7 @@ it("shows an assignment to the log between the making of a request and its sendi
       S0/h 208 set "rf.log", {"#length": 2} | Raft.log <-
       S0 210 call 1, "Raft.AppendEntries", T("Args", {Entries: ${list}})`,
     );
-  const write = "S0 set rf.log to length 2 at raft.go:208";
+  const write = "S0 set rf.log to <length 2> at raft.go:208";
   expect(lines('{"#length": 1}')).toContain(write);
   expect(lines('{"#length": 0}')).not.toContain(write);
 });
@@ -116,25 +116,6 @@ it("follows a leaderCommit to the assignment of commitIndex", () => {
       "S0 broke it at raft.go:209",
     ]
   `);
-});
-
-it("observes the lab's own name for a field, unless the steps have its writes", () => {
-  const observed = (first: string) => {
-    const records = `S1/first 220 set "rf.${first}", 2 | Raft.${first} <-
-      S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})
-      S1/h 0 handle 1, T("Args", {Term: 1})
-      S1/h 221 set "rf.voteFor", 0 | Raft.voteFor <-
-      S1/h 0 answer 1, T("Reply", {VoteGranted: true})`;
-    const entries = traceOf("RequestVote", [
-      [1, "request", { term: 1 }],
-      [5, "answer", { term: 1, voteGranted: true }],
-    ]);
-    const evidence = [{ event: 5, atMs: 5, server: 1, text: "S1 broke it" }];
-    const failure = { kind: "violation", symptom: { kind: "oneVote" }, evidence, observed: {} };
-    return explainedFailure("broken", records, { failure, entries } as never).observed!.field;
-  };
-  expect(observed("other")).toBe("voteFor");
-  expect(observed("voteFor")).toBeUndefined();
 });
 
 it("shows the first vote that a second one overwrites", () => {

@@ -66,6 +66,7 @@ describe("a value that occurs twice", () => {
         "- "(one)" occurs twice",
         "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
         "a clerk got no reply from Append at kv.go:1",
         "S0 restarted; no write to kv.seen is recorded before its first message",
         "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
@@ -156,8 +157,8 @@ it("follows a missing value through the request that has moved its shard", () =>
       "- "(one)" is missing",
       "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 of group 1",
       "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-      "S0 of group 1 answered Pull with {Data:<0 elements>} at kv.go:21",
-      "S0 of group 2 set kv.data to length 0 for index 4 at kv.go:23",
+      "S0 of group 1 answered Pull with {Data:{}} at kv.go:21",
+      "S0 of group 2 set kv.data to <length 0> for index 4 at kv.go:23",
       "S0 of group 2 answered Get with {Value:"(two)"} at kv.go:9",
     ]
   `);

@@ -1,16 +1,14 @@
 // Explains the failure of a lab from its trace, records and stacks. The category of the failure
 // determines where to start, and backward-slice.ts chooses the events from there.
-import { basename } from "node:path";
-import { checkedFields, type RunFailure, type TimedVerdict } from "@raft-stress/harness/failure";
+import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../../engine/run/runner.ts";
-import { lineOf } from "../../verdict/frames.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
 import { isTesterFile } from "../../verdict/tester-files.ts";
 import type { LabFindings } from "../reader.ts";
 import { isField, type Key, overlap } from "../records/code.ts";
 import { type ExecutionRecord, parseRecords } from "../records/records.ts";
 import { factsOf } from "./describe/findings.ts";
-import { linesOf, stepOf } from "./describe/steps.ts";
+import { stepOf } from "./describe/steps.ts";
 import { categorize, type FailureCategory } from "./rules/categories.ts";
 import { divergence } from "./rules/corruption.ts";
 import { explainMessages } from "./rules/messages.ts";
@@ -29,12 +27,8 @@ import {
   isSameServer,
   RecordedRun,
 } from "./slice/recorded-run.ts";
-import { type AssignmentRecord, isRaftWrite } from "./slice/state.ts";
 
-/**
- * Size limits for the facts and steps in a failure report. A step longer than `shortStep`
- * characters takes two lines.
- */
+/** Size limits for the steps of a report. A step longer than `shortStep` takes two lines. */
 const maxLines = 8;
 const maxSteps = 6;
 const shortStep = 48;
@@ -97,17 +91,16 @@ function addExplanation(
   const clues = mergeClues(corruption, observed);
   const slice = corruption.starts?.length ? sliceOf(clues) : firstSlice;
   const { findings = [] } = clues;
-  const found = findings.flatMap((finding) => factsOf(run, finding));
-  const { steps, added } = chooseSteps(run, clues, slice, found.length);
+  const steps = chooseSteps(run, clues, slice);
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
   });
   const lock = failure.kind === "failed" || isStall ? heldLock(evidence, findings) : undefined;
-  const facts = [lock ? factsOf(run, lock) : [], found, labgobErrors].flat();
+  const found = [...(lock ? [lock] : []), ...findings].flatMap((it) => factsOf(run, it));
+  const facts = [...found, ...labgobErrors];
   const observation = failure.observed && {
     ...failure.observed,
-    field: checkedField(evidence, added, steps.at(-1)?.server),
     value: clues.key,
     isWrongResult: ["wrongValue", "wrongCount", "notLinearizable"].includes(category.kind),
     // If a request or a goroutine is stuck, its own events say more than the servers' states.
@@ -119,9 +112,8 @@ function addExplanation(
   const [headline, ...others] = failure.statements ?? [failure.reason];
   const known = traced ?? { sentence: headline!, facts: others };
   const group = label && run.hasGroups ? `In ${groupOf(label)}, ` : "";
-  const frame = category.kind === "violation" && frameOfViolation(evidence, clues, added);
   const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
-  const place = frame ? `${lineOf(frame)} (${basename(frame.name)})` : isOwn && reported;
+  const place = isOwn && reported;
   const explanation = {
     sentence: group + known.sentence,
     facts: [...new Set([...facts, ...known.facts])],
@@ -135,45 +127,12 @@ function addExplanation(
 }
 
 /**
- * Returns the lab's name for the field that an invariant is about. If the report already has both
- * votes, the open question is rather which conditions allowed the second one.
- */
-function checkedField({ run, failure }: RunEvidence, added: readonly SliceNode[], me?: number) {
-  const { alias } = (failure.symptom && checkedFields[failure.symptom.kind]) ?? {};
-  const fieldOf = ({ target }: AssignmentRecord) => target.split(".").at(-1)!;
-  const writes = run
-    .all("set")
-    .filter((it) => alias && isRaftWrite(it) && it.server?.[2] === me && alias.test(fieldOf(it)));
-  const isShown = writes.filter((it) => added.some(({ record }) => record === it)).length > 1;
-  return isShown && failure.symptom?.kind === "oneVote" ? undefined : writes.map(fieldOf).at(-1);
-}
-
-/**
  * If an ApplyMsg is wrong, the receiver is not at fault, so a debugger stops where Raft sent it.
  */
 function deliveryOf({ shown = [] }: Clues, sinceMs: number): RunFailure["delivery"] {
   const record = shown.at(-1)?.record;
   const frame = record?.kind === "offer" && record.atMs > sinceMs && frameOf(record);
   return frame ? { event: record.event, goroutine: record.goroutine, ...frame } : undefined;
-}
-
-/**
- * Returns a more useful location for a violation. It is detected where a request is sent, which is
- * often just a wrapper around `Call`.
- */
-function frameOfViolation(
-  { run, failure }: RunEvidence,
-  clues: Clues,
-  added: readonly SliceNode[],
-) {
-  const { record, keys = [] } = clues.shown?.at(-1) ?? {};
-  if (record?.kind !== "call") return undefined;
-  // A request only reveals a commit that happened earlier.
-  const isCommit =
-    failure.symptom?.kind === "commitRule" || failure.symptom?.kind === "durableQuorum";
-  const commit = added.find((it) => it.record.kind === "set" && /commit/i.test(it.record.target));
-  if (isCommit && commit) return frameOf(commit.record);
-  return keys.length > 0 ? linesOf(run, record, keys)[0] : undefined;
 }
 
 function keysRead(run: RecordedRun, { reached }: Slice): readonly Key[] {
@@ -185,14 +144,9 @@ function keysRead(run: RecordedRun, { reached }: Slice): readonly Key[] {
 
 /**
  * Returns the steps to show in chronological order: those from the clues, plus the most relevant
- * records of the slice. The latter are also returned as `added`.
+ * records of the slice.
  */
-function chooseSteps(
-  run: RecordedRun,
-  clues: Clues,
-  { reached, ranked }: Slice,
-  factCount: number,
-) {
+function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice) {
   const shown = [...new Map(clues.shown?.map((each) => [each.record, each])).values()];
   const rows = [
     ...(clues.steps ?? []).map((step) => ({
@@ -213,7 +167,7 @@ function chooseSteps(
     if (isInService && isInRaftPackage(record) && isOfElection(run, record)) continue;
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // Take at least two steps from the slice, even if the clues already use all the space.
-    const isFull = rows.length >= maxSteps || used + factCount >= maxLines;
+    const isFull = rows.length >= maxSteps || used >= maxLines;
     if (isFull && added.length >= 2) break;
     const step = stepOf(run, record, [...keys]);
     const isShown = rows.some(
@@ -221,7 +175,7 @@ function chooseSteps(
         row.step.text === step.text ||
         (record.kind === "set" && record.owner === "local" && row.step.place === step.place),
     );
-    if (isShown || [...shown, ...added].some((it) => duplicates(record, it.record))) continue;
+    if (isShown || [...shown, ...added].some((it) => it.record === record)) continue;
     // Replace a less detailed step of the same event that came from the trace.
     const traceRow = rows.findIndex(
       (it) => !it.step.place && step.text.startsWith(`${it.step.text},`),
@@ -231,7 +185,7 @@ function chooseSteps(
   }
   // A message's record precedes its trace event.
   rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
-  return { steps: rows.map(({ step }) => step), added };
+  return rows.map(({ step }) => step);
 }
 
 function isOfElection(run: RecordedRun, record: ExecutionRecord): boolean {
@@ -241,10 +195,4 @@ function isOfElection(run: RecordedRun, record: ExecutionRecord): boolean {
   return names.some((it) =>
     /vote|elect|deadline|timeout|\.(?:role|state|(?:cur\w*)?term)$/i.test(it),
   );
-}
-
-/** Reports whether a record duplicates `other`. An append is recorded together with its element. */
-function duplicates(record: ExecutionRecord, other: ExecutionRecord): boolean {
-  if (record === other || record.kind !== "set" || other.kind !== "set") return record === other;
-  return other.position === record.position - 1 && other.target.startsWith(`${record.target}[]`);
 }

@@ -5,8 +5,8 @@ import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
 import type { Finding } from "../slice/finding.ts";
 import { frameOf, framesOf, methodOf, type RecordedRun } from "../slice/recorded-run.ts";
-import { formatDuration, formatList, formatValue } from "../slice/values.ts";
-import { applyText, messageText, operationText, targetOf } from "./steps.ts";
+import { formatDuration, formatList } from "../slice/values.ts";
+import { applyText, messageText, operationText, targetOf, valueText } from "./steps.ts";
 import { blockedText, heldLockText } from "./waits.ts";
 
 export function factsOf(run: RecordedRun, it: Finding): string | readonly string[] {
@@ -26,7 +26,7 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
     }
     case "divergence": {
       const [own, other] = [it.write, it.other].map(
-        (write) => `${formatValue(write.value)} at ${name(write)}`,
+        (write) => `${valueText(write.value)} at ${name(write)}`,
       );
       return `for ${applyText(it.applied)}, ${targetOf(it.write)} was set to ${own}, but ${other}`;
     }
@@ -139,16 +139,16 @@ function wrongValueText(
 ): string {
   if (part !== undefined) {
     const count = occurrences(received, part);
-    if (difference === "order") return `${formatValue(part)} is out of order`;
+    if (difference === "order") return `${valueText(part)} is out of order`;
     if (difference === "twice")
-      return `${formatValue(part)} occurs ${count > 2 ? `${count} times` : "twice"}`;
-    return `${formatValue(part)} ${count === 0 ? "is missing" : "should not be in the value"}`;
+      return `${valueText(part)} occurs ${count > 2 ? `${count} times` : "twice"}`;
+    return `${valueText(part)} ${count === 0 ? "is missing" : "should not be in the value"}`;
   }
   if (Math.max(expected.length, received.length) <= 20)
-    return `Get returned ${formatValue(received)} instead of ${formatValue(expected)}`;
+    return `Get returned ${valueText(received)} instead of ${valueText(expected)}`;
   let index = 0;
   while (index < expected.length && expected[index] === received[index]) index++;
-  const [want, got] = [expected, received].map((text) => formatValue(text.slice(index)));
+  const [want, got] = [expected, received].map((text) => valueText(text.slice(index, index + 20)));
   return `from character ${index + 1} on, ${want} was expected and ${got} received`;
 }
 

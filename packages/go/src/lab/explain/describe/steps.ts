@@ -1,8 +1,11 @@
 // Describes records as the steps of an explanation. A step has one clause and a source position.
 import type { ShownEvent } from "@raft-stress/harness/explain";
 import { shownPath } from "@raft-stress/harness/results";
+import { formatValue, shorten } from "@raft-stress/harness/timeline";
 import { isField, isTransient, type Key, overlap, partsOf } from "../../records/code.ts";
 import type { ExecutionRecord, GoFrame, Value } from "../../records/records.ts";
+import { writeOf } from "../../timeline/record-contents.ts";
+import { shortValue } from "../../timeline/values.ts";
 import { originOfTransient, siteFor } from "../slice/dependences.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
 import { framesOf, isInGroup, isSameServer, methodOf, outermostOf } from "../slice/recorded-run.ts";
@@ -20,17 +23,20 @@ import {
   contentOf,
   fieldsOf,
   formatList,
-  formatValue,
   indexOf,
+  isStruct,
   lastIndexOf,
   lengthOf,
   snapshotIndexOf,
   structsIn,
-  structText,
 } from "../slice/values.ts";
 
 export const placeOf = ({ file, line }: Pick<GoFrame, "file" | "line">): string =>
   `${shownPath(file)}:${line}`;
+
+/** Formats a value as `logs` does, without its middle if it is long. */
+export const valueText = (value: Value, maxLength = 32): string =>
+  shorten(formatValue(shortValue(value)), maxLength);
 
 /** `keys` are the relevant fields. `text` replaces the default description. */
 export function stepOf(
@@ -62,7 +68,7 @@ export function stepOf(
  * Returns the stack frames to show for a step. For a message, they point to the last assignment of
  * a relevant field rather than to `Call`.
  */
-export function linesOf(
+function linesOf(
   run: RecordedRun,
   record: ExecutionRecord,
   keys: readonly Key[],
@@ -100,7 +106,7 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
     case "test":
       return `found ${conditionText(record)}`;
     case "pick":
-      return `read ${record.field}[${formatValue(record.index)}]`;
+      return `read ${record.field}[${valueText(record.index)}]`;
     case "call": {
       const to = rpc?.handle?.server ?? null;
       const name = to && isInGroup(record, to) ? `S${to[2]}` : run.name(to);
@@ -164,7 +170,7 @@ function unwrittenText(run: RecordedRun, from: ExecutionRecord, fields: readonly
 }
 
 export const operationText = ({ method, args }: ExecutionRecord<"begin">): string =>
-  `${method}(${args.map(formatValue).join(", ")})`;
+  `${method}(${args.map((it) => valueText(it)).join(", ")})`;
 
 /** Returns a field's name as written in the source, such as `kv.lastSeq` for `KVServer.lastSeq`. */
 function nameOf(run: RecordedRun, record: ExecutionRecord, key: Key): string {
@@ -177,22 +183,12 @@ function nameOf(run: RecordedRun, record: ExecutionRecord, key: Key): string {
 }
 
 /** Formats an assignment's target with its indices, such as `rf.nextIndex[2]`. */
-export function targetOf({ target, indices }: AssignmentRecord): string {
-  let next = 0;
-  return target.replaceAll("[]", () => `[${formatValue(indices[next++])}]`);
-}
+export const targetOf = (record: AssignmentRecord): string => writeOf(record).target!;
 
 function assignmentText(run: RecordedRun, record: AssignmentRecord): string {
   const { operation, value } = record;
   if (operation !== "set") return `${operation}d ${targetOf(record)}`;
-  const { constant } = run.siteOf(record) ?? {};
-  const length = Array.isArray(value) ? undefined : lengthOf(value);
-  // Long strings are truncated in records, and a large struct would take too much room in the
-  // report.
-  const isUnknown =
-    value === null || formatValue(value).length > (typeof value === "string" ? 22 : 30);
-  const to =
-    constant ?? (length === undefined ? !isUnknown && formatValue(value) : `length ${length}`);
+  const to = run.siteOf(record)?.constant ?? (value !== null && valueText(value));
   return `set ${targetOf(record)}${to ? ` to ${to}` : ""}`;
 }
 
@@ -207,9 +203,10 @@ function triggerText(run: RecordedRun, record: ExecutionRecord): string {
 
 /** Formats a condition with its result and operands, such as `` `a < b` true (3 and 5) ``. */
 function conditionText({ text, isTrue, operands }: ExecutionRecord<"test">): string {
-  // The result implies booleans, and nanoseconds would be abbreviated as if they were ids.
+  // The result implies booleans, and a number of nanoseconds is hard to read.
   const isImplied = typeof operands[0] === "boolean" || text.includes("time.Since(");
-  const [left, right] = isImplied ? [] : operands.map(formatValue);
+  const textOf = (it: Value) => (isStruct(it) ? messageText(it, []) : valueText(it));
+  const [left, right] = isImplied ? [] : operands.map(textOf);
   const values = /[<>=] -?\d+$/.test(text) ? left : `${left} and ${right}`;
   // If the operands of `==` or `!=` are equal, showing their values adds nothing.
   const isPlain = left === undefined || (left === right && /^[^<>]* [=!]= /.test(text));
@@ -235,6 +232,7 @@ export function messageText(message: Value, keys: readonly Key[]): string {
     ([name, value]) =>
       name === "Err" && value !== "OK" && value !== "" && !fields.some(([it]) => it === name),
   );
-  if (fields.length > 0) return structText([...errors, ...fields]);
-  return contentOf(message) === "" ? structText(fieldsOf(message)) : formatValue(message);
+  const filled = fieldsOf(message).filter(([, value]) => contentOf(value));
+  const shown = fields.length > 0 ? [...errors, ...fields] : filled;
+  return valueText(shown.length > 0 ? { "#type": "", ...Object.fromEntries(shown) } : message, 80);
 }

@@ -7,7 +7,7 @@ import { siteFor } from "../slice/dependences.ts";
 import type { Finding } from "../slice/finding.ts";
 import { isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
 import { absence } from "../slice/tally.ts";
-import { contentOf, fieldsOf, isEqual, isStruct, lastIndexOf } from "../slice/values.ts";
+import { contentOf, fieldsOf, isEqual, lastIndexOf } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import type { Attempt, ClerkOperation } from "./operations.ts";
 
@@ -71,15 +71,8 @@ export function replyClues(
       showAndSlice(returned, [], startDistance.background),
     );
   const premature = prematureReply(run, attempt);
-  const received = operation.end.results.filter((it) => typeof it === "string" || isStruct(it));
   const error = acceptedError(run, answer, operation.end);
-  return mergeClues(
-    { results: received },
-    premature,
-    stale,
-    error,
-    showAndSlice(answer, keys, premature ? 0 : distance),
-  );
+  return mergeClues(premature, stale, error, showAndSlice(answer, keys, premature ? 0 : distance));
 }
 
 /** Shows the condition by which a clerk wrongly accepted an error reply. */

@@ -14,7 +14,7 @@ import {
   serverId,
 } from "./recorded-run.ts";
 import { type Hints, isMutable, setsUnknown } from "./state.ts";
-import { contentOf, isStruct, leavesOf, snapshotIndexOf, structsIn } from "./values.ts";
+import { contentOf, leavesOf, snapshotIndexOf } from "./values.ts";
 import { edgeDistance, maxDistance, maxScore, penalty } from "./weights.ts";
 
 /** A record in the slice. Its distance is measured from the failed check. */
@@ -32,15 +32,7 @@ export interface Slice {
 const maxVisits = 300;
 
 export function backwardSlice(run: RecordedRun, clues: Clues, isStall: boolean): Slice {
-  const { starts = [], values = [], results = [] } = clues;
-  const outlines = new Set(results.filter(contentOf).map(outlineOf));
-  // A result is copied through tables and channels on its way from the applier to the handler.
-  const isCopy = (record: ExecutionRecord) =>
-    record.kind === "set" &&
-    !record.indices.some((index) => values.includes(index)) &&
-    [...structsIn(record.value), ...leavesOf(record.value)].some((it) =>
-      outlines.has(outlineOf(it)),
-    );
+  const { starts = [], values = [] } = clues;
   const reached = new Map<ExecutionRecord, SliceNode>();
   const queue = [...starts];
   for (let visits = 0; queue.length > 0 && visits < maxVisits; ) {
@@ -52,37 +44,18 @@ export function backwardSlice(run: RecordedRun, clues: Clues, isStall: boolean):
     reached.get(record)!.keys.add(key);
     visits++;
     const context = { run, hints: hintsAt(run, record, values), isStall };
-    const onlyCopies = record.kind === "make" || isCopy(record);
-    const causes = dependencesOf(context, cause);
-    // If a statement copies the result, its other reads only determine when the result was ready.
-    const copyPenalty = causes.some((it) => isCopy(it.record)) ? edgeDistance.besideCopy : 0;
-    for (const next of causes) {
-      const isValue = onlyCopies && next.record.kind !== "test";
+    for (const next of dependencesOf(context, cause)) {
+      const isValue = record.kind === "make" && next.record.kind !== "test";
       const isInService = frameOf(record) && !isInRaftPackage(record);
       const entersRaft =
         isInService && isInRaftPackage(next.record) && next.record.kind !== "start";
-      const detour =
-        (isCopy(next.record) ? 0 : copyPenalty) + (entersRaft ? edgeDistance.intoRaft : 0);
+      const detour = entersRaft ? edgeDistance.intoRaft : 0;
       const sum = distance + next.distance * (isValue ? edgeDistance.copied : 1) + detour;
       if (sum <= maxDistance) queue.push({ ...next, distance: sum });
     }
   }
-  const candidates = [...reached.values()].filter(
-    (it) => isInformative(run, it) && !isCopy(it.record),
-  );
+  const candidates = [...reached.values()].filter((it) => isInformative(run, it));
   return { reached, ranked: rankByRelevance(run, candidates) };
-}
-
-/**
- * Reduces a value to the detail that an assignment record has: slices are omitted, and strings are
- * truncated.
- */
-function outlineOf(value: Value): string {
-  const simple = leavesOf(value).filter((it) => typeof it !== "object");
-  return JSON.stringify([
-    isStruct(value) && value["#type"],
-    simple.map((it) => `${it}`.slice(0, 100)),
-  ]);
 }
 
 /**

@@ -36,8 +36,6 @@ export interface Clues {
    * elements.
    */
   readonly values?: readonly Value[];
-  /** The results that the test received. Statements that merely copy them are not shown. */
-  readonly results?: readonly Value[];
   /** A key whose history says more than the events around the last step. */
   readonly key?: string | undefined;
   /** Whether a goroutine is blocked, so that the messages show only the consequences. */
@@ -61,7 +59,6 @@ export function mergeClues(...parts: readonly (Clues | Finding | false | undefin
     steps: all.flatMap((each) => each.steps ?? []),
     starts: all.flatMap((each) => each.starts ?? []),
     values: all.flatMap((each) => each.values ?? []),
-    results: all.flatMap((each) => each.results ?? []),
   };
 }
 

@@ -104,15 +104,6 @@ export function covers(
 
 const maxWriters = 3;
 
-/** Reports whether an assignment gives a number or a boolean the value of the previous one. */
-function repeatsValue({ target, indices, value }: AssignmentRecord, previous?: ExecutionRecord) {
-  const isScalar =
-    indices.length === 0 && (typeof value === "number" || typeof value === "boolean");
-  return (
-    isScalar && previous?.kind === "set" && previous.target === target && previous.value === value
-  );
-}
-
 /**
  * Returns the assignments that contribute to a field's value at a record, latest first and one per
  * statement. For a log, these are its last append and its last truncation. If part of the value
@@ -144,7 +135,6 @@ export function writersOf(
     const record = history[i]!;
     if (record.kind !== "set") return isDurable(run, reader, key) ? [...found, record] : found;
     if (canSelect && record.indices.length > 0 && !isHinted(record)) continue;
-    if (repeatsValue(record, history[i - 1])) continue;
     if (!found.some((other) => frameOf(other) === frameOf(record))) found.push(record);
     const { reads = [] } = run.siteOf(record) ?? {};
     const isPart = record.indices.length > 0 ? !canSelect : key.endsWith("*");

@@ -1,9 +1,4 @@
-import { pluralise } from "@raft-stress/harness/results";
 import type { ExecutionRecord, Struct, Value } from "../../records/records.ts";
-
-const maxTextLength = 20;
-const maxFields = 4;
-const maxNumbers = 12;
 
 export const isStruct = (value: Value | undefined): value is Struct =>
   typeof value === "object" && value !== null && "#type" in value;
@@ -43,29 +38,6 @@ export const structsIn = (value: Value | undefined): readonly Struct[] =>
  */
 export const leavesOf = (value: Value): readonly Value[] =>
   isStruct(value) ? fieldsOf(value).flatMap(([, each]) => leavesOf(each)) : [value];
-
-/** Formats a value like Go's `%+v`, but abbreviated. */
-export function formatValue(value: Value | undefined): string {
-  if (typeof value === "string") {
-    if (/[\p{Cc}\ufffd]/u.test(value.replaceAll("\n", ""))) return "<bytes>";
-    return JSON.stringify(
-      value.length > maxTextLength ? `${value.slice(0, maxTextLength)}...` : value,
-    );
-  }
-  if (isStruct(value)) return structText(fieldsOf(value).filter(([, each]) => contentOf(each)));
-  const isNumberList = Array.isArray(value) && value.every((each) => typeof each === "number");
-  if (isNumberList && value.length <= maxNumbers) return `[${value.join(" ")}]`;
-  if (lengthOf(value) !== undefined) return `<${pluralise(lengthOf(value)!, "element")}>`;
-  if (typeof value === "object" && value !== null && "#unread" in value) return "<not read>";
-  // A long random number, such as a clerk's id, is abbreviated to its last digits.
-  const digits = String((value as Struct | null)?.["#int"] ?? value ?? "nil");
-  return digits.length > 9 ? `...${digits.slice(-4)}` : digits;
-}
-
-export function structText(fields: readonly (readonly [string, Value])[]): string {
-  const texts = fields.slice(0, maxFields).map(([name, each]) => `${name}:${formatValue(each)}`);
-  return `{${texts.join(" ")}${fields.length > maxFields ? " ..." : ""}}`;
-}
 
 /** Returns the index of a command in an ApplyMsg; undefined for other messages. */
 export function indexOf({ message }: ExecutionRecord<"apply" | "offer">): number | undefined {

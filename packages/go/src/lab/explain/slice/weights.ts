@@ -32,8 +32,7 @@ export const edgeDistance = {
   inHelper: 0.7, // the factor for a condition in a function that the statement called
   staleCheck: 0.3, // to a condition that became stale before the statement
   invalidation: 0.2, // to the assignment that made it stale
-  copied: 0.3, // the factor for a value that is only copied
-  besideCopy: 2, // added for the other reads of a statement that copies a result
+  copied: 0.3, // the factor for a value that a literal only copies
 } as const;
 
 /** Penalties that are added to a record's distance when the events to show are ranked. */
