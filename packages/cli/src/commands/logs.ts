@@ -1,9 +1,10 @@
-import { existsSync, statSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
+import { existsSync, statSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import type { ServerChoice } from "@raft-stress/harness/timeline";
 import type { Question } from "../debugging/question.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
+import { makeDirectory } from "../terminal/directory.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import {
@@ -63,8 +64,7 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   const shown = lines.join("\n");
   const isShort = !process.stdout.isTTY || lines.length <= (process.stdout.rows ?? 24);
   if (json === "-") output.printReport(shown);
-  else if (json !== undefined)
-    await writeFile(json, `${shown}\n`).catch((error) => markUnwritten(json, error));
+  else if (json !== undefined) writeAnswer(json, shown);
   else if (isShort || !(await showInPager(sanitise(shown, output.colour.print))))
     output.print(shown);
   // The command would not wait long for a slow reader, such as a pager.
@@ -150,4 +150,13 @@ function wrapText(text: string, width: number): readonly string[] {
     rest = rest.slice(end).trimStart();
   }
   return [...parts, rest];
+}
+
+function writeAnswer(file: string, text: string): void {
+  try {
+    makeDirectory(dirname(file));
+    writeFileSync(file, `${text}\n`);
+  } catch (error) {
+    markUnwritten(file, error);
+  }
 }

@@ -116,10 +116,16 @@ describe("a TypeScript run", { tags: "ci" }, () => {
     ["--state 99999", /the last recorded event is \d+, got 99999/],
     ["--state x", /--state must be an event, got 'x'/],
     ["--grep S --servers 7", /it has S0, S1, S2/],
-    ["--grep S --json no/such/file", /^raft-stress: --json.*no\/such\/file[^\n]*$/],
+    ["--grep S --json .", /^raft-stress: --json.*directory[^\n]*$/],
   ])("refuses %s", async (question, message) => {
     const { stderr, exitCode } = await asked.ask(...question.split(" "));
     expect([stderr.trim(), exitCode]).toEqual([expect.stringMatching(message), 2]);
+  });
+
+  it("creates the directory of its JSON file", async () => {
+    const file = join(asked.log, "..", "new", "answer.json");
+    expect((await asked.ask("--state", "end", "--json", file)).exitCode).toBe(0);
+    expect(readFileSync(file, "utf8")).toContain('"server":"S0"');
   });
 
   it("shows a new print, but refuses to answer from another run", async () => {
@@ -198,9 +204,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     const [, events] = /^events: (\d+)/m.exec(readFileSync(log, "utf8"))!;
     expect(Number(events)).toBeGreaterThanOrEqual(all.at(-1).event);
     const [, next] = /^ {2}next: .*\.log (.*)$/m.exec(report)!;
-    expect((await ask(...next!.split(" "))).stdout).toMatch(
-      /reply.VoteGranted = true/,
-    );
+    expect((await ask(...next!.split(" "))).stdout).toMatch(/reply.VoteGranted = true/);
     expectPrintedInPage(join(log, ".."), ["Raft", "probe"]);
   });
 

@@ -81,8 +81,13 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     ["no-commit", "raft TestBasicAgree2B", /^--code /, /rf.matched\(peer, /],
     ["no-commit", "raft TestBasicAgree2B --engine wasm", /^--code /, /rf.matched\(peer, /],
     ["append-lost", "kv TestLostAppend", /^--code /, /result.op != op .* yes: \{Kind/],
-    ["append-lost", "kv TestLostAppend --engine wasm", /^--code /, /result.op != op .* yes: \{Kind/],
-    ["blocked-applier", "kv TestLateApply -T 15s", /^--code /, /kv\/server.go:1\d\d/],
+    [
+      "append-lost",
+      "kv TestLostAppend --engine wasm",
+      /^--code /,
+      /result.op != op .* yes: \{Kind/,
+    ],
+    ["blocked-applier", "kv TestLateApply -T 15s", /^--code /, /waiter <- result +CHAN waiter/],
     ["no fault", "kv TestStateAfterRestart -T 100ms", /--around /, /FAIL still running/],
     ["no-commit", "raft TestPartitions2X", /^--code /, /rf.matched\(peer, /],
   ])("of %s in %s", async (BUG, command, wanted, shown) => {

@@ -89,7 +89,7 @@ export class Instrumenter {
   #functionName(): string {
     const at = this.#ancestors.findLastIndex(isFunction);
     if (at < 0) return "module";
-    const name = functionNameOf(this.#ancestors[at]!, this.#ancestors[at - 1]!, this.#edits);
+    const name = functionNameOf(this.#ancestors[at]!, this.#ancestors[at - 1]!, this.#edits.code);
     if (name && name !== "constructor") return name;
     const entry = this.#edits.sourceOf(this.#ancestors[at]!.loc!.start);
     return entry ? `${parsePath(entry.originalSource).name}:${entry.originalLine + 1}` : "module";

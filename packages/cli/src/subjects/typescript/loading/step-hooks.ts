@@ -54,8 +54,9 @@ export class StepHooks {
     const first = body.type === "BlockStatement" && body.body.find((it) => !("directive" in it));
     if (first === undefined) return;
     this.#hooked.add(node);
+    const name = functionNameOf(node, this.#ancestors.at(-1)!, this.#edits.code) ?? "";
     const source = {
-      name: functionNameOf(node, this.#ancestors.at(-1)!, this.#edits) ?? "",
+      name: this.#edits.originalNames.get(name) ?? name,
       file: shownPath(this.#edits.sourceOf(node.loc!.start)!.originalSource),
       line: this.#lineOf(node),
       lastLine: this.#lastLineOf(node),

@@ -1,16 +1,15 @@
 // Finds what the nodes of a syntax tree declare and assign.
 import type { AnyNode, Identifier } from "acorn";
-import type { SourceEdits } from "./source-edits.ts";
 import { childrenOf, isFunction } from "./stateless.ts";
 
 /** By the name of each visible variable, the name of its `Closure`; undefined if it has none. */
 export type Variables = ReadonlyMap<string, string | undefined>;
 
-/** Returns the name of a function, or of the variable or property that `owner` assigns it to. */
-export function functionNameOf(node: AnyNode, owner: AnyNode, edits: SourceEdits) {
+/** Returns the name that the bundle gives a function, or what `owner` assigns it to. */
+export function functionNameOf(node: AnyNode, owner: AnyNode, code: string) {
   const [own, outer] = [node, owner] as unknown as Record<string, AnyNode | undefined>[];
   const named = own!.id ?? outer!.id ?? outer!.key ?? outer!.left;
-  return named && /[\w$]+$/.exec(edits.textOf(named))?.[0];
+  return named && /[\w$]+$/.exec(code.slice(named.start, named.end))?.[0];
 }
 
 /** Returns the variables and properties in a pattern such as `[a, { b = 1 }, ...this.c]`. */
