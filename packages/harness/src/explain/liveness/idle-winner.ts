@@ -1,7 +1,7 @@
 import { isAhead } from "../../invariants/facts/log.ts";
 import { lastChange, receipt } from "../activity.ts";
 import type { TraceHistory } from "../history.ts";
-import { fieldOf, methodOf } from "../packets.ts";
+import { fieldOf, isPacket, methodOf, numberOf } from "../packets.ts";
 import { duration } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
 
@@ -39,7 +39,7 @@ export function explainIdleWinner(stall: Stall): Finding | undefined {
     facts: [
       `the log of S${server} is at least as up-to-date as those of a majority`,
       ...(voters.includes(server)
-        ? []
+        ? describeRejectedRequests(stall, server)
         : [`S${server} is removed by an entry that no voter has yet`]),
     ],
     decisions: [...changes, ...receipt(history, received.at(-1)?.arrival)],
@@ -63,4 +63,35 @@ function lastActionMs(history: TraceHistory, server: number): number {
     return to === server && isAccepted ? [answer!.atMs] : [];
   });
   return times.reduce((latest, atMs) => Math.max(latest, atMs), vote?.entry.atMs ?? -Infinity);
+}
+
+/**
+ * Counts the requests that a server received and should have refused, also those that arrived late
+ * or twice. A server that restarts its election timer at each of them starts no election.
+ */
+function describeRejectedRequests(stall: Stall, server: number): readonly string[] {
+  const { history, startMs, endMs } = stall;
+  const counts = new Map<string, number>();
+  let total = 0;
+  let highestReplyTerm = 0;
+  for (const entry of history.entries) {
+    if (entry.server !== server || entry.atMs < startMs || !isPacket(entry)) continue;
+    // A duplicated request gets its own reply, which is not recorded in its call.
+    if (entry.detail.kind === "answer")
+      highestReplyTerm = Math.max(highestReplyTerm, numberOf(entry, "term") ?? 0);
+    if (entry.detail.kind !== "arrival") continue;
+    const term = numberOf(entry, "term");
+    const call = history.callOf(entry);
+    const currentTerm = history.stateBefore(server, entry.event)?.currentTerm;
+    highestReplyTerm = Math.max(highestReplyTerm, numberOf(call?.answer, "term") ?? 0);
+    const isOld = term !== undefined && term < (currentTerm ?? highestReplyTerm);
+    const isDenied = fieldOf(call?.answer, "voteGranted") === false;
+    if (!isOld && !isDenied) continue;
+    const method = `${methodOf(entry)} ${isOld ? "of older terms" : "that it refused"}`;
+    counts.set(method, (counts.get(method) ?? 0) + 1);
+    total++;
+  }
+  if (total < 5) return [];
+  const methods = [...counts].map(([method, count]) => `${count} ${method}`).join(", and ");
+  return [`in the last ${duration(endMs - startMs)}, S${server} received ${methods}`];
 }
