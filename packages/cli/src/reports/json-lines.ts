@@ -118,9 +118,11 @@ function failureFields(failure: RunFailure | undefined): object {
     formerly: undefined,
   };
   const plain = (step: object) => ({ ...step, action: undefined });
+  const { field, value, isStall } = failure.observed ?? {};
   return {
     ...failure,
     ...internal,
+    observed: (field ?? value ?? isStall) === undefined ? undefined : { field, value, isStall },
     further: failure.further?.map(failureFields),
     evidence: evidence?.map(plain),
     explanation: explanation && {

@@ -51,7 +51,7 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
       expect(stdout).toMatch(/^Apply Order is violated .*\n +S\d delivered index 2 after index 4/m);
       expect(stdout).toMatch(/S\d delivered index 4 +raft\/raft.go:\d+/);
       expect(stdout).toMatch(/S\d delivered index 2 +raft\/raft.go:\d+/);
-      expect(stdout).toMatch(/next: .* --around \d+/);
+      expect(stdout).toMatch(/next: .* --code \d+/);
     });
   });
 
