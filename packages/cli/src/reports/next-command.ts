@@ -22,8 +22,10 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const hasStalled = isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation));
   const racingLine = value === undefined ? racingWrite(failure) : undefined;
   // The cause comes first, and then what led to the failure, the latest first. A wrong result may
-  // be due to either end: the first write that is reported, or the last reply.
-  const leading = [...numbered.slice(0, observed?.isWrongResult ? 1 : 0), ...numbered.toReversed()];
+  // be due to the first writes that are reported, or to the last reply.
+  const leading = observed?.isWrongResult
+    ? numbered.toSpliced(1, 0, ...numbered.slice(-1))
+    : numbered.toReversed();
   const causes = numbered.filter(({ isCause }) => isCause);
   const ordered = [...causes, ...leading, ...(numbered[0] ? [] : [failure])];
   const events = [...new Set(ordered.flatMap(({ event }) => event || []))].slice(0, maxEvents);

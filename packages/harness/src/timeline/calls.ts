@@ -1,5 +1,6 @@
 // Arranges the steps of a timeline as calls, each with the statements that it ran.
 import type { CodeStep, Operand, SourceFunction } from "./code-step.ts";
+import { windowAt } from "./scope.ts";
 import { placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 import type { Value } from "./values.ts";
 
@@ -48,6 +49,7 @@ function arrange(timeline: Timeline): ReadonlyMap<number, Statement> {
   const owners = new Map<number, Statement>();
   const calls = new Map<number, Call>();
   const running = new Map<string, Call | undefined>();
+  const recorded = { windows: timeline.scope?.code ?? [] };
   const actorOf = ({ group, server, goroutine }: TimelineEntry) =>
     `${group} ${server} ${goroutine}`;
   const add = (statement: Statement, position: number) => {
@@ -57,7 +59,9 @@ function arrange(timeline: Timeline): ReadonlyMap<number, Statement> {
   for (const [position, entry] of timeline.entries.entries()) {
     const step = stepOf(entry);
     if (step === undefined) {
-      const call = calls.size > 0 && callAt(timeline, entry, running.get(actorOf(entry)));
+      // Elsewhere, a write lacks the lines around it, which would seem not to have run.
+      const hasSteps = calls.size > 0 && windowAt(recorded, entry.event);
+      const call = hasSteps && callAt(timeline, entry, running.get(actorOf(entry)));
       if (call)
         add(statementAt(call, splitPlace(placesOf(timeline, entry)[0]!).line, position), position);
       continue;

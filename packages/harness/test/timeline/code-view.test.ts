@@ -70,6 +70,12 @@ class Run {
 }
 
 describe("the code as it ran", () => {
+  it("leaves out the writes of a call in events whose steps are not recorded", () => {
+    const run = new Run().enter(1, "apply", 10).run(1, 11).set(11, "applied", 1, 0);
+    run.at(200).set(11, "applied", 2, 1);
+    expect(run.rows([1])).toEqual([["11 this.applied = 1 (was 0)"]]);
+  });
+
   it("shows a call that waits as one, with what other code changed meanwhile", () => {
     const run = new Run().enter(1, "send", 10).run(1, 11).set(11, "sent", 1, 0).run(1, 12);
     run.at(2).enter(2, "campaign", 30).run(2, 31).set(31, "term", 2, 1).leave(2);
