@@ -21,7 +21,7 @@ if (unknown !== undefined) {
 }
 
 const recorded = Array.from(
-  readFileSync(pageFile, "utf8").matchAll(/^\| (\S+) \| (\S+) \| (\D+) \|$/gm),
+  readFileSync(pageFile, "utf8").matchAll(/^\| (\S+) \| (\S+) \| ([a-z ]+) \|$/gm),
   ([, subject = "", mutant = "", shownBy = ""]) => ({ subject, mutant, shownBy }),
 );
 const chosen = subjects.filter(
