@@ -183,7 +183,7 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
     ],
   ]);
 
-  it("is not accused through a wrong inference, and takes --go-names instead", async () => {
+  it("gets no false alarm from a wrong inference, and takes --go-names instead", async () => {
     const { text, exitCode } = await misleading("", "TestPersist12C", "-n", "1");
     expect(text).toMatch(
       /Committed did not fit.* --go-names LeaderCommit=Committed,Success=Code:1 /,

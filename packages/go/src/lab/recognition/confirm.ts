@@ -1,4 +1,4 @@
-// Confirms inferences on the messages of runs, so that a wrong one cannot accuse a correct Raft.
+// Confirms inferences on the messages of runs, so that a wrong one cannot cause a false alarm.
 import {
   invariants,
   type RequestNumbers,
