@@ -64,7 +64,7 @@ export class EventLines {
     transport: ReadonlySet<string>,
   ) {
     this.#entries = entries;
-    this.#stateChange = history.changesOf(at.server).find(({ entry }) => entry.event === at.event);
+    this.#stateChange = history.changeIn(at.server, at.event);
     this.#handlesReply = history.handledIn(at)?.detail.kind === "reply";
     this.#transport = transport;
   }

@@ -1,8 +1,8 @@
 import type { Omission } from "../sim/seed.ts";
-import { packetText } from "./activity.ts";
-import type { Suspect } from "./draft.ts";
+import type { TraceEntry } from "../sim/trace.ts";
 import type { TraceHistory } from "./history.ts";
 import { isPacket, type PacketEntry, type TracedCall } from "./packets.ts";
+import { messageText } from "./wording/phrases.ts";
 
 interface NamedOmission {
   readonly without: Omission;
@@ -14,18 +14,18 @@ interface NamedOmission {
  * Returns the step to omit so that the suspected event does not happen: the message that the server
  * handled, its restart, or the command that it accepted. Returns undefined for a timer.
  */
-export function omissionOf(history: TraceHistory, suspect: Suspect): NamedOmission | undefined {
-  const { server, event, request } = suspect;
-  const describe = (packet: PacketEntry) => `${packetText(history, packet)} (#${packet.event})`;
-  if (request !== undefined)
-    return { without: requestStep(history, request), text: describe(request.sent) };
+export function omissionOf(history: TraceHistory, suspect: TraceEntry): NamedOmission | undefined {
+  const { server, event } = suspect;
+  const describe = (packet: PacketEntry) => `${messageText(history, packet)} (#${packet.event})`;
+  if (isPacket(suspect) && suspect.detail.kind === "request")
+    return { without: requestStep(history, history.callOf(suspect)!), text: describe(suspect) };
   const packet = history.handledIn({ server, event });
   if (packet?.detail.kind === "reply")
     return { without: { reply: packet.detail.call }, text: describe(packet) };
   const call = packet && history.callOf(packet);
   if (call !== undefined)
     return { without: requestStep(history, call), text: describe(call.arrival ?? call.sent) };
-  const change = history.changesOf(server).find(({ entry }) => entry.event === event);
+  const change = history.changeIn(server, event);
   const isStart = history.entriesOf(event).some(({ detail }) => detail?.kind === "start");
   if (change?.hasRestarted ?? isStart) {
     const crashes = history.entries.filter(

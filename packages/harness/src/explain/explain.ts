@@ -3,13 +3,12 @@ import type { Failure } from "../failure/run-failure.ts";
 import { formatSeconds } from "../failure/wording.ts";
 import type { Omission } from "../sim/seed.ts";
 import type { TraceEntry } from "../sim/trace.ts";
-import { requestText } from "./activity.ts";
-import { type Draft, type Observation, type Suspect, stepsIn, textOf } from "./draft.ts";
 import { omissionOf } from "./experiments.ts";
+import { type EventFinding, eventAt, type Finding } from "./finding.ts";
 import { TraceHistory } from "./history.ts";
 import { explainStall } from "./liveness/explain-stall.ts";
-import { stepAt } from "./texts.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
+import { Wording } from "./wording/findings.ts";
 
 /**
  * Repeats the failed run without one of its steps. Returns whether it fails, in any way, by the
@@ -27,8 +26,8 @@ const maxSteps = 12;
 export function explain(failure: Failure, entries: readonly TraceEntry[]): Explanation | undefined {
   const history = new TraceHistory(entries);
   if (isStall(failure)) return explainProgress(failure, history, false);
-  const draft = explainViolation(failure, history);
-  return draft && assemble(draft, [...draft.suspects.slice(0, 1), ...draft.observations], history);
+  const found = explainViolation(failure, history);
+  return found && assemble(failure, history, [...found.suspects.slice(0, 1), ...found.facts]);
 }
 
 /** Like `explain`, but tests the suspects, and adds the events whose code `next:` should show. */
@@ -39,24 +38,24 @@ export async function explainByExperiments(
 ): Promise<Explanation | undefined> {
   const history = new TraceHistory(entries);
   if (isStall(failure)) return explainProgress(failure, history, true);
-  const draft = explainViolation(failure, history);
-  if (draft === undefined) return undefined;
-  const { suspects, observations, decisions = [] } = draft;
+  const found = explainViolation(failure, history);
+  if (found === undefined) return undefined;
+  const { suspects, facts, decisions } = found;
   for (const suspect of suspects.slice(0, maxExperiments)) {
-    const omission = omissionOf(history, suspect);
+    const { entry } = suspect;
+    const omission = omissionOf(history, entry);
     if (omission === undefined) continue;
+    const request = history.calls.find(({ sent }) => sent === entry);
     // No run fails without its failing event, so omitting that one would show nothing.
-    const isFailing = (suspect.request?.arrival ?? suspect).atMs >= failure.atMs;
+    const isFailing = (request?.arrival ?? entry).atMs >= failure.atMs;
     const stillFails = isFailing ? undefined : await experiment(omission.without);
     if (stillFails) continue;
-    const steps = [...requestOf(history, suspect), ...decisions];
-    if (stillFails === undefined)
-      return assemble(draft, [suspect, ...observations], history, steps);
-    const until = formatSeconds(failure.atMs);
-    const replay = `a replay without ${omission.text} had no failure up to ${until}`;
-    return assemble(draft, [{ ...suspect, isCause: true }, replay], history, steps);
+    const steps = [...requestOf(history, entry), ...decisions];
+    return stillFails === undefined
+      ? assemble(failure, history, [suspect, ...facts], steps)
+      : assemble(failure, history, [suspect], steps, omission.text);
   }
-  return assemble(draft, observations, history, decisions);
+  return assemble(failure, history, facts, decisions);
 }
 
 function isStall({ aspect, symptom }: Failure): boolean {
@@ -66,34 +65,63 @@ function isStall({ aspect, symptom }: Failure): boolean {
 function explainProgress(failure: Failure, history: TraceHistory, withDecisions: boolean) {
   const found = explainStall(history, failure.symptom?.kind);
   if (found === undefined) return undefined;
-  const { sentence, facts = [], steps = [], decisions = [], stalled } = found;
+  const { headline, facts = [], steps = [], decisions = [], stalled, leader } = found;
+  const wording = new Wording(history, leader);
+  const [sentence, ...others] = [headline, ...facts].flatMap((it) => wording.sentence(it) ?? []);
+  if (sentence === undefined) return undefined;
   // Each event is shown once. A fact says the most about it.
-  const all = [...stepsIn(facts), ...steps, ...(withDecisions ? decisions : [])];
-  const distinct = all.filter((step) => all.find(({ event }) => event === step.event) === step);
-  const shown = finishSteps(distinct, history);
-  return { sentence, facts: facts.map(textOf), steps: shown, ...(stalled && { stalled }) };
-}
-
-function assemble(
-  { violation, remarks, facts, steps }: Draft,
-  found: readonly Observation[],
-  history: TraceHistory,
-  moreSteps: readonly ShownEvent[] = [],
-): Explanation {
+  const all = [...facts.filter(isEvent), ...steps, ...(withDecisions ? decisions : [])];
+  const distinct = all
+    .filter((step) => all.find(({ entry }) => entry.event === step.entry.event) === step)
+    .map((step) => wording.step(step));
   return {
-    // The message of an exception may already end with a full stop.
-    sentence: violation.replace(/\.?$/, "."),
-    facts: [...new Set([...remarks, ...found.map(textOf), ...facts])],
-    steps: finishSteps([...stepsIn(found), ...moreSteps, ...steps], history),
+    sentence,
+    facts: others,
+    steps: finishSteps(distinct, history),
+    ...(stalled && { stalled }),
   };
 }
 
-/** Returns the sending of the request that a suspect received, or whose reply it received. */
-function requestOf(history: TraceHistory, suspect: Suspect): readonly ShownEvent[] {
+const isEvent = (finding: Finding) => finding.kind === "event";
+
+/**
+ * Adds findings to the failed check's own sentence and events. `omitted` names the step without
+ * which a replay had no failure, and makes the first finding the cause.
+ */
+function assemble(
+  failure: Failure,
+  history: TraceHistory,
+  findings: readonly Finding[],
+  decisions: readonly EventFinding[] = [],
+  omitted?: string,
+): Explanation {
+  const { property, cause, reason, evidence = [], event, atMs, server } = failure;
+  const [text = "", ...remarks] = failure.statements ?? [
+    reason.replace(`${property ?? cause}: `, ""),
+  ];
+  const wording = new Wording(history);
+  const facts = findings.flatMap((it) => wording.sentence(it) ?? []);
+  const steps = [...findings.filter(isEvent), ...decisions]
+    .filter((step, i, all) => all.findIndex(({ entry }) => entry === step.entry) === i)
+    .map((step) => wording.step(step));
+  if (omitted !== undefined) {
+    facts.push(`a replay without ${omitted} had no failure up to ${formatSeconds(atMs)}`);
+    steps[0] = { ...steps[0]!, isCause: true };
+  }
+  const failing = { event, atMs, text, ...(server !== undefined && { server }) };
+  return {
+    // The message of an exception may already end with a full stop.
+    sentence: text.replace(/\.?$/, "."),
+    facts: [...new Set([...remarks, ...facts])],
+    steps: finishSteps([...steps, ...(evidence[0] ? evidence : [failing])], history),
+  };
+}
+
+/** Selects the sending of the request that a suspect received, or whose reply it received. */
+function requestOf(history: TraceHistory, suspect: TraceEntry): readonly EventFinding[] {
   const packet = history.packetOf(suspect);
   const sent = packet && history.callOf(packet)?.sent;
-  if (sent === undefined || sent.event === suspect.event) return [];
-  return [stepAt(sent, `sent ${requestText(sent)} to S${sent.detail.peer}`)];
+  return sent === undefined || sent.event === suspect.event ? [] : [eventAt(sent)];
 }
 
 /** Sorts the steps, keeps the cause and the most recent ones, and adds the senders of messages. */

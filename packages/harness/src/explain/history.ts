@@ -1,5 +1,5 @@
 import { rpcKinds } from "../invariants/facts/figure2.ts";
-import { type Log, termOf } from "../invariants/facts/log.ts";
+import { type Log, termIn, termOf } from "../invariants/facts/log.ts";
 import type { Detail, StateDetail, TraceEntry } from "../sim/trace.ts";
 import { ImpliedLogs } from "./implied-logs.ts";
 import {
@@ -15,7 +15,7 @@ import {
 } from "./packets.ts";
 import { type Voters, votersIn } from "./voters.ts";
 
-type EntryOf<Kind> = TraceEntry & { readonly detail: Detail & { readonly kind: Kind } };
+export type EntryOf<Kind> = TraceEntry & { readonly detail: Detail & { readonly kind: Kind } };
 
 /** A change between two consecutive results of a server's inspect(). */
 export interface StateChange {
@@ -71,11 +71,7 @@ export class TraceHistory {
    * trace.
    */
   callOf(packet: PacketEntry): TracedCall | undefined {
-    return this.callByNumber(packet.detail.call);
-  }
-
-  callByNumber(number: number): TracedCall | undefined {
-    return this.#byNumber.get(number);
+    return this.#byNumber.get(packet.detail.call);
   }
 
   entriesOf(event: number): readonly TraceEntry[] {
@@ -121,6 +117,10 @@ export class TraceHistory {
   /** All changes of a server's state, oldest first. Needs inspect(). */
   changesOf(server: number): readonly StateChange[] {
     return this.#changes[server] ?? [];
+  }
+
+  changeIn(server: number, event: number): StateChange | undefined {
+    return this.changesOf(server).find(({ entry }) => entry.event === event);
   }
 
   /** The state of a server at the end of an event; undefined without inspect(). */
@@ -193,6 +193,17 @@ export class TraceHistory {
     const previous = this.indexIn(call, "prevLogIndex");
     return previous === undefined ? undefined : previous + (numberOf(call.sent, "entries") ?? 0);
   }
+}
+
+/** Returns the index of the first entry that a change deleted or replaced, if there is one. */
+export function firstLostIndex({ before, after }: StateChange): number | undefined {
+  // The log's start moved backwards, so the same entries now have different indices.
+  if (after.firstIndex < before.firstIndex) return undefined;
+  for (let index = after.firstIndex; index <= before.lastIndex; index++) {
+    const former = termIn(before, index);
+    if (former !== undefined && former !== termIn(after, index)) return index;
+  }
+  return undefined;
 }
 
 /** Includes the servers of a start event, because a server that never acts appears only there. */

@@ -1,19 +1,16 @@
-import { answers } from "../failure/action.ts";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
 import type { ImpliedCall } from "../invariants/facts/implied-call.ts";
 import type { ImpliedServer } from "../invariants/facts/implied-cluster.ts";
 import { emptyLog, isAhead, type Log, termIn } from "../invariants/facts/log.ts";
 import type { TraceEntry } from "../sim/trace.ts";
-import type { Suspect } from "./draft.ts";
+import { type Clause, type EventFinding, eventAt, join } from "./finding.ts";
 import type { TraceHistory } from "./history.ts";
 import { ImpliedTrace, receptionOf } from "./implied-trace.ts";
+import { Interval } from "./interval.ts";
 import { fieldOf, numberOf, type TracedCall } from "./packets.ts";
-import { logEnd, stepAt } from "./texts.ts";
 
-interface Anomaly extends Suspect {
-  /** Whether this is only a consequence of an earlier corruption of the log. */
-  isSymptom?: boolean;
-}
+/** `isSymptom` is set if it is only a consequence of an earlier corruption of the log. */
+type Anomaly = EventFinding & { isSymptom?: boolean };
 
 type Call = readonly [TracedCall, ImpliedCall];
 
@@ -27,13 +24,9 @@ class TrackedServer {
    * showing it.
    */
   isLastEntryCertain = true;
-  /** How the server revealed that it had the last entry. */
-  shown: "acknowledged" | "sent" = "acknowledged";
-  /**
-   * Events since the last entry was revealed: whether the server restarted, and the requests it
-   * accepted that end at an earlier index, keyed by that index.
-   */
-  hasRestarted = false;
+  /** The request or reply with which the server revealed that it had the last entry. */
+  witness: EventFinding | undefined;
+  /** The requests that it has accepted since then and that end at an earlier index, by that. */
   readonly shorterRequests = new Map<number, Call>();
   /**
    * Its votes for candidates with older logs. They may be due to lost entries that are only
@@ -41,8 +34,8 @@ class TrackedServer {
    */
   votes: Anomaly[] = [];
   applied = 0;
-  /** The event in which the server accepted the command at each index. */
-  readonly acceptedIn: number[] = [];
+  /** Where the server accepted the command at each index. */
+  readonly commands: TraceEntry[] = [];
   saveEvent = 0;
   /** The highest index that the server wrongly treated as committed. Each is reported only once. */
   reportedCommitIndex = 0;
@@ -61,6 +54,7 @@ class TrackedServer {
 /** Finds the messages and applied commands that contradict what earlier messages imply. */
 export class ImpliedLogs {
   readonly #anomalies: Anomaly[] = [];
+  readonly #history: TraceHistory;
   readonly #trace: ImpliedTrace;
   readonly #servers: readonly TrackedServer[];
   /** The highest index that start() has returned. */
@@ -76,7 +70,9 @@ export class ImpliedLogs {
    */
   #completeUntil = Number.POSITIVE_INFINITY;
 
-  constructor({ entries, servers }: Pick<TraceHistory, "entries" | "servers">) {
+  constructor(history: TraceHistory) {
+    const { entries, servers } = history;
+    this.#history = history;
     this.#trace = new ImpliedTrace(entries, servers);
     this.#servers = this.#trace.cluster.servers.map((implied) => new TrackedServer(implied));
     for (const entry of entries) {
@@ -88,7 +84,12 @@ export class ImpliedLogs {
 
   /** Oldest first. */
   get anomalies(): readonly Anomaly[] {
-    return this.#anomalies.filter(({ event }) => event < this.#completeUntil);
+    return this.#anomalies.filter(({ entry }) => entry.event < this.#completeUntil);
+  }
+
+  /** Returns the message that last revealed the end of a server's log. */
+  witnessOf(server: number): EventFinding | undefined {
+    return this.#servers[server]?.witness;
   }
 
   logAfter(server: number, event: number): Log {
@@ -101,7 +102,7 @@ export class ImpliedLogs {
     if (entry.topic === "MISS") this.#completeUntil = Math.min(this.#completeUntil, entry.event);
     if (detail?.kind === "command") {
       this.#accepted = Math.max(this.#accepted, detail.index);
-      this.#servers[detail.server]!.acceptedIn[detail.index] = entry.event;
+      this.#servers[detail.server]!.commands[detail.index] = { ...entry, server: detail.server };
     }
     if (detail?.kind === "start")
       for (const server of detail.servers) this.#onRestart({ ...entry, server });
@@ -132,43 +133,32 @@ export class ImpliedLogs {
   #onRestart(entry: TraceEntry): void {
     const tracked = this.#servers[entry.server]!;
     const { lastIndex } = tracked.implied.log;
-    tracked.hasRestarted = true;
-    if (tracked.shown !== "sent" || !tracked.isLastEntryCertain) return;
+    if (tracked.witness?.entry.detail?.kind !== "request" || !tracked.isLastEntryCertain) return;
     // A leader may send entries before it saves them, but then it must not count its own copy.
     const holders = tracked.implied.leadership.holdersOf(lastIndex).length;
     tracked.isLastEntryCertain =
       tracked.committed >= lastIndex && 2 * holders <= this.#servers.length;
-    if (
-      !tracked.isLastEntryCertain ||
-      !this.#indicesMatch ||
-      tracked.saveEvent >= (tracked.acceptedIn[lastIndex] ?? 0)
-    )
-      return;
+    const command = this.#indicesMatch ? tracked.commands[lastIndex] : undefined;
+    if (!tracked.isLastEntryCertain || !command || tracked.saveEvent >= command.event) return;
     tracked.isLastEntryCertain = false;
-    const text = `crashed without having saved entry ${lastIndex}, which it had committed`;
-    this.#anomalies.push(stepAt(entry, text));
+    const interval = Interval.of(this.#history, command.event, entry.event - 1);
+    const restart = join(eventAt(entry), "after", eventAt(command));
+    this.#anomalies.push(join(restart, "and", { kind: "saves", server: entry.server, interval }));
   }
 
   /** `log` is the log that the server's earlier messages implied. */
-  #onVoteRequest(tracked: TrackedServer, [call, request]: Call, log: Log): void {
+  #onVoteRequest(tracked: TrackedServer, [{ sent }, request]: Call, log: Log): void {
     const { term, end } = request;
-    const claim = `requested votes in term ${term} with a log that ${endText(end)}`;
-    if (end.lastTerm > 0 && end.lastTerm >= term)
-      this.#anomalies.push({ ...stepAt(call.sent, `${claim}, its new term`), request: call });
+    const claim = eventAt(sent, "position");
+    if (end.lastTerm > 0 && end.lastTerm >= term) this.#anomalies.push(claim);
     if (tracked.implied.logShownBy !== request || !(isAhead(log, end) || isAhead(end, log))) return;
     if (isAhead(log, end))
-      this.#reportLostEntry(
-        tracked,
-        log,
-        call.sent,
-        claim,
-        tracked.shorterRequests.get(end.lastIndex),
-      );
-    tracked.shown = "sent";
+      this.#reportLostEntry(tracked, claim, tracked.shorterRequests.get(end.lastIndex));
+    tracked.witness = claim;
     tracked.isLastEntryCertain = false;
   }
 
-  #onVoteReply(tracked: TrackedServer, [{ from, to, arrival, answer }, { term, end }]: Call): void {
+  #onVoteReply(tracked: TrackedServer, [{ to, arrival, answer }, { end }]: Call): void {
     // A slow handler may reply after the log has changed.
     const log = this.logAfter(to, arrival!.event - 1);
     if (
@@ -177,37 +167,20 @@ export class ImpliedLogs {
       !isAhead(log, end)
     )
       return;
-    const voted = `voted in term ${term} for S${from}, whose log ${endText(end)}`;
-    const text = `${voted}, although ${formerEntryText(tracked, log)}`;
-    // Either it has lost entries or it compares logs wrongly, so the text must allow for both.
-    const truncating = [...tracked.shorterRequests.values()].findLast(
-      ([, each]) => !isAhead(each.end, end),
-    );
-    const vote = stepAt(answer!, truncating ? truncationText(truncating, text) : text);
+    const vote = join(eventAt(answer!, "position"), "although", tracked.witness);
     this.#anomalies.push(vote);
     tracked.votes.push(vote);
   }
 
-  /**
-   * Reports that the last entry of `log` is gone, as `shown` proves. `truncating` is the request
-   * that may have truncated it.
-   */
-  #reportLostEntry(
-    tracked: TrackedServer,
-    log: Log,
-    entry: TraceEntry,
-    shown: string,
-    truncating: Call | undefined,
-  ): void {
+  /** `sign` suggests that the last entry is gone, and `truncating` may have removed it. */
+  #reportLostEntry(tracked: TrackedServer, sign: EventFinding, truncating: Call | undefined): void {
     if (!tracked.isLastEntryCertain) return;
     tracked.isLastEntryCertain = false;
     for (const vote of tracked.votes) vote.isSymptom = true;
-    const text = `${shown}, although ${formerEntryText(tracked, log)}`;
-    this.#anomalies.push(
-      truncating
-        ? stepAt(truncating[0].arrival!, truncationText(truncating, text))
-        : { ...stepAt(entry, text), isSymptom: true },
-    );
+    if (truncating !== undefined) {
+      const shorter = eventAt(truncating[0].answer!, "end");
+      this.#anomalies.push(join(join(shorter, "after", tracked.witness), "and", sign));
+    } else this.#anomalies.push({ ...join(sign, "although", tracked.witness), isSymptom: true });
   }
 
   #onSend(tracked: TrackedServer, [call, request]: Call): void {
@@ -215,18 +188,16 @@ export class ImpliedLogs {
       return;
     tracked.latest = [call, request];
     if (request.end.lastIndex > this.#accepted) this.#indicesMatch = false;
-    if (tracked.implied.logShownBy === request) confirmLastEntry(tracked, "sent");
+    if (tracked.implied.logShownBy === request) confirmLastEntry(tracked, call.sent);
     const index = this.#trace.cluster.commitIn(request) ?? 0;
     if (index <= tracked.committed) return;
-    const text = `sent leaderCommit ${request.commit}${this.#whyUncommitted(tracked, index)}`;
-    this.#anomalies.push({ ...stepAt(call.sent, text), request: call });
-    tracked.reportedCommitIndex = index;
+    this.#reportCommit(tracked, eventAt(call.sent, "leaderCommit"), index);
   }
 
   /** `couldHold` is whether the server can have had the entry at prevLogIndex. */
   #onReceive(tracked: TrackedServer, arrival: TraceEntry, call: Call, couldHold: boolean): void {
-    const [, request] = call;
-    const { kind, end } = request;
+    const [{ answer }, request] = call;
+    const { kind, end, previous } = request;
     if (kind === rpcKinds.appendEntries) tracked.latest = call;
     const reception = receptionOf(arrival, ...call);
     // The request may have replaced entries.
@@ -234,10 +205,13 @@ export class ImpliedLogs {
       tracked.isLastEntryCertain &&= termIn(tracked.implied.log, end.lastIndex) === end.lastTerm;
     if (reception !== "stores") return;
     if (kind === rpcKinds.appendEntries && !couldHold) {
-      const text = `accepted ${requestText(request)}, although it had never received that entry`;
-      this.#anomalies.push(stepAt(arrival, text, answers));
+      const { server, event } = arrival;
+      const interval = Interval.of(this.#history, this.#history.entries[0]!.event, event);
+      const entry = { index: previous.lastIndex, term: previous.lastTerm };
+      const copies: Clause = { kind: "copies", server, interval, ...entry };
+      this.#anomalies.push(join(eventAt(answer!, "position"), "although", copies));
       tracked.isLastEntryCertain = false;
-    } else if (tracked.implied.logShownBy === request) confirmLastEntry(tracked, "acknowledged");
+    } else if (tracked.implied.logShownBy === request) confirmLastEntry(tracked, answer!);
     else if (end.lastTerm > 0 && end.lastIndex < tracked.implied.log.lastIndex)
       tracked.shorterRequests.set(end.lastIndex, call);
   }
@@ -253,55 +227,38 @@ export class ImpliedLogs {
     const logs = [this.logAfter(to, arrival.event - 1), log];
     if (logs.some((each) => termIn(each, index) !== lastTerm)) return;
     const truncating = [...tracked.shorterRequests].findLast(([last]) => last < index)?.[1];
-    this.#reportLostEntry(tracked, log, arrival, `refused ${requestText(request)}`, truncating);
+    this.#reportLostEntry(tracked, eventAt(answer!, "position"), truncating);
   }
 
   #onApply(tracked: TrackedServer, entry: TraceEntry, index: number): void {
     tracked.applied = Math.max(tracked.applied, index);
     if (index <= tracked.committed || !this.#indicesMatch || tracked.latest === undefined) return;
-    this.#anomalies.push(
-      stepAt(entry, `applied index ${index}${this.#whyUncommitted(tracked, index)}`),
-    );
-    tracked.reportedCommitIndex = index;
+    this.#reportCommit(tracked, eventAt(entry), index);
   }
 
-  /** States why a server could not know that an index was committed. */
-  #whyUncommitted(tracked: TrackedServer, index: number): string {
-    const [{ from, answer }, { commit, end }] = tracked.latest!;
-    if (this.#servers[from] !== tracked) {
-      const request = `S${from}'s last AppendEntries`;
-      return fieldOf(answer, "success") === false
-        ? `, although it had refused ${request}`
-        : `, although ${request} had leaderCommit ${commit} and ended at index ${end.lastIndex}`;
-    }
+  /** Reports that a server treated an index as committed, along with what it had been told. */
+  #reportCommit(tracked: TrackedServer, commit: EventFinding, index: number): void {
+    const { server, event } = commit.entry;
+    const [{ from, answer, arrival }] = tracked.latest!;
     const { leadership, log } = tracked.implied;
-    const leader = ` as leader of term ${leadership.term}`;
-    const term = termIn(log, index) ?? leadership.term;
-    const count = `${1 + leadership.holdersOf(index).length} of ${this.#servers.length}`;
-    return term < leadership.term
-      ? `${leader}: an entry of term ${term}, before a majority had acknowledged one of its own`
-      : `${leader}, although only ${count} servers, including itself, had acknowledged it`;
+    // A faulty leader may do this in every request, and only the first few are ever shown.
+    if (this.#anomalies.length >= maxAnomalies) return;
+    tracked.reportedCommitIndex = index;
+    // The acknowledgements say nothing against an entry of an earlier term. The Commit Rule does.
+    if (from === server && (termIn(log, index) ?? Infinity) < leadership.term) return;
+    const interval = Interval.sinceBoot(this.#history, server, event, "success");
+    const told: Clause =
+      from === server
+        ? { kind: "acknowledgements", server, term: leadership.term, index, interval }
+        : eventAt((answer ?? arrival)!, "end", "leaderCommit");
+    this.#anomalies.push(join(commit, from === server ? "although" : "and", told));
   }
 }
+
+const maxAnomalies = 100;
 
 /** Records that a message has revealed the server's last entry again. */
-function confirmLastEntry(tracked: TrackedServer, shown: TrackedServer["shown"]): void {
-  Object.assign(tracked, { shown, isLastEntryCertain: true, hasRestarted: false, votes: [] });
+function confirmLastEntry(tracked: TrackedServer, message: TraceEntry): void {
+  Object.assign(tracked, { witness: eventAt(message, "end"), isLastEntryCertain: true, votes: [] });
   tracked.shorterRequests.clear();
 }
-
-const endText = ({ lastIndex, lastTerm }: Log) => logEnd(lastIndex, lastTerm);
-
-function formerEntryText(
-  { shown, hasRestarted }: TrackedServer,
-  { lastIndex, lastTerm }: Log,
-): string {
-  const when = hasRestarted ? " before its restart" : "";
-  return `it had ${shown} entry ${lastIndex} of term ${lastTerm}${when}`;
-}
-
-const truncationText = ([{ from, method }, { end }]: Call, later: string) =>
-  `accepted S${from}'s ${method} up to index ${end.lastIndex} and then ${later}`;
-
-const requestText = ({ from, previous: { lastIndex, lastTerm } }: ImpliedCall) =>
-  `S${from}'s AppendEntries with prevLogIndex ${lastIndex} and prevLogTerm ${lastTerm}`;

@@ -1,5 +1,5 @@
 // Passes the packets of a trace to `ImpliedCluster`. report.html runs this file in a browser.
-import { type RpcKind, rpcKinds } from "../invariants/facts/figure2.ts";
+import { rpcKinds } from "../invariants/facts/figure2.ts";
 import { ImpliedCall } from "../invariants/facts/implied-call.ts";
 import { ImpliedCluster } from "../invariants/facts/implied-cluster.ts";
 import { termOf } from "../invariants/facts/log.ts";
@@ -9,17 +9,11 @@ import {
   indexShiftOf,
   isPacket,
   numberOf,
+  positionFields,
   readCalls,
   type TracedCall,
   voteTermOf,
 } from "./packets.ts";
-
-/** The fields that hold an entry's index and term in each kind of request. */
-const entryFields: Readonly<Record<RpcKind, readonly [index: string, term: string]>> = {
-  [rpcKinds.requestVote]: ["lastLogIndex", "lastLogTerm"],
-  [rpcKinds.appendEntries]: ["prevLogIndex", "prevLogTerm"],
-  [rpcKinds.installSnapshot]: ["lastIncludedIndex", "lastIncludedTerm"],
-};
 
 /** What the receiver does with a leader's request. If `unknown`, it may store any part of it. */
 export type Reception = "refuses" | "stores" | "unknown";
@@ -109,7 +103,7 @@ function requestOf(call: TracedCall, indexShift: number): ImpliedCall | undefine
   const { kind, from, to, sent } = call;
   const term = kind === rpcKinds.requestVote ? voteTermOf(call) : numberOf(sent, "term");
   if (kind === undefined || term === undefined) return undefined;
-  const [index = -1, logTerm = 0] = entryFields[kind].map((name) => numberOf(sent, name));
+  const [index = -1, logTerm = 0] = positionFields[kind].map((name) => numberOf(sent, name));
   const { entryTerms = [] } = sent.detail;
   // Entries without readable terms get term 0, which implies nothing about the log.
   const length = numberOf(sent, "entries") ?? 0;

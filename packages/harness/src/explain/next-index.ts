@@ -1,8 +1,7 @@
-import type { ShownEvent } from "../failure/explanation.ts";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
+import { type EventFinding, eventAt, join } from "./finding.ts";
 import type { TraceHistory } from "./history.ts";
-import { fieldOf, numberOf, type TracedCall } from "./packets.ts";
-import { stepAt } from "./texts.ts";
+import { fieldOf, numberOf, resultOf, type TracedCall, termOfCall } from "./packets.ts";
 
 /** The calls with which a leader has replicated its log to a follower since its last boot. */
 export function callsTo(history: TraceHistory, leader: number, follower: number, event: number) {
@@ -17,10 +16,6 @@ export function callsTo(history: TraceHistory, leader: number, follower: number,
   );
 }
 
-export function termOfCall({ sent }: TracedCall): number | undefined {
-  return numberOf(sent, "term");
-}
-
 /** The last index of an AppendEntries or InstallSnapshot. */
 export function endOf(history: TraceHistory, call: TracedCall): number {
   return history.lastIndexOf(call) ?? history.indexIn(call, "lastIncludedIndex") ?? 0;
@@ -33,7 +28,7 @@ export function acknowledgedIndex(history: TraceHistory, call: TracedCall): numb
 }
 
 /** Whether the leader has received a successful reply to the call by `event`. */
-export function isAcknowledged(call: TracedCall, event: number): boolean {
+export function isAcknowledged(call: TracedCall, event = Infinity): boolean {
   const { kind, reply } = call;
   if (reply === undefined || reply.event > event) return false;
   if ((numberOf(reply, "term") ?? termOfCall(call)) !== termOfCall(call)) return false;
@@ -51,20 +46,12 @@ export function replyBefore(history: TraceHistory, call: TracedCall): TracedCall
 }
 
 /** Finds a prevLogIndex that did not fall after a refusal, or did not rise after a success. */
-export function ignoredReply(history: TraceHistory, next: TracedCall): readonly ShownEvent[] {
+export function ignoredReply(history: TraceHistory, next: TracedCall): readonly EventFinding[] {
   const [last, index] = [replyBefore(history, next), history.indexIn(next, "prevLogIndex")];
   if (last === undefined || index === undefined) return [];
-  const sent = `sent S${next.to} prevLogIndex ${numberOf(next.sent, "prevLogIndex")}`;
-  const end = acknowledgedIndex(history, last);
-  if (isAcknowledged(last, next.sent.event))
-    return index < end
-      ? [stepAt(next.sent, `${sent} after S${next.to} had acknowledged index ${end}`)]
-      : [];
-  // The names of the fields that tell the leader where to retry are not standardized.
-  const hints = Object.entries(last.reply!.detail.fields)
-    .filter(([name, value]) => typeof value === "number" && /index|len|next|retry|hint/i.test(name))
-    .map((field) => field.join(" "));
-  if (fieldOf(last.reply, "success") !== false || hints.length === 0) return [];
-  if (index < (history.indexIn(last, "prevLogIndex") ?? 0)) return [];
-  return [stepAt(next.sent, `${sent} after a refusal with ${hints.join(" and ")}`)];
+  const isIgnored = isAcknowledged(last)
+    ? index < acknowledgedIndex(history, last)
+    : resultOf(last.reply) === false && index >= (history.indexIn(last, "prevLogIndex") ?? 0);
+  const reply = eventAt(last.reply!, isAcknowledged(last) ? "end" : "position", "reply");
+  return isIgnored ? [join(eventAt(next.sent, "position"), "after", reply)] : [];
 }

@@ -103,6 +103,24 @@ export function methodOf({ detail }: PacketEntry): string {
   return detail.method.slice(detail.method.lastIndexOf(".") + 1);
 }
 
+/** The fields that hold an entry's index and term in each kind of request. */
+export const positionFields: Readonly<Record<RpcKind, readonly [index: string, term: string]>> = {
+  [rpcKinds.requestVote]: ["lastLogIndex", "lastLogTerm"],
+  [rpcKinds.appendEntries]: ["prevLogIndex", "prevLogTerm"],
+  [rpcKinds.installSnapshot]: ["lastIncludedIndex", "lastIncludedTerm"],
+};
+
+export const termOfCall = ({ sent }: TracedCall) => numberOf(sent, "term");
+
+/** Whether a call asks for a vote or a pre-vote. */
+export const isVote = ({ method }: TracedCall) => /vote/i.test(method);
+
+/** Returns whether a reply agrees to its request, or undefined if it does not say. */
+export function resultOf(reply: PacketEntry | undefined): boolean | undefined {
+  const result = fieldOf(reply, "success") ?? fieldOf(reply, "voteGranted");
+  return typeof result === "boolean" ? result : undefined;
+}
+
 /** Returns the term of a RequestVote; undefined for a pre-vote or another request. */
 export function voteTermOf({ kind, from, sent }: TracedCall): number | undefined {
   if (kind !== rpcKinds.requestVote) return undefined;

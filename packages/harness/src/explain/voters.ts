@@ -15,10 +15,6 @@ export function votersIn(members: Members, size: number) {
   return {
     all: votersOf(members),
     learners: members.learners,
-    /** Names the voters: `5 servers`, `the voters [S0 S1 S2]`. */
-    text: perSet(name),
-    /** The size of a majority of each set: `2`, `2 and 3`. */
-    majority: perSet(({ length }) => Math.floor(length / 2) + 1),
     isQuorum: (servers: ServerList) => isQuorum(members, servers),
     /**
      * Counts servers against the voters: `2 of 5 servers`, `2 of the voters [S0 S1 S2]`,

@@ -1,337 +1,220 @@
-import type { ShownEvent } from "../../failure/explanation.ts";
-import { serverNames } from "../../sim/sim-event.ts";
-import { lastChange, receipt } from "../activity.ts";
-import { numberOf, type PacketEntry } from "../packets.ts";
-import { duration, stepAt, termList } from "../texts.ts";
+// Explains why the available servers elect no leader.
+import { isAhead } from "../../invariants/facts/log.ts";
+import { type Campaign, splitVotesIn } from "../campaigns.ts";
 import {
-  type Campaign,
-  campaignsOf,
-  isGranted,
-  type Refusal,
-  refusalReason,
-  refusalsOf,
-} from "./elections.ts";
-import { explainIdleWinner } from "./idle-winner.ts";
-import type { Finding, Stall } from "./stall.ts";
-import { timingFacts } from "./timing.ts";
+  type Clause,
+  eventAt,
+  eventsAt,
+  type Finding,
+  join,
+  lastChange,
+  stateOf,
+} from "../finding.ts";
+import { Interval, receiversOf } from "../interval.ts";
+import { isVote, methodOf, numberOf, resultOf, type TracedCall, voteTermOf } from "../packets.ts";
+import { type Diagnosis, minRepetitions, type Stall } from "./stall.ts";
 
-/** Servers that start elections within this time have not received each other's requests. */
-const simultaneousMs = 5;
+/** Election timeouts are shorter than this. */
+const maxElectionTimeoutMs = 3000;
 
-/** Explains why the available servers have no leader. */
-export function explainNoLeader(stall: Stall): Finding | undefined {
-  const campaigns = campaignsOf(stall);
-  const last = campaigns.at(-1);
-  const idleWinner = explainIdleWinner(stall);
-  if (last === undefined) return idleWinner ?? explainNoCandidate(stall);
-  // If the idle server was refused votes against Raft's rules, another election would not help it.
-  const idleCampaigns = campaigns.filter(({ candidate }) => candidate === idleWinner?.idle);
-  const idle = refusalsIn(idleCampaigns, stall).every(({ isLegal }) => isLegal)
-    ? idleWinner
-    : undefined;
+export function explainNoLeader(stall: Stall): Diagnosis | undefined {
+  const { campaigns, interval, voters } = stall;
   const found =
-    idle ??
-    explainWinWithoutLeadership(campaigns, stall) ??
-    explainRepeatedTerm(campaigns) ??
-    explainSplitVotes(campaigns) ??
-    explainMissingRequests(last, stall) ??
-    explainWrongLastLog(campaigns, stall) ??
-    explainRefusedVotes(campaigns, stall);
+    explainIdleWinner(stall) ??
+    explainWinWithoutLeadership(stall) ??
+    explainRepeatedTerm(stall) ??
+    explainSplitVotes(stall) ??
+    explainLostElection(stall) ??
+    explainNoCandidate(stall);
+  if (found === undefined) return undefined;
+  const { headline, facts = [] } = found;
+  const elections = voters
+    .filter((server) => headline.kind !== "elections" || headline.server !== server)
+    .map((server): Finding => ({ kind: "elections", server, interval }));
+  const lastTerm = campaigns.filter(({ term }) => term === campaigns.at(-1)!.term);
   return {
-    ...(idle === undefined && { steps: stepsOf(campaigns, stall, found.sentence) }),
+    steps: lastTerm.flatMap(stepsOf),
     ...found,
-    facts: [
-      ...(found.facts ?? []),
-      ...timingFacts(stall),
-      ...lastCampaigns(campaigns, stall, found.sentence),
-    ],
+    facts: [...facts, { kind: "timing", interval }, ...elections],
   };
 }
 
-/** Explains the last election that was lost, such as one after a transfer of leadership. */
-export function explainLostElection(stall: Stall): Finding | undefined {
-  const lost = campaignsOf(stall).findLast(({ becameLeader }) => !becameLeader);
-  return lost && explainRefusedVotes([lost], stall);
-}
-
-/** Returns undefined if the trace does not show which servers are candidates. */
-function explainNoCandidate(stall: Stall): Finding | undefined {
-  const { voters, startMs, endMs } = stall;
-  const states = voters.map((server) => stall.states[server]);
-  const areKnown = states.every((state) => state !== undefined && state.role !== "leader");
-  if (voters.length === 0) return undefined;
-  if (!areKnown) {
-    if (stall.calls.some(({ sent }) => sent.atMs >= startMs)) return undefined;
-    const time = duration(endMs - startMs);
-    const stalled = { server: voters[0]!, part: "currentTerm" } as const;
-    return { sentence: `no connected server has sent a request for ${time}`, stalled };
-  }
-  const preVotes = stall.calls.filter(
-    ({ method, sent, answer }) => /vote/i.test(method) && sent.atMs >= startMs && answer,
-  );
-  const refused = preVotes.filter(
-    ({ answer }) => !Object.values(answer!.detail.fields).includes(true),
-  );
-  const last = refused.at(-1);
-  return {
-    sentence:
-      `${serverNames(voters)} had no leader for ${duration(endMs - startMs)}, and none of ` +
-      "them started an election",
-    facts: last ? [`${refused.length} of ${preVotes.length} pre-votes were refused`] : [],
-    steps: last ? [stepAt(last.answer!, `refuses its pre-vote to S${last.from}`)] : [],
-  };
-}
-
-function explainWinWithoutLeadership(
-  campaigns: readonly Campaign[],
-  stall: Stall,
-): Finding | undefined {
-  const { members } = stall;
-  const won = campaigns.filter(
-    (campaign) =>
-      members.isQuorum(campaign.votes) &&
-      stall.history.votersOf(campaign.candidate).isQuorum(campaign.votes) &&
-      !campaign.becameLeader &&
-      reachedMajorityInTerm(campaign, stall),
-  );
-  const last = won.at(-1);
-  if (last === undefined) return undefined;
-  const { candidate, term } = last;
-  const terms = won.filter((other) => other.candidate === candidate).map((other) => other.term);
-  // Without inspect(), a leader that sends nothing looks like a candidate.
-  const problem = stall.states[candidate] ? "did not become leader" : "sent no AppendEntries";
-  const sentence =
-    `S${candidate} received the votes of ${members.count(last.votes)} ` +
-    `in ${termList(terms)}, but ${problem}`;
-  const stalled = { server: candidate, part: "role" } as const;
-  const vote = decisiveVote(last.requests, last.votes, stall);
-  const decisions = [
-    ...receipt(stall.history, vote),
-    ...lastChange(stall.history, candidate, "role", vote?.event ?? 0),
+function stepsOf({ since, requests }: Campaign) {
+  return [
+    eventAt(since, "position"),
+    ...eventsAt(
+      requests.map(({ answer }) => answer),
+      "reply",
+    ),
   ];
-  const otherTerm = last.requests
-    .filter(({ to }) => last.votes.includes(to))
-    .map((call) => ({ voter: call.to, replyTerm: numberOf(call.answer, "term") }))
-    .find(({ replyTerm }) => replyTerm !== undefined && replyTerm !== term);
-  if (otherTerm === undefined) return { sentence, stalled, decisions };
-  const { voter, replyTerm } = otherTerm;
-  const fact = `S${voter} granted its vote for term ${term} in a reply with term ${replyTerm}`;
-  return { sentence, stalled, facts: [fact] };
 }
 
-/** Reports whether the candidate was still in its term when the deciding vote arrived. */
-function reachedMajorityInTerm({ candidate, term, requests, votes }: Campaign, stall: Stall) {
-  const reply = decisiveVote(requests, votes, stall);
-  const state = reply && stall.history.stateBefore(candidate, reply.event);
-  return state === undefined || state.currentTerm === term;
+function votesOf({ server, term }: Campaign, { history }: Stall) {
+  const interval = Interval.sinceBoot(history, server, Infinity, "voteGranted");
+  return { kind: "votes", server, term, interval } as const;
 }
 
-/** Returns the reply that gave the candidate a majority. */
-function decisiveVote(
-  requests: Campaign["requests"],
-  votes: readonly number[],
-  { members }: Stall,
-): PacketEntry | undefined {
-  const replies = requests
-    .filter((call) => votes.includes(call.to) && isGranted(call))
-    .flatMap(({ reply }) => reply ?? [])
-    .toSorted((a, b) => a.event - b.event);
-  const [candidate] = votes;
-  return replies.find((_, i) => {
-    const voters = replies.slice(0, i + 1).map(({ detail }) => detail.peer);
-    return members.isQuorum([candidate!, ...voters]);
-  });
-}
-
-/** A correct candidate starts another election within this time. */
-const maxElectionMs = 2000;
+const hasLed = ({ server, term }: Campaign, { leaderships }: Stall) =>
+  leaderships.some((it) => it.server === server && it.term === term);
 
 /**
- * Explains candidates that keep requesting votes in the same term instead of starting a new one.
+ * Explains a server that starts no election, although its log is at least as up-to-date as those
+ * of a majority (§5.4.1).
  */
-function explainRepeatedTerm(campaigns: readonly Campaign[]): Finding | undefined {
-  const stuck = campaigns.filter(({ requests }) => retryDurationMs(requests) > maxElectionMs);
-  const last = stuck.at(-1);
-  if (last === undefined) return undefined;
-  const { term, requests } = last;
-  const servers = stuck.filter((campaign) => campaign.term === term);
-  const names = serverNames(servers.map(({ candidate }) => candidate).toSorted((a, b) => a - b));
-  const verb = servers.length === 1 ? "has" : "have";
-  return {
-    sentence:
-      `${names} ${verb} requested votes in term ${term} for ` +
-      `${duration(retryDurationMs(requests))} without starting an election in a new term`,
-    stalled: { server: last.candidate, part: "currentTerm" },
-  };
-}
-
-/** Returns how long a candidate has been retrying the same vote request. */
-function retryDurationMs(requests: Campaign["requests"]): number {
-  const spans = requests.map(({ to }) => {
-    const same = requests.filter((call) => call.to === to);
-    return same.length < 3 ? 0 : same.at(-1)!.sent.atMs - same[0]!.sent.atMs;
-  });
-  return Math.max(...spans);
-}
-
-/** Explains split votes caused by servers that start their elections at the same time. */
-function explainSplitVotes(campaigns: readonly Campaign[]): Finding | undefined {
-  const terms = [...new Set(campaigns.map(({ term }) => term))].map((term) =>
-    campaigns.filter((campaign) => campaign.term === term),
-  );
-  const spreads = terms.map((rivals) => {
-    const startsMs = rivals.map(({ requests }) => requests[0]!.sent.atMs);
-    return rivals.length < 2 ? Infinity : Math.max(...startsMs) - Math.min(...startsMs);
-  });
-  const splitTerms = terms.filter((_, i) => spreads[i]! <= simultaneousMs);
-  if (splitTerms.length < 2 || splitTerms.length < terms.length / 2) return undefined;
-  const last = splitTerms.at(-1)!;
-  const rivals = last.map(({ candidate }) => candidate).toSorted((a, b) => a - b);
-  return {
-    sentence:
-      `servers started elections within ${simultaneousMs} ms of each other in ` +
-      `${splitTerms.length} of ${terms.length} terms`,
-    facts: [`the last ones were ${serverNames(rivals)} in term ${last[0]!.term}`],
-  };
-}
-
-/** Explains a last candidate that did not request votes from all available servers. */
-function explainMissingRequests(
-  { candidate, term, requests }: Campaign,
-  stall: Stall,
-): Finding | undefined {
-  const receivers = [...new Set(requests.map(({ to }) => to))];
-  const others = stall.voters.filter((server) => server !== candidate);
-  const missed = others.filter((server) => !receivers.includes(server));
-  if (missed.length === 0) return undefined;
-  return {
-    sentence:
-      `S${candidate} started an election in term ${term} but did not request a vote from ` +
-      `${serverNames(missed)}, only from ${serverNames(receivers)}`,
-  };
-}
-
-/** Returns the votes that the candidates did not get, those of the last campaign first. */
-function refusalsIn(campaigns: readonly Campaign[], stall: Stall) {
-  return campaigns.toReversed().flatMap((campaign) =>
-    refusalsOf(campaign)
-      .filter(({ to }) => stall.voters.includes(to))
-      .map((call) => {
-        const { isLegal, text, details } = refusalReason(call, stall);
-        const isSettled = (call.answer ?? call.lost) !== undefined;
-        return {
-          ...campaign,
-          isLegal,
-          isSettled,
-          details,
-          text: `no vote from S${call.to}, ${text}`,
-        };
-      }),
-  );
-}
-
-/** Finds a candidate whose RequestVote describes a different log than its earlier messages did. */
-function explainWrongLastLog(
-  campaigns: readonly Campaign[],
-  { history }: Stall,
-): Finding | undefined {
-  const events = new Set(campaigns.map(({ requests }) => requests[0]!.sent.event));
-  const claim = history.implied?.anomalies.findLast(({ event }) => events.has(event));
-  return (
-    claim && {
-      sentence: claim.text,
-      steps: [{ ...claim, text: `S${claim.server} sent that request` }],
-    }
-  );
-}
-
-function explainRefusedVotes(campaigns: readonly Campaign[], stall: Stall): Finding {
-  const last = campaigns.at(-1)!;
-  const { candidate, term, votes, becameLeader } = last;
-  if (becameLeader)
-    return { sentence: `S${candidate} became leader of term ${term} but stepped down` };
-  const refusals = refusalsIn(campaigns, stall);
-  // A refusal that Raft's rules do not explain is the cause, whichever candidate it concerns.
-  const refusal = refusals.find(({ isLegal }) => !isLegal) ??
-    // Prefer a completed request, because the run may have ended in the middle of an election.
-    refusals.find(({ isSettled }) => isSettled) ??
-    refusals[0] ?? {
-      candidate,
-      term,
-      details: [],
-      text: `it received the votes of ${stall.members.count(votes)}`,
+function explainIdleWinner(stall: Stall): Diagnosis | undefined {
+  const { voters, running, members, states, history, campaigns } = stall;
+  const logs = states.map((_, server) => history.logAfter(server, Infinity));
+  if (voters.some((server) => logs[server] === undefined)) return undefined;
+  // A removed server is needed until a voter has the entry that removes it (dissertation, §4.2.2).
+  const isNeeded = (server: number) =>
+    voters.every((it) => history.votersOf(it).all.includes(server));
+  for (const server of [...voters, ...running.filter(isNeeded)]) {
+    // Requesting a vote, granting one and following a leader each restart the election timer.
+    const asked = stall.interval.calls("request", server).findLast(isVote)?.sent;
+    const agreed = stall.interval.calls("answer", server).findLast((it) => resultOf(it.answer));
+    const interval = stall.interval.after(asked?.atMs).after(agreed?.answer?.atMs);
+    const granting = voters.filter((voter) => !isAhead(logs[voter]!, logs[server]!));
+    if (!members.isQuorum(granting) || interval.durationMs < maxElectionTimeoutMs) continue;
+    // If it was refused votes against Raft's rules, another election would not help it.
+    const own = campaigns.flatMap((it) => (it.server === server ? it.requests : []));
+    if (own.some((call) => isWronglyRefused(call, stall))) return undefined;
+    // Any request may have restarted its election timer, even one that it refused.
+    const replies = Interval.sinceTime(history, interval.startMs, "success");
+    const refused = { kind: "packets", server, action: "refused", interval: replies } as const;
+    const isBusy = interval.find(refused).length >= minRepetitions;
+    const received = history.last("arrival", server);
+    return {
+      headline: { kind: "elections", server, interval },
+      facts: [
+        ...(isBusy ? [refused] : []),
+        stateOf(server, "end", "role", "log", "voters"),
+      ],
+      steps: [],
+      decisions: [...lastChange(history, server, "role"), ...eventsAt([received], "position")],
+      stalled: { server, part: "currentTerm" },
     };
-  const sentence = `S${refusal.candidate} was not elected in term ${refusal.term}: ${refusal.text}`;
-  const earlierCampaigns = campaigns.slice(
-    0,
-    campaigns.findLastIndex((it) => it.term === refusal.term) + 1,
-  );
-  return { sentence, facts: refusal.details, steps: stepsOf(earlierCampaigns, stall, sentence) };
-}
-
-/** Describes the last campaign of each candidate in one sentence, without repeating `headline`. */
-function lastCampaigns(campaigns: readonly Campaign[], stall: Stall, headline: string): string[] {
-  const candidates = [...new Set(campaigns.map(({ candidate }) => candidate))].toSorted(
-    (a, b) => a - b,
-  );
-  const texts = candidates.map((candidate) => {
-    const candidateCampaigns = campaigns.filter((other) => other.candidate === candidate);
-    const last = candidateCampaigns.at(-1)!;
-    const { term, votes } = last;
-    const firstTerm = candidateCampaigns[0]!.term;
-    const elections =
-      candidateCampaigns.length === 1
-        ? `an election in term ${term}`
-        : `${candidateCampaigns.length} elections in terms ${firstTerm} to ${term}`;
-    const refusals = refusalsText(last, stall, headline);
-    return `S${candidate} started ${elections}: votes from ${serverNames(votes)}${refusals}`;
-  });
-  const idle = stall.voters.filter((server) => !candidates.includes(server));
-  return idle.length === 0 ? texts : [...texts, `${serverNames(idle)} started no election`];
-}
-
-/** Lists the servers that did not vote for a candidate, with their reasons. */
-function refusalsText(campaign: Campaign, stall: Stall, headline: string): string {
-  const byReason = new Map<string, number[]>();
-  for (const call of refusalsOf(campaign)) {
-    const reason = refusalReason(call, stall).text;
-    byReason.set(reason, [...(byReason.get(reason) ?? []), call.to]);
   }
-  return [...byReason]
-    .map(([reason, [first, ...others]]) => {
-      if (headline.endsWith(reason))
-        return `; no vote from ${serverNames([first!, ...others])}, as above`;
-      const same = others.length === 0 ? "" : `; the same for ${serverNames(others)}`;
-      return `; no vote from S${first}, ${reason}${same}`;
-    })
-    .join("");
+  return undefined;
 }
 
-/** Returns the events of the last term's campaigns, including the voters' replies. */
-function stepsOf(campaigns: readonly Campaign[], stall: Stall, headline: string): ShownEvent[] {
-  const { term } = campaigns.at(-1)!;
-  return campaigns
-    .filter((campaign) => campaign.term === term)
-    .flatMap(({ candidate, requests }) => [
-      stepAt(requests[0]!.sent, `starts an election in term ${term}`),
-      ...requests
-        .filter(({ answer }) => answer !== undefined)
-        .map((call) =>
-          stepAt(
-            call.answer!,
-            isGranted(call)
-              ? `votes for S${candidate}`
-              : refusalText(candidate, refusalReason(call, stall), headline),
-          ),
-        ),
-    ]);
+function explainNoCandidate({
+  voters: [server],
+  campaigns,
+  states,
+  interval,
+}: Stall): Diagnosis | undefined {
+  if (server === undefined || campaigns.length > 0) return undefined;
+  // Without inspect(), a request with an unknown name may have been for votes.
+  if (!states[server] && interval.calls("request").length > 0) return undefined;
+  const refused = interval.calls("answer").findLast((it) => isVote(it) && !resultOf(it.answer));
+  return {
+    headline: { kind: "elections", server, interval },
+    facts: eventsAt([refused?.answer], "position", "reply"),
+    stalled: { server, part: "currentTerm" },
+  };
 }
 
-/**
- * Describes a refused vote. The reason is added only if it breaks Raft's rules and is not already
- * in `headline`.
- */
-function refusalText(candidate: number, { isLegal, text }: Refusal, headline: string): string {
-  const remark = isLegal || headline.endsWith(text) ? "" : `, ${text}`;
-  return `does not vote for S${candidate}${remark}`;
+function explainWinWithoutLeadership(stall: Stall): Diagnosis | undefined {
+  const { history, campaigns, members, states } = stall;
+  for (const campaign of campaigns.toReversed()) {
+    const { server, term, requests } = campaign;
+    const votes = requests
+      .filter(({ reply }) => resultOf(reply))
+      .sort((a, b) => a.reply!.event - b.reply!.event);
+    const decisive = votes.find((_, i) => {
+      const voters = [server, ...receiversOf(votes.slice(0, i + 1))];
+      return members.isQuorum(voters) && history.votersOf(server).isQuorum(voters);
+    })?.reply;
+    if (decisive === undefined || hasLed(campaign, stall)) continue;
+    // The votes are worthless if the candidate has left the term by then.
+    const latest = campaigns.findLast(
+      (it) => it.server === server && it.since.event < decisive.event,
+    );
+    if ((history.stateBefore(server, decisive.event)?.currentTerm ?? latest?.term) !== term)
+      continue;
+    const interval = stall.interval.after(campaign.since.atMs);
+    const silence: Clause = {
+      kind: "packets",
+      server,
+      term,
+      action: "sent",
+      rpc: "AppendEntries",
+      interval,
+    };
+    const vote = join(eventAt(decisive, "reply"), "and", stateOf(server, "after", "role"));
+    return {
+      headline: join(silence, "although", votesOf(campaign, stall)),
+      steps: [...stepsOf(campaign), ...(states[server] ? [vote] : [])],
+      decisions: [vote, ...lastChange(history, server, "role", decisive.event)],
+      stalled: { server, part: "role" },
+    };
+  }
+  return undefined;
+}
+
+/** Explains a candidate that keeps requesting votes in one term instead of starting a new one. */
+function explainRepeatedTerm({ campaigns, interval }: Stall): Diagnosis | undefined {
+  const stuck = campaigns.findLast(({ requests, since }) => {
+    const { to, sent } = requests.at(-1)!;
+    return requests.filter((it) => it.to === to).length >= 3 && sent.atMs - since.atMs > 2000;
+  });
+  if (stuck === undefined) return undefined;
+  const { server, since } = stuck;
+  const headline = { kind: "elections", server, interval: interval.after(since.atMs) } as const;
+  return { headline, stalled: { server, part: "currentTerm" } };
+}
+
+function explainSplitVotes({ interval }: Stall): Diagnosis | undefined {
+  const { split, terms } = splitVotesIn(interval);
+  return split < 2 || split < terms / 2
+    ? undefined
+    : { headline: { kind: "splitVotes", interval } };
+}
+
+/** Explains a lost election, preferably one with a request or a refusal against Raft's rules. */
+export function explainLostElection(stall: Stall): Diagnosis | undefined {
+  const { history, voters, interval } = stall;
+  const lost = stall.campaigns.filter((it) => !hasLed(it, stall));
+  const claim = history.implied?.anomalies.findLast((it) =>
+    lost.some(({ since }) => since === it.entry),
+  );
+  if (claim !== undefined) return { headline: claim, steps: [eventAt(claim.entry)] };
+  const refused = lost.flatMap((it) => it.requests).findLast((it) => isWronglyRefused(it, stall));
+  // The run may have ended in the middle of the last election.
+  const campaign =
+    lost.findLast((it) => it.requests.some((call) => (refused ? call === refused : call.reply))) ??
+    lost.at(-1);
+  if (campaign === undefined) return undefined;
+  const { server, term, requests } = campaign;
+  const unasked = voters.find((it) => it !== server && !receiversOf(requests).includes(it));
+  const rpc = methodOf(requests[0]!.sent);
+  const facts: Finding[] = [];
+  if (unasked !== undefined)
+    facts.push({ kind: "packets", server, term, action: "sent", rpc, peer: unasked, interval });
+  const { to, answer } = refused ?? requests.find((it) => resultOf(it.answer) === false) ?? {};
+  if (answer !== undefined) {
+    const state = stateOf(to!, "before", "role", "votedFor", "log", "voters");
+    facts.push(join(eventAt(answer, "reply"), refused ? "although" : "and", state));
+  }
+  return { headline: votesOf(campaign, stall), facts, steps: stepsOf(campaign) };
+}
+
+/** Reports whether a vote was refused although the voter's term, vote and log allowed it. */
+function isWronglyRefused(call: TracedCall, { history, calls, voters }: Stall): boolean {
+  const { from, to, sent, answer } = call;
+  const term = voteTermOf(call)!;
+  if (!answer || resultOf(answer) !== false || !voters.includes(to)) return false;
+  const replyTerm = numberOf(answer, "term") ?? term;
+  if (replyTerm !== term) return replyTerm < term;
+  const state = history.stateBefore(to, answer.event);
+  const isOtherVote = (it: TracedCall) =>
+    it.from === to || (it.to === to && it.from !== from && resultOf(it.answer));
+  const hasVoted = state
+    ? state.currentTerm === term && (state.votedFor ?? from) !== from
+    : calls.some((it) => isOtherVote(it) && voteTermOf(it) === term);
+  const log = history.logAfter(to, answer.event - 1);
+  const lastIndex = history.indexIn(call, "lastLogIndex")!;
+  return (
+    !hasVoted && !(log && isAhead(log, { lastIndex, lastTerm: numberOf(sent, "lastLogTerm")! }))
+  );
 }

@@ -1,298 +1,142 @@
-import type { ShownEvent } from "../../failure/explanation.ts";
-import { termIn } from "../../invariants/facts/log.ts";
-import type { TraceHistory } from "../history.ts";
+// Explains why the log of a follower does not catch up with that of the leader.
+import type { Tenure } from "../campaigns.ts";
+import { type Clause, eventAt, eventsAt, type Finding, join, stateOf } from "../finding.ts";
+import type { Interval } from "../interval.ts";
 import { ignoredReply } from "../next-index.ts";
-import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
-import { duration, logEnd, stepAt, times } from "../texts.ts";
-import { type Exchange, exchangesOf, lastReplies, nextIndexOf } from "./exchanges.ts";
-import type { Finding, LeaderTerm, Stall } from "./stall.ts";
+import { fieldOf, numberOf, resultOf, type TracedCall } from "../packets.ts";
+import { wrongRequest } from "../violations/logs.ts";
+import { type Diagnosis, isSettled, minRepetitions, type Stall } from "./stall.ts";
 
-/** Explains why the log of a follower does not catch up with that of the leader. */
-export function explainReplication(leadership: LeaderTerm, stall: Stall): Finding | undefined {
-  const exchanges = exchangesOf(leadership, stall);
-  for (const explain of [
-    explainRepeatedSnapshot,
-    explainMissingSnapshot,
-    explainRejections,
-    explainLowAcknowledgements,
-    explainOnlyHeartbeats,
-    explainNoRequests,
-  ]) {
+/** What a leader has sent to one follower in its term, during the stall. */
+interface Exchange {
+  readonly leader: number;
+  readonly follower: number;
+  readonly interval: Interval;
+  readonly appends: readonly TracedCall[];
+  readonly snapshots: readonly TracedCall[];
+}
+
+type Rule = (exchange: Exchange, stall: Stall) => Diagnosis | undefined;
+
+export function exchangesOf({ server, term, since }: Tenure, stall: Stall): Exchange[] {
+  const interval = stall.interval.after(since.atMs - 0.001);
+  return stall.available
+    .filter((peer) => peer !== server)
+    .map((peer) => ({
+      leader: server,
+      follower: peer,
+      interval,
+      appends: interval.find({ server, peer, term, action: "sent", rpc: "AppendEntries" }),
+      snapshots: interval.find({ server, peer, term, action: "sent", rpc: "InstallSnapshot" }),
+    }));
+}
+
+export const explainReplication = (leader: Tenure, stall: Stall) =>
+  firstOf([bySnapshots, byRejections, bySilence], leader, stall);
+
+export const explainLaggingFollower = (leader: Tenure, stall: Stall) =>
+  firstOf([byLag], leader, stall);
+
+function firstOf(rules: readonly Rule[], leader: Tenure, stall: Stall): Diagnosis | undefined {
+  const exchanges = exchangesOf(leader, stall);
+  for (const rule of rules)
     for (const exchange of exchanges) {
-      const found = explain(exchange, stall, leadership);
-      if (found !== undefined)
-        return {
-          stalled: nextIndexOf(exchange),
-          decisions: lastReplies(exchange, stall),
-          ...found,
-        };
+      const found = rule(exchange, stall);
+      if (found === undefined) continue;
+      const { follower, appends, snapshots } = exchange;
+      // The leader's nextIndex comes from these replies.
+      const replies = [appends, snapshots].map((all) => all.findLast((it) => it.reply)?.reply);
+      const stalled = { server: leader.server, part: "nextIndex", peer: follower } as const;
+      return { stalled, decisions: eventsAt(replies, "reply"), ...found };
     }
-  }
   return undefined;
 }
 
-/**
- * Fewer repetitions than this are normal, for example while a leader searches for the matching
- * index.
- */
-const minRepetitions = 5;
-/** A leader that is lowering prevLogIndex gets this long to find the matching index. */
-const maxBacktrackMs = 1000;
-
-function explainRejections(exchange: Exchange, { history }: Stall): Finding | undefined {
-  const { leader, follower, appends, refusals } = exchange;
-  const last = refusals.at(-1);
-  const answered = appends.filter(({ answer }) => answer !== undefined);
-  if (last === undefined || refusals.length < minRepetitions || answered.at(-1) !== last)
-    return undefined;
-  const indices = refusals.flatMap(({ sent }) => numberOf(sent, "prevLogIndex") ?? []);
-  const final = indices.at(-1);
-  // The messages do not use the field names of Figure 2.
-  if (final === undefined) return undefined;
-  const elapsedMs = last.answer!.atMs - refusals[0]!.answer!.atMs;
-  if (final < indices[0]! && elapsedMs < maxBacktrackMs) return undefined;
-  // A request counts as a retry only if it was sent after the refusal arrived.
-  const firstRefusal = refusals.find(
-    ({ sent, reply }) => reply && numberOf(sent, "prevLogIndex") === final,
-  );
-  const isStuck = firstRefusal !== undefined && firstRefusal.reply!.event < last.sent.event;
-  return {
-    sentence:
-      `S${follower} rejects AppendEntries from S${leader}, the leader: ` +
-      `${times(refusals.length)} in ${duration(elapsedMs)}`,
-    facts: [
-      describePrevLogIndices(indices, leader, isStuck),
-      ...[whyRefused(last, history) ?? []].flat(),
-      ...ignoredReply(history, last),
-      ...messagesOf(last),
-    ],
-    steps: refusalSteps(refusals, follower),
-  };
+/** Counts the leader's requests of one kind after a time. */
+function sent({ leader, follower, interval }: Exchange, rpc: string, afterMs?: number): Finding {
+  const query = { server: leader, action: "sent", peer: follower, rpc } as const;
+  return { kind: "packets", ...query, interval: interval.after(afterMs) };
 }
 
-/** Compares the last refused request with both logs. */
-function whyRefused(call: TracedCall, history: TraceHistory): string | undefined {
-  const { from, to, sent, answer } = call;
-  const followerState = history.stateBefore(to, answer!.event);
-  const leader = history.stateAfter(from, sent.event);
-  const index = history.indexIn(call, "prevLogIndex");
-  const term = numberOf(sent, "prevLogTerm");
-  if (index === undefined) return undefined;
-  if ((numberOf(answer, "term") ?? 0) > (numberOf(sent, "term") ?? 0)) return undefined;
-  if (followerState === undefined) {
-    const anomaly = history.implied?.anomalies.find(({ server }) => server === to);
-    const log = history.logAfter(to, answer!.event);
-    if (anomaly !== undefined) return anomaly.text;
-    return log && index > log.lastIndex
-      ? `as far as the messages show, the log of S${to} ${logEnd(log.lastIndex, log.lastTerm)}`
-      : undefined;
-  }
-  const sentTerm = leader === undefined ? term : termIn(leader, index);
-  if (term !== sentTerm && sentTerm !== undefined && term !== undefined && term > 0)
-    return index === 0
-      ? `S${from} sends prevLogTerm ${term}, although no entry precedes index 1`
-      : `S${from} sends prevLogTerm ${term}, but its own entry there is of term ${sentTerm}`;
-  if (index > followerState.lastIndex)
-    return `the log of S${to} ${logEnd(followerState.lastIndex, followerState.lastTerm)}`;
-  const followerTerm = termIn(followerState, index);
-  if (index === followerState.firstIndex - 1 && followerTerm !== term)
-    return `S${to} has a snapshot up to that index, with term ${followerTerm} instead of ${term}`;
-  if (index < followerState.firstIndex)
-    return `S${to} has a snapshot up to index ${followerState.firstIndex - 1}`;
-  return followerTerm === term
-    ? `the log of S${to} has the same entry at index ${index}, of term ${term}`
-    : `entry ${index} of S${to} is of term ${followerTerm}, and that of S${from} of term ${term}`;
+function stepsOf(call: TracedCall | undefined, field: "position" | "end" = "end") {
+  return [...eventsAt([call?.sent], field), ...eventsAt([call?.answer, call?.lost], "reply")];
 }
 
-/** Explains a leader that keeps sending a snapshot that the follower has already installed. */
-function explainRepeatedSnapshot(
-  { leader, follower, followerState, snapshots }: Exchange,
-  { history, startMs }: Stall,
-): Finding | undefined {
-  const answered = snapshots.filter(
-    ({ sent, reply }) => reply !== undefined && sent.atMs >= startMs,
+/** Explains a snapshot that is sent again and again, or one that is needed and not sent (§7). */
+const bySnapshots: Rule = (exchange, stall) => {
+  const { leader, follower, appends, snapshots, interval } = exchange;
+  const last = snapshots.at(-1);
+  const indexOf = (call: TracedCall) => numberOf(call.sent, "lastIncludedIndex");
+  const same = snapshots.filter(
+    (it) => it.answer && indexOf(it) === indexOf(last!) && fieldOf(it.sent, "done") !== false,
   );
-  const last = answered.at(-1);
-  const index = last && history.indexIn(last, "lastIncludedIndex");
-  const same = answered.filter((call) => history.indexIn(call, "lastIncludedIndex") === index);
-  if (last === undefined || index === undefined || same.length < minRepetitions) return undefined;
-  if (followerState ? followerState.firstIndex <= index : fieldOf(last.sent, "done") === false)
-    return undefined;
+  const isQuiet = interval.after(last?.sent.atMs).durationMs >= 1000;
+  const [own, other] = [stall.states[leader], stall.states[follower]];
+  const isNeeded = own && other && other.lastIndex < own.firstIndex - 1 && appends.length > 0;
+  if (isQuiet ? !isNeeded : same.length < minRepetitions) return undefined;
   return {
-    sentence: `S${leader}, the leader, sends S${follower} the same snapshot after each answer`,
-    facts: [
-      `S${leader} sent it ${times(same.length)} in ` +
-        `${duration(last.sent.atMs - same[0]!.sent.atMs)}, up to index ${index}`,
-      ...(followerState ? [`S${follower} has installed it`] : []),
-    ],
-    steps: snapshotSteps(last),
-  };
-}
-
-/** Explains a follower that accepts entries, but keeps replying with a lower matchIndex. */
-function explainLowAcknowledgements(
-  { leader, follower, appends }: Exchange,
-  { history }: Stall,
-): Finding | undefined {
-  const accepted = appends.filter(({ answer }) => fieldOf(answer, "success") === true);
-  const latest = accepted.slice(-minRepetitions);
-  const last = latest.at(-1);
-  const matchIndex = numberOf(last?.answer, "matchIndex");
-  if (last === undefined || matchIndex === undefined || latest.length < minRepetitions)
-    return undefined;
-  const index = matchIndex + history.indexShift;
-  const isStuck = latest.every(
-    (call) =>
-      numberOf(call.answer, "matchIndex") === matchIndex && history.lastIndexOf(call)! > index,
-  );
-  if (!isStuck) return undefined;
-  return {
-    sentence:
-      `S${follower} accepts the AppendEntries of S${leader}, the leader, up to index ` +
-      `${history.lastIndexOf(last)}, but acknowledges only index ${index} in its replies`,
-    facts: messagesOf(last),
+    headline: sent(exchange, "InstallSnapshot", isQuiet ? last?.sent.atMs : undefined),
+    facts: [join(stateOf(follower, "end", "log"), "and", stateOf(leader, "end", "firstIndex"))],
     steps: [
-      stepAt(last.sent, `sends S${follower} AppendEntries`),
-      stepAt(last.answer!, `acknowledges only index ${index}`),
+      ...stepsOf(same.at(-1) ?? last),
+      ...(isNeeded ? stepsOf(appends.at(-1), "position") : []),
     ],
   };
-}
+};
 
-/**
- * Explains a follower that needs entries that the leader has discarded, but installs no snapshot
- * (§7).
- */
-function explainMissingSnapshot(exchange: Exchange, stall: Stall): Finding | undefined {
-  const { leader, follower, leaderState, followerState, appends, refusals, snapshots } = exchange;
-  const last = appends.at(-1);
-  if (leaderState === undefined || followerState === undefined || last === undefined)
+const byRejections: Rule = ({ leader, follower, appends, interval }, stall) => {
+  const { history } = stall;
+  const refusals = appends.filter(({ answer }) => resultOf(answer) === false);
+  const last = appends.findLast(({ answer }) => answer !== undefined)!;
+  if (refusals.length < minRepetitions || refusals.at(-1) !== last) return undefined;
+  const [first, index] = [refusals[0]!, last].map((it) => history.indexIn(it, "prevLogIndex"));
+  // A leader that is lowering prevLogIndex needs some time to find the matching index.
+  if (index === undefined || (index < first! && !isSettled(refusals[0]!.answer, stall)))
     return undefined;
-  if (followerState.lastIndex >= leaderState.firstIndex - 1) return undefined;
-  const latest = snapshots.at(-1);
-  const sinceMs = latest?.sent.atMs ?? stall.startMs;
-  const isWaiting = last.sent.atMs - sinceMs >= 1000;
-  if (!isWaiting && snapshots.length < minRepetitions) return undefined;
-  const sent = isWaiting
-    ? `has sent it none for ${duration(stall.endMs - sinceMs)}`
-    : `has sent it ${snapshots.length} in ${duration(sinceMs - snapshots[0]!.sent.atMs)}`;
+  const link = { server: follower, peer: leader, interval };
+  const anomaly = history.implied?.anomalies.find(({ entry }) => entry.server === follower);
+  const refusal = join(eventAt(last.answer!, "reply"), "and", stateOf(follower, "before", index));
   return {
-    sentence: `S${follower} needs a snapshot, and S${leader}, the leader, ${sent}`,
+    headline: { kind: "rejections", ...link },
     facts: [
-      `the log of S${follower} ${logEnd(followerState.lastIndex, followerState.lastTerm)}, ` +
-        `and that of S${leader} begins at index ${leaderState.firstIndex}`,
+      { kind: "retries", ...link },
+      ...wrongRequest(history, last),
+      ...(anomaly ? [anomaly] : []),
     ],
-    steps: [
-      ...snapshotSteps(latest),
-      ...(refusals.length > 0
-        ? refusalSteps(refusals.slice(-1), follower)
-        : [stepAt(last.sent, `sends S${follower} another AppendEntries`)]),
-    ],
+    steps: [eventAt(last.sent, "position"), refusal],
   };
-}
+};
 
-function snapshotSteps(call: TracedCall | undefined): ShownEvent[] {
-  if (call === undefined) return [];
-  const { to, sent, answer, lost } = call;
-  const index = numberOf(sent, "lastIncludedIndex");
-  return [
-    stepAt(sent, `sends S${to} InstallSnapshot up to index ${index}`),
-    ...(answer === undefined ? [] : [stepAt(answer, "answers InstallSnapshot")]),
-    ...(lost === undefined ? [] : [stepAt(lost, "receives no reply")]),
-  ];
-}
+const bySilence: Rule = (exchange) => {
+  const last = exchange.appends.at(-1)?.sent;
+  if (exchange.interval.after(last?.atMs).durationMs < 1000) return undefined;
+  return { headline: sent(exchange, "AppendEntries", last?.atMs), steps: eventsAt([last]) };
+};
 
-/** Describes how prevLogIndex changed over the refused requests, especially the last ones. */
-function describePrevLogIndices(
-  indices: readonly number[],
-  leader: number,
-  isStuck: boolean,
-): string {
-  const [first, last] = [indices[0]!, indices.at(-1)!];
-  const same = indices.length - 1 - indices.findLastIndex((index) => index !== last);
-  if (same === indices.length)
-    return last === 0 || !isStuck
-      ? `each of them had prevLogIndex ${last}`
-      : `each of them had prevLogIndex ${last}: S${leader} does not retry at a lower index`;
-  const values = indices.filter((index, i) => index !== indices[i - 1]);
-  const steps = values.slice(1).map((index, i) => values[i]! - index);
-  if (steps.every((step) => step === 1) && steps.length >= minRepetitions)
-    return `S${leader} lowers prevLogIndex by only 1 after each refusal, from ${first} to ${last}`;
-  if (same >= minRepetitions && isStuck)
-    return `the last ${same} had prevLogIndex ${last}: S${leader} does not retry at a lower index`;
-  const recent = [...new Set(indices.slice(-10))].toSorted((a, b) => a - b);
-  // With reordered requests, the index goes up and down even though the leader makes progress.
-  const isFalling = indices.slice(0, indices.length / 2).every((index) => index > recent.at(-1)!);
-  if (isFalling || steps.every((step) => step > 0))
-    return `S${leader} lowered prevLogIndex from ${first} to ${last}`;
-  return `the last ones had prevLogIndex ${recent.slice(0, 4).join(", ")} again and again`;
-}
-
-/** Returns the text of a packet without its direction: `AppendEntries(57) {...}`. */
-function messageOf({ text, detail }: PacketEntry): string {
-  return text.slice(text.indexOf(`${detail.method}(`));
-}
-
-function messagesOf({ from, to, sent, answer }: TracedCall): string[] {
-  return [`S${from} sent ${messageOf(sent)}`, `S${to} answered ${messageOf(answer!)}`];
-}
-
-function refusalSteps(refusals: readonly TracedCall[], follower: number): ShownEvent[] {
-  return [...new Set([refusals[0]!, ...refusals.slice(-2)])].flatMap((call) => {
-    const index = numberOf(call.sent, "prevLogIndex");
-    return [
-      stepAt(call.sent, `sends S${follower} AppendEntries with prevLogIndex ${index}`),
-      stepAt(call.answer!, "refuses the request"),
-    ];
-  });
-}
-
-function explainOnlyHeartbeats(exchange: Exchange, { history }: Stall): Finding | undefined {
-  const { leader, follower, appends, snapshots } = exchange;
-  const [leaderLog, followerLog] = [leader, follower].map((server) =>
-    history.logAfter(server, Infinity),
+/** Explains a follower that lacks entries which the leader has had for a while. */
+const byLag: Rule = (exchange, stall) => {
+  const { leader, follower, appends, snapshots, interval } = exchange;
+  const { history, states, endMs } = stall;
+  const settled = history.entries.findLast((entry) => isSettled(entry, stall))?.event ?? 0;
+  const command = interval.entriesOf("command", leader).findLast((it) => it.event <= settled);
+  const wanted = Math.max(
+    history.logAfter(leader, settled)?.lastIndex ?? 0,
+    command?.detail.index ?? 0,
   );
-  if (
-    leaderLog === undefined ||
-    followerLog === undefined ||
-    followerLog.lastIndex >= leaderLog.lastIndex
-  )
-    return undefined;
-  const recent = appends.filter(({ sent }) => sent.atMs > appends.at(-1)!.sent.atMs - 2000);
-  if (recent.length < minRepetitions || recent.some(({ sent }) => numberOf(sent, "entries") !== 0))
-    return undefined;
-  const last = recent.at(-1)!;
-  const logs =
-    exchange.leaderState === undefined
-      ? `S${follower} has acknowledged only index ${followerLog.lastIndex}, ` +
-        `and S${leader} has index ${leaderLog.lastIndex}`
-      : `the log of S${follower} ${logEnd(followerLog.lastIndex, followerLog.lastTerm)} ` +
-        `and that of S${leader} ${logEnd(leaderLog.lastIndex, leaderLog.lastTerm)}`;
+  const last = appends.findLast(({ answer }) => answer) ?? appends.at(-1);
+  // The leader goes by the matchIndex of a reply, even if the follower has more.
+  const claimed = resultOf(last?.answer) ? numberOf(last?.answer, "matchIndex") : undefined;
+  const held = history.logAfter(follower, Infinity)?.lastIndex ?? Infinity;
+  if (Math.min(held, (claimed ?? Infinity) + history.indexShift) >= wanted) return undefined;
+  const logOf = (server: number): Clause | undefined =>
+    states[server] ? stateOf(server, "end", "log") : history.implied?.witnessOf(server);
+  const behind = logOf(follower);
   return {
-    sentence:
-      `S${leader}, the leader, sends S${follower} only heartbeats, although S${follower} ` +
-      (exchange.leaderState ? "lacks entries" : "has not acknowledged all entries"),
-    facts: [logs, ...ignoredReply(history, last)],
-    steps: [
-      ...snapshotSteps(snapshots.at(-1)),
-      stepAt(last.sent, `sends S${follower} another AppendEntries without entries`),
+    headline: sent(exchange, "AppendEntries", endMs - 2000),
+    facts: [
+      ...(behind ? [join(behind, "and", logOf(leader))] : []),
+      ...(last ? ignoredReply(history, last) : []),
     ],
+    steps: [...stepsOf(snapshots.at(-1)), ...stepsOf(last)],
   };
-}
-
-function explainNoRequests(
-  { leader, follower, appends }: Exchange,
-  { startMs, endMs, members }: Stall,
-  { since }: LeaderTerm,
-): Finding | undefined {
-  const lastMs = appends.at(-1)?.sent.atMs ?? Math.max(startMs, since.atMs);
-  if (endMs - lastMs < 1000) return undefined;
-  const learner = members.learners.includes(follower) ? ", a learner," : "";
-  return {
-    sentence:
-      `S${leader}, the leader, has sent S${follower}${learner} no AppendEntries for ` +
-      `${duration(endMs - lastMs)}`,
-    steps: appends
-      .slice(-1)
-      .map(({ sent }) => stepAt(sent, `sends S${follower} its last AppendEntries`)),
-  };
-}
+};

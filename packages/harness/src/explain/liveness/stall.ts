@@ -1,13 +1,12 @@
-import { sets } from "../../failure/action.ts";
-import type { ShownEvent, Stalled } from "../../failure/explanation.ts";
+import type { Stalled } from "../../failure/explanation.ts";
 import type { SymptomKind } from "../../failure/symptom.ts";
-import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
 import { isAhead } from "../../invariants/facts/log.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
-import type { Analysis, Observation } from "../draft.ts";
+import { type Campaign, campaignsIn, leadershipsIn, type Tenure } from "../campaigns.ts";
+import type { Analysis, EventFinding, Finding } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
-import { isPacket, numberOf, type TracedCall } from "../packets.ts";
-import { stepAt } from "../texts.ts";
+import { Interval } from "../interval.ts";
+import type { TracedCall } from "../packets.ts";
 import type { Voters } from "../voters.ts";
 
 /** Most tests wait at most 10 s for progress. */
@@ -19,18 +18,15 @@ const maxCallMs = 8000;
  * Time that followers have to receive entries and leaderCommit. The lab allows ten heartbeats a
  * second.
  */
-export const maxReplicationDelayMs = 1000;
+const maxReplicationDelayMs = 1000;
 
-/**
- * The parts of an explanation. Only the sentence is required, and the steps may be in any order.
- */
-export interface Finding extends Pick<Analysis, "decisions"> {
-  /** One fact of at most about 25 words. */
-  readonly sentence: string;
-  readonly facts?: readonly Observation[];
-  readonly steps?: readonly ShownEvent[];
-  /** The server that starts no election, if the finding is about one. */
-  readonly idle?: number;
+/** Fewer repetitions are normal, for example while a leader searches for the matching index. */
+export const minRepetitions = 5;
+
+/** What a rule has selected about a stall. The steps may be in any order. */
+export interface Diagnosis extends Omit<Analysis, "suspects"> {
+  readonly headline: Finding;
+  readonly steps?: readonly EventFinding[];
   readonly stalled?: Stalled;
 }
 
@@ -41,6 +37,7 @@ export interface Stall {
   readonly kind: SymptomKind | undefined;
   /** The voters in the most up-to-date log: the current configuration or the next one. */
   readonly members: Voters;
+  readonly interval: Interval;
   readonly startMs: number;
   readonly endMs: number;
   /** Servers that are running and connected at the end and whose requests arrive. */
@@ -53,21 +50,10 @@ export interface Stall {
   readonly calls: readonly TracedCall[];
   /** The state of each server at the end; undefined without inspect(). */
   readonly states: readonly (StateDetail | undefined)[];
-  /** For each server, the last index delivered to its service since its start; 0 if none. */
-  readonly delivered: readonly number[];
   /** The leaders of all terms, in the order in which they first appear in the trace. */
-  readonly leaderships: readonly LeaderTerm[];
-}
-
-export interface LeaderTerm {
-  readonly server: number;
-  readonly term: number;
-  /** The first trace entry that shows the server as leader of the term. */
-  readonly since: TraceEntry;
-}
-
-export function leadsStep({ since, term }: LeaderTerm): ShownEvent {
-  return stepAt(since, `leads term ${term}`, sets("role"));
+  readonly leaderships: readonly Tenure[];
+  /** The campaigns of available servers in the interval. */
+  readonly campaigns: readonly Campaign[];
 }
 
 export function readStall(history: TraceHistory, kind: SymptomKind | undefined): Stall {
@@ -88,53 +74,28 @@ export function readStall(history: TraceHistory, kind: SymptomKind | undefined):
   const running = [...up.keys()].filter(
     (server) => up[server] && !isCutOff(server, up, calls, startMs),
   );
+  const available = running.filter((it) => [...members.all, ...members.learners].includes(it));
+  const interval = Interval.sinceTime(history, startMs)!;
   return {
     history,
     kind,
     members,
+    interval,
     startMs,
     endMs,
     running,
-    available: running.filter((server) => [...members.all, ...members.learners].includes(server)),
+    available,
     voters: running.filter((server) => members.all.includes(server)),
     calls,
     states,
-    delivered: readDeliveries(entries, up.length),
-    leaderships: readLeaderships(entries),
+    leaderships: leadershipsIn(entries),
+    campaigns: campaignsIn(interval).filter(({ server }) => available.includes(server)),
   };
 }
 
-function readDeliveries(entries: readonly TraceEntry[], size: number): number[] {
-  const delivered = Array.from({ length: size }, () => 0);
-  for (const { detail, server } of entries) {
-    if (detail?.kind === "apply") delivered[server] = detail.index;
-    else if (detail?.kind === "start") for (const started of detail.servers) delivered[started] = 0;
-  }
-  return delivered;
-}
-
-/** A server leads a term if inspect() reports that, or if it sends a leader's request. */
-function readLeaderships(entries: readonly TraceEntry[]): LeaderTerm[] {
-  const leaderships = new Map<string, LeaderTerm>();
-  for (const entry of entries) {
-    const term = ledTermOf(entry);
-    if (term === undefined) continue;
-    const key = `${entry.server} ${term}`;
-    if (!leaderships.has(key)) leaderships.set(key, { server: entry.server, term, since: entry });
-  }
-  return [...leaderships.values()];
-}
-
-const leaderRpcKinds: readonly unknown[] = [rpcKinds.appendEntries, rpcKinds.installSnapshot];
-
-function ledTermOf(entry: TraceEntry): number | undefined {
-  const { detail } = entry;
-  if (detail?.kind === "state") return detail.role === "leader" ? detail.currentTerm : undefined;
-  return isPacket(entry) &&
-    entry.detail.kind === "request" &&
-    leaderRpcKinds.includes(rpcKindOf(entry.detail.method))
-    ? numberOf(entry, "term")
-    : undefined;
+/** Reports whether an entry is old enough for the servers to have acted on it. */
+export function isSettled(entry: TraceEntry | undefined, { endMs }: Stall): boolean {
+  return entry !== undefined && entry.atMs <= endMs - maxReplicationDelayMs;
 }
 
 /** Returns whether each server is up and connected at the end, and the time of the last fault. */

@@ -1,30 +1,28 @@
-import { whenText } from "../activity.ts";
-import { recordedInterval } from "../interval.ts";
+import { eventAt, eventsAt } from "../finding.ts";
+import { Interval } from "../interval.ts";
 import { numberOf, type TracedCall } from "../packets.ts";
-import { duration, stepAt } from "../texts.ts";
-import type { Finding, Stall } from "./stall.ts";
+import type { Diagnosis, Stall } from "./stall.ts";
 
 /** A handler that takes longer is blocked: by a lock, or by a call that it makes itself. */
 const blockedAfterMs = 1000;
 
 /** Explains a stall caused by request handlers that never return. */
-export function explainWaiting(stall: Stall): Finding | undefined {
+export function explainWaiting(stall: Stall): Diagnosis | undefined {
   const oldest = stall.calls.find((call) => isStuck(call, stall));
   if (oldest === undefined) return undefined;
-  const { from, to, method, arrival } = oldest;
-  const time = duration(stall.endMs - arrival!.atMs);
+  const { to, arrival } = oldest as Required<TracedCall>;
   const last = stall.history.entries.findLast(
     ({ server, event, detail }) =>
       server === to &&
-      event <= arrival!.event &&
+      event <= arrival.event &&
       ["request", "answer", "deliver", "snapshot"].includes(detail?.kind ?? ""),
   );
-  const when = last ? whenText(stall.history, to, last.event) : "";
+  const interval = Interval.of(stall.history, arrival.event, Infinity);
   return {
-    sentence: `S${to} has not answered ${method} of S${from} for ${time}`,
-    steps: [stepAt(arrival!, `receives ${method} of S${from}, and has not answered it`)],
+    headline: { kind: "answers", server: to, arrival, interval },
+    steps: [eventAt(arrival)],
     // The server may still hold a lock from its last action.
-    decisions: last ? [stepAt(last, `last acted before that request${when}`)] : [],
+    decisions: eventsAt([last]),
   };
 }
 
@@ -36,12 +34,13 @@ function isStuck(
   if (!available.includes(to) || !available.includes(from) || endMs - arrival.atMs < blockedAfterMs)
     return false;
   // After a crash or a disconnection of either server, the trace may lack the answer.
-  const since = recordedInterval(history, {
-    from: sent.event,
-    to: Infinity,
-    undisturbed: [from, to],
-  });
-  if (since === undefined) return false;
+  const since = Interval.of(history, sent.event, Infinity);
+  const isDisturbed = since?.entries.some(
+    ({ detail }) =>
+      (detail?.kind === "crash" || detail?.kind === "disconnect" || detail?.kind === "pause") &&
+      detail.servers.some((server) => server === from || server === to),
+  );
+  if (since === undefined || isDisturbed) return false;
   const { readAs, isStandalone } = sent.detail;
   if (readAs === undefined) return true;
   if (readAs === "unreadable" || readAs === "Other") return !isStandalone;

@@ -1,275 +1,183 @@
-import type { Evidence } from "../../failure/evidence.ts";
 import type { Failure } from "../../failure/run-failure.ts";
-import type { SymptomKind, SymptomValues } from "../../failure/symptom.ts";
-import { activityIn, lastChange } from "../activity.ts";
-import type { Additions, Draft, Observation, Suspect } from "../draft.ts";
+import type { SymptomKind } from "../../failure/symptom.ts";
+import { type Analysis, type EventFinding, lastChange } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
-import { incompleteWrite } from "../writes.ts";
 import { explainCommitIndex } from "./commits.ts";
 import { explainDeliveries } from "./deliveries.ts";
-import { earlierVotes, electionOf, votesText } from "./elections.ts";
-import { explainError, lastSave } from "./errors.ts";
-import { interruptedWrite } from "./files.ts";
-import { lossAt, wrongAcceptances, wrongRequests } from "./logs.ts";
-import { staleRead } from "./reads.ts";
-import { restartedWith } from "./restarts.ts";
-import { slowHandler } from "./slow-handlers.ts";
-import { findSnapshotRollback, missedCompaction, wrongSnapshots } from "./snapshots.ts";
+import { electionOf } from "./elections.ts";
+import { explainError } from "./errors.ts";
+import { lossAt, slowHandler, wrongAcceptances, wrongRequest } from "./logs.ts";
+import { explainStaleRead } from "./reads.ts";
+import {
+  incompleteWrite,
+  interruptedWrite,
+  lastSave,
+  restartedWith,
+  restartLosses,
+} from "./restarts.ts";
+import { lastCompaction, snapshotRollback, wrongSnapshot } from "./snapshots.ts";
 import { explainTraffic } from "./traffic.ts";
-import { requestWithoutVote, restartLosses, voteChanges } from "./votes.ts";
+import { explainVote } from "./votes.ts";
 
-/** The input of an explainer. */
-interface ViolationContext {
-  readonly history: TraceHistory;
-  readonly failure: Failure;
-  readonly symptom: SymptomValues & { readonly kind?: SymptomKind };
-  /** The server that the failure is about; -1 for none. */
-  readonly server: number;
-  /**
-   * Test events have no server, so they are attributed to the server of the latest event that has
-   * one.
-   */
-  readonly evidence: readonly (Evidence & { readonly server: number })[];
-  /** The servers mentioned in the evidence, most recent event first. */
-  readonly servers: readonly number[];
+/** `server` is the one that the failure is about, or -1, and `event` is the failing one. */
+type Explain = (history: TraceHistory, server: number, event: number, failure: Failure) => Analysis;
+
+/** Returns the events of the failed check that belong to a server, the latest first. */
+function evidenceOf({ evidence = [] }: Failure) {
+  return evidence
+    .toReversed()
+    .flatMap(({ server, event }) => (server === undefined ? [] : { server, event }));
 }
 
-type Explain = (context: ViolationContext) => Additions;
+function serversOf(failure: Failure): readonly number[] {
+  return [...new Set([...evidenceOf(failure), failure].flatMap(({ server }) => server ?? []))];
+}
 
-const explainExcessTraffic: Explain = ({ history, failure }) => explainTraffic(history, failure);
-const explainThrownError: Explain = ({ history, failure }) => explainError(failure, history) ?? {};
+/** Selects the events that may have made the logs of the failure's servers wrong. */
+function logCorruption(history: TraceHistory, failure: Failure): readonly EventFinding[] {
+  return [
+    ...history.calls.flatMap((call) => wrongRequest(history, call)),
+    ...serversOf(failure).flatMap((server) => [
+      ...wrongAcceptances(history, server, failure.event),
+      ...restartLosses(history, server, failure.event),
+    ]),
+  ];
+}
 
-const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
-  electionSafety: explainElection,
-  electionQuorum: explainElection,
-  oneVote: (context) => explainVote(context) ?? explainRestarts(context),
-  logMatching: explainLogMismatch,
-  entryOrigin: explainLogMismatch,
-  logTerms: explainLogMismatch,
-  sentEntries: explainLogMismatch,
-  acknowledgedEntries: explainLogChange,
-  leaderAppendOnly: explainByActivity,
-  logTruncation: explainByActivity,
-  writeAhead: (context) => explainVote(context) ?? {},
-  stableStorage: (context) => explainVote(context) ?? fromFacts(lastSave)(context),
-  monotoneTerm: explainByActivity,
-  monotoneCommit: explainLogChange,
-  snapshotConsistency: explainByActivity,
-  logMembers: explainByActivity,
-  commitRule: explainWrongCommit,
-  commitBeforeApply: explainByActivity,
-  durableQuorum: explainWrongCommit,
-  leaderCompleteness: explainWrongCommit,
-  stateMachineSafety: explainWrongCommit,
-  differentCommands: explainWrongCommit,
-  eventStorm: explainExcessTraffic,
-  endlessEvents: explainByActivity,
-  stateTooLarge: fromFacts(missedCompaction),
-  staleRead: fromFacts(staleRead),
-  applyOrder: explainDeliveries,
-  appliedOutOfOrder: explainDeliveries,
+const byElections: Explain = (history, _, __, failure) => {
+  const { kind, term } = failure.symptom!;
+  const isQuorum = kind === "electionQuorum";
+  const leaders = evidenceOf(failure)
+    .filter(({ server }) => !isQuorum || server === failure.server)
+    .filter(({ server }, i, all) => all.findIndex((each) => each.server === server) === i);
+  const elections = leaders.map(({ server, event }) => electionOf(history, server, event, term));
+  // A server that has stepped down may still send a leader's messages.
+  const stepDowns = leaders
+    .filter(({ server, event }) => history.stateAfter(server, event)?.role === "follower")
+    .flatMap(({ server, event }) => lastChange(history, server, "role", event));
+  return {
+    suspects: elections.flatMap(({ suspects = [] }) => suspects),
+    // The sentence of Election Quorum has the votes already.
+    facts: isQuorum ? [] : [...stepDowns, ...elections.flatMap(({ facts = [] }) => facts)],
+  };
 };
 
-const diskSymptoms: readonly (SymptomKind | undefined)[] = [
-  "writeAhead",
-  "durableQuorum",
-  "snapshotConsistency",
-];
+const byVotes: Explain = (history, server, event, { symptom }) => {
+  const { kind, term } = symptom!;
+  const suspects = kind === "oneVote" ? restartLosses(history, server, event, term) : [];
+  const facts = kind === "stableStorage" ? lastSave(history, server, event) : suspects.slice(0, 1);
+  return explainVote(history, server, symptom!) ?? { suspects, facts };
+};
 
-/** Creates an explainer that lists facts about the failing server. */
-function fromFacts(
-  factsOf: (history: TraceHistory, server: number, event: number) => readonly Observation[],
-) {
-  return ({ history, server, failure }: ViolationContext) => ({
-    observations: factsOf(history, server, failure.event),
-  });
-}
+const byRequests: Explain = (history, _, event, failure) => {
+  const suspects = logCorruption(history, failure);
+  return { suspects, facts: suspects.filter(({ entry }) => entry.event === event).slice(0, 1) };
+};
+
+/** Explains a change of state that is itself the violation by what the server was doing. */
+const byActivity: Explain = (history, server, event, { symptom }) => {
+  const isAboutIndices =
+    symptom?.kind === "monotoneCommit" || symptom?.kind === "commitBeforeApply";
+  const restart = isAboutIndices ? restartedWith(history, server, event) : [];
+  return { facts: [{ kind: "activity", server, event }, ...restart] };
+};
+
+const byLogChange: Explain = (history, server, event, failure) => {
+  const facts = lossAt(history, server, event);
+  const suspects = serversOf(failure).flatMap((each) => wrongAcceptances(history, each, event));
+  return { suspects, ...(facts[0] ? { facts } : byActivity(history, server, event, failure)) };
+};
+
+const byCommits: Explain = (history, server, event, failure) => {
+  const { kind, index } = failure.symptom!;
+  if (index === undefined) return {};
+  const commits = evidenceOf(failure).flatMap(
+    (it) => explainCommitIndex(history, it.server, index, it.event) ?? [],
+  );
+  // A leader may lack a committed entry because it was elected without a majority.
+  const election = kind === "leaderCompleteness" ? electionOf(history, server, event) : {};
+  const suspects = [election, ...commits].flatMap(({ suspects = [] }) => suspects);
+  return {
+    suspects: [...suspects, ...logCorruption(history, failure)],
+    facts: [...(election.facts ?? []), ...(commits[0]?.facts ?? [])],
+    decisions: commits[0]?.decisions ?? [],
+  };
+};
+
+const byTraffic: Explain = (history, _, __, failure) => explainTraffic(history, failure);
+
+const byDeliveries: Explain = (history, server, event, failure) =>
+  explainDeliveries(history, serversOf(failure)[0] ?? server, event);
+
+const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
+  electionSafety: byElections,
+  electionQuorum: byElections,
+  oneVote: byVotes,
+  writeAhead: byVotes,
+  stableStorage: byVotes,
+  logMatching: byRequests,
+  entryOrigin: byRequests,
+  logTerms: byRequests,
+  sentEntries: byRequests,
+  acknowledgedEntries: byLogChange,
+  monotoneCommit: byLogChange,
+  leaderAppendOnly: byActivity,
+  logTruncation: byActivity,
+  monotoneTerm: byActivity,
+  snapshotConsistency: byActivity,
+  logMembers: byActivity,
+  commitBeforeApply: byActivity,
+  endlessEvents: byActivity,
+  commitRule: byCommits,
+  durableQuorum: byCommits,
+  leaderCompleteness: byCommits,
+  stateMachineSafety: byCommits,
+  differentCommands: byCommits,
+  eventStorm: byTraffic,
+  stateTooLarge: (history, server, event) => ({ facts: lastCompaction(history, server, event) }),
+  staleRead: explainStaleRead,
+  applyOrder: byDeliveries,
+  appliedOutOfOrder: byDeliveries,
+};
+
+const diskSymptoms: readonly unknown[] = ["writeAhead", "durableQuorum", "snapshotConsistency"];
 
 /**
- * Explains a violation using the contradicting events and the steps that may have corrupted the
- * state. Returns undefined for failures that are neither a violation nor a known cause.
+ * Selects the steps that may have led to a violation. Returns undefined for a failure that is no
+ * violation and has no rule.
  */
-export function explainViolation(failure: Failure, history: TraceHistory): Draft | undefined {
-  const { property, cause: title, reason, evidence = [], event, atMs, server } = failure;
-  const symptom: ViolationContext["symptom"] = failure.symptom ?? {};
-  const { kind } = symptom;
-  const explain =
-    (kind && explainers[kind]) ??
-    (failure.aspect === "economy"
-      ? explainExcessTraffic
-      : failure.stack === undefined
-        ? undefined
-        : explainThrownError);
+export function explainViolation(
+  failure: Failure,
+  history: TraceHistory,
+): Required<Analysis> | undefined {
+  const { property, symptom, aspect, stack, event } = failure;
+  const kind = symptom?.kind;
+  const fallback =
+    aspect === "economy" ? byTraffic : stack === undefined ? undefined : explainError;
+  const explain = (kind && explainers[kind]) ?? fallback;
   if (property === undefined && explain === undefined) return undefined;
-  const [sentence = "", ...remarks] = failure.statements ?? [
-    reason.replace(`${property ?? title}: `, ""),
-  ];
-  const latestFirst = evidence.toReversed().map((seen) => seen.server);
-  const servers = [...new Set([...latestFirst, server])].filter((each) => each !== undefined);
-  const subject = server ?? symptom.server ?? -1;
-  const found: Additions | undefined = explain?.({
-    history,
-    failure,
-    symptom,
-    server: subject,
-    evidence: evidence.map((seen) => ({ ...seen, server: seen.server ?? servers[0] ?? -1 })),
-    servers,
-  });
+  const server = failure.server ?? symptom?.server ?? -1;
+  const at = [history, server, event] as const;
+  const { suspects = [], facts = [], decisions = [] } = explain?.(...at, failure) ?? {};
   // These errors corrupt a server so badly that almost any invariant may be the first to fail.
-  const earlier =
-    failure.aspect === "economy"
-      ? []
-      : [
-          ...[findSnapshotRollback(history, subject, event) ?? []].flat(),
-          ...wrongSnapshots(history, subject, event).slice(0, 1),
-        ];
-  const isAboutLogs =
-    explain === explainWrongCommit || explain === explainThrownError || kind === "logMatching";
+  const earlier = aspect === "economy" ? [] : [...snapshotRollback(...at), ...wrongSnapshot(...at)];
+  const isAboutLogs = explain === byCommits || explain === explainError || kind === "logMatching";
   // For this invariant, an earlier anomaly of the same kind is a hint, but not the cause.
-  const isCommitBeforeApply = kind === "commitBeforeApply";
-  const implied = (history.implied?.anomalies ?? []).filter(({ isSymptom, server }) =>
-    kind === "stableStorage"
-      ? !isSymptom && server === subject
-      : isAboutLogs || isCommitBeforeApply,
+  const isHint = kind === "commitBeforeApply";
+  const implied = (history.implied?.anomalies ?? []).filter(({ isSymptom, entry }) =>
+    kind === "stableStorage" ? !isSymptom && entry.server === server : isAboutLogs || isHint,
   );
   const causes = implied.filter(({ isSymptom }) => !isSymptom);
-  const failureEvent = {
-    event,
-    atMs,
-    text: sentence,
-    ...(server !== undefined && { server }),
-  };
   return {
-    violation: sentence,
-    remarks,
-    facts: [],
-    steps: evidence.length === 0 ? [failureEvent] : evidence,
-    ...found,
-    suspects: [...earlier, ...(found?.suspects ?? []), ...(isCommitBeforeApply ? [] : causes)],
-    observations: [
-      ...earlier,
-      ...interruptedWrite(history, subject, event),
-      ...slowHandler(history, subject, event),
-      ...(found?.observations ?? []),
-      ...(diskSymptoms.includes(kind)
-        ? incompleteWrite(history, subject, event).map(({ text }) => text)
-        : []),
-      ...(causes.length > 0 ? causes : implied).slice(0, 1).map(({ text }) => text),
-    ],
-  };
-}
-
-function explainElection({ history, failure, symptom, evidence }: ViolationContext): Additions {
-  const term = symptom.term!;
-  const isQuorum = symptom.kind === "electionQuorum";
-  const ofTerm = evidence
-    .filter(({ server }) => !isQuorum || server === failure.server)
-    .toReversed()
-    .flatMap(({ server, event }) => electionOf(history, server, event, term) ?? [])
-    .filter((each) => each.term === term)
-    .filter(({ server }, i, all) => all.findIndex((each) => each.server === server) === i);
-  // A server that is not a leader may still send a leader's messages.
-  const { server, event } = evidence.at(-1)!;
-  const isFollower = !isQuorum && history.stateAfter(server, event)?.role === "follower";
-  return {
-    suspects: ofTerm.flatMap(({ suspects }) => suspects),
-    observations: [
-      ...ofTerm.flatMap(({ observations }) => observations),
-      ...(isFollower ? lastChange(history, server, "role", event) : []),
-    ],
+    decisions,
+    suspects: [...earlier, ...suspects, ...(isHint ? [] : causes)],
     facts: [
-      ...(isQuorum ? [] : ofTerm.map(votesText)),
-      ...ofTerm.flatMap((each) => earlierVotes(history, each)),
+      ...earlier,
+      ...interruptedWrite(...at),
+      ...slowHandler(...at),
+      ...facts,
+      ...(diskSymptoms.includes(kind) ? incompleteWrite(...at) : []),
+      ...(causes.length > 0 ? causes : implied).slice(0, 1),
     ],
   };
-}
-
-/**
- * Explains a RequestVote that counts as a vote which its sender did not record, or a vote that was
- * cleared in memory. Neither is a storage problem.
- */
-function explainVote({
-  history,
-  failure,
-  server,
-  symptom,
-}: ViolationContext): Additions | undefined {
-  const { term, votes = [] } = symptom;
-  if (term === undefined) return undefined;
-  const remark = "a RequestVote counts as the vote of its sender for itself";
-  if (history.changesOf(server).length === 0 && votes[1] === server)
-    return { observations: [remark] };
-  const request = requestWithoutVote(history, server, failure.event, term);
-  if (request !== undefined && votes.includes(server)) return { observations: [remark, request] };
-  const changes = voteChanges(history, server, failure.event, term);
-  return changes.length === 0 ? undefined : { suspects: changes, observations: changes.slice(-1) };
-}
-
-function explainRestarts({ history, failure, server, symptom }: ViolationContext): Additions {
-  const losses = restartLosses(history, server, failure.event, symptom.term);
-  return { suspects: losses, observations: losses.slice(0, 1) };
-}
-
-function explainLogMismatch({ history, failure: { event }, servers }: ViolationContext) {
-  const suspects = [
-    ...wrongRequests(history, event),
-    ...findLogCorruption(history, servers, event),
-  ];
-  return { suspects, observations: suspects.filter((step) => step.event === event).slice(0, 1) };
-}
-
-function explainLogChange(context: ViolationContext): Additions {
-  const { history, server, servers } = context;
-  const { event } = context.failure;
-  const loss = lossAt(history, server, event);
-  const acceptances = servers.flatMap((each) => wrongAcceptances(history, each, event));
-  if (loss === undefined) return { suspects: acceptances, ...explainByActivity(context) };
-  return { suspects: acceptances, observations: [loss] };
-}
-
-/** Explains a state change that is itself the violation by describing what the server was doing. */
-function explainByActivity({ history, failure, symptom, server }: ViolationContext): Additions {
-  const activity = activityIn(history, server, failure.event);
-  const isAboutIndices = symptom.kind === "monotoneCommit" || symptom.kind === "commitBeforeApply";
-  return {
-    observations: [
-      ...(activity ? [`this happened when S${server} ${activity}`] : []),
-      ...(isAboutIndices ? restartedWith(history, server, failure.event) : []),
-    ],
-  };
-}
-
-function explainWrongCommit(context: ViolationContext) {
-  const { history, failure, symptom, evidence, servers, server } = context;
-  const { event } = failure;
-  const { index } = symptom;
-  if (index === undefined) return {};
-  const commits = evidence
-    .toReversed()
-    .flatMap(({ server, event }) => explainCommitIndex(history, server, index, event) ?? []);
-  // A leader may lack a committed entry because it was elected without a majority.
-  const election =
-    symptom.kind === "leaderCompleteness" ? electionOf(history, server, event) : undefined;
-  return {
-    suspects: [
-      ...(election?.suspects ?? []),
-      ...commits.flatMap(({ suspects }) => suspects),
-      ...wrongRequests(history, event),
-      ...findLogCorruption(history, servers, event),
-    ],
-    decisions: commits[0]?.decisions ?? [],
-    observations: [...(election?.observations ?? []), ...(commits[0]?.observations ?? [])],
-  };
-}
-
-/** Finds events that may have made the logs of servers wrong. */
-function findLogCorruption(
-  history: TraceHistory,
-  servers: readonly number[],
-  event: number,
-): readonly Suspect[] {
-  return servers.flatMap((server) => [
-    ...wrongAcceptances(history, server, event),
-    ...restartLosses(history, server, event),
-  ]);
 }

@@ -1,36 +1,72 @@
-import type { ShownEvent } from "../../failure/explanation.ts";
+// Selects what a server saved, and what it had after a restart.
+import {
+  changeAt,
+  type EventFinding,
+  eventAt,
+  eventsAt,
+  join,
+  type Part,
+  stateOf,
+} from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
-import { stepAt } from "../texts.ts";
+import { Interval } from "../interval.ts";
+
+/** The usual form of a rule: it selects events of a server, up to the failing one. */
+export type Select = (history: TraceHistory, server: number, event: number) => EventFinding[];
 
 /**
- * Describes a commitIndex or lastApplied that was inconsistent with the snapshot when the server
- * last restarted, unless the server has since recovered.
+ * Selects the last restart if its commitIndex or lastApplied was inconsistent with the snapshot,
+ * unless the server has since recovered.
  */
-export function restartedWith(
-  history: TraceHistory,
-  server: number,
-  event: number,
-): readonly ShownEvent[] {
+export const restartedWith: Select = (history, server, event) => {
   const restart = history
     .changesOf(server)
     .findLast(({ entry, hasRestarted }) => hasRestarted && entry.event <= event);
   if (restart === undefined) return [];
   const { entry, before, after } = restart;
   const base = after.firstIndex - 1;
-  const first = history.entries.find(
-    ({ event, server: owner, detail }) =>
-      owner === server && event >= entry.event && detail?.kind === "deliver",
-  )?.detail;
-  const next = (after.commands?.compacted ?? base) + 1;
-  const hasContinued = first?.kind === "deliver" && (first.isSnapshot || first.index === next);
+  const first = Interval.sinceBoot(history, server, event)?.entriesOf("deliver", server)[0]?.detail;
+  const hasContinued =
+    first?.isSnapshot || first?.index === (after.commands?.compacted ?? base) + 1;
   const isCommitInconsistent =
     after.commitIndex < base || after.commitIndex > Math.max(base, before.commitIndex);
   const isCommitKept = history.stateAfter(server, event)?.commitIndex === after.commitIndex;
-  const values = [
-    ...(isCommitInconsistent && isCommitKept ? [`commitIndex ${after.commitIndex}`] : []),
-    ...(after.lastApplied !== base && !hasContinued ? [`lastApplied ${after.lastApplied}`] : []),
-  ];
-  if (values.length === 0) return [];
-  const snapshot = base === 0 ? "no snapshot" : `a snapshot up to index ${base}`;
-  return [stepAt(entry, `had ${values.join(" and ")} right after its restart, with ${snapshot}`)];
+  const parts: Part[] = [];
+  if (isCommitInconsistent && isCommitKept) parts.push("commitIndex");
+  if (after.lastApplied !== base && !hasContinued) parts.push("lastApplied");
+  return parts.length === 0 ? [] : [changeAt(entry, ...parts, "firstIndex")];
+};
+
+/** Selects the restarts after which a server lacked some of its persistent state, latest first. */
+export function restartLosses(history: TraceHistory, server: number, event: number, fromTerm = 0) {
+  const restarts = history.changesOf(server).filter(({ hasRestarted }) => hasRestarted);
+  return restarts.toReversed().flatMap(({ entry, before, after }) => {
+    if (entry.event > event || before.currentTerm < fromTerm) return [];
+    const parts: Part[] = [];
+    if (after.currentTerm < before.currentTerm) parts.push("currentTerm");
+    else if (after.currentTerm === before.currentTerm && after.votedFor === undefined)
+      if (before.votedFor !== undefined) parts.push("votedFor");
+    if (after.lastIndex < before.lastIndex) parts.push("log");
+    if (parts.length === 0) return [];
+    return [join(changeAt(entry, ...parts), "although", stateOf(server, "before", ...parts))];
+  });
 }
+
+/** Selects the last save before a server's latest start. */
+export const lastSave: Select = (history, server, event) =>
+  eventsAt([history.last("save", server, history.bootOf(server, event) - 1)]);
+
+/** Selects the last change of a file, if the server fails while it recovers from a crash. */
+export const interruptedWrite: Select = (history, server, event) => {
+  const boot = history.bootOf(server, event);
+  const isRecovering = history.entriesOf(boot)[0]?.atMs === history.entriesOf(event)[0]?.atMs;
+  const hasFiles = history.last("save", server, boot)?.detail.fileOperation !== undefined;
+  return isRecovering && hasFiles ? lastSave(history, server, event) : [];
+};
+
+/** Selects the last call of persister.write() since the server started, unless it succeeded. */
+export const incompleteWrite: Select = (history, server, event) => {
+  const last = history.last("write", server, event);
+  if (last === undefined || last.event < history.bootOf(server, event)) return [];
+  return last.detail.state === "resolved" ? [] : [eventAt(last)];
+};

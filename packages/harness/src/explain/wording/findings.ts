@@ -1,0 +1,117 @@
+// Turns findings into the sentences and steps of an explanation.
+import { type Action, answers, handles, sets } from "../../failure/action.ts";
+import type { ShownEvent } from "../../failure/explanation.ts";
+import type { TraceEntry } from "../../sim/trace.ts";
+import type { Clause, EventFinding, Finding } from "../finding.ts";
+import type { TraceHistory } from "../history.ts";
+import { countText } from "./counts.ts";
+import { activityText, eventText } from "./events.ts";
+import { duration, listText, partText, roleText, withText } from "./phrases.ts";
+
+export class Wording {
+  readonly #history: TraceHistory;
+  readonly #leader: number | undefined;
+
+  /** `leader` is the server that leads at the end of a stall. */
+  constructor(history: TraceHistory, leader?: number) {
+    this.#history = history;
+    this.#leader = leader;
+  }
+
+  /** Leaves out a clause that the trace cannot support, and returns undefined if it is the first. */
+  sentence(finding: Finding): string | undefined {
+    const entry = finding.kind === "event" ? finding.entry : undefined;
+    const first = this.#clause(finding, entry, undefined);
+    const others = (finding.joined ?? []).flatMap(([link, clause]) => {
+      const text = this.#clause(clause, entry, finding);
+      if (clause.kind !== "event") return text ? `${link} ${text}` : [];
+      const time = link === "after" ? `${duration(entry!.atMs - clause.entry.atMs)} ` : "";
+      return `${time}${link} ${text} (#${clause.entry.event})`;
+    });
+    return first && [first, ...others].join(", ");
+  }
+
+  step(finding: EventFinding): ShownEvent {
+    const { event, atMs, server } = finding.entry;
+    const action = finding.action ?? this.#actionOf(finding);
+    return { event, atMs, server, text: this.sentence(finding)!, ...(action && { action }) };
+  }
+
+  /** `main` is the clause that this one is joined to, and `entry` the event of the sentence. */
+  #clause(it: Clause, entry: TraceEntry | undefined, main: Clause | undefined) {
+    const history = this.#history;
+    const server = serverOf(it);
+    const hasTitle = server === this.#leader && !entry && ["state", "packets"].includes(it.kind);
+    const name = `S${server}${hasTitle ? ", the leader," : ""}`;
+    const subject = main && serverOf(main) === server ? "it" : name;
+    switch (it.kind) {
+      case "event":
+        return `${subject} ${eventText(history, it)}`;
+      case "state": {
+        const text = this.#stateText(it, entry?.event ?? Infinity, main === undefined);
+        return text && `${subject} ${text}`;
+      }
+      case "activity": {
+        const text = activityText(history, it);
+        return text && `this happened when ${subject} ${text}`;
+      }
+      case "unclear": {
+        const { event, detail } = it.packet;
+        const problem =
+          detail.readAs === "unreadable"
+            ? `messages such as #${event} could not be read: add toRaftMessage()`
+            : `replies such as #${event} fit no single request: give them a requestId`;
+        return `the cause is unknown, because ${problem}`;
+      }
+      case "ownVote":
+        return "a RequestVote counts as the vote of its sender for itself";
+      default:
+        return it.interval && countText(it, it.interval, subject);
+    }
+  }
+
+  #stateText({ server, when, parts }: Clause & { kind: "state" }, event: number, isFirst: boolean) {
+    const at = { before: event - 1, after: event, end: Infinity }[when];
+    const state = this.#history.stateAfter(server, at);
+    if (state === undefined) return undefined;
+    if (when === "end" && parts.join() === "commitIndex") {
+      const index = `${isFirst ? "entries only up to " : ""}index ${state.commitIndex}`;
+      return `has committed ${state.commitIndex === 0 ? "no entries" : index}`;
+    }
+    const items = parts.flatMap((part) => (part !== "role" && partText(state, part)) || []);
+    const [is, has] = tenses[when];
+    if (parts.includes("role")) return `${is} ${roleText(state)}${withText(items)}`;
+    const isCrash = when === "before" && this.#history.changeIn(server, event)?.hasRestarted;
+    return items[0] && `${has} ${listText(items)}${isCrash ? " before its crash" : ""}`;
+  }
+
+  #actionOf({ entry: { detail, server, event }, parts = [] }: EventFinding): Action | undefined {
+    switch (detail?.kind) {
+      case "request":
+        return { kind: "send", call: detail.call };
+      case "answer":
+        return answers;
+      case "save":
+        return { kind: "save" };
+      case "arrival":
+      case "reply":
+      case "snapshot":
+        return { kind: "handle" };
+      case "state": {
+        const [part] = parts;
+        if (this.#history.changeIn(server, event)?.hasRestarted) return undefined;
+        if (part === "log" || part === "firstIndex") return handles("log");
+        return typeof part === "string" && part !== "voters" ? sets(part) : undefined;
+      }
+      default:
+        return undefined;
+    }
+  }
+}
+
+const tenses = { before: ["was", "had"], after: ["was then", "then had"], end: ["is", "has"] };
+
+function serverOf(it: Clause): number | undefined {
+  if (it.kind === "event") return it.entry.server;
+  return "server" in it ? it.server : undefined;
+}
