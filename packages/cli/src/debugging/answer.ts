@@ -6,6 +6,7 @@ import {
   containsKeys,
   endOfEvent,
   fieldNames,
+  firstClient,
   formatPath,
   isChosen,
   isUnread,
@@ -133,7 +134,8 @@ function stateLines(timeline: Timeline, event: number, question: Question, forma
   const all = stateAt(timeline, position).filter((state) => isChosen(servers, state));
   if (all.length === 0) throw new UserError(`logs: no server has started at event ${event}`);
   // Clients have other fields than servers, and each group gets a table too.
-  const kindOf = ({ name }: ServerState) => name.replace(/\d+$/, "");
+  const kindOf = ({ group, server }: ServerState) =>
+    `${timeline.hasGroups && group} ${server < 0} ${server < firstClient}`;
   const isWhole = format.isWhole || (field ?? grep) !== undefined;
   const tables = [...new Set(all.map(kindOf))]
     .map((kind) => all.filter((state) => kindOf(state) === kind))

@@ -4,7 +4,6 @@ import {
   nameOf,
   placesOf,
   plainValue,
-  shorten,
   splitPlace,
   type Timeline,
   type TimelineEntry,
@@ -32,7 +31,7 @@ export function entryLines(
     const places = placesText(isWhole ? all : mainPlaces(all));
     return (
       `${paint.dim(when)} ${actors[i]!.padEnd(actorWidth)} ${paint.bold(entry.topic)} ` +
-      shorten(textOf(entry), isWhole ? Infinity : maxTextLength, grep) +
+      textOf(entry, isWhole ? Infinity : maxTextLength, grep) +
       (places && paint.dim(`  at ${places}`))
     );
   });

@@ -100,8 +100,10 @@ function belowService(timeline: Timeline, all: readonly TimelineEntry[], focus: 
 
 /** Of the entries in which a line does the same and changes nothing, the nearest one stays. */
 function repeats(all: readonly TimelineEntry[], around: number): Reason {
-  const keyOf = ({ content, stack, server, changes }: TimelineEntry) => {
-    if (typeof content === "string" || changes) return undefined;
+  const keyOf = ({ content, stack, server, changes, detail, goroutine }: TimelineEntry) => {
+    // Outside of a lab, messages and saves are the outline of the run, so all of them stay.
+    const isOutline = goroutine === undefined && (detail !== undefined || stack === undefined);
+    if (typeof content === "string" || changes || isOutline) return undefined;
     const ignored = { call: 0, operands: 0, child: 0, encoded: 0 };
     return JSON.stringify([
       stack,

@@ -77,6 +77,8 @@ export function stateTable(
   const isWhole = size === "whole";
   const cellWidth = Math.max(minCellWidth, Math.floor((width - labelWidth) / states.length) - 2);
   const unread: string[] = [];
+  /** By their values, the labels of the objects and lists that take several rows. */
+  const expanded = new Map<string, string>();
   /** A string is a line outside of the columns. */
   const expand = ({ path, values }: StateRow): (string | string[])[] => {
     const [label, texts] = [formatPath(path), values.map(textOf)];
@@ -92,7 +94,12 @@ export function stateTable(
       return [...new Set(texts)].map((text) => `${label}  ${owners(text).join(" ")}: ${text}`);
     }
     const parts = rowsBelow(states, path);
-    if (!parts.some((part) => isElement(part.path))) return parts.flatMap(expand);
+    const isList = parts.some((part) => isElement(part.path));
+    // An object that has several names would otherwise fill the table once for each.
+    const twin = expanded.get(texts.join("\n"));
+    if (twin !== undefined) return [`${label} equals ${twin}`];
+    if (!isList || size !== "brief") expanded.set(texts.join("\n"), label);
+    if (!isList) return parts.flatMap(expand);
     const sizes = values.map((it) =>
       hasParts(it) ? `<length ${Object.keys(it).length}>` : textOf(it),
     );

@@ -213,7 +213,7 @@ export class RaftGroupChecks implements CheckedRun {
   }
 
   applied(server: number, index: number, command: string | Digest): void {
-    this.#checks.stateMachineSafety.applies(server, index, command);
+    this.#checks.stateMachineSafety.applies(server, { index }, command);
     if (!this.#off.has(invariants.commitBeforeApply.name))
       this.#checks.commitBeforeApply.applied(server, index, command);
   }

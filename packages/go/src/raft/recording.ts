@@ -1,13 +1,6 @@
 import { Trace, type TraceEntry, testerEntry, tracePacket } from "@raft-stress/harness/explain";
-import { membersText } from "@raft-stress/harness/invariants";
-import type {
-  CallEvent,
-  HardState,
-  LogPosition,
-  ObservedReply,
-  ObservedRequest,
-  RaftEvent,
-} from "./event.ts";
+import { described } from "@raft-stress/harness/timeline";
+import type { CallEvent, ObservedReply, ObservedRequest, RaftEvent } from "./event.ts";
 
 interface RecordedCall {
   readonly from: number;
@@ -65,10 +58,11 @@ export class Recording {
     if ("call" in event) this.#recordPacket(event);
     else if (event.type === "started" && event.state !== undefined) {
       // The driver of real servers has already reported the start of the process.
-      const { snapshot, entries } = event.state;
-      const last = snapshot.index + entries.length;
-      this.trace.line("BOOT", server, `reads ${termAndVote(event.state)}, log up to index ${last}`);
-      if (snapshot.index > 0) this.trace.line("SNAP", server, `reads ${snapshotText(snapshot)}`);
+      const { term, votedFor, snapshot, entries } = event.state;
+      const lastIndex = snapshot.index + entries.length;
+      this.trace.line("BOOT", server, { kind: "restored", term, votedFor, lastIndex });
+      if (snapshot.index > 0)
+        this.trace.line("SNAP", server, { kind: "readSnapshot", ...snapshot });
     } else if (event.type === "started") {
       this.#running.add(server);
       this.trace.test(`start S${server}`, { kind: "start", servers: [server] });
@@ -77,20 +71,23 @@ export class Recording {
       if (this.#running.delete(server))
         this.trace.test(`crash S${server}`, { kind: "crash", servers: [server] });
     } else if (event.type === "saved" && event.state !== undefined)
-      this.trace.line("SAVE", server, termAndVote(event.state));
+      this.trace.line("SAVE", server, { kind: "savedVote", ...event.state });
     else if (event.type === "log") {
       const { from, entries } = event;
-      const last = from + entries.length - 1;
-      const text = last < from ? `log ends at index ${last}` : `log entries ${from}..${last}`;
-      this.trace.line("SAVE", server, text);
+      const lastIndex = from + entries.length - 1;
+      this.trace.line("SAVE", server, { kind: "savedLog", from, lastIndex });
     } else if (event.type === "snapshot")
-      this.trace.line("SNAP", server, `has ${snapshotText(event)}`);
+      this.trace.line("SNAP", server, {
+        kind: "newSnapshot",
+        index: event.index,
+        term: event.term,
+      });
     else if (event.type === "committed")
-      this.trace.line("CMIT", server, `commits up to index ${event.index}`);
+      this.trace.line("CMIT", server, { kind: "committed", index: event.index });
     else if (event.type === "members")
-      this.trace.line("CONF", server, `uses the configuration ${membersText(event.members)}`);
+      this.trace.line("CONF", server, { kind: "members", members: event.members });
     else if (event.type === "storageFailed")
-      this.trace.line("DISK", server, "a write to the log has failed");
+      this.trace.line("DISK", server, { kind: "server", change: "storageFailed" });
   }
 
   /** A server counts as connected while any client endpoint to it is enabled. */
@@ -115,8 +112,9 @@ export class Recording {
     message: { readonly index: number; readonly isSnapshot: boolean; readonly isKilled: boolean },
     command: string | null,
   ): void {
-    const what = command ?? (message.isSnapshot ? "a snapshot" : "a command");
-    this.trace.line("APPL", server, `${message.index}: ${what}`, { kind: "apply", ...message });
+    const value = message.isSnapshot ? undefined : described(command ?? "a command");
+    const content = { kind: "applied", index: message.index, value } as const;
+    this.trace.line("APPL", server, content, { kind: "apply", ...message });
   }
 
   /** Records that the trace may lack some of the servers' messages from now on. */
@@ -143,13 +141,6 @@ export class Recording {
     tracePacket(this.trace, packet, kind === "lost" ? undefined : value);
   }
 }
-
-function termAndVote({ term, votedFor }: HardState): string {
-  return `term ${term}, ${votedFor === undefined ? "no vote" : `vote for S${votedFor}`}`;
-}
-
-const snapshotText = ({ index, term }: LogPosition) =>
-  `a snapshot up to index ${index}, term ${term}`;
 
 function requestValue({ type: _, unreadable, ...fields }: ObservedRequest): object {
   if (unreadable === "logEnd") return { term: fields.term };

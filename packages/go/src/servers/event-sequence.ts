@@ -1,7 +1,9 @@
 // Puts everything that happened in a run of real servers into one numbered sequence, and records it
 // as the trace from which its timeline is made.
+
 import { type TraceEntry, testerEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import type { TimelineEntry } from "@raft-stress/harness/timeline";
 import { describePlan } from "../plans/describe.ts";
 import type { ExecutedStep } from "../plans/executed.ts";
 import type { RaftEvent } from "../raft/event.ts";
@@ -11,7 +13,7 @@ import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
 import { clusterLanguage } from "./steps.ts";
 
-type Entry = Omit<TraceEntry, "event">;
+type Entry = Omit<TimelineEntry, "event">;
 
 export interface DriverRun {
   readonly record: ClusterRecord;
@@ -66,11 +68,12 @@ export class EventSequence {
 
   #advanceTo(nowMs: number): void {
     while (this.#pending.length > 0 && this.#pending.at(-1)!.atMs <= nowMs) {
-      const { atMs, topic, server, text, detail } = this.#pending.pop()!;
+      const { atMs, topic, server, content, detail } = this.#pending.pop()!;
       // Output is no event, so that a new print statement changes no number.
       if (topic !== "LOGS") this.#events++;
       this.recording?.begin(this.#events, atMs);
-      this.recording?.trace.line(topic, server, topic === "LOGS" ? shownLine(text) : text, detail);
+      const isOutput = topic === "LOGS" && typeof content === "string";
+      this.recording?.trace.line(topic, server, isOutput ? shownLine(content) : content, detail);
     }
   }
 }
@@ -87,38 +90,44 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
     ...faultEntries(record, endMs),
     ...[...record.calls.values()].flatMap(({ key, value, ...call }) =>
       value === undefined
-        ? callEntries(`read ${key}`, call, endMs, '""')
-        : callEntries(`write ${key} ${value}`, call, endMs),
+        ? callEntries("read", [key], call, endMs, '""')
+        : callEntries("write", [key, value], call, endMs),
     ),
-    ...[...record.invocations.values()].flatMap((call) => callEntries(call.workload, call, endMs)),
+    ...[...record.invocations.values()].flatMap((call) =>
+      callEntries(call.workload, [], call, endMs),
+    ),
     ...record.workloadLogs.map(({ server, atMs, text }) =>
-      server < 0 ? testEntry(atMs, text) : { server, atMs, text, topic: "WORK" },
+      server < 0 ? testEntry(atMs, text) : { server, atMs, content: text, topic: "WORK" },
     ),
     ...(record.leaders ?? []).map(
       (seen): Entry => ({
         ...seen,
         topic: "LEAD",
-        text: "says that it is the leader",
+        content: { kind: "server", change: "leads" },
         detail: { kind: "leads" },
       }),
     ),
-    ...[...record.losses, ...record.damages].map((loss) => ({ ...loss, topic: "DISK" })),
-    ...record.lines.map((line) => ({ ...line, topic: "LOGS" })),
+    ...[...record.losses, ...record.damages].map((loss) => ({
+      ...loss,
+      content: loss.text,
+      topic: "DISK",
+    })),
+    ...record.lines.map((line) => ({ ...line, content: line.text, topic: "LOGS" })),
     ...(record.end ? [testEntry(record.end.atMs, "the run ends")] : []),
   ];
 }
 
 function testEntry(atMs: number, text: string): Entry {
-  return { atMs, server: testerEntry, topic: "TEST", text };
+  return { atMs, server: testerEntry, topic: "TEST", content: text };
 }
 
 const changes = {
-  start: { topic: "BOOT", text: "its process starts" },
-  connect: { topic: "BOOT", text: "joins the network" },
-  crash: { topic: "KILL", text: "its process has ended" },
-  pause: { topic: "FALT", text: "paused" },
-  resume: { topic: "HEAL", text: "ends: paused" },
-};
+  start: { topic: "BOOT", content: { kind: "server", change: "start" } },
+  connect: { topic: "BOOT", content: { kind: "server", change: "connect" } },
+  crash: { topic: "KILL", content: { kind: "server", change: "crash" } },
+  pause: { topic: "FALT", content: { kind: "fault", fault: "paused" } },
+  resume: { topic: "HEAL", content: { kind: "fault", fault: "paused", hasEnded: true } },
+} as const;
 
 function changeEntry(kind: keyof typeof changes, server: number, atMs: number): Entry {
   return { atMs, server, ...changes[kind], detail: { kind, servers: [server] } };
@@ -136,22 +145,30 @@ function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entr
         changeEntry("pause", server, fromMs),
         ...ends.map((atMs) => changeEntry("resume", server, atMs)),
       ];
-    const text = peer === server ? fault : `${fault} to S${peer}`;
+    const content = { kind: "fault", fault, to: peer === server ? undefined : peer } as const;
+    const ended = { ...content, hasEnded: true };
     const detail = { kind: "span", type: "fault", toMs: toMs ?? endMs } as const;
     return [
-      { atMs: fromMs, server, topic: "FALT", text, detail },
-      ...ends.map((atMs) => ({ atMs, server, topic: "HEAL", text: `ends: ${text}` })),
+      { atMs: fromMs, server, topic: "FALT", content, detail },
+      ...ends.map((atMs) => ({ atMs, server, topic: "HEAL", content: ended })),
     ];
   });
 }
 
 /** `empty`: what to show if the call succeeds without a value. */
-function callEntries(call: string, driverCall: DriverCall, endMs: number, empty = ""): Entry[] {
+function callEntries(
+  name: string,
+  args: readonly string[],
+  driverCall: DriverCall,
+  endMs: number,
+  empty = "",
+): Entry[] {
   const { server, callMs, end } = driverCall;
   const { atMs = endMs, outcome = "unknown" } = end ?? {};
-  const text = end?.text || (outcome === "done" ? empty : "");
+  const content = { kind: "clientCall", name, args } as const;
+  const result = end?.text || (outcome === "done" ? empty : "");
   const detail = { kind: "span", type: outcome, toMs: atMs } as const;
-  const called = { atMs: callMs, server, topic: "CALL", text: call, detail };
-  const result = `${call}: ${outcome}${text && `, ${text}`}`;
-  return end ? [called, { atMs, server, topic: "RETN", text: result }] : [called];
+  const called = { atMs: callMs, server, topic: "CALL", content, detail };
+  const ended = { ...content, outcome, result };
+  return end ? [called, { atMs, server, topic: "RETN", content: ended }] : [called];
 }

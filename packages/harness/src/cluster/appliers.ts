@@ -55,11 +55,11 @@ function applyInOrder(server: number, logs: ServiceLogs, index: number, command:
     });
   }
   if (index > 1 && !logs.has(server, index - 1)) {
-    throw applyFailure(server, `applied index ${index} before index ${index - 1}`, {
+    throw applyFailure(server, `applied ${logs.nameOf(index)} before ${logs.nameOf(index - 1)}`, {
       cause: "a server applied out of order",
       symptom: { kind: "appliedOutOfOrder" },
-      expected: `index ${index - 1} first`,
-      seen: `index ${index}`,
+      expected: `${logs.nameOf(index - 1)} first`,
+      seen: logs.nameOf(index),
     });
   }
   logs.apply(server, index, command);
@@ -112,12 +112,12 @@ export class SnapshotApplier implements Applier {
     if (index !== this.#lastApplied + 1) {
       throw applyFailure(
         this.#server,
-        `applied index ${index}, expected ${this.#lastApplied + 1}`,
+        `applied ${this.#logs.nameOf(index)}, expected ${this.#lastApplied + 1}`,
         {
           cause: "a server applied out of order",
           symptom: { kind: "appliedOutOfOrder" },
-          expected: `index ${this.#lastApplied + 1}`,
-          seen: `index ${index}`,
+          expected: this.#logs.nameOf(this.#lastApplied + 1),
+          seen: this.#logs.nameOf(index),
         },
       );
     }
@@ -153,11 +153,12 @@ export class SnapshotApplier implements Applier {
     if (deliveredIndex !== undefined && deliveredIndex !== index) {
       throw applyFailure(
         this.#server,
-        `delivered a snapshot as of index ${deliveredIndex} that was taken at index ${index}`,
+        `delivered a snapshot as of ${this.#logs.nameOf(deliveredIndex)} that was taken at ` +
+          this.#logs.nameOf(index),
         {
           cause: "a snapshot was delivered with a wrong index",
-          expected: `index ${index}`,
-          seen: `index ${deliveredIndex}`,
+          expected: this.#logs.nameOf(index),
+          seen: this.#logs.nameOf(deliveredIndex),
         },
       );
     }

@@ -4,9 +4,23 @@ import { callbackEvent } from "../sim/callback.ts";
 import { mix32 } from "../sim/random.ts";
 import { eventKinds, type Incarnation, type SimEvent } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
+import type { Position } from "../timeline/names.ts";
+
+/** The key under which the adapter passes the index of a command's log entry. */
+const logIndexKey = Symbol.for("raft-stress.logIndex");
+
+/** `position` is undefined if the index of the message is that of the log. */
+type Apply = (message: ApplyMessage, position: Position | undefined) => void;
+
+/** Returns the position of a command that the adapter delivers. */
+export function adaptedPosition(message: ApplyMessage): Position | undefined {
+  const logIndex = (message as { [logIndexKey]?: number })[logIndexKey];
+  return logIndex === undefined ? undefined : { index: message.index, isCount: true, logIndex };
+}
 
 interface Pending {
   readonly message: ApplyMessage;
+  readonly position: Position | undefined;
   /** Resolves the promise of env.apply(); undefined if there is none. */
   readonly onApplied: (() => void) | undefined;
 }
@@ -32,7 +46,7 @@ export const defaultPace: ServicePace = { applyUs: 5 };
 export class ApplyChannel {
   private readonly simulation: Simulation;
   private readonly incarnation: Incarnation;
-  private readonly applyMessage: (message: ApplyMessage) => void;
+  private readonly applyMessage: Apply;
   private readonly pace: ServicePace;
   /** Applies the next message; scheduled while the queue is not empty. */
   private readonly event: SimEvent;
@@ -42,7 +56,7 @@ export class ApplyChannel {
   constructor(
     simulation: Simulation,
     incarnation: Incarnation,
-    applyMessage: (message: ApplyMessage) => void,
+    applyMessage: Apply,
     pace = defaultPace,
   ) {
     this.simulation = simulation;
@@ -55,34 +69,33 @@ export class ApplyChannel {
   }
 
   /** Queues a copy of a message. Resolves when the service has applied it. */
-  send(message: ApplyMessage): Promise<void> {
+  send(message: ApplyMessage, position?: Position): Promise<void> {
     const copy = this.copyMessage(message);
     if (this.simulation.synchronousRaft) {
-      this.append(copy, undefined);
+      this.append({ message: copy, position, onApplied: undefined });
       return resolved;
     }
-    return new Promise((resolve) => this.append(copy, resolve));
+    return new Promise((onApplied) => this.append({ message: copy, position, onApplied }));
   }
 
-  private append(message: ApplyMessage, onApplied: (() => void) | undefined): void {
+  private append(pending: Pending): void {
     if (!this.incarnation.alive) return;
-    this.trace(message);
-    this.queue.push({ message, onApplied });
+    this.trace(pending);
+    this.queue.push(pending);
     if (this.event.heapIndex < 0) this.simulation.schedule(this.event, this.pace.applyUs);
   }
 
-  private trace({ type, index }: ApplyMessage): void {
+  private trace({ message: { type, index }, position }: Pending): void {
     const { trace } = this.simulation;
     if (!trace.traceOn) return;
     const isSnapshot = type === "snapshot";
-    const subject = isSnapshot ? `the snapshot up to index ${index}` : `index ${index}`;
-    const { server } = this.incarnation;
-    trace.line("CMIT", server, `delivers ${subject}`, { kind: "deliver", index, isSnapshot });
+    const detail = { kind: "deliver", index, ...position, isSnapshot } as const;
+    trace.line("CMIT", this.incarnation.server, detail, detail);
   }
 
   private applyNext(): void {
-    const { message, onApplied } = this.queue.shift()!;
-    this.applyMessage(message);
+    const { message, position, onApplied } = this.queue.shift()!;
+    this.applyMessage(message, position);
     onApplied?.();
     // The server may have crashed inside snapshot() while applying the message.
     if (this.queue.length === 0 || !this.incarnation.alive) return;

@@ -4,8 +4,10 @@ import { ImplementationError } from "../sim/errors.ts";
 import { randomKeys } from "../sim/random.ts";
 import { Host } from "../sim/sandbox.ts";
 import type { Simulation } from "../sim/simulation.ts";
+import type { Position } from "../timeline/names.ts";
+import { described } from "../timeline/values.ts";
 import { type Applier, plainApplier, SnapshotApplier } from "./appliers.ts";
-import { ApplyChannel } from "./apply-channel.ts";
+import { ApplyChannel, adaptedPosition } from "./apply-channel.ts";
 import type { SimCluster } from "./cluster.ts";
 import { environmentOf } from "./environment.ts";
 import { FileDisk } from "./file-disk.ts";
@@ -77,15 +79,20 @@ function raftEnv(
   applier: Applier,
 ): RaftEnv {
   const { server, disk, pace } = machine;
-  const applyMessage = (message: ApplyMessage) => {
-    traceApply(simulation, server, message);
-    monitor?.applied(server, message);
+  const applyMessage = (message: ApplyMessage, position: Position | undefined) => {
+    if (simulation.trace.debugOn)
+      traceApply(simulation, server, message, position ?? { index: message.index });
+    monitor?.applied(server, message, position);
     applier.apply(message, incarnation.raft);
   };
   const channel = new ApplyChannel(simulation, incarnation, applyMessage, pace);
   const apply = (message: ApplyMessage): Promise<void> => {
     if (incarnation.killed) failForLateApply(simulation, server, apply);
-    return channel.send(message);
+    // By the time that the service gets the message, the log may have changed.
+    const position =
+      adaptedPosition(message) ??
+      monitor?.positionOf(server, message.index, message.type === "snapshot");
+    return channel.send(message, position);
   };
   const random = simulation.random.stream(randomKeys.server, server, boot);
   const parts = { simulation, network, machine, random, saved: disk, apply };
@@ -114,13 +121,14 @@ function failForLateApply(
 // Saved here because the code under test may replace it.
 const { captureStackTrace } = Error;
 
-function traceApply({ trace }: Simulation, server: number, message: ApplyMessage): void {
-  if (!trace.debugOn) return;
-  const { index } = message;
+function traceApply({ trace }: Simulation, server: number, message: ApplyMessage, at: Position) {
   const isSnapshot = message.type === "snapshot";
-  const subject = isSnapshot
-    ? `a snapshot as of index ${index}, term ${message.term}`
-    : `${showCommand(message.command)} at index ${index}`;
-  const detail = { kind: "apply", index, isSnapshot } as const;
-  trace.line(isSnapshot ? "SNAP" : "CMIT", server, `applied ${subject}`, detail);
+  const content = isSnapshot
+    ? ({ kind: "appliedSnapshot", ...at, term: message.term } as const)
+    : ({
+        kind: "appliedCommand",
+        ...at,
+        command: described(showCommand(message.command)),
+      } as const);
+  trace.line(isSnapshot ? "SNAP" : "CMIT", server, content, { kind: "apply", ...at, isSnapshot });
 }

@@ -4,6 +4,7 @@ import { ImplementationError } from "../sim/errors.ts";
 import { mix32 } from "../sim/random.ts";
 import type { ServerList } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
+import { atPosition } from "../timeline/names.ts";
 import { type Applier, labSnapshots } from "./appliers.ts";
 import { defaultPace } from "./apply-channel.ts";
 import { bootServer } from "./boot.ts";
@@ -87,7 +88,7 @@ export class SimCluster extends Connections implements ObservedCluster {
     this.saveObservers = saveObservers;
     this.servers = servers;
     this.size = size;
-    this.logs = new ServiceLogs(size);
+    this.logs = new ServiceLogs(size, () => this.monitor?.countsCommands);
     this.makeRaft = makeRaft;
     this.service = options.service;
     this.snapshots = options.snapshots;
@@ -380,12 +381,12 @@ export class SimCluster extends Connections implements ObservedCluster {
     this.monitor?.started(server, command, result);
     const { hash, trace } = this.simulation;
     hash.mix(mix32(result.index, result.term));
-    if (trace.debugOn)
-      trace.test(
-        `S${server} accepts ${showCommand(command)} at index ${result.index} in term ` +
-          `${result.term}`,
-        { kind: "command", server, number: this.steps.commands(server), index: result.index },
-      );
+    if (!trace.debugOn) return result;
+    const at = this.monitor?.positionOf(server, result.index) ?? { index: result.index };
+    trace.test(
+      `S${server} accepts ${showCommand(command)} ${atPosition(at)} in term ${result.term}`,
+      { kind: "command", server, number: this.steps.commands(server), ...at },
+    );
     return result;
   }
 

@@ -1,5 +1,6 @@
 import type { ApplyMessage, Raft, StartResult } from "@raft-stress/raft/api";
 import type { MessageObserver } from "../net/observer.ts";
+import type { Position } from "../timeline/names.ts";
 import type { DiskContents } from "./disk-reader.ts";
 import type { DiskObserver, MemoryPersister } from "./persister.ts";
 
@@ -55,5 +56,9 @@ export interface ClusterObserver extends DiskObserver {
   /** The service of the server is about to call snapshot(). */
   snapshotTaken(server: number, index: number, snapshot: Uint8Array): void;
   /** The server's service is about to receive a message passed to apply(). */
-  applied(server: number, message: ApplyMessage): void;
+  applied(server: number, message: ApplyMessage, position?: Position): void;
+  /** Whether any server has had serviceIndex(), and so numbers its commands apart from its log. */
+  readonly countsCommands: boolean;
+  /** Finds a command, or the end of a snapshot, in a server's log if `countsCommands` is set. */
+  positionOf(server: number, index: number, isSnapshot?: boolean): Position | undefined;
 }

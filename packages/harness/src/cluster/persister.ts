@@ -155,13 +155,9 @@ export class MemoryPersister implements Persister {
     hash.mix(hashBytes(state, Math.max(headEnd, size - hashedBytes), size, head));
     // Hash every byte when this run is being compared with another one.
     observer?.hashed?.(hashBytes(snapshot, 0, snapshot.length, hashBytes(state, 0, size, size)));
-    if (trace.traceOn)
-      trace.line(
-        "PERS",
-        this.server,
-        `saved state of ${this.stateBytes} bytes, snapshot of ${this.snapshot.length} bytes`,
-        { kind: "save", stateBytes: this.stateBytes, snapshotBytes: this.snapshot.length },
-      );
+    if (!trace.traceOn) return;
+    const sizes = { stateBytes: this.stateBytes, snapshotBytes: this.snapshot.length };
+    trace.line("PERS", this.server, { kind: "persisted", ...sizes }, { kind: "save", ...sizes });
   }
 }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { TestFailure } from "../sim/errors.ts";
+import { atPosition, positionText } from "../timeline/names.ts";
 
 const nothingApplied = Symbol("nothing applied");
 
@@ -26,9 +27,21 @@ export class ServiceLogs {
    */
   readonly snapshots = new Map<number, LabSnapshot>();
   private readonly logs: unknown[][];
+  private readonly countsCommands: (() => boolean | undefined) | undefined;
 
-  constructor(servers: number) {
+  constructor(servers: number, countsCommands?: () => boolean | undefined) {
+    this.countsCommands = countsCommands;
     this.logs = Array.from({ length: servers }, () => []);
+  }
+
+  /** Returns `index 3`, or `command 3` if the Raft's log may have other indexes. */
+  nameOf(index: number): string {
+    return positionText({ index, isCount: this.countsCommands?.() });
+  }
+
+  /** Returns `at index 3` or `as command 3`. */
+  placeOf(index: number): string {
+    return atPosition({ index, isCount: this.countsCommands?.() });
   }
 
   /**
@@ -46,7 +59,7 @@ export class ServiceLogs {
         otherCommand !== nothingApplied &&
         !sameCommand(otherCommand, command)
       )
-        throw divergence(index, server, command, other, otherCommand);
+        throw divergence(this.nameOf(index), index, server, command, other, otherCommand);
     }
     const log = logs[server]!;
     while (log.length < index) log.push(nothingApplied);
@@ -95,7 +108,7 @@ export class ServiceLogs {
       const applied = log[index];
       if (applied === nothingApplied) continue;
       if (count > 0 && command !== applied && !sameCommand(command, applied))
-        throw divergence(index, server, applied, previousServer, command);
+        throw divergence(this.nameOf(index), index, server, applied, previousServer, command);
       count++;
       command = applied;
       previousServer = server;
@@ -135,6 +148,7 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 const { getPrototypeOf, is, prototype: recordPrototype } = Object;
 
 function divergence(
+  name: string,
   index: number,
   server: number,
   command: unknown,
@@ -142,7 +156,7 @@ function divergence(
   otherCommand: unknown,
 ): TestFailure {
   return new TestFailure(
-    `commit index ${index}: S${server} applied ${showCommand(command)}, S${other} had applied ` +
+    `commit ${name}: S${server} applied ${showCommand(command)}, S${other} had applied ` +
       `${showCommand(otherCommand)}`,
     {
       cause: "servers applied different commands at one index",

@@ -1,4 +1,5 @@
 import { invariants } from "../failure/invariant-catalogue.ts";
+import { type Position, positionText } from "../timeline/names.ts";
 import { Check } from "./check.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
 import { evidence } from "./violation.ts";
@@ -15,6 +16,7 @@ const anyIndex = -1;
 interface Applied {
   /** Its index, or `notBooted` or `anyIndex`. */
   index: number;
+  logIndex: number | undefined;
   event: number;
   atUs: number;
 }
@@ -31,7 +33,12 @@ export class ApplyOrder extends Check {
 
   constructor(facts: RunFacts) {
     super(facts);
-    this.latest = facts.records.map(() => ({ index: notBooted, event: 0, atUs: 0 }));
+    this.latest = facts.records.map(() => ({
+      index: notBooted,
+      logIndex: undefined,
+      event: 0,
+      atUs: 0,
+    }));
   }
 
   /**
@@ -44,36 +51,36 @@ export class ApplyOrder extends Check {
     this.record(latest, snapshotIndex > 0 || isFirstBoot ? snapshotIndex : anyIndex);
   }
 
-  /** `server` applied the command at `index`, or a snapshot up to `index`. */
-  applied(server: number, index: number, isSnapshot: boolean): void {
+  /** `server` applied a command, or a snapshot. */
+  applied(server: number, at: Position, isSnapshot: boolean): void {
     this.checked++;
     const latest = this.latest[server]!;
+    const { index } = at;
     const { index: last } = latest;
     const isInOrder = last === anyIndex || (isSnapshot ? index >= last : index === last + 1);
-    if (isInOrder) this.record(latest, index);
-    else this.reportOutOfOrder(server, index, isSnapshot);
+    if (isInOrder) this.record(latest, index, at.logIndex);
+    else this.reportOutOfOrder(server, at, isSnapshot);
   }
 
-  private record(latest: Applied, index: number): void {
+  private record(latest: Applied, index: number, logIndex?: number): void {
     const { events, nowUs } = this.facts.simulation;
     latest.index = index;
+    latest.logIndex = logIndex;
     latest.event = events;
     latest.atUs = nowUs;
   }
 
-  private reportOutOfOrder(server: number, index: number, isSnapshot: boolean): void {
+  private reportOutOfOrder(server: number, at: Position, isSnapshot: boolean): void {
     const latest = this.latest[server]!;
     const last = latest.index;
-    const subject = isSnapshot ? `a snapshot up to index ${index}` : `index ${index}`;
-    const expected = isSnapshot ? `${last} or above` : `${last + 1}`;
+    const previous = positionText(this.position(last, latest.logIndex));
+    const subject = `${isSnapshot ? "a snapshot up to " : ""}${positionText(at)}`;
+    const expected = `${at.isCount ? "command " : ""}${isSnapshot ? `${last} or above` : last + 1}`;
     this.violated(
       server,
+      `S${server} applied ${subject} after ${previous}, expected ${expected}`,
       [
-        `S${server} applied ${subject} after index ${last}, expected ${expected}`,
-        ...this.numbering(server, index),
-      ],
-      [
-        evidence(latest, server, `S${server} had applied everything up to index ${last}`),
+        evidence(latest, server, `S${server} had applied everything up to ${previous}`),
         this.now(server, `S${server} applied ${subject}`),
       ],
       { index: last + 1 },

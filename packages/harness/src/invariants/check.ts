@@ -1,7 +1,7 @@
 import type { Action } from "../failure/action.ts";
 import type { Evidence } from "../failure/evidence.ts";
-
 import type { Invariant } from "../failure/invariant-catalogue.ts";
+import type { Position } from "../timeline/names.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
 import { evidence, type ViolationInfo } from "./violation.ts";
 
@@ -21,16 +21,9 @@ export abstract class Check {
     return evidence(this.facts.now, server, text, action);
   }
 
-  /** Returns a remark if `index`, which the service received, is not that of the log entry. */
-  protected numbering(server: number, index: number): readonly string[] {
-    const record = this.facts.records[server];
-    if (!record?.hasServiceIndex || record.raft === undefined) return [];
-    const logIndex = record.logIndexOf(index);
-    if (logIndex === undefined || logIndex === index) return [];
-    const remark = "applied indices count only commands, not no-ops or membership changes";
-    // The position of a command within a snapshot is unknown.
-    const isInLog = logIndex >= record.raft.inspect!().firstIndex;
-    return [isInLog ? `${remark}: index ${index} is log index ${logIndex} on S${server}` : remark];
+  /** Returns the position for an index of start(), apply() or snapshot(). */
+  protected position(index: number, logIndex?: number): Position {
+    return { index, isCount: this.facts.countsCommands, logIndex };
   }
 
   /**

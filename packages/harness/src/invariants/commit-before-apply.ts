@@ -1,6 +1,7 @@
 import { showCommand } from "../cluster/service-log.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
 import { serverNames } from "../sim/sim-event.ts";
+import { atPosition, type Position } from "../timeline/names.ts";
 import { Check } from "./check.ts";
 import { Digest } from "./facts/digest.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
@@ -18,18 +19,14 @@ export class CommitBeforeApply extends Check {
   readonly invariant = invariants.commitBeforeApply;
 
   /**
-   * Reports a command that was applied although no server's commitIndex had reached `index` by the
+   * Reports a command that was applied although no server's commitIndex had reached it by the
    * end of the event.
    */
-  uncommitted({ server, commitIndex }: ServerRecord, index: number, command: unknown): void {
-    const action = `S${server} applied ${showCommand(command)} at index ${index}`;
+  uncommitted({ server, commitIndex }: ServerRecord, at: Position, command: unknown): void {
+    const action = `S${server} applied ${showCommand(command)} ${atPosition(at)}`;
     this.violated(
       server,
-      [
-        `${action} before it was committed`,
-        `its commitIndex is ${commitIndex}`,
-        ...this.numbering(server, index),
-      ],
+      [`${action} before it was committed`, `its commitIndex is ${commitIndex}`],
       [this.now(server, `${action}; its commitIndex is ${commitIndex}`)],
     );
   }

@@ -14,7 +14,6 @@ export { Digest } from "./facts/digest.ts";
 export { type PaperCall, type RpcKind, readRequest, rpcKinds } from "./facts/figure2.ts";
 export { ImpliedCall, type RequestNumbers } from "./facts/implied-call.ts";
 export { ImpliedCluster } from "./facts/implied-cluster.ts";
-export { membersText } from "./facts/members.ts";
 export type { CheckedRun } from "./facts/run-facts.ts";
 export type { ServerRecord } from "./facts/server-record.ts";
 export { Checks } from "./monitor/checks.ts";

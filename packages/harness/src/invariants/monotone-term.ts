@@ -16,6 +16,8 @@ export class MonotoneTerm extends Check {
   compare(server: number, former: number, term: number, source: string): void {
     this.checked++;
     if (term >= former) return;
+    // inspect() is not named, because the state may also be that which a Raft library reports.
+    const isIn = `S${server} is in term ${term}${source === "inspect()" ? "" : ` (${source})`}`;
     const { isInspected, highestSentTerm, highestSentTermAt } = this.facts.records[server]!;
     if (!isInspected && former === highestSentTerm) {
       // A message may contain a term that the server never had.
@@ -24,17 +26,13 @@ export class MonotoneTerm extends Check {
         `S${server} is in term ${term}, but has sent a message of term ${former}`,
         [
           evidence(highestSentTermAt, server, `S${server} sent a message of term ${former}`),
-          this.now(server, `S${server} is in term ${term} (${source})`),
+          this.now(server, isIn),
         ],
       );
       return;
     }
     this.violated(server, `S${server}'s term decreased from ${former} to ${term}`, [
-      this.now(
-        server,
-        `S${server} is in term ${term} (${source}); it was in term ${former}`,
-        sets("currentTerm"),
-      ),
+      this.now(server, `${isIn}; it was in term ${former}`, sets("currentTerm")),
     ]);
   }
 }

@@ -1,5 +1,6 @@
 import { showCommand } from "../cluster/service-log.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
+import { atPosition, type Position } from "../timeline/names.ts";
 import { Check } from "./check.ts";
 import { evidence } from "./violation.ts";
 
@@ -12,11 +13,11 @@ import { evidence } from "./violation.ts";
 export class ProposedCommands extends Check {
   readonly invariant = invariants.proposedCommands;
 
-  applied(server: number, index: number, command: unknown): void {
+  applied(server: number, at: Position, command: unknown): void {
     this.checked++;
-    if (this.facts.accepted.has(index, command)) return;
+    if (this.facts.accepted.has(at.index, command)) return;
     const shown = showCommand(command);
-    const applied = `S${server} applied ${shown} at index ${index}`;
+    const applied = `S${server} applied ${shown} ${atPosition(at)}`;
     const accepted = this.facts.accepted.latestOf(command);
     if (accepted === undefined) {
       this.violated(server, `${applied}, but no leader accepted that command`, [
@@ -25,9 +26,10 @@ export class ProposedCommands extends Check {
       return;
     }
     const { server: leader } = accepted;
-    const where = `index ${accepted.index} in term ${accepted.term}`;
-    this.violated(server, `${applied}, but S${leader} accepted it at ${where}`, [
-      evidence(accepted, leader, `S${leader} accepted ${shown} at ${where}`),
+    const position = this.position(accepted.index, accepted.logIndex);
+    const where = `${atPosition(position)} in term ${accepted.term}`;
+    this.violated(server, `${applied}, but S${leader} accepted it ${where}`, [
+      evidence(accepted, leader, `S${leader} accepted ${shown} ${where}`),
       this.now(server, applied),
     ]);
   }

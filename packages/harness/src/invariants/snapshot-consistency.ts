@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { handles, sends } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
+import { type Position, positionText } from "../timeline/names.ts";
 import { Check } from "./check.ts";
 import type { PaperCall } from "./facts/figure2.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
@@ -9,6 +10,7 @@ import { evidence, type Moment } from "./violation.ts";
 /** A snapshot that a service passed to snapshot(). */
 interface ServiceSnapshot extends Moment {
   readonly server: number;
+  readonly at: Position;
   readonly bytes: Uint8Array;
 }
 
@@ -29,12 +31,19 @@ export class SnapshotConsistency extends Check {
    */
   private readonly snapshots: (ServiceSnapshot[] | undefined)[] = [];
 
-  /** The service of `server` took a snapshot up to `index`. */
-  took(server: number, index: number, bytes: Uint8Array): void {
+  /** The service of `server` took a snapshot. */
+  took(server: number, at: Position, bytes: Uint8Array): void {
+    const { index } = at;
     this.snapshots[index] ??= [];
     if (this.wasTaken(index, bytes)) return;
     const { events, nowUs } = this.facts.simulation;
-    this.snapshots[index].push({ server, bytes: Buffer.from(bytes), event: events, atUs: nowUs });
+    this.snapshots[index].push({
+      server,
+      at,
+      bytes: Buffer.from(bytes),
+      event: events,
+      atUs: nowUs,
+    });
   }
 
   private wasTaken(index: number, bytes: Uint8Array): boolean {
@@ -43,12 +52,13 @@ export class SnapshotConsistency extends Check {
   }
 
   /** `server` applied a snapshot: its service received the bytes. */
-  applied(server: number, index: number, bytes: Uint8Array): void {
+  applied(server: number, at: Position, bytes: Uint8Array): void {
+    const { index } = at;
     this.checked++;
     if (this.wasTaken(index, bytes)) return;
     const taken = this.snapshots[index]?.[0];
-    const action = `S${server} applied a snapshot up to index ${index}`;
-    const size = `a snapshot of ${bytes.length} bytes up to index ${index}`;
+    const action = `S${server} applied a snapshot up to ${positionText(at)}`;
+    const size = `a snapshot of ${bytes.length} bytes up to ${positionText(at)}`;
     const seen = this.now(server, `S${server} applied ${size}`);
     if (taken === undefined) this.violated(server, `${action}, which no service has taken`, [seen]);
     else {
@@ -56,7 +66,7 @@ export class SnapshotConsistency extends Check {
         taken,
         taken.server,
         `the service of S${taken.server} took a snapshot of ${taken.bytes.length} bytes up to ` +
-          `index ${index}`,
+          positionText(taken.at),
       );
       this.violated(server, `${action} that differs from the one that S${taken.server} took`, [
         origin,
@@ -156,20 +166,19 @@ export class SnapshotConsistency extends Check {
       this.violated(server, `${action} for the same log`, [this.now(server, action)]);
       return;
     }
+    const nameOf = (count: number) => positionText(this.position(count));
+    const base = positionText(this.position(index, baseIndex));
     const snapshotText =
       diskSnapshotIndex === 0
         ? "no snapshot"
-        : `a snapshot that ends at index ${diskSnapshotIndex}`;
+        : `a snapshot that ends at ${nameOf(diskSnapshotIndex)}`;
     const lost =
       lostSnapshotIndex < baseIndex
         ? []
-        : [`it replaced its persisted snapshot up to index ${lostSnapshotIndex}`];
+        : [`it replaced its persisted snapshot up to ${nameOf(lostSnapshotIndex)}`];
     this.violated(
       server,
-      [
-        `S${server} persisted a log that begins after index ${baseIndex}, but ${snapshotText}`,
-        ...lost,
-      ],
+      [`S${server} persisted a log that begins after ${base}, but ${snapshotText}`, ...lost],
       [
         this.now(
           server,

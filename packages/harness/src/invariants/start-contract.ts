@@ -2,6 +2,7 @@ import type { RaftView } from "@raft-stress/raft/api";
 import { sameCommand, showCommand } from "../cluster/service-log.ts";
 import { handles } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
+import { atPosition, type Position, positionText } from "../timeline/names.ts";
 import { Check } from "./check.ts";
 import { evidence } from "./violation.ts";
 
@@ -32,31 +33,33 @@ export class StartContract extends Check {
    */
   applied(
     server: number,
-    index: number,
+    at: Position,
     term: number | undefined,
     command: unknown,
     isMapped: boolean,
   ): void {
-    const accepted = this.facts.accepted.find(index, term);
+    const accepted = this.facts.accepted.find(at.index, term);
     if (accepted === undefined) return;
     this.checked++;
     if (accepted.command === command || sameCommand(accepted.command, command)) return;
     const { server: leader } = accepted;
+    const where = atPosition(this.position(at.index, accepted.logIndex));
+    const returned = positionText(this.position(at.index));
     const [proposed, applied] = [showCommand(accepted.command), showCommand(command)];
     this.violated(
       server,
-      `S${leader} accepted ${proposed} at index ${index} in term ${term}, but S${server} applied ` +
+      `S${leader} accepted ${proposed} ${where} in term ${term}, but S${server} applied ` +
         `${applied} for that entry`,
       [
         evidence(
           accepted,
           leader,
-          `start() on S${leader} returned index ${index} in term ${term} for ${proposed}`,
+          `start() on S${leader} returned ${returned} in term ${term} for ${proposed}`,
           handles("log"),
         ),
         this.now(
           server,
-          `S${server} applied ${applied} at index ${index}, an entry of term ${term}`,
+          `S${server} applied ${applied} ${atPosition(at)}, an entry of term ${term}`,
         ),
       ],
       { compares: isMapped ? undefined : "service with log" },
@@ -78,6 +81,7 @@ export class StartContract extends Check {
 
   private reportReusedIndex(server: number, index: number, term: number, highest: number): void {
     const former = this.facts.accepted.find(index, term);
+    const [returned, previous] = [index, highest].map((it) => positionText(this.position(it)));
     const firstUse =
       former === undefined
         ? []
@@ -85,19 +89,19 @@ export class StartContract extends Check {
             evidence(
               former,
               former.server,
-              `start() on S${former.server} returned index ${index} in term ${term} for ` +
+              `start() on S${former.server} returned ${returned} in term ${term} for ` +
                 showCommand(former.command),
               handles("log"),
             ),
           ];
     this.violated(
       server,
-      `start() on S${server} returned index ${index} in term ${term} after index ${highest}`,
+      `start() on S${server} returned ${returned} in term ${term} after ${previous}`,
       [
         ...firstUse,
         this.now(
           server,
-          `start() on S${server} returned index ${index} in term ${term}`,
+          `start() on S${server} returned ${returned} in term ${term}`,
           handles("log"),
         ),
       ],

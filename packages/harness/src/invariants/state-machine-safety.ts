@@ -1,11 +1,13 @@
 import { sameCommand, showCommand } from "../cluster/service-log.ts";
 import { sets } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
+import { atPosition, type Position } from "../timeline/names.ts";
 import { Check } from "./check.ts";
 import { Digest } from "./facts/digest.ts";
 import { evidence, type Moment } from "./violation.ts";
 
 interface Applied extends Moment {
+  readonly at: Position;
   readonly command: unknown;
   readonly server: number;
 }
@@ -22,12 +24,13 @@ export class StateMachineSafety extends Check {
   private readonly applied: (Applied | undefined)[] = [];
 
   /** `server` applied the command. Returns whether it is the first to apply this index. */
-  applies(server: number, index: number, command: unknown): boolean {
+  applies(server: number, at: Position, command: unknown): boolean {
+    const { index } = at;
     this.checked++;
     const former = this.applied[index];
     if (former === undefined) {
       const { events, nowUs } = this.facts.simulation;
-      this.applied[index] = { command, server, event: events, atUs: nowUs };
+      this.applied[index] = { at, command, server, event: events, atUs: nowUs };
       return true;
     }
     if (command instanceof Digest || former.command instanceof Digest) {
@@ -35,12 +38,13 @@ export class StateMachineSafety extends Check {
       return false;
     }
     if (former.command === command || sameCommand(former.command, command)) return false;
-    const theirs = `S${former.server} applied ${showCommand(former.command)} at index ${index}`;
+    const [there, here] = [atPosition(former.at), atPosition(at)];
+    const theirs = `S${former.server} applied ${showCommand(former.command)} ${there}`;
     const ours = `S${server} applied ${showCommand(command)}`;
     this.violated(
       server,
-      [`${theirs}, but ${ours}`, ...this.numbering(server, index)],
-      [evidence(former, former.server, theirs), this.now(server, `${ours} at index ${index}`)],
+      `${theirs}, but ${ours}${here === there ? "" : ` ${here}`}`,
+      [evidence(former, former.server, theirs), this.now(server, `${ours} ${here}`)],
       { index },
     );
     return false;

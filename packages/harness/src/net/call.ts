@@ -179,9 +179,9 @@ export class Call implements EventAction, Packet {
     const link = `${this.method.name} ${machineName(this.end.from)} -> S${this.end.to}`;
     switch (kind) {
       case requestKind:
-        return `request ${link} ${showValue(this.args)}`;
+        return `request ${link} ${showValue(this.method.name, this.args)}`;
       case replyKind:
-        return `reply to ${link} ${showValue(this.reply)}`;
+        return `reply to ${link} ${showValue(this.method.name, this.reply)}`;
       case lostKind:
         return `${link} fails`;
       default:

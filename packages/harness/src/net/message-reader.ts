@@ -70,7 +70,8 @@ export class MessageReader {
       if (this.hasOwnTranslation) this.checkNumbering(sender, read, translated !== undefined);
       return read;
     }
-    this.firstUnreadable ??= `${method} ${showValue(value)}${read ? `, whose ${read}` : ""}`;
+    const fault = read ? `, whose ${read}` : "";
+    this.firstUnreadable ??= `${method} ${showValue(method, value)}${fault}`;
     return undefined;
   }
 

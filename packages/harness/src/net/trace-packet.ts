@@ -1,6 +1,9 @@
+import { types } from "node:util";
 import type { RaftMessage } from "@raft-stress/raft/api";
-import { machineName } from "../sim/sim-event.ts";
 import { type Fields, type PacketDetail, type Trace, termRuns } from "../sim/trace.ts";
+import { omitted, shortenValue } from "../timeline/shorten.ts";
+import { messageTopics } from "../timeline/timeline.ts";
+import { described, formatValue, type Value } from "../timeline/values.ts";
 
 /** The maximum length of a recorded string. */
 const maxFieldLength = 40;
@@ -28,22 +31,29 @@ export function tracePacket(
   const shown = typeof value === "object" && !ArrayBuffer.isView(value) ? value : read;
   const isAtCaller = kind === "request" || kind === "reply" || kind === "lost";
   const [server, peer] = isAtCaller ? [from, to] : [to, from];
-  const { topic, direction } = stageLabels[kind];
-  trace.line(
-    topic,
-    server,
-    `${direction} ${machineName(peer)} ${method}(${call}) ${showValue(shown)}`.trimEnd(),
-    {
-      kind,
-      call,
-      peer,
-      method,
+  const content = {
+    kind: "message",
+    stage: kind,
+    method,
+    call,
+    peer: { server: peer },
+    value: shown === undefined ? undefined : recordedValue(shown),
+  } as const;
+  trace.line(messageTopics[kind], server, content, {
+    kind,
+    call,
+    peer,
+    method,
+    fields: fieldsOf(read),
+    ...(kind === "request" && termsOf(read)),
+    ...(readAs && { readAs, isStandalone }),
+  });
+}
 
-      fields: fieldsOf(read),
-      ...(kind === "request" && termsOf(read)),
-      ...(readAs && { readAs, isStandalone }),
-    },
-  );
+/** Removes the envelope that `adapter.call()` adds to a request and its reply. */
+export function unwrapped(method: string, value: unknown): unknown {
+  const isWrapped = method === "Call" && Object.keys(value ?? {}).join() === "from,message";
+  return isWrapped ? (value as { readonly message: unknown }).message : value;
 }
 
 /** Reads the terms of the entries in an AppendEntries, unless they are encoded. */
@@ -56,15 +66,6 @@ function termsOf(value: unknown): Pick<PacketDetail, "entryTerms"> | undefined {
     ? { entryTerms: termRuns(0, terms.length - 1, (index) => terms[index]!) }
     : undefined;
 }
-
-/** In `SEND S1 -> S2 RequestVote(57) {...}`, 57 is the number of the call. Its reply has it too. */
-const stageLabels = {
-  request: { topic: "SEND", direction: "->" },
-  arrival: { topic: "RECV", direction: "<-" },
-  answer: { topic: "ANSW", direction: "->" },
-  reply: { topic: "REPL", direction: "<-" },
-  lost: { topic: "DROP", direction: "no reply from" },
-} as const;
 
 function fieldsOf(value: unknown): Fields {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return {};
@@ -93,7 +94,7 @@ function fieldOf(value: unknown): Fields[string] | undefined {
     : undefined;
 }
 
-/** The maximum length of a formatted value. */
+/** The length to which the lists and strings of a recorded message are cut. */
 const maxShownLength = 300;
 
 /**
@@ -101,25 +102,38 @@ const maxShownLength = 300;
  */
 const maxElements = 5;
 
-function shortened(this: Record<string, unknown>, key: string, part: unknown): unknown {
-  // For a Buffer, `part` is already the result of its toJSON().
-  const original = this[key];
-  if (original instanceof Uint8Array) return `<${original.length} bytes>`;
-  if (typeof part === "bigint") return `${part}n`;
-  if (!Array.isArray(part) || part.length <= maxElements) return part;
-  return [...part.slice(0, maxElements), `${part.length - maxElements} more`];
+const maxDepth = 8;
+
+const recordedValue = (source: unknown) => shortenValue(toValue(source), maxShownLength);
+
+/** Copies data that can be sent. Of the lists within it, only the first elements are copied. */
+export function toValue(source: unknown, owners: readonly unknown[] = []): Value {
+  if (typeof source === "string" || typeof source === "boolean" || source === null) return source;
+  if (Number.isFinite(source)) return source as number;
+  if (typeof source !== "object") return described(String(source));
+  if (ArrayBuffer.isView(source)) return described(`<${source.byteLength} bytes>`);
+  if (owners.length === maxDepth || owners.includes(source)) return described("{…}");
+  const path = [...owners, source];
+  if (Array.isArray(source)) {
+    const kept = owners.length === 0 ? source : source.slice(0, maxElements);
+    const list = Array.from(kept, (element) => toValue(element, path));
+    return list.length < source.length ? [...list, omitted(source.length - list.length)] : list;
+  }
+  const keys = Object.keys(source);
+  if (keys.length === 0) {
+    if (types.isMap(source) || types.isSet(source)) return toValue([...source], path);
+    if (types.isDate(source)) return source.toJSON();
+  }
+  const fields: Record<string, Value> = {};
+  for (const key of keys) {
+    const field = (source as Record<string, unknown>)[key];
+    // The key # would make the object pass for a description.
+    if (field !== undefined) fields[key === "#" ? '"#"' : key] = toValue(field, path);
+  }
+  return fields;
 }
 
-/** Formats the contents of a message for a line of the trace; empty for undefined. */
-export function showValue(value: unknown): string {
-  if (value === undefined) return "";
-  let text: string;
-  try {
-    text = JSON.stringify(value, shortened) ?? "";
-  } catch {
-    text = String(value);
-  }
-  return text.length > maxShownLength
-    ? `${text.slice(0, maxShownLength)}... (${text.length} characters)`
-    : text;
+/** Formats the arguments or the result of a method; empty for undefined. */
+export function showValue(method: string, value: unknown): string {
+  return value === undefined ? "" : formatValue(recordedValue(unwrapped(method, value)));
 }

@@ -6,7 +6,7 @@ import type { Method } from "./methods.ts";
 import type { NetworkServer } from "./network-server.ts";
 import type { MessageObserver } from "./observer.ts";
 import { isReply, isRequest } from "./raft-message.ts";
-import { tracePacket } from "./trace-packet.ts";
+import { tracePacket, unwrapped } from "./trace-packet.ts";
 
 /** The subset of the network that a translation depends on. */
 interface Network {
@@ -139,6 +139,6 @@ export class Translation {
     const readAs = isRead ? (message?.type ?? "unreadable") : undefined;
     const isStandalone = this.isReply || this.isOneWay;
     const packet = { kind, from, to, call, method: this.name, readAs, isStandalone } as const;
-    tracePacket(this.network.simulation.trace, packet, value, message);
+    tracePacket(this.network.simulation.trace, packet, unwrapped(this.method.name, value), message);
   }
 }

@@ -1,14 +1,4 @@
-/** Owner of the test's own events. The events of a server are owned by its number. */
-export const TESTER = -1;
-
-/** The machine number of the first service client. Each client runs on its own machine. */
-export const firstClient = 128;
-
-/** Returns a machine's name for traces and reports: S0 is a server, C0 a client. */
-export function machineName(owner: number): string {
-  if (owner === TESTER) return "the test";
-  return owner < firstClient ? `S${owner}` : `C${owner - firstClient}`;
-}
+export { firstClient, machineName, TESTER } from "../timeline/names.ts";
 
 /** A list of server numbers. */
 export type ServerList = readonly number[];

@@ -1,6 +1,12 @@
 import { Buffer } from "node:buffer";
-import type { Members, RaftMessage, RaftView } from "@raft-stress/raft/api";
+import type { Members, RaftView } from "@raft-stress/raft/api";
+import type { Detail, TermRuns } from "../timeline/detail.ts";
+import type { Content, TraceEntry } from "../timeline/timeline.ts";
+import { textOf } from "../timeline/wording.ts";
 import { machineName } from "./sim-event.ts";
+
+export type * from "../timeline/detail.ts";
+export type { TraceEntry };
 
 /**
  * The limit for one run, so that a run that loops does not fill the memory. Beyond it, the oldest
@@ -25,69 +31,6 @@ export type TraceLevel = "none" | "debug" | "trace";
 /** `TraceEntry.server` for entries about the test. */
 export const testerEntry = -1;
 
-/** One line of a run's log. */
-export interface TraceEntry {
-  /** Number of the event that recorded it, from 1; 0 before the first event. */
-  readonly event: number;
-  readonly atMs: number;
-  /** Number of the server; `testerEntry` for the test. */
-  readonly server: number;
-  /** A four-letter topic, either from `env.log` or from the harness (docs/reading-a-failure.md). */
-  readonly topic: string;
-  readonly text: string;
-  /** A structured form of `text`, if the harness recorded the entry. */
-  readonly detail?: Detail;
-}
-
-/** The structured form of an entry, for explanations and diagrams. */
-export type Detail =
-  | PacketDetail
-  | StateDetail
-  | SaveDetail
-  | ApplyDetail
-  | SnapshotDetail
-  | CommandDetail
-  // readIndex(), which was called in the event `began`, returned an index that is too low.
-  | { readonly kind: "read"; readonly began: number; readonly index: number }
-  // A server called persister.write(), or the promise of its oldest open call was settled.
-  | { readonly kind: "write"; readonly state: "called" | "resolved" | "rejected" }
-  | { readonly kind: "clock"; readonly server: number; readonly rate: number }
-  // `leads`: a real server reports that it is the leader. `failure`: a run of real servers fails.
-  | { readonly kind: "leads" | "failure" }
-  // The start of a fault on a real server, or of a client call with this outcome.
-  | {
-      readonly kind: "span";
-      readonly type: "fault" | "done" | "refused" | "unknown";
-      readonly toMs: number;
-    }
-  | FaultDetail;
-
-export interface PacketDetail {
-  /**
-   * The steps of a call, in order: the request is sent (`request`) and arrives (`arrival`), the
-   * reply is sent (`answer`) and arrives (`reply`). `lost`: the call fails without a reply.
-   */
-  readonly kind: "request" | "arrival" | "answer" | "reply" | "lost";
-  /** Number of the call in its run, from 1. */
-  readonly call: number;
-  readonly peer: number;
-  readonly method: string;
-  /** The message's fields. Lists and byte arrays are replaced by their length. */
-  readonly fields: Fields;
-  /** The terms of the entries in a request, the first of which has index 0. */
-  readonly entryTerms?: TermRuns;
-  /** Set if the message was translated. `fields` then has the names of `RaftMessage`. */
-  readonly readAs?: RaftMessage["type"] | "unreadable" | undefined;
-  /** Set for a one-way message. If it is a reply, `call` is not the number of its request. */
-  readonly isStandalone?: boolean | undefined;
-}
-
-/**
- * The run-length encoded terms of consecutive entries, as alternating indices and terms. Each term
- * applies from its index on.
- */
-export type TermRuns = readonly number[];
-
 /** Encodes the terms of the entries from `first` to `last`. */
 export function termRuns(first: number, last: number, termAt: (index: number) => number): TermRuns {
   const runs: number[] = [];
@@ -96,62 +39,6 @@ export function termRuns(first: number, last: number, termAt: (index: number) =>
     if (term !== runs.at(-1)) runs.push(index, term);
   }
   return runs;
-}
-
-export type Fields = Readonly<Record<string, string | number | boolean | null>>;
-
-/** The result of inspect(), at the end of an event that changed it. */
-export interface StateDetail extends Omit<RaftView, "termAt" | "serviceIndex"> {
-  readonly kind: "state";
-  /** How many commands are compacted into the snapshot and how many are committed, if counted. */
-  readonly commands?: { readonly compacted: number; readonly committed: number };
-  /** The term of the entry or snapshot at `lastIndex`; -1 if unknown. */
-  readonly lastTerm: number;
-  /** The entry terms of the log and its snapshot. For a long log, only the most recent ones. */
-  readonly terms?: TermRuns;
-}
-
-/** A server called persister.save(), or changed a file. */
-export interface SaveDetail {
-  readonly kind: "save";
-  readonly stateBytes: number;
-  readonly snapshotBytes: number;
-  /** For a file: the operation, such as `renamed a.tmp to a`. Both sizes are 0 then. */
-  readonly fileOperation?: string;
-}
-
-/** A server called env.apply() (`deliver`), or its service applied the message (`apply`). */
-export interface ApplyDetail {
-  readonly kind: "deliver" | "apply";
-  readonly index: number;
-  readonly isSnapshot: boolean;
-  /** Whether the server delivered it after the test had killed that server. */
-  readonly isKilled?: boolean;
-}
-
-/** A service passed a snapshot to its server. */
-interface SnapshotDetail {
-  readonly kind: "snapshot";
-  /** Last index of the snapshot. */
-  readonly index: number;
-}
-
-/** A server accepted a command as leader. */
-interface CommandDetail {
-  readonly kind: "command";
-  readonly server: number;
-  /**
-   * The command's position among all those proposed to the server, including rejected ones,
-   * starting at 1.
-   */
-  readonly number: number;
-  readonly index: number;
-}
-
-/** A change that the test made to the cluster, with the servers that it affects. */
-export interface FaultDetail {
-  readonly kind: "start" | "crash" | "connect" | "disconnect" | "pause" | "resume" | "links";
-  readonly servers: readonly number[];
 }
 
 /** The current event. */
@@ -198,14 +85,14 @@ export class Trace {
   }
 
   /** Adds an entry that only the timeline has, and not the log. */
-  aside(topic: string, server: number, text: string): void {
-    const current = this.#current;
-    this.#listener?.({ event: current.events, atMs: current.nowMs, server, topic, text });
+  aside(topic: string, server: number, content: Content): void {
+    const { events: event, nowMs: atMs } = this.#current;
+    this.#listener?.({ event, atMs, server, topic, text: "", content });
   }
 
   /** Adds an entry about a server. */
-  line(topic: string, server: number, text: string, detail?: Detail): void {
-    if (this.debugOn) this.#push(topic, server, text, detail);
+  line(topic: string, server: number, content: Content | string, detail?: Detail): void {
+    if (this.debugOn) this.#push(topic, server, content, detail);
   }
 
   /** Adds an entry about the test. */
@@ -218,12 +105,6 @@ export class Trace {
     if (!this.traceOn) return;
     const { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex } = view;
     const lastTerm = termOrUnknown(view, lastIndex);
-    const vote = votedFor === undefined ? "no vote" : `vote for S${votedFor}`;
-    const log =
-      lastIndex < firstIndex
-        ? `log empty after ${lastIndex}`
-        : `log ${firstIndex}..${lastIndex} (last term ${lastTerm})`;
-    const text = `${role} in term ${currentTerm}, ${vote}, ${log}, committed ${commitIndex}`;
     const firstShown = Math.max(firstIndex - 1, lastIndex - maxTerms);
     const terms = termRuns(firstShown, lastIndex, (index) => termOrUnknown(view, index));
     const state = { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex };
@@ -234,8 +115,8 @@ export class Trace {
         committed: view.serviceIndex(commitIndex),
       },
     };
-    const detail = { ...state, ...copy, ...commands, lastTerm, terms };
-    this.#push("STAT", server, text, { kind: "state", ...detail });
+    const detail = { kind: "state", ...state, ...copy, ...commands, lastTerm, terms } as const;
+    this.#push("STAT", server, detail, detail);
   }
 
   /**
@@ -252,7 +133,13 @@ export class Trace {
     return `${notice}${shown.map((entry) => `${lineOf(entry)}\n`).join("")}`;
   }
 
-  #push(topic: string, server: number, message: string, detail: Detail | undefined): void {
+  #push(
+    topic: string,
+    server: number,
+    content: Content | string,
+    detail: Detail | undefined,
+  ): void {
+    const message = textOf({ content });
     const shortened =
       message.length > maxLineLength
         ? `${copyOfStart(message)}... (${message.length} characters)`
@@ -265,6 +152,7 @@ export class Trace {
       server,
       topic,
       text,
+      ...(typeof content !== "string" && { content }),
       ...(detail && { detail }),
     });
     this.#listener?.(this.#entries.at(-1)!);

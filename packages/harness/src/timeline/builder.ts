@@ -1,5 +1,5 @@
 // Collects the entries of a timeline that a scope asks for.
-import { TESTER } from "../sim/sim-event.ts";
+import { TESTER } from "./names.ts";
 import { matcher, sourceLines } from "./queries.ts";
 import { needsTopic, type Scope, windowAt } from "./scope.ts";
 import type { Origin, Timeline, TimelineEntry, Write } from "./timeline.ts";

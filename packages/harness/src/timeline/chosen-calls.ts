@@ -9,7 +9,7 @@ import {
   stepOf,
 } from "./calls.ts";
 import { isEffect, lastChanges } from "./code-notes.ts";
-import { type Actor, nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
+import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 
 export interface ChosenCall {
   readonly call: Call;
@@ -147,11 +147,8 @@ function stepNear(
   return undefined;
 }
 
-function packetOf({ content, detail }: TimelineEntry) {
-  if (typeof content !== "string") return content.kind === "message" ? content : undefined;
-  if (detail === undefined || !("call" in detail)) return undefined;
-  const peer: Actor = { server: detail.peer };
-  return { stage: detail.kind, call: detail.call, method: detail.readAs ?? detail.method, peer };
+function packetOf({ content }: TimelineEntry) {
+  return typeof content !== "string" && content.kind === "message" ? content : undefined;
 }
 
 /** A function may return the promise of another one, which goes on after it. */
@@ -184,8 +181,7 @@ function originOf(timeline: Timeline, call: Call, position: number) {
       packetOf(it)?.stage === stage && packetOf(it)!.call === packet.call;
     const sent = entries.findLastIndex((it, i) => i < position && isSent(it));
     const sender = entries[sent] ?? packet.peer;
-    const what =
-      stage === "request" ? packet.method : `the reply to ${packet.method.replace(/Reply$/, "")}`;
+    const what = stage === "request" ? packet.method : `the reply to ${packet.method}`;
     const from = sender ? ` from ${nameOf(timeline, sender)}` : "";
     const when = entries[sent] ? `, sent in #${entries[sent].event}` : "";
     return { position: sent, text: `receives ${what}${from}${when}`, share: shares.sender };

@@ -1,11 +1,13 @@
 // Words what is shown beside the lines of a call, and between them.
+
 import { type Call, positionsIn, type Statement, stepOf } from "./calls.ts";
 import type { CodeStep, Operand } from "./code-step.ts";
 import { windowAt } from "./scope.ts";
+import { shorten } from "./shorten.ts";
 import { changesValue } from "./state.ts";
 import { placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 import { type Change, formatPath, formatValue, isUnread, type Path, type Value } from "./values.ts";
-import { shorten, textOf } from "./wording.ts";
+import { textOf } from "./wording.ts";
 
 /** What happened at a line. The fields beside `text` are part of the JSON of `logs`. */
 export type Note = { readonly line: number; readonly text: string } & (
@@ -63,7 +65,7 @@ function stepNotes(step: CodeStep, statement: Statement): readonly Note[] {
 function entryNote(entry: TimelineEntry, line: number): Note {
   const { topic, event, content } = entry;
   const child = typeof content !== "string" && content.kind === "statement" && content.child;
-  const said = shorten(textOf(entry), maxValueLength);
+  const said = textOf(entry, maxValueLength);
   const text = child ? `starts g${child}` : topic === "SETS" ? said : `${topic} ${said}`;
   return { kind: "entry", line, text, topic, event };
 }

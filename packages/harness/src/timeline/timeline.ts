@@ -1,8 +1,9 @@
 // What happened in one run, for every kind of subject. `logs`, `replay --step` and report.html are
 // views of it, so this directory must not use Node's modules.
-import { machineName } from "../sim/sim-event.ts";
-import type { Detail, PacketDetail, TraceEntry } from "../sim/trace.ts";
+import type { Members } from "@raft-stress/raft/api";
 import type { CodeStep, Operand } from "./code-step.ts";
+import type { Detail, PacketDetail, StateDetail } from "./detail.ts";
+import { machineName, type Position } from "./names.ts";
 import type { Scope } from "./scope.ts";
 import type { Change, Value } from "./values.ts";
 
@@ -28,7 +29,7 @@ export interface Origin extends Actor {
 
 export interface TimelineEntry extends Origin {
   readonly topic: string;
-  /** A string is a line of a trace or of a program's output. wording.ts words the others. */
+  /** A string is text, such as a program's output or a test's step. wording.ts words the rest. */
   readonly content: Content | string;
   /** How the server's fields have changed. An empty path discards all of them. */
   readonly changes?: readonly Change[] | undefined;
@@ -54,6 +55,7 @@ export interface Message {
   readonly kind: "message";
   readonly stage: PacketDetail["kind"];
   readonly method: string;
+  /** The number of the call. Its reply has it too. */
   readonly call: number;
   /**
    * It has a `group` only if that is another one, and a `goroutine` only if it is a clerk.
@@ -62,6 +64,14 @@ export interface Message {
   readonly peer: Actor | undefined;
   readonly value: Value | undefined;
 }
+
+export const messageTopics = {
+  request: "SEND",
+  arrival: "RECV",
+  answer: "ANSW",
+  reply: "REPL",
+  lost: "DROP",
+};
 
 export type Content =
   | ({ readonly kind: "write" } & Write)
@@ -105,7 +115,50 @@ export type Content =
       readonly snapshot: Value | undefined;
       readonly encoded: readonly Operand[];
     }
-  | { readonly kind: "boot"; readonly persisted: Value };
+  | { readonly kind: "boot"; readonly persisted: Value }
+  | StateDetail
+  | ServiceEvent
+  | ServerEvent;
+
+/** What passes between a TypeScript Raft and its service or its persister. */
+type ServiceEvent =
+  | ({ readonly kind: "deliver"; readonly isSnapshot: boolean } & Position)
+  | ({ readonly kind: "appliedCommand"; readonly command: Value } & Position)
+  | ({ readonly kind: "appliedSnapshot"; readonly term: number } & Position)
+  | ({ readonly kind: "serviceSnapshot" } & Position)
+  | { readonly kind: "persisted"; readonly stateBytes: number; readonly snapshotBytes: number };
+
+interface Vote {
+  readonly term: number;
+  readonly votedFor: number | undefined;
+}
+
+/** What the driver of real servers or their Raft library reports. */
+type ServerEvent =
+  | {
+      readonly kind: "server";
+      readonly change: "start" | "connect" | "crash" | "leads" | "storageFailed";
+    }
+  | {
+      readonly kind: "fault";
+      readonly fault: string;
+      readonly to?: number | undefined;
+      readonly hasEnded?: boolean;
+    }
+  // A client's call begins or, with an `outcome`, ends. `result` is a value or an error.
+  | {
+      readonly kind: "clientCall";
+      readonly name: string;
+      readonly args: readonly string[];
+      readonly outcome?: "done" | "refused" | "unknown";
+      readonly result?: string;
+    }
+  | ({ readonly kind: "restored"; readonly lastIndex: number } & Vote)
+  | ({ readonly kind: "savedVote" } & Vote)
+  | { readonly kind: "savedLog"; readonly from: number; readonly lastIndex: number }
+  | { readonly kind: "readSnapshot" | "newSnapshot"; readonly index: number; readonly term: number }
+  | { readonly kind: "committed"; readonly index: number }
+  | { readonly kind: "members"; readonly members: Members };
 
 /** A goroutine waits after the events from `from` to before `until`. */
 export interface GoroutineWait extends Actor {
@@ -140,8 +193,24 @@ export interface Timeline {
   readonly cutAt?: number | undefined;
 }
 
-export function entryOfLine({ event, atMs, server, topic, text, detail }: TraceEntry) {
-  return { event, atMs, server, topic, content: text, detail } satisfies TimelineEntry;
+/** One line of a run's log. */
+export interface TraceEntry {
+  /** Number of the event that recorded it, from 1; 0 before the first event. */
+  readonly event: number;
+  readonly atMs: number;
+  /** Number of the server; `testerEntry` for the test. */
+  readonly server: number;
+  /** A four-letter topic, either from `env.log` or from the harness (docs/reading-a-failure.md). */
+  readonly topic: string;
+  readonly text: string;
+  /** What `text` was worded from, unless it is only text. */
+  readonly content?: Content;
+  /** A structured form of `text`, if the harness recorded the entry. */
+  readonly detail?: Detail;
+}
+
+export function entryOfLine({ event, atMs, server, topic, text, content, detail }: TraceEntry) {
+  return { event, atMs, server, topic, content: content ?? text, detail } satisfies TimelineEntry;
 }
 
 /** Returns `S1`, `100/S1` for a server of group 100, `C0` for a client, or `test`. */

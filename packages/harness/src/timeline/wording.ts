@@ -1,11 +1,25 @@
 // Words the entries of a timeline, for every view. docs/debugging.md lists the topics.
+
 import type { Operand } from "./code-step.ts";
+import type { StateDetail } from "./detail.ts";
+import { atPosition, membersText, positionText } from "./names.ts";
+import { partStart, shorten, shortenValue } from "./shorten.ts";
 import { type Content, type Message, nameOf, type TimelineEntry, type Write } from "./timeline.ts";
 import { bareKey, type Change, formatPath, formatValue, isTargetOf, namesIn } from "./values.ts";
 
-export function textOf(entry: TimelineEntry): string {
-  const { content, isKilled } = entry;
-  const text = typeof content === "string" ? content : contentText(content, entry);
+/**
+ * A longer text than `maxLength` is shortened, except around `wanted`. A message keeps all of its
+ * scalar fields, even if it stays too long.
+ */
+export function textOf(
+  { content, changes = [], isKilled }: Pick<TimelineEntry, "content" | "changes" | "isKilled">,
+  maxLength = Infinity,
+  wanted?: string,
+): string {
+  let text: string;
+  if (typeof content === "string") text = shorten(content, maxLength, wanted);
+  else if (content.kind === "message") text = messageText(content, maxLength, wanted);
+  else text = shorten(contentText(content, changes), maxLength, wanted);
   // What the goroutines of a killed server compute must not pass for the new server's.
   return isKilled ? `${text} (after it was killed)` : text;
 }
@@ -16,13 +30,21 @@ const causes = {
   reported: "",
 };
 
-function contentText(content: Content, entry: TimelineEntry): string {
+const serverChanges = {
+  start: "its process starts",
+  connect: "joins the network",
+  crash: "its process has ended",
+  leads: "says that it is the leader",
+  storageFailed: "a write to the log has failed",
+};
+
+function contentText(content: Exclude<Content, Message>, changes: readonly Change[]): string {
   switch (content.kind) {
     case "write":
-      return writeText(content, entry.changes ?? []);
+      return writeText(content, changes);
     case "change":
       if (content.cause === "skipped") return "the writes up to here were not recorded";
-      return changesText(entry.changes ?? []) + causes[content.cause];
+      return changesText(changes) + causes[content.cause];
     case "condition": {
       const values = content.operands.map(formatValue).join(" and ");
       return `${content.source} is ${content.isTrue}${values && ` (${values})`}`;
@@ -31,8 +53,6 @@ function contentText(content: Content, entry: TimelineEntry): string {
       return content.child ? `${content.source} // starts g${content.child}` : content.source;
     case "code":
       return `${content.step} at line ${content.line}`;
-    case "message":
-      return messageText(content);
     case "operation": {
       const call = `${content.method}(${content.args.map(formatValue).join(", ")})`;
       const results = content.results?.map((result) => ` ${formatValue(result)}`);
@@ -65,7 +85,62 @@ function contentText(content: Content, entry: TimelineEntry): string {
     }
     case "boot":
       return `starts from ${formatValue(content.persisted)}`;
+    case "state":
+      return stateText(content);
+    case "deliver":
+      return `delivers ${content.isSnapshot ? "the snapshot up to " : ""}${positionText(content)}`;
+    case "appliedCommand":
+      return `applied ${formatValue(content.command)} ${atPosition(content)}`;
+    case "appliedSnapshot":
+      return `applied a snapshot as of ${positionText(content)}, term ${content.term}`;
+    case "serviceSnapshot":
+      return `its service takes a snapshot up to ${positionText(content)}`;
+    case "persisted": {
+      const { stateBytes, snapshotBytes } = content;
+      return `saved state of ${stateBytes} bytes, snapshot of ${snapshotBytes} bytes`;
+    }
+    case "server":
+      return serverChanges[content.change];
+    case "fault": {
+      const { fault, to, hasEnded } = content;
+      return `${hasEnded ? "ends: " : ""}${fault}${to === undefined ? "" : ` to S${to}`}`;
+    }
+    case "clientCall": {
+      const { name, args, outcome, result } = content;
+      const call = [name, ...args].join(" ");
+      return outcome ? `${call}: ${outcome}${result ? `, ${result}` : ""}` : call;
+    }
+    case "restored": {
+      const { term, votedFor, lastIndex } = content;
+      return `reads ${voteText(term, votedFor)}, log up to index ${lastIndex}`;
+    }
+    case "savedVote":
+      return voteText(content.term, content.votedFor);
+    case "savedLog": {
+      const { from, lastIndex: last } = content;
+      return last < from ? `log ends at index ${last}` : `log entries ${from}..${last}`;
+    }
+    case "readSnapshot":
+      return `reads a snapshot up to index ${content.index}, term ${content.term}`;
+    case "newSnapshot":
+      return `has a snapshot up to index ${content.index}, term ${content.term}`;
+    case "committed":
+      return `commits up to index ${content.index}`;
+    case "members":
+      return `uses the configuration ${membersText(content.members)}`;
   }
+}
+
+const voteText = (term: number, votedFor: number | undefined) =>
+  `term ${term}, ${votedFor === undefined ? "no vote" : `vote for S${votedFor}`}`;
+
+function stateText(state: StateDetail): string {
+  const { role, currentTerm, votedFor, commitIndex, firstIndex, lastIndex, lastTerm } = state;
+  const log =
+    lastIndex < firstIndex
+      ? `log empty after ${lastIndex}`
+      : `log ${firstIndex}..${lastIndex} (last term ${lastTerm})`;
+  return `${role} in ${voteText(currentTerm, votedFor)}, ${log}, committed ${commitIndex}`;
 }
 
 function writeText(write: Write, changes: readonly Change[]): string {
@@ -116,33 +191,11 @@ function changedPart(old: string, current: string): string {
   return `${from > 0 ? "… " : ""}${old.slice(from, to).trim()}${to < old.length ? " …" : ""}`;
 }
 
-/** Leaves out the middle of a long text, except for what surrounds `wanted`. */
-export function shorten(text: string, maxLength: number, wanted?: string): string {
-  if (text.length <= maxLength) return text;
-  const half = Math.floor((maxLength - 3) / 2);
-  const [head, tail] = [partStart(text, half), partStart(text, text.length - half, 1)];
-  const at = wanted === undefined ? -1 : text.toLowerCase().indexOf(wanted.toLowerCase());
-  const end = at + (wanted?.length ?? 0);
-  const isCutOut = at !== -1 && end > head && at < tail;
-  const middle = isCutOut
-    ? [text.slice(partStart(text, at - 40), partStart(text, end + 40, 1))]
-    : [];
-  return [text.slice(0, head), ...middle, text.slice(tail)].map((it) => it.trim()).join(" … ");
-}
-
-/** A number or a name has at most this many characters. A longer word may be cut anywhere. */
-const maxWordLength = 24;
-
-/** Moves a position out of a word, because a piece of a number would pass for another number. */
-function partStart(text: string, position: number, step: 1 | -1 = -1): number {
-  const isInWord = (at: number) => /^[\w.-]{2}$/.test(text.slice(at - 1, at + 1));
-  if (position <= 0) return 0;
-  for (let moved = 0; moved <= maxWordLength; moved++)
-    if (!isInWord(position + moved * step)) return position + moved * step;
-  return position;
-}
-
-function messageText({ stage, method, call, peer, value }: Message): string {
+function messageText(
+  { stage, method, call, peer, value }: Message,
+  maxLength: number,
+  wanted?: string,
+): string {
   const name = peer?.goroutine
     ? `g${peer.goroutine}`
     : peer
@@ -151,7 +204,9 @@ function messageText({ stage, method, call, peer, value }: Message): string {
   const rpc = `${name} ${method}(${Math.abs(call)})`;
   if (stage === "lost") return `no reply from ${rpc}`;
   const arrow = stage === "request" || stage === "answer" ? "->" : "<-";
-  return `${arrow} ${rpc} ${formatValue(value ?? null)}`;
+  const head = `${arrow} ${rpc}`;
+  if (value === undefined) return head;
+  return `${head} ${formatValue(shortenValue(value, maxLength - head.length - 1, wanted))}`;
 }
 
 function encodedText(encoded: readonly Operand[]): string {

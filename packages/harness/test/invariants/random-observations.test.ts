@@ -161,7 +161,7 @@ describe("a check finds the same first violation as its definition", () => {
       fc.record({ server, index, command: fc.nat(1) }),
       (facts) => {
         const check = new StateMachineSafety(facts);
-        return (seen) => check.applies(seen.server, seen.index, { value: seen.command });
+        return (seen) => check.applies(seen.server, { index: seen.index }, { value: seen.command });
       },
       (all, at) =>
         all
@@ -222,7 +222,7 @@ describe("a check finds the same first violation as its definition", () => {
           const check = new ApplyOrder(facts);
           return ({ server: by, what: kind, index: given }) => {
             if (kind === "boot") check.booted(by, given);
-            else check.applied(by, given, kind === "snapshot");
+            else check.applied(by, { index: given }, kind === "snapshot");
           };
         });
         expect(found).toBe(expected);
@@ -278,7 +278,7 @@ describe("a check finds the same first violation as its definition", () => {
           const check = new StartContract(facts);
           return (step) => {
             if (step.applied)
-              check.applied(step.server, step.index, step.term, step.command, false);
+              check.applied(step.server, { index: step.index }, step.term, step.command, false);
             else {
               check.accepts(step.server, step.index, step.term);
               accepted.add(step.server, step.index, step.term, step.command, 0, 0);
@@ -304,7 +304,7 @@ describe("a check finds the same first violation as its definition", () => {
         return (seen) => {
           if (seen.what === "taken") accepted.add(0, seen.index, 1, seen.command, 0, 0);
           else if (seen.what === "unanswered") accepted.addUnanswered(seen.command);
-          else check.applied(0, seen.index, seen.command);
+          else check.applied(0, { index: seen.index }, seen.command);
         };
       },
       (all, at) => {
@@ -331,8 +331,8 @@ describe("a check finds the same first violation as its definition", () => {
         const check = new SnapshotConsistency(facts);
         return (seen) => {
           const bytes = Uint8Array.of(seen.byte);
-          if (seen.taken) check.took(0, seen.index, bytes);
-          else check.applied(1, seen.index, bytes);
+          if (seen.taken) check.took(0, { index: seen.index }, bytes);
+          else check.applied(1, { index: seen.index }, bytes);
         };
       },
       (all, at) => {

@@ -2,6 +2,9 @@ import type { RaftEnv } from "../api.ts";
 
 type Applied = readonly [logIndex: number, command: unknown];
 
+/** The harness reads this key, so that its reports can name the entry as the node does. */
+const logIndexKey = Symbol.for("raft-stress.logIndex");
+
 /**
  * The state machine of an adapted node: the list of its commands. The tests number commands without
  * gaps, whereas a log also has no-op entries, so this converts between the two.
@@ -33,7 +36,7 @@ export class AppliedCommands {
   apply(logIndex: number, command: unknown): void {
     const index = this.countUpTo(logIndex - 1) + 1;
     if (logIndex > this.lastLogIndex) this.#applied.push([logIndex, command]);
-    void this.#deliver({ type: "command", index, command });
+    void this.#deliver({ type: "command", index, command, ...{ [logIndexKey]: logIndex } });
   }
 
   snapshot(): string {

@@ -20,9 +20,9 @@ function lookOf({ isUp, isConnected, isPaused, shown }: LaneState): string {
 
 /** The line of a server, in the colours of its roles. */
 export function Lane({ model, server, width, hasLabels, x }: LaneProps) {
-  const textOf = ({ shown: { role, currentTerm } = {} }: LaneState) =>
-    hasLabels && currentTerm ? `${role ?? "follower"}, term ${currentTerm}` : "";
-  const keyOf = (state?: LaneState) => state && lookOf(state) + textOf(state);
+  const textsOf = ({ shown: { role = "follower", currentTerm } = {} }: LaneState) =>
+    hasLabels && currentTerm ? [`${role}, term ${currentTerm}`, `term ${currentTerm}`] : [];
+  const keyOf = (state?: LaneState) => state && lookOf(state) + textsOf(state).join();
   const states = (model.lanes[server] ?? []).filter(
     (it, i, all) => keyOf(it) !== keyOf(all[i - 1]),
   );
@@ -54,7 +54,7 @@ export function Lane({ model, server, width, hasLabels, x }: LaneProps) {
       {periods(states).map(({ start, from, to }) => (
         <g key={from} class={`lane ${lookOf(start)}`}>
           <path d={`M${from} 0H${to}`} />
-          {label([textOf(start), textOf(start).replace(/.*, /, "")], from, to, -6)}
+          {label(textsOf(start), from, to, -6)}
         </g>
       ))}
       {spans.map(({ type, from, to, text }, i) =>

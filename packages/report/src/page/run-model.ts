@@ -1,7 +1,7 @@
 import type { StateDetail } from "@raft-stress/harness";
 import { ImpliedTrace } from "@raft-stress/harness/implied";
 import {
-  nameOf,
+  firstClient,
   type Parts,
   type Scope,
   stateAt,
@@ -97,7 +97,7 @@ export function modelOf(
     if (detail?.kind === "start") return detail.servers;
     return detail && "peer" in detail ? [server, detail.peer] : server;
   });
-  const isServer = (server: number) => nameOf({ hasGroups: false }, { server }).startsWith("S");
+  const isServer = (server: number) => server < firstClient;
   const highest = Math.max(-1, ...[...new Set(named)].filter(isServer));
   const servers = Math.max(timeline.hasGroups ? 0 : size, highest + 1);
   const keyEvents = allKeyEvents.filter((it) => it.event && (!it.group || `${it.group}` === group));

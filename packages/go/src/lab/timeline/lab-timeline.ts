@@ -8,6 +8,7 @@ import {
   entryAt,
   entryOfLine,
   type Message,
+  messageTopics,
   needsTopic,
   type Origin,
   type Scope,
@@ -38,7 +39,6 @@ interface Rpc {
   readonly isWhole: boolean;
 }
 
-const topics = { request: "SEND", arrival: "RECV", answer: "ANSW", reply: "REPL", lost: "DROP" };
 const stages = { call: "request", handle: "arrival", answer: "answer", return: "reply" } as const;
 
 /** A lab has SETS, SAVE and TEST instead. */
@@ -83,7 +83,7 @@ export class LabTimeline {
   constructor(groups: RaftGroups, scope: Scope) {
     this.#groups = groups;
     this.#builder = new TimelineBuilder(scope);
-    this.#hasMessages = Object.values(topics).some((topic) => needsTopic(scope, topic));
+    this.#hasMessages = Object.values(messageTopics).some((topic) => needsTopic(scope, topic));
     this.#writes = new FieldWrites(this.#builder);
   }
 
@@ -272,7 +272,7 @@ export class LabTimeline {
     // A message arrives in the trace before its record is written.
     const traced = this.#traced;
     if (traced?.detail?.kind !== stage || traced.detail.call !== call)
-      return void this.#add(origin, topics[stage], message);
+      return void this.#add(origin, messageTopics[stage], message);
     message.peer ??= { server: traced.detail.peer };
     const { stack, goroutine, isKilled } = origin;
     Object.assign(traced, { content: message, stack, goroutine, isKilled });

@@ -45,8 +45,7 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
   const steps = shown.map((step) => {
     const [frame] = shownFrames(byNumber.get(step.event)?.report, context.library);
     // Only a Raft in TypeScript has inspect().
-    const text = step.text.replace(" (inspect())", "");
-    return { ...step, text, ...(frame && { place: qualifiedLineOf(frame) }) };
+    return { ...step, ...(frame && { place: qualifiedLineOf(frame) }) };
   });
   return {
     ...details,

@@ -4,6 +4,7 @@ import type { Moment } from "../violation.ts";
 /** A command that a leader accepted in start(). */
 export interface AcceptedCommand extends Moment {
   readonly index: number;
+  readonly logIndex: number | undefined;
   readonly term: number;
   readonly server: number;
   readonly command: unknown;
@@ -27,9 +28,11 @@ export class AcceptedCommands {
     command: unknown,
     event: number,
     atUs: number,
+    logIndex?: number,
   ): void {
     this.byIndex[index] = {
       index,
+      logIndex,
       term,
       server,
       command,

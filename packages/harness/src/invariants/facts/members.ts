@@ -16,16 +16,7 @@ export interface ActiveConfiguration
   readonly seen: Evidence;
 }
 
-/** Formats the members in a canonical order: `[S0 S1]`, or `[S0 S1] and [S1 S2], learners [S3]`. */
-export function membersText({ voterSets, learners }: Members): string {
-  const sets = voterSets.map(setText).join(" and ");
-  return learners.length === 0 ? sets : `${sets}, learners ${setText(learners)}`;
-}
-
-export function setText(servers: readonly number[]): string {
-  const names = servers.toSorted((a, b) => a - b).map((server) => `S${server}`);
-  return `[${names.join(" ")}]`;
-}
+export { membersText, setText } from "../../timeline/names.ts";
 
 export function hasMajority(voters: readonly number[], servers: readonly number[]): boolean {
   return 2 * voters.filter((voter) => servers.includes(voter)).length > voters.length;

@@ -41,6 +41,8 @@ export abstract class RunFacts {
   usesFiles = false;
   /** Whether the Raft stores snapshots in a place or format that the checks cannot read. */
   hasOpaqueSnapshots = false;
+  /** Whether any server has had serviceIndex(). */
+  countsCommands = false;
 
   constructor(simulation: CheckedRun, servers: number, snapshots: boolean) {
     this.simulation = simulation;

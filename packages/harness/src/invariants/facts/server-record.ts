@@ -41,6 +41,8 @@ export class ServerRecord {
   hasInspect = false;
   /** Whether inspect() has serviceIndex(). */
   hasServiceIndex = false;
+  /** The entries without a command before the one that `exactLogIndexOf` found last. */
+  private otherEntries = 0;
   /** Whether inspect() has been called in this incarnation, so that the state below is known. */
   isInspected = false;
   /** Number of boots. */
@@ -268,17 +270,27 @@ export class ServerRecord {
    */
   logIndexOf(serviceIndex: number): number | undefined {
     if (!this.hasServiceIndex) return serviceIndex;
-    const view = this.raft!.inspect!();
-    if (view.serviceIndex!(view.lastIndex) < serviceIndex) return undefined;
-    // Binary search for the lowest log index whose prefix contains `serviceIndex` commands.
-    let low = view.firstIndex - 1;
-    let high = view.lastIndex;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (view.serviceIndex!(middle) < serviceIndex) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return searchLog(this.raft!.inspect!(), serviceIndex);
+  }
+
+  /** Like `logIndexOf`, but undefined for a command within a snapshot, whose index is lost. */
+  exactLogIndexOf(count: number, isSnapshot: boolean): number | undefined {
+    const view = this.raft?.inspect?.();
+    if (view?.serviceIndex === undefined) return view && count;
+    const base = view.firstIndex - 1;
+    // A snapshot may end with entries that are not commands.
+    if (isSnapshot) return view.serviceIndex(base) === count ? base : undefined;
+    // Most commands follow another one, so a search is rarely needed.
+    const guess = count + this.otherEntries;
+    const isRight =
+      base < guess &&
+      guess <= view.lastIndex &&
+      view.serviceIndex(guess) === count &&
+      view.serviceIndex(guess - 1) < count;
+    const found = isRight ? guess : searchLog(view, count);
+    if (found === undefined || found === base) return undefined;
+    this.otherEntries = found - count;
+    return found;
   }
 
   /** Returns the number of commands up to a log index. */
@@ -340,4 +352,17 @@ const noMoment: Moment = { event: 0, atUs: 0 };
 /** Returns votedFor; undefined for -1 and null, which some implementations use for no vote. */
 export function votedForOf({ votedFor }: Pick<RaftView, "votedFor">): number | undefined {
   return typeof votedFor === "number" && votedFor >= 0 ? votedFor : undefined;
+}
+
+/** Returns the lowest log index whose prefix contains `count` commands, by binary search. */
+function searchLog(view: RaftView, count: number): number | undefined {
+  if (view.serviceIndex!(view.lastIndex) < count) return undefined;
+  let low = view.firstIndex - 1;
+  let high = view.lastIndex;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (view.serviceIndex!(middle) < count) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

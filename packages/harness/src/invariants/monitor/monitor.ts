@@ -8,6 +8,7 @@ import type { MemoryPersister } from "../../cluster/persister.ts";
 import { snapshotIndexOf } from "../../cluster/snapshot-index.ts";
 import { ImplementationError } from "../../sim/errors.ts";
 import type { EventEndObserver, Simulation } from "../../sim/simulation.ts";
+import type { Position } from "../../timeline/names.ts";
 import type { Coverage } from "../facts/coverage.ts";
 import type { DiskOf } from "../facts/disk.ts";
 import type { EntryRecord } from "../facts/entry-record.ts";
@@ -202,8 +203,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     record.highestIndexSeen = Math.max(record.highestIndexSeen, index);
     checks.startContract.accepts(server, index, term);
     const { events, nowUs } = this.simulation;
-    checks.accepted.add(server, index, term, command, events, nowUs);
     const logIndex = record.logIndexOf(index);
+    checks.accepted.add(server, index, term, command, events, nowUs, logIndex);
     if (logIndex === undefined) return undefined;
     const entry = checks.logMatching.entrySeen(server, logIndex, term, -1, "accepted");
     checks.logMatching.commandSeen(entry, server, command, "accepted");
@@ -217,19 +218,39 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     if (isLeader) this.checks.leads(server, term, "returned isLeader from getState()");
   }
 
+  get countsCommands(): boolean {
+    return this.checks.countsCommands;
+  }
+
+  positionOf(server: number, index: number, isSnapshot = false): Position | undefined {
+    if (!this.checks.countsCommands) return undefined;
+    const { isInspecting } = this.simulation;
+    this.simulation.isInspecting = true;
+    try {
+      const logIndex = this.records[server]!.exactLogIndexOf(index, isSnapshot);
+      return { index, isCount: true, logIndex };
+    } catch {
+      // inspect() may fail in the middle of an event.
+      return { index, isCount: true };
+    } finally {
+      this.simulation.isInspecting = isInspecting;
+    }
+  }
+
   /** The service of the server called snapshot(). */
   snapshotTaken(server: number, index: number, bytes: Uint8Array): void {
     const { trace } = this.simulation;
-    const text = `its service takes a snapshot up to index ${index}`;
-    if (trace.traceOn) trace.line("SNAP", server, text, { kind: "snapshot", index });
+    const at = this.positionOf(server, index) ?? { index };
+    if (trace.traceOn)
+      trace.line("SNAP", server, { kind: "serviceSnapshot", ...at }, { kind: "snapshot", ...at });
     const record = this.records[server]!;
     record.isIdle = false;
     record.ownSnapshotIndex = index;
-    this.checks.snapshotConsistency.took(server, index, bytes);
+    this.checks.snapshotConsistency.took(server, at, bytes);
   }
 
   /** The server's service received a message passed to apply(). */
-  applied(server: number, message: ApplyMessage): void {
+  applied(server: number, message: ApplyMessage, at: Position = { index: message.index }): void {
     const { checks } = this;
     const { index } = message;
     const record = this.records[server]!;
@@ -237,20 +258,20 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     // the service calls it.
     record.isIdle = this.simulation.synchronousRaft;
     if (message.type === "snapshot") {
-      this.snapshotApplied(server, message);
+      this.snapshotApplied(server, message, at);
       return;
     }
     const { command } = message;
-    checks.applyOrder.applied(server, index, false);
-    if (checks.stateMachineSafety.applies(server, index, command))
-      this.firstApplied(record, index, command);
+    checks.applyOrder.applied(server, at, false);
+    if (checks.stateMachineSafety.applies(server, at, command))
+      this.firstApplied(record, at, command);
     if (record.isInspected) {
       checks.commitBeforeApply.checked++;
       if (index <= record.commitIndex || index <= checks.committed.lastIndex) return;
       // inspect() may still return a higher commitIndex at the end of the event.
       record.atEventEnd.push(() => {
         if (index > record.commitIndex && index > checks.committed.lastIndex)
-          checks.commitBeforeApply.uncommitted(record, index, command);
+          checks.commitBeforeApply.uncommitted(record, at, command);
       });
       record.needsChecks = true;
     } else if (!checks.hasOtherRequests && !checks.hasOtherEntries)
@@ -260,19 +281,20 @@ export class Monitor implements ClusterObserver, EventEndObserver {
   private snapshotApplied(
     server: number,
     { index, snapshot, term }: Extract<ApplyMessage, { type: "snapshot" }>,
+    at: Position,
   ): void {
     const { snapshots, coverage, applyOrder, snapshotConsistency } = this.checks;
     if (!snapshots) return;
     coverage.count("snapshotsInstalled");
-    applyOrder.applied(server, index, true);
-    snapshotConsistency.applied(server, index, snapshot);
+    applyOrder.applied(server, at, true);
+    snapshotConsistency.applied(server, at, snapshot);
     snapshotConsistency.appliedTerm(server, index, term);
   }
 
   /**
    * Called for the first server that applies this index. The others must apply the same command.
    */
-  private firstApplied(record: ServerRecord, index: number, command: unknown): void {
+  private firstApplied(record: ServerRecord, at: Position, command: unknown): void {
     const { proposedCommands, startContract, hasOpaqueSnapshots, snapshots, coverage } =
       this.checks;
     if (hasOpaqueSnapshots && snapshots)
@@ -280,14 +302,14 @@ export class Monitor implements ClusterObserver, EventEndObserver {
         record.raft?.snapshotSupport === "none" ? "ignoredSnapshots" : "opaqueStorage",
       );
     const { server, isInspected, hasServiceIndex, raft } = record;
-    proposedCommands.applied(server, index, command);
+    proposedCommands.applied(server, at, command);
     // While a server is being stopped, its log indices cannot be mapped to service indices.
     if (!isInspected || (hasServiceIndex && raft === undefined)) return;
-    const logIndex = record.logIndexOf(index) ?? record.lastIndex;
+    const logIndex = record.logIndexOf(at.index) ?? record.lastIndex;
     // A Raft with its own snapshots may compact an entry before the service has received it.
     if (hasOpaqueSnapshots && logIndex <= record.baseIndex) return;
     const term = record.termAt(logIndex);
-    startContract.applied(server, index, term, command, hasServiceIndex);
+    startContract.applied(server, at, term, command, hasServiceIndex);
   }
 
   /** An event of `server` ended, including all promise callbacks. */
@@ -369,6 +391,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
       // Some Rafts provide serviceIndex() only once their log contains entries that are not
       // commands.
       record.hasServiceIndex = typeof view.serviceIndex === "function";
+      if (record.hasServiceIndex) this.checks.countsCommands = true;
       if (record.needsChecks) this.states.check(record, view);
       else this.states.checkChange(record, view, false);
       if (this.checks.initialVoters && view.members)

@@ -110,6 +110,7 @@ export class StateMonitor {
     }
     record.isInspected = true;
     record.hasServiceIndex = typeof view.serviceIndex === "function";
+    if (record.hasServiceIndex) this.checks.countsCommands = true;
     record.role = view.role;
     record.currentTerm = view.currentTerm;
     record.votedFor = votedForOf(view);

@@ -32,11 +32,12 @@ export async function catchingUp(phase: FaultPhase): Promise<void> {
 }
 
 async function checkCaughtUp(lab: Lab, follower: number, index: number): Promise<void> {
-  const hasApplied = () => lab.cluster.logs.has(follower, index);
+  const { logs } = lab.cluster;
+  const hasApplied = () => logs.has(follower, index);
   expect(await lab.waitUntil(hasApplied, livenessBoundMs), () => ({
     cause: "a follower did not catch up while no command was proposed",
-    expected: `index ${index} applied by S${follower} ${livenessLimit} after its return`,
-    seen: `index ${lab.cluster.lastApplied(follower)}`,
+    expected: `${logs.nameOf(index)} applied by S${follower} ${livenessLimit} after its return`,
+    seen: logs.nameOf(lab.cluster.lastApplied(follower)),
     server: follower,
     aspect: "progress",
   }));

@@ -5,6 +5,7 @@ import { wrongResult } from "../../cluster/shape.ts";
 import type { History } from "../../linearizability/index.ts";
 import { servicePrefix } from "../../net/methods.ts";
 import type { ClientEnd } from "../../net/network.ts";
+import { toValue } from "../../net/trace-packet.ts";
 import { callbackEvent } from "../../sim/callback.ts";
 import { serverClock } from "../../sim/clock.ts";
 import { ImplementationError } from "../../sim/errors.ts";
@@ -79,7 +80,7 @@ export abstract class Client<Clerk, Input extends StoreInput, Output> {
     let returned: ((output: Output) => void) | undefined;
     const { trace } = this.#cluster.simulation;
     const begin = (clerk: Clerk) => {
-      if (trace.traceOn) trace.aside("CALL", firstClient + this.number, JSON.stringify(input));
+      if (trace.traceOn) trace.aside("CALL", firstClient + this.number, operationOf(input));
       returned = this.#history.call(this.number, input);
       return operate(clerk);
     };
@@ -87,7 +88,10 @@ export abstract class Client<Clerk, Input extends StoreInput, Output> {
     const output = outputOf(result);
     returned!(output);
     if (trace.traceOn)
-      trace.aside("RETN", firstClient + this.number, JSON.stringify({ ...input, output }));
+      trace.aside("RETN", firstClient + this.number, {
+        ...operationOf(input),
+        results: output === undefined ? [] : [toValue(output)],
+      });
     return result;
   }
 
@@ -157,4 +161,12 @@ export abstract class Client<Clerk, Input extends StoreInput, Output> {
       log: plainLog(simulation, incarnation),
     });
   }
+}
+
+function operationOf({ type: method, ...fields }: { readonly type: string }) {
+  return {
+    kind: "operation",
+    method,
+    args: Object.values(fields).map((it) => toValue(it)),
+  } as const;
 }

@@ -16,7 +16,9 @@ export function layerNotes(error: RunError, cluster: SimCluster): readonly strin
     cluster.isAlive(server),
   );
   if (live.length === 0) return ["state of Raft: all servers are down"];
-  const applied = live.map((server) => `S${server} up to index ${cluster.lastApplied(server)}`);
+  const applied = live.map(
+    (server) => `S${server} up to ${cluster.logs.nameOf(cluster.lastApplied(server))}`,
+  );
   const leader = live.find((server) => cluster.isLeader(server));
   const raft = leader === undefined ? "no leader" : `S${leader} is leader`;
   return [`state of Raft: ${raft}; applied: ${applied.join(", ")}`];

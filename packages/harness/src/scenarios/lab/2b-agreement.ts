@@ -14,15 +14,15 @@ async function basicAgree(lab: Lab): Promise<void> {
   for (let index = 1; index <= 3; index++) {
     lab.step(`agree on command ${index * 100}`);
     lab.checkNothingApplied(index);
-    expectIndex(await lab.one(index * 100, lab.servers, { retry: false }), index);
+    expectIndex(lab, await lab.one(index * 100, lab.servers, { retry: false }), index);
   }
 }
 
-function expectIndex(got: number, expected: number): void {
+function expectIndex(lab: Lab, got: number, expected: number): void {
   expect(got === expected, () => ({
     cause: "a command got another index than expected",
-    expected: `index ${expected}`,
-    seen: `index ${got}`,
+    expected: lab.cluster.logs.nameOf(expected),
+    seen: lab.cluster.logs.nameOf(got),
   }));
 }
 
@@ -43,7 +43,11 @@ async function rpcBytes(lab: Lab): Promise<void> {
   const commandBytes = 5000;
   const commands = 10;
   for (let index = 2; index < commands + 2; index++) {
-    expectIndex(await lab.one(lab.randomText(commandBytes), lab.servers, { retry: false }), index);
+    expectIndex(
+      lab,
+      await lab.one(lab.randomText(commandBytes), lab.servers, { retry: false }),
+      index,
+    );
   }
   const bytes = lab.cluster.network.totalBytes - bytesBefore;
   // Allow one copy per server, although the leader needs none, plus 50,000 bytes for all other
@@ -77,7 +81,7 @@ async function followerFailure(lab: Lab): Promise<void> {
   lab.disconnect(second + 1, second + 2);
   const { index, isLeader } = await lab.propose(second, 104);
   expectAccepted(isLeader, second);
-  expectIndex(index, 4);
+  expectIndex(lab, index, 4);
   await lab.sleep(2 * electionTimeoutMs);
   lab.checkNotCommitted(4, 104);
 }
@@ -139,7 +143,7 @@ async function failNoAgree(lab: Lab): Promise<void> {
   lab.disconnect(first + 1, first + 2, first + 3);
   const uncommitted = await lab.propose(first, 20);
   expectAccepted(uncommitted.isLeader, first);
-  expectIndex(uncommitted.index, 2);
+  expectIndex(lab, uncommitted.index, 2);
   await lab.sleep(2 * electionTimeoutMs);
   lab.checkNotCommitted(2, 20);
 
@@ -151,8 +155,8 @@ async function failNoAgree(lab: Lab): Promise<void> {
   expectAccepted(next.isLeader, second);
   expect(next.index === 2 || next.index === 3, () => ({
     cause: "a command got another index than expected",
-    expected: "index 2 or 3",
-    seen: `index ${next.index}`,
+    expected: `${lab.cluster.logs.nameOf(2)} or 3`,
+    seen: lab.cluster.logs.nameOf(next.index),
   }));
   await lab.one(1000, lab.servers, { retry: true });
 }
@@ -318,7 +322,7 @@ async function countAgreements(lab: Lab): Promise<number | Interruption> {
     const answer = await lab.propose(leader, command);
     if (answer.term !== term) return new Interruption(term, leader, answer.term);
     if (!answer.isLeader) return new Interruption(term, leader);
-    expectIndex(answer.index, firstIndex + i);
+    expectIndex(lab, answer.index, firstIndex + i);
   }
   for (let i = 1; i <= awaited; i++) {
     const index = firstIndex + i;
@@ -327,7 +331,7 @@ async function countAgreements(lab: Lab): Promise<number | Interruption> {
     const accepted = commands[i - 1]!;
     expect(command === accepted, () => ({
       cause: "a command was committed at the index that start() returned for another one",
-      expected: `${accepted} at index ${index}`,
+      expected: `${accepted} ${lab.cluster.logs.placeOf(index)}`,
       seen: showCommand(command),
     }));
   }

@@ -273,7 +273,7 @@ async function checkAllCommitted(
   for (const { command, index } of confirmed) {
     expect(committed.has(command), () => ({
       cause: "a command that was committed is lost",
-      expected: `${command}, which was applied at index ${index}, to stay in the log`,
+      expected: `${command}, applied ${lab.cluster.logs.placeOf(index)}, to stay in the log`,
       seen: `other commands at the indices 1 to ${last}`,
       aspect: "safety",
     }));

@@ -72,8 +72,8 @@ async function allCrash(lab: Lab): Promise<void> {
     const after = await lab.one(lab.randomCommand(), lab.servers, { retry: true });
     expect(after >= before + 1, () => ({
       cause: "a command got an index that was taken before the restart",
-      expected: `an index above ${before}`,
-      seen: `index ${after}`,
+      expected: `${lab.cluster.logs.nameOf(before + 1)} or above`,
+      seen: lab.cluster.logs.nameOf(after),
     }));
   }
 }

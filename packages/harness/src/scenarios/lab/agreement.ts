@@ -47,7 +47,7 @@ export function progressOf(cluster: SimCluster, missed: MissedAgreement): string
   if (last === undefined) return "no connected server accepted it as leader";
   const { server, index, term } = last;
   const times = attempts.length === 1 ? "" : `, the last of ${attempts.length} attempts`;
-  const accepted = `S${server} accepted it at index ${index} in term ${term}${times}`;
+  const accepted = `S${server} accepted it ${cluster.logs.placeOf(index)} in term ${term}${times}`;
   const applied = `${accepted}; ${appliedBy(cluster, index)}`;
   const missing = among.filter((other) => !cluster.logs.has(other, index));
   if (missing.length === 0 || among.length - missing.length >= count)
@@ -65,7 +65,7 @@ export function appliedBy({ logs, size }: SimCluster, index: number): string {
   const appliers = Array.from({ length: size }, (_, server) => server).filter((server) =>
     logs.has(server, index),
   );
-  if (appliers.length === 0) return `no server applied index ${index}`;
+  if (appliers.length === 0) return `no server applied ${logs.nameOf(index)}`;
   const command = showCommand(logs.at(appliers[0]!, index));
-  return `${serverNames(appliers)} applied ${command} at index ${index}`;
+  return `${serverNames(appliers)} applied ${command} ${logs.placeOf(index)}`;
 }

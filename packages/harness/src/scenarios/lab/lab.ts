@@ -347,7 +347,7 @@ export class Lab {
   checkNothingApplied(index: number): void {
     expect(this.cluster.logs.committed(index).count === 0, () => ({
       cause: "an index was applied before start() returned it",
-      expected: `nothing at index ${index}`,
+      expected: `nothing ${this.cluster.logs.placeOf(index)}`,
       seen: appliedBy(this.cluster, index),
       aspect: "safety",
     }));
@@ -363,7 +363,7 @@ export class Lab {
       cause: isCommand
         ? "a command was committed without a majority"
         : "a command got another index than expected",
-      expected: `nothing at index ${index}`,
+      expected: `nothing ${this.cluster.logs.placeOf(index)}`,
       seen,
       aspect: "safety",
     });
@@ -389,10 +389,11 @@ export class Lab {
     const { count: applied, command } = this.cluster.logs.committed(index);
     if (applied >= count) return { command };
     const seen = appliedBy(this.cluster, index);
-    const message = `index ${index} was not applied by ${count} servers within 31 s: ${seen}`;
+    const name = this.cluster.logs.nameOf(index);
+    const message = `${name} was not applied by ${count} servers within 31 s: ${seen}`;
     throw new TestFailure(message, {
       cause: "too few servers committed an index within 31 s",
-      expected: `index ${index} applied by at least ${count} servers`,
+      expected: `${name} applied by at least ${count} servers`,
       seen,
       aspect: "progress",
     });

@@ -27,7 +27,7 @@ export function checkReadIndex(
 ): void {
   expect(index >= applied, () => {
     const read = `S${server} returned ${index} from readIndex()`;
-    const text = `${read}, although index ${applied} had been applied before the call`;
+    const text = `${read}, although command ${applied} had been applied before the call`;
     simulation.trace.test(text, { kind: "read", began: event, index });
     return {
       cause: "a read misses a command that was applied before it",
