@@ -1,0 +1,54 @@
+// Gets the reports of a session, and the recordings of their runs, as a user would.
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import { type CommandOptions, newDirectory, start } from "../../support/command.ts";
+
+/** A line of `logs --json`. */
+export interface Entry {
+  readonly event: number;
+  readonly atMs: number;
+  /** `S1`, `100/S1` for a server of group 100, `C0` or `test`. */
+  readonly server: string;
+  readonly goroutine?: number;
+  readonly topic: string;
+  readonly text: string;
+  readonly stack: readonly string[];
+  readonly changes: readonly { readonly field: string; readonly value?: unknown }[];
+}
+
+export interface Recording {
+  readonly entries: readonly Entry[];
+}
+
+export interface Report {
+  readonly failure: RunFailure;
+  readonly log: string;
+}
+
+/**
+ * Returns the failure that is reported for each cause. Unlike `--json`, the runs.json in the
+ * directory of the logs has the lines of the steps, and the check's own statements.
+ */
+export function reportsIn(directory: string): readonly Report[] {
+  const { tests } = JSON.parse(readFileSync(join(directory, "runs.json"), "utf8")) as {
+    tests: { causes: { shortest: Report }[] }[];
+  };
+  return tests.flatMap(({ causes }) => causes.map(({ shortest }) => shortest));
+}
+
+/** `options` must have the directory and the variables of the command that wrote the log. */
+export async function recordingOf({ log }: Report, options: CommandOptions): Promise<Recording> {
+  return { entries: await ask<Entry>([log, "--topics", "all"], options) };
+}
+
+async function ask<Line>(args: readonly string[], options: CommandOptions): Promise<Line[]> {
+  const file = join(newDirectory(), "answer.jsonl");
+  const { exitCode, stderr } = await start(["logs", ...args, "--json", file], options);
+  // An absence cannot be checked in a part of a run.
+  if (exitCode !== 0 || /is partial|is so long/.test(stderr))
+    throw new Error(`logs ${args.join(" ")}: ${stderr}`);
+  const lines = readFileSync(file, "utf8").trimEnd().split("\n");
+  rmSync(file);
+  return lines.map((line) => JSON.parse(line) as Line);
+}
