@@ -52,7 +52,9 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const counts = cause.tests.map(({ found }) => found).reduce(mergeCauseCounts).subtests ?? {};
   const subtests = Object.entries(counts).toSorted(([, a], [, b]) => b - a);
   const texts = sentencesOf(failure, cause.text, subtests.length > 1);
-  const steps = withoutRepeats(explanation?.steps ?? evidence, texts.all);
+  // The first sentence of a stall may be about an event, but the run does not fail in that.
+  const ofCheck = texts.all.filter((text) => failure.reason.includes(text));
+  const steps = withoutRepeats(explanation?.steps ?? evidence, ofCheck);
   const known = [...sites, ...steps, ...(failure.proof?.lines ?? [])];
   const withFullPath = (text: string) => withPath(text, known, packageDirectory);
   const facts = [...new Set(explanation?.facts)]

@@ -119,7 +119,7 @@ function assemble(
 
 /** Selects the sending of the request that a suspect received, or whose reply it received. */
 function requestOf(history: TraceHistory, suspect: TraceEntry): readonly EventFinding[] {
-  const packet = history.packetOf(suspect);
+  const packet = suspect.detail?.kind === "request" ? undefined : history.packetOf(suspect);
   const sent = packet && history.callOf(packet)?.sent;
   return sent === undefined || sent.event === suspect.event ? [] : [eventAt(sent)];
 }

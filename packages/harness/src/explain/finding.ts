@@ -40,6 +40,8 @@ interface Counts {
   acknowledgements: { server: number; term: number; index: number };
   copies: { server: number; term: number; index: number };
   votes: { server: number; term: number };
+  noVote: { server: number; term: number };
+  noLeadership: { server: number; term: number };
   elections: { server: number };
   commands: { server: number };
   saves: { server: number };
@@ -55,7 +57,7 @@ export type Count = Readonly<Union<Counts> & { interval: Interval | undefined }>
 export type Clause = Readonly<Union<Kinds>> | Count;
 
 /** `after` needs two events, and states the time between them. */
-export type Link = "although" | "and" | "after";
+export type Link = "although" | "and" | "while" | "after";
 
 /** One sentence: a clause, and those that are joined to it. */
 export type Finding = Clause & { readonly joined?: readonly (readonly [Link, Clause])[] };

@@ -225,7 +225,8 @@ export class ImpliedLogs {
     // A server may reject a request whose prevLogIndex lies inside its snapshot.
     if (index <= Math.max(tracked.applied, snapshotIndex)) return;
     const logs = [this.logAfter(to, arrival.event - 1), log];
-    if (logs.some((each) => termIn(each, index) !== lastTerm)) return;
+    // The terms of earlier entries are not always known.
+    if (logs.some((it) => it.lastTerm !== lastTerm || termIn(it, index) !== lastTerm)) return;
     const truncating = [...tracked.shorterRequests].findLast(([last]) => last < index)?.[1];
     this.#reportLostEntry(tracked, eventAt(answer!, "position"), truncating);
   }
@@ -240,18 +241,19 @@ export class ImpliedLogs {
   #reportCommit(tracked: TrackedServer, commit: EventFinding, index: number): void {
     const { server, event } = commit.entry;
     const [{ from, answer, arrival }] = tracked.latest!;
-    const { leadership, log } = tracked.implied;
+    const { leadership } = tracked.implied;
     // A faulty leader may do this in every request, and only the first few are ever shown.
     if (this.#anomalies.length >= maxAnomalies) return;
     tracked.reportedCommitIndex = index;
-    // The acknowledgements say nothing against an entry of an earlier term. The Commit Rule does.
-    if (from === server && (termIn(log, index) ?? Infinity) < leadership.term) return;
-    const interval = Interval.sinceBoot(this.#history, server, event, "success");
-    const told: Clause =
-      from === server
-        ? { kind: "acknowledgements", server, term: leadership.term, index, interval }
-        : eventAt((answer ?? arrival)!, "end", "leaderCommit");
-    this.#anomalies.push(join(commit, from === server ? "although" : "and", told));
+    if (from !== server) {
+      const fields = ["end", "leaderCommit"] as const;
+      const told = eventAt(answer && answer.event <= event ? answer : arrival!, ...fields);
+      this.#anomalies.push(arrival!.event === event ? { ...commit, fields } : join(commit, "after", told));
+    } else if (2 * (1 + leadership.holdersOf(index).length) <= this.#servers.length) {
+      const interval = Interval.sinceBoot(this.#history, server, event, "success");
+      const count = { server, term: leadership.term, index, interval };
+      this.#anomalies.push(join(commit, "although", { kind: "acknowledgements", ...count }));
+    }
   }
 }
 

@@ -13,10 +13,12 @@ import {
   voteTermOf,
 } from "./packets.ts";
 
-/** Selects the requests that a server sent, or those that it refused. */
+const stages = { sent: "request", received: "arrival", refused: "answer" } as const;
+
+/** Selects the requests that a server sent, received or refused. */
 export interface Query {
   readonly server: number;
-  readonly action: "sent" | "refused";
+  readonly action: keyof typeof stages;
   /** The name of an RPC. Without it, any request counts. */
   readonly rpc?: string;
   readonly peer?: number;
@@ -94,9 +96,9 @@ export class Interval {
 
   find({ server, action, rpc, peer, term }: Query): TracedCall[] {
     const kind = rpc && rpcKindOf(rpc);
-    return this.calls(action === "sent" ? "request" : "answer", server).filter(
+    return this.calls(stages[action], server).filter(
       (call) =>
-        (action === "sent" || resultOf(call.answer) === false) &&
+        (action !== "refused" || resultOf(call.answer) === false) &&
         (rpc === undefined || (kind ? call.kind === kind : methodOf(call.sent) === rpc)) &&
         (peer === undefined || peer === (action === "sent" ? call.to : call.from)) &&
         (term === undefined || term === termOfCall(call)),

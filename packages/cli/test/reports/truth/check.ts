@@ -28,7 +28,8 @@ export function untrueStatements(
   const ofCheck = statementsOfCheck(failure);
   const verify = (text: string, step?: ShownEvent): string[] => {
     const isOfCheck = step
-      ? failure.evidence?.some((it) => it.text === text && it.event === step.event)
+      ? failure.evidence?.some((it) => it.text === text && it.event === step.event) ||
+        (step.event === failure.event && bare(text) === ofCheck[0])
       : ofCheck.includes(bare(text));
     if (isOfCheck) return [];
     const context = { ...recording, failure, step, own: step ? entriesOf(step, recording) : [] };
@@ -50,8 +51,8 @@ export function untrueStatements(
 
 const bare = (text: string) => text.replace(/^In group \d+, |\.$/g, "");
 
-function statementsOfCheck({ statements, reason, property }: RunFailure): readonly string[] {
-  return [...(statements ?? [reason.replace(`${property}: `, "")]), reason].map(bare);
+function statementsOfCheck({ statements, reason, property, cause }: RunFailure): readonly string[] {
+  return [...(statements ?? [reason.replace(`${property ?? cause}: `, "")]), reason].map(bare);
 }
 
 function entriesOf({ event, server, group }: ShownEvent, { entries }: Recording) {

@@ -101,7 +101,7 @@ export function explainIdleLeader({ server, since }: Tenure, stall: Stall): Diag
   const { kind, members, history } = stall;
   const steps = [changeAt(since, "role")];
   if (!members.all.includes(server) || kind === "noMemberChange")
-    return { headline: stateOf(server, "end", "voters", "log", "currentTerm"), steps };
+    return { headline: stateOf(server, "end", "role", "log", "voters"), steps };
   const interval = stall.interval.after(history.last("command", server)?.atMs).after(since.atMs);
   // The trace has no refused proposals, so only this failure shows that there were any.
   if (kind !== "noCommandAccepted" || interval.durationMs < maxCommandGapMs) return undefined;

@@ -2,7 +2,7 @@
 import { isAhead } from "../../invariants/facts/log.ts";
 import { type Campaign, splitVotesIn } from "../campaigns.ts";
 import {
-  type Clause,
+  type Link,
   eventAt,
   eventsAt,
   type Finding,
@@ -40,18 +40,15 @@ export function explainNoLeader(stall: Stall): Diagnosis | undefined {
 }
 
 function stepsOf({ since, requests }: Campaign) {
-  return [
-    eventAt(since, "position"),
-    ...eventsAt(
-      requests.map(({ answer }) => answer),
-      "reply",
-    ),
-  ];
+  const answers = receiversOf(requests).map((to) => requests.find((it) => it.to === to && it.answer)?.answer);
+  return [eventAt(since, "position"), ...eventsAt(answers, "reply")];
 }
 
-function votesOf({ server, term }: Campaign, { history }: Stall) {
+/** Selects that a candidate did not lead its term, and the votes that it got. */
+function resultOfCampaign({ server, term }: Campaign, link: Link, { history }: Stall): Finding {
   const interval = Interval.sinceBoot(history, server, Infinity, "voteGranted");
-  return { kind: "votes", server, term, interval } as const;
+  const count = { server, term, interval };
+  return join({ kind: "noLeadership", ...count }, link, { kind: "votes", ...count });
 }
 
 const hasLed = ({ server, term }: Campaign, { leaderships }: Stall) =>
@@ -79,15 +76,15 @@ function explainIdleWinner(stall: Stall): Diagnosis | undefined {
     const own = campaigns.flatMap((it) => (it.server === server ? it.requests : []));
     if (own.some((call) => isWronglyRefused(call, stall))) return undefined;
     // Any request may have restarted its election timer, even one that it refused.
-    const replies = Interval.sinceTime(history, interval.startMs, "success");
-    const refused = { kind: "packets", server, action: "refused", interval: replies } as const;
-    const isBusy = interval.find(refused).length >= minRepetitions;
+    const requests = { kind: "packets", server, action: "received", interval } as const;
+    const isBusy = interval.find(requests).length >= minRepetitions;
+    const rival = campaigns.findLast((it) => it.server !== server);
     const received = history.last("arrival", server);
     return {
       headline: { kind: "elections", server, interval },
       facts: [
-        ...(isBusy ? [refused] : []),
-        stateOf(server, "end", "role", "log", "voters"),
+        ...(isBusy ? [requests] : []),
+        join(stateOf(server, "end", "role", "log", "voters"), "and", rival && stateOf(rival.server, "end", "log")),
       ],
       steps: [],
       decisions: [...lastChange(history, server, "role"), ...eventsAt([received], "position")],
@@ -132,18 +129,9 @@ function explainWinWithoutLeadership(stall: Stall): Diagnosis | undefined {
     );
     if ((history.stateBefore(server, decisive.event)?.currentTerm ?? latest?.term) !== term)
       continue;
-    const interval = stall.interval.after(campaign.since.atMs);
-    const silence: Clause = {
-      kind: "packets",
-      server,
-      term,
-      action: "sent",
-      rpc: "AppendEntries",
-      interval,
-    };
     const vote = join(eventAt(decisive, "reply"), "and", stateOf(server, "after", "role"));
     return {
-      headline: join(silence, "although", votesOf(campaign, stall)),
+      headline: resultOfCampaign(campaign, "although", stall),
       steps: [...stepsOf(campaign), ...(states[server] ? [vote] : [])],
       decisions: [vote, ...lastChange(history, server, "role", decisive.event)],
       stalled: { server, part: "role" },
@@ -193,10 +181,12 @@ export function explainLostElection(stall: Stall): Diagnosis | undefined {
     facts.push({ kind: "packets", server, term, action: "sent", rpc, peer: unasked, interval });
   const { to, answer } = refused ?? requests.find((it) => resultOf(it.answer) === false) ?? {};
   if (answer !== undefined) {
-    const state = stateOf(to!, "before", "role", "votedFor", "log", "voters");
-    facts.push(join(eventAt(answer, "reply"), refused ? "although" : "and", state));
+    const before = Interval.of(history, history.entries[0]!.event, answer.event, "voteGranted");
+    const isFree = refused && ({ kind: "noVote", server: to!, term, interval: before } as const);
+    const refusal = join(eventAt(answer, "reply"), "although", isFree);
+    facts.push(join(refusal, "and", stateOf(to!, "after", "votedFor", "log", "voters")));
   }
-  return { headline: votesOf(campaign, stall), facts, steps: stepsOf(campaign) };
+  return { headline: resultOfCampaign(campaign, "and", stall), facts, steps: stepsOf(campaign) };
 }
 
 /** Reports whether a vote was refused although the voter's term, vote and log allowed it. */

@@ -87,15 +87,16 @@ const bySnapshots: Rule = (exchange, stall) => {
 const byRejections: Rule = ({ leader, follower, appends, interval }, stall) => {
   const { history } = stall;
   const refusals = appends.filter(({ answer }) => resultOf(answer) === false);
-  const last = appends.findLast(({ answer }) => answer !== undefined)!;
-  if (refusals.length < minRepetitions || refusals.at(-1) !== last) return undefined;
+  const isRefusing = refusals.at(-1) === appends.findLast(({ answer }) => answer);
+  if (refusals.length < minRepetitions || !isRefusing) return undefined;
+  const last = refusals.findLast(({ reply }) => reply) ?? refusals.at(-1)!;
   const [first, index] = [refusals[0]!, last].map((it) => history.indexIn(it, "prevLogIndex"));
   // A leader that is lowering prevLogIndex needs some time to find the matching index.
   if (index === undefined || (index < first! && !isSettled(refusals[0]!.answer, stall)))
     return undefined;
   const link = { server: follower, peer: leader, interval };
   const anomaly = history.implied?.anomalies.find(({ entry }) => entry.server === follower);
-  const refusal = join(eventAt(last.answer!, "reply"), "and", stateOf(follower, "before", index));
+  const refusal = join(eventAt(last.answer!, "reply"), "while", stateOf(follower, "before", index));
   return {
     headline: { kind: "rejections", ...link },
     facts: [
@@ -110,7 +111,7 @@ const byRejections: Rule = ({ leader, follower, appends, interval }, stall) => {
 const bySilence: Rule = (exchange) => {
   const last = exchange.appends.at(-1)?.sent;
   if (exchange.interval.after(last?.atMs).durationMs < 1000) return undefined;
-  return { headline: sent(exchange, "AppendEntries", last?.atMs), steps: eventsAt([last]) };
+  return { headline: sent(exchange, "AppendEntries", last?.atMs), facts: [stateOf(exchange.leader, "end", "voters")], steps: eventsAt([last]) };
 };
 
 /** Explains a follower that lacks entries which the leader has had for a while. */

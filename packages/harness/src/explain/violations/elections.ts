@@ -44,9 +44,9 @@ export function electionOf(
     const received = { ...eventAt(call.reply!), action: handles("role") };
     if (!resultOf(call.reply)) return [received];
     if (voteTermOf(call) !== term)
-      return [join(received, "and", stateOf(server, "before", "role"))];
+      return [join(received, "while", stateOf(server, "before", "role"))];
     if (!voters.all.includes(call.to))
-      return [join(received, "and", stateOf(server, "before", "voters"))];
+      return [join(received, "while", stateOf(server, "before", "voters"))];
     const first = valid.find(({ to }) => to === call.to)!.reply!;
     return first === call.reply ? [] : [join(received, "after", eventAt(first))];
   });

@@ -7,7 +7,12 @@ import { lastSave, restartedWith } from "./restarts.ts";
 export function explainError(history: TraceHistory, server: number, event: number): Analysis {
   const lastState = history.last("state", server, event - 1);
   if (lastState && lastState.event < history.bootOf(server, event))
-    return { facts: lastSave(history, server, event) };
+    {
+    const log = stateOf(server, "after", "firstIndex", "log");
+    // With files, the state in memory may differ from what a write contains.
+    const hasFiles = history.last("save", server)?.detail.fileOperation !== undefined;
+    return { facts: lastSave(history, server, event).map((it) => (hasFiles ? it : join(it, "and", log))) };
+  }
   const state = history.stateAfter(server, event);
   const outsideLog = (["commitIndex", "lastApplied"] as const).find(
     (part) => state && (state[part] > state.lastIndex || state[part] < state.firstIndex - 1),
@@ -36,5 +41,5 @@ function oldReplies(history: TraceHistory, server: number, event: number) {
     })
     .toSorted((a, b) => b.event - a.event)
     .slice(0, 3)
-    .map((reply) => join(eventAt(reply), "and", stateOf(server, "before", "role")));
+    .map((reply) => join(eventAt(reply), "while", stateOf(server, "before", "role")));
 }

@@ -75,17 +75,13 @@ const byRequests: Explain = (history, _, event, failure) => {
 };
 
 /** Explains a change of state that is itself the violation by what the server was doing. */
-const byActivity: Explain = (history, server, event, { symptom }) => {
-  const isAboutIndices =
-    symptom?.kind === "monotoneCommit" || symptom?.kind === "commitBeforeApply";
-  const restart = isAboutIndices ? restartedWith(history, server, event) : [];
-  return { facts: [{ kind: "activity", server, event }, ...restart] };
-};
+const byActivity: Explain = (_, server, event) => ({ facts: [{ kind: "activity", server, event }] });
 
 const byLogChange: Explain = (history, server, event, failure) => {
   const facts = lossAt(history, server, event);
   const suspects = serversOf(failure).flatMap((each) => wrongAcceptances(history, each, event));
-  return { suspects, ...(facts[0] ? { facts } : byActivity(history, server, event, failure)) };
+  const change = facts[0] ?? { kind: "activity", server, event };
+ return { suspects, facts: [change, ...restartedWith(history, server, event)] };
 };
 
 const byCommits: Explain = (history, server, event, failure) => {
@@ -126,7 +122,7 @@ const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   monotoneTerm: byActivity,
   snapshotConsistency: byActivity,
   logMembers: byActivity,
-  commitBeforeApply: byActivity,
+  commitBeforeApply: (history, server, event) => ({ facts: restartedWith(history, server, event) }),
   endlessEvents: byActivity,
   commitRule: byCommits,
   durableQuorum: byCommits,

@@ -1,5 +1,4 @@
-import { termIn } from "../../invariants/facts/log.ts";
-import { type Analysis, eventAt, stateOf } from "../finding.ts";
+import { type Analysis, eventAt, join, lastChange, stateOf } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
 import { Interval } from "../interval.ts";
 
@@ -9,14 +8,15 @@ import { Interval } from "../interval.ts";
  */
 export function explainStaleRead(history: TraceHistory, server: number, event: number): Analysis {
   const began = history.last("read")?.detail.began ?? event;
-  const state = history.stateAfter(server, event);
+  const state = history.stateAfter(server, began);
   if (state === undefined && history.implied === undefined) return {};
-  const isNew = state?.commitIndex && termIn(state, state.commitIndex) !== state.currentTerm;
+  const committed = stateOf(server, "after", state?.commitIndex ?? 0);
   const clock = history.last("clock", server, event);
   return {
     facts: [
       { kind: "responders", server, interval: Interval.of(history, began, event, "success") },
-      stateOf(server, "end", "role", "commitIndex", ...(isNew ? [state.commitIndex] : [])),
+      ...lastChange(history, server, "role", event),
+      ...lastChange(history, server, "commitIndex", began).map((it) => join(it, "and", committed)),
       ...(clock && clock.detail.rate < 1 ? [eventAt({ ...clock, server })] : []),
     ],
   };

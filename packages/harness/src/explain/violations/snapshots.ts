@@ -10,7 +10,7 @@ export const wrongSnapshot: Select = (history, server, event) => {
     .filter(({ to, kind }) => to === server && kind === rpcKinds.installSnapshot)
     .findLast((it) => (it.arrival?.event ?? Infinity) <= event && hasWrongIndex(history, it));
   if (call === undefined) return [];
-  return [join(eventAt(call.sent, "position"), "and", stateOf(call.from, "after", "firstIndex"))];
+  return [join(eventAt(call.sent, "position"), "while", stateOf(call.from, "after", "firstIndex"))];
 };
 
 function hasWrongIndex(history: TraceHistory, call: TracedCall): boolean {

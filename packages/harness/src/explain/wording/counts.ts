@@ -11,7 +11,7 @@ import {
 } from "../campaigns.ts";
 import type { Count } from "../finding.ts";
 import { type Interval, type Query, receiversOf } from "../interval.ts";
-import { methodOf, numberOf, type TracedCall } from "../packets.ts";
+import { methodOf, numberOf, resultOf, type TracedCall, voteTermOf } from "../packets.ts";
 import { positionText } from "../../timeline/names.ts";
 import { duration } from "./phrases.ts";
 
@@ -24,11 +24,14 @@ const during = ({ durationMs }: Interval, count: number) =>
 /** `subject` names the server of the count. Returns undefined if there is nothing to say. */
 export function countText(it: Count, interval: Interval, subject: string): string | undefined {
   const { history, entries } = interval;
-  /** A server counts its replies before it appends a configuration entry in the same event. */
-  const share = (server: number, others: readonly number[]) =>
-    history.votersOf(server, (entries.at(-1)?.event ?? Infinity) - 1).count([server, ...others]);
-  const withItself = (server: number, others: readonly number[]) =>
-    others[0] === undefined ? "" : `: with itself, ${share(server, others)}`;
+  const end = entries.at(-1)?.event ?? Infinity;
+  const by = end < history.entries.at(-1)!.event ? ` by #${end}` : "";
+  const received = (server: number, senders: readonly number[], what: string) => {
+    if (senders.length === 0) return `${subject} had received no ${what}${by}`;
+    // A server counts its replies before it appends a configuration entry in the same event.
+    const share = history.votersOf(server, end - 1).count([server, ...senders]);
+    return `${subject} had received ${what} from ${serverNames(senders)}${by} (with itself, ${share})`;
+  };
   switch (it.kind) {
     case "packets":
       return `${subject} has ${packetsText(it, interval)}`;
@@ -45,20 +48,29 @@ export function countText(it: Count, interval: Interval, subject: string): strin
       return `${subject} has not answered ${methodOf(sent)} of S${from} ${during(interval, 0)}`;
     }
     case "responders": {
-      const others = interval.responders(it.server);
-      const to = `to its AppendEntries since #${entries[0]!.event}${withItself(it.server, others)}`;
-      return `${subject} has replies from ${serverNames(others)} ${to}`;
+      const what = `replies to the AppendEntries sent since #${entries[0]!.event}`;
+      return received(it.server, interval.responders(it.server), what);
     }
     case "acknowledgements": {
-      const others = receiversOf(interval.acknowledgements(it.server, it.term, it.index));
-      const from = `from ${serverNames(others)} by #${entries.at(-1)!.event}`;
-      const what = `acknowledgements of index ${it.index} in term ${it.term}`;
-      return `${subject} had ${what} ${from}${withItself(it.server, others)}`;
+      const senders = receiversOf(interval.acknowledgements(it.server, it.term, it.index));
+      return received(it.server, senders, `acknowledgements of index ${it.index} in term ${it.term}`);
     }
     case "votes": {
-      const others = receiversOf(interval.votes(it.server, it.term));
-      const from = `from ${serverNames(others)} by #${entries.at(-1)!.event}`;
-      return `${subject} had votes for term ${it.term} ${from}${withItself(it.server, others)}`;
+      const senders = receiversOf(interval.votes(it.server, it.term));
+      return received(it.server, senders, `votes for term ${it.term}`);
+    }
+    case "noVote": {
+      const granted = interval.calls("answer", it.server).filter(({ answer }) => resultOf(answer));
+      const calls = [...granted, ...interval.calls("request", it.server)];
+      if (calls.some((call) => voteTermOf(call) === it.term)) return undefined;
+      return `${subject} had neither granted nor requested a vote in term ${it.term}`;
+    }
+    case "noLeadership": {
+      const own = leadershipsIn(entries).filter(({ server }) => server === it.server);
+      if (own.some(({ term }) => term === it.term)) return undefined;
+      // Without inspect(), a leader that sends nothing looks like a candidate.
+      const verb = history.stateAfter(it.server, end) ? "become" : "act as";
+      return `${subject} did not ${verb} leader of term ${it.term}`;
     }
     case "copies": {
       const arrived = interval.calls("arrival", it.server);
@@ -90,7 +102,7 @@ export function countText(it: Count, interval: Interval, subject: string): strin
       return timingText(interval);
     case "leaders": {
       const { size } = new Set(leadershipsIn(entries).map(({ term }) => term));
-      return `leaders of ${pluralise(size, "term")} have acted ${during(interval, size)}`;
+      return `${pluralise(size, "term")} had a leader ${during(interval, size)}`;
     }
   }
 }
@@ -121,7 +133,10 @@ function retriesText(server: number, peer: number, interval: Interval): string |
   const retries = interval.after(toldMs).find(query).map(indexOf);
   const isStuck = last > 0 && retries.length >= 3 && retries.every((index) => index >= last);
   const values = new Set(indices).size;
-  if (!isStuck && values > 1)
+  const range = indices.every((index) => last <= index && index <= indices[0]!) && indices[0]! - last;
+  if (!isStuck && values >= 5 && range === values - 1)
+    return `S${peer} lowers prevLogIndex by only 1 at a time, from ${indices[0]} to ${last}`;
+  if (!isStuck && 2 * same.length < refused.length)
     return `they had ${values} values of prevLogIndex, first ${indices[0]} and last ${last}`;
   const text = `${values > 1 ? `the last ${same.length}` : "each"} of them had prevLogIndex ${last}`;
   return isStuck ? `${text}: S${peer} does not retry at a lower index` : text;

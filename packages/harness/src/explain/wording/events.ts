@@ -43,7 +43,7 @@ export function eventText(history: TraceHistory, finding: EventFinding): string 
     case "save": {
       const isLast = history.last("save", server, history.bootOf(server, Infinity) - 1) === entry;
       const text = detail.fileOperation ?? `saved its state${when}`;
-      return isLast ? `${text}: its last write before its crash` : text;
+      return isLast ? `${text} (its last write before its crash)` : text;
     }
     case "write": {
       if (detail.state !== "called") return `had a call of persister.write() ${detail.state}`;

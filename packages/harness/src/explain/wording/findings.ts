@@ -4,6 +4,7 @@ import type { ShownEvent } from "../../failure/explanation.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Clause, EventFinding, Finding } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
+import { isPacket } from "../packets.ts";
 import { countText } from "./counts.ts";
 import { activityText, eventText } from "./events.ts";
 import { duration, listText, partText, roleText, withText } from "./phrases.ts";
@@ -24,9 +25,11 @@ export class Wording {
     const first = this.#clause(finding, entry, undefined);
     const others = (finding.joined ?? []).flatMap(([link, clause]) => {
       const text = this.#clause(clause, entry, finding);
-      if (clause.kind !== "event") return text ? `${link} ${text}` : [];
-      const time = link === "after" ? `${duration(entry!.atMs - clause.entry.atMs)} ` : "";
-      return `${time}${link} ${text} (#${clause.entry.event})`;
+      if (text === undefined || clause.kind !== "event") return text ? `${link} ${text}` : [];
+      const numbered = `${text} (#${clause.entry.event})`;
+      if (link !== "after") return `${link} ${numbered}`;
+      const ms = entry!.atMs - clause.entry.atMs;
+      return `${ms < 0.5 ? "right" : duration(ms)} after ${numbered}`;
     });
     return first && [first, ...others].join(", ");
   }
@@ -41,14 +44,17 @@ export class Wording {
   #clause(it: Clause, entry: TraceEntry | undefined, main: Clause | undefined) {
     const history = this.#history;
     const server = serverOf(it);
-    const hasTitle = server === this.#leader && !entry && ["state", "packets"].includes(it.kind);
+    const needsRole = it.kind === "state" ? !it.parts.includes("role") : it.kind === "packets" || it.kind === "commands";
+ const hasTitle = server === this.#leader && !entry && needsRole;
     const name = `S${server}${hasTitle ? ", the leader," : ""}`;
     const subject = main && serverOf(main) === server ? "it" : name;
     switch (it.kind) {
-      case "event":
-        return `${subject} ${eventText(history, it)}`;
+      case "event": {
+        const isEarlier = isPacket(it.entry) && it.entry.event < (entry?.event ?? Infinity);
+        return `${subject} ${isEarlier ? "had " : ""}${eventText(history, it)}`;
+      }
       case "state": {
-        const text = this.#stateText(it, entry?.event ?? Infinity, main === undefined);
+        const text = this.#stateText(it, entry, main === undefined);
         return text && `${subject} ${text}`;
       }
       case "activity": {
@@ -70,7 +76,8 @@ export class Wording {
     }
   }
 
-  #stateText({ server, when, parts }: Clause & { kind: "state" }, event: number, isFirst: boolean) {
+  #stateText({ server, when, parts }: Clause & { kind: "state" }, entry: TraceEntry | undefined, isFirst: boolean) {
+ const event = entry?.event ?? Infinity;
     const at = { before: event - 1, after: event, end: Infinity }[when];
     const state = this.#history.stateAfter(server, at);
     if (state === undefined) return undefined;
@@ -78,8 +85,13 @@ export class Wording {
       const index = `${isFirst ? "entries only up to " : ""}index ${state.commitIndex}`;
       return `has committed ${state.commitIndex === 0 ? "no entries" : index}`;
     }
-    const items = parts.flatMap((part) => (part !== "role" && partText(state, part)) || []);
-    const [is, has] = tenses[when];
+    const { servers } = this.#history;
+    const isPlain = state.members?.voterSets.every(({ length }) => length === servers) ?? true;
+    const items = parts
+      .filter((part) => part !== "role" && (part !== "voters" || !isPlain))
+      .map((part) => partText(state, part));
+    // Sending a request changes nothing, so the state after it is the one that it was sent in.
+    const [is, has] = tenses[when === "after" && entry?.detail?.kind === "request" ? "before" : when];
     if (parts.includes("role")) return `${is} ${roleText(state)}${withText(items)}`;
     const isCrash = when === "before" && this.#history.changeIn(server, event)?.hasRestarted;
     return items[0] && `${has} ${listText(items)}${isCrash ? " before its crash" : ""}`;

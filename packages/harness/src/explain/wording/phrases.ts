@@ -92,7 +92,7 @@ export function partText(state: StateDetail, part: Part): string {
   }
   if (part === "votedFor") return votedFor === undefined ? "no vote" : `a vote for S${votedFor}`;
   if (part === "firstIndex") return `a log that begins at index ${firstIndex}`;
-  if (part === "voters") return members ? `the configuration ${membersText(members)}` : "";
+  if (part === "voters") return `the configuration ${membersText(members!)}`;
   if (part !== "log") return `${part} ${state[part]}`;
   return lastIndex === 0
     ? "an empty log"
