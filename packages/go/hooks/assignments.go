@@ -39,9 +39,7 @@ func raftTypes(p *Package) typeSet {
 }
 
 func (set typeSet) add(t types.Type, in *types.Package) {
-	if pointer, ok := t.(*types.Pointer); ok {
-		t = pointer.Elem()
-	}
+	t = withoutPointer(t)
 	if methods, ok := t.Underlying().(*types.Interface); ok && methods.NumMethods() > 0 {
 		for _, name := range in.Scope().Names() {
 			each := in.Scope().Lookup(name).Type()

@@ -160,9 +160,7 @@ func withoutAddress(expression ast.Expr) ast.Expr {
 
 // structName returns T if t is a struct type T with fields, or points to one, and otherwise "".
 func structName(t types.Type) string {
-	if pointer, ok := t.(*types.Pointer); ok {
-		t = pointer.Elem()
-	}
+	t = withoutPointer(t)
 	if alias, ok := t.(interface{ Rhs() types.Type }); ok {
 		t = alias.Rhs()
 	}

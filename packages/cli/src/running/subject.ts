@@ -53,7 +53,7 @@ export interface Recorder {
   record(scope: Scope): Promise<{
     readonly result: RunResult;
     readonly origin: Omit<LogOrigin, "options">;
-    readonly timeline: Timeline | undefined;
+    readonly timeline?: Timeline | undefined;
   }>;
   /** Returns all that a recording depends on besides its log. Absent if none may be cached. */
   inputs?(): unknown;

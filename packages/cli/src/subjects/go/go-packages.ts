@@ -1,8 +1,8 @@
 // Finds the packages that a command line names.
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { entriesOf } from "@raft-stress/go/arguments";
 import { go } from "@raft-stress/go/go-tool";
-import { entriesOf } from "../../results/fingerprint/project.ts";
 import type { PackageNames, SessionRequest } from "../../running/request.ts";
 import { loadError, rethrowGoError } from "./go-package.ts";
 
@@ -135,18 +135,15 @@ function findPackage(directory: string, cwd: string, names: readonly string[]): 
 
 function testFiles(directory: string): readonly string[] {
   return entriesOf(directory).flatMap((entry) =>
-    /^[^._].*_test\.go$/.test(entry.name) && !entry.isDirectory() ? entry.name : [],
+    entry.name.endsWith("_test.go") && !entry.isDirectory() ? entry.name : [],
   );
 }
 
 /** Returns the packages below a directory, without those that the go tool ignores. */
 function packagesBelow(directory: string, levels: number): readonly string[] {
   if (levels === 0) return [];
-  const subdirectories = entriesOf(directory).filter(
-    (entry) => entry.isDirectory() && /^[^._]/.test(entry.name),
-  );
-  return subdirectories
-    .filter(({ name }) => !["testdata", "vendor", "node_modules"].includes(name))
+  return entriesOf(directory)
+    .filter((entry) => entry.isDirectory() && entry.name !== "testdata")
     .flatMap(({ name }) => {
       const path = join(directory, name);
       return [...(testFiles(path).length > 0 ? [path] : []), ...packagesBelow(path, levels - 1)];

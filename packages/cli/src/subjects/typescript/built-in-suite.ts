@@ -134,8 +134,8 @@ function backend(
     ...(settings.clock === "virtual" && { reduce }),
     ...((setup.raft ?? setup.kv) && {
       async recordTimeline({ job }, scope, signal) {
-        const { recordScript } = await import("./record-timeline.ts");
-        const { result, timeline } = await recordScript(setup, job, scope, signal);
+        const { runDebugged } = await import("./workers/debugged-run.ts");
+        const { result, timeline } = await runDebugged({ setup, job, scope, signal });
         return { timeline, traceHash: result.traceHash };
       },
     }),

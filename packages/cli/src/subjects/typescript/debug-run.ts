@@ -9,7 +9,6 @@ import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import type { Output } from "../../terminal/output.ts";
 import { selectBuiltIn, subjectOf } from "./built-in-suite.ts";
 import { bundle, hasUserCode, implementationFiles } from "./implementation.ts";
-import { recordScript } from "./record-timeline.ts";
 import { findUserTests } from "./user-tests.ts";
 import type { DebugMessage } from "./workers/debugged.ts";
 import { type DebuggedRun, type Ended, runDebugged } from "./workers/debugged-run.ts";
@@ -37,9 +36,9 @@ export async function debugRun({ request, breakAt, step, printSteps }: Debugging
     job: { test: tests[0]!.name, iteration: 0, seed },
   };
   if (!step) return stopAt(run, event, output);
-  const { result } = await runDebugged(run, undefined);
-  const { timeline } = await recordScript(run.setup, run.job, wholeRun);
-  return printSteps({ ...result, timeline }, event, output);
+  const { result } = await runDebugged(run);
+  const { timeline } = await runDebugged({ ...run, scope: wholeRun });
+  return printSteps({ ...result, timeline: timeline! }, event, output);
 }
 
 /**

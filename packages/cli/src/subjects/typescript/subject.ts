@@ -11,12 +11,12 @@ export const typeScriptSubject: Subject = {
   // It has no `inputs`: a whole recording would lack the writes to temporary objects that a
   // question names.
   async recorder({ test, iteration, seed }, opened, signal) {
-    const { recordScript } = await import("./record-timeline.ts");
+    const { runDebugged } = await import("./workers/debugged-run.ts");
     const bundles = await bundle(implementationFiles(opened), opened);
     const setup = { ...bundles, settings: opened.settings };
     return {
       record: async (scope) => ({
-        ...(await recordScript(setup, { test, iteration, seed }, scope, signal)),
+        ...(await runDebugged({ setup, job: { test, iteration, seed }, scope, signal })),
         origin: { codeHash: codeHash(setup) },
       }),
     };

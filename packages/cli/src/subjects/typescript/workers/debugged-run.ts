@@ -27,7 +27,7 @@ type ProgressMessage = Extract<DebugMessage, { readonly type: "waits" | "stopped
  */
 export async function runDebugged(
   { setup, job, scope, signal }: DebuggedRun,
-  event: number | undefined,
+  event?: number,
   onMessage: (message: ProgressMessage) => void = () => {},
 ): Promise<Ended> {
   const debugged = fork(debuggedFile, [], {
