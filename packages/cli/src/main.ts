@@ -43,7 +43,7 @@ function buildProgram(perform: Perform, args: readonly string[]): Command {
   for (const [group, options] of Object.entries(optionGroups))
     for (const name of Object.keys(options) as OptionName[]) addOption(program, name, group);
   program.action(() => perform(program));
-  // Next to options, as in `--go . completion`, these words select tests.
+  // Next to options, as in `--go . completion`, `help` and `completion` select tests instead.
   const hasOptions = args.some((word) => /^-(?!h$|-help$)/.test(word));
   for (const spec of commands) if (!(spec.isHelp && hasOptions)) addCommand(program, spec, perform);
   if (args.includes("--help")) program.addHelpText("after", endOfHelp);
@@ -135,7 +135,7 @@ async function main(): Promise<number> {
   const perform: Perform = async (command, isHelp) => {
     const kind = command === program ? "run" : (command.name() as CommandKind);
     const chosen = await readOptions(program.opts(), isHelp ? undefined : kind);
-    // A command that executes or judges runs may find more to say, and reports it all at once.
+    // A command that executes or judges runs may add notices, so it prints all of them itself.
     const reportsNotices = [...judging, "bisect", "compare"].includes(kind);
     if (!reportsNotices) for (const { text } of chosen.notices) warn(text);
     const action = await commandModules[command.name()]!();

@@ -83,7 +83,7 @@ func (f *File) names(list *ast.FieldList) (names []string) {
 		f.named = map[*ast.FieldList][]string{}
 	}
 	if !list.Opening.IsValid() {
-		// A single result.
+		// A single result needs parentheses once it has a name.
 		f.insert(list.Pos(), "(")
 		defer f.insert(list.End(), ")")
 	}

@@ -19,7 +19,7 @@ type Handler struct {
 
 // Message is a request or a reply.
 type Message struct {
-	// As package reflect prints it.
+	// Type is the name that package reflect prints.
 	Type   string         `json:"type"`
 	Fields []MessageField `json:"fields"`
 }
@@ -53,7 +53,7 @@ func (p *Package) handlersOf(server types.Type) []Handler {
 		}
 		request, reply := uses.message(parameters.At(0)), uses.message(parameters.At(1))
 		all = append(all, Handler{method.Name(), request, reply})
-		// A function that sends a request may have the signature of a handler.
+		// Prefer the methods that a string names, because a sender may have a handler's signature.
 		if uses.quoted[method.Name()] {
 			called = append(called, all[len(all)-1])
 		}

@@ -63,7 +63,7 @@ func placeFirst(f *File, function *ast.FuncDecl) bool {
 	receiver, parameters, results := function.Recv, function.Type.Params, function.Type.Results
 	hook, ok := networkHooks[fullName(function)]
 	used := parameters.NumFields()
-	// Students add parameters to Call for their logging.
+	// Ignore further parameters of Call, which students add for their logging.
 	if fullName(function) == "ClientEnd.Call" && used > 3 {
 		used = 3
 	}

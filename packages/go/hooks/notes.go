@@ -19,7 +19,7 @@ var trifle = regexp.MustCompile(
 // placeNotes labels goroutines with their servers, and notes what explains a failure.
 func placeNotes(p *Package) {
 	if p.isNetwork() {
-		// Its notes are made by ../runtime/network.go.
+		// The network needs no hooks here, because ../runtime/network.go makes its notes.
 		return
 	}
 	raft, tables := raftTypes(p), tablesIn(p)
@@ -67,7 +67,7 @@ func placeNotes(p *Package) {
 	noteCode(p, raft)
 }
 
-// Entries of the log are made in loops, and the assignment of the log follows.
+// Literals of log entries are not noted: loops make many, and the assignment of the log follows.
 var entryName = regexp.MustCompile(`(?i)entry|log$`)
 
 // isNoted reports whether the literals of a type are noted.

@@ -39,7 +39,7 @@ func (s stepper) noteConditions(node ast.Node) {
 	case *ast.IfStmt:
 		s.noteCondition(n.Cond, s.lineOf(n.End()), true)
 	case *ast.ForStmt:
-		// Loops that count decide nothing.
+		// The condition of a counting loop is only a step, because it does not explain a failure.
 		if n.Cond != nil {
 			s.noteCondition(n.Cond, s.lineOf(n.End()), n.Post == nil)
 		}
@@ -59,7 +59,7 @@ func (s stepper) noteConditions(node ast.Node) {
 	for _, value := range values {
 		c, ok := value.(*ast.BinaryExpr)
 		if ok && s.info.TypeOf(c) == types.Typ[types.Bool] {
-			// A function that returns only this stands for a condition of its caller.
+			// A comparison that is the only result may explain a failure, like its caller's condition.
 			s.noteCondition(c, 0, is[*ast.ReturnStmt](node) && len(values) == 1)
 		} else if ok && isBool && (accepted[c.Op] != 0 || c.Op == token.LAND || c.Op == token.LOR) {
 			s.noteCondition(c, 0, false)
@@ -107,7 +107,7 @@ func (s stepper) noteCondition(condition ast.Expr, lastLine int, explains bool) 
 		}
 	}
 	for _, part := range parts {
-		// The compiler must still be able to drop the code behind a constant, such as Debug.
+		// A constant such as Debug gets no hook, so that the compiler can drop the code behind it.
 		if s.info.Types[part].Value != nil {
 			continue
 		}

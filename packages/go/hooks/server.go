@@ -78,7 +78,7 @@ func constructorParameters(signature *types.Signature, hasPersister bool) []int 
 		switch {
 		case isList && pointsTo(list.Elem(), "ClientEnd") && peers < 0:
 			peers = i
-		// Of several numbers, it is the one after the peers, as in the course's Make.
+		// Of several int parameters, the server's number follows the peers, as in the course's Make.
 		case types.Identical(t, types.Typ[types.Int]) && (me < 0 || peers == i-1):
 			me = i
 		case pointsTo(t, "Persister"):

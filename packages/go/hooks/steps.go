@@ -170,7 +170,7 @@ func (s stepper) noteStatement(statement ast.Stmt) {
 	described := step{Step: "statement", LastLine: s.lineOf(headerEnd(statement))}
 	described.Reads = s.readsOf(statement)
 	hook := s.hook(statement.Pos(), described) + "; "
-	// In "{x++", the hooks that begin the block are at the same place.
+	// In "{x++", the hooks that begin the block are at the same offset, and must stay first.
 	if before := s.Text[s.pkg.positions.File(first).Offset(first)-1]; before == '{' || before == ':' {
 		s.insert(first, "%s", hook)
 	} else {

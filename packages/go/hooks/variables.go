@@ -62,7 +62,7 @@ func (v *variables) addPaths(p *Package, t types.Type, path []string) {
 		return
 	}
 	if known, ok := v.paths[t]; ok {
-		// A part may point back to its server.
+		// A second path makes a type ambiguous, unless it is the server, to which a part may point.
 		if len(known) > 1 {
 			v.paths[t] = []string{}
 		}
@@ -84,7 +84,7 @@ func (v *variables) pathOf(expression ast.Expr) []string {
 	case *ast.StarExpr:
 		return v.pathOf(e.X)
 	case *ast.Ident:
-		// Any other variable is a copy.
+		// Only a pointer or a receiver refers to the server's fields. Any other variable is a copy.
 		variable, ok := v.info.Uses[e].(*types.Var)
 		if ok && !variable.IsField() && (is[*types.Pointer](variable.Type()) || v.receivers[variable]) {
 			return v.paths[withoutPointer(variable.Type())]
@@ -129,7 +129,7 @@ func (v *variables) readsOf(root ast.Node) (paths [][]string) {
 		case *ast.StarExpr:
 			skipped[n.X] = skipped[n]
 		case *ast.SelectorExpr:
-			// The user's methods have their own steps.
+			// A method call does not read its receiver, because the user's methods have their own steps.
 			skipped[n.X] = skipped[n] || v.pathOf(n) != nil || is[*types.Func](v.info.Uses[n.Sel]) ||
 				lockers.MatchString("."+n.Sel.Name)
 		}

@@ -52,7 +52,7 @@ export class GoRunner {
   constructor(options: GoRunnerOptions) {
     this.#options = options;
     this.timeoutMs = options.timeoutMs;
-    // The handlers are of no use to the readers of runs, which get a copy of these facts.
+    // Leave the handlers out, because each run's reader gets a copy of `known` and needs none.
     const { handlers = [], ...known } = { ...noLab, ...options.tests.placed };
     this.#known = known;
     this.#recognition = recognise(handlers, options.names);

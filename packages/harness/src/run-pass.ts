@@ -121,7 +121,7 @@ export async function runPass(
   const shutDown = () => {
     const { error } = simulation;
     if (error !== undefined && isAboutProgress(error)) {
-      // The other parts, and adversarial schedules, delay timers themselves.
+      // Slow timers get a note only where neither the test nor an adversarial schedule delays them.
       const hasExactTimers = /^2[A-D]$/.test(test.part) && schedule === undefined;
       notes = [...unansweredCalls(simulation), ...(hasExactTimers ? slowTimerNotes(cluster) : [])];
     }

@@ -75,7 +75,7 @@ export async function runTest(
   const realMs = performance.now() - startMs;
   const cpu = startCpu === undefined ? undefined : process.cpuUsage(startCpu);
   const { outcome, failure, log } = await conclude(first, difference, settings, pass);
-  // The sandbox has recorded the changed properties, and isolates them in the next run.
+  // Repeat a run whose servers shared changes of built-in objects: the sandbox now isolates them.
   if (sharedChanges && repeatsLeft > 0)
     return runTest(test, job, makeRaft, settings, kv, repeatsLeft - 1);
   const { simulation, counts, monitor, excused, goals, firstUnreadable } = first;

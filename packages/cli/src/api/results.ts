@@ -101,7 +101,8 @@ export class ResultReader {
     const seen = all
       .filter((each) => each.case || !runners.has(each.test) || countedKeys.has(keyOf(each)))
       .map((each) => ({ ...each, accepted: acceptedKeys.has(keyOf(each)) }));
-    // Runs before `resume` have no lines. For a lab, the summary omits the line of a cause.
+    // Runs before `resume` have no JSON lines, so their failures come from the summary. Causes are
+    // compared by their ends, because the summary omits the source line of a lab's cause.
     const isSeen = (one: FailureKey) =>
       seen.some(
         (each) =>
@@ -134,7 +135,7 @@ export class ResultReader {
   }
 }
 
-/** A configuration file may print to stdout too, and a killed command may leave half a line. */
+/** Ignores what is not JSON: output of a configuration file, or a killed command's last line. */
 function parseLine(text: string): Line | undefined {
   try {
     return JSON.parse(text) as Line;

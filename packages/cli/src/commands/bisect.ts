@@ -201,7 +201,7 @@ class Search {
   /** Tests a commit, and prints the result. */
   async #mark(commit: string, sought: SoughtFailures, rule: BisectRule): Promise<Mark> {
     let counts = await this.#measureTest(commit, sought.test, rule);
-    // Other failures may have ended the runs before the sought ones could occur.
+    // Other failures may have ended the runs before the sought ones occurred, so allow more.
     if (!("why" in counts) && judge(counts, sought, rule)[0] === "skip") {
       const failures = rule.failures * growth + targetFailures;
       counts = await this.#measureTest(commit, sought.test, { ...rule, failures });
@@ -262,8 +262,8 @@ class Search {
 type Mark = "good" | "bad" | "skip";
 
 /**
- * Frequent failures of another kind say nothing: they may hide the sought ones, or be the same bug
- * with another message.
+ * Marks a commit. It is skipped if it often fails in another way than BAD, because those failures
+ * may hide the sought ones, or be the same bug with another message.
  */
 function judge(
   counts: TestRuns | NotTested,

@@ -20,7 +20,7 @@ export function writeContainer([project = "."]: readonly string[], options: Opti
   const directory = join(project, ".devcontainer");
   const template = (name: string) => readFileSync(new URL(name, templates), "utf8");
   const definition = JSON.parse(template("devcontainer.json"));
-  // Relative, so that it also works for others if raft-stress is a dependency or a submodule.
+  // The path is relative, so that it works for others if raft-stress is a dependency or submodule.
   definition.build.context = relative(directory, fileURLToPath(packageRoot)).replaceAll(sep, "/");
   const files = [
     {

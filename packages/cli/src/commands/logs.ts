@@ -44,7 +44,7 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
     throw new UserError(`logs: '${file}' is not the log of a run: it has no header`);
   const isWhole = given.topics?.toLowerCase() === "all";
   const question = questionOf(given, isWhole);
-  // A configured file is for the results of tests.
+  // Only --json on the command line counts, because a configured file is for the results of tests.
   const json = chosen.given.includes("json") ? chosen.options.json : undefined;
   const options = { ...chosen.options, json, accepted: "none" };
   if (json !== undefined && existsSync(json) && statSync(json).ino === statSync(file).ino)
@@ -67,7 +67,7 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   else if (json !== undefined) writeAnswer(json, shown);
   else if (isShort || !(await showInPager(sanitise(shown, output.colour.print))))
     output.print(shown);
-  // The command would not wait long for a slow reader, such as a pager.
+  // Wait until the output is read, because `exit` would cut off a slow reader such as a pager.
   await new Promise((resolve) => process.stdout.write("", resolve));
   return 0;
 }
@@ -91,7 +91,7 @@ function questionOf(
     around: eventOf("--around", around),
     code: code?.split(",").map((text) => eventOf("--code", text)!),
     servers: servers?.split(",").map(serverChoice),
-    // The console of a TypeScript server writes these topics.
+    // LOGS also selects the topics that the console of a TypeScript server writes.
     topics: hasAllTopics
       ? undefined
       : topics?.toUpperCase().replace("LOGS", "LOGS,INFO,WARN,ERRO").split(","),

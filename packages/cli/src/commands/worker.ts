@@ -186,18 +186,18 @@ async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: ()
     if (unit.jobs === undefined) return { type: "returned" };
     // After an outage, BullMQ may still deliver a unit that it had asked for before.
     const end = isLeaving ? undefined : await units.run(unit);
-    // A machine that shuts down also signals the runs, whose failures then mean nothing.
+    // Return the unit, because a shutdown also signals the runs, and so may have made them fail.
     if (end === undefined || isLeaving || isStopped()) {
       await worker!.pause(true);
       return { type: "returned" };
     }
     if (end.type === "notLoaded") whyBroken ??= end.why;
     if (whyBroken === undefined) return end;
-    // Whatever broke this run, such as a full disk, may also have made the parallel runs fail.
+    // Discard the parallel runs too, because the same cause, such as a full disk, may fail them.
     await worker!.pause(true);
     return { type: "notLoaded", why: whyBroken, worker: workerName };
   };
-  // After a restart, Redis lacks the command's key until the command renews it.
+  // Allow a few misses, because a restarted Redis lacks the command's key until it is renewed.
   let missedChecks = 0;
   for (let heartbeat = 1; missedChecks < 3 && !isStopped() && !whyBroken; heartbeat++) {
     if (units.state !== "opening" && units.state !== "ready") break;

@@ -122,7 +122,7 @@ const scriptFile = /\.[cm]?[jt]s$/;
 function expand(word: string, catalogue: readonly TestInfo[]): readonly TestInfo[] {
   const userTest = userTestNamed(word, catalogue);
   if (userTest !== undefined) return [userTest];
-  // As a regular expression, the file name `u.ts` would match a test named "puts".
+  // Refuse a file name, because as a regular expression `u.ts` would match a test named "puts".
   if (scriptFile.test(word) && catalogue.some(({ suite }) => suite === userSuite))
     throw noTestError(word, catalogue);
   const wholeSuite = catalogue.filter((test) => isInSuite(word, test));

@@ -63,7 +63,7 @@ export const subjectNames: Readonly<Record<SubjectKind, string>> = {
 export function forSubject(chosen: ChosenOptions, implied?: SubjectKind): ChosenOptions {
   const subject = implied ?? subjectKind(chosen.options);
   const unused = optionNames.filter((name) => !scopes[name].subjects.includes(subject));
-  // The clock is chosen for every subject but --exec, which runs in real time.
+  // `clock` is reset only for --exec, which runs in real time, so its neutral value is "real".
   const neutral = pickOptions({ ...defaultOptions, clock: "real" }, unused);
   return without(chosen, neutral, (name) => {
     const { subjects, refusedBy } = scopes[name];
@@ -82,7 +82,7 @@ export function forSubject(chosen: ChosenOptions, implied?: SubjectKind): Chosen
   });
 }
 
-/** These values turn something off, which is just as well done by not applying it. */
+/** These values turn an option off, so they need no notice where the option does not apply. */
 const offValues: readonly unknown[] = [false, 0, "off", "none"];
 
 /** Gives options their `neutral` values. `whyNot` is asked about each that this changes. */

@@ -47,7 +47,7 @@ export function checkReportFiles(options: ReportOptions): boolean {
     else
       openOrThrow(kind, name, () => {
         const found = statSync(name, { throwIfNoEntry: false, bigint: true });
-        // `openReportFiles` creates the directory.
+        // A missing directory is no error if `openReportFiles` will be able to create it.
         if (!existsSync(dirname(name)))
           return accessSync(nearestExisting(dirname(name)), constants.W_OK);
         // Opening and closing a named pipe would send EOF to its reader.
@@ -55,7 +55,7 @@ export function checkReportFiles(options: ReportOptions): boolean {
         // On Windows, opening a directory would succeed.
         if (found?.isDirectory()) throw new Error("illegal operation on a directory");
         closeSync(openSync(name, "a"));
-        // The name may be a link to a file that does not exist yet.
+        // Remove the new file by its real path, because the name may be the user's link to it.
         if (!found) rmSync(realpathSync(name));
       });
   }

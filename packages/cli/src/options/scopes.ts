@@ -116,7 +116,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   shell: scope("code", ["exec"], [...general, "worker"], refused),
   failOnFlaky: scope("run", ["exec"], general, refusedCheck),
   before: scope("setup", external, [...general, "logs", "worker"]),
-  // A simulated Go test may fall back to real time.
+  // These also apply to simulated Go tests, because such a test may fall back to real time.
   timeoutSignal: scope("process", external, general),
   grace: scope("process", external, general),
   keepHung: scope("process", external, general),

@@ -154,7 +154,7 @@ const go = {
       "Use this fault plan instead of generating one from the seed. Applies to part X and to " +
         "real servers.",
     ),
-    // Go's drivers do not know all the white space that the check of a plan accepts.
+    // White space becomes single spaces, because Go's drivers do not know all its other kinds.
     parse: (given: string) => given.trim().replaceAll(/\s+/g, " ") || undefined,
   },
   workloads: option<string>({

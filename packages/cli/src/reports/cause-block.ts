@@ -55,7 +55,7 @@ export function causeBlock(
     ...(remark ? paragraph(remark.sentence) : []),
     ...(remark?.command ? [`  real:   ${remark.command}`] : []),
     ...excerpt.map((line) => `    ${truncate(line, width - 4)}`),
-    // That a plan was shrunk is plain from the plan.
+    // A brief block omits the sentence that the plan was shrunk, because it shows the plan.
     ...(isProven && !(isBrief && proof.type === "plan")
       ? [...wrapAtClause(`  ${proof.sentence}`, width), ...proofLines(shown, width)]
       : []),
@@ -210,7 +210,7 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
     (steps.length > 0 && headline.startsWith(`${location}:`)) ||
     facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${location} `));
   const unmentioned = shown.sites
-    // An event at the same line shows neither the code that panicked nor who closed the channel.
+    // Keep the sites of a panic and of a channel's close, because an event does not show them.
     .filter(
       ({ role, place }, i) =>
         role === "closed" || (i === 0 && failure.kind === "panic") || !isMentioned(place),
@@ -389,7 +389,7 @@ function loadLine({ count, underLoad, shortest }: Cause): string {
   return (
     `${underLoad} of ${count} failed runs started on an overloaded machine; this run at load ` +
     `${load.toFixed(1)} on ${pluralise(processors, "processor")}` +
-    // The first run starts alone, but need not stay so.
+    // Omit a count of 0, because other runs may have started after this one.
     (beside > 0 ? `, beside ${pluralise(beside, "other run")}` : "")
   );
 }
@@ -418,10 +418,10 @@ function fixCheckText(
   const all = tests
     .map((each) => ({ ...each, runs: cleanRunsToShowFix(each.found.count, each.tally.total) }))
     .toSorted((a, b) => a.runs - b.runs);
-  // Several bugs in Go code may produce the same message, and each test may hit a different one.
+  // Go needs all tests to pass, because each may hit a different bug with the same message.
   const nameOf = ({ test }: TestTally) =>
     tests.length > 1 && test.suite === "go" ? "each test that failed" : test.name;
-  // The replay command triggers the failure in only one way, and a fix may prevent only that one.
+  // New runs must pass too, because a fix may prevent only the replay command's way to fail.
   if (failure.proof?.rate?.failed) {
     const runs = pluralise(Math.max(all[0]!.runs, runsForPartialFix), "new run");
     const name = nameOf(all[0]!.tally);

@@ -141,7 +141,7 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
   return [...blocks, "", `${pluralise(others.length, "more cause")}:`, ...brief];
 }
 
-/** A real machine produces schedules that the simulation does not, and with other frequencies. */
+/** Rates are labelled as simulated, because a real machine has other schedules and frequencies. */
 const isSimulated = ({ tests }: Tally, { clock }: ClosingOptions) =>
   clock === "virtual" && !tests.some(({ test }) => test.isRealTime);
 
@@ -223,7 +223,7 @@ function speedLine(tally: Tally, options: ClosingOptions): string {
 function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
   const { next, width, stats, unmet = [] } = options;
   if (tally.failed > 0 || tally.passed === 0 || unmet.length > 0) return [];
-  // A qualification already suggests --stats.
+  // Suggest nothing if events were not reached, because a qualification then suggests --stats.
   if (!stats && tally.tests.some((test) => unreachedEvents(test).length > 0)) return [];
   return [next, next?.also].flatMap((each) => (each ? suggestionLines(each, width) : []));
 }

@@ -56,7 +56,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
   ];
   const count = (kind: TestCase["kind"]) => cases.filter((each) => each.kind === kind).length;
   const output = qualifications.map(({ text }) => text).join("\n");
-  // Shards have no common wall time.
+  // Merged shards have no common wall time, so the times of their runs are added up.
   const seconds = options.wallSeconds || tally.tests.reduce((sum, { real }) => sum + real.sum, 0);
   const totals =
     `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
@@ -90,7 +90,7 @@ function caseStart(suite: string, name: string, seconds: number): string {
   return `    <testcase ${names} time="${seconds.toFixed(3)}"`;
 }
 
-/** Jenkins shows the attribute, and GitLab the text. */
+/** The reason appears twice, because Jenkins shows the attribute and GitLab the text. */
 function skippedCase(start: string, reason: string): TestCase {
   const element = `<skipped message="${escapeAttribute(reason)}">${escapeText(reason)}</skipped>`;
   return { kind: "skipped", xml: `${start}>${element}</testcase>` };

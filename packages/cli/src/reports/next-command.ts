@@ -44,7 +44,7 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   if (hasStalled) return command("--state end ", step?.group ? [`${step.group}/`] : []);
   if (step?.server === undefined) return command("");
   if (field !== undefined) return command(`--field ${shellWord(field)} `, [serverOf(step)]);
-  // The server that has just answered may be the one at fault.
+  // Include the servers of nearby events, because one that has just answered may be at fault.
   const isNear = ({ server, event }: ShownEvent) =>
     server !== undefined && Math.abs(event - step.event) <= nearEvents;
   return command("", numbered.filter(isNear).map(serverOf));
@@ -58,7 +58,7 @@ function racingWrite({ sites = [], plan, notes }: RunFailure): string | undefine
     role === "write" &&
     /^\w+\.[^(]+(?:[^=!<>:]= |\+\+)/.test(source) &&
     !isTesterFile(place.replace(/:\d+$/, ""));
-  // With a note the test has also failed, and the timeline may end before the race.
+  // Suggest no line if a note says that the test failed too: its timeline may end before the race.
   return plan || notes?.[0] ? undefined : sites.find(isRecorded)?.place;
 }
 

@@ -46,11 +46,11 @@ function scopeOf({ failure, entries = [] }: RunResult, runs: number): Scope {
   const steps = failure?.explanation?.steps ?? failure?.evidence ?? [];
   const code = windowsAround(keyEventsOf(failure), codeMargin.before, codeMargin.after);
   if (end <= events) return { ...wholeRun, code };
-  // The fields at the first request show how a log is numbered.
+  // Include the first request, because the fields at that event show how the log is numbered.
   const first = entries.find(({ detail }) => detail?.kind === "request");
   const failed = entries.findLast(({ topic }) => topic === "FAIL");
   const centres = [first, ...steps, failed, entries.at(-1)].flatMap((it) => it?.event ?? []);
-  // What leads to an event matters more than what follows it.
+  // Most of a window lies before its event, because the causes matter more than what follows.
   const share = events / windowsAround(centres, 100, 0).length;
   const before = Math.max(Math.ceil(0.8 * share), codeMargin.before);
   const windows = windowsAround(
@@ -93,7 +93,7 @@ export async function withTimeline(
         }
       : { ...found, whyNoTimeline: "the recording was another run" };
   } catch (error) {
-    // The verdict and the diagram are valid without it.
+    // The verdict and the diagram are valid without a timeline, so the error is only noted.
     return {
       ...found,
       whyNoTimeline: signal.aborted

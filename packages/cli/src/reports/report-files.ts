@@ -65,7 +65,7 @@ function reportFile(name: string, descriptor: number): ReportFile {
     write(text) {
       const { size, nlink } = fstatSync(descriptor, { bigint: true });
       sizeBefore = Number(size);
-      // Writing to a deleted file succeeds.
+      // Writing to a deleted file succeeds, so only the link count reveals that the report is lost.
       if (isFile && atStart.nlink > 0 && nlink === 0n) markUnwritten(name, deletedMeanwhile);
       try {
         writeFileSync(descriptor, `${text}\n`);

@@ -76,7 +76,7 @@ export function startReporting(
     skippedInvariants: options.skipInvariants,
     accepted: acceptance && {
       file: acceptance.file,
-      // The failure may have occurred in another shard.
+      // A shard lists no unused entries, because their failures may have occurred in another one.
       unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
     },
     isReplay: request.comment !== undefined,
@@ -96,7 +96,7 @@ export function startReporting(
       const replay =
         outcome === "pass" ? undefined : backend.replayCommand(job.test, job.seed, run.log);
       files.json?.write(runLine({ ...run, isAccepted, replay }));
-      // After a kill, --resume can remove a JSON line, but not add one.
+      // The JSON line is written first: after a kill, --resume can remove a line, but not add one.
       record.add(run);
       const line = options.quiet || isAccepted ? undefined : failureLine(tally, run, paint.red);
       if (line !== undefined) output.print(line);
@@ -145,7 +145,7 @@ export async function printResults(
   });
 }
 
-/** Further lines have paths and commands, which must stay whole. */
+/** Wraps only the first line, because the others have paths and commands that must stay whole. */
 function wrapFirstLine(text: string, width: number): string {
   const [first, ...rest] = text.split("\n");
   return [...wrap(first!, width), ...rest].join("\n");

@@ -65,7 +65,7 @@ export class LogStore {
     this.directory = directory;
   }
 
-  /** A command that started in the same second may have taken the default name. */
+  /** Adds a number to the default name if a command of the same second has taken it. */
   #create(mayExist: boolean): void {
     const name = this.directory;
     for (let copy = 2; !makeDirectory(this.directory) && !mayExist; copy++)

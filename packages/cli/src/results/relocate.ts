@@ -5,7 +5,7 @@ import { programCommand } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 
 /** Where a shard ran. Shards from before version 1.6.0 do not say. */
-export interface ShardPlace {
+export interface ShardOrigin {
   /** The command that started raft-stress. */
   readonly program?: string | undefined;
   /** The output directory as it was given, and the directory in which the command ran. */
@@ -13,7 +13,7 @@ export interface ShardPlace {
   readonly cwd?: string | undefined;
 }
 
-/** Matches the start of a printed command, if the shard does not name its program. */
+/** Finds the program in the replay command of a shard from before 1.6.0, which lacks `program`. */
 const programPattern =
   /^node .*?(?:launch|raft-stress)\.mjs["']?(?= )|^(?:npx )?\S*raft-stress(?:\.mjs)?(?= )/;
 
@@ -24,7 +24,7 @@ const commandFields = ["command", "goOn", "replay", "text"];
 const wordPattern = /(?:'[^'\n]*'|"[^"\n]*"|[^\s()])+/g;
 
 /** Returns a copy of a shard's record that works from the current directory. */
-export function relocated<T extends { plan: ShardPlace & { replay: string } }>(
+export function relocated<T extends { plan: ShardOrigin & { replay: string } }>(
   record: T,
   directory: string,
 ): T {

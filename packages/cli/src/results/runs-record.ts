@@ -19,7 +19,7 @@ import {
 } from "./earlier-record.ts";
 import type { CommandFact } from "./facts.ts";
 import { replaceFile } from "./log-store.ts";
-import { relocated, type ShardPlace } from "./relocate.ts";
+import { relocated, type ShardOrigin } from "./relocate.ts";
 import { Moments, type MomentsState } from "./statistics.ts";
 import { countsByName, emptyTestTally, momentsOf, type TestTally, tallyOf } from "./tally.ts";
 import type { TestedCode } from "./tested-files.ts";
@@ -57,7 +57,7 @@ export interface Requirements {
 }
 
 /** Information about the overall command, which `merge` needs from each shard. */
-export interface ShardedCommand extends ShardPlace {
+export interface ShardedCommand extends ShardOrigin {
   readonly subject: string;
   readonly testedAs: string;
   readonly commit: string | undefined;

@@ -217,7 +217,7 @@ export class Runner {
 
   #finish(run: OrderedRun, result: RunResult): void {
     if (this.#ended) return;
-    // This run may have failed for that reason, and nobody may be left to stop the command.
+    // Stop if the directory is gone: that may have failed this run, and nobody may be watching.
     if (isCurrentDirectoryDeleted()) {
       this.#fail(new UserError(deletedDirectory, exitCodes.incomplete));
       return;
@@ -225,7 +225,7 @@ export class Runner {
     const { save, onRun, isAccepted, options, tests, order } = this.#options;
     this.#batches.recordCost(run.test, result.realMs);
     order.ended?.(run, result.realMs);
-    // The executor has already reported a fact that prevents the command from passing.
+    // An unreadable run is not counted. The executor's fact about it prevents a pass.
     if (result.isUnreadable) return;
     if (result.outcome !== "pass" && !isAccepted?.(run.test, result)) {
       this.#failures[run.test]! += 1;
@@ -265,7 +265,7 @@ export class Runner {
     let repeated: RunResult | undefined;
     if (options.clock !== "real" && loss.event > 0 && hungInEvent(loss, timeoutMs)) {
       const settings = { stopAtEvent: loss.event, archive: true, checkDeterminism: false };
-      // Another run may crash the process during the repetition.
+      // Try several times, because another run may crash the process during the repetition.
       for (let tries = 0; repeated === undefined && tries < maxTries; tries++)
         await this.#options.executor.run({ jobs: [job], settings }, (results) => {
           repeated = results[0]?.[1];

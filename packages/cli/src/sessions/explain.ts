@@ -44,7 +44,7 @@ export async function explain(
       i < explainedCauses || (options.for !== undefined && shortest.failure?.plan !== undefined),
   );
   announce(causes, session);
-  // Each search adds listeners, which are needed until the end.
+  // Lift Node's limit on listeners, because each search adds some that are needed until the end.
   setMaxListeners(0, cancelSignal);
   const endMs = performance.now() + (options.for ?? Number.POSITIVE_INFINITY) / 2;
   const shareOf = (searches: number) =>
@@ -113,7 +113,7 @@ function runsToShowFix({ tests }: Cause, { job, variation }: RunResult): number 
   return Math.max(runsForPartialFix, cleanRunsToShowFix(found.count, tally.total));
 }
 
-/** Shrinking plans may take minutes, during which the user can read the logs of `Failed test`. */
+/** Says that shrinking plans begins. It may take minutes, in which the user can read the logs. */
 function announce(causes: readonly Cause[], { options, output, request }: Session): void {
   const isRepetition = options.plan || options.slowLines || request.replayedLog;
   const hasPlans = causes.some(({ shortest }) => shortest.failure?.plan);

@@ -71,7 +71,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const packageDirectory = suite.sourceDirectory;
     let explained: Investigations = new Map();
     if (hasFailed(tally) && backend.reduce && !isInterrupted && !isBareReplay(options)) {
-      // The experiments may take minutes, during which the command may be killed.
+      // Save the results now, because the command may be killed during minutes of experiments.
       record.write();
       await reporting.writeDrafts(reason, { unmet, packageDirectory });
       if (subject.shrinksSlowly) await writeReport(command, explained);

@@ -13,7 +13,7 @@ export function makeDirectory(path: string): boolean {
     mkdirSync(path);
     return true;
   } catch (error) {
-    // Another command may have been quicker.
+    // Another command may have created the directory since the check above.
     if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
     throw error;
   }
@@ -26,7 +26,7 @@ export function nearestExisting(directory: string): string {
 
 export const deletedDirectory = "the current directory has been deleted";
 
-/** `process.cwd()` cannot tell, because it keeps its first answer. */
+/** Asks the file system, because `process.cwd()` keeps returning its first answer. */
 export function isCurrentDirectoryDeleted(): boolean {
   try {
     // Windows does not delete the current directory of a process.

@@ -15,7 +15,7 @@ export interface ErrorReport {
  */
 export function describeError(error: unknown): ErrorReport {
   if (error instanceof CommanderError) return describeUsageError(error);
-  // Any other error may be a consequence of this, such as a program that cannot be started.
+  // A deleted directory is reported first, because it may have caused any of the other errors.
   if (isCurrentDirectoryDeleted()) return errorReport(deletedDirectory, exitCodes.incomplete);
   if (error instanceof UserError) return errorReport(error.message, error.exitCode);
   if (isResourceExhausted(error)) return errorReport(errorReason(error), exitCodes.incomplete);

@@ -59,7 +59,7 @@ interface ProcessStat {
 export function processStat(pid: number | string): ProcessStat | undefined {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, "latin1");
-    // The name of the program may contain spaces and parentheses.
+    // Split after the last parenthesis, because the program's name may contain any character.
     const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
     return { state: fields[0]!, group: Number(fields[2]), startedAt: fields[19]! };
   } catch {

@@ -47,7 +47,7 @@ export async function compileBinary(request: BinaryRequest): Promise<TestBinary>
     return { ...(await asWasm()), whyNotNative: whyNotCompiled(nativeError) };
   } catch (error) {
     if (!(error instanceof CannotCompile)) throw error;
-    // The same patch may fail for both engines.
+    // If the same patch fails for both engines, report it only once.
     if (error.message === nativeError.message) throw nativeError;
     const why = error instanceof NotSupported ? error.message : whyNotCompiled(error);
     throw new NotSupported(
@@ -65,7 +65,7 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     packagesOf(directory, plain),
     engine === "wasm" ? differencesFromHost(directory, plain) : undefined,
   ]);
-  // The user's own code would be different, so that the result would say little about it.
+  // Prefer real time if WebAssembly would test other files of the user than `go test` does.
   if (request.engine === undefined && differences?.files.length) {
     const names = differences.files.map((file) => basename(file)).join(", ");
     throw new NeedsRealTime(
@@ -86,9 +86,9 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
   const file = await cachedBinary({ target, directory, packages, onCompile, instrument });
   const placed = JSON.parse(readFileSync(hooksFile(file), "utf8")) as object;
   const goMod = moduleFile(directory);
-  // Tests may read files outside the directory of their package.
+  // The root is that of the module, because tests may read files outside their package.
   const root = dirname(goMod ?? directory);
-  // Which programs the tests start is only known when they run.
+  // Hash all sources of the module, because only a run shows which programs the tests start.
   const programs = startsPrograms && sourcesBelow(root).map(readTextOrEmpty);
   return {
     engine,

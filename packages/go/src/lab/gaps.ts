@@ -38,7 +38,7 @@ export function gapsInHooks(hooks: readonly string[], network = "labrpc"): reado
 export function gapLine({ inputs, reason, advice, isOccasional }: Gap): string {
   if (inputs.length === 0) return reason;
   const [lost, weakened] = [namesWith("none", inputs), namesWith("part", inputs)];
-  // The advice is long, and must not get lost behind the names.
+  // Only count the invariants here, so that the advice does not get lost behind their names.
   if (advice && lost.length > 0)
     return `${reason}, so ${lost.length} invariants are off. ${advice}`;
   const [none, part] = [lost.join(", "), weakened.join(", ")];

@@ -54,7 +54,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
   const network = networkIn(packages);
   if (network === undefined) return undefined;
   const helpersOf = (goPackage: GoPackage) => {
-    // The codec's lock would hide data races.
+    // With the race detector the lab keeps its own codec, because our lock would hide data races.
     if (goPackage.name === "labgob") return isRace ? [] : ["codec"];
     return goPackage === network ? ["network", "notes"] : ["server", "schedule", "notes"];
   };

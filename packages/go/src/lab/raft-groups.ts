@@ -102,7 +102,7 @@ export class RaftGroups {
   onUnknownMethod(method: string, end: number): void {
     if (this.ends[end]?.from === undefined) return;
     const inputs = [/vote|elect/i.test(method) ? "votes" : "allRequests"] as const;
-    // A pre-vote changes nothing.
+    // A pre-vote changes no state, so the checks lose nothing if they cannot read it.
     const gap = /prevote/i.test(method)
       ? undefined
       : { inputs, reason: `${method} ${notInPaper}`, method, isOccasional: true };
@@ -157,14 +157,14 @@ export class RaftGroups {
     }
     this.kill(ownName);
     const known = this.all.findLast((each) => isDeepStrictEqual(each.names, names));
-    // The shard tests delete a group of servers, and create another one with the same names.
+    // An empty start after a save means a new group: the shard tests reuse a deleted group's names.
     const isReplaced = isEmpty && known?.checks.hasSaved(server);
     const group = known === undefined || isReplaced ? this.#newGroup(names) : known;
     this.#latest = group;
     group.started.set(server, this.services);
     if (ends.some(({ from }) => from !== undefined)) this.addGap(group, sharedEnds);
     else if (this.#channels.has(addresses[1])) {
-      // A message may come from either instance.
+      // Apply Order cannot be checked, because the old instance may still send to this channel.
       group.checks.applyOrder.isEnabled = false;
       this.addGap(group, sharedChannel);
     }
@@ -191,7 +191,7 @@ export class RaftGroups {
     const group: RaftGroup = {
       names,
       checks: new RaftGroupChecks(names.length, (violation) => {
-        // Servers whose lists of peers differ are seen as groups of one server each.
+        // Report a gap instead: servers whose lists of peers differ look like groups of one each.
         if (group.started.size <= names.length / 2) {
           const reason = "fewer than a majority of the servers start with the same list of peers";
           this.gaps.set(reason, { inputs: goInputs, reason });

@@ -265,7 +265,7 @@ export class RaftReports {
         const { checks, recording } = this.#groups.syncClock(instance.group);
         const message = { index, isSnapshot: kind === "snapshot", isKilled };
         recording?.applied(server, message, isDigest ? null : command);
-        // A nil command is a no-op, or a signal whose index may mean anything.
+        // A nil command is not checked: it is a no-op, or a signal whose index may mean anything.
         if (isKilled || (command === null && !message.isSnapshot)) return;
         if (command !== null)
           checks.applied(server, index, isDigest ? new Digest(command) : command);
@@ -301,7 +301,7 @@ export class RaftReports {
     if (stage === stages.arrived) {
       const event = { type: "requestArrived", server: sent.to, call: id } as const;
       recording?.take(event);
-      // Around a restart, the labs' network may give a request to the old instance or the new one.
+      // Check the request only if the running instance got it, and not the one before a restart.
       const service = numbers[2] || Infinity;
       if (service > (group.started.get(sent.to) ?? 0)) checks.take(event);
       return;
@@ -342,7 +342,7 @@ export class RaftReports {
     let listed: ListedCall | undefined;
     const isListed = this.listedCalls !== undefined && this.listedCalls.length < maxListedCalls;
     if (isListed && group === this.#groups.all[0] && !request.isOther) {
-      // The terms are a view of the buffer of reports.
+      // Copy the terms, because they are a view of the buffer of reports.
       listed = { ...request, terms: request.terms?.slice(), kind, from: from.server, to };
       this.listedCalls!.push(listed);
     }

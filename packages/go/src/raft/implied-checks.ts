@@ -84,7 +84,7 @@ export class ImpliedChecks {
     else this.#unanswered[call.to]!.add(call);
   }
 
-  /** Some Rafts add their commitIndex to other messages than AppendEntries, such as votes. */
+  /** Assumes that a message passes on its sender's commitIndex, as even votes do in some Rafts. */
   #mayTellCommit(from: number, to: number): void {
     const told = this.#toldCommitted;
     told[to] = Math.max(told[to] ?? 0, told[from] ?? 0, this.#cluster.servers[from]!.committable);

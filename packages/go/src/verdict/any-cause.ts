@@ -55,7 +55,7 @@ export function lastWords(output: string): readonly string[] {
   return start === -1 ? lines.slice(-3) : lines.slice(start, start + 2);
 }
 
-/** A lock checker, for example, prints its message and some stacks, and then calls os.Exit. */
+/** Finds the message of a program, such as a lock checker, that prints stacks and then exits. */
 function messageBeforeStacks(output: string): NewFailure | undefined {
   const frame = lastError(output);
   if (!frame || !endsWithStack.test(output.slice(-1000))) return undefined;

@@ -46,7 +46,7 @@ export function crashVerdict(output: string): Verdict | undefined {
 
 function causeOfCrash({ kind, before, text }: ProcessStacks): NewFailure | undefined {
   const [crashed] = parseGoroutines(text);
-  // Later output comes from other processes. A stack overflow on WebAssembly shows no goroutine.
+  // Cut off the output of other processes. A stack overflow on WebAssembly has no goroutine line.
   const [ownText] =
     /^fatal error: stack overflow(?=\n\nRangeError)|^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(
       text,

@@ -65,7 +65,7 @@ export function noProgress(
   return site.failure("scenario", id, summary, seen, { symptom: { kind: "obstructedWait" } });
 }
 
-/** Checks the server of a request that may be refused. One that is down cannot even refuse. */
+/** Records whether a request's server is running, because one that is down cannot even refuse. */
 export function checkRecipient({ cluster, script }: TestContext, call: ApiCall, server: number) {
   const isRunning = cluster.isAlive(checkServer(server, cluster.size));
   script.effect(call, isRunning, "never had a running server");

@@ -101,7 +101,7 @@ export function readHistory(file: string): readonly HistoryEntry[] {
           "give another file",
       );
     const key = runsKey(entry);
-    // Otherwise the entry would keep its old position in the map.
+    // Delete the key first, or the entry would keep its old position in the map.
     byRuns.delete(key);
     byRuns.set(key, entry);
   }

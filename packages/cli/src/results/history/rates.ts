@@ -32,12 +32,12 @@ export interface SubjectHistory {
 /** Returns the failure rate of each test at each commit. */
 export function ratesOf(history: readonly HistoryEntry[]): readonly SubjectHistory[] {
   // Entries that do not say whether they had the race detector go with the first that does.
-  const firstRace = new Map(
+  const firstRaceSetting = new Map(
     history
       .flatMap(({ subject, race }) => (race === undefined ? [] : [[subject, race] as const]))
       .reverse(),
   );
-  const seriesOf = ({ subject, race = firstRace.get(subject) }: HistoryEntry) =>
+  const seriesOf = ({ subject, race = firstRaceSetting.get(subject) }: HistoryEntry) =>
     race ? `${subject}, race detector` : subject;
   return [...groupBy(history, seriesOf)].map(([subject, lines]) => {
     const nights = [...groupBy(lines, ({ at }) => at)];

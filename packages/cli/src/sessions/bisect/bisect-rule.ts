@@ -25,7 +25,7 @@ export function runsAtGood({ failed, total }: Counts): number {
  */
 export function bisectRule(good: Counts, bad: Counts): BisectRule | undefined {
   const badRate = wilsonInterval(bad.failed, bad.total).low;
-  // No failure in a few runs does not show that GOOD never fails.
+  // Add one failure and one pass, because a few clean runs do not show that GOOD never fails.
   const goodRate = (good.failed + 1) / (good.total + 2);
   if (goodRate >= badRate) return undefined;
   const error = 1 - commitConfidence;

@@ -26,7 +26,7 @@ export class WorkTree {
 
   constructor(repository: Repository, cwd: string) {
     this.#repository = repository;
-    // The names of Go tests may begin with that of the repository's directory.
+    // The tree gets the name of the user's checkout, because names of Go tests may begin with it.
     this.#path = join(realpathSync(this.#scratch.path), basename(repository.root) || "tree");
     this.#subdirectory = relative(repository.root, realpathSync(cwd));
   }
@@ -82,7 +82,7 @@ export class WorkTree {
     for (const [, hash, name] of stdout.matchAll(/(?:^|\0)160000 commit (\w+)\t([^\0]+)/g)) {
       const path = join(directory, name!);
       const [original, copy] = [join(root, path), join(this.#path, path)];
-      // The user has not initialised this submodule either.
+      // Skip a submodule that the user has not initialised.
       if (existsSync(original) && !existsSync(join(original, ".git"))) continue;
       mkdirSync(copy, { recursive: true });
       const env = { GIT_INDEX_FILE: join(this.#scratch.path, `${encodeURIComponent(path)}.index`) };

@@ -71,7 +71,7 @@ function logsIn(path: string): readonly string[] {
   if (stats === undefined)
     throw new UserError(`replay: '${path}' does not exist: give logs, or directories of logs`);
   if (!stats.isDirectory()) return [join(path)];
-  // The files that a failed run has left may be logs of the user's program.
+  // Skip the artifacts of failed runs, because their .log files are those of the user's program.
   const names = readdirSync(path, { encoding: "utf8", recursive: true }).filter(
     (name) => logExtension.test(name) && !/\.artifacts[\\/]/.test(name),
   );
@@ -159,7 +159,7 @@ class KeptSuite implements Suite {
     throw new UserError("replay: none of the logs can be run", status);
   }
 
-  /** All builds precede the runs, so of several for the same code only the last may be tested. */
+  /** Warns if logs build the same code differently, because all builds precede the first run. */
   #warnOfOtherBuilds(): void {
     const builds = new Map<string, string>();
     for (const { file, suite } of this.#logs) {
@@ -202,7 +202,7 @@ class KeptSuite implements Suite {
     const generated = plan === undefined ? await first.suite.planOf?.(header) : undefined;
     const own = generated ? await open(log, { ...slowLines, plan: generated }) : first;
     if (!(header.options.slowLines ?? header.options.plan) || !canHavePlan) return [own];
-    // These trigger the failure in one way, and a partial fix may prevent only that one.
+    // Ordinary runs drop the options that force the failure: a partial fix may prevent only that.
     const forcing = (["slowLines", "plan", "schedules"] as const).filter(
       (name) => name !== "schedules" || !this.#given.includes(name),
     );
@@ -210,7 +210,7 @@ class KeptSuite implements Suite {
     return [own, await open(ordinary, pickOptions(defaultOptions, forcing))];
   }
 
-  /** A fix often changes a slow line. The test then runs with the usual schedules. */
+  /** Follows the slow lines of a log. If a fix has changed one, the usual schedules are used. */
   async #slowLinesOf({ file }: KeptLog, options: Options): Promise<Partial<Options>> {
     const { slowLines } = options;
     const { followSlowLines } = await subjectFor(options);
@@ -229,7 +229,7 @@ class KeptSuite implements Suite {
     const key = JSON.stringify(isExternal(options) ? request : options);
     if (this.#suites.has(key)) return this.#suites.get(key)!;
     const { output } = this.#opened;
-    // Each log of a package would repeat the findings of go vet.
+    // Print each line once, or each log of a package would repeat the findings of go vet.
     const notify = (line: string) => {
       if (!this.#printed.has(line)) output.notify(line);
       this.#printed.add(line);

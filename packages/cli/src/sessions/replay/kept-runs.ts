@@ -47,7 +47,7 @@ export class KeptRuns {
     if (this.#isOrdinary) return seed;
     if (iteration === 0) return logged;
     if (iteration % 2 === 0) return seed;
-    // The last byte of a Go seed chooses the kind of delays and the order of goroutines.
+    // Keep the last byte of a Go seed, which chooses the kind of delays and the goroutine order.
     if (simulation !== undefined) return seed.slice(0, -2) + logged.slice(-2);
     return !isExternal(options)
       ? `${logged.slice(0, 16)}@${(iteration % 100) ** 2}.${iteration}`

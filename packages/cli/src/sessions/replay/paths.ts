@@ -48,7 +48,7 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
     return (hasMoved ? [...local, original] : [original, ...local]).find(isValid) ?? original;
   };
   const shown = (path: string) => relative(cwd, path) || ".";
-  // Any directory exists, so a command moves only if that is certain or cannot be avoided.
+  // No file identifies a command's directory, so it changes only if that is certain or necessary.
   const mayMove = checkout !== undefined && depth !== undefined;
   const stays = existsSync(directory) && !mayMove && (!isKept || isBelow(cwd, directory));
   return {

@@ -57,7 +57,7 @@ export function containerCommand(args: readonly string[], directory: string, cwd
     const path = resolve(cwd, given);
     const isOutput =
       outputOptions.test(option.slice(0, -1) || (args[i - 1] ?? "")) && !given.startsWith("-");
-    // Files outside the mounts would be removed with the container.
+    // Mount the directory of such an output file, or the file would be removed with the container.
     if (isOutput && !isBelow(path, root)) {
       const parent = withParents(dirname(path)).find((each) => existsSync(each)) ?? dirname(path);
       const mount = `/output/${outputMounts.length}`;

@@ -17,7 +17,7 @@ export async function controlRun(
   budgetMs: number,
 ): Promise<ControlRun | undefined> {
   const isPlain = !experiments.isLab && experiments.planOf(job) === undefined;
-  // One run in real time can miss a data race, and it does not check the SDK's assertions.
+  // Races and the SDK's assertions get no control, because a run in real time can miss both.
   const isComparable = failure?.kind !== "race" && failure?.id?.check !== "assertion";
   if (!failsAlways || !isPlain || !isComparable || external) return undefined;
   const signal = AbortSignal.any([

@@ -40,7 +40,7 @@ export async function debugGo({ request, breakAt = true, step, replay }: Debuggi
   const results: RunResult[] = [];
   const status = await replay({
     ...request,
-    // A search would find another run than the one to debug.
+    // Turn shrinking off, because it would report another run than the one to debug.
     options: { ...request.options, explainBudget: 0, report: false },
     comment(run, ...rest) {
       results.push(run.result);
@@ -125,7 +125,7 @@ async function stopIn(
   run: Repeat,
   failure: RunFailure | undefined,
 ): Promise<Partial<GoJob>> {
-  // A message may be answered long after its handler began.
+  // The window starts well before the event, because a handler may answer long after it began.
   const recordsWindow = recording({
     windows: [[Math.max(event - 5000, 0), Math.min(event + 500, endless)]],
   });

@@ -59,7 +59,7 @@ export async function openGo(request: OpenRequest, given: string): Promise<GoSui
 async function openPackages(request: OpenRequest, given: string): Promise<GoSuite> {
   await prepareProcesses(request);
   const { packages, patterns, untested } = await findPackages(given, request.request);
-  // Say so, because `go test` would fail if one of these packages did not compile.
+  // Mention the packages without tests, because `go test` would fail if one did not compile.
   if (untested > 0)
     request.output.notify(
       "raft-stress: compiled only if a test needs it: " +

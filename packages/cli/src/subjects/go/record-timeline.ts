@@ -69,12 +69,12 @@ export function timelineOf({
     ? `the fields of real servers are not observed; this is what ${hooks.library} has reported` +
       (hooks.whyIncomplete ? `, which is incomplete: ${hooks.whyIncomplete}` : "")
     : "the fields of real servers are not observed, and these have no Raft library with hooks";
-  // The hooks do not report what has been applied.
+  // `lastApplied` is left out, because the hooks do not report what has been applied.
   const withState = withReportedState(entries.map(entryOfLine), ["lastApplied"]);
   const unobservedTopics = [
     ...["SETS", "COND", "CHAN", "LINE", "PROP", "APPL", "PERS"],
     ...(hooks ? [] : libraryTopics),
-    // The application of this library persists its state.
+    // With etcd-io/raft the application persists the state, so the hooks see no saves.
     ...(hooks?.library === "etcd-io/raft" ? ["SAVE"] : []),
   ];
   return { entries: withState, stacks: [], hasGroups: false, fieldsNote, unobservedTopics };

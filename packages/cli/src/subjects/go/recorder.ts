@@ -19,7 +19,7 @@ export function recorder(header: LogHeader, opened: OpenRequest, signal: AbortSi
   return {
     inputs() {
       const code = existsSync(go) && hashesOf(".", sourcesOfModule(resolve(go)));
-      // Any variable may turn on the output of a run.
+      // All environment variables are inputs, because any of them may turn on a run's logging.
       return [code, settingsOf(opened.options), userVariables()];
     },
     close: async () => suite?.close(),
@@ -35,7 +35,7 @@ export function recorder(header: LogHeader, opened: OpenRequest, signal: AbortSi
       const repeat = await repeater(goRuns, opened.options, { job });
       const isSame = ({ traceHash }: GoRun) => traceHash === header.traceHash;
       const usual = await repeat({ signal, ...recording(scope) });
-      // A log does not say whether its run needed the fast machine.
+      // If the run differs, try the fast machine, because the log does not say which one it used.
       const fast =
         !isSame(usual) && (await repeat({ signal, machine: "fast", ...recording(scope) }));
       const run = fast && isSame(fast) ? fast : usual;

@@ -19,10 +19,10 @@ export async function reduceGo(
   const { explainBudget, plan, slowLines, startTime } = options;
   const { job, log } = request.run;
   const defaultMs = Math.min(experiments.budgetMs(job.test), request.shareMs);
-  // A command with --plan or --slow-lines replays a failure that has already been reduced.
+  // --plan and --slow-lines replay a failure that is already shrunk, so they get no budget.
   const budgetMs = slowLines || isTrialPlan(plan) ? 0 : (explainBudget ?? (plan ? 0 : defaultMs));
   const replay = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
-  // A replay repeats a known failure, and real time has no --start-time.
+  // A replay needs no control run, and one in real time could not honour --start-time.
   const needsControl = budgetMs >= minBudgetMs && !replayedLog && !startTime;
   const controlling = needsControl ? controlRun(experiments, request, budgetMs) : undefined;
   const proving = prove(experiments, request, {

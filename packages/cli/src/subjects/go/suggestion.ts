@@ -9,7 +9,7 @@ const optInClusterTests = ["Liveness", "IOErrors", "Damage", "ClockJumps"].map(
   (name) => `TestCluster${name}`,
 );
 
-/** These options may exclude the suggested tests, or fit only those that have run. */
+/** A suggestion drops these options, which may exclude its tests or fit only those that ran. */
 const forOtherTests = { testArgs: undefined, timeout: undefined };
 
 /** Suggests part X after one or more whole parts of a lab's own tests. */

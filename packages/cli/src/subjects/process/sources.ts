@@ -80,7 +80,7 @@ export function variablesIn(texts: readonly (string | Buffer | undefined)[]): Ha
   names.push(
     ...Object.keys(process.env).filter((name) => prefixes.some((it) => name.startsWith(it))),
   );
-  // raft-stress sets its own variables for each run.
+  // Leave out the variables of raft-stress, because it sets them itself for each run.
   return variableHashesOf(new Set(names.filter((name) => !name.startsWith("RAFT_STRESS"))));
 }
 

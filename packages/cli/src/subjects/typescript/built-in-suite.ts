@@ -25,7 +25,7 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
   const files = implementationFiles(opened);
   const isBuiltIn = files.raft === undefined && files.kv === undefined;
   if (options.coverage && isBuiltIn) throw coverageError();
-  // The tests in a file are known only after a worker thread has loaded it.
+  // Even --dry-run needs a pool for --tests, because only a worker thread can list a file's tests.
   const pool = options.dryRun && !options.tests ? undefined : await startPool(opened, files);
   const sources = () => (pool ? bundlesOf(pool.setup).flatMap(sourcesOf) : []);
   return {

@@ -80,7 +80,7 @@ function stoppedText(
 ): string {
   const skipped = event === wanted ? "" : ` (event ${wanted} runs none of your code)`;
   const location = withScriptPositions(frame.trim().replace(/^at (Object\.)?/, "at "));
-  // Node's debugger shows only compiled code.
+  // Print the original source lines, because Node's debugger shows only compiled code.
   const [, file = "", line] = /^at (?:.*? \()?(.+):(\d+):\d+/.exec(location) ?? [];
   const lines = sourceLines(file, Number(line));
   return [`Stopped in event ${event}${skipped} ${location}`, ...lines].join("\n");

@@ -8,8 +8,8 @@ export const typeScriptSubject: Subject = {
   open: openBuiltIn,
   list: async (...listed) => (await import("./list.ts")).list(...listed),
   suggest,
-  // It has no `inputs`: a whole recording would lack the writes to temporary objects that a
-  // question names.
+  // This recorder has no `inputs`, so nothing is cached: a whole recording would lack the writes to
+  // temporary objects that a later question names.
   async recorder({ test, iteration, seed }, opened, signal) {
     const { runDebugged } = await import("./workers/debugged-run.ts");
     const bundles = await bundle(implementationFiles(opened), opened);

@@ -180,7 +180,7 @@ export const commonChanges: Changes = {
     Default: { from: "syscall.Environ()", to: "syscall.RaftStressEnviron()" },
   },
   testing: {
-    // Ginkgo refuses to start if the flag is given.
+    // Change the default of -test.parallel, because Ginkgo refuses to start if the flag is given.
     Init: { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },
     AllocsPerRun: { begin: "runtime.RaftStressMeasure(1); defer runtime.RaftStressMeasure(-1)" },
     "(c *common) Fail": { begin: "raftStressFail(c)" },

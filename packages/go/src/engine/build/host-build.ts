@@ -68,7 +68,7 @@ export async function differencesFromHost(
   ]);
   const read = (file: string) => settings.overlay.get(file) ?? readFileSync(file, "utf8");
   const [missing, added] = [onlyIn(host, engine), onlyIn(engine, host)];
-  // Such a file cannot change what the other tests do.
+  // A test file without init or TestMain cannot change what the other tests do.
   const hasOnlyTests = (file: string) =>
     file.endsWith("_test.go") && !/^func (?:init|TestMain)\(/m.test(read(file));
   const testsOf = (file: string) => (file.endsWith("_test.go") ? runnableIn(read(file)) : []);

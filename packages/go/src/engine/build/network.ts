@@ -48,7 +48,7 @@ export const networkChanges: Changes = {
     ],
     // The ports of TCP and UDP are separate.
     "fakeAddr(sa)": { from: "sa.String()", to: "sa.Network() + $&" },
-    // socket_files.go checks the names of Unix sockets, which may be relative or abstract.
+    // Skip this check: socket_files.go checks Unix names, which may be relative or abstract.
     "validateResolvedAddr(net, family, sa)": { from: 'sa.Name != ""', to: "false" },
     "interfaceTable(index)": returning("raftStressInterfaceTable(index)"),
     "interfaceAddrTable(of)": returning("raftStressAddressesOf(of), nil"),
@@ -88,7 +88,7 @@ export const networkChanges: Changes = {
       findRemoteSockets,
       after("sockets.Load(fa)", "if !ok { return raftStressDialOther(ctx, fd, fa) }"),
       { from: "ln.laddr,", to: "fd.raddr," },
-      // A real dial takes long enough for a waiting listener to accept the connection.
+      // Yield, because a real dial takes long enough for a waiting listener to accept it.
       after("ln.incoming <- incoming", "raftStressYield()"),
     ],
 

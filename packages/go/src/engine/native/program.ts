@@ -154,7 +154,7 @@ class Program {
     if (this.#task.breakAt !== undefined)
       this.finder.take(report, { number: this.#reports, event, virtualMs }, isViolation);
     if (isViolation) this.#firstViolationAt ||= this.#reports;
-    // A debugger may continue after a violation.
+    // A run in a debugger is not killed, because the user may continue after a violation.
     if (!isViolation || this.#panicAt !== 0 || this.#debugged) return;
     this.#violationAt = this.#reports;
     this.#kill();
@@ -188,7 +188,7 @@ class Program {
   }
 
   #awaitDebugger(virtualMs: number): void {
-    // The debugger is attached to one process only.
+    // Only the first process that asks may wait, because the debugger attaches to one process.
     if (this.#hasWaited) {
       this.#answer(0);
       return;
@@ -199,7 +199,7 @@ class Program {
     this.#port.postMessage({
       pid,
       isServer: pid !== this.#firstPid,
-      // The report at which the run waits has not been sent yet.
+      // Add one for the report at which the run waits, because it has not been sent yet.
       event: this.#stream.event + Math.sign(this.#panicAt),
       virtualMs,
       isBeforeHandler: this.#debugged!.isBeforeHandler,
@@ -250,7 +250,7 @@ class Program {
     take = (chunk) => {
       this.#stream.push(chunk);
       const { whyRealTime, limitErrno, corruption } = this.#stream;
-      // If a server reported this, the test would otherwise continue without that server.
+      // Kill the whole run, or the test would continue without the server that reported this.
       if (whyRealTime !== undefined || limitErrno !== undefined || corruption !== undefined)
         this.#kill();
     };
@@ -283,7 +283,7 @@ class Program {
     const corruption = isJudged ? this.#stream.corruption : undefined;
     const stopped = corruption === undefined ? this.#watchdog!.stopped : "unreadable";
     const { end } = this.#stream;
-    // A server that the test kills cannot signal a data race through its exit status.
+    // Search the output, because a killed server cannot signal a data race by its exit status.
     const hasRace =
       isRace &&
       status.exitCode === 0 &&

@@ -59,14 +59,14 @@ export function hashOfOutput(output: Uint8Array, hasFailed: boolean, isTail: boo
  * runtime error. `isTail` is whether the beginning remains in the file.
  */
 function deterministicPart(output: Uint8Array, hasFailed: boolean, isTail: boolean): Uint8Array {
-  // A server may panic after an injected I/O error without failing the test.
+  // A passing run has stacks to mask too, if a server panicked after an injected I/O error.
   if (!hasFailed && !Buffer.from(output).includes("--- CRASH: ")) return output;
   const text = Buffer.from(output).toString("latin1");
   const error = /^fatal error: .*$/m.exec(text);
   const upToError = error === null ? text : text.slice(0, error.index + error[0].length);
   const varying = /\b0x[\da-f]+\b|\t(?:[A-Z]:)?\/[^\t\n]*\/(?=[^/\n]+\.(?:go|s):\d)/g;
   const masked = upToError.replace(varying, "");
-  // Where the tail of a long output begins depends on the lengths of the addresses in it.
+  // Use only the end of a tail, because where it begins depends on the lengths of its addresses.
   return Buffer.from(isTail ? masked.slice(-tailBytes / 8) : masked, "latin1");
 }
 

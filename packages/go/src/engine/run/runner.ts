@@ -148,7 +148,7 @@ export interface EngineRun {
   readonly idleMs?: number;
   /** How often all goroutines were blocked, so that the clock advanced. */
   readonly wakeUps?: number;
-  /** The number of reports and turns of goroutines. */
+  /** The number of the run's last event. Each report and each turn of a goroutine is an event. */
   readonly lastEvent?: number;
   /** The loop with the most iterations. Only native programs report it. */
   readonly hottestLoop?: HotLoop | undefined;

@@ -22,19 +22,19 @@ export const wasmChanges: Changes = {
       end: "raftStressRandom.chacha8, raftStressRandom.cheaprand = mp.chacha8, mp.cheaprand",
       since: 23,
     },
-    // The fields of servers are read on this stack.
+    // Enlarge the system stack, because the fields of servers are read on it.
     "type m0Stack": { end: "_ [1 << 16]byte" },
     "gwrite(b)": { ...before("writeErr(b)", "raftStressNoteOutput(&b[0], len(b))"), since: 23 },
-    // Go's scheduler metrics read the clock at moments that depend on the growth of stacks.
+    // Turn off scheduler metrics, which read the clock at moments that depend on stack growth.
     casgstatus: { from: "if !gp.tracking {", to: "if true {", since: 23 },
-    // So does scavenging when the heap grows, although WebAssembly cannot return memory.
+    // Turn off scavenging, which also reads the clock. WebAssembly cannot return memory anyway.
     "(*mheap) allocSpan": { from: "bytesToScavenge > 0", to: "false", since: 23 },
 
-    // JavaScript's dates have only milliseconds. In a tester's history, all operations within one
-    // would count as concurrent.
+    // Add the nanoseconds that JavaScript's dates lack. Otherwise all operations within one
+    // millisecond would count as concurrent in a tester's history.
     time_now: after("= walltime()", "nsec += int32(int64(raftStressState.nowNs) % 1e6)"),
 
-    // The goroutine that waits for the host is no leak of the test.
+    // Hide the goroutine that waits for the host, so that a test does not take it for a leak.
     isSystemGoroutine: [
       { from: "funcID_handleAsyncEvent", to: "funcID_runtime_main", until: 20 },
       { from: "FuncID_handleAsyncEvent", to: "FuncID_runtime_main", since: 21 },
@@ -73,7 +73,7 @@ export const wasmChanges: Changes = {
   syscall: {
     // Whatever Go has not implemented for JavaScript needs real time.
     "*": { from: "ENOSYS }", to: "raftStressRefuse() }" },
-    // Closing a file calls this, and ignores the result.
+    // StopIO must not need real time, because closing a file calls it and ignores the result.
     StopIO: returning("nil"),
     // The messages of Linux; see target.ts.
     "(e Errno) Error": { from: "errorstr", to: "raftStressErrors", count: 2 },
@@ -98,7 +98,7 @@ export const wasmChanges: Changes = {
     ),
     "setStat(stat, from)": { end: "raftStressAddNanoseconds(stat, from)" },
     "Chdir(path)": { from: 'jsProcess.Call("chdir", path)', to: '_, err = fsCall("chdir", path)' },
-    // Output takes the path of the runtime's own, so that a line of it does not change the run.
+    // Output goes through the runtime's `print`, so that printing a line does not change the run.
     "Write(fd, b)": {
       begin: "if fd == 1 || fd == 2 { print(string(b)); return len(b), nil }",
     },
@@ -129,11 +129,11 @@ export const wasmChanges: Changes = {
     "(ffd *fakeNetFD) writeTo": notOnHostSocket,
   },
 
-  // Go's own versions of these return an error, which would fail a correct test.
+  // These need real time, because Go's own versions return an error that would fail a correct test.
   os: {
     Pipe: { begin: 'raftStressNeedRealTime("uses a pipe")' },
     executable: { begin: 'raftStressNeedRealTime("looks for its own binary")' },
-    // Without openat, a Root has only the name of its directory.
+    // Without openat, a Root knows only its directory's name, so it must notice if that has moved.
     "type root": { end: "raftStressInfo FileInfo", since: 24 },
     "newRoot(name)": { from: "name: name", to: "$&, raftStressInfo: fi", since: 24 },
     "checkPathEscapesInternal(r, name, lstat)": {

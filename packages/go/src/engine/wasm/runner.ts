@@ -46,7 +46,7 @@ export class WasmRunner extends BaseRunner {
     setFlagsFromString("--wasm-tiering-budget=20000000");
     const { file, wasmExec = "", goMinorVersion } = options.tests;
     const module = new WebAssembly.Module(readFileSync(file));
-    // Older versions put their heap at the end of the memory that they find.
+    // Go before 1.24 needs new instances, because it puts its heap after the memory that it finds.
     const reusesInstances = goMinorVersion >= 24;
     this.#threads = new Piscina({
       filename: fileURLToPath(new URL("../../wasm-worker.mjs", import.meta.url)),
@@ -54,7 +54,7 @@ export class WasmRunner extends BaseRunner {
       maxThreads: options.workers,
       idleTimeout: 60_000,
       workerData: { file, module, wasmExec, reusesInstances } satisfies WasmWorkerData,
-      // Nested calls of Go functions use the stack of the thread.
+      // The thread needs a large stack, because nested calls of Go functions use it.
       resourceLimits: { stackSizeMb: 16 },
     });
   }

@@ -58,13 +58,13 @@ class Values {
     if (reading.role === "LeaderCommit") return this.#commit();
     if (reading.role !== "Result") return this.#position(kind);
     const found = kind === requestVote ? this.#granted() : this.#success();
-    // A handler may return from a stale request without setting the result.
+    // If the zero value means yes, a stale request must be seen to get an explicit no.
     const isYesByDefault = reading.yes?.some((name) => isZero(reading.field, name));
     const stale = isYesByDefault && found !== "contradict" ? this.#staleResults(kind) : [false];
     return stale.includes(true) ? "contradict" : stale.includes(false) ? found : "say nothing";
   }
 
-  /** A leader sends requests in a term in which it has requested votes. */
+  /** Judges the term: a leader sends requests only in a term in which it has requested votes. */
   #term(kind: RpcKind): Finding {
     const led = kind === requestVote ? this.#appends : this.#of(kind);
     const elections = new Set(this.#votes.map(({ from, term }) => `${from} ${term}`));
@@ -73,7 +73,7 @@ class Values {
     return finding(holds, fits, new Set(led.map(({ term }) => term)).size > 1);
   }
 
-  /** An entry has the term of an election, and not that of a later one than its request. */
+  /** Judges the entries' terms: each is that of an election, and at most that of its request. */
   #entryTerms(): Finding {
     const elections = new Set(this.#votes.map(({ term }) => term));
     const holds = this.#appends.every(({ term, terms = [] }) =>
@@ -83,7 +83,7 @@ class Values {
     return finding(holds, all.length > 1, new Set(all).size > 1);
   }
 
-  /** The index and the term in a request name an entry. */
+  /** Judges the index and the log term of a request, which must name an entry that was sent. */
   #position(kind: RpcKind): Finding {
     const calls = this.#of(kind);
     const isEntry = ({ index, logTerm }: ListedCall) => this.#log.get(index)?.has(logTerm);
@@ -96,17 +96,17 @@ class Values {
     }
     const isOlder = telling.some(({ term, logTerm }) => logTerm < term);
     const isPast = calls.every(({ term, logTerm }) => logTerm <= term);
-    // A candidate may have entries that were never sent.
+    // An unknown entry contradicts nothing here, because a candidate's may never have been sent.
     if (kind === requestVote) return finding(isPast, fits, isOlder);
     const holds = isPast && calls.every((call) => call.logTerm <= 0 || isEntry(call) !== false);
-    // An index that is off by one fits too, but then the log does not begin where votes say.
+    // An index that is off by one fits too, so also check that the log begins where the votes say.
     const start = Math.min(...this.#log.keys()) - 1;
     const isAnchored = !fits || start === Math.min(0, this.#votes[0]?.index ?? start);
     const differs = telling.some(({ index, commit }) => index !== commit);
     return finding(holds && isAnchored, fits, isOlder && differs);
   }
 
-  /** A follower has accepted what a leader announces as committed. */
+  /** Judges LeaderCommit: some follower has accepted all that a leader announces as committed. */
   #commit(): Finding {
     let accepted = 0;
     let holds = true;
@@ -125,7 +125,7 @@ class Values {
     return finding(this.#commit() !== "contradict", fits, this.#refusesLatest(appendEntries));
   }
 
-  /** Each leader was granted a vote. */
+  /** Judges VoteGranted: each leader was granted a vote in its term. */
   #granted(): Finding {
     const granted = this.#votes.filter(({ isGranted }) => isGranted);
     const winners = new Set(granted.map(({ from, term }) => `${from} ${term}`));
@@ -143,7 +143,7 @@ class Values {
     });
   }
 
-  /** Another flag may be set in every reply, or in all but those to stale requests. */
+  /** Reports whether a request of the latest term was refused, which rules out other flags. */
   #refusesLatest(kind: RpcKind): boolean {
     let latest = 0;
     return this.#calls.some((call) => {
@@ -168,7 +168,7 @@ const confirmingTests: readonly { name: RegExp; kinds: readonly RpcKind[] }[] = 
   { name: /^TestBackup(?:\d\w)?$/, kinds: [requestVote, appendEntries] },
 ];
 
-/** The same for every command, so that a seed gives the same run in each. */
+/** Every command confirms with this job, so that all infer the same and seeds keep their runs. */
 const confirmingJob = {
   seed: "0000000000000001",
   variation: { schedules: "in-turn" },

@@ -15,7 +15,7 @@ const quantityWords: readonly (readonly [RegExp, readonly Quantity[]])[] = [
   [/\b(?:me|id|seq|time|now|offset|count|size|rand)\b|^(?:from|to|sender|server)$/, ["other"]],
   [/commit.*\b(?:term|epoch)\b/, ["other"]],
   [/^(?=.*\b(?:term|epoch)\b).*\b(?:pre|last|log|entr|snap|includ|before)/, ["logTerm"]],
-  // As a field of the server, not as the name of one in a message.
+  // The leading word makes this match a server's `rf.currentTerm`, but not a message's field.
   [/\w cur\w* (?:term|epoch)$/, ["ownTerm"]],
   [/\b(?:term|epoch)\b/, ["ownTerm", "logTerm"]],
   [/commit/, ["commit"]],
@@ -36,7 +36,7 @@ function withoutArguments(expression: string): string {
 function quantitiesOf({ path, assigned = [] }: Field): readonly Quantity[] {
   const byName = quantitiesIn(path);
   const all = assigned.map((text) => quantitiesIn(withoutArguments(text)));
-  // `term`, which was assigned `rf.currentTerm`, is no term of an entry.
+  // Unambiguous sources win: a `term` that was assigned `rf.currentTerm` is no term of an entry.
   const exact = all.filter(({ length }) => length === 1).flat();
   const byCode = exact.length > 0 ? exact : all.flat();
   const both = byName.filter((quantity) => byCode.includes(quantity));

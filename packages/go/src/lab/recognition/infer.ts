@@ -39,7 +39,7 @@ export function inferNumbers(
     const possible = free.filter((field) => fits(role, field) !== false);
     const likely = preferring(possible, (field) => fits(role, field));
     const hinted = preferring(likely, (field) => isHinted(role, field));
-    // `TailTerm` belongs to `TailIndex`.
+    // Prefer the term that is named like its index, such as `TailTerm` for `TailIndex`.
     const index = readings.find((each) => each.role === role.replace(/Term$/, "Index"));
     return preferring(
       hinted,
@@ -59,13 +59,13 @@ export function inferNumbers(
     const [field] = candidates(role);
     if (field) take(role, field, !isInOrder);
   }
-  // Where only the order decides, the names do not tell the fields apart.
+  // A reading that only the order has decided is `placed`, even if its name fits.
   return readings.map((each) =>
     isInOrder && left.includes(each.role) ? { ...each, basis: "placed" } : each,
   );
 }
 
-/** A pointer may be a single entry, if its struct has a command. */
+/** Returns the fields that may hold entries: lists, or else pointers to a struct with a command. */
 const entryLists = (fields: readonly Field[]) =>
   preferring(
     fields.filter(
@@ -104,7 +104,7 @@ export function inferResult(fields: readonly Field[]): readonly Reading[] {
     }
     const { yes, isNamed, isClear } = yesValues(field);
     const isLiteral = field.assigned?.every((text) => /^\d+$/.test(text));
-    // Other numbers, such as the index of a conflict, are compared with literals too.
+    // Literals alone do not make a status, because a conflict's index is compared with them too.
     const isStatus = isNamed || isLiteral || /code|status|result|err/i.test(field.path);
     if (yes.length === 0 || !isStatus) return [];
     return {
@@ -116,7 +116,7 @@ export function inferResult(fields: readonly Field[]): readonly Reading[] {
   const isNamed = ({ field, basis }: Reading) => basis === "named" || yesValues(field).isNamed;
   const [best, other] = all.some(isNamed) ? all.filter(isNamed) : all;
   if (best === undefined || all.length === 1) return all;
-  // A name is too little to prefer one of several fields, unless the values single it out.
+  // A name alone cannot decide among several fields, so a run must single this one out.
   return [{ ...best, basis: other || best.basis === "guess" ? "guess" : "placed" }];
 }
 

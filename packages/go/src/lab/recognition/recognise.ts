@@ -42,12 +42,12 @@ export function recognise(handlers: readonly Handler[], names = ""): Recognition
   const all = kinds.flatMap((rpc) => {
     const rivals = kinds.filter((other) => other !== rpc && other.kind === rpc.kind);
     const best = Math.max(...rivals.map(claimOf));
-    // It is a further RPC, such as a separate heartbeat.
+    // Drop a method with a stronger rival: it is a further RPC, such as a separate heartbeat.
     if (rpc.basis === "placed" && claimOf(rpc) < best) return [];
     const basis = rpc.basis === "placed" && claimOf(rpc) === best ? "guess" : rpc.basis;
     return { ...rpc, basis, readings: readingsOf(rpc, rpc.kind, given) };
   });
-  // A run does not show which of several messages of one kind it has confirmed.
+  // Infer nothing if one RPC has several request types: a run cannot tell which one it confirms.
   const rpcs = all.flatMap((rpc) =>
     all.some(({ kind, request }) => kind === rpc.kind && request.type !== rpc.request.type)
       ? withoutInferences([rpc])
@@ -98,7 +98,7 @@ function readingsOf({ request, reply }: Handler, kind: RpcKind, given: GivenName
   const entries = find(readings, "request", "Entries")?.field;
   const isIn = (struct: string | undefined) => (field: Field) =>
     field.path.startsWith(`${struct}.`);
-  // An AppendEntries may have a struct with a snapshot.
+  // An AppendEntries may have a struct with a snapshot, which is recognised by its bytes.
   const bytes = snapshot.length > 0 ? free.find((field) => field.kind === "bytes") : undefined;
   const isInSnapshot = isIn(bytes?.path.replace(/\.[^.]*$/, ""));
   const outside = free.filter((field) => !isIn(entries?.path)(field) && !isInSnapshot(field));
@@ -112,7 +112,7 @@ function readingsOf({ request, reply }: Handler, kind: RpcKind, given: GivenName
     const entry = addNamed("entry", ["Term"], entries.entry ?? [], `${entries.path}.`);
     readings.push(...inferNumbers("entry", entry.open, entry.free));
   }
-  // The checks do without the term of a reply, and without a result of InstallSnapshot.
+  // A reply's term and InstallSnapshot's result are not inferred, because no check needs them.
   const answer = addNamed("reply", ["Term", "Result"], reply.fields);
   if (answer.open.includes("Result") && kind !== installSnapshot)
     readings.push(...inferResult(answer.free));
@@ -141,7 +141,7 @@ class GivenNames {
   /** `prefix` is the path of the list, if the fields are those of an entry. */
   readings(kind: RpcKind, part: Part, roles: readonly Role[], all: readonly Field[], prefix = "") {
     const found: Reading[] = [];
-    // `Term=X` applies to every message, and in one of them X may be another term.
+    // Term comes last: `Term=X` applies to every message, but in one of them X may be a log term.
     for (const role of [...roles.filter((each) => each !== "Term"), "Term" as const]) {
       if (!roles.includes(role)) continue;
       const fields = outerFirst(all).filter((field) => !found.some((it) => it.field === field));

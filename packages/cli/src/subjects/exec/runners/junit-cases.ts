@@ -41,7 +41,7 @@ export function junitCases(cases: readonly TestCase[], context: Context): readon
   return withSubtestFailures([...all, ...failedParents(cases, context)], context.project);
 }
 
-/** Node reports a test with subtests as a suite, and leaves out its own failure. */
+/** Returns the failures of Node's tests with subtests, which its report lists only as suites. */
 function failedParents(
   cases: readonly TestCase[],
   { notes, project }: Context,
@@ -75,7 +75,7 @@ const isPassed = ({ failure, isSkipped }: CaseResult) => failure === undefined &
 function joinAttempts(attempts: readonly CaseResult[]): CaseResult {
   const last = attempts.at(-1)!;
   const failures = attempts.flatMap(({ failure }) => failure ?? []);
-  // jest-junit repeats an error without its text.
+  // Prefer the failures with a text, because jest-junit repeats an error as `{}`.
   const described = failures.filter(({ cause }) => cause !== "{}");
   const failure = joinFailures(described.length > 0 ? described : failures);
   if (isPassed(last)) return { ...last, retried: failure ?? withoutMessage };
@@ -176,7 +176,7 @@ function failuresOfAttempt(
   return narrow(failuresOfProcess(output, ending, project));
 }
 
-/** A converter such as go-junit-report cannot tell which test has crashed the process. */
+/** Returns the crash in the suite's output, which go-junit-report cannot assign to a test. */
 function crashInSuiteOf({ parent }: XmlElement): string {
   const output = parent && "attributes" in parent ? textOf(parent, "system-out", "system-err") : "";
   const crash = knownFailure(output);

@@ -94,7 +94,7 @@ export class ClusterRuns {
     const [record, { failure }] = [run.cluster, result];
     if (record === undefined) return result;
     refuseRealTime(this.#file, run);
-    // A generated plan is unique to its seed.
+    // A generated plan is unique to its seed, so no other run shares it.
     const sharedPlan = plan === this.#runner.planOf(result.job) ? undefined : plan;
     if (run.stopped === undefined && !(failure ? stopsLivelockEarly : skipsFinalChecks))
       this.#logComparison.add(record, sharedPlan, failure?.cause, result.job.seed);
@@ -116,7 +116,7 @@ export class ClusterRuns {
           "a server did not exit in time after SIGTERM, and was killed; if it should exit, run " +
           "TestClusterLivenessStops to see where it is blocked",
       });
-    // The summary counts the progress steps of generated plans, some of which never apply.
+    // Warn only for a given plan. The summary counts these steps for generated plans.
     if (record.uncheckedProgress && sharedPlan !== undefined)
       facts.push({
         kind: "warning",

@@ -178,7 +178,7 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
       "Either the workload or the system is wrong. --workloads can leave that workload out.",
       ...(end === "stalled" ? lastLines(run) : []),
     ].join("\n");
-  // The servers' last lines would be from long after the read.
+  // Omit the servers' last log lines here, because they are from long after the wrong read.
   if (id?.check === "linearizability" || id?.check === "lost-write")
     return [
       `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,

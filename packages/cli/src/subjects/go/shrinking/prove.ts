@@ -67,7 +67,7 @@ class Prover {
     const { job, failure, variation, violationAt, outcome } = this.#request.run;
     const { seed } = job;
     return this.#stage(this.#options.budgetMs, async (record) => {
-      // With --resume, an earlier command has reduced the run.
+      // A run with a variation was shrunk by an earlier command (--resume), so it is only recorded.
       if (variation !== undefined)
         return record({ seed, variation, violationAt, proof: failure!.proof });
       const searched = await search(this.#experiments, this.#request, {

@@ -108,7 +108,7 @@ export function findUnreached(bundle: BundledRaft, reached: ReachedCharacters): 
 /** Reports whether a node may be skipped while its parent runs. */
 function mayBeSkipped(parent: AnyNode, node: AnyNode): boolean {
   if (parent.type === "ConditionalExpression") return node !== parent.test;
-  // A default after ?? often exists only for the type checker.
+  // A default after ?? is not reported, because it often exists only for the type checker.
   if (parent.type === "LogicalExpression") return node === parent.right && parent.operator !== "??";
   return node.type.endsWith("Statement") || node.type === "VariableDeclaration";
 }

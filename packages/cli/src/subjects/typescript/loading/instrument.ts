@@ -69,7 +69,7 @@ export class Instrumenter {
     );
     if (parent !== undefined && exposed.length > 0) {
       const captured = childrenOf(node).flatMap((child) => capturedIn(child));
-      // An asynchronous start may create the server's objects in a later event.
+      // Expose new objects too, because an asynchronous start may create them in a later event.
       const isLate = ({ start }: Identifier) =>
         isBody && /^\w+ = (?:await )?new /.test(this.#edits.code.slice(start, start + 80));
       exposed = exposed.filter((id) => captured.includes(id.name) || isLate(id));
@@ -122,7 +122,7 @@ export class Instrumenter {
     const parent = this.#ancestors.at(-1)!;
     const [holder] = targetsIn(parent.type === "AssignmentExpression" ? parent.left : parent);
     if (holder?.type !== "Identifier") return;
-    // The source map of tsc leaves its WeakMaps out.
+    // The source map of tsc leaves its WeakMaps out, so they are recognised by their names.
     if (!this.#edits.sourceOf(node.loc!.start) && !/^_[A-Z]\w*_/.test(holder.name)) return;
     const key = privateName(this.#edits.textOf(holder));
     const site = this.#sites.push({ target: `this.${key}`, key, kind: "set" }) - 1;

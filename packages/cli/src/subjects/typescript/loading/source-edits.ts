@@ -12,7 +12,7 @@ export const privateName = (weakMap: string) => `#${weakMap.replace(/^_(?:[A-Z][
 
 export class SourceEdits {
   readonly code: string;
-  /** esbuild renames a variable or class if another file has one of the same name. */
+  /** The original names of the variables and classes that esbuild has renamed to avoid a clash. */
   readonly originalNames = new Map<string, string>();
   /** The lines of the functions that a compiler has added. They mean nothing to a user. */
   readonly helperLines = new Set<number>();

@@ -13,7 +13,7 @@ const frame = "__raftStressFrame";
 const comparison = /^(?:[<>]=?|[=!]==?)$/;
 const isLoop = ({ type }: AnyNode) => /^(?:For|While|DoWhile)/.test(type);
 const isStatement = ({ type }: AnyNode) => /Statement$|Declaration$|^SwitchCase$/.test(type);
-/** These do nothing themselves. */
+/** These statements do nothing themselves, so they get no hook. */
 const container = /^(?:Block|Empty|Try|Labeled)Statement$|^FunctionDeclaration$/;
 /** Compilers name their temporary variables like this. */
 const isTemporary = ({ name }: Identifier) => /^_[a-z]\d*$|^import_/.test(name);
@@ -42,7 +42,7 @@ export class StepHooks {
     if (isFunction(node)) this.#hookFunction(node, variables);
   }
 
-  /** Parameters and the initial values of fields are outside of any function's body. */
+  /** Reports whether a node is in a hooked body, unlike parameters and initial values of fields. */
   #hasFrame(node: AnyNode): boolean {
     const at = this.#ancestors.findLastIndex((it) => isFunction(it) || it.type === "ClassBody");
     const owner = this.#ancestors[at];
@@ -86,7 +86,7 @@ export class StepHooks {
       if (first) this.#edits.insert(first.start, this.#statementHook(node, variables));
     }
     if (node.type === "SwitchCase" || container.test(node.type)) return;
-    // Nothing may come between a loop and its label.
+    // The hook goes before a label, because nothing may come between a loop and its label.
     const whole = parent.type === "LabeledStatement" ? parent : node;
     const owner = this.#ancestors.at(whole === node ? -1 : -2)!;
     const isInList = owner.type === "BlockStatement" || owner.type === "SwitchCase";
@@ -144,7 +144,7 @@ export class StepHooks {
       else this.#edits.surround(node, "", ` ${frame}.suspends()`);
     } else if (node.type === "MemberExpression") this.#hookRead(node, parent);
     else if (node.type === "AssignmentExpression") this.#hookAssignment(node, node.left, variables);
-    // The next round shows the variable of a loop.
+    // The update of a `for` loop needs no hook, because the next round shows its variable.
     else if (node.type === "UpdateExpression" && parent.type !== "ForStatement")
       this.#hookAssignment(node, node.argument, variables);
   }
@@ -168,7 +168,7 @@ export class StepHooks {
     const { object, property } = node;
     const isCalled = "callee" in parent && parent.callee === node;
     const isAssigned = parent.type === "AssignmentExpression" && parent.left === node;
-    // A call would end an optional chain, and would itself become the constructor after `new`.
+    // A hook would end an optional chain, or become the constructor after `new`, so both get none.
     const isInNew = this.#ancestors.some(
       (it) => it.type === "NewExpression" && it.callee.start === node.start,
     );
@@ -206,7 +206,7 @@ export class StepHooks {
 
   /** A node that a compiler has added counts as the code around it. */
   #lineOf(node: AnyNode): number {
-    // esbuild has no mapping for the `if` after `else`.
+    // esbuild has no mapping for the `if` after `else`, so the line of its condition is used.
     const parent = this.#ancestors.at(-1);
     const isElseIf =
       node.type === "IfStatement" && parent?.type === "IfStatement" && parent.alternate === node;

@@ -21,7 +21,7 @@ interface Subject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;
 }
 
-// Not a property of the global object, which the sandbox would attribute to a server.
+// The recorder is a `let`, because the sandbox would attribute a global property to a server.
 const setRecorder = runInThisContext(`let ${recorderName}; (it) => { ${recorderName} = it; }`);
 
 /**

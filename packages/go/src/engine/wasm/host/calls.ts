@@ -147,7 +147,7 @@ export class HostCalls {
 
   #printHeading(process: GoProcess, kind: string): void {
     const isCrash = kind === "CRASH";
-    // A crash of the test's own process looks as it does under go test.
+    // A crash of the test's own process gets no heading, so that it looks as under go test.
     if (!isCrash || (process.number > 0 && !process.hasCrashed))
       this.#print(Buffer.from(process.heading(kind)));
     process.hasCrashed ||= isCrash;

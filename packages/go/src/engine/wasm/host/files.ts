@@ -116,7 +116,7 @@ export class WasmFiles {
     this.#file(file);
   }
 
-  /** The order in a real directory is undefined. */
+  /** Sorts the names, because the order in a real directory could differ between runs. */
   readdir(path: string): readonly string[] {
     return fs.readdirSync(this.#existing(path, true).real).sort();
   }
@@ -131,7 +131,7 @@ export class WasmFiles {
 
   fstat(file: number) {
     const described = this.#describe(fs.fstatSync(this.#file(file).descriptor, big));
-    // Programs would take a character device for a terminal.
+    // stdout and stderr look like regular files, or programs would take them for a terminal.
     return file === 1 || file === 2 ? { ...described, mode: constants.S_IFREG | 0o600 } : described;
   }
 
@@ -173,7 +173,7 @@ export class WasmFiles {
     fs.renameSync(source.real, entry.real);
     this.#changed(source.stats);
     for (const each of [source, entry]) this.#modifiedParent(each);
-    // The working directory is a place, and not a name.
+    // If the working directory or one above it is renamed, the process stays in it.
     if (`${this.directory}/`.startsWith(`${source.path}/`))
       this.directory = entry.path + this.directory.slice(source.path.length);
   }
@@ -273,7 +273,7 @@ export class WasmFiles {
   #created(entry: Entry, mode: number): Inode {
     const stats = fs.lstatSync(entry.real, big);
     const [actual, wanted] = [Number(stats.mode) & 0o7777, mode & 0o777 & ~this.#umask];
-    // The host has a umask of its own.
+    // Correct the mode, because the host has applied its own umask instead of the run's.
     if ((actual & 0o777) !== wanted && process.platform !== "win32")
       fs.chmodSync(entry.real, (actual & 0o7000) | wanted);
     this.#modifiedParent(entry);
@@ -341,7 +341,7 @@ export function makeFs(
       return [null, method.apply(files, args)];
     } catch (error) {
       if (error instanceof Unsimulated || (error as NodeJS.ErrnoException).errno) return [error];
-      // For example, Node refuses an offset that the kernel would accept.
+      // Other errors are Node's own, such as for an offset that the kernel would accept.
       return [new Unsimulated(`calls ${name} in a way that the simulation cannot: ${error}`)];
     }
   };

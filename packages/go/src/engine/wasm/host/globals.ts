@@ -36,7 +36,7 @@ const longestWaitNs = 1e15;
 export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, unknown> {
   const { clock, tickNs } = shared;
   const { files, timers } = own;
-  // Go converts this back to nanoseconds, and rounds down.
+  // Add half a nanosecond, because Go converts this back to nanoseconds and rounds down.
   const nowMs = () => (clock.nowNs + 0.5) / 1e6;
   return {
     Object,

@@ -29,7 +29,7 @@ export interface RunRequest {
   /** The real path of `virtualRunDirectory`. */
   readonly runDirectory: string;
   readonly directory: string;
-  /** Both end with a slash. */
+  /** Both paths end with a slash. */
   readonly sources: SourcePaths;
   /** 16 hexadecimal digits. */
   readonly seed: string;
@@ -125,7 +125,7 @@ export class WasmMachine implements ProcessHost {
         }
         this.#endTurn(process);
       }
-      // For example, the test has reached its time limit.
+      // After a crash of the test, as at its time limit, also show what the servers were doing.
       if (this.#first.hasCrashed && !this.#calls.isViolated) this.printServerStacks();
     } catch (error) {
       if (!(error instanceof StopRun)) throw error;
@@ -171,21 +171,21 @@ export class WasmMachine implements ProcessHost {
     const all = this.#processes;
     const due = this.#mayChooseProcess ? all.filter(({ dueNs }) => dueNs <= this.clock.nowNs) : [];
     if (due.length < 2) return all.reduce((a, b) => (b.dueNs < a.dueNs ? b : a));
-    // The hash of the order of goroutines depends on the seed, and changes in every turn.
+    // These bytes hash the order of goroutines, so the choice varies with the seed and the turn.
     return due[(this.#shared[0]! + 256 * this.#shared[1]!) % due.length]!;
   }
 
   #endTurn(process: GoProcess): void {
     const { state, exitCode } = process;
     this.#shared.set(state.shared);
-    // The clock may jump before the next turn, also for a goroutine that has only yielded.
+    // Begin a new event, because the clock may jump even if a goroutine has only yielded.
     this.#calls.events += state.get("turns") + 1;
     this.#mayChooseProcess = state.is("mayChooseProcess");
-    // Otherwise, processes could exchange messages forever while no time passes.
+    // Turns take time, or processes could exchange messages forever while no time passes.
     if (this.#children.size > 0) this.clock.spend(state.get("turns") * costs.goroutineTurnNs);
     if (process !== this.#first && exitCode !== undefined) {
       this.#remove(process, process.isKilled ? killedStatus : exitCode & 0xff);
-      // It has panicked to show where an invariant is violated.
+      // The server has panicked to show where an invariant is violated, so the run ends too.
       if (this.#calls.isViolated) this.#first.exitCode = 2;
     } else if (this.#children.size > 0) this.#checkMemory(process);
   }
@@ -204,7 +204,7 @@ export class WasmMachine implements ProcessHost {
   }
 
   #checkMemory(latest: GoProcess): void {
-    // If the total is too high, some process has more than its share.
+    // The total is only too high if some process exceeds its share, so only that one adds it up.
     if (latest.memoryBytes * this.#processes.length <= memoryLimitBytes) return;
     const usedBytes = this.#processes.reduce((sum, each) => sum + each.memoryBytes, 0);
     if (usedBytes > memoryLimitBytes) throw new StopRun("memory");

@@ -41,7 +41,7 @@ export interface Entry {
 
 const isWindows = process.platform === "win32";
 const maxLinks = 40;
-/** The limits of macOS. Linux allows longer paths. */
+/** These are the limits of macOS, which allows shorter paths than Linux. */
 const [maxPathLength, maxNameLength] = [1000, 255];
 const options = { bigint: true, throwIfNoEntry: false } as const;
 
@@ -73,7 +73,7 @@ export class FileTree {
   /** Finds `given`, starting in `directory`. `follows`: whether to follow a link at its end. */
   find(directory: string, given: string, follows: boolean): Entry {
     if (given.includes("\ufffd")) throw new Unsimulated("uses a file name that is not UTF-8");
-    // Go mistakes a path with a drive letter, such as that of a source file, for a relative one.
+    // Put a slash before a drive letter, as in a source file's path, or it would look relative.
     const path = isWindows ? given.replace(/^[a-z]:[\\/].*/i, (all) => `/${all}`) : given;
     let above = namesIn(path.startsWith("/") ? "" : directory);
     const rest = namesIn(path);

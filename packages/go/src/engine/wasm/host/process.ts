@@ -151,7 +151,7 @@ export class GoProcess {
   /** Runs `main` until the process returns to the host. Rejects if it traps. */
   async start(): Promise<void> {
     this.#hasStarted = true;
-    // The promise is pending until the program ends.
+    // Race the promise only to catch a trap, because it is pending until the program ends.
     await Promise.race([this.#go.run(this.#lease.instance), undefined]);
     this.#updateReadiness();
   }

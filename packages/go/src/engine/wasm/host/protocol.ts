@@ -42,7 +42,7 @@ export class ProcessState {
   #bytes = new Uint8Array();
   #view = new DataView(this.#memory.buffer);
 
-  /** Until the process has said where its variable is, the host keeps the values. */
+  /** Copies the values into the process, once it has said where its variable is. */
   moveTo(memory: { readonly buffer: ArrayBuffer }, address: number): void {
     new Uint8Array(memory.buffer).set(this.#currentBytes(), address);
     this.#memory = memory;
@@ -76,7 +76,7 @@ export class ProcessState {
   }
 
   #currentBytes(): Uint8Array {
-    // A view becomes empty when the memory grows.
+    // Create the views again if they are empty, which happens when the memory grows.
     if (this.#bytes.length === 0) {
       this.#bytes = new Uint8Array(this.#memory.buffer, this.#address, stateBytes);
       this.#view = new DataView(this.#memory.buffer, this.#address, stateBytes);

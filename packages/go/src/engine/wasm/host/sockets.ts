@@ -70,7 +70,7 @@ export class UnixSockets {
     if (socket === undefined) return socketErrors.closed;
     if (socket.peer === undefined) return socketErrors.brokenPipe;
     if (bytes.length === 0) return 0;
-    // This copies, and takes small buffers from a pool.
+    // `Buffer.from` copies the bytes, and is fast because it takes small buffers from a pool.
     socket.peer.unread.push(Buffer.from(bytes));
     wakeWaiters(socket.peer);
     return bytes.length;

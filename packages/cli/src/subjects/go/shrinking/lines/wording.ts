@@ -35,7 +35,7 @@ function delayText({ delayMs }: SlowLine): string {
 
 /** Returns a clause such as `the goroutine at raft.go:534 is 5 ms late`. */
 export function clauseOf(slow: TunedLine): string {
-  // Either may have directories that the other lacks.
+  // Use the longer name, because either may have directories that the other lacks.
   const [named, qualified] = [`${slow.file}:${slow.line}`, qualifiedLineOf(slow.found)];
   const place = qualified.length > named.length ? qualified : named;
   if (slow.isGo) return `the goroutine from ${place} runs before its parent continues`;
