@@ -20,6 +20,7 @@ const commits = [
   "e033e0a0",
   "fe9b20ff",
   "2530cc26",
+  "fc176a85",
 ];
 
 /** The earlier runs determine the seed. */
@@ -236,8 +237,8 @@ describe("fe9b20ff", () => {
   });
 });
 
-describe("2530cc26", () => {
-  const options = { cwd: copyOf("2530cc26"), env };
+describe.each(["2530cc26", "fc176a85"])("%s", (commit) => {
+  const options = { cwd: copyOf(commit), env };
   const run = (...args: string[]) => start(args, options);
   const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
 
