@@ -9,7 +9,6 @@ import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import type { Output } from "../../terminal/output.ts";
 import { selectBuiltIn, subjectOf } from "./built-in-suite.ts";
 import { bundle, hasUserCode, implementationFiles } from "./implementation.ts";
-import { recordScript } from "./record-timeline.ts";
 import { findUserTests } from "./user-tests.ts";
 import type { DebugMessage } from "./workers/debugged.ts";
 import { type DebuggedRun, type Ended, runDebugged } from "./workers/debugged-run.ts";
@@ -37,9 +36,9 @@ export async function debugRun({ request, breakAt, step, printSteps }: Debugging
     job: { test: tests[0]!.name, iteration: 0, seed },
   };
   if (!step) return stopAt(run, event, output);
-  const { result } = await runDebugged(run, undefined);
-  const { timeline } = await recordScript(run.setup, run.job, wholeRun);
-  return printSteps({ ...result, timeline }, event, output);
+  const { result } = await runDebugged(run);
+  const { timeline } = await runDebugged({ ...run, scope: wholeRun });
+  return printSteps({ ...result, timeline: timeline! }, event, output);
 }
 
 /**
@@ -81,7 +80,7 @@ function stoppedText(
 ): string {
   const skipped = event === wanted ? "" : ` (event ${wanted} runs none of your code)`;
   const location = withScriptPositions(frame.trim().replace(/^at (Object\.)?/, "at "));
-  // Node's debugger shows only compiled code.
+  // Print the original source lines, because Node's debugger shows only compiled code.
   const [, file = "", line] = /^at (?:.*? \()?(.+):(\d+):\d+/.exec(location) ?? [];
   const lines = sourceLines(file, Number(line));
   return [`Stopped in event ${event}${skipped} ${location}`, ...lines].join("\n");

@@ -8,15 +8,15 @@ export const typeScriptSubject: Subject = {
   open: openBuiltIn,
   list: async (...listed) => (await import("./list.ts")).list(...listed),
   suggest,
-  // It has no `inputs`: a whole recording would lack the writes to temporary objects that a
-  // question names.
+  // This recorder has no `inputs`, so nothing is cached: a whole recording would lack the writes to
+  // temporary objects that a later question names.
   async recorder({ test, iteration, seed }, opened, signal) {
-    const { recordScript } = await import("./record-timeline.ts");
+    const { runDebugged } = await import("./workers/debugged-run.ts");
     const bundles = await bundle(implementationFiles(opened), opened);
     const setup = { ...bundles, settings: opened.settings };
     return {
       record: async (scope) => ({
-        ...(await recordScript(setup, { test, iteration, seed }, scope, signal)),
+        ...(await runDebugged({ setup, job: { test, iteration, seed }, scope, signal })),
         origin: { codeHash: codeHash(setup) },
       }),
     };
