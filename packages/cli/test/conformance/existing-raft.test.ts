@@ -166,7 +166,7 @@ it("--strict counts unreadable messages, and the summary names their field", asy
   const file = variant([["node.ts", `${prevTerm}!`, `${prevTerm} || null`]]);
   const args = ["--raft", file, "TestBasicAgree2B", "-n", "1", "--strict"];
   const { exitCode, stdout } = await start(args);
-  expect(stdout).toMatch(/"prevTerm":null.*whose\s+prevLogTerm must be an integer/s);
+  expect(stdout).toMatch(/prevTerm:null.*whose\s+prevLogTerm must be an integer/s);
   expect(stdout).not.toContain("give replies a matchIndex");
   expect(exitCode).toBe(5);
   expect((await start([...args, "--skip-invariants", "all"])).exitCode).toBe(0);

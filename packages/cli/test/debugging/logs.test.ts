@@ -148,7 +148,7 @@ describe("a TypeScript run", { tags: "ci" }, () => {
 it("shows the clients and the state of the built-in service", async () => {
   const { ask } = await run("TestOnePartition3A -a");
   const { stdout } = await ask("--state", "end", "--topics", "RETN");
-  expect(stdout).toMatch(/ C\d RETN .*"key":"1".*"output"/);
+  expect(stdout).toMatch(/ C\d RETN \w+\("1".*\) returned \S/);
   expect(stdout).toMatch(/^raft.role .*"leader"/m);
 });
 

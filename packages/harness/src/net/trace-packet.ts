@@ -110,6 +110,7 @@ const recordedValue = (source: unknown) => shortenValue(toValue(source), maxShow
 export function toValue(source: unknown, owners: readonly unknown[] = []): Value {
   if (typeof source === "string" || typeof source === "boolean" || source === null) return source;
   if (Number.isFinite(source)) return source as number;
+  if (typeof source === "bigint") return described(`${source}n`);
   if (typeof source !== "object") return described(String(source));
   if (ArrayBuffer.isView(source)) return described(`<${source.byteLength} bytes>`);
   if (owners.length === maxDepth || owners.includes(source)) return described("{…}");

@@ -91,5 +91,5 @@ it("keeps a Buffer a Buffer, and shows it and bigints in the log", () => {
   expect(copy).toStrictEqual(sent);
   sent.data.fill(0);
   expect(copy.data.toString()).toBe("abc");
-  expect(showValue("Message", copy)).toBe('{"term":"3n","data":"<3 bytes>","plain":"<2 bytes>"}');
+  expect(showValue("Message", copy)).toBe("{term:3n data:<3 bytes> plain:<2 bytes>}");
 });

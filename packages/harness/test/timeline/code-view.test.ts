@@ -48,7 +48,9 @@ class Run {
   packet(kind: "request" | "arrival", line?: number) {
     const detail = { kind, call: 7, peer: 1 - this.#origin.server, method: "Vote", fields: {} };
     const stack = line && this.stacks.push([`raft.ts:${line}`]) - 1;
-    this.entries.push({ ...this.#origin, topic: "SEND", content: "Vote", detail, stack });
+    const peer = { server: detail.peer };
+    const content = { ...detail, kind: "message", stage: kind, peer, value: {} } as const;
+    this.entries.push({ ...this.#origin, topic: "SEND", content, detail, stack });
     return this;
   }
 
