@@ -58,14 +58,14 @@ export class RaftGroupChecks implements CheckedRun {
     if (!(thrown instanceof InvariantViolation)) throw thrown;
     const { property, evidence } = thrown.details;
     if (this.#off.has(property)) return;
-    // Neither the paper nor the course says what a server does after Kill.
+    // Ignore violations after Kill: neither the paper nor the course says what a server does then.
     const isAfterKill = evidence.some(
       ({ server = -1, event }) => event > (this.#killEvents[server] ?? Infinity),
     );
     if (!isAfterKill) this.#report(thrown);
   }
 
-  /** A check that lacks inputs may fail at every event, so its violations are not even built. */
+  /** These checks build no violations, because one that lacks inputs may fail at every event. */
   turnOff(names: readonly string[]): void {
     for (const name of names) this.#off.add(name);
     // The harness's limits for No Event Storm do not suit Go. storms.ts has its own.
@@ -139,13 +139,13 @@ export class RaftGroupChecks implements CheckedRun {
 
   /** Does not track the call if its entry numbering is inconsistent with earlier requests. */
   #requestSent({ server: from, to, call, message }: CallEvent & { type: "requestSent" }): void {
-    // Pre-votes have the term of an election that may not take place.
+    // Pre-votes are not checked, because their term is that of an election that may not take place.
     if (message.isOther) return;
     const [kind, request] = [kindOf(message), numbersOf(message)];
     const route = { from, to, kind };
     if (kind === rpcKinds.installSnapshot) this.applyOrder.hasSentSnapshot = true;
     this.#implied.checkTermKept(from, request.term, this.#now());
-    // An unobserved request may have replaced the entry that the server acknowledged.
+    // Forget the acknowledged entry, because an unobserved request may have replaced it.
     if (this.#checks.hasOtherRequests)
       this.#checks.records[from]!.durable.acknowledgedAt = undefined;
     const paper = this.#messages.requestSent(from, kind, fieldsOf(message));
@@ -193,7 +193,7 @@ export class RaftGroupChecks implements CheckedRun {
   /** Called when a service receives a command or a snapshot. */
   delivered(server: number, index: number, isSnapshot: boolean): void {
     if (isSnapshot) this.#implied.deliveredSnapshot(server);
-    // After Kill, a Raft may drop messages.
+    // The order is not checked after Kill, because a Raft may then drop messages.
     if (this.#killEvents[server] === undefined)
       this.applyOrder.delivered({ ...this.#now(), server, index, isSnapshot });
   }

@@ -36,7 +36,7 @@ function explanationFor(
 const sentenceFor = (...given: Parameters<typeof explanationFor>) =>
   explanationFor(...given)?.sentence;
 
-const silent = "S1, the leader, has sent S2 no AppendEntries for 9.9 s";
+const silent = "S1, the leader, has sent no AppendEntries to S2 for 9.9 s";
 
 it.each([
   "config.go:12: one(100) failed to reach agreement",
@@ -68,7 +68,7 @@ it("explains too many RPCs by the busiest link", () => {
   const reason = "test_test.go:12: too many RPCs (99) for 3 entries";
   expect(explanationFor({ cause: reason, reason, kind: "failed" })).toMatchObject({
     sentence: `${reason}.`,
-    facts: ["S1 sent S0 100 AppendEntries in 9.9 s, 100 of them without entries"],
+    facts: ["S1 has sent 100 AppendEntries to S0 in the last 10.0 s, all without entries"],
   });
 });
 

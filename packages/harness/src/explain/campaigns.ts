@@ -11,7 +11,7 @@ export const simultaneousMs = 5;
 export interface Tenure {
   readonly server: number;
   readonly term: number;
-  /** The first entry that shows it. */
+  /** An entry of the first event that shows it. */
   readonly since: TraceEntry;
 }
 
@@ -44,7 +44,10 @@ export function leadershipsIn(entries: readonly TraceEntry[]): Tenure[] {
     const term = ledTermOf(since);
     return term === undefined ? [] : { server: since.server, term, since };
   });
-  return groupsOf(shown, ({ server, term }) => `${server} ${term}`).map(([first]) => first!);
+  // A state is recorded at the end of its event, after the new leader's first requests.
+  return groupsOf(shown, ({ server, term }) => `${server} ${term}`).map(
+    (all) => all.findLast(({ since }) => since.event === all[0]!.since.event)!,
+  );
 }
 
 function ledTermOf(entry: TraceEntry): number | undefined {

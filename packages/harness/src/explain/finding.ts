@@ -5,7 +5,7 @@ import type { Action, StatePart } from "../failure/action.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import type { TraceHistory } from "./history.ts";
 import type { Interval, Query } from "./interval.ts";
-import type { PacketEntry } from "./packets.ts";
+import type { PacketEntry, TracedCall } from "./packets.ts";
 
 /** A part of a server's state. A number is the index of an entry in its log. */
 export type Part = StatePart | "firstIndex" | "voters" | number;
@@ -23,6 +23,8 @@ interface Kinds {
   state: { server: number; when: "before" | "after" | "end"; parts: readonly Part[] };
   /** What a server was doing in the failing event. */
   activity: { server: number; event: number };
+  /** A request that its receiver had not yet answered in the finding's event. */
+  installing: { server: number; snapshot: TracedCall };
   /** A message that could not be read, or matched with its request. */
   unclear: { packet: PacketEntry };
   /** How the invariants interpret a RequestVote. */

@@ -248,7 +248,9 @@ export class ImpliedLogs {
     if (from !== server) {
       const fields = ["end", "leaderCommit"] as const;
       const told = eventAt(answer && answer.event <= event ? answer : arrival!, ...fields);
-      this.#anomalies.push(arrival!.event === event ? { ...commit, fields } : join(commit, "after", told));
+      this.#anomalies.push(
+        arrival!.event === event ? { ...commit, fields } : join(commit, "after", told),
+      );
     } else if (2 * (1 + leadership.holdersOf(index).length) <= this.#servers.length) {
       const interval = Interval.sinceBoot(this.#history, server, event, "success");
       const count = { server, term: leadership.term, index, interval };

@@ -36,8 +36,6 @@ export interface SymptomValues {
   readonly term?: number;
   /** The index of a log entry. */
   readonly index?: number;
-  /** Whether the entries differ in their commands, rather than in their position in the log. */
-  readonly hasTwoCommands?: boolean;
   /** The candidates that the server is assumed to have voted for in `term`, in order. */
   readonly votes?: readonly number[];
   /** What a server lacks after a restart. It is part of the stored identity for real servers. */

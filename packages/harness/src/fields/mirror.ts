@@ -198,7 +198,7 @@ export class Mirror {
     if (typeof key === "number") return `[${key}]`;
     if (!types.isMap(source) && /^(?!__proto__$)#?[a-z_$][\w$]*$/i.test(key as string))
       return key as string;
-    // Objects that look alike are different keys.
+    // An object as a key gets a number, because two objects that look alike are different keys.
     const number = Object(key) === key ? `${this.#objectKeys++}: ` : "";
     return `[${number}${formatValue(this.peek(key))}]`;
   }

@@ -262,7 +262,7 @@ export class TimelineRecorder implements StepSink {
     const isIndexed = !call && name === undefined && key !== absent;
     const target = isIndexed ? `${written}[${formatValue(peek(key))}]` : written;
     const source = call || owner === absent ? absent : this.#reader.read(owner as object, key);
-    // The changes say what a new object holds.
+    // A new object is not read again, because the changes already have its contents.
     const read = changes.length > 0 ? (it: unknown) => this.#reader.leafOf(it) : peek;
     const value = source === absent ? undefined : read(source);
     const isTold = !call && (changes.length === 0 || value !== undefined);

@@ -144,7 +144,7 @@ export class LogMatching extends Check {
         ),
         this.now(server, observationText(server, sign, other), observationAction(sign)),
       ],
-      { compares: "service with log", index: entry.index, hasTwoCommands: true },
+      { compares: "service with log", index: entry.index },
     );
   }
 

@@ -29,8 +29,8 @@ export function excerptOf(timeline: Timeline, scope: Scope): Timeline {
 }
 
 /**
- * Returns entries that discard all fields at the event after a window. When one begins, they set
- * the reported state instead. The recorder sets the other fields there.
+ * Returns the entries for a border of a window. After its end they discard all fields, which would
+ * become stale. At its start they set the reported state, and the recorder sets the other fields.
  */
 function resets(timeline: Timeline, position: number, after?: number): readonly TimelineEntry[] {
   const begins = after === undefined;

@@ -125,9 +125,9 @@ export function changesOf(old: Value | undefined, value: Value | undefined, path
   return changes;
 }
 
-const descriptionOf = (value: Value | undefined) => (value as Parts | undefined)?.["#"];
+const placeholderText = (value: Value | undefined) => (value as Parts | undefined)?.["#"];
 const isSameLeaf = (old: Value | undefined, value: Value) =>
-  descriptionOf(old) !== undefined && descriptionOf(old) === descriptionOf(value);
+  placeholderText(old) !== undefined && placeholderText(old) === placeholderText(value);
 
 /** Returns the keys whose values are not the same objects. */
 export function changedKeys(old: Parts, value: Parts): readonly string[] {

@@ -134,5 +134,5 @@ it("makes no experiment that omits the failing event", async () => {
   const experiment = vi.fn(async () => false);
   const { facts } = (await explainByExperiments(failure, entries, experiment))!;
   expect(experiment).not.toHaveBeenCalled();
-  expect(facts[0]).toMatch(/^S\d raised its commitIndex to /);
+  expect(facts[0]).toMatch(/^S\d set commitIndex to 3 when it accepted .* prevLogIndex 2/);
 });

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { TraceHistory } from "../../src/explain/history.ts";
 import { Trace, tracePacket } from "../../src/explain/index.ts";
+import { Wording } from "../../src/explain/wording/findings.ts";
 
 /** Returns the mistakes of S0, which leads three servers in term 2 and sends these requests. */
 function mistakesIn(...requests: readonly (readonly [request: object, answered?: "late"])[]) {
@@ -25,14 +26,17 @@ function mistakesIn(...requests: readonly (readonly [request: object, answered?:
     const reply = answered && { term: 2, success: true };
     call("AppendEntries", { ...empty, ...request }, reply, repeat);
   }
-  return new TraceHistory(trace.entries).implied!.anomalies.map(({ text }) => text);
+  const history = new TraceHistory(trace.entries);
+  return history.implied!.anomalies.map((it) => new Wording(history).sentence(it));
 }
 
 const entry = { entries: [{ term: 2, command: 1 }] };
 const commit = { ...entry, leaderCommit: 1 };
 
 it("finds a commit without a majority", () => {
-  expect(mistakesIn([entry], [commit])).toEqual([expect.stringContaining("only 1 of 3 servers")]);
+  expect(mistakesIn([entry], [commit])).toEqual([
+    expect.stringContaining("no acknowledgements of index 1"),
+  ]);
 });
 
 it("keeps the acknowledgements of a leader that repeats a request of an earlier term", () => {

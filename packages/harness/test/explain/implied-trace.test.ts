@@ -46,9 +46,10 @@ it("counts the votes of an election only if the replies can be read", async () =
   const { server, event } = entries.find(
     ({ detail }) => detail?.kind === "state" && detail.role === "leader",
   )!;
-  expect(electionOf(history, server, event)!.votes.length).toBeGreaterThan(1);
+  const term = history.stateAfter(server, event)!.currentTerm;
+  expect(electionOf(history, server, event, term).facts).toMatchObject([{ kind: "votes" }]);
   const renamed = JSON.parse(JSON.stringify(entries).replaceAll("voteGranted", "ballot"));
-  expect(electionOf(new TraceHistory(renamed), server, event)).toBeUndefined();
+  expect(electionOf(new TraceHistory(renamed), server, event, term)).toEqual({});
 });
 
 it("bounds what a leader commits by the replies that have arrived", async () => {

@@ -60,10 +60,10 @@ describe("explains that a cluster has no leader", () => {
     const raft = faulty((env) => ({ ...env, random: { next: () => 0.5, int: (low) => low } }));
     const { sentence, facts, steps } = await explanationOf("TestInitialElection2A", raft);
     expect(sentence).toMatch(
-      /^servers started elections within 5 ms of each other in (\d+) of \1 terms$/,
+      /^servers started elections within 5 ms of each other in (\d+) of \1 terms in the last 5.0 s$/,
     );
-    expect(facts[0]).toMatch(/^the last ones were S0, S1 and S2 in term \d+$/);
-    expect(steps.filter(({ text }) => text.includes("starts an election"))).toHaveLength(3);
+    expect(facts[0]).toMatch(/^S0 has requested votes in \d+ terms/);
+    expect(steps.filter(({ text }) => text.includes("sent RequestVote"))).toHaveLength(3);
   });
 
   it("because candidates ignore votes in replies of another term", async () => {
@@ -82,9 +82,11 @@ describe("explains that a cluster has no leader", () => {
       (_, name, handler) =>
         name === "RequestVote" ? (args) => withTerm(handler(args) as Message, -1) : handler,
     );
-    const { sentence, facts } = await explanationOf("TestInitialElection2A", raft);
-    expect(sentence).toMatch(/^S\d received the votes of .*, but did not become leader$/);
-    expect(facts[0]).toMatch(/^S\d granted its vote for term \d+ in a reply with term \d+$/);
+    const { sentence, steps } = await explanationOf("TestInitialElection2A", raft);
+    expect(sentence).toMatch(
+      /^S\d did not lead term \d+, although it had received votes .* 3 of 3/,
+    );
+    expect(steps.at(-1)!.text).toMatch(/ of term 11 \(reply: term 10\)/);
   });
 
   it("because voters refuse every vote", async () => {
@@ -93,9 +95,10 @@ describe("explains that a cluster has no leader", () => {
         ? (args) => ({ ...(handler(args) as Message), voteGranted: false })
         : handler,
     );
-    const { sentence } = await explanationOf("TestInitialElection2A", raft);
-    expect(sentence).toMatch(
-      /^S\d was not elected in term \d+: no vote from S\d, although it had not voted in that term$/,
+    const { sentence, facts } = await explanationOf("TestInitialElection2A", raft);
+    expect(sentence).toMatch(/^S\d did not lead term \d+, and it had received no votes/);
+    expect(facts[0]).toMatch(
+      /^S\d refused .*, although it had neither granted nor requested a vote in term /,
     );
   });
 
@@ -107,7 +110,9 @@ describe("explains that a cluster has no leader", () => {
     const { sentence, facts } = await explanationOf("TestInitialElection2A", raft);
     expect([sentence, ...facts]).toEqual([
       "S0 has started no election for 5.0 s",
-      "the log of S0 is at least as up-to-date as those of a majority",
+      "S0 is a follower in term 0 with an empty log",
+      "S1 has started no election for 5.0 s",
+      "S2 has started no election for 5.0 s",
     ]);
   });
 
@@ -150,10 +155,12 @@ describe("explains that followers do not catch up", () => {
           })
         : handler,
     );
-    const { sentence, facts } = await explanationOf("TestBasicAgree2B", raft, 3);
-    expect(sentence).toMatch(/^S2 rejects AppendEntries from S\d, the leader: \d+ times in \S+ s$/);
+    const { sentence, facts, steps } = await explanationOf("TestBasicAgree2B", raft, 3);
+    expect(sentence).toMatch(
+      /^S2 rejects AppendEntries from S\d, the leader: \d+ times in the last \S+ s$/,
+    );
     expect(facts[0]).toMatch(/prevLogIndex \d+/);
-    expect(facts.join("\n")).toMatch(/S2 answered AppendEntries\(\d+\) \{"term":1,"success":false/);
+    expect(steps[1]!.text).toMatch(/^S2 refused .* of term 1 \(reply: conflictIndex 0\)/);
   });
 
   it("because the leader sends only heartbeats", async () => {
@@ -166,9 +173,9 @@ describe("explains that followers do not catch up", () => {
     );
     const { sentence, facts } = await explanationOf("TestBasicAgree2B", raft, 2);
     expect(sentence).toMatch(
-      /^S\d, the leader, sends S1 only heartbeats, although S1 lacks entries$/,
+      /^S\d, the leader, has sent \d+ AppendEntries to S1 .*, all without entries$/,
     );
-    expect(facts[0]).toMatch(/^the log of S1 is empty/);
+    expect(facts[0]).toMatch(/^S1 has an empty log, and .* ends at index 1 /);
   });
 
   it("because the leader sends no snapshot", async () => {
@@ -179,8 +186,8 @@ describe("explains that followers do not catch up", () => {
       }),
     );
     const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(/^S\d needs a snapshot, and S\d, the leader, has sent it none for /);
-    expect(facts[0]).toMatch(/^the log of /);
+    expect(sentence).toMatch(/^S\d, the leader, has sent no InstallSnapshot to S\d for /);
+    expect(facts[0]).toMatch(/^S\d has a log that ends at .* a log that begins at /);
   });
 
   it("because a follower answers InstallSnapshot without installing the snapshot", async () => {
@@ -188,8 +195,8 @@ describe("explains that followers do not catch up", () => {
       name === "InstallSnapshot" ? (args) => ({ term: (args as Message).term }) : handler,
     );
     const { sentence, steps } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(/^S\d needs a snapshot/);
-    expect(steps.map(({ text }) => text).join()).toMatch(/S\d answers InstallSnapshot/);
+    expect(sentence).toMatch(/^S\d, the leader, has sent no InstallSnapshot/);
+    expect(steps.map(({ text }) => text).join()).toMatch(/S\d answered S\d's InstallSnapshot/);
   });
 
   it("because a follower installs none of many snapshots", async () => {
@@ -204,14 +211,16 @@ describe("explains that followers do not catch up", () => {
         name === "InstallSnapshot" ? (args) => ({ term: (args as Message).term }) : handler,
     );
     const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(/^S\d needs a snapshot, and S\d, the leader, has sent it \d+ in /);
-    expect(facts[0]).toMatch(/^the log of /);
+    expect(sentence).toMatch(/^S\d, the leader, has sent \d+ InstallSnapshot to S\d in /);
+    expect(facts[0]).toMatch(/^S\d has a log that ends at .* a log that begins at /);
   });
 
   it("because nothing is delivered to the services", async () => {
     const raft = faulty((env) => ({ ...env, apply: () => Promise.resolve() }));
     const { sentence } = await explanationOf("TestBasicAgree2B", raft);
-    expect(sentence).toBe("S0 has committed index 1 but has delivered no entries to its service");
+    expect(sentence).toBe(
+      "S0 has applied no entries since it last started, although it has committed index 1",
+    );
   });
 });
 
@@ -227,7 +236,9 @@ it("explains too many bytes by the messages between two servers", async () => {
   expect(failure?.explanation?.sentence).toMatch(
     /^expected at most 200000 bytes, got \d+ bytes\.$/,
   );
-  expect(failure?.explanation?.facts[0]).toMatch(/^S1 sent S0 \d+ AppendEntries in \d+ ms, /);
+  expect(failure?.explanation?.facts[0]).toMatch(
+    /^S1 has sent \d+ AppendEntries to S0 .* 22 entries/,
+  );
 });
 
 it("explains an old leader by the later term, not by commands that nobody proposed", async () => {
@@ -253,7 +264,9 @@ it("explains an old leader by the later term, not by commands that nobody propos
   }
   expect(found.length).toBeGreaterThan(0);
   for (const explanation of found)
-    expect(explanation?.sentence).toMatch(/^S\d still leads term \d+, although S\d has led term/);
+    expect(explanation?.sentence).toMatch(
+      /^S\d is leader of term \d+, although S\d became leader of term/,
+    );
 });
 
 it("explains a leader that has never accepted a command", async () => {
@@ -262,5 +275,5 @@ it("explains a leader that has never accepted a command", async () => {
     start: () => ({ index: -1, term: -1, isLeader: false }),
   });
   const { sentence } = await explanationOf("TestBasicAgree2B", raft);
-  expect(sentence).toMatch(/^S\d leads term \d+, but has accepted no command for/);
+  expect(sentence).toMatch(/^S\d, the leader, has accepted no commands for/);
 });

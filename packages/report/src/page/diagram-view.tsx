@@ -64,8 +64,8 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
     const [toX, toY] = arrival
       ? [xOf(axis, arrival.event, "begin"), y(to)]
       : [Math.min(fromX + 14, width), y(to) - rest];
-    const isMain = ends.some((end) => end === event || mainEvents.includes(end));
-    const opacity = isMain ? 1 : 0.33 * shownEnds;
+    const isHighlighted = ends.some((end) => end === event || mainEvents.includes(end));
+    const opacity = isHighlighted ? 1 : 0.33 * shownEnds;
     return (
       <g style={{ color: `var(--${kind})`, opacity, strokeWidth: ends.includes(event) ? 2 : 1 }}>
         <title>{`#${sent.event} ${textOf(sent)}`}</title>

@@ -17,7 +17,10 @@ function atFailure({ trace, failure }: Context): At {
 
 function leadsAtEnd({ run, server }: At): boolean {
   const last = run.all("request", server).at(-1);
-  return (run.stateAfter(server, Infinity)?.role ?? (!isRpc(last, "RequestVote") && "leader")) === "leader";
+  return (
+    (run.stateAfter(server, Infinity)?.role ?? (!isRpc(last, "RequestVote") && "leader")) ===
+    "leader"
+  );
 }
 
 function sentenceHolds(text: string, main: At): boolean {
@@ -30,23 +33,40 @@ function sentenceHolds(text: string, main: At): boolean {
     const [at, time] = [{ ...main, server: +server, event: +event }, parts[i - 1]];
     const [, earlier] = /^had (.+) \(#\d+\)$/.exec(clause.slice(clause.indexOf(" ") + 1)) ?? [];
     // The state in which a request was sent is the one at the end of its event.
-    const isOfSender = i > 0 && /^S\d+ sent /.test(text) && evaluate(states, predicate!, at) !== undefined;
+    const isOfSender =
+      i > 0 && /^S\d+ sent /.test(text) && evaluate(states, predicate!, at) !== undefined;
     return (
-      evaluate(predicates, earlier ?? predicate!, isOfSender ? { ...at, event: at.event + 1 } : at) &&
+      evaluate(
+        predicates,
+        earlier ?? predicate!,
+        isOfSender ? { ...at, event: at.event + 1 } : at,
+      ) &&
       (!earlier || at.event <= main.event) &&
       (!title || leadsAtEnd(at)) &&
-      (!time || (at.event <= main.event && isAbout(time.replace("right", "0 ms"), timeOf(main.event) - timeOf(at.event))))
+      (!time ||
+        (at.event <= main.event &&
+          isAbout(time.replace("right", "0 ms"), timeOf(main.event) - timeOf(at.event))))
     );
   });
 }
 
 /** Checks a fact about the refusals that the first sentence has counted. */
-function ofRefusals(context: Context, holds: (indices: number[], refusals: Packet[], at: At) => boolean) {
+function ofRefusals(
+  context: Context,
+  holds: (indices: number[], refusals: Packet[], at: At) => boolean,
+) {
   const pattern = RegExp(`S(\\d+) rejects AppendEntries from S(\\d+).*: (\\d+) times ${period}`);
   const [, server, leader, count] = pattern.exec(context.failure.explanation!.sentence) ?? [];
   const at = { ...atFailure(context), server: +server! };
   const refusals = traffic(at, "refused", "AppendEntries", leader).slice(-count!);
-  return refusals.length > 0 && holds(refusals.map((it) => number(at.run.requestOf(it), "prevLogIndex")), refusals, at);
+  return (
+    refusals.length > 0 &&
+    holds(
+      refusals.map((it) => number(at.run.requestOf(it), "prevLogIndex")),
+      refusals,
+      at,
+    )
+  );
 }
 
 const anyOf = (all: typeof predicates) => all.map(([{ source }]) => source).join("|");
@@ -56,18 +76,48 @@ export const raftClaims: readonly Claim[] = [
     RegExp(`(S(\\d+)(?:, the leader,)? (?:${anyOf(predicates)})(?:${link.source}.+)?)`),
     ([text, server], context) => {
       const at = { ...atFailure(context), server: +server! };
-      if (context.step) return context.step.server === at.server && sentenceHolds(text!, { ...at, event: context.step.event });
-      if (evaluate(events, text!.split(link)[0]!.replace(/^S\d+ /, ""), at) === undefined) return sentenceHolds(text!, at);
+      if (context.step)
+        return (
+          context.step.server === at.server &&
+          sentenceHolds(text!, { ...at, event: context.step.event })
+        );
+      if (evaluate(events, text!.split(link)[0]!.replace(/^S\d+ /, ""), at) === undefined)
+        return sentenceHolds(text!, at);
       // A fact does not give the number of its event, which is usually that of a step.
       const all = [...context.failure.explanation!.steps, ...at.run.entries.toReversed()];
       const own = all.filter((it) => it.server === at.server).map(({ event }) => event);
       return [...new Set(own)].some((event) => sentenceHolds(text!, { ...at, event }));
     },
   ],
-  [RegExp(`(${anyOf([...clusterCounts])})`), ([text], context) => evaluate(clusterCounts, text!, atFailure(context))!],
-  [/this happened when S(\d+) (.+)/, ([server, text], context) => !!evaluate(events, text!, { ...atFailure(context), server: +server! })],
-  [/S(\d+) lowers prevLogIndex by only 1 at a time, from (\d+) to (\d+)/, ([leader, first, last], context) => ofRefusals(context, (all, [refusal]) => refusal!.detail.peer === +leader! && all[0] === +first! && all.at(-1) === +last! && new Set(all).size === +first! - +last! + 1)],
-  [/they had (\d+) values of prevLogIndex, first (-?\d+) and last (-?\d+)/, (groups, context) => ofRefusals(context, (all) => [new Set(all).size, all[0], all.at(-1)].join() === groups.join())],
+  [
+    RegExp(`(${anyOf([...clusterCounts])})`),
+    ([text], context) => evaluate(clusterCounts, text!, atFailure(context))!,
+  ],
+  [
+    /this happened when S(\d+) (.+)/,
+    ([server, text], context) =>
+      !!evaluate(events, text!, { ...atFailure(context), server: +server! }),
+  ],
+  [
+    /S(\d+) lowers prevLogIndex by only 1 at a time, from (\d+) to (\d+)/,
+    ([leader, first, last], context) =>
+      ofRefusals(
+        context,
+        (all, [refusal]) =>
+          refusal!.detail.peer === +leader! &&
+          all[0] === +first! &&
+          all.at(-1) === +last! &&
+          new Set(all).size === +first! - +last! + 1,
+      ),
+  ],
+  [
+    /they had (\d+) values of prevLogIndex, first (-?\d+) and last (-?\d+)/,
+    (groups, context) =>
+      ofRefusals(
+        context,
+        (all) => [new Set(all).size, all[0], all.at(-1)].join() === groups.join(),
+      ),
+  ],
   [
     /(?:each|the last (\d+)) of them had prevLogIndex (-?\d+)(?:: S(\d+) does not retry at a lower index)?/,
     ([count, index, leader], context) =>
@@ -83,7 +133,12 @@ export const raftClaims: readonly Claim[] = [
   ],
   [
     /a RequestVote counts as the vote of its sender for itself/,
-    (_, context) => atFailure(context).run.all("request", context.failure.server).some((it) => isRpc(it, "RequestVote") && number(it, "term") === context.failure.symptom?.term),
+    (_, context) =>
+      atFailure(context)
+        .run.all("request", context.failure.server)
+        .some(
+          (it) => isRpc(it, "RequestVote") && number(it, "term") === context.failure.symptom?.term,
+        ),
   ],
   // The recording cannot show the result of another run, but it must have the step that was omitted.
   [
@@ -93,8 +148,14 @@ export const raftClaims: readonly Claim[] = [
       const cause = explanation!.steps.find(({ isCause }) => isCause);
       if (!cause || cause.atMs >= atMs! || (atMs! / 1000).toFixed(3) !== seconds) return false;
       const at = { ...atFailure(context), server: cause.server!, event: +(event || cause.event) };
-      if (kind) return at.server === +server! && !!evaluate(events, kind === "call" ? "accepted a command" : "restarted", at);
-      return cause.text.startsWith(message!.replace("'s", " sent")) ? cause.event === at.event : !!evaluate(events, `received ${message}`, at);
+      if (kind)
+        return (
+          at.server === +server! &&
+          !!evaluate(events, kind === "call" ? "accepted a command" : "restarted", at)
+        );
+      return cause.text.startsWith(message!.replace("'s", " sent"))
+        ? cause.event === at.event
+        : !!evaluate(events, `received ${message}`, at);
     },
   ],
 ];

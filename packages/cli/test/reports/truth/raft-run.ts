@@ -34,7 +34,8 @@ export function rangeOf(time: string): readonly [number, number] {
   return [Number.parseFloat(time) * unitMs - errorMs, Number.parseFloat(time) * unitMs + errorMs];
 }
 
-export const isAbout = (time: string, ms: number) => rangeOf(time)[0] <= ms && ms <= rangeOf(time)[1];
+export const isAbout = (time: string, ms: number) =>
+  rangeOf(time)[0] <= ms && ms <= rangeOf(time)[1];
 
 export class RaftRun {
   readonly entries: readonly TraceEntry[];
@@ -52,7 +53,8 @@ export class RaftRun {
   all<Kind extends Detail["kind"]>(kind: Kind, server?: number): Of<Kind>[] {
     const matches = ({ detail, server: own }: TraceEntry) => {
       if (detail?.kind !== kind) return false;
-      const servers = "servers" in detail ? detail.servers : ["server" in detail ? detail.server : own];
+      const servers =
+        "servers" in detail ? detail.servers : ["server" in detail ? detail.server : own];
       return server === undefined || servers.includes(server);
     };
     this.#found[`${kind} ${server}`] ??= this.entries.filter(matches);
@@ -78,7 +80,9 @@ export class RaftRun {
   holdsInLast<E extends TraceEntry>(time: string, entries: E[], holds: (entries: E[]) => boolean) {
     const [latest, earliest] = rangeOf(time).map((ms) => this.endMs - ms) as [number, number];
     const starts = entries.map(({ atMs }) => atMs).filter((ms) => earliest <= ms && ms <= latest);
-    return [...new Set([earliest, ...starts])].some((ms) => holds(entries.filter((it) => it.atMs > ms)));
+    return [...new Set([earliest, ...starts])].some((ms) =>
+      holds(entries.filter((it) => it.atMs > ms)),
+    );
   }
 }
 

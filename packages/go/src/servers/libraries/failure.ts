@@ -44,7 +44,6 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
     .sort((a, b) => a.event - b.event);
   const steps = shown.map((step) => {
     const [frame] = shownFrames(byNumber.get(step.event)?.report, context.library);
-    // Only a Raft in TypeScript has inspect().
     return { ...step, ...(frame && { place: qualifiedLineOf(frame) }) };
   });
   return {

@@ -56,12 +56,15 @@ export function explainDeposed(stall: Stall): Diagnosis | undefined {
     .findLast(({ kind, answer }) => kind === rpcKinds.appendEntries || resultOf(answer))?.answer;
   const election = join(eventAt(start), "after", contact && eventAt(contact));
   const appends = { server, term, action: "sent", rpc: "AppendEntries" } as const;
-  const silence: Finding[] = interval.find(appends)[0]
-    ? []
-    : [{ kind: "packets", ...appends, interval }];
+  const silence: Finding = { kind: "packets", ...appends, interval: interval.after(since.atMs) };
+  const isSilent = interval.find(appends).length === 0;
   return {
-    headline: election,
-    facts: [...silence, { kind: "timing", interval }, { kind: "leaders", interval }],
+    headline: isSilent ? join(silence, "although", changeAt(since, "role")) : election,
+    facts: [
+      ...(isSilent ? [election] : []),
+      { kind: "timing", interval },
+      { kind: "leaders", interval },
+    ],
     steps: [...eventsAt([contact, start]), changeAt(since, "role")],
     decisions: eventsAt([history.last("request", server, start.event)]),
   };

@@ -39,8 +39,7 @@ export function explainLoneLeader(stall: Stall): Diagnosis | undefined {
     .filter((call) => isVote(call) && call.from !== server);
   if (members.isQuorum([server, ...followers]) || refused.length < 3) return undefined;
   return {
-    headline: { kind: "responders", server, interval },
-    facts: [finalRole(server, stall)],
+    headline: join(finalRole(server, stall), "although", { kind: "responders", server, interval }),
     steps: [changeAt(since, "role"), eventAt(refused.at(-1)!.answer!)],
   };
 }

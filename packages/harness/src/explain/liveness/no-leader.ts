@@ -2,11 +2,11 @@
 import { isAhead } from "../../invariants/facts/log.ts";
 import { type Campaign, splitVotesIn } from "../campaigns.ts";
 import {
-  type Link,
   eventAt,
   eventsAt,
   type Finding,
   join,
+  type Link,
   lastChange,
   stateOf,
 } from "../finding.ts";
@@ -40,7 +40,9 @@ export function explainNoLeader(stall: Stall): Diagnosis | undefined {
 }
 
 function stepsOf({ since, requests }: Campaign) {
-  const answers = receiversOf(requests).map((to) => requests.find((it) => it.to === to && it.answer)?.answer);
+  const answers = receiversOf(requests).map(
+    (to) => requests.find((it) => it.to === to && it.answer)?.answer,
+  );
   return [eventAt(since, "position"), ...eventsAt(answers, "reply")];
 }
 
@@ -84,7 +86,11 @@ function explainIdleWinner(stall: Stall): Diagnosis | undefined {
       headline: { kind: "elections", server, interval },
       facts: [
         ...(isBusy ? [requests] : []),
-        join(stateOf(server, "end", "role", "log", "voters"), "and", rival && stateOf(rival.server, "end", "log")),
+        join(
+          stateOf(server, "end", "role", "log", "voters"),
+          "and",
+          rival && stateOf(rival.server, "end", "log"),
+        ),
       ],
       steps: [],
       decisions: [...lastChange(history, server, "role"), ...eventsAt([received], "position")],

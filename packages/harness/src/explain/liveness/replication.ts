@@ -111,7 +111,11 @@ const byRejections: Rule = ({ leader, follower, appends, interval }, stall) => {
 const bySilence: Rule = (exchange) => {
   const last = exchange.appends.at(-1)?.sent;
   if (exchange.interval.after(last?.atMs).durationMs < 1000) return undefined;
-  return { headline: sent(exchange, "AppendEntries", last?.atMs), facts: [stateOf(exchange.leader, "end", "voters")], steps: eventsAt([last]) };
+  return {
+    headline: sent(exchange, "AppendEntries", last?.atMs),
+    facts: [stateOf(exchange.leader, "end", "voters")],
+    steps: eventsAt([last]),
+  };
 };
 
 /** Explains a follower that lacks entries which the leader has had for a while. */

@@ -46,6 +46,6 @@ function beyondSnapshot(history: TraceHistory, delivery: EntryOf<"deliver">) {
   const state = history.stateAfter(server, call.answer?.event ?? event);
   if (state === undefined || state.firstIndex - 1 !== last || state.commitIndex > last) return [];
   if (detail.index <= (state.commands?.compacted ?? last)) return [];
-  const arrival = eventAt(call.arrival!, "position");
-  return [join(eventAt(delivery), "after", arrival), eventAt(call.sent, "position")];
+  const installing = { kind: "installing", server, snapshot: call } as const;
+  return [join(eventAt(delivery), "while", installing), eventAt(call.sent, "position")];
 }

@@ -50,5 +50,5 @@ export function electionOf(
     const first = valid.find(({ to }) => to === call.to)!.reply!;
     return first === call.reply ? [] : [join(received, "after", eventAt(first))];
   });
-  return { suspects, facts: [votes] };
+  return { suspects, facts: [votes, stateOf(server, "end", "voters")] };
 }

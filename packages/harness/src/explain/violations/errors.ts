@@ -6,12 +6,13 @@ import { lastSave, restartedWith } from "./restarts.ts";
 /** Explains an error thrown by a server, using its state and the message it was handling. */
 export function explainError(history: TraceHistory, server: number, event: number): Analysis {
   const lastState = history.last("state", server, event - 1);
-  if (lastState && lastState.event < history.bootOf(server, event))
-    {
+  if (lastState && lastState.event < history.bootOf(server, event)) {
     const log = stateOf(server, "after", "firstIndex", "log");
     // With files, the state in memory may differ from what a write contains.
     const hasFiles = history.last("save", server)?.detail.fileOperation !== undefined;
-    return { facts: lastSave(history, server, event).map((it) => (hasFiles ? it : join(it, "and", log))) };
+    return {
+      facts: lastSave(history, server, event).map((it) => (hasFiles ? it : join(it, "and", log))),
+    };
   }
   const state = history.stateAfter(server, event);
   const outsideLog = (["commitIndex", "lastApplied"] as const).find(

@@ -75,13 +75,15 @@ const byRequests: Explain = (history, _, event, failure) => {
 };
 
 /** Explains a change of state that is itself the violation by what the server was doing. */
-const byActivity: Explain = (_, server, event) => ({ facts: [{ kind: "activity", server, event }] });
+const byActivity: Explain = (_, server, event) => ({
+  facts: [{ kind: "activity", server, event }],
+});
 
 const byLogChange: Explain = (history, server, event, failure) => {
   const facts = lossAt(history, server, event);
   const suspects = serversOf(failure).flatMap((each) => wrongAcceptances(history, each, event));
   const change = facts[0] ?? { kind: "activity", server, event };
- return { suspects, facts: [change, ...restartedWith(history, server, event)] };
+  return { suspects, facts: [change, ...restartedWith(history, server, event)] };
 };
 
 const byCommits: Explain = (history, server, event, failure) => {

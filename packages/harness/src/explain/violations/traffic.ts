@@ -27,6 +27,9 @@ export function explainTraffic(history: TraceHistory, { symptom, atMs }: Failure
   const latest = isRefused ? refused.at(-1) : busiest.findLast((call) => entriesIn(call) > 1);
   return {
     facts: [...facts, ...(latest ? ignoredReply(history, latest) : [])],
-    decisions: [...eventsAt([(latest ?? busiest.at(-1)!).sent], "end"), ...eventsAt([latest && replyBefore(history, latest)?.reply])],
+    decisions: [
+      ...eventsAt([(latest ?? busiest.at(-1)!).sent], "end"),
+      ...eventsAt([latest && replyBefore(history, latest)?.reply]),
+    ],
   };
 }

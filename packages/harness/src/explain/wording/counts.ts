@@ -2,6 +2,7 @@
 import { pluralise } from "../../failure/wording.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
+import { positionText } from "../../timeline/names.ts";
 import {
   campaignsIn,
   leadershipsIn,
@@ -12,7 +13,6 @@ import {
 import type { Count } from "../finding.ts";
 import { type Interval, type Query, receiversOf } from "../interval.ts";
 import { methodOf, numberOf, resultOf, type TracedCall, voteTermOf } from "../packets.ts";
-import { positionText } from "../../timeline/names.ts";
 import { duration } from "./phrases.ts";
 
 const times = (count: number) => (count === 1 ? "once" : `${count} times`);
@@ -29,8 +29,9 @@ export function countText(it: Count, interval: Interval, subject: string): strin
   const received = (server: number, senders: readonly number[], what: string) => {
     if (senders.length === 0) return `${subject} had received no ${what}${by}`;
     // A server counts its replies before it appends a configuration entry in the same event.
-    const share = history.votersOf(server, end - 1).count([server, ...senders]);
-    return `${subject} had received ${what} from ${serverNames(senders)}${by} (with itself, ${share})`;
+    const [voters, all] = [history.votersOf(server, end - 1), [server, ...senders]];
+    const from = `${voters.isQuorum(all) ? "" : "only "}from ${serverNames(senders)}`;
+    return `${subject} had received ${what} ${from}${by} (with itself, ${voters.count(all)})`;
   };
   switch (it.kind) {
     case "packets":
@@ -53,7 +54,11 @@ export function countText(it: Count, interval: Interval, subject: string): strin
     }
     case "acknowledgements": {
       const senders = receiversOf(interval.acknowledgements(it.server, it.term, it.index));
-      return received(it.server, senders, `acknowledgements of index ${it.index} in term ${it.term}`);
+      return received(
+        it.server,
+        senders,
+        `acknowledgements of index ${it.index} in term ${it.term}`,
+      );
     }
     case "votes": {
       const senders = receiversOf(interval.votes(it.server, it.term));
@@ -69,8 +74,8 @@ export function countText(it: Count, interval: Interval, subject: string): strin
       const own = leadershipsIn(entries).filter(({ server }) => server === it.server);
       if (own.some(({ term }) => term === it.term)) return undefined;
       // Without inspect(), a leader that sends nothing looks like a candidate.
-      const verb = history.stateAfter(it.server, end) ? "become" : "act as";
-      return `${subject} did not ${verb} leader of term ${it.term}`;
+      const verb = history.stateAfter(it.server, end) ? "lead" : "act as leader of";
+      return `${subject} did not ${verb} term ${it.term}`;
     }
     case "copies": {
       const arrived = interval.calls("arrival", it.server);
@@ -133,7 +138,8 @@ function retriesText(server: number, peer: number, interval: Interval): string |
   const retries = interval.after(toldMs).find(query).map(indexOf);
   const isStuck = last > 0 && retries.length >= 3 && retries.every((index) => index >= last);
   const values = new Set(indices).size;
-  const range = indices.every((index) => last <= index && index <= indices[0]!) && indices[0]! - last;
+  const range =
+    indices.every((index) => last <= index && index <= indices[0]!) && indices[0]! - last;
   if (!isStuck && values >= 5 && range === values - 1)
     return `S${peer} lowers prevLogIndex by only 1 at a time, from ${indices[0]} to ${last}`;
   if (!isStuck && 2 * same.length < refused.length)

@@ -44,8 +44,11 @@ export class Wording {
   #clause(it: Clause, entry: TraceEntry | undefined, main: Clause | undefined) {
     const history = this.#history;
     const server = serverOf(it);
-    const needsRole = it.kind === "state" ? !it.parts.includes("role") : it.kind === "packets" || it.kind === "commands";
- const hasTitle = server === this.#leader && !entry && needsRole;
+    const needsRole =
+      it.kind === "state"
+        ? !it.parts.includes("role")
+        : it.kind === "commands" || (it.kind === "packets" && it.term === undefined);
+    const hasTitle = server === this.#leader && !entry && needsRole;
     const name = `S${server}${hasTitle ? ", the leader," : ""}`;
     const subject = main && serverOf(main) === server ? "it" : name;
     switch (it.kind) {
@@ -60,6 +63,12 @@ export class Wording {
       case "activity": {
         const text = activityText(history, it);
         return text && `this happened when ${subject} ${text}`;
+      }
+      case "installing": {
+        const { arrival, answer } = it.snapshot;
+        if (entry!.event < arrival!.event || (answer?.event ?? Infinity) < entry!.event) return;
+        const end = history.indexIn(it.snapshot, "lastIncludedIndex");
+        return `${subject} was installing a snapshot that should end at index ${end}`;
       }
       case "unclear": {
         const { event, detail } = it.packet;
@@ -76,8 +85,12 @@ export class Wording {
     }
   }
 
-  #stateText({ server, when, parts }: Clause & { kind: "state" }, entry: TraceEntry | undefined, isFirst: boolean) {
- const event = entry?.event ?? Infinity;
+  #stateText(
+    { server, when, parts }: Clause & { kind: "state" },
+    entry: TraceEntry | undefined,
+    isFirst: boolean,
+  ) {
+    const event = entry?.event ?? Infinity;
     const at = { before: event - 1, after: event, end: Infinity }[when];
     const state = this.#history.stateAfter(server, at);
     if (state === undefined) return undefined;
@@ -91,7 +104,8 @@ export class Wording {
       .filter((part) => part !== "role" && (part !== "voters" || !isPlain))
       .map((part) => partText(state, part));
     // Sending a request changes nothing, so the state after it is the one that it was sent in.
-    const [is, has] = tenses[when === "after" && entry?.detail?.kind === "request" ? "before" : when];
+    const [is, has] =
+      tenses[when === "after" && entry?.detail?.kind === "request" ? "before" : when];
     if (parts.includes("role")) return `${is} ${roleText(state)}${withText(items)}`;
     const isCrash = when === "before" && this.#history.changeIn(server, event)?.hasRestarted;
     return items[0] && `${has} ${listText(items)}${isCrash ? " before its crash" : ""}`;

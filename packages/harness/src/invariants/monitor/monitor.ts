@@ -267,10 +267,11 @@ export class Monitor implements ClusterObserver, EventEndObserver {
       this.firstApplied(record, at, command);
     if (record.isInspected) {
       checks.commitBeforeApply.checked++;
-      if (index <= record.commitIndex || index <= checks.committed.lastIndex) return;
+      const { logIndex = index } = at;
+      if (logIndex <= record.commitIndex || logIndex <= checks.committed.lastIndex) return;
       // inspect() may still return a higher commitIndex at the end of the event.
       record.atEventEnd.push(() => {
-        if (index > record.commitIndex && index > checks.committed.lastIndex)
+        if (logIndex > record.commitIndex && logIndex > checks.committed.lastIndex)
           checks.commitBeforeApply.uncommitted(record, at, command);
       });
       record.needsChecks = true;

@@ -15,5 +15,5 @@ it("does not blame a correct append that waited behind another", async () => {
   const { stdout } = await start([...args, "--tests", tests], { cwd });
   expect(stdout).toContain("Durable Quorum is violated");
   const logs = logsIn(join(cwd, "logs")).map((log) => readFileSync(join(cwd, "logs", log), "utf8"));
-  expect(stdout + logs.join()).not.toMatch(/accepted S.'s AppendEntries with/);
+  expect(stdout + logs.join()).not.toMatch(/accepted S.'s AppendEntries of term \d+ with/);
 });

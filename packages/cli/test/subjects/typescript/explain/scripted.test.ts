@@ -61,8 +61,8 @@ it("shows the follower whose reply claims more than the request had", async () =
     await c.propose(0, "b");
     await c.sleep(100);`,
   );
-  expect(report).toMatch(/S\d replied with matchIndex \d+ to S0's AppendEntries/);
-  expect(report).not.toContain("no follower had acknowledged");
+  expect(report).toMatch(/S\d accepted S0's AppendEntries [^#]*matchIndex \d+\)/);
+  expect(report).not.toContain("no acknowledgements");
 });
 
 it("names a snapshot that holds more than its index", async () => {
@@ -77,8 +77,10 @@ it("names a snapshot that holds more than its index", async () => {
     await c.restart(2);
     await c.commit("c");`,
   );
-  expect(report).toContain("S2 delivered index 2 while it installed S0's snapshot");
-  expect(report).toMatch(/S0 sent that snapshot with lastIncludedIndex 2 node.ts:\d+/);
+  expect(report).toContain(
+    "S2 delivered index 3 (command 2), while it was installing a snapshot that should end at index 2",
+  );
+  expect(report).toMatch(/S0 sent InstallSnapshot .* lastIncludedIndex 2 [^#]*node.ts:\d+/);
   expect(report).not.toContain("env.apply()");
 });
 
@@ -92,7 +94,7 @@ it("gives the log index of a command that follows no-ops", async () => {
     }
     await c.commit("a");`,
   );
-  expect(report).toContain("index 1 is log index 5 on S");
+  expect(report).toContain("at index 5 (command 1)");
 });
 
 it("explains a wait that times out while a clock rate is in effect", async () => {
@@ -110,4 +112,20 @@ it("explains a wait that times out while a clock rate is in effect", async () =>
   expect(report).toContain("S2 has clock rate 3");
   expect(report).toContain("S1 has started no election");
   expect(report).toMatch(/raft\.ts:\d+/);
+});
+
+it("finds a command that is applied before its commit, also after no-ops", async () => {
+  const { report } = await reportOf(
+    "existing/node.ts",
+    [
+      "this.#queued.push({",
+      "this.#options.stateMachine.apply(this.#store.lastIndex + 1, command);\nthis.#queued.push({",
+    ],
+    `await c.elect(0);
+    await c.sleep(200);
+    c.partition([0]);
+    await c.propose(0, "a");
+    await c.sleep(100);`,
+  );
+  expect(report).toContain('S0 applied "a" at index 2 (command 1) before it was committed');
 });
