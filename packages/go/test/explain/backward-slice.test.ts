@@ -100,7 +100,7 @@ it("goes back from the message at which the tester has stopped", () => {
   ).toMatchInlineSnapshot(`
     [
       "S0 set rf.snapshot to <length 5> at raft.go:210",
-      "S0 delivered a snapshot up to index 9 at raft.go:220",
+      "S0 began to deliver a snapshot up to index 9 at raft.go:220",
     ]
   `);
 });
@@ -130,8 +130,7 @@ describe("a missing value", () => {
       [
         "- "(one)" is missing",
         "- the command of Append("k", "(one)"), or an equal one, was committed at index 1",
-        "S1 received index 1; no write to kv.data is recorded since",
-        "S1 found \`kv.leads\` true at kv.go:4",
+        "S1 received index 1",
         "S1 answered Get with {Value:""} at kv.go:9",
       ]
     `);
@@ -145,7 +144,6 @@ describe("a missing value", () => {
         "- the command of Append("k", "(one)"), or an equal one, was committed at index 1",
         "- S1 had not received index 1 from Raft when the Get arrived",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-        "S1 read data["k"] at kv.go:8",
         "S1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
         "S1 answered Get with {Value:""} at kv.go:9",
       ]
@@ -197,6 +195,7 @@ it("follows a reply that a handler has copied to the work for its own command", 
       "S0 set kv.versions to 1 at kv.go:30",
       "S0 found \`args.Version != 1\` true (0) at kv.go:40",
       "S0 answered Put with {Err:"ErrVersion"} at kv.go:41",
+      "a clerk got {Err:"ErrVersion"} from Put at kv.go:1",
     ]
   `);
 });

@@ -104,32 +104,3 @@ it("explains a command that a killed server delivered after its successor had st
   expect(explained("1 of the clerks waited for 50 s").explanation).toBeUndefined();
   expect(explained("server 2 apply out of order: index 50 after 0").explanation).toBeUndefined();
 });
-
-it("states what a server delivered before a command that is out of order", () => {
-  const moment = { events: 0, nowMs: 0 };
-  const trace = new Trace("trace", moment);
-  const deliver = (index: number, isSnapshot = false) => {
-    moment.events++;
-    trace.line("APPL", 1, "", { kind: "apply", index, isSnapshot });
-  };
-  const explained = (index: number) => {
-    const reason = `apply error: server 1 apply out of order, got ${index}`;
-    const failure = { cause: reason, reason, kind: "failed" } as const;
-    const job = { test: "TestSnapshotInstall2D", iteration: 0, seed: "0000000000000001" };
-    const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
-    const { explanation } = explainMessages(result, trace.entries, true).failure!;
-    expect(explanation?.sentence ?? reason).toBe(reason);
-    return explanation?.steps.map(({ text }) => text);
-  };
-  deliver(3);
-  deliver(4);
-  expect(explained(4)).toBeUndefined();
-  deliver(10);
-  expect(explained(10)).toEqual(["S1 delivered index 4", "S1 delivered index 10"]);
-  deliver(19, true);
-  deliver(11);
-  expect(explained(11)).toEqual([
-    "S1 delivered the snapshot up to index 19",
-    "S1 delivered index 11",
-  ]);
-});

@@ -58,7 +58,7 @@ it("says in which phase slow operations spend their time", () => {
   expect(lines(5)).toEqual([]);
 });
 
-it("shows the condition with which a clerk has accepted an error", () => {
+it("shows where a clerk has accepted an error", () => {
   const lines = (error: string) =>
     wrongValue(
       "(one)",
@@ -74,9 +74,9 @@ it("shows the condition with which a clerk has accepted an error", () => {
       clerk 5 true "ck.isVerbose", 7 | <- Clerk.isVerbose
       clerk 0 end${get("S0", "")}`,
     );
-  const accepted = "a clerk found `reply.Err == ErrWrongLeader` false at kv.go:2";
+  const accepted = 'a clerk got {Err:"ErrTimeout"} from Append at kv.go:1';
   expect(lines("ErrTimeout")).toContain(accepted);
-  expect(lines("OK")).not.toContain(accepted);
+  expect(lines("OK").join()).not.toContain("a clerk got");
 });
 
 it("shows why another group has answered for a shard that it lacks", () => {
@@ -115,9 +115,7 @@ it("follows a change that a later query does not show", () => {
       clerk 0 end${get("S0", "first")}`,
     );
   const skip = 'S0/a 4 true "op.Id <= kv.seen", 7, 7, 7 | <- KV.seen ! KV.data';
-  expect(lines(attempt(2, op("second"), skip))).toContain(
-    "S0 found `op.Id <= kv.seen` true (7 and 7) at kv.go:4",
-  );
+  expect(lines(attempt(2, op("second"), skip))).toContain("S0 received index 2");
   expect(lines("")).toContain("a clerk returned from its operation");
   expect(lines(attempt(2, op("second"), write("second"))).join()).not.toMatch(/found|Join/);
 });

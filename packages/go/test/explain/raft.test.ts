@@ -67,6 +67,7 @@ describe("an entry that is acknowledged before it is saved", () => {
     const work = 'S1/h 220 set "rf.entries", {"#length": 2} | Raft.entries <-\nS1/h 221 leave';
     expect(acknowledged(work)).toMatchInlineSnapshot(`
       [
+        "- S1 has not saved since it set rf.entries",
         "S1 set rf.entries to <length 2> in AppendEntries at raft.go:220",
         "S1 broke it at raft.go:221",
       ]
@@ -171,6 +172,21 @@ it("shows both deliveries of an index with two commands", () => {
       "S1 received index 2",
     ]
   `);
+});
+
+it("shows what a server received before a command that is out of order, since its start", () => {
+  const lines = (previous: string) =>
+    explained(
+      "server 0 apply out of order, got 11",
+      `S0 0 boot null\n${apply("S0", 4, "1")}\n${previous}\n${apply("S0", 11, "1")}`,
+    );
+  const snapshot = 'S0 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 19})';
+  expect(lines("")).toEqual(["S0 received index 4", "S0 received index 11"]);
+  expect(lines(snapshot)).toEqual([
+    "S0 received a snapshot up to index 19",
+    "S0 received index 11",
+  ]);
+  expect(lines("S0 0 boot null")).toEqual(["S0 received index 11"]);
 });
 
 describe("a restart", () => {

@@ -29,9 +29,7 @@ describe("a value that occurs twice", () => {
       [
         "- "(one)" occurs twice",
         "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2",
-        "a clerk sent Append {Id:7} to S0 at kv.go:1",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
         "S0 answered Append with {Err:"OK"} at kv.go:2",
         "a clerk got no reply from Append at kv.go:1",
         "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
@@ -66,28 +64,13 @@ describe("a value that occurs twice", () => {
         "- "(one)" occurs twice",
         "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
         "a clerk got no reply from Append at kv.go:1",
-        "S0 restarted; no write to kv.seen is recorded before its first message",
+        "S0 restarted",
+        "S0 set kv.data to <length 1> at its start at kv.go:3",
         "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
         "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
       ]
     `);
-  });
-
-  it("does not expect a service without a snapshot to restore anything", () => {
-    const lines = twice('S0/b 0 boot T("Persister", {snapshot: {"#length": 0}})', check);
-    expect(lines).toContain("S0 restarted");
-    expect(lines.join()).not.toContain("no write to");
-  });
-
-  it("does not miss a record in the snapshot if that has what holds it", () => {
-    const restart = `
-      S0/a 2 set "kv.all", {"#length": 1} | KV.all KV.* <-
-      S0/a 8 snapshot 1 | Snapshot$1 <- KV.all
-      S0/b 0 boot null
-      S0/b 3 set "kv.all", {"#length": 1} | KV.all KV.* <- saved`;
-    expect(twice(restart, check).join()).not.toMatch(/no write to/);
   });
 
   it("goes back to the field that a condition has read, and that differs between attempts", () => {
@@ -105,26 +88,13 @@ describe("a value that occurs twice", () => {
       ).join();
     expect(lines(false)).toContain("has saved no snapshot");
     expect(lines(true)).toBe("");
-    expect(twice(`${boot}\nclerk 0 gap true`, check).join()).not.toMatch(/no write|committed/);
-  });
-
-  it("claims nothing of a struct that an interface may hold", () => {
-    const restart = `
-      S0/a 8 snapshot 1 | Snapshot$1 <- Server.store
-      S0/b 0 boot T("Persister", {snapshot: {"#length": 9}})
-      S0/b 3 set "kv.store", null | Server.store <- saved`;
-    expect(twice(restart, check).join()).not.toMatch(/no write to/);
+    expect(twice(`${boot}\nclerk 0 gap true`, check).join()).not.toMatch(/committed/);
   });
 
   it("goes back to a snapshot from which the record was not restored", () => {
     const snapshot = (index: number) =>
       `S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: ${index}})`;
-    expect(twice(snapshot(2), check)).toContain(
-      "S0 received a snapshot up to index 2; no write to kv.data and kv.seen is recorded " +
-        "before its next ApplyMsg",
-    );
-    const ofRaft = `S0/r 2 set "rf.seen", 1 | KV.seen <-\n${apply("S0/a", 1, "1")}\n${tableWrite}`;
-    expect(twice(`${ofRaft}\n${snapshot(2)}`, check).join()).not.toMatch(/no write to[^,]*seen/);
+    expect(twice(snapshot(2), check)).toContain("S0 received a snapshot up to index 2");
     // It has index 1 already.
     expect(twice(snapshot(1), check).join()).not.toContain("snapshot");
   });
@@ -180,8 +150,7 @@ it("blames the Put that should have removed a value", () => {
     [
       "- "wxyz" should not be in the value",
       "- the command of Put("k", "abcd"), or an equal one, was committed at index 2",
-      "S0 received index 2; no write to kv.data is recorded since",
-      "S0 found \`op.Id > kv.seen\` false (7 and 7) at kv.go:4",
+      "S0 received index 2",
       "S0 answered Append with {Err:"OK"} at kv.go:2",
     ]
   `);
@@ -389,7 +358,6 @@ it("shows what keeps a log from being trimmed", () => {
     [
       "- S0 has saved no snapshot since it called Snapshot at #2",
       "S0 made a snapshot up to index 1 at kv.go:8",
-      "S0 found \`index <= rf.base\` true (1 and 4) at kv.go:50",
     ]
   `);
 });
@@ -435,6 +403,13 @@ describe("goroutines that wait", () => {
       "- S1 has waited for a condition for 5.0 s",
       "S1 began to wait for a condition at raft.go:20",
     ]);
+  });
+
+  it("have waited for at least the time that is stated", () => {
+    const [one, other] = [11_600, 13_000].map((ms) =>
+      waiting(20, "chan send").replace("5000", `${ms}`).replace("20 [", `${ms} [`),
+    );
+    expect(stuck(one! + other, "none")[0]).toMatch(/ for 11 s or more$/);
   });
 
   it("include every handler if the test says that a call did not return", () => {
@@ -528,7 +503,7 @@ it("finds the refusal that goes on if the trace cannot read the messages", () =>
       "S0 sent Sync {PrevIndex:6} to S1 at kv.go:60",
       "S1 found \`args.PrevIndex > rf.last\` true (6 and 1) at kv.go:70",
       "S1 answered Sync with {Done:false} at kv.go:71",
-      "S0 found \`reply.Done\` false at kv.go:62",
+      "S0 got {Done:false} from Sync at kv.go:60",
     ]
   `);
 });

@@ -5,7 +5,7 @@ import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
 import type { Finding } from "../slice/finding.ts";
 import { frameOf, framesOf, methodOf, type RecordedRun } from "../slice/recorded-run.ts";
-import { formatDuration, formatList } from "../slice/values.ts";
+import { formatDuration, formatList, formatLowerBound } from "../slice/values.ts";
 import { applyText, messageText, operationText, targetOf, valueText } from "./steps.ts";
 import { blockedText, heldLockText } from "./waits.ts";
 
@@ -108,9 +108,11 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
         const reply = hasReply ? messageText(message, []) : "no reply";
         counts.set(reply, (counts.get(reply) ?? 0) + 1);
       }
+      // The earlier attempts of a truncated run are unknown.
+      const bound = run.isTruncated ? "at least " : "";
       const replies = [...counts]
         .toSorted((a, b) => b[1] - a[1])
-        .map(([reply, count]) => `${pluralise(count, "time")} ${reply}`);
+        .map(([reply, count]) => `${bound}${pluralise(count, "time")} ${reply}`);
       const what =
         requestText(it.request) + (it.server ? `, always at ${run.name(it.server)},` : "");
       const time = timeSince(run, from!);
@@ -131,7 +133,7 @@ const requestText = (request: ExecutionRecord<"begin" | "call">) =>
     : `${methodOf({ call: request })} ${messageText(request.message, [])}`;
 
 const timeSince = (run: RecordedRun, { atMs }: ExecutionRecord) =>
-  `${formatDuration(run.endMs - atMs)}${run.isTruncated ? " or more" : ""}`;
+  (run.isTruncated ? formatLowerBound : formatDuration)(run.endMs - atMs);
 
 function wrongValueText(
   { expected = "", received, difference }: WrongValue,

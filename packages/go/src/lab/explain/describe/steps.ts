@@ -2,27 +2,18 @@
 import type { ShownEvent } from "@raft-stress/harness/explain";
 import { shownPath } from "@raft-stress/harness/results";
 import { formatValue, shorten } from "@raft-stress/harness/timeline";
-import { isField, isTransient, type Key, overlap, partsOf } from "../../records/code.ts";
+import { isField, isTransient, type Key, partsOf } from "../../records/code.ts";
 import type { ExecutionRecord, GoFrame, Value } from "../../records/records.ts";
 import { writeOf } from "../../timeline/record-contents.ts";
 import { shortValue } from "../../timeline/values.ts";
 import { originOfTransient, siteFor } from "../slice/dependences.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
-import { framesOf, isInGroup, isSameServer, methodOf, outermostOf } from "../slice/recorded-run.ts";
+import { framesOf, isInGroup, methodOf, outermostOf } from "../slice/recorded-run.ts";
 import type { AssignmentRecord } from "../slice/state.ts";
-import {
-  covers,
-  historyOf,
-  isRaftWrite,
-  keysOf,
-  setsUnknown,
-  unsavedBefore,
-} from "../slice/state.ts";
-import { tally } from "../slice/tally.ts";
+import { unsavedBefore } from "../slice/state.ts";
 import {
   contentOf,
   fieldsOf,
-  formatList,
   indexOf,
   isStruct,
   lastIndexOf,
@@ -65,8 +56,8 @@ export function stepOf(
 }
 
 /**
- * Returns the stack frames to show for a step. For a message, they point to the last assignment of
- * a relevant field rather than to `Call`.
+ * Returns the stack frames to show for a step. For a message that is sent, they point to the last
+ * assignment of a relevant field rather than to `Call`.
  */
 function linesOf(
   run: RecordedRun,
@@ -76,8 +67,9 @@ function linesOf(
   // These records are written inside the callee, so use the caller's frame.
   if (record.kind === "snapshot" || record.kind === "start")
     return framesOf(record).slice(framesOf(record).length > 1 ? 1 : 0);
+  const isSent = ["call", "answer", "offer"].includes(record.kind);
   const [{ key, origin } = {}] = (
-    "message" in record ? keys.filter((it) => isTransient(it) && !it.endsWith("*")) : []
+    isSent ? keys.filter((it) => isTransient(it) && !it.endsWith("*")) : []
   )
     .map((key) => ({ key, origin: originOfTransient(run, record, key) }))
     // A field that was never set, such as Success, is attributed to the last statement.
@@ -105,8 +97,6 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
       return `${assignmentText(run, record)}${triggerText(run, record)}`;
     case "test":
       return `found ${conditionText(record)}`;
-    case "pick":
-      return `read ${record.field}[${valueText(record.index)}]`;
     case "call": {
       const to = rpc?.handle?.server ?? null;
       const name = to && isInGroup(record, to) ? `S${to[2]}` : run.name(to);
@@ -126,9 +116,9 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
     case "end":
       return "returned from its operation";
     case "offer":
-      return `delivered ${applyText(record)}`;
+      return `began to deliver ${applyText(record)}`;
     case "apply":
-      return `received ${applyText(record)}${unwrittenText(run, record, fields)}`;
+      return `received ${applyText(record)}`;
     case "start":
       return `got index ${record.index} in term ${record.term} from Start`;
     case "snapshot":
@@ -137,50 +127,15 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
       return `saved its state${lengthOf(record.snapshot) === 0 ? " and an empty snapshot" : ""}`;
     case "boot": {
       const [unsaved] = fields.flatMap((key) => unsavedBefore(run, record, key) ?? []);
-      if (unsaved) return `restarted, and had not saved since it set ${targetOf(unsaved)}`;
-      // Without a snapshot, a service rebuilds its state by replaying the commands.
-      const wasSet = fields.some((key) => historyOf(run, record, key).slice(-1).some(isRaftWrite));
-      const mustRestore = wasSet || lengthOf(record.persister?.snapshot) !== 0;
-      return `restarted${mustRestore ? unwrittenText(run, record, fields) : ""}`;
+      return `restarted${unsaved ? `, and had not saved since it set ${targetOf(unsaved)}` : ""}`;
     }
     default:
       return "reached this line";
   }
 }
 
-/** Names the `fields` that a server did not assign between a record and its next message. */
-function unwrittenText(run: RecordedRun, from: ExecutionRecord, fields: readonly Key[]): string {
-  const isBoot = from.kind === "boot";
-  const ends = isBoot ? ["boot", "apply", "handle", "return"] : ["boot", "apply"];
-  const to = run
-    .ofServer(from.server)
-    .find(({ kind, position }) => position > from.position && ends.includes(kind));
-  const sets = tally(run, "set", { from, to }, (it) => isSameServer(it.server, from.server))?.found;
-  if (sets === undefined) return "";
-  const set = sets.flatMap((it) => keysOf(run, it));
-  // An assigned interface or pointer value may contain the fields of any other struct.
-  const mayHold = (key: Key) =>
-    sets.some((it) => setsUnknown(it) && it.indices.length === 0) &&
-    !set.some((it) => partsOf(it)[0] === partsOf(key)[0]);
-  const lost = fields.filter((key) => !covers(run, from, set, key) && !mayHold(key));
-  const names = formatList(lost.map((key) => nameOf(run, from, key)));
-  const next = isBoot ? "its first message" : "its next ApplyMsg";
-  const until = to === undefined ? "since" : `before ${to.kind === "boot" ? "its restart" : next}`;
-  return names && `; no write to ${names} is recorded ${until}`;
-}
-
 export const operationText = ({ method, args }: ExecutionRecord<"begin">): string =>
   `${method}(${args.map((it) => valueText(it)).join(", ")})`;
-
-/** Returns a field's name as written in the source, such as `kv.lastSeq` for `KVServer.lastSeq`. */
-function nameOf(run: RecordedRun, record: ExecutionRecord, key: Key): string {
-  const writesKey = (each: ExecutionRecord): each is AssignmentRecord =>
-    each.kind === "set" && keysOf(run, each).some((it) => overlap(it, key));
-  const local = run.ofServer(record.server).filter(writesKey);
-  const all = local.length > 0 ? local : run.all("set").filter(writesKey);
-  const example = all.find((each) => keysOf(run, each).includes(key)) ?? all[0];
-  return example?.target.replace(/(?:\[[^[]*\])+$/, "") ?? key;
-}
 
 /** Formats an assignment's target with its indices, such as `rf.nextIndex[2]`. */
 export const targetOf = (record: AssignmentRecord): string => writeOf(record).target!;
@@ -192,7 +147,7 @@ function assignmentText(run: RecordedRun, record: AssignmentRecord): string {
   return `set ${targetOf(record)}${to ? ` to ${to}` : ""}`;
 }
 
-function triggerText(run: RecordedRun, record: ExecutionRecord): string {
+export function triggerText(run: RecordedRun, record: ExecutionRecord): string {
   const trigger = run.triggerOf(record);
   const rpc = run.rpcOf(trigger);
   if (trigger?.kind === "boot") return " at its start";

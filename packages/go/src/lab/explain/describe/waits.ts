@@ -4,7 +4,7 @@ import type { Goroutine } from "../../../verdict/goroutines.ts";
 import { siteOf } from "../../../verdict/sites.ts";
 import { holderOf, type WaitChain } from "../../../verdict/waits.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
-import { formatDuration, formatList } from "../slice/values.ts";
+import { formatDuration, formatList, formatLowerBound } from "../slice/values.ts";
 import { placeOf } from "./steps.ts";
 
 const purposes: readonly (readonly [RegExp, string])[] = [
@@ -42,7 +42,7 @@ export function blockedText(
   const roots = chains.map(({ links }) => links.at(-1)!);
   const [last, names] = [roots[0]!, new Set(roots.map((root) => nameOf(run, root)))];
   const minMs = Math.min(...roots.map(({ waitedMs }) => waitedMs));
-  const time = `${formatDuration(minMs)}${roots.length > 1 ? " or more" : ""}`;
+  const time = new Set(roots).size > 1 ? formatLowerBound(minMs) : formatDuration(minMs);
   const who = `${formatList([...names].toSorted())} ${names.size > 1 ? "have" : "has"}`;
   const start = `${who} waited ${purposeOf(last)} for ${time}`;
   if (last.holders.length === 0)

@@ -22,10 +22,8 @@ export function explainMessages(
       .findLast(
         ({ server, detail }) => server === category.server && detail.index === category.index,
       );
-    if (delivery?.detail.isKilled)
-      return { ...result, failure: deliveryAfterKill(failure, delivery, entries) };
-    const isOutOfOrder = delivery && category.kind === "outOfOrder";
-    return isOutOfOrder ? { ...result, failure: outOfOrder(failure, delivery, entries) } : result;
+    if (!delivery?.detail.isKilled) return result;
+    return { ...result, failure: deliveryAfterKill(failure, delivery, entries) };
   }
   const { kind } = category;
   // The trace ends when the test fails, which may be long before it hangs.
@@ -45,20 +43,6 @@ type Delivery = TraceEntry & { readonly detail: { readonly kind: "apply" } };
 
 const isDelivery = (entry: TraceEntry): entry is Delivery => entry.detail?.kind === "apply";
 
-/** Returns the crashes and starts of a server that precede one of its deliveries. */
-function restartsBefore({ event, server }: Delivery, entries: readonly TraceEntry[]) {
-  return entries.filter(
-    ({ detail, ...entry }) =>
-      entry.event < event &&
-      (detail?.kind === "crash" || detail?.kind === "start") &&
-      detail.servers.includes(server),
-  );
-}
-
-function messageOf({ detail: { index, isSnapshot } }: Delivery): string {
-  return isSnapshot ? `the snapshot up to index ${index}` : `index ${index}`;
-}
-
 function stepOf({ event, atMs }: TraceEntry, server: number, text: string) {
   return { event, atMs, server, text };
 }
@@ -69,37 +53,18 @@ function deliveryAfterKill(
   delivery: Delivery,
   entries: readonly TraceEntry[],
 ): RunFailure {
-  const { server } = delivery;
-  const before = restartsBefore(delivery, entries);
+  const { server, event, detail } = delivery;
+  const before = entries.filter(
+    ({ detail, ...entry }) =>
+      entry.event < event &&
+      (detail?.kind === "crash" || detail?.kind === "start") &&
+      detail.servers.includes(server),
+  );
   const changes = before.slice(before.findLastIndex(({ detail }) => detail?.kind === "crash"));
-  const delivered = `S${server} delivered ${messageOf(delivery)}`;
+  const message = `${detail.isSnapshot ? "a snapshot up to " : ""}index ${detail.index}`;
   const steps = changes.map((entry) => stepOf(entry, server, entry.text));
-  steps.push(stepOf(delivery, server, `the killed instance of ${delivered}`));
+  steps.push(stepOf(delivery, server, `the killed instance of S${server} delivered ${message}`));
   const explanation = { sentence: failure.reason, facts: [], steps };
   const cause = `${failure.cause} (from the killed instance of the server)`;
   return { ...failure, id: { ...failure.id, check: "killed-instance" }, cause, explanation };
-}
-
-/**
- * Explains an out-of-order delivery by showing the server's previous one. Returns the failure
- * unchanged if the index is in fact consecutive.
- */
-function outOfOrder(
-  failure: RunFailure,
-  delivery: Delivery,
-  entries: readonly TraceEntry[],
-): RunFailure {
-  const { server, event, detail } = delivery;
-  const start = restartsBefore(delivery, entries).at(-1);
-  const deliveries = entries
-    .filter(isDelivery)
-    .filter((it) => it.server === server && it.event > (start?.event ?? 0) && it.event <= event)
-    .filter(({ detail }) => !detail.isKilled);
-  const previous = deliveries.at(-2);
-  if (detail.isSnapshot || previous?.detail.index === detail.index - 1) return failure;
-  const steps = deliveries
-    .slice(-2)
-    .map((each) => stepOf(each, server, `S${server} delivered ${messageOf(each)}`));
-  const symptom = { kind: "appliedOutOfOrder", server, index: detail.index } as const;
-  return { ...failure, symptom, explanation: { sentence: failure.reason, facts: [], steps } };
 }

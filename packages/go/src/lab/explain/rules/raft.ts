@@ -2,11 +2,10 @@
 // violation.
 import type { ShownEvent, Symptom } from "@raft-stress/harness/explain";
 import { checkedFields } from "@raft-stress/harness/failure";
-import { overlap } from "../../records/code.ts";
 import type { ExecutionRecord, ServerLabel, Value } from "../../records/records.ts";
 import { targetOf } from "../describe/steps.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
-import { keysIn, mergeClues, showAndSlice, sliceFrom, sliceFromSkips } from "../slice/clues.ts";
+import { keysIn, mergeClues, showAndSlice, sliceFrom } from "../slice/clues.ts";
 import { readDependences } from "../slice/dependences.ts";
 import { isSameServer, outermostOf, type RecordedRun } from "../slice/recorded-run.ts";
 import {
@@ -14,12 +13,12 @@ import {
   isRaftWrite,
   isStateWrite,
   keysOf,
+  persistentNames,
   recentRecords,
-  savedFields,
   writersOf,
 } from "../slice/state.ts";
 import { absence } from "../slice/tally.ts";
-import { contentOf, indexOf, isEqual, lengthOf } from "../slice/values.ts";
+import { contentOf, indexOf, isEqual } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 
 /**
@@ -85,16 +84,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
       if (rpc && detail?.kind === "request") {
         const wanted = symptom ? readByCheck[symptom.kind] : logPositionFields;
         const keys = keysIn(rpc.call.message, (name) => wanted?.test(name) ?? false);
-        // If sending the request is itself the bug, the outermost condition made that decision.
-        const tests = run.pathTo(rpc.call).filter(({ kind }) => kind === "test");
-        const record = symptom && !keys.length && !distance && outermostOf(tests);
-        const shown = showAndSlice(
-          rpc.call,
-          keys,
-          record ? startDistance.showOnly : distance,
-          step.text,
-        );
-        return mergeClues(shown, record ? showAndSlice(record) : {});
+        return showAndSlice(rpc.call, keys, distance, step.text);
       }
       if (rpc?.answer && (detail?.kind === "answer" || detail?.kind === "arrival")) {
         const isWanted = (name: string, value: Value) =>
@@ -117,9 +107,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
           : undefined;
       if (applied?.kind === "apply" && !(detail?.kind === "apply" && detail.isKilled)) {
         const wanted = symptom?.kind === "stateMachineSafety" ? /^Command$/ : /Index$/;
-        const isOrder = symptom?.kind === "appliedOutOfOrder" || symptom?.kind === "applyOrder";
-        const isGap = isOrder && distance === 0;
-        return deliveryClues(run, applied, wanted, distance, step.text, isGap);
+        return deliveryClues(run, applied, wanted, distance, step.text);
       }
       const group = label && run.hasGroups && { group: label[1] };
       const last = serverRecords.findLast((it) => it.event <= event);
@@ -155,36 +143,26 @@ export function deliveryClues(
   wanted: RegExp,
   distance: number,
   text?: string,
-  isGap = false,
 ): Clues {
   const isOffer = (record: ExecutionRecord) =>
     record.kind === "offer" &&
     indexOf(record) === indexOf(applied) &&
     isEqual(record.message.SnapshotIndex, applied.message.SnapshotIndex);
   const keys = keysIn(applied.message, (name, value) => wanted.test(name) && !!contentOf(value));
-  const recent = recentRecords(run, applied);
-  const offer = recent.findLast(isOffer);
-  // The server skipped an entry between the previous delivery and this one.
-  const since = recent.slice(recent.findLastIndex((it) => it.kind === "offer" && it !== offer) + 1);
-  const skips = isGap ? sliceFromSkips(run, since, ["apply()"], startDistance.close) : {};
+  const offer = recentRecords(run, applied).findLast(isOffer);
   const hasWaited = offer && applied.atMs > offer.atMs + 1;
-  const description = hasWaited ? text?.replace("delivered", "began to deliver") : text;
-  return mergeClues(showAndSlice(offer ?? applied, keys, distance, description), skips);
+  const description = hasWaited ? text?.replace(/delivered|applied/, "began to deliver") : text;
+  return showAndSlice(offer ?? applied, keys, distance, description);
 }
 
-/**
- * Shows the assignments to persistent state since a server's last save. If there are none, the
- * server may have left a field out of its saves, so the handler's assignments are shown.
- */
+/** Shows the assignments to persistent state since a server's last save. */
 export function unsavedState(evidence: RunEvidence, me: number | undefined): Clues {
   const { run } = evidence;
   const server = labelOf(evidence, me) ?? null;
-  const [save, answer] = [run.last(server, "save"), run.last(server, "answer")];
-  if (save === undefined || answer === undefined || server === null) return {};
-  const persistent = savedFields(run, save);
+  const from = server && run.last(server, "save", "boot");
+  if (!from) return {};
   const isPersistent = (record: AssignmentRecord) =>
-    keysOf(run, record).some((key) => persistent.some((it) => overlap(it, key)));
-  const from = run.last(server, "save", "boot")!;
+    isRaftWrite(record) && keysOf(run, record).some((key) => persistentNames.test(key));
   const changes = run
     .ofServer(server)
     .filter(isStateWrite)
@@ -192,10 +170,7 @@ export function unsavedState(evidence: RunEvidence, me: number | undefined): Clu
   const byField = new Map(changes.map((record) => [keysOf(run, record).join(), record]));
   const writes = [...byField.values()].filter(isPersistent);
   const saves = absence(run, "save", { from }, (it) => isSameServer(it.server, server));
-  if (writes.length === 0 || saves === undefined) {
-    const lists = run.pathTo(answer).filter((it) => isStateWrite(it) && lengthOf(it.value));
-    return showAndSlice(lists[0], [], startDistance.showOnly);
-  }
+  if (writes.length === 0 || saves === undefined) return {};
   return mergeClues(
     { kind: "unsaved", writes, saves },
     ...writes.map((record) => showAndSlice(record, [], startDistance.showOnly)),

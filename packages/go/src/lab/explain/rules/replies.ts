@@ -1,9 +1,5 @@
-// Starts the backward slice at the reply that completed a clerk's operation.
-import { isField, isTransient, type Key } from "../../records/code.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
-import { backwardSlice } from "../slice/backward-slice.ts";
 import { type Clues, isStatus, keysIn, mergeClues, showAndSlice } from "../slice/clues.ts";
-import { siteFor } from "../slice/dependences.ts";
 import type { Finding } from "../slice/finding.ts";
 import { isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
 import { absence } from "../slice/tally.ts";
@@ -64,35 +60,13 @@ export function replyClues(
   const names = fieldsOf(answer.message)
     .filter(([name, value]) => contentOf(value) === "" && contentOf(read.get(name)) !== "")
     .flatMap(([name]) => (/^\p{Lu}/u.test(name) ? name : []));
-  const stale =
-    !isEqual(answer.message, returned.message) &&
+  const isError = !/^(?:OK|0|ErrNoKey|)$/.test(`${read.get("Err") ?? ""}`);
+  const ofClerk =
+    (isError || !isEqual(answer.message, returned.message)) &&
     mergeClues(
       names.length > 0 && { kind: "keptFields", names },
       showAndSlice(returned, [], startDistance.background),
     );
   const premature = prematureReply(run, attempt);
-  const error = acceptedError(run, answer, operation.end);
-  return mergeClues(premature, stale, error, showAndSlice(answer, keys, premature ? 0 : distance));
-}
-
-/** Shows the condition by which a clerk wrongly accepted an error reply. */
-function acceptedError(
-  run: RecordedRun,
-  answer: ExecutionRecord<"answer">,
-  end: ExecutionRecord,
-): Clues {
-  const isError = (name: string, value: unknown) =>
-    name === "Err" && !/^(?:OK|0|ErrNoKey|)$/.test(`${value}`);
-  if (keysIn(answer.message, isError).length === 0) return {};
-  const tests = run.pathTo(end).filter((record) => record.kind === "test");
-  const record = tests.find((it) => run.siteOf(it)?.reads.some(isTransient)) ?? tests[0];
-  return record ? { shown: [{ record }] } : {};
-}
-
-/** Returns the state fields that the reply to an operation depends on. */
-export function fieldsRead(run: RecordedRun, read: ClerkOperation | undefined): readonly Key[] {
-  const { reached } = backwardSlice(run, replyClues(run, read, 0), false);
-  return [...reached.keys()]
-    .flatMap((record) => siteFor(run, record, undefined)?.reads ?? [])
-    .filter((key) => isField(key) && !isTransient(key));
+  return mergeClues(premature, ofClerk, showAndSlice(answer, keys, premature ? 0 : distance));
 }

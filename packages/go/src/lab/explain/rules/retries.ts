@@ -107,12 +107,5 @@ function handlerClues(run: RecordedRun, all: readonly Attempt[]): Clues {
       sliceFromSkips(run, recentRecords(run, last), ["apply()"]),
     );
   }
-  const decisions = run
-    .pathFrom(applied)
-    .filter((record) => record.kind === "test" && !/state|snapshot|kill/i.test(record.text));
-  return mergeClues(
-    { shown: [{ record: applied }] },
-    rejection,
-    sliceFrom(decisions.slice(-3).toReversed(), startDistance.related),
-  );
+  return mergeClues({ shown: [{ record: applied }] }, rejection);
 }

@@ -1,14 +1,7 @@
 // Detects bugs in how a server creates, persists and restores its snapshots.
 import type { ExecutionRecord } from "../../records/records.ts";
-import {
-  type Clues,
-  mergeClues,
-  type RunEvidence,
-  showAndSlice,
-  sliceFrom,
-  sliceFromSkips,
-} from "../slice/clues.ts";
-import { frameOf, isInRaftPackage, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
+import { type Clues, mergeClues, type RunEvidence, sliceFromSkips } from "../slice/clues.ts";
+import { isInRaftPackage, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
 import { type AssignmentRecord, isStateWrite, recentRecords } from "../slice/state.ts";
 import { absence } from "../slice/tally.ts";
 import { indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
@@ -91,11 +84,7 @@ export function erasedSnapshot(
     const lastNonEmpty = saves.findLastIndex(({ snapshot }) => lengthOf(snapshot) !== 0);
     const erased = lastNonEmpty === -1 ? undefined : saves[lastNonEmpty + 1];
     if (erased === undefined) continue;
-    const argument = run.code
-      .at(frameOf(erased))
-      .flatMap(({ writes = [] }) => writes)
-      .filter((key) => key.endsWith("$1"));
-    return mergeClues({ kind: "erasedSnapshot", boot }, showAndSlice(erased, argument));
+    return mergeClues({ kind: "erasedSnapshot", boot }, { shown: [{ record: erased }] });
   }
   return {};
 }
@@ -110,8 +99,6 @@ export function lastCompaction(run: RecordedRun): Clues {
   if (!boot?.server) return {};
   const snapshot = lastSnapshotOf(boot);
   const recent = recentRecords(run, run.last(boot.server, "apply") ?? boot);
-  const inRaft = snapshot ? run.pathFrom(snapshot) : [];
-  const save = inRaft.find(({ kind }) => kind === "save");
   const hasSnapshot = (it: ExecutionRecord<"save">) =>
     isSameServer(it.server, boot.server) && !!lengthOf(it.snapshot);
   const saves = absence(run, "save", { from: snapshot ?? boot }, hasSnapshot);
@@ -119,8 +106,5 @@ export function lastCompaction(run: RecordedRun): Clues {
     saves && { kind: "noSnapshot", saves },
     snapshot && { shown: [{ record: snapshot }] },
     sliceFromSkips(run, recent.concat(run.pathFrom(recent.at(-1) ?? boot)), ["Snapshot()"]),
-    save
-      ? sliceFrom(inRaft.filter((it) => it.kind === "set" && it.owner === "raft"))
-      : sliceFromSkips(run, inRaft, ["Save()"]),
   );
 }

@@ -135,22 +135,16 @@ export function stallFromRecords({ run, failure }: RunEvidence): Clues {
     .filter(({ atMs }) => atMs > run.endMs - 2000)
     .flatMap((answer) => run.rpcOf(answer) ?? [])
     .filter((rpc) => isRaftCall(rpc.call) && rpc.return?.hasReply);
-  const flagsOf = ({ answer }: Rpc) => keysIn(answer!.message, (_, it) => typeof it === "boolean");
   const isRejected = ({ answer }: Rpc) =>
     fieldsOf(answer!.message).find(([, it]) => typeof it === "boolean")?.[1] === false;
   const leaderRpcs = recent.filter(({ call }) => isLeaderRequest(call));
   const rpc = leaderRpcs.findLast(isRejected) ?? leaderRpcs.at(-1) ?? recent.at(-1);
   if (rpc === undefined) return {};
-  const after = run.pathFrom(rpc.return!);
-  const part = !leaderRpcs.includes(rpc) ? "role" : isRejected(rpc) ? "nextIndex" : "commitIndex";
-  const isWanted = (key: Key) => stateNames[part].test(partsOf(key)[1] ?? "");
-  const decisions = isRejected(rpc) ? after : recentRecords(run, after.at(-1) ?? rpc.return!);
-  const skips = skipsAmong(run, decisions, isWanted);
-  const distance = isRejected(rpc) ? startDistance.close : startDistance.background;
+  const distance = isRejected(rpc) ? startDistance.close : startDistance.showOnly;
   const logKeys = keysIn(rpc.call.message, (name) => logPositionFields.test(name));
   return mergeClues(
     showAndSlice(rpc.call, logKeys, distance),
-    showAndSlice(rpc.answer, flagsOf(rpc).slice(0, 1), distance),
-    showAndSlice(skips[0] ?? after.findLast(({ kind }) => kind === "test" || kind === "set")),
+    showAndSlice(rpc.answer, [], distance),
+    { shown: [{ record: rpc.return! }] },
   );
 }

@@ -2,9 +2,9 @@
 
 import { ownFrames } from "../../../verdict/frames.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
-import { applyText } from "../describe/steps.ts";
+import { triggerText } from "../describe/steps.ts";
 import { type Clues, mergeClues, type RunEvidence, showAndSlice } from "../slice/clues.ts";
-import { isInGroup, methodOf } from "../slice/recorded-run.ts";
+import { isInGroup } from "../slice/recorded-run.ts";
 import { indexOf, isEqual } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import type { FailureCategory } from "./categories.ts";
@@ -19,7 +19,7 @@ import { latencyBreakdown } from "./slowness.ts";
 import { lastCompaction, snapshotRollback, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
 import { stuckGoroutines } from "./stuck.ts";
-import { ineffectiveChange } from "./writes.ts";
+import { appliesOf } from "./writes.ts";
 import { wrongValue } from "./wrong-values.ts";
 
 /** A test that rejects a result fails within this time. */
@@ -46,7 +46,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       return violationClues(evidence);
     case "outOfOrder":
     case "otherCommand":
-      return commandClues(evidence, category.server, category.index);
+      return commandClues(evidence, category);
     case "noProgress":
     case "noAnswer": {
       const traced = traceClues(evidence);
@@ -115,9 +115,11 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   if (last.kind === "start") return last.isLeader ? showAndSlice(last) : {};
   const operation = requests.operations.findLast(({ end }) => end === last);
   const change = requests.operations.findLast(({ end }) => end?.results.length === 0);
+  // The result may be wrong because of the last update, such as a Join.
+  const record = change && change !== operation && (appliesOf(run, change)?.found[0] ?? change.end);
   return mergeClues(
     { values: operation?.begin.args ?? [] },
-    change && change !== operation ? ineffectiveChange(run, change, operation) : {},
+    record && { shown: [{ record }] },
     replyClues(run, operation, 0),
   );
 }
@@ -129,7 +131,10 @@ function violationClues(evidence: RunEvidence): Clues {
 }
 
 /** Returns the clues for an ApplyMsg that the tester rejected. */
-function commandClues(evidence: RunEvidence, me: number, index: number): Clues {
+function commandClues(
+  evidence: RunEvidence,
+  { kind, server: me, index }: Extract<FailureCategory, { index: number }>,
+): Clues {
   const { run, failure } = evidence;
   const server = labelOf(evidence, me);
   if (failure.explanation || server === undefined) return traceClues(evidence);
@@ -140,17 +145,20 @@ function commandClues(evidence: RunEvidence, me: number, index: number): Clues {
         record.kind === "apply" && indexOf(record) === index,
     );
   if (applied === undefined) return {};
-  const other = run
-    .all("apply")
-    .find(
-      (it) =>
-        isInGroup(it, server) &&
-        indexOf(it) === index &&
-        !isEqual(it.message.Command, applied.message.Command),
-    );
+  const isOrder = kind === "outOfOrder";
+  const isPrevious = (it: ExecutionRecord) =>
+    it.position < applied.position && (it.kind === "apply" || it.kind === "boot");
+  const differs = (it: ExecutionRecord<"apply">) =>
+    isInGroup(it, server) &&
+    indexOf(it) === index &&
+    !isEqual(it.message.Command, applied.message.Command);
+  const other = isOrder
+    ? run.ofServer(server).findLast(isPrevious)
+    : run.all("apply").find(differs);
+  const wanted = isOrder ? /Index$/ : /^Command$/;
   return mergeClues(
-    other && deliveryClues(run, other, /^Command$/, startDistance.earlier),
-    deliveryClues(run, applied, /^Command$/, 0),
+    other?.kind === "apply" && deliveryClues(run, other, wanted, startDistance.earlier),
+    deliveryClues(run, applied, wanted, 0),
   );
 }
 
@@ -172,11 +180,6 @@ function crashClues(
     const record: ExecutionRecord = { ...common, kind: "leave", callers: callers.slice(depth) };
     return { record, distance: startDistance.earlier * depth };
   });
-  const trigger = run.triggerOf(starts[0]!.record);
-  const rpc = run.rpcOf(trigger);
-  const side = trigger?.kind === "handle" ? "in" : "after a reply to";
-  const inRpc = rpc ? ` ${side} ${methodOf(rpc)}` : "";
-  const when = trigger?.kind === "apply" ? ` at ${applyText(trigger)}` : inRpc;
-  const text = `${run.name(server)} failed${when}`;
+  const text = `${run.name(server)} failed${triggerText(run, starts[0]!.record)}`;
   return { starts, shown: [{ record: starts[0]!.record, text }] };
 }

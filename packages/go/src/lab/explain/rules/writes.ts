@@ -1,14 +1,12 @@
-// Follows a write from its clerk to the state of the servers, and on to a later read.
-import { isTransient, type Key, partsOf } from "../../records/code.ts";
 import type { ExecutionRecord, Value } from "../../records/records.ts";
-import { type Clues, mergeClues, showAndSlice, sliceFrom, sliceFromSkips } from "../slice/clues.ts";
+import { type Clues, mergeClues, showAndSlice } from "../slice/clues.ts";
 import { isInGroup, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
-import { type AssignmentRecord, isDurable, isStateWrite, keysOf } from "../slice/state.ts";
+import { keysOf } from "../slice/state.ts";
 import { type Tally, tally } from "../slice/tally.ts";
-import { contentOf, fieldsOf, indexOf, isEqual, leavesOf, structsIn } from "../slice/values.ts";
+import { contentOf, indexOf, leavesOf } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import { type ClerkOperation, writeOf } from "./operations.ts";
-import { acceptedAttempt, fieldsRead, notReceived, replyClues } from "./replies.ts";
+import { acceptedAttempt, notReceived, replyClues } from "./replies.ts";
 
 /** Returns where servers received the commands of an operation; undefined if none is known. */
 export function appliesOf(run: RecordedRun, write: ClerkOperation): Tally<"apply"> | undefined {
@@ -51,15 +49,12 @@ export function traceWrite(
   const [first] = executed;
   const missed = first ? skippedApply(run, reader, applies) : applies[0];
   if (first === undefined || missed) {
-    // Another command's write shows which field this one should have written.
-    const example = first ?? run.all("apply").findLast((record) => writeOf(run, record));
-    const keys = example ? keysOf(run, writeOf(run, example)!) : [];
+    const isOnlyLoss = !first && run.all("apply").some((record) => writeOf(run, record));
     return mergeClues(
       committed,
-      showAndSlice(missed, keys.slice(-1), startDistance.related),
-      sliceFromSkips(run, run.pathFrom(missed!), example ? keys : fieldsRead(run, read)),
+      { shown: [{ record: missed! }] },
       // If other writes work but no server executed this one, the reply to this write is wrong.
-      replyClues(run, example && !first ? write : (read ?? write), startDistance.related),
+      replyClues(run, isOnlyLoss ? write : (read ?? write), startDistance.related),
     );
   }
   const others = executed.filter((record) => run.slotOf(record) !== run.slotOf(first));
@@ -79,26 +74,7 @@ export function traceWrite(
     { shown: [{ record: writeOf(run, first)! }] },
     isResent && showAndSlice(before, [], startDistance.background),
     showAndSlice(writeOf(run, second)),
-    missedDuplicate(run, first, second),
   );
-}
-
-/** Finds why an operation such as Join did not update any field that a later operation read. */
-export function ineffectiveChange(
-  run: RecordedRun,
-  change: ClerkOperation,
-  read?: ClerkOperation,
-): Clues {
-  const applied = appliesOf(run, change)?.found[0];
-  if (applied !== undefined) {
-    const path = run.pathFrom(applied);
-    const assigned = path.filter(isStateWrite).flatMap((record) => keysOf(run, record));
-    const isUnassigned = (key: Key) => !assigned.includes(key) && isDurable(run, applied, key);
-    return sliceFromSkips(run, path, fieldsRead(run, read).filter(isUnassigned));
-  }
-  const last = run.all("start").findLast((it) => it.isLeader && it.position < change.end!.position);
-  // If no leader called Start meanwhile, the reply to the change is wrong.
-  return last && last.position < change.begin.position ? replyClues(run, change, 0) : {};
 }
 
 /** Finds why the reply to `read` lacks a write that a server executed at `first`. */
@@ -107,27 +83,20 @@ function missingFromReply(
   first: ExecutionRecord<"apply">,
   read: ClerkOperation | undefined,
 ): Clues {
-  const { rpc, applied } = (read && acceptedAttempt(read)) ?? {};
-  const record = rpc?.answer;
+  const record = read && acceptedAttempt(read)?.rpc.answer;
   if (!record?.server) return {};
   // A reply such as ErrNoKey has no data dependence on the table, so start the slice at the table.
-  const known = fieldsRead(run, read);
-  const starts = keysOf(run, writeOf(run, first)!)
-    .filter((key) => !known.includes(key))
-    .map((key) => ({ record, key, distance: startDistance.close }));
+  const starts = keysOf(run, writeOf(run, first)!).map((key) => ({
+    record,
+    key,
+    distance: startDistance.close,
+  }));
   if (isInGroup(first, record.server)) return { starts };
-  // The reader is in another group, so show the check by which it decided that it owns the shard.
-  const isShardState = (key: Key) => !isTransient(key) && /\..*(?:shard|gid|group)/i.test(key);
-  const checks = [...run.pathTo(record), ...(applied ? run.pathFrom(applied) : [])].filter(
-    (it) => it.kind === "test" && run.siteOf(it)?.reads.some(isShardState),
-  );
+  // The reader is in another group, so the key has moved with its shard.
   const [key] = read!.begin.args.filter(
     (it) => typeof it === "string" && /^[\w -]{1,40}$/.test(it),
   );
-  return mergeClues(
-    { starts, key: key ? `"${key}"` : undefined },
-    sliceFrom(checks.slice(0, 2), startDistance.close),
-  );
+  return { starts, key: key ? `"${key}"` : undefined };
 }
 
 /** Detects a server that read its local state, bypassing Raft, before a write had reached it. */
@@ -158,29 +127,4 @@ function skippedApply(
   return received.some((record) => writeOf(run, record) || !run.isPathComplete(record))
     ? undefined
     : received[0];
-}
-
-/** Starts the slice at what should have identified `second` as a duplicate of `first`. */
-function missedDuplicate(
-  run: RecordedRun,
-  first: ExecutionRecord<"apply">,
-  second: ExecutionRecord<"apply">,
-): Clues {
-  const write = writeOf(run, second)!;
-  const isTableWrite = (record: ExecutionRecord): record is AssignmentRecord =>
-    isStateWrite(record) &&
-    record.operation === "set" &&
-    record.indices.length > 0 &&
-    record.target !== write.target;
-  const tests = run.pathTo(write).filter((record) => record.kind === "test");
-  const valueIn = ({ message }: ExecutionRecord<"apply">, key: Key) =>
-    structsIn(message.Command)
-      .flatMap(fieldsOf)
-      .find(([name]) => name === partsOf(key)[1])?.[1];
-  // Fields that no condition reads, such as a hint, may well differ from attempt to attempt.
-  const key = tests
-    .flatMap((record) => run.siteOf(record)?.reads ?? [])
-    .find((it) => isTransient(it) && !isEqual(valueIn(first, it), valueIn(second, it)));
-  if (key !== undefined) return { starts: [{ record: second, key, distance: 0 }] };
-  return sliceFrom(run.pathFrom(first).filter(isTableWrite).slice(0, 1), startDistance.record);
 }

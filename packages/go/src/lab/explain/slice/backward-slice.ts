@@ -128,7 +128,7 @@ function isInformative(run: RecordedRun, { record, keys, isSkip }: SliceNode): b
     return record.owner !== "reply" && (record.owner !== "local" || !!record.server);
   if (record.kind === "boot") return run.ofServer(record.server)[0] !== record;
   if (record.kind === "apply") return [...keys].some((key) => isField(key) && !isTransient(key));
-  return ["call", "answer", "save", "snapshot", "pick"].includes(record.kind);
+  return record.kind === "call" || record.kind === "answer";
 }
 
 function penaltyOf(run: RecordedRun, record: ExecutionRecord): number {

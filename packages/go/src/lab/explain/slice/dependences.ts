@@ -2,7 +2,7 @@
 // produced the values it read, and the conditions that allowed it to execute.
 import type { CodeSite, Key } from "../../records/code.ts";
 import { isField, isTransient, overlap, partsOf } from "../../records/code.ts";
-import type { ExecutionRecord, GoFrame } from "../../records/records.ts";
+import type { ExecutionRecord } from "../../records/records.ts";
 import type { RecordedRun } from "./recorded-run.ts";
 import {
   countBefore,
@@ -14,7 +14,6 @@ import {
 } from "./recorded-run.ts";
 import type { Hints } from "./state.ts";
 import {
-  elementReadsBefore,
   historyOf,
   isMutable,
   keysOf,
@@ -58,17 +57,15 @@ export function dependencesOf(context: SliceContext, { record, key }: Dependence
     case "return":
       return toSender(run.rpcOf(record)?.answer);
     case "apply": {
-      if (!key || !isTransient(key)) return skippedAssignments(run, record, key);
+      if (!key || !isTransient(key)) return [];
       const sender = senderOf(run, record, key);
       return toSender(
         sender,
         sender?.kind === "offer" ? edgeDistance.intoRaft : edgeDistance.sender,
       );
     }
-    case "pick":
-      return key ? readDependences(context, record, [key]) : [];
     case "boot":
-      return key ? stateBeforeCrash(context, record, key) : [];
+      return [];
     case "start":
       return key
         ? readDependences(context, record, [key], 0)
@@ -149,11 +146,6 @@ export function readDependences(
 
 function originsOf(context: SliceContext, record: ExecutionRecord, key: Key): Dependences {
   const { run } = context;
-  if (key === "Start()") {
-    const start = run.pathTo(record).find(({ kind }) => kind === "start");
-    return start ? [{ record: start, distance: edgeDistance.intoRaft }] : [];
-  }
-  if (key.includes("$")) return argumentDependences(context, record, key);
   if (!isField(key)) return [];
   // A key reached through a pointer, such as `*Entry`, may refer to a transient value, not to
   // state.
@@ -174,13 +166,6 @@ function stateDependences(context: SliceContext, record: ExecutionRecord, key: K
   const { run, hints, isStall } = context;
   const writers = writersOf(run, record, key, hints);
   const [last] = writers;
-  const pick = last?.kind === "set" && elementReadsBefore(run, record)(last);
-  // A local variable may hold an element that another goroutine has since overwritten.
-  if (pick && pick.position < last.position && last.goroutine !== pick.goroutine) {
-    const [read, used] = [frameOf(pick), frameOf(record)];
-    if (read?.name === used?.name && read?.line !== used?.line)
-      return [pick, last].map((each) => ({ record: each, key, distance: 0 }));
-  }
   const snapshot = unrestoredSnapshot(run, record, key);
   // A field that was assigned recently is not stalled.
   const recent =
@@ -195,27 +180,6 @@ function stateDependences(context: SliceContext, record: ExecutionRecord, key: K
       ? [{ record: skip, distance: edgeDistance.skip, isSkip: true }]
       : []),
   ];
-}
-
-/** Follows a parameter to the argument in the caller, or in the go statement. */
-function argumentDependences(
-  context: SliceContext,
-  record: ExecutionRecord,
-  key: Key,
-): Dependences {
-  const { run } = context;
-  const go = run
-    .pathTo(record)
-    .find((each) => each.kind === "go" && each.child === record.goroutine);
-  for (const source of go ? [record, go] : [record]) {
-    const frames = framesOf(source);
-    for (const [depth, frame] of frames.entries()) {
-      const site = run.code.at(frame).find(({ writes }) => writes?.includes(key));
-      if (site === undefined || (source === record && depth === 0)) continue;
-      return readDependences(context, { ...source, callers: frames.slice(depth) }, site.reads, 0);
-    }
-  }
-  return [];
 }
 
 /** Returns the message, literal or assignment that set a field of a transient struct. */
@@ -274,41 +238,6 @@ function senderOf(
   return starts.findLast((it) => isInGroup(it, server) && isEqual(it.message, message.Command));
 }
 
-/**
- * Returns the conditions that prevented a service from assigning a field while applying a message.
- */
-function skippedAssignments(
-  run: RecordedRun,
-  record: ExecutionRecord<"apply">,
-  key: Key | undefined,
-): Dependences {
-  const skips = skipsAmong(run, run.pathFrom(record), (it) => it === key);
-  return skips
-    .slice(0, 2)
-    .map((each, i) => ({ record: each, distance: edgeDistance.skipInService + i, isSkip: true }));
-}
-
-/** Returns the last save before a restart, and the assignment that it should have saved. */
-function stateBeforeCrash(
-  context: SliceContext,
-  boot: ExecutionRecord<"boot">,
-  key: Key,
-): Dependences {
-  const { run, hints } = context;
-  const serverRecords = run
-    .ofServer(boot.server)
-    .slice(0, countBefore(run.ofServer(boot.server), boot));
-  const [last] = writersOf(run, boot, key, hints);
-  if (last?.kind !== "set") return [];
-  // After a restart, a service replays the commands that follow its snapshot.
-  const isRaftField = last.owner === "raft";
-  const save = serverRecords.findLast(({ kind }) => kind === (isRaftField ? "save" : "snapshot"));
-  const [saved] = isRaftField || !save ? [last] : writersOf(run, save, key, hints);
-  return [save, saved].flatMap((record) =>
-    record ? [{ record, key, distance: edgeDistance.beforeCrash }] : [],
-  );
-}
-
 /** Returns the last condition or early exit of a handler. */
 function lastDecision(
   { run, isStall }: SliceContext,
@@ -325,12 +254,9 @@ function lastDecision(
   ];
 }
 
-const containsFrame = (frame: GoFrame | undefined, frames: readonly GoFrame[]) =>
-  frames.some(({ name, line }) => name === frame?.name && line === frame.line);
-
 /**
- * Returns the conditions that enclose a record or its callers, the earlier checks that it passed,
- * and the conditions in helpers that its statement called. Later conditions get smaller distances.
+ * Returns the conditions that enclose a record or its callers, and the earlier checks that it
+ * passed. Later conditions get smaller distances.
  */
 function conditionsOf(run: RecordedRun, record: ExecutionRecord, distance: number): Dependences {
   const path = run.pathTo(record);
@@ -348,14 +274,7 @@ function conditionsOf(run: RecordedRun, record: ExecutionRecord, distance: numbe
     seen.add(run.siteOf(each) ?? each.text);
     const { name, line } = frameOf(each) ?? { name: "", line: 0 };
     const frame = frames.find((it) => it.name === name && it.line >= line);
-    if (frame === undefined) {
-      if (containsFrame(frameOf(record), framesOf(each).slice(1)) && passedCount++ < 2)
-        causes.push({
-          record: each,
-          distance: distance * (each.lastLine === 0 ? 0 : edgeDistance.inHelper),
-        });
-      continue;
-    }
+    if (frame === undefined) continue;
     const isEnclosing = frame.line <= each.lastLine;
     const extra = isEnclosing
       ? edgeDistance.outer * enclosingCount++

@@ -1,7 +1,7 @@
 // Finds the statements that assigned a field of a server, and those that were skipped.
 import { isField, isTransient, type Key, overlap } from "../../records/code.ts";
 import type { ExecutionRecord } from "../../records/records.ts";
-import { countBefore, frameOf, framesOf, isSameServer, type RecordedRun } from "./recorded-run.ts";
+import { countBefore, frameOf, isSameServer, type RecordedRun } from "./recorded-run.ts";
 import { absence } from "./tally.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
@@ -66,40 +66,19 @@ export function isMutable(run: RecordedRun, reader: ExecutionRecord, key: Key): 
   return historyOf(run, reader, key).findLast(isChange) !== undefined;
 }
 
+/** The names that labs give to the persistent state of Figure 2. */
+export const persistentNames = /term|vote\w*for|log|entries|includ|snap|base/i;
+
 /**
  * Reports whether a field should survive a restart: the persistent state of Figure 2, and fields
  * that a service assigns when it applies commands. Fields that its handlers assign, such as a table
  * of pending requests, need not.
  */
-export function isDurable(run: RecordedRun, reader: ExecutionRecord, key: Key): boolean {
+function isDurable(run: RecordedRun, reader: ExecutionRecord, key: Key): boolean {
   const sets = historyOf(run, reader, key).slice(-50).filter(isStateWrite);
-  if (sets[0]?.owner === "raft") return /term|vote\w*for|log|entries|includ|snap|base/i.test(key);
+  if (sets[0]?.owner === "raft") return persistentNames.test(key);
   const triggers = sets.map((record) => run.triggerOf(record)?.kind);
   return triggers.includes("apply") && !triggers.includes("handle");
-}
-
-/**
- * Reports whether `keys` include a field, a part of it or a field that contains it. `Server.shards`
- * contains `Shard.seen` if an assignment to the former also wrote `Shard.*`.
- */
-export function covers(
-  run: RecordedRun,
-  reader: ExecutionRecord,
-  keys: readonly Key[],
-  key: Key,
-): boolean {
-  const names = new Set([key]);
-  // Names that are added during the iteration are visited too.
-  for (const name of names) {
-    if (keys.some((each) => overlap(each, name))) return true;
-    const sets = name.endsWith("*")
-      ? []
-      : historyOf(run, run.ofServer(reader.server).at(-1)!, name).filter(isStateWrite);
-    for (const record of sets)
-      for (const each of keysOf(run, record))
-        if (name === key || !each.endsWith("*")) names.add(each);
-  }
-  return false;
 }
 
 const maxWriters = 3;
@@ -161,7 +140,7 @@ export function unsavedBefore(
  * Returns a function that, given an assignment, finds the reader's last read of an element of the
  * assigned field.
  */
-export function elementReadsBefore(
+function elementReadsBefore(
   run: RecordedRun,
   reader: ExecutionRecord,
 ): (set: AssignmentRecord) => ExecutionRecord<"pick"> | undefined {
@@ -213,16 +192,6 @@ export function unrestoredSnapshot(
     : undefined;
 }
 
-/** Reports whether a condition is the last operand that its statement evaluated. */
-function isDecisive(run: RecordedRun, record: ExecutionRecord<"test">): boolean {
-  const { from } = run.siteOf(record) ?? {};
-  const next = run
-    .pathFrom(record)
-    .find((each) => framesOf(each).length <= framesOf(record).length);
-  if (next?.kind !== "test" || frameOf(next)?.name !== frameOf(record)?.name) return true;
-  return run.siteOf(next)?.from !== from || next.text === record.text;
-}
-
 /**
  * Returns the conditions in `records` that made a goroutine skip a wanted write or call, keeping
  * the last one per site. The condition that skips the fewest keys is the most specific, and comes
@@ -238,7 +207,7 @@ export function skipsAmong(
     if (record.kind !== "test") continue;
     const site = run.siteOf(record);
     const skipped = site?.skips?.[Number(record.isTrue)] ?? [];
-    if (found.has(site) || !skipped.some(isWanted) || !isDecisive(run, record)) continue;
+    if (found.has(site) || !skipped.some(isWanted)) continue;
     found.set(site, { record, size: skipped.length });
   }
   return [...found.values()].toSorted((a, b) => a.size - b.size).map(({ record }) => record);
@@ -253,23 +222,4 @@ export function recentRecords(
   const end = Math.min(serverRecords.length, countBefore(serverRecords, record) + 1);
   const latest = serverRecords.slice(Math.max(0, end - 20_000), end);
   return latest.slice(latest.findLastIndex(({ atMs }) => atMs < record.atMs - 2000) + 1);
-}
-
-/** Returns the fields that go into the arguments of a call of `Save` or `Snapshot`. */
-export function savedFields(
-  run: RecordedRun,
-  record: ExecutionRecord<"save" | "snapshot">,
-): readonly Key[] {
-  const isArgument = (key: Key) => /^(?:Save\w*\$\d|Snapshot\$1)$/.test(key);
-  const sites = framesOf(record).flatMap((frame) => run.code.at(frame));
-  const keys = new Set(
-    sites.flatMap(({ writes, reads }) => (writes?.some(isArgument) ? reads : [])),
-  );
-  // Keys that are added during the iteration are visited too.
-  for (const key of keys)
-    if (isTransient(key) || key.includes("$"))
-      for (const read of run.code.readsFor(key)) keys.add(read);
-  return [...keys].filter(
-    (key) => isField(key) && !isTransient(key) && !overlap(key, "Persister.*"),
-  );
 }

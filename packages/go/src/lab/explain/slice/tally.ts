@@ -3,8 +3,8 @@
 import type { ExecutionRecord } from "../../records/records.ts";
 import { countBefore, type RecordedRun } from "./recorded-run.ts";
 
-/** Only a truncated run loses these. Of assignments, that holds for those to a server's state. */
-type LastingKind = "call" | "return" | "apply" | "save" | "load" | "set";
+/** Only a truncated run loses these. */
+type LastingKind = "call" | "return" | "apply" | "save" | "load";
 
 /** Both ends are excluded. They default to the start of the run and to its failure. */
 interface Interval {

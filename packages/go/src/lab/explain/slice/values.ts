@@ -59,6 +59,12 @@ export const lastIndexOf = (record: ExecutionRecord<"apply">): number | undefine
 export const formatDuration = (ms: number): string =>
   ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(ms < 9950 ? 1 : 0)} s`;
 
+/** A lower bound must be rounded down. */
+export function formatLowerBound(ms: number): string {
+  const unit = ms < 1000 ? 1 : ms < 10_000 ? 100 : 1000;
+  return `${formatDuration(ms - (ms % unit))} or more`;
+}
+
 /** Formats items as `a, b and c`, without duplicates. */
 export function formatList(items: readonly (string | number)[]): string {
   const all = [...new Set(items)];

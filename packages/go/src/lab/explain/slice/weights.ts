@@ -8,7 +8,6 @@ export const startDistance = {
   close: 0.6, // also added for each further starting point of a rule
   earlier: 0.7, // an event or a caller before the last one
   related: 1,
-  record: 1.5, // the duplicate table entry for a request that was executed twice
   remote: 2,
   background: 3, // the record is shown, but its dependences rarely are
   showOnly: 4, // the bug is known, so no dependence is shown
@@ -21,15 +20,12 @@ export const edgeDistance = {
   literal: 0.3, // from a message to the values that its literal read
   ownValue: 1.6, // from `x += y` to the last assignment to x
   earlierWriter: 0.4, // for each later assignment to the same field
-  beforeCrash: 0.5, // from a restart to the last save, and to the assignment it should cover
   skip: 0.5, // from a field to the condition that skipped its assignment
-  skipInService: 0.3, // the same, while a service applies a command
   rejection: 0.9, // from a repeated rejection to the condition in its handler
   sending: 1.2, // from a message to the innermost condition around it
   outer: 0.5, // for each further condition around a statement
   passed: 1.2, // added for an earlier check that did not exit the function
   earlierPassed: 0.3, // added for each further such check
-  inHelper: 0.7, // the factor for a condition in a function that the statement called
   staleCheck: 0.3, // to a condition that became stale before the statement
   invalidation: 0.2, // to the assignment that made it stale
   copied: 0.3, // the factor for a value that a literal only copies
