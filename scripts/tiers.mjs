@@ -26,7 +26,7 @@ export const ciFiles = [
   // They compile Go packages of their own, or another variant of Go's standard library. The quick
   // tier only compiles the one for the native engine.
   "cli/test/subjects/go/shrinking/{lines,lines-elsewhere,true-proofs}",
-  "cli/test/reports/{ci-reports,go-blocks}",
+  "cli/test/reports/{ci-reports,go-blocks,truth/*}",
   "cli/test/subjects/go/{delve,go,go-!(short-plans),hashicorp-raft,virtual-go}",
   "go/test/{bugs,codec,driver,library,runner,selection}",
 ].map((pattern) => `packages/${pattern}.test.ts`);

@@ -1,5 +1,6 @@
 // Compares the text of a report with the recording of its run. It shares no code with the rules.
-import { basename } from "node:path";
+import { readFileSync } from "node:fs";
+import { basename, resolve } from "node:path";
 import type { RunFailure, ShownEvent } from "@raft-stress/harness/failure";
 import type { Entry, Recording } from "./recording.ts";
 
@@ -56,9 +57,10 @@ function statementsOfCheck({ statements, reason, property }: RunFailure): readon
 
 function entriesOf({ event, server, group }: ShownEvent, { entries }: Recording) {
   const name = new RegExp(`^${group === undefined ? "(.*/)?" : `${group}/`}S${server}$`);
-  return entries.filter(
-    (it) => it.event === event && (server === undefined || name.test(it.server)),
-  );
+  // The test records what it does to a server, such as a crash.
+  const isOwn = (it: Entry) =>
+    name.test(it.server) || (it.topic === "TEST" && it.text.split(/\W/).includes(`S${server}`));
+  return entries.filter((it) => it.event === event && (server === undefined || isOwn(it)));
 }
 
 function misplaced(step: ShownEvent, recording: Recording): string[] {
@@ -67,7 +69,40 @@ function misplaced(step: ShownEvent, recording: Recording): string[] {
   if (own.length === 0) return [`no entry of its server in #${event}: ${text}`];
   if (!own.some((it) => Math.abs(it.atMs - atMs) < 0.002)) return [`not at ${atMs} ms: ${text}`];
   const lines = [place, caller].flatMap((it) => (it === undefined ? [] : basename(it)));
-  const hasLines = ({ stack }: Entry) =>
-    lines.every((line) => stack.some((it) => basename(it) === line));
-  return own.some(hasLines) ? [] : [`not at ${lines.join(", called at ")}: ${text}`];
+  const hasLines = (entry: Entry) => {
+    const recorded = linesOf(entry, recording).map((it) => basename(it));
+    return lines.every((line) => recorded.includes(line));
+  };
+  // The failure has the stack of a panic.
+  const failures = recording.entries.filter((it) => it.topic === "FAIL" && it.event === event);
+  const isThere =
+    [...own, ...failures].some(hasLines) ||
+    own.some((it) => makingOf(it, recording).some(hasLines));
+  return isThere ? [] : [`not at ${lines.join(", called at ")}: ${text}`];
+}
+
+/**
+ * A Go report places a message at the statement that filled it in, which is in an earlier event.
+ * Returns what its goroutine, or the one that started it, had built and assigned before.
+ */
+function makingOf(message: Entry, { entries }: Recording): readonly Entry[] {
+  if (message.goroutine === undefined || !["SEND", "ANSW", "CHAN"].includes(message.topic))
+    return [];
+  const before = entries.slice(0, entries.indexOf(message));
+  const go = before.findLast(({ text }) => text.endsWith(`// starts g${message.goroutine}`));
+  const path = before.filter(
+    ({ goroutine, event }) =>
+      goroutine === message.goroutine || (go && goroutine === go.goroutine && event <= go.event),
+  );
+  // An answer has no stack, so it may also be placed at the last line of its handler.
+  return path.filter((it) => ["SETS", "LINE"].includes(it.topic) || it === path.at(-1));
+}
+
+/** A Go literal of several lines is recorded at its first, and a report names that of a field. */
+function linesOf({ topic, text, stack }: Entry, { cwd }: Recording): readonly string[] {
+  const [, file, first] = /(.*\.go):(\d+)$/.exec(stack[0] ?? "") ?? [];
+  if (file === undefined || topic !== "LINE" || !/\w\{$/.test(text)) return stack;
+  const rest = readFileSync(resolve(cwd, file), "utf8").split("\n").slice(Number(first));
+  const length = rest.findIndex((line) => line.trim().startsWith("}"));
+  return [...stack, ...Array.from({ length }, (_, i) => `${file}:${Number(first) + 1 + i}`)];
 }

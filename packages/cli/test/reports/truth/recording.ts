@@ -17,8 +17,28 @@ export interface Entry {
   readonly changes: readonly { readonly field: string; readonly value?: unknown }[];
 }
 
+/** A goroutine that waits at the failure, from `logs --state end --json`. */
+export interface Wait {
+  readonly server: string;
+  readonly id: number;
+  readonly sinceMs: number;
+  readonly reason: string;
+  readonly function: string;
+  readonly place: string;
+  readonly locks: readonly string[];
+}
+
+interface State {
+  readonly server: string;
+  readonly waiting?: readonly (Wait & { goroutines: Pick<Wait, "id" | "sinceMs">[] })[];
+}
+
 export interface Recording {
   readonly entries: readonly Entry[];
+  /** They cost another replay, so they are read only for a report that mentions a wait. */
+  readonly waits: readonly Wait[];
+  /** The places in stacks are relative to this directory. */
+  readonly cwd: string;
 }
 
 export interface Report {
@@ -38,8 +58,19 @@ export function reportsIn(directory: string): readonly Report[] {
 }
 
 /** `options` must have the directory and the variables of the command that wrote the log. */
-export async function recordingOf({ log }: Report, options: CommandOptions): Promise<Recording> {
-  return { entries: await ask<Entry>([log, "--topics", "all"], options) };
+export async function recordingOf(
+  { log, failure }: Report,
+  options: CommandOptions,
+): Promise<Recording> {
+  const entries = await ask<Entry>([log, "--topics", "all"], options);
+  const hasWaits = /\bwait(s|ed)?\b/.test(JSON.stringify(failure.explanation));
+  const states = hasWaits ? await ask<State>([log, "--state", "end"], options) : [];
+  const waits = states.flatMap(({ server, waiting = [] }) =>
+    waiting.flatMap(({ goroutines, ...wait }) =>
+      goroutines.map((it) => ({ ...wait, ...it, server })),
+    ),
+  );
+  return { entries, waits, cwd: options.cwd ?? "." };
 }
 
 async function ask<Line>(args: readonly string[], options: CommandOptions): Promise<Line[]> {

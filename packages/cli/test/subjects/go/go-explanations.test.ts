@@ -13,6 +13,8 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { commandLineSource, completeOptions } from "../../../src/options/complete.ts";
 import { runTests } from "../../../src/sessions/run-tests.ts";
+import { reportsIn } from "../../reports/truth/recording.ts";
+import { untrueIn } from "../../reports/truth/reports.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 
 /** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
@@ -26,7 +28,10 @@ function textOf({ cause, explanation, place }: RunFailure): string {
   ];
   const text = [cause, ...lines.map((line) => `  ${line}`), ""].join("\n");
   // Of a storm, so many notes are kept as fit into some megabytes, and notes contain paths.
-  return text.replace(/(?<=repeated .*)[\d.]+ s or more: \d{4} times/, "# s or more: # times");
+  return text.replace(
+    /(?<=repeated .*)[\d.]+ s or more: at least \d{4}/,
+    "# s or more: at least #",
+  );
 }
 
 const flags = {
@@ -39,11 +44,10 @@ const flags = {
 } as const;
 
 /** Runs the tests in this process, so that the explaining code is loaded and optimised once. */
-async function jsonLinesOf(BUG: string, command: string): Promise<string> {
+async function jsonLinesOf(BUG: string, command: string, output: string): Promise<string> {
   const args = command.split(" ");
   const { values, positionals } = parseArgs({ args, options: flags, allowPositionals: true });
   const [go, ...patterns] = positionals;
-  const output = newDirectory();
   const json = join(output, "runs.jsonl");
   const fixed = { go, json, output, seed: "1", explainBudget: "1ms", quiet: true, report: false };
   const { options } = completeOptions([commandLineSource({ ...values, ...fixed })]);
@@ -62,8 +66,8 @@ async function jsonLinesOf(BUG: string, command: string): Promise<string> {
   return readFileSync(json, "utf8");
 }
 
-async function failures(BUG: string, command: string) {
-  const runs = runLines(await jsonLinesOf(BUG, command));
+async function failures(BUG: string, command: string, output = newDirectory()) {
+  const runs = runLines(await jsonLinesOf(BUG, command, output));
   // The notes of the repetition must not change the run.
   expect(runs.map(({ outcome }) => outcome)).not.toContain("nondeterministic");
   expect(runs).not.toEqual([]);
@@ -112,11 +116,16 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
     ["snapshot-erased", "raft TestSnapshotInit2D -n 3 -x"],
     ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3 -x"],
   ])("explains %s", async (fault, command) => {
-    const texts = (await failures(fault, command)).map(textOf);
+    const output = newDirectory();
+    const found = await failures(fault, command, output);
+    const texts = found.map(textOf);
     expect(texts).not.toEqual([]);
     const file = join(import.meta.dirname, "explanations", `${fault}.txt`);
     if (isRecordedHere()) await expect(texts.join("\n")).toMatchFileSnapshot(file);
     else expect(texts.join("\n")).toContain(readFileSync(file, "utf8").split("\n")[0]);
+    // Only stored explanations are compared with their recordings.
+    expect(!!reportsIn(output)[0]!.failure.explanation).toBe(!!found[0]!.explanation);
+    expect(await untrueIn(output, { cwd: faultyLab(), env: { BUG: fault } })).toEqual([]);
   });
 
   it("explains with lines as WebAssembly, too", async () => {
