@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import * as harness from "@raft-stress/harness";
 import type { MakeRaft } from "@raft-stress/raft/api";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import {
   atOnce,
   batched,
@@ -64,7 +64,11 @@ function untrueIn({ failure, entries: trace = [] }: harness.IterationResult) {
     const servers = "servers" in about ? about.servers : [about.server];
     return servers.map((server) => ({ ...it, server: `S${server}`, stack: [], changes: [] }));
   });
-  return untrueStatements(failure!, { entries, trace }, raftClaims);
+  return untrueStatements(
+    failure!,
+    { entries, trace: () => trace, waits: [], cwd: "." },
+    raftClaims,
+  );
 }
 
 const styles = repetition({ usual: [atOnce], nightly: [atOnce, batched] });
@@ -89,4 +93,68 @@ it.each(cases)("the reports of the %s mutants are true %s", async (_, variant, s
   }
   expect(untrue).toEqual([]);
   expect(explained).toBeGreaterThan(mutants.length / 2);
+});
+
+describe("the check of a report", () => {
+  async function reported(name: string) {
+    const mutant = atOnce.mutants.find((it) => it.name === name)!;
+    const makeRaft = await importRaft(writeRaft(atOnce, newDirectory(), mutant));
+    const result = (await firstFailure(jobsOf(atOnce.name, mutant), makeRaft))!;
+    const explanation = result.failure!.explanation!;
+    const untrueWith = (change: Partial<typeof explanation>) =>
+      untrueIn({
+        ...result,
+        failure: { ...result.failure!, explanation: { ...explanation, ...change } },
+      });
+    return { ...explanation, untrueWith };
+  }
+
+  it("rejects a motive, in the check's sentence and beside it", async () => {
+    const { sentence, untrueWith } = await reported("counts-the-last-answer");
+    const because = sentence.replace(/\.$/, ", because it counted S0's refusal as a vote.");
+    expect(untrueWith({ sentence: because })).toEqual([`not the check's sentence: ${because}`]);
+    for (const fact of [
+      "S1 counted S0's refusal as a vote",
+      "S1 received S0's refusal of RequestVote of term 3, and it counted it as a vote",
+    ])
+      expect(untrueWith({ facts: [fact] })).toHaveLength(1);
+  });
+
+  it.each([
+    ["leader-counts-itself-twice", "S2 had received no acknowledgements of index 2 in term 1"],
+    ["leader-counts-itself-twice", "S2 has sent no AppendEntries to S1 for 2.0 s"],
+    ["equal-log-not-enough", "S0 has started no election for 3.0 s"],
+    ["equal-log-not-enough", "S1 has not answered RequestVote of S0 for 3.0 s"],
+    ["no-fast-back-up", "each of them had prevLogIndex 399: S1 does not retry at a lower index"],
+  ])("rejects a wrong absence for %s: %s", async (name, fact) => {
+    expect((await reported(name)).untrueWith({ facts: [fact] })).toEqual([`false: ${fact}`]);
+  });
+
+  it.each([
+    "counts-refusals",
+    "keeps-votedFor-in-new-term",
+    "prevLogTerm-unchecked",
+    "truncates-matching-entries",
+    "leader-doesn't-count-itself",
+    "snapshot-reply-acknowledges-all",
+    "sends-whole-log",
+    "heartbeats-too-rare",
+  ])("notices a change of any number that the rules state about %s", async (name) => {
+    const { sentence, facts, steps, untrueWith } = await reported(name);
+    // A count may also be true for a longer period, and an absence for another term.
+    const changesOf = (text: string) =>
+      [...text.matchAll(/(?<!in the last [\d.]*|by #|no votes for term |a vote in term |\d)\d+/g)].map(
+        ({ 0: digits, index }) =>
+          text.slice(0, index) + (Number(digits) + 107) + text.slice(index + digits.length),
+      );
+    const changes = [
+      ...changesOf(sentence).map((text) => ({ sentence: text })),
+      ...facts.flatMap(changesOf).map((text) => ({ facts: [text] })),
+      ...steps.flatMap((step) =>
+        changesOf(step.text).map((text) => ({ steps: [{ ...step, text }] })),
+      ),
+    ];
+    expect(changes.length).toBeGreaterThan(10);
+    expect(changes.filter((change) => untrueWith(change).length === 0)).toEqual([]);
+  });
 });

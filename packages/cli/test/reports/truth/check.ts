@@ -14,7 +14,7 @@ export interface Context extends Recording {
 
 /**
  * A pattern must match a whole text, apart from a final full stop. The predicate gets what the
- * pattern's groups matched, with "" for an unused group. Every claim that matches must hold.
+ * pattern's groups matched, with "" for an unused group. The first claim that matches decides.
  */
 export type Claim = readonly [RegExp, (groups: readonly string[], context: Context) => boolean];
 
@@ -34,13 +34,12 @@ export function untrueStatements(
       : ofCheck.includes(bare(text));
     if (isOfCheck) return [];
     const context = { ...recording, failure, step, own: step ? entriesOf(step, recording) : [] };
-    const results = claims.flatMap(([pattern, holds]) => {
+    for (const [pattern, holds] of claims) {
       const match = new RegExp(`^(?:${pattern.source})$`).exec(bare(text));
       const groups = match?.slice(1).map((group) => group ?? "");
-      return groups ? [holds(groups, context)] : [];
-    });
-    if (results.length === 0) return [`unmatched: ${text}`];
-    return results.includes(false) ? [`false: ${text}`] : [];
+      if (groups) return holds(groups, context) ? [] : [`false: ${text}`];
+    }
+    return [`unmatched: ${text}`];
   };
   const isReplaced = failure.property !== undefined && bare(sentence) !== ofCheck[0];
   return [

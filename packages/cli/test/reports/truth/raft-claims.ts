@@ -11,8 +11,9 @@ const link = /, (?:although|and|while|([\d.]+ m?s|right) after) (?=it |S\d)/;
 const runs = new WeakMap<object, RaftRun>();
 
 function atFailure({ trace, failure }: Context): At {
-  if (!runs.has(trace)) runs.set(trace, new RaftRun(trace));
-  return { run: runs.get(trace)!, server: -1, event: failure.event ?? trace.at(-1)!.event };
+  if (!runs.has(trace)) runs.set(trace, new RaftRun(trace()));
+  const run = runs.get(trace)!;
+  return { run, server: -1, event: failure.event ?? run.entries.at(-1)!.event };
 }
 
 function leadsAtEnd({ run, server }: At): boolean {
@@ -25,7 +26,8 @@ function leadsAtEnd({ run, server }: At): boolean {
 
 function sentenceHolds(text: string, main: At): boolean {
   const parts = text.split(link);
-  const timeOf = (event: number) => main.run.entries.find((it) => it.event === event)!.atMs;
+  const timeOf = (event: number) =>
+    main.run.entries.find((it) => it.event === event)?.atMs ?? Number.NaN;
   return parts.every((clause, i) => {
     if (i % 2 === 1) return true;
     const [, server = main.server, title, predicate, event = main.event] =

@@ -70,7 +70,7 @@ export class RaftRun {
   }
 
   bootOf(server: number, event = Infinity): number {
-    return this.all("start", server).findLast((it) => it.event <= event)!.event;
+    return this.all("start", server).findLast((it) => it.event <= event)?.event ?? Infinity;
   }
 
   /**

@@ -1,7 +1,9 @@
 // Gets the reports of a session, and the recordings of their runs, as a user would.
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import { execaSync } from "execa";
 import { type CommandOptions, newDirectory, start } from "../../support/command.ts";
 
 /** A line of `logs --json`. */
@@ -35,6 +37,8 @@ interface State {
 
 export interface Recording {
   readonly entries: readonly Entry[];
+  /** The typed messages and states of the timeline. They cost a replay, so they are read lazily. */
+  readonly trace: () => readonly TraceEntry[];
   /** They cost another replay, so they are read only for a report that mentions a wait. */
   readonly waits: readonly Wait[];
   /** The places in stacks are relative to this directory. */
@@ -70,7 +74,14 @@ export async function recordingOf(
       goroutines.map((it) => ({ ...wait, ...it, server })),
     ),
   );
-  return { entries, waits, cwd: options.cwd ?? "." };
+  return { entries, trace: () => traceOf(log, options), waits, cwd: options.cwd ?? "." };
+}
+
+function traceOf(log: string, { cwd = ".", env = {} }: CommandOptions): TraceEntry[] {
+  const file = join(newDirectory(), "trace.json");
+  const script = join(import.meta.dirname, "trace-of-log.mjs");
+  execaSync(process.execPath, [script, log, file], { cwd, env });
+  return JSON.parse(readFileSync(file, "utf8"));
 }
 
 async function ask<Line>(args: readonly string[], options: CommandOptions): Promise<Line[]> {

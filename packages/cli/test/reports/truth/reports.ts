@@ -1,9 +1,8 @@
 import type { CommandOptions } from "../../support/command.ts";
-import { type Claim, untrueStatements } from "./check.ts";
+import { untrueStatements } from "./check.ts";
 import { goClaims } from "./go-claims.ts";
+import { raftClaims } from "./raft-claims.ts";
 import { recordingOf, reportsIn } from "./recording.ts";
-
-const raftClaims: readonly Claim[] = [];
 
 /** Checks every report of the session whose logs are in a directory. */
 export async function untrueIn(directory: string, options: CommandOptions): Promise<string[]> {
