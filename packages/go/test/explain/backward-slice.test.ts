@@ -100,7 +100,7 @@ it("goes back from the message at which the tester has stopped", () => {
   ).toMatchInlineSnapshot(`
     [
       "S0 set rf.snapshot to <length 5> at raft.go:210",
-      "S0 began to deliver a snapshot up to index 9 at raft.go:220",
+      "S0 delivered a snapshot up to index 9 at raft.go:220",
     ]
   `);
 });

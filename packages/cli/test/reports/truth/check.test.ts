@@ -1,5 +1,5 @@
 // Puts false statements into true reports, to see that the check finds them.
-import type { ShownEvent } from "@raft-stress/harness/failure";
+import type { ShownEvent } from "@raft-stress/harness/explain";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";

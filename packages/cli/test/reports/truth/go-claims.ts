@@ -211,7 +211,7 @@ function isBlockedBy(clause: string, wait: Wait, c: Context): boolean {
 
 const waits: readonly Claim[] = [
   claim(
-    /WHO began to wait WHY(?:, with the lock of LINE|, as the last receiver from the channel of LINE)?/,
+    /WHO began to wait WHY(?:, with the lock of LINE|, as the last receiver from .* of LINE)?/,
     (c, who, why, lock, channel) => {
       const wait = waitsOf(c, who, why).find(
         (it) => isSameLine(it.place, c.step?.place) && Math.abs(it.sinceMs - c.step!.atMs) < 1,

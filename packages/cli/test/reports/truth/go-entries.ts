@@ -32,7 +32,7 @@ export const isSameLine = (a = "", b = "") => basename(a) === basename(b);
 export const itemsOf = (list: string) => list.split(/, | and /);
 
 /** Returns a pattern for a text whose long values have lost their middle or their end. */
-export const patternOf = (shown: string) =>
+const patternOf = (shown: string) =>
   shown.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&").replaceAll(/ … |"(?:\\\.){3}/g, ".*");
 
 export const beginsWith = (text: string, shown: string) =>

@@ -10,6 +10,7 @@ import { parseArgs } from "node:util";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { includesTier } from "../../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { commandLineSource, completeOptions } from "../../../src/options/complete.ts";
 import { runTests } from "../../../src/sessions/run-tests.ts";
@@ -123,6 +124,8 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
     const file = join(import.meta.dirname, "explanations", `${fault}.txt`);
     if (isRecordedHere()) await expect(texts.join("\n")).toMatchFileSnapshot(file);
     else expect(texts.join("\n")).toContain(readFileSync(file, "utf8").split("\n")[0]);
+    // The whole recording of a storm takes as long as those of many other faults together.
+    if (found[0]!.property === "No Event Storm" && !includesTier("nightly")) return;
     // Only stored explanations are compared with their recordings.
     expect(!!reportsIn(output)[0]!.failure.explanation).toBe(!!found[0]!.explanation);
     expect(await untrueIn(output, { cwd: faultyLab(), env: { BUG: fault } })).toEqual([]);

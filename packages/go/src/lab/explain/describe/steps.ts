@@ -115,8 +115,14 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
       return "started a goroutine";
     case "end":
       return "returned from its operation";
-    case "offer":
-      return `began to deliver ${applyText(record)}`;
+    case "offer": {
+      const isReceipt = (it: ExecutionRecord) =>
+        it.kind === "apply" &&
+        Math.abs(it.atMs - record.atMs) <= 1 &&
+        applyText(it) === applyText(record);
+      const verb = run.ofServer(record.server).some(isReceipt) ? "delivered" : "began to deliver";
+      return `${verb} ${applyText(record)}`;
+    }
     case "apply":
       return `received ${applyText(record)}`;
     case "start":

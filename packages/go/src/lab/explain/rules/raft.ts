@@ -84,7 +84,16 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
       if (rpc && detail?.kind === "request") {
         const wanted = symptom ? readByCheck[symptom.kind] : logPositionFields;
         const keys = keysIn(rpc.call.message, (name) => wanted?.test(name) ?? false);
-        return showAndSlice(rpc.call, keys, distance, step.text);
+        // If sending the request is itself the bug, the outermost condition made that decision.
+        const tests = run.pathTo(rpc.call).filter(({ kind }) => kind === "test");
+        const record = symptom && !keys.length && !distance && outermostOf(tests);
+        const shown = showAndSlice(
+          rpc.call,
+          keys,
+          record ? startDistance.showOnly : distance,
+          step.text,
+        );
+        return mergeClues(shown, record ? showAndSlice(record) : {});
       }
       if (rpc?.answer && (detail?.kind === "answer" || detail?.kind === "arrival")) {
         const isWanted = (name: string, value: Value) =>
