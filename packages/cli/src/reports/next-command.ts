@@ -21,13 +21,20 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const { field, value, isStall, hasCode } = observed ?? {};
   const hasStalled = isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation));
   const racingLine = value === undefined ? racingWrite(failure) : undefined;
-  // The cause comes first, and then what led to the failure, the latest first. A wrong result may
-  // be due to the first writes that are reported, or to the last reply.
+  // The suspected event comes first, and then what led to the failure, the latest first. A wrong
+  // result may be due to the first writes that are reported, or to the last reply.
   const leading = observed?.isWrongResult
     ? numbered.toSpliced(1, 0, ...numbered.slice(-1))
     : numbered.toReversed();
-  const causes = numbered.filter(({ isCause }) => isCause);
-  const ordered = [...causes, ...leading, ...(numbered[0] ? [] : [failure])];
+  const suspects = (explanation?.facts ?? []).flatMap(
+    (it) => numbered.find(({ text }) => text === it) ?? [],
+  );
+  const ordered = [
+    ...numbered.filter(({ isCause }) => isCause),
+    ...suspects.slice(0, 1),
+    ...leading,
+    ...(numbered[0] ? [] : [failure]),
+  ];
   const events = [...new Set(ordered.flatMap(({ event }) => event || []))].slice(0, maxEvents);
   const code = (some: readonly number[]) =>
     `${logsCommand(log)} --code ${shellWord(some.join() || "end")}`;

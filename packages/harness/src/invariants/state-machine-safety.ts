@@ -45,7 +45,7 @@ export class StateMachineSafety extends Check {
       server,
       `${theirs}, but ${ours}${here === there ? "" : ` ${here}`}`,
       [evidence(former, former.server, theirs), this.now(server, `${ours} ${here}`)],
-      { index },
+      { index: at.logIndex ?? index },
     );
     return false;
   }

@@ -55,17 +55,24 @@ export function explainDeposed(stall: Stall): Diagnosis | undefined {
     .filter(({ from, answer }) => from === server && answer!.event < start.event)
     .findLast(({ kind, answer }) => kind === rpcKinds.appendEntries || resultOf(answer))?.answer;
   const election = join(eventAt(start), "after", contact && eventAt(contact));
-  const appends = { server, term, action: "sent", rpc: "AppendEntries" } as const;
+  const appends = {
+    server,
+    term,
+    peer: start.server,
+    action: "sent",
+    rpc: "AppendEntries",
+  } as const;
   const silence: Finding = { kind: "packets", ...appends, interval: interval.after(since.atMs) };
   const isSilent = interval.find(appends).length === 0;
+  // The leader may have been waiting for the reply to its last request.
+  const request = interval.calls("request", server).findLast((it) => it.sent.event < start.event);
+  const isOpen =
+    request?.kind !== rpcKinds.requestVote && (request?.reply ?? start).event >= start.event;
+  const open = isOpen ? eventsAt([request?.sent]) : [];
+  const elected = changeAt(since, "role");
   return {
-    headline: isSilent ? join(silence, "although", changeAt(since, "role")) : election,
-    facts: [
-      ...(isSilent ? [election] : []),
-      { kind: "timing", interval },
-      { kind: "leaders", interval },
-    ],
-    steps: [...eventsAt([contact, start]), changeAt(since, "role")],
-    decisions: eventsAt([history.last("request", server, start.event)]),
+    headline: isSilent ? join(silence, "although", elected) : election,
+    facts: [...(isSilent ? open : []), { kind: "timing", interval }, { kind: "leaders", interval }],
+    steps: [...eventsAt([contact, start]), ...open, elected],
   };
 }
