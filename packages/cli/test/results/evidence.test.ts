@@ -78,6 +78,13 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
         t.Run("flaky", func(t *testing.T) { t.Skip() })
         t.Run("sound", func(t *testing.T) {})
       }
+      func TestLatePanic(t *testing.T) {
+        c := make(chan int, 1)
+        start := time.Now()
+        for i := 0; i < 100000; i++ { time.Now() }
+        if time.Since(start) > 100*time.Millisecond { close(c) }
+        c <- 1
+      }
       func mark() { go os.WriteFile(os.Getenv("MARK"), nil, 0o666) }`,
   });
   const run = (...args: string[]) => start(["--go", ".", ...args], { cwd });
@@ -138,11 +145,18 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
     expect(exitCode).toBe(0);
   });
 
+  it("that panics only on a slow machine fails", async () => {
+    const { stdout, exitCode } = await run("TestLatePanic", "-n", "1", "--schedules", "in-turn");
+    expect(stdout).toContain("send on closed channel");
+    expect(exitCode).toBe(1);
+  });
+
   it("that passes only on the faster machine is counted, also after --resume", async () => {
-    const { stdout } = await run("TestBusy", "-n", "1", "-o", "busy", "--json", "-");
+    const { stdout, stderr } = await run("TestBusy", "-n", "1", "-o", "busy", "--json", "-");
+    expect(stderr).toMatch(/faster machine, TestBusy failed with: .*too slow/);
     expect(runLines(stdout)).toMatchObject([{ outcome: "pass", onFastMachine: true }]);
     expect((await run("TestBusy", "-n", "2", "--resume", "busy")).stdout).toContain(
-      "2 runs failed because they were too slow, and passed only when repeated on " +
+      "2 runs failed while the processor was busy, and passed only when repeated on " +
         "a faster simulated machine: " +
         "TestBusy 2/2\n",
     );

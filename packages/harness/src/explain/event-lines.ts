@@ -86,7 +86,7 @@ export class EventLines {
     const deciding = this.#decidingLine(write);
     if (action.part !== "log") return [deciding];
     // A call into the log's module is more informative than a line inside that module.
-    const { file } = splitPlace(write.at(-1)!.place);
+    const { file } = splitPlace(deciding!.place);
     return [write.find(({ place }) => splitPlace(place).file === file), deciding];
   }
 

@@ -129,11 +129,11 @@ export function voteTermOf({ kind, from, sent }: TracedCall): number | undefined
 
 /**
  * Returns 1 if the messages use zero-based log indices, so that an empty log's last index is -1.
+ * As for the invariants, the first request from an empty log decides. A later -1 may be the bug.
  */
 export function indexShiftOf(calls: readonly TracedCall[]): 0 | 1 {
-  const isBelowLog = ({ kind, sent }: TracedCall) =>
-    kind === rpcKinds.requestVote
-      ? numberOf(sent, "lastLogIndex") === -1
-      : numberOf(sent, "prevLogIndex") === -1 && (numberOf(sent, "entries") ?? 0) > 0;
-  return calls.some(isBelowLog) ? 1 : 0;
+  const indexOf = ({ sent }: TracedCall) =>
+    numberOf(sent, numberOf(sent, "entries") ? "prevLogIndex" : "lastLogIndex") ?? Infinity;
+  const first = calls.find((call) => indexOf(call) <= 0);
+  return first && indexOf(first) < 0 ? 1 : 0;
 }

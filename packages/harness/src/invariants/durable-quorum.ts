@@ -34,7 +34,7 @@ export class DurableQuorum extends Check {
       server,
       `S${server}, ${roleText} of term ${currentTerm}, committed entry ${index} of term ${term}, ` +
         `which is ${stored} on ${holders.length} of ${records.length} servers` +
-        (holders.includes(server) ? "" : `, and not on S${server} itself`),
+        (holders.includes(server) || holders.length === 0 ? "" : `, and not on S${server} itself`),
       [
         this.now(
           server,
@@ -84,6 +84,11 @@ export class DurableQuorum extends Check {
       // Files may be unreadable in the middle of a write.
       return disk === undefined ? this.facts.usesFiles : diskHolds(disk, index, term);
     });
-    return 2 * holders.length > records.length ? undefined : holders.map(({ server }) => server);
+    if (2 * holders.length > records.length) return undefined;
+    // The report names the holders, so a save that was assumed to contain the entry is read too.
+    return holders.flatMap(({ server }) => {
+      const disk = this.facts.diskOf(server);
+      return disk?.isComplete && !diskHolds(disk, index, term) ? [] : server;
+    });
   }
 }

@@ -12,12 +12,14 @@ export type LeadershipSign =
   | "accepted a command in start()"
   | "returned isLeader from getState()"
   | "returned isLeader from GetState()"
-  | "became leader";
+  | "became leader"
+  | "remained leader";
 
 export const leadershipActions: Readonly<Partial<Record<LeadershipSign, Action>>> = {
   "sent AppendEntries": sends("AppendEntries"),
   "sent InstallSnapshot": sends("InstallSnapshot"),
   "became leader": sets("role"),
+  "remained leader": sets("currentTerm"),
 };
 
 interface Leader extends Moment {

@@ -26,6 +26,9 @@ interface VoteRequests {
   readonly saves: number[];
 }
 
+/** A disk is read by starting a server on it, which cannot tell these two apart. */
+const saveOrLoad = "the bug may be in saving the state, or in loading it when the server starts";
+
 /**
  * A server must persist its term, vote and log before it sends a message that depends on them.
  *
@@ -222,10 +225,16 @@ export class WriteAhead extends Check {
         ? `only term ${disk.currentTerm}`
         : `term ${term} with ${voteText(disk.votedFor)}`;
     const voted = `S${server} voted for ${candidateText} in term ${term}`;
-    this.violatedOnDisk(server, `${voted}, but persisted ${persisted}`, voted, disk, {
-      term,
-      votes: [candidate],
-    });
+    this.violatedOnDisk(
+      server,
+      [`${voted}, but a restart from its saved state gives ${persisted}`, saveOrLoad],
+      voted,
+      disk,
+      {
+        term,
+        votes: [candidate],
+      },
+    );
   }
 
   /** `disk` was read at the end of the event in which `server` acknowledged the entry. */
@@ -236,7 +245,11 @@ export class WriteAhead extends Check {
     const action = `S${server} acknowledged entry ${index} of term ${term}`;
     this.violatedOnDisk(
       server,
-      [`${action}, but did not persist it`, `it persisted ${diskText(disk)}`],
+      [
+        `${action}, but a restart from its saved state lacks it`,
+        `that restart gives ${diskText(disk)}`,
+        saveOrLoad,
+      ],
       action,
       disk,
       { compares: "messages with inspect()" },

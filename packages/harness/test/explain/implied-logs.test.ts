@@ -42,3 +42,18 @@ it("finds a commit without a majority", () => {
 it("keeps the acknowledgements of a leader that repeats a request of an earlier term", () => {
   expect(mistakesIn([entry, "late"], [commit])).toEqual([]);
 });
+
+it.each([
+  [0, 0],
+  [-1, 1],
+])("an empty log ends at %i whatever a later request says", (lastLogIndex, shift) => {
+  const trace = new Trace("trace", { events: 1, nowMs: 0 });
+  const packet = { kind: "request", from: 0, to: 1 } as const;
+  tracePacket(trace, { ...packet, call: 1, method: "RequestVote" }, { term: 1, lastLogIndex });
+  tracePacket(
+    trace,
+    { ...packet, call: 2, method: "AppendEntries" },
+    { ...entry, prevLogIndex: -1 },
+  );
+  expect(new TraceHistory(trace.entries).indexShift).toBe(shift);
+});

@@ -146,12 +146,13 @@ export class VirtualRuns {
     // The command that wrote the log has already ruled out the speed of the machine.
     if (run.traceHash !== undefined && run.traceHash === this.#loggedHash) return first;
     const wasCpuBound = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= minWorkMs;
-    if (!wasCpuBound || !failure || failure.kind === "violation" || failure.kind === "race")
-      return first;
+    // A panic, a deadlock, a race or a violation is a bug on a machine of any speed.
+    if (!wasCpuBound || (failure?.kind !== "failed" && failure?.kind !== "timeout")) return first;
     if (hasOtherFailure(run.verdict, outputOf(first))) return first;
     if (!(await this.#isDueToSpeed(job, options, failure))) return first;
     const fast = await this.runOnce(job, { ...options, machine: "fast" });
     const isFastRunKept = fast.result.failure?.cause !== failure.cause;
+    if (isFastRunKept) this.#pending.push(replacedFact(job, failure));
     discard(isFastRunKept ? first : fast);
     return isFastRunKept ? fast : first;
   }
@@ -254,6 +255,12 @@ export class VirtualRuns {
       this.#scratch.removeDirectory(files);
     }
   }
+}
+
+/** The user can judge better than an experiment whether a failure is only a matter of speed. */
+function replacedFact({ test }: Job, { cause }: RunFailure): CommandFact {
+  const text = `Before it was repeated on the faster machine, ${test} failed with: ${cause}`;
+  return { kind: "note", qualifies: "excusedRuns", test, text };
 }
 
 /** The run has no result, so the command must not pass. */

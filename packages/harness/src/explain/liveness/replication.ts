@@ -135,6 +135,8 @@ const byLag: Rule = (exchange, stall) => {
   if (Math.min(held, (claimed ?? Infinity) + history.indexShift) >= wanted) return undefined;
   const logOf = (server: number): Clause | undefined =>
     states[server] ? stateOf(server, "end", "log") : history.implied?.witnessOf(server);
+  // A leader may alternate between an index that is refused and one that is accepted.
+  const refused = appends.slice(-minRepetitions).findLast((it) => resultOf(it.answer) === false);
   const behind = logOf(follower);
   return {
     headline: sent(exchange, "AppendEntries", endMs - 2000),
@@ -142,6 +144,6 @@ const byLag: Rule = (exchange, stall) => {
       ...(behind ? [join(behind, "and", logOf(leader))] : []),
       ...(last ? ignoredReply(history, last) : []),
     ],
-    steps: [...stepsOf(snapshots.at(-1)), ...stepsOf(last)],
+    steps: [...stepsOf(snapshots.at(-1)), ...stepsOf(last), ...stepsOf(refused, "position")],
   };
 };

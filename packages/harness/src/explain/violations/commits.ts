@@ -1,4 +1,5 @@
 import { handles } from "../../failure/action.ts";
+import { emptyLog, termIn } from "../../invariants/facts/log.ts";
 import {
   type Analysis,
   changeAt,
@@ -71,7 +72,11 @@ function explainLeaderCommit(history: TraceHistory, change: StateChange, index: 
     .flatMap((peer) => callsTo(history, server, peer, event).findLast(isCandidate)?.reply ?? [])
     .filter((reply) => reply.event !== event)
     .toSorted((a, b) => a.event - b.event);
-  const excessive = calls.findLast((call) => endOf(history, call) < index);
+  // A reply that claims more than its request had is harmless if its sender has the entry by now.
+  const termAt = (peer: number) => termIn(history.logAfter(peer, event) ?? emptyLog, index);
+  const excessive = calls.findLast(
+    (call) => endOf(history, call) < index && termAt(call.to) !== termAt(server),
+  );
   const suspects = eventsAt([excessive?.answer], "end", "reply");
   return {
     suspects,

@@ -32,10 +32,11 @@ export function explainError(history: TraceHistory, server: number, event: numbe
 
 /** Finds the latest replies to requests of earlier terms, which may corrupt a leader's state. */
 function oldReplies(history: TraceHistory, server: number, event: number) {
+  const boot = history.bootOf(server, event);
   return history.calls
     .flatMap((call) => {
       const { from, reply } = call;
-      if (from !== server || reply === undefined || reply.event > event) return [];
+      if (from !== server || reply === undefined || reply.event < boot) return [];
       const state = history.stateBefore(server, reply.event);
       if (state === undefined || (termOfCall(call) ?? Infinity) >= state.currentTerm) return [];
       return state.role === "leader" || reply.event === event ? [reply] : [];

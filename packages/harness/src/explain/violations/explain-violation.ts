@@ -1,7 +1,8 @@
 import type { Failure } from "../../failure/run-failure.ts";
 import type { SymptomKind } from "../../failure/symptom.ts";
-import { type Analysis, type EventFinding, lastChange } from "../finding.ts";
+import { type Analysis, type EventFinding, eventsAt, lastChange } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
+import { replyBefore } from "../next-index.ts";
 import { explainCommitIndex } from "./commits.ts";
 import { explainDeliveries } from "./deliveries.ts";
 import { electionOf } from "./elections.ts";
@@ -71,7 +72,17 @@ const byVotes: Explain = (history, server, event, { symptom }) => {
 
 const byRequests: Explain = (history, _, event, failure) => {
   const suspects = logCorruption(history, failure);
-  return { suspects, facts: suspects.filter(({ entry }) => entry.event === event).slice(0, 1) };
+  // The nextIndex of a wrong request comes from an earlier reply.
+  const isSent = failure.symptom!.kind === "sentEntries";
+  const requests = history.calls.filter(({ sent }) => isSent && sent.event === event);
+  return {
+    suspects,
+    facts: suspects.filter(({ entry }) => entry.event === event).slice(0, 1),
+    decisions: eventsAt(
+      requests.map((call) => replyBefore(history, call)?.reply),
+      "reply",
+    ),
+  };
 };
 
 /** Explains a change of state that is itself the violation by what the server was doing. */

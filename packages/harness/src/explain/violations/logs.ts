@@ -16,7 +16,8 @@ export function wrongRequest(history: TraceHistory, call: TracedCall): EventFind
   // A slow sender may have stepped down since.
   if (kind !== rpcKinds.appendEntries || !state || state.currentTerm !== termOfCall(call))
     return [];
-  for (let index = first ?? Infinity; index <= history.lastIndexOf(call)!; index++) {
+  if (first === undefined || first < 0) return [];
+  for (let index = first; index <= history.lastIndexOf(call)!; index++) {
     const term = index === first ? numberOf(sent, "prevLogTerm") : history.termSent(call, index);
     if ((term ?? 0) <= 0 || (termIn(state, index) ?? term) === term) continue;
     const request = eventAt(sent, index === first ? "position" : index);

@@ -158,13 +158,14 @@ export class StateMonitor {
     if (votedFor !== record.votedFor || isNewTerm)
       this.checkVotedFor(record, currentTerm, votedFor);
     const isElected = view.role === "leader" && (isNewTerm || record.role !== "leader");
+    const sign = record.role === "leader" ? "remained leader" : "became leader";
     const wasLeader = view.role === "leader" && !isElected;
     if (record.role === "leader" && view.role !== "leader")
       checks.serverStates.leftLeadership(record, view.role, currentTerm);
     record.role = view.role;
     record.currentTerm = currentTerm;
     record.votedFor = votedFor;
-    if (isElected) checks.leads(server, currentTerm, "became leader");
+    if (isElected) checks.leads(server, currentTerm, sign);
     const owner = wasLeader ? "leader" : "other";
     const hasNewEntries = this.log.updateLog(record, view, changedAt, owner);
     this.recordVote(record, former);

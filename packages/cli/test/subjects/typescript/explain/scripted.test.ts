@@ -6,16 +6,33 @@ import { newDirectory, start } from "../../../support/command.ts";
 import { change } from "../../../support/plan-faults.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
+/** Calls the Raft's handler from another file. */
+const adapter = `import { makeRaft as make } from "./raft.ts";
+export function makeRaft(env) {
+  const raft = make(env);
+  const { AppendEntries } = raft.handlers;
+  raft.handlers.AppendEntries = (args) => AppendEntries(args);
+  return raft;
+}`;
+
 /** Runs a script on an example with one edit. Returns the report, and the edit's last line. */
-async function reportOf(file: string, [before, after]: readonly [string, string], script: string) {
+async function reportOf(
+  file: string,
+  [before, after]: readonly [string, string],
+  script: string,
+  ...more: string[]
+) {
   const [example, name] = file.split("/") as [string, string];
   const cwd = newDirectory();
   cpSync(fileOf(`examples/${example}`), cwd, { recursive: true });
   change(join(cwd, name), before, after);
   const test = `import { test } from "raft-stress/test"; test("t", async (c) => { ${script} });`;
   writeFileSync(join(cwd, "script.ts"), test);
+  writeFileSync(join(cwd, "adapter.ts"), adapter);
   const options = "--raft raft.ts --tests script.ts -n 2 -p 1 --seed 1 --explain-budget 0";
-  const { stdout } = await start([...options.split(" "), "-o", "logs", "--no-report"], { cwd });
+  const { stdout } = await start([...options.split(" "), ...more, "-o", "logs", "--no-report"], {
+    cwd,
+  });
   const code = readFileSync(join(cwd, name), "utf8");
   const line = code.slice(0, code.indexOf(after) + after.length).split("\n").length;
   return { report: stdout.replaceAll(/\s+/g, " "), stdout, place: `${name}:${line}` };
@@ -128,4 +145,48 @@ it("finds a command that is applied before its commit, also after no-ops", async
     await c.sleep(100);`,
   );
   expect(report).toContain('S0 applied "a" at index 2 (command 1) before it was committed');
+});
+
+it("does not blame the save for a vote that is lost in loading", async () => {
+  const { report } = await reportOf(
+    "lab-style/raft.ts",
+    ["this.votedFor = head.votedFor", "this.votedFor = undefined"],
+    "for (const server of [0, 1, 2, 0, 1, 2]) await c.elect(server);",
+  );
+  expect(report).toMatch(/but a restart from its saved state gives term \d+ with no vote/);
+  expect(report).toContain("or in loading it");
+});
+
+it("does not take a save without the log for a persisted entry", async () => {
+  const { report } = await reportOf(
+    "lab-style/raft.ts",
+    [
+      "  private persist(): void {",
+      `  private persist(): void {
+      const { log } = this;
+      this.log = new Log(0, 0);
+      if (this.role !== "leader") this.save();
+      this.log = log;
+    }
+    private save(): void {`,
+    ],
+    'await c.elect(0); await c.commit("a");',
+    "--skip-invariants=Write-Ahead Rule",
+  );
+  expect(report).toContain("which is persisted on 0 of 3 servers.");
+});
+
+it("places a write that an adapter has called in the Raft, before its caller", async () => {
+  const store = "this.store(args.prevLogIndex + 1, args.entries);";
+  const { stdout, place } = await reportOf(
+    "lab-style/raft.ts",
+    [store, `${store}\nif (args.prevLogIndex > 0) this.log.truncateFrom(1);`],
+    `await c.elect(0);
+    c.drop((m) => m.type === "AppendEntriesReply");
+    await c.propose(0, "a");
+    await c.sleep(250);`,
+    "--raft=adapter.ts",
+  );
+  expect(stdout).toMatch(RegExp(` ${place}$`, "m"));
+  expect(stdout).not.toMatch(/adapter\.ts:\d/);
 });
