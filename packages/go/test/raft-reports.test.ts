@@ -7,6 +7,7 @@ import {
 } from "@raft-stress/harness/invariants";
 import { expect, it } from "vitest";
 import { TraceHistory } from "../../harness/src/explain/history.ts";
+import { impliedLogs } from "../../harness/src/explain/implied-logs.ts";
 import { readStall } from "../../harness/src/explain/liveness/stall.ts";
 import { gapLine, gapsInHooks } from "../src/lab/gaps.ts";
 import { missingNetworkHooks } from "../src/lab/instrumentation.ts";
@@ -424,9 +425,9 @@ it("explains nothing by a request whose acceptance is unknown", () => {
     const answer = [Int32Array.of(2, 8, 0), Int32Array.of(3, 8, 1, success, missing)];
     for (const report of [...cluster(), ...election, unknownEntry, ...answer])
       checks.take(report instanceof Int32Array ? report : JSON.stringify(report), 0);
-    return new TraceHistory(checks.entries(0)).implied?.anomalies.map(({ text }) => text) ?? [];
+    return impliedLogs(new TraceHistory(checks.entries(0)))?.anomalies ?? [];
   };
-  expect(mistakesIf(1)).toEqual([expect.stringContaining("had never received that entry")]);
+  expect(mistakesIf(1)).toMatchObject([{ joined: [["although", { kind: "copies", index: 4 }]] }]);
   expect(mistakesIf(missing)).toEqual([]);
 });
 
@@ -437,7 +438,7 @@ it("accepts the number of committed entries as LeaderCommit if indices begin at 
   for (const report of [...cluster(), ...first])
     checks.take(report instanceof Int32Array ? report : JSON.stringify(report), 0);
   expect(checks.fault).toBeUndefined();
-  expect(new TraceHistory(checks.entries(0)).implied?.anomalies).toEqual([]);
+  expect(impliedLogs(new TraceHistory(checks.entries(0)))?.anomalies).toEqual([]);
 });
 
 it("accepts such a number while a later acknowledgement is on its way", () => {

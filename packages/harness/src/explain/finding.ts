@@ -34,7 +34,7 @@ interface Kinds {
 /** The counts and absences. One whose interval was not recorded is left out of the report. */
 interface Counts {
   packets: Query;
-  /** `rejections` counts the refusals of a leader's requests; `retries` says what they asked for. */
+  /** `rejections` counts a follower's refusals, and `retries` says what they asked for. */
   rejections: { server: number; peer: number };
   retries: { server: number; peer: number };
   answers: { server: number; arrival: PacketEntry };

@@ -1,9 +1,6 @@
-import { rpcKinds } from "../invariants/facts/figure2.ts";
-import { type Log, termIn, termOf } from "../invariants/facts/log.ts";
+import { termIn, termOf } from "../invariants/facts/log.ts";
 import type { Detail, StateDetail, TraceEntry } from "../sim/trace.ts";
-import { ImpliedLogs } from "./implied-logs.ts";
 import {
-  fieldOf,
   indexShiftOf,
   isPacket,
   isReceived,
@@ -11,7 +8,6 @@ import {
   type PacketEntry,
   readCalls,
   type TracedCall,
-  voteTermOf,
 } from "./packets.ts";
 import { type Voters, votersIn } from "./voters.ts";
 
@@ -44,7 +40,6 @@ export class TraceHistory {
   /** Position of the first entry of each event, by event number. */
   readonly #firstEntryOfEvent = new Map<number, number>();
   readonly #changes: StateChange[][];
-  #implied: ImpliedLogs | undefined;
 
   constructor(entries: readonly TraceEntry[]) {
     this.entries = entries;
@@ -135,27 +130,6 @@ export class TraceHistory {
     return changes[low - 1]?.after;
   }
 
-  /**
-   * The logs inferred from messages. Undefined if the Raft has inspect(), or if some messages are
-   * missing or unreadable.
-   */
-  get implied(): ImpliedLogs | undefined {
-    if (this.#implied !== undefined || this.#changes.some(({ length }) => length > 0))
-      return this.#implied;
-    const isReadable = this.unclear.length === 0 && this.calls.every(hasReadableLog);
-    const first = this.calls.find((call) => voteTermOf(call) !== undefined);
-    // The oldest entries of a long trace are dropped.
-    if (isReadable && first && voteTermOf(first)! <= 1) this.#implied = new ImpliedLogs(this);
-    return this.#implied;
-  }
-
-  /**
-   * Returns a server's log after an event, taken from inspect() or else inferred from its messages.
-   */
-  logAfter(server: number, event: number): Log | undefined {
-    return this.stateAfter(server, event) ?? this.implied?.logAfter(server, event);
-  }
-
   /** The state of a server before an event; undefined without inspect(), or before its boot. */
   stateBefore(server: number, event: number): StateDetail | undefined {
     return this.stateAfter(server, event - 1);
@@ -242,12 +216,3 @@ const emptyState: StateDetail = {
   lastTerm: 0,
   terms: [0, 0],
 };
-
-/** Whether the trace shows what a call does to the log of its receiver. */
-function hasReadableLog({ kind, method, sent, answer }: TracedCall): boolean {
-  if (kind === rpcKinds.installSnapshot) return numberOf(sent, "lastIncludedIndex") !== undefined;
-  if (kind !== rpcKinds.appendEntries) return /vote|timeout/i.test(method);
-  if (answer !== undefined && typeof fieldOf(answer, "success") !== "boolean") return false;
-  const hasTerms = !fieldOf(sent, "entries") || sent.detail.entryTerms !== undefined;
-  return hasTerms && numberOf(sent, "prevLogIndex") !== undefined;
-}

@@ -7,7 +7,7 @@ import { type Clause, type EventFinding, eventAt, join } from "./finding.ts";
 import type { TraceHistory } from "./history.ts";
 import { ImpliedTrace, receptionOf } from "./implied-trace.ts";
 import { Interval } from "./interval.ts";
-import { fieldOf, numberOf, type TracedCall } from "./packets.ts";
+import { fieldOf, numberOf, type TracedCall, voteTermOf } from "./packets.ts";
 
 /** `isSymptom` is set if it is only a consequence of an earlier corruption of the log. */
 type Anomaly = EventFinding & { isSymptom?: boolean };
@@ -52,7 +52,7 @@ class TrackedServer {
 }
 
 /** Finds the messages and applied commands that contradict what earlier messages imply. */
-export class ImpliedLogs {
+class ImpliedLogs {
   readonly #anomalies: Anomaly[] = [];
   readonly #history: TraceHistory;
   readonly #trace: ImpliedTrace;
@@ -265,4 +265,33 @@ const maxAnomalies = 100;
 function confirmLastEntry(tracked: TrackedServer, message: TraceEntry): void {
   Object.assign(tracked, { witness: eventAt(message, "end"), isLastEntryCertain: true, votes: [] });
   tracked.shorterRequests.clear();
+}
+
+const inferred = new WeakMap<TraceHistory, ImpliedLogs | undefined>();
+
+/** Returns undefined if the Raft has inspect(), or if some messages are missing or unreadable. */
+export function impliedLogs(history: TraceHistory): ImpliedLogs | undefined {
+  if (!inferred.has(history)) {
+    const { unclear, calls } = history;
+    const isReadable = unclear.length === 0 && calls.every(hasReadableLog);
+    // The oldest entries of a long trace are dropped, and with them the first election.
+    const first = calls.find((call) => voteTermOf(call) !== undefined);
+    const isUsable = isReadable && first && voteTermOf(first)! <= 1 && !history.last("state");
+    inferred.set(history, isUsable ? new ImpliedLogs(history) : undefined);
+  }
+  return inferred.get(history);
+}
+
+/** Returns a server's log after an event, from inspect() or else from its messages. */
+export function logAfter(history: TraceHistory, server: number, event: number): Log | undefined {
+  return history.stateAfter(server, event) ?? impliedLogs(history)?.logAfter(server, event);
+}
+
+/** Whether the trace shows what a call does to the log of its receiver. */
+function hasReadableLog({ kind, method, sent, answer }: TracedCall): boolean {
+  if (kind === rpcKinds.installSnapshot) return numberOf(sent, "lastIncludedIndex") !== undefined;
+  if (kind !== rpcKinds.appendEntries) return /vote|timeout/i.test(method);
+  if (answer !== undefined && typeof fieldOf(answer, "success") !== "boolean") return false;
+  const hasTerms = !fieldOf(sent, "entries") || sent.detail.entryTerms !== undefined;
+  return hasTerms && numberOf(sent, "prevLogIndex") !== undefined;
 }

@@ -7,6 +7,7 @@ import { afterAll, expect, it, vi } from "vitest";
 import { atOnce, importRaft, jobOf, writeRaft } from "../../../../mutants/index.mjs";
 import { explainByExperiments } from "../../src/explain/explain.ts";
 import { TraceHistory } from "../../src/explain/history.ts";
+import { impliedLogs } from "../../src/explain/implied-logs.ts";
 import * as harness from "../../src/index.ts";
 import { expectShort } from "../support/sentences.ts";
 
@@ -112,7 +113,7 @@ it.each(["TestSingleConflicts2X", "TestSnapshotRaces2X", "TestCrashesAtSaves2X"]
   async (test) => {
     const [job, makeRaft] = [jobOf(harness, test, 1), withoutInspect(builtInRaft)];
     const { entries } = await harness.runIteration(job, makeRaft, { ...settings, record: true });
-    expect(new TraceHistory(entries!).implied?.anomalies).toEqual([]);
+    expect(impliedLogs(new TraceHistory(entries!))?.anomalies).toEqual([]);
   },
 );
 

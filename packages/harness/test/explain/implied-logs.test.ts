@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { TraceHistory } from "../../src/explain/history.ts";
+import { impliedLogs } from "../../src/explain/implied-logs.ts";
 import { Trace, tracePacket } from "../../src/explain/index.ts";
 import { Wording } from "../../src/explain/wording/findings.ts";
 
@@ -27,7 +28,7 @@ function mistakesIn(...requests: readonly (readonly [request: object, answered?:
     call("AppendEntries", { ...empty, ...request }, reply, repeat);
   }
   const history = new TraceHistory(trace.entries);
-  return history.implied!.anomalies.map((it) => new Wording(history).sentence(it));
+  return impliedLogs(history)!.anomalies.map((it) => new Wording(history).sentence(it));
 }
 
 const entry = { entries: [{ term: 2, command: 1 }] };

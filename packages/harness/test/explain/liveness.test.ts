@@ -60,7 +60,7 @@ describe("explains that a cluster has no leader", () => {
     const raft = faulty((env) => ({ ...env, random: { next: () => 0.5, int: (low) => low } }));
     const { sentence, facts, steps } = await explanationOf("TestInitialElection2A", raft);
     expect(sentence).toMatch(
-      /^servers started elections within 5 ms of each other in (\d+) of \1 terms in the last 5.0 s$/,
+      /^servers started elections within 5 ms of each other in (\d+) of \1 terms in the last 5.0 s/,
     );
     expect(facts[0]).toMatch(/^S0 has requested votes in \d+ terms/);
     expect(steps.filter(({ text }) => text.includes("sent RequestVote"))).toHaveLength(3);

@@ -60,8 +60,8 @@ export function fastMachineLine({ tests }: Tally): readonly string[] {
   const runs = fast.reduce((sum, { passedFast }) => sum + passedFast, 0);
   const each = fast.map(({ test, passedFast, total }) => `${test.name} ${passedFast}/${total}`);
   return [
-    `${pluralise(runs, "run")} failed while the processor was busy, and passed only when repeated ` +
-      `on a faster simulated machine: ${each.join(", ")}`,
+    `${pluralise(runs, "run")} failed while the processor was busy, and passed only when ` +
+      `repeated on a faster simulated machine: ${each.join(", ")}`,
   ];
 }
 

@@ -61,7 +61,7 @@ function untrueIn({ failure, entries: trace = [] }: harness.IterationResult) {
   // The trace has no entry for an event in which a server only throws.
   const entries = [...trace, { ...failure!, topic: "TEST", text: "" }].flatMap((it) => {
     const about = "detail" in it && it.detail ? { ...it, ...it.detail } : it;
-    const servers = "servers" in about ? about.servers : [about.server];
+    const servers = "servers" in about ? (about.servers as number[]) : [about.server];
     return servers.map((server) => ({ ...it, server: `S${server}`, stack: [], changes: [] }));
   });
   return untrueStatements(
@@ -142,8 +142,9 @@ describe("the check of a report", () => {
   ])("notices a change of any number that the rules state about %s", async (name) => {
     const { sentence, facts, steps, untrueWith } = await reported(name);
     // A count may also be true for a longer period, and an absence for another term.
+    const numbers = /(?<!in the last [\d.]*|by #|no votes for term |a vote in term |\d)\d+/g;
     const changesOf = (text: string) =>
-      [...text.matchAll(/(?<!in the last [\d.]*|by #|no votes for term |a vote in term |\d)\d+/g)].map(
+      [...text.matchAll(numbers)].map(
         ({ 0: digits, index }) =>
           text.slice(0, index) + (Number(digits) + 107) + text.slice(index + digits.length),
       );

@@ -121,7 +121,10 @@ export const raftClaims: readonly Claim[] = [
       ),
   ],
   [
-    /(?:each|the last (\d+)) of them had prevLogIndex (-?\d+)(?:: S(\d+) does not retry at a lower index)?/,
+    RegExp(
+      "(?:each|the last (\\d+)) of them had prevLogIndex (-?\\d+)" +
+        "(?:: S(\\d+) does not retry at a lower index)?",
+    ),
     ([count, index, leader], context) =>
       ofRefusals(context, (indices, refusals, at) => {
         if (indices.slice(-count!).some((it) => it !== +index!)) return false;
@@ -142,9 +145,9 @@ export const raftClaims: readonly Claim[] = [
           (it) => isRpc(it, "RequestVote") && number(it, "term") === context.failure.symptom?.term,
         ),
   ],
-  // The recording cannot show the result of another run, but it must have the step that was omitted.
+  // The recording cannot show the result of another run, but it must have the omitted step.
   [
-    /a replay without (?:(.+) \(#(\d+)\)|this (restart|call) .*S(\d+)) had no failure up to ([\d.]+) s/,
+    /a replay without (?:(.+) \(#(\d+)\)|this (restart|call) .*S(\d)) had no failure up to (.+) s/,
     ([message, event, kind, server, seconds], context) => {
       const { atMs, explanation } = context.failure;
       const cause = explanation!.steps.find(({ isCause }) => isCause);

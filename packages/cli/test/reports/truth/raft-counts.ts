@@ -16,7 +16,7 @@ const senders =
   /(?: (?:only )?from (S\d+(?:(?:,| and) S\d+)*))?(?: by #(\d+))?(?: \(with itself, (.+)\))?/
     .source;
 
-export const countOf = (word: string) =>
+const countOf = (word: string) =>
   ({ no: 0, nothing: 0, once: 1 })[word] ?? Number.parseInt(word, 10);
 const termOf = (packet: Packet | undefined) => number(packet, "term");
 const termsOf = (packets: readonly Packet[]) => [...new Set(packets.map(termOf))];
@@ -77,7 +77,8 @@ function areSenders(
 export const counts: readonly Predicate[] = [
   [
     RegExp(
-      `has (sent|received|refused) (no|\\d+) (\\w+)(?: of term (\\d+))?(?: (?:to|from) S(\\d+))? ${period}` +
+      "has (sent|received|refused) (no|\\d+) (\\w+)(?: of term (\\d+))?" +
+        `(?: (?:to|from) S(\\d+))? ${period}` +
         "(, all without entries|, with \\d+ entries in all)?",
     ),
     (at, verb, count, rpc, term, peer, time, entries) =>
@@ -234,7 +235,7 @@ const isQuantile = (time: string | undefined, values: number[], share: number) =
 export const clusterCounts: readonly Predicate[] = [
   [
     RegExp(
-      `servers started elections within (\\d+) ms of each other in (\\d+) of (\\d+) terms ${period}`,
+      `servers started elections within (\\d) ms of each other in (\\d+) of (\\d+) terms ${period}`,
     ),
     ({ run }, ms, split, terms, time) =>
       run.holdsInLast(time, voteRequests(run), (found) => {

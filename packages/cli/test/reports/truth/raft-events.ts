@@ -245,7 +245,7 @@ export const states: readonly Predicate[] = [
     (at, index) => stateFor("has", at)?.commitIndex === +(index ?? 0),
   ],
   [
-    /(has|had|then had) ((?:an? |no vote|entry|the conf|commitI|lastA|currentT).*?)( before its crash)?/,
+    /(has|had|then had) ((?:an? |no vote|entry|the |commit|last|current).*?)( before its crash)?/,
     (at, verb, list, crash) =>
       stateHas(stateFor(verb, at), list) && (!crash || evaluate(events, "restarted", at)),
   ],

@@ -14,7 +14,7 @@ export function field(packet: Packet | undefined, name: string) {
 export const number = (packet: Packet | undefined, name: string) => Number(field(packet, name));
 export const result = (reply: Packet) => field(reply, "success") ?? field(reply, "voteGranted");
 
-export function rpcOf(request: Packet | undefined): string | undefined {
+function rpcOf(request: Packet | undefined): string | undefined {
   return field(request, "preVote") ? "PreVote" : request?.detail.method.split(".").at(-1);
 }
 
@@ -29,7 +29,7 @@ export function termAt(runs: readonly number[] = [], index: number): number | un
 }
 
 /** Returns the shortest and the longest time that is printed as `4.2 s` or `40 ms`. */
-export function rangeOf(time: string): readonly [number, number] {
+function rangeOf(time: string): readonly [number, number] {
   const [unitMs, errorMs] = time.endsWith("ms") ? [1, 0.502] : [1000, 50.002];
   return [Number.parseFloat(time) * unitMs - errorMs, Number.parseFloat(time) * unitMs + errorMs];
 }

@@ -1,4 +1,4 @@
-// node trace-of-log.mjs LOG FILE: writes the messages and states in the timeline of a log to a file,
+// node trace-of-log.mjs LOG FILE: writes the messages and states in the timeline of a log to FILE,
 // with the typed details that `logs --json` has only as text.
 import { writeFileSync } from "node:fs";
 import { loggedRun } from "../../../dist/debugging/of-log.js";

@@ -1,7 +1,9 @@
 // Explains why entries that the followers have are not committed, or not applied.
+
 import { termIn } from "../../invariants/facts/log.ts";
 import type { Tenure } from "../campaigns.ts";
 import { type Clause, eventAt, eventsAt, join, lastChange, stateOf } from "../finding.ts";
+import { logAfter } from "../implied-logs.ts";
 import { Interval, receiversOf } from "../interval.ts";
 import { endOf, isAcknowledged } from "../next-index.ts";
 import type { TracedCall } from "../packets.ts";
@@ -23,7 +25,7 @@ function explainLeaderCommit({ server, term }: Tenure, stall: Stall): Diagnosis 
   const last = stall.interval.find({ server, term, action: "sent", rpc: "AppendEntries" }).at(-1);
   const committed = states[server]?.commitIndex ?? (last && history.indexIn(last, "leaderCommit"));
   const settled = history.entries.findLast((entry) => isSettled(entry, stall));
-  const log = history.logAfter(server, settled?.event ?? 0);
+  const log = logAfter(history, server, settled?.event ?? 0);
   if (log === undefined || committed === undefined) return undefined;
   // A leader commits only entries of its own term by counting replicas (§5.4.2).
   let index = committed + 1;

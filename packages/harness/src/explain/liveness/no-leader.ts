@@ -1,4 +1,5 @@
 // Explains why the available servers elect no leader.
+
 import { isAhead } from "../../invariants/facts/log.ts";
 import { type Campaign, splitVotesIn } from "../campaigns.ts";
 import {
@@ -10,6 +11,7 @@ import {
   lastChange,
   stateOf,
 } from "../finding.ts";
+import { impliedLogs, logAfter } from "../implied-logs.ts";
 import { Interval, receiversOf } from "../interval.ts";
 import { isVote, methodOf, numberOf, resultOf, type TracedCall, voteTermOf } from "../packets.ts";
 import { type Diagnosis, minRepetitions, type Stall } from "./stall.ts";
@@ -62,7 +64,7 @@ const hasLed = ({ server, term }: Campaign, { leaderships }: Stall) =>
  */
 function explainIdleWinner(stall: Stall): Diagnosis | undefined {
   const { voters, running, members, states, history, campaigns } = stall;
-  const logs = states.map((_, server) => history.logAfter(server, Infinity));
+  const logs = states.map((_, server) => logAfter(history, server, Infinity));
   if (voters.some((server) => logs[server] === undefined)) return undefined;
   // A removed server is needed until a voter has the entry that removes it (dissertation, §4.2.2).
   const isNeeded = (server: number) =>
@@ -169,7 +171,7 @@ function explainSplitVotes({ interval }: Stall): Diagnosis | undefined {
 export function explainLostElection(stall: Stall): Diagnosis | undefined {
   const { history, voters, interval } = stall;
   const lost = stall.campaigns.filter((it) => !hasLed(it, stall));
-  const claim = history.implied?.anomalies.findLast((it) =>
+  const claim = impliedLogs(history)?.anomalies.findLast((it) =>
     lost.some(({ since }) => since === it.entry),
   );
   if (claim !== undefined) return { headline: claim, steps: [eventAt(claim.entry)] };
@@ -208,7 +210,7 @@ function isWronglyRefused(call: TracedCall, { history, calls, voters }: Stall): 
   const hasVoted = state
     ? state.currentTerm === term && (state.votedFor ?? from) !== from
     : calls.some((it) => isOtherVote(it) && voteTermOf(it) === term);
-  const log = history.logAfter(to, answer.event - 1);
+  const log = logAfter(history, to, answer.event - 1);
   const lastIndex = history.indexIn(call, "lastLogIndex")!;
   return (
     !hasVoted && !(log && isAhead(log, { lastIndex, lastTerm: numberOf(sent, "lastLogTerm")! }))

@@ -1,6 +1,8 @@
 // Explains why the log of a follower does not catch up with that of the leader.
+
 import type { Tenure } from "../campaigns.ts";
 import { type Clause, eventAt, eventsAt, type Finding, join, stateOf } from "../finding.ts";
+import { impliedLogs, logAfter } from "../implied-logs.ts";
 import type { Interval } from "../interval.ts";
 import { ignoredReply } from "../next-index.ts";
 import { fieldOf, numberOf, resultOf, type TracedCall } from "../packets.ts";
@@ -95,7 +97,7 @@ const byRejections: Rule = ({ leader, follower, appends, interval }, stall) => {
   if (index === undefined || (index < first! && !isSettled(refusals[0]!.answer, stall)))
     return undefined;
   const link = { server: follower, peer: leader, interval };
-  const anomaly = history.implied?.anomalies.find(({ entry }) => entry.server === follower);
+  const anomaly = impliedLogs(history)?.anomalies.find(({ entry }) => entry.server === follower);
   const refusal = join(eventAt(last.answer!, "reply"), "while", stateOf(follower, "before", index));
   return {
     headline: { kind: "rejections", ...link },
@@ -125,16 +127,16 @@ const byLag: Rule = (exchange, stall) => {
   const settled = history.entries.findLast((entry) => isSettled(entry, stall))?.event ?? 0;
   const command = interval.entriesOf("command", leader).findLast((it) => it.event <= settled);
   const wanted = Math.max(
-    history.logAfter(leader, settled)?.lastIndex ?? 0,
+    logAfter(history, leader, settled)?.lastIndex ?? 0,
     command?.detail.index ?? 0,
   );
   const last = appends.findLast(({ answer }) => answer) ?? appends.at(-1);
   // The leader goes by the matchIndex of a reply, even if the follower has more.
   const claimed = resultOf(last?.answer) ? numberOf(last?.answer, "matchIndex") : undefined;
-  const held = history.logAfter(follower, Infinity)?.lastIndex ?? Infinity;
+  const held = logAfter(history, follower, Infinity)?.lastIndex ?? Infinity;
   if (Math.min(held, (claimed ?? Infinity) + history.indexShift) >= wanted) return undefined;
   const logOf = (server: number): Clause | undefined =>
-    states[server] ? stateOf(server, "end", "log") : history.implied?.witnessOf(server);
+    states[server] ? stateOf(server, "end", "log") : impliedLogs(history)?.witnessOf(server);
   // A leader may alternate between an index that is refused and one that is accepted.
   const refused = appends.slice(-minRepetitions).findLast((it) => resultOf(it.answer) === false);
   const behind = logOf(follower);

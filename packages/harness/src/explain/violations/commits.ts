@@ -10,6 +10,7 @@ import {
   stateOf,
 } from "../finding.ts";
 import type { StateChange, TraceHistory } from "../history.ts";
+import { logAfter } from "../implied-logs.ts";
 import { Interval, receiversOf } from "../interval.ts";
 import { callsTo, endOf, isAcknowledged } from "../next-index.ts";
 import { resultOf, type TracedCall } from "../packets.ts";
@@ -73,7 +74,7 @@ function explainLeaderCommit(history: TraceHistory, change: StateChange, index: 
     .filter((reply) => reply.event !== event)
     .toSorted((a, b) => a.event - b.event);
   // A reply that claims more than its request had is harmless if its sender has the entry by now.
-  const termAt = (peer: number) => termIn(history.logAfter(peer, event) ?? emptyLog, index);
+  const termAt = (peer: number) => termIn(logAfter(history, peer, event) ?? emptyLog, index);
   const excessive = calls.findLast(
     (call) => endOf(history, call) < index && termAt(call.to) !== termAt(server),
   );

@@ -2,6 +2,7 @@ import type { Failure } from "../../failure/run-failure.ts";
 import type { SymptomKind } from "../../failure/symptom.ts";
 import { type Analysis, type EventFinding, eventsAt, lastChange } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
+import { impliedLogs } from "../implied-logs.ts";
 import { replyBefore } from "../next-index.ts";
 import { explainCommitIndex } from "./commits.ts";
 import { explainDeliveries } from "./deliveries.ts";
@@ -173,7 +174,7 @@ export function explainViolation(
   const isAboutLogs = explain === byCommits || explain === explainError || kind === "logMatching";
   // For this invariant, an earlier anomaly of the same kind is a hint, but not the cause.
   const isHint = kind === "commitBeforeApply";
-  const implied = (history.implied?.anomalies ?? []).filter(({ isSymptom, entry }) =>
+  const implied = (impliedLogs(history)?.anomalies ?? []).filter(({ isSymptom, entry }) =>
     kind === "stableStorage" ? !isSymptom && entry.server === server : isAboutLogs || isHint,
   );
   const causes = implied.filter(({ isSymptom }) => !isSymptom);

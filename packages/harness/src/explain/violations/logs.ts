@@ -78,7 +78,7 @@ export const lossAt: Select = (history, server, event) => {
   return [{ ...changeAt(change.entry, "log"), fields: ["end"] }];
 };
 
-/** Selects a change of the term or the log while the handler that replies in `event` was waiting. */
+/** Selects a change of the term or log while the handler that replies in `event` was waiting. */
 export const slowHandler: Select = (history, server, event) => {
   const packet = history.handledIn({ server, event });
   const { arrival, answer } = (packet && history.callOf(packet)) ?? {};

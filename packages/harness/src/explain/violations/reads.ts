@@ -1,5 +1,6 @@
 import { type Analysis, eventAt, join, lastChange, stateOf } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
+import { impliedLogs } from "../implied-logs.ts";
 import { Interval } from "../interval.ts";
 
 /**
@@ -9,7 +10,7 @@ import { Interval } from "../interval.ts";
 export function explainStaleRead(history: TraceHistory, server: number, event: number): Analysis {
   const began = history.last("read")?.detail.began ?? event;
   const state = history.stateAfter(server, began);
-  if (state === undefined && history.implied === undefined) return {};
+  if (state === undefined && impliedLogs(history) === undefined) return {};
   const committed = stateOf(server, "after", state?.commitIndex ?? 0);
   const clock = history.last("clock", server, event);
   return {

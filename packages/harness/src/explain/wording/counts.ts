@@ -91,7 +91,8 @@ export function countText(it: Count, interval: Interval, subject: string): strin
     }
     case "saves": {
       const { length } = interval.entriesOf("save", it.server);
-      return `${subject} had saved ${length ? times(length) : "nothing"} since #${entries[0]!.event}`;
+      const count = length === 0 ? "nothing" : times(length);
+      return `${subject} had saved ${count} since #${entries[0]!.event}`;
     }
     case "applied": {
       const last = interval.entriesOf("apply", it.server).findLast((each) => !each.detail.isKilled);
@@ -144,7 +145,8 @@ function retriesText(server: number, peer: number, interval: Interval): string |
     return `S${peer} lowers prevLogIndex by only 1 at a time, from ${indices[0]} to ${last}`;
   if (!isStuck && 2 * same.length < refused.length)
     return `they had ${values} values of prevLogIndex, first ${indices[0]} and last ${last}`;
-  const text = `${values > 1 ? `the last ${same.length}` : "each"} of them had prevLogIndex ${last}`;
+  const which = values > 1 ? `the last ${same.length}` : "each";
+  const text = `${which} of them had prevLogIndex ${last}`;
   return isStuck ? `${text}: S${peer} does not retry at a lower index` : text;
 }
 

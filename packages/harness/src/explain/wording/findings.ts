@@ -19,7 +19,7 @@ export class Wording {
     this.#leader = leader;
   }
 
-  /** Leaves out a clause that the trace cannot support, and returns undefined if it is the first. */
+  /** Omits a clause that the trace cannot support, and returns undefined if it is the first. */
   sentence(finding: Finding): string | undefined {
     const entry = finding.kind === "event" ? finding.entry : undefined;
     const first = this.#clause(finding, entry, undefined);

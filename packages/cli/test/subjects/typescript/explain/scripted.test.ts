@@ -95,7 +95,8 @@ it("names a snapshot that holds more than its index", async () => {
     await c.commit("c");`,
   );
   expect(report).toContain(
-    "S2 delivered index 3 (command 2), while it was installing a snapshot that should end at index 2",
+    "S2 delivered index 3 (command 2), " +
+      "while it was installing a snapshot that should end at index 2",
   );
   expect(report).toMatch(/S0 sent InstallSnapshot .* lastIncludedIndex 2 [^#]*node.ts:\d+/);
   expect(report).not.toContain("env.apply()");
