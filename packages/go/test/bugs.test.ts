@@ -7,6 +7,7 @@ import { explain } from "@raft-stress/harness/explain";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { TraceHistory } from "../../harness/src/explain/history.ts";
+import { impliedLogs } from "../../harness/src/explain/implied-logs.ts";
 import { compileTests, GoRunner } from "../dist/index.js";
 import { faultyLab, writeOldLab } from "./support/faulty-lab.ts";
 
@@ -104,7 +105,7 @@ describe.runIf(has("go"))("a Go lab with a mistake", () => {
       const { event, atMs } = entries!.at(-1)!;
       const failure = { ...violation, reason: violation.sentence, event, atMs };
       expect(explain(failure, entries!)?.facts).toContainEqual(
-        expect.stringMatching(/^S\d, in term \d+, received the vote of S\d for term \d+$/),
+        expect.stringMatching(/^S\d received S\d's vote of term \d+$/),
       );
       return;
     }
@@ -117,7 +118,7 @@ describe.runIf(has("go"))("a Go lab with a mistake", () => {
     for (const test of ["TestPersist12C", "TestSnapshotBasic2D"])
       for (const seed of ["5eed000000000001", "5eed000000000002"]) {
         const run = await runner.run({ test, seed, isHarsh: false, outputFile, isRecorded: true });
-        expect(new TraceHistory(run.entries!).implied?.anomalies).toEqual([]);
+        expect(impliedLogs(new TraceHistory(run.entries!))?.anomalies).toEqual([]);
       }
   });
 

@@ -28,7 +28,8 @@ export function electionOf(
   const elected = change?.entry.event ?? event;
   const interval = Interval.sinceBoot(history, server, elected, "voteGranted");
   // Votes can only be counted if they use the messages of Figure 2.
-  if (!interval?.calls("request", server).some((call) => voteTermOf(call) === term)) return {};
+  const campaign = interval?.calls("request", server).find((call) => voteTermOf(call) === term);
+  if (interval === undefined || campaign === undefined) return {};
   const replies = interval.calls("reply", server).filter((call) => voteTermOf(call) !== undefined);
   if (replies.some(({ reply }) => resultOf(reply) === undefined)) return {};
   const valid = interval.votes(server, term);
@@ -50,5 +51,9 @@ export function electionOf(
     const first = valid.find(({ to }) => to === call.to)!.reply!;
     return first === call.reply ? [] : [join(received, "after", eventAt(first))];
   });
-  return { suspects, facts: [votes, stateOf(server, "end", "voters")] };
+  // Without a replay only the latest suspect is shown, which may be a harmless refusal.
+  const granted = suspects.filter(
+    ({ entry }) => entry.event > campaign.sent.event && resultOf(history.packetOf(entry)),
+  );
+  return { suspects, facts: [...granted.slice(0, 2), votes, stateOf(server, "end", "voters")] };
 }

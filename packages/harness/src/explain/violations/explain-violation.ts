@@ -60,7 +60,9 @@ const byElections: Explain = (history, _, __, failure) => {
   return {
     suspects: elections.flatMap(({ suspects = [] }) => suspects),
     // The sentence of Election Quorum has the votes already.
-    facts: isQuorum ? [] : [...stepDowns, ...elections.flatMap(({ facts = [] }) => facts)],
+    facts: [...stepDowns, ...elections.flatMap(({ facts = [] }) => facts)].filter(
+      ({ kind }) => !isQuorum || kind !== "votes",
+    ),
   };
 };
 
