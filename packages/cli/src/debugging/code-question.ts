@@ -92,8 +92,9 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   if (format.isJson) return view.calls.map((call) => callJson(call, sources));
   const rest = [
     view.withoutCode[0] !== undefined &&
-      `None of your code ran in #${view.withoutCode.join(", #")}.`,
-    view.leftOut[0] !== undefined && `For related calls, use --code ${view.leftOut.slice(0, 4)}.`,
+      `No step of your code was recorded in #${view.withoutCode.join(", #")}.`,
+    view.leftOut[0] !== undefined && `Left out: --code ${view.leftOut}.`,
+    view.related[0] !== undefined && `For related calls, use --code ${view.related.slice(0, 4)}.`,
     view.isFolded && "To unfold all calls and loops, add --topics all",
   ].filter((it) => it !== false);
   return [

@@ -153,13 +153,20 @@ export interface Loop {
 }
 
 /** Groups statements by the outermost loops among them. */
-export function withLoops(statements: readonly Statement[]): readonly (Statement | Loop)[] {
+export function withLoops(
+  { entries, scope }: Timeline,
+  statements: readonly Statement[],
+): readonly (Statement | Loop)[] {
+  const windowOf = ({ start }: Statement) =>
+    windowAt({ windows: scope?.code ?? [] }, entries[start]!.event);
   const parts: (Statement | Loop)[] = [];
   for (let i = 0; i < statements.length; ) {
     const { line, loopEnd } = statements[i]!;
     const rounds: Statement[][] = [];
     for (let next = statements[i]; next && line <= next.line && next.line <= (loopEnd ?? 0); ) {
-      if (next.line === line && next.loopEnd !== undefined) rounds.push([]);
+      const isFirst = next.line === line && next.loopEnd !== undefined;
+      // Any number of rounds may have begun while no steps were recorded.
+      if (isFirst || windowOf(next) !== windowOf(statements[i - 1]!)) rounds.push([]);
       rounds.at(-1)!.push(next);
       next = statements[++i];
     }

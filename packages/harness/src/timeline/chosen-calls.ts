@@ -17,8 +17,6 @@ export interface ChosenCall {
   readonly position: number;
   /** The events for which it is shown, with their weights. */
   readonly events: Map<number, number>;
-  /** The given events that have led to it. Its own may be next to them. */
-  readonly asked: Set<number>;
   /** From 0 to 1. Calls with less weight are left out or folded first. */
   readonly weight: number;
   /** Names the message that it handles, or the call that started its goroutine. */
@@ -50,13 +48,12 @@ export function chooseCalls(timeline: Timeline, events: readonly number[]): read
   const owners = statementsOf(timeline);
   const { entries } = timeline;
   const chosen = new Map<Call, ChosenCall>();
-  const choose = (position: number, weight: number, follows: number, given: number) => {
+  const choose = (position: number, weight: number, follows: number) => {
     const [outer, { event }] = [outermost(owners.get(position)!, position), entries[position]!];
     const [call, origin] = [withoutWrappers(timeline, outer), originOf(timeline, outer, position)];
     const known = chosen.get(call);
     const all = known?.events ?? new Map<number, number>();
     all.set(event, Math.max(weight, all.get(event) ?? 0));
-    const asked = (known?.asked ?? new Set<number>()).add(given);
     if (known && known.weight >= weight) return;
     const source = origin && follows > 0 ? stepNear(timeline, owners, origin.position) : undefined;
     // A loop may have run since the server started.
@@ -66,19 +63,15 @@ export function chooseCalls(timeline: Timeline, events: readonly number[]): read
       call,
       position,
       events: all,
-      asked,
       weight,
       origin: origin?.text,
       isWhole,
       isOrigin,
     });
-    if (source !== undefined) choose(source, weight * origin!.share, follows - 1, given);
+    if (source !== undefined) choose(source, weight * origin!.share, follows - 1);
   };
   for (const [i, event] of events.entries()) {
-    const inEvent = [...entries.keys()].filter((position) => entries[position]!.event === event);
-    const own = inEvent.filter((position) => owners.has(position));
-    const near =
-      own.length > 0 ? own : inEvent.flatMap((it) => stepNear(timeline, owners, it) ?? []);
+    const { own, near } = stepsIn(timeline, event);
     const byCall = new Map<Call, number[]>();
     for (const position of near) {
       const call = outermost(owners.get(position)!, position);
@@ -92,21 +85,25 @@ export function chooseCalls(timeline: Timeline, events: readonly number[]): read
     for (const positions of groups) {
       const isWrite = positions.some((it) => entries[it]!.changes && isEffect(entries[it]!));
       const weight = (isWrite ? shares.nextWrite : shares.nextEvent) ** i;
-      choose(
-        positions.at(-1)!,
-        weight * (isBusy(positions) ? 1 : shares.idleCall),
-        maxOrigins,
-        event,
-      );
+      choose(positions.at(-1)!, weight * (isBusy(positions) ? 1 : shares.idleCall), maxOrigins);
     }
     // In Go, a handler's answer is an event of its own.
     const read =
       own.length > 0 ? own : [...byCall.keys()].flatMap((it) => positionsIn(it.statements));
     const writes = i > 0 ? [] : [...lastChanges(timeline, read).keys()];
     for (const position of writes.filter((it) => owners.has(it)).slice(0, maxWriters))
-      choose(position, shares.writer, 0, event);
+      choose(position, shares.writer, 0);
   }
   return [...chosen.values()];
+}
+
+/** Returns the positions of an event's steps. If it has none, `near` has those next to it. */
+export function stepsIn(timeline: Timeline, event: number) {
+  const [{ entries }, owners] = [timeline, statementsOf(timeline)];
+  const inEvent = [...entries.keys()].filter((position) => entries[position]!.event === event);
+  const own = inEvent.filter((position) => owners.has(position));
+  const near = own.length > 0 ? own : inEvent.flatMap((it) => stepNear(timeline, owners, it) ?? []);
+  return { own, near };
 }
 
 /** A function such as `(args) => this.appendEntries(args)` only passes its call on. */

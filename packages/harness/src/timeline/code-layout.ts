@@ -128,7 +128,8 @@ export class Layout {
   }
 
   #addAll(statements: readonly Statement[], context: Context): void {
-    for (const part of withLoops(statements.filter(({ start }) => start < context.end)))
+    const begun = statements.filter(({ start }) => start < context.end);
+    for (const part of withLoops(this.#timeline, begun))
       if ("rounds" in part) this.#addLoop(part, context);
       else this.#addStatement(part, context);
   }
@@ -211,18 +212,19 @@ export class Layout {
         : offer(i > 0 ? 0 : byPath.has(round) ? shares.otherPath : shares.firstRound);
     };
     let skipped = 0;
-    const addSkipped = () => {
+    const addSkipped = (next?: TimelineEntry) => {
       // A long loop has had more rounds than are recorded.
       const count = `${skipped} ${skipped === 1 ? "round" : "rounds"}`;
+      const then = isLong && next ? `; continues in #${next.event}` : "";
       if (skipped > 0 && context.block.items.length + +!isLong > 0)
-        this.#addRemark(`${isLong ? "rounds" : count} left out`, context);
+        this.#addRemark(`${isLong ? "rounds" : count} left out${then}`, context);
       if (skipped > 0 && isLong) this.#previous = undefined;
       this.#page.isFolded ||= skipped > 0 && !isLong;
       skipped = 0;
     };
     for (const [i, round] of rounds.entries()) {
       if (isShown(round, i)) {
-        addSkipped();
+        addSkipped(entries[i]![0]);
         this.#addStatement(round[0]!, context);
         this.#addAll(round.slice(1), context);
       } else skipped++;

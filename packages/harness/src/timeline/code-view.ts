@@ -1,9 +1,9 @@
 // The code as it ran: the lines of the calls in some events, with their values. `logs --code` and
 // the source pane of report.html show it.
 import { positionsIn } from "./calls.ts";
-import { chooseCalls } from "./chosen-calls.ts";
+import { chooseCalls, stepsIn } from "./chosen-calls.ts";
 import { type Block, Layout } from "./code-layout.ts";
-import { callText, lastSet, type Note, notesOf } from "./code-notes.ts";
+import { callText, isEffect, lastSet, type Note, notesOf } from "./code-notes.ts";
 import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 
 /** `depth` counts the calls around it. */
@@ -30,8 +30,10 @@ export interface ShownCall {
 export interface CodeView {
   /** In the order in which they ran. */
   readonly calls: readonly ShownCall[];
-  /** The events of the calls for which there was no room. */
+  /** The given events for which there was no room. */
   readonly leftOut: readonly number[];
+  /** The events of the other calls for which there was no room. */
+  readonly related: readonly number[];
   /** The given events in which none of the user's code was seen to run. */
   readonly withoutCode: readonly number[];
   /** Whether a call or a loop is folded. */
@@ -72,14 +74,32 @@ export function codeView(
     else if (open.delete(best.key)) rejected.add(best.key);
   }
   const missing = chosen.filter((it) => rejected.has(it)).sort(byWeight);
+  const withCode = events.filter((event) => stepsIn(timeline, event).near.length > 0);
+  const leftOut = withCode.filter((event) => !isShown(timeline, page.blocks, event));
+  const related = new Set(missing.flatMap((it) => [...it.events.keys()]));
   return {
     calls: page.blocks
       .toSorted((a, b) => a.chosen.position - b.chosen.position)
       .map((block) => shownCall(timeline, block)),
-    leftOut: [...new Set(missing.flatMap((it) => [...it.events.keys()]))],
-    withoutCode: events.filter((event) => !chosen.some(({ asked }) => asked.has(event))),
+    leftOut,
+    related: [...related].filter((event) => !leftOut.includes(event)),
+    withoutCode: events.filter((event) => !withCode.includes(event)),
     isFolded: page.isFolded,
   };
+}
+
+/** A line of an event is not enough, because it may only begin the next round of a loop. */
+function isShown(timeline: Timeline, blocks: readonly Block[], event: number): boolean {
+  const [{ entries }, { near }] = [timeline, stepsIn(timeline, event)];
+  const items = blocks.flatMap((it) => it.items).filter((it) => "statement" in it);
+  const lines = items.flatMap(({ statement }) => statement.positions);
+  const folded = items.flatMap(({ statement, open, end }) =>
+    statement.calls.flatMap((it) => (open.includes(it) ? [] : positionsIn(it.statements, end))),
+  );
+  const effects = near.filter((it) => isEffect(entries[it]!));
+  return effects.length > 0
+    ? effects.some((it) => lines.includes(it) || folded.includes(it))
+    : lines.some((it) => entries[it]!.event === entries[near[0]!]!.event);
 }
 
 const byWeight = (a: { weight: number }, b: { weight: number }) => b.weight - a.weight;

@@ -56,7 +56,11 @@ class Run {
 
   view(events: number[], room = 50) {
     const { entries, stacks } = this;
-    const scope = { windows: [[0, 99]], code: [[0, 99]] } as const;
+    const windows = [
+      [0, 99],
+      [300, 399],
+    ] as const;
+    const scope = { windows, code: windows };
     return codeView({ entries, stacks, hasGroups: false, scope }, events, { room });
   }
 
@@ -116,7 +120,8 @@ describe("the code as it ran", () => {
       ["S0", undefined],
       ["S1", "receives Vote from S0, sent in #1"],
     ]);
-    expect(run.view([2], 6)).toMatchObject({ calls: [{ server: "S1" }], leftOut: [1] });
+    expect(run.view([2], 6)).toMatchObject({ calls: [{ server: "S1" }], related: [1] });
+    expect(run.view([2, 1], 6)).toMatchObject({ leftOut: [1], related: [] });
   });
 
   it("folds a call to its result and its writes, and opens one that decides first", () => {
@@ -185,5 +190,16 @@ describe("the code as it ran", () => {
       run.run(1, 12).set(12, "ticks", event, event - 1);
     }
     expect(run.rows([3])).toEqual([["11", "12 this.ticks = 3 (was 2)"]]);
+    expect(run.view([3, 5], 5).leftOut).toEqual([5]);
+    expect(run.view([3, 5]).leftOut).toEqual([]);
+    expect(run.rows([3, 5])[0]).toContain("rounds left out; continues in #5");
+  });
+
+  it("does not continue a round with what ran after a gap in the recording", () => {
+    const run = new Run()
+      .enter(1, "applier", 10)
+      .step(1, 11, "round", { lastLine: 14, values: [] });
+    run.run(1, 12).set(12, "applied", 1, 0).at(300).run(1, 13);
+    expect(run.rows([1])).toEqual([["11", "12 this.applied = 1 (was 0)"]]);
   });
 });
