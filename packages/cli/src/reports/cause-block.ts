@@ -17,6 +17,7 @@ import { processors } from "../running/machine-load.ts";
 import type { Investigation } from "../running/reduction.ts";
 import { pluralise } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { repeatedSteps } from "./next-command.ts";
 import { formatSeconds, hardWrap, rowLines, stepLines, truncate } from "./rows.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
 import { simulationRemark } from "./simulation-remark.ts";
@@ -188,9 +189,16 @@ function evidenceLines(
  * come the events that name another line of the user's code, because one of them is to be changed.
  * Among equals, later events matter more, and later facts mostly describe the final state.
  */
-function evidenceByImportance({ facts, steps }: ShownCause): readonly (string | ShownEvent)[] {
+function evidenceByImportance({
+  facts,
+  steps,
+  failure,
+}: ShownCause): readonly (string | ShownEvent)[] {
   const sentences = facts.filter((fact) => typeof fact === "string");
   const first = facts.filter((fact) => typeof fact !== "string" || fact === sentences[0]);
+  // The first fact of a wrong result says only what is wrong, and the second how it came about.
+  if (failure.observed?.isWrongResult)
+    first.push(...sentences.slice(1, 2), ...repeatedSteps(failure, steps));
   const causes = steps.filter(({ isCause }) => isCause);
   const latest = steps.toReversed();
   const placed = latest.filter((it) => it.place && it === latest.find((o) => o.place === it.place));

@@ -19,7 +19,10 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const isRepeatable = observed || (outcome !== "timeout" && (failure.event ?? plan));
   if (!step && !isRepeatable) return;
   const { field, value, isStall, hasCode } = observed ?? {};
-  const hasStalled = isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation));
+  // The early waits of a very long run have no event numbers, but its final state shows them.
+  const hasOnlyWaits = hasCode && !step && steps.length > 0;
+  const hasStalled =
+    hasOnlyWaits || (isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation)));
   const racingLine = value === undefined ? racingWrite(failure) : undefined;
   // The suspected event comes first, and then what led to the failure, the latest first. A wrong
   // result may be due to the first writes that are reported, or to the last reply.
@@ -32,6 +35,7 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const ordered = [
     ...numbered.filter(({ isCause }) => isCause),
     ...suspects.slice(0, 1),
+    ...repeatedSteps(failure, numbered),
     ...leading,
     ...(numbered[0] ? [] : [failure]),
   ];
@@ -55,6 +59,12 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const isNear = ({ server, event }: ShownEvent) =>
     server !== undefined && Math.abs(event - step.event) <= nearEvents;
   return command("", numbered.filter(isNear).map(serverOf));
+}
+
+/** Returns the steps of a wrong result at its last line, latest first, if there are several. */
+export function repeatedSteps({ observed }: RunFailure, steps: readonly ShownEvent[]) {
+  const same = steps.filter(({ place }) => place && place === steps.at(-1)!.place);
+  return observed?.isWrongResult && same.length > 1 ? same.reverse() : [];
 }
 
 const serverOf = ({ group, server }: ShownEvent) => `${group ? `${group}/S` : ""}${server}`;

@@ -49,6 +49,16 @@ it("a brief block has 12 lines, names one log, and prefers events at other lines
   );
 });
 
+it("a brief block keeps how a result became wrong, and both executions of a duplicate", () => {
+  const steps = Array.from({ length: 12 }, (_, i) => ({
+    ...{ event: i + 1, atMs: i, server: 0, text: `step ${i}` },
+    place: `kv.go:${i % 11}`,
+  }));
+  const explanation = { sentence: "wrong", facts: ["occurs twice", "committed twice"], steps };
+  const [cause] = causesOf(tallyOf([{ explanation, observed: { isWrongResult: true } }]));
+  expect(causeBlock(cause!, ending, true).join()).toMatch(/committed twice.*step 0 .*step 11 /);
+});
+
 it("a block has at most 100 columns in a pipe, and few lines, whatever its texts are", () => {
   const word = fc.oneof(
     fc.stringMatching(/^[a-z]{1,9}$/),

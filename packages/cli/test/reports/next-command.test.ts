@@ -43,6 +43,19 @@ it("asks for the code of the events, the cause first", () => {
   expect(question({ observed: { ...observed, isStall: true } })).toBe("--state end --around end");
 });
 
+it("begins with both executions of a duplicate", () => {
+  const steps = [5, 7, 6, 7].map((line, i) => step(i + 1, 0, { place: `kv.go:${line}` }));
+  expect(question({ observed: { hasCode: true, isWrongResult: true } }, steps)).toBe(
+    `--code ${shellWord("4,2,1,3")}`,
+  );
+});
+
+it("asks for the final state if the waits have no event numbers", () => {
+  expect(question({ observed: { hasCode: true, isStall: false } }, [step(0, 1)])).toBe(
+    "--state end --around end",
+  );
+});
+
 it("asks about the line of a data race only if the timeline has it", () => {
   const of = (place: string, source: string) => question({ observed: {}, ...write(place, source) });
   expect(of("raft/raft.go:7", "rf.role = leader")).toBe("--grep raft/raft.go:7 --around end");

@@ -2,7 +2,7 @@
 // format.
 import { describe, expect, it } from "vitest";
 import { messageText } from "../../src/lab/explain/describe/steps.ts";
-import { explained } from "../support/records.ts";
+import { explained, explainedFailure } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
 const tableWrite = 'S0/a 6 set "kv.seen[]", 1, 7 | KV.seen <- ~Op.Id';
@@ -402,6 +402,17 @@ describe("goroutines that wait", () => {
     expect(stuck(idle + waiting(20, "sync.Cond.Wait"), idle)).toEqual([
       "- S1 has waited for a condition for 5.0 s",
       "S1 began to wait for a condition at raft.go:20",
+    ]);
+  });
+
+  it("keep their time, and get no event, if the record of the wait was dropped", () => {
+    const records = `
+      S1 5 boot null
+      @0 clerk 0 gap false
+      @5413 S0 6 leave`;
+    const stacks = waiting(20, "sync.Mutex.Lock", lock(20));
+    expect(explainedFailure("timed out", records, { stacks }).explanation!.steps).toMatchObject([
+      { event: 0, atMs: 413 },
     ]);
   });
 

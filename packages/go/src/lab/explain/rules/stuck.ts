@@ -74,11 +74,14 @@ export function stuckGoroutines(
   const stepOf = (each: Goroutine, before: Goroutine | undefined): ShownEvent => {
     const { server, id, waitedMs } = each;
     const last = run.ofServer(server ?? null).findLast(({ goroutine }) => goroutine === id);
-    // A very long run drops its early waits, so the nearest record stands in for one.
+    // The nearest record stands in for a wait that has none. In the early part of a very long run,
+    // that record may be dropped too, so only the time is known.
     const { event = 0, atMs = endMs - waitedMs } =
       (last?.kind === "wait" && last.position >= run.detailsFrom
         ? last
-        : run.records.findLast((record) => record.atMs <= endMs - waitedMs + 1)) ?? {};
+        : run.records.findLast(
+            (it) => it.position > run.detailsFrom && it.atMs <= endMs - waitedMs + 1,
+          )) ?? {};
     return {
       event,
       atMs,
