@@ -72,7 +72,10 @@ function raceIn(report: string): NewFailure {
   const places = [...byText.keys()].sort();
   const sites = accesses.flatMap(({ role, calls }) => {
     const frame = moduleFrames(calls)[0] ?? calls.find((call) => !isGoFrame(call));
-    return frame === undefined ? [] : [siteOf(role, frame)];
+    if (frame === undefined) return [];
+    // The course's encoder and network only access what their caller has passed to them.
+    const caller = moduleFrames(calls).find(({ file }) => !/\/lab(?:gob|rpc)\//.test(file));
+    return [siteOf(role, frame), ...(caller && caller !== frame ? [siteOf("from", caller)] : [])];
   });
   const cause = places.length === 0 ? "data race" : `data race in ${places.join(" and ")}`;
   const id = idAt("data-race", ...places.map((text) => byText.get(text)));

@@ -4,7 +4,7 @@ import type { RunEnd } from "../../src/engine/run/runner.ts";
 import { anyCause } from "../../src/verdict/any-cause.ts";
 import { judge } from "../../src/verdict/checker.ts";
 import { endCheckers } from "../../src/verdict/checkers.ts";
-import { labFatal } from "../../src/verdict/failure.ts";
+import { goRace, labFatal } from "../../src/verdict/failure.ts";
 import { failureBeforeStop, hasOtherFailure } from "../../src/verdict/stopped.ts";
 
 const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  a.tick()\n      /a/a.go:3 +0x1\n";
@@ -30,6 +30,15 @@ it("a data race does not hide that the test has failed as well", () => {
   expect(notesOf(`${race}panic: test timed out after 10m0s\n`)).toEqual([
     "the test also fails: panic: test timed out after 10m0s",
   ]);
+});
+
+it("a data race in labgob shows its caller, and keeps its cause", () => {
+  const decode = "  lab/labgob.Decode()\n      /lab/labgob/labgob.go:55 +0x1\n";
+  expect(goRace(race.replace("  a.tick", `${decode}$&`))).toMatchObject({
+    cause: "data race in labgob.Decode (labgob.go:55)",
+    sites: [{ role: "write" }, { role: "from", place: expect.stringMatching(/a\.go:3$/) }],
+  });
+  expect(goRace(race)!.sites).toHaveLength(1);
 });
 
 it("a Fatal in a goroutine of the tester is located at its check", () => {
