@@ -130,6 +130,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         calls: reports.listedCalls,
         timeline: timeline?.finish(
           run,
+          output,
           verdict.failure,
           plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
         ),

@@ -51,6 +51,10 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
   "start-panics": [
     ["raft/raft.go", "rf.currentTerm, command})", '$&; if BUG { panic("bad index") }'],
   ],
+  // Each server panics in turn, in a goroutine that has done nothing else.
+  "candidates-panic": [
+    ["raft/election.go", "var reply RequestVoteReply", 'if BUG { panic("no log") }; $&'],
+  ],
   "get-state-panics": [
     [
       "raft/raft.go",

@@ -149,11 +149,14 @@ const steps: readonly Claim[] = [
     /began to wait/,
     (it, c) => isAtPlace(it, c) && /<-|select|range|Wait\(|Lock\(|Sleep\(/.test(it.text),
   ),
-  step(
-    /failedWHEN/,
-    (it, c, when) =>
-      it === c.entries.findLast(({ server }) => server !== "test") && happened(when, it, c),
-  ),
+  claim(/WHO failedWHEN/, (c, who, when) => {
+    const last = c.entries.findLast(({ server }) => server !== "test")!;
+    // Only a panic is recorded by itself.
+    const end = c.entries.find((it) => it.topic === "FAIL" && it.stack[0]) ?? last;
+    return (
+      end.event === c.step!.event && last.server === serverOf(who, c) && happened(when, last, c)
+    );
+  }),
 ];
 
 /** A delivery is shown where Raft sends it, an event or two before the service receives it. */

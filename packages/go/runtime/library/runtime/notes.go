@@ -67,7 +67,7 @@ func raftStressNoteOutput(text *byte, length int) {
 //go:noinline
 func raftStressNotePanic() {
 	if getg()._panic == nil {
-		RaftStressNote("+panic", false, nil)
+		RaftStressNote("panic", false, nil)
 	}
 }
 
@@ -111,7 +111,7 @@ func (note *raftStressNote) isOfClass(wanted int32) bool {
 		return wanted&raftStressMessageNotes != 0
 	case "+output":
 		return wanted&raftStressOutputNotes != 0
-	case "boot", "+kill", "+panic", "code", "call", "handle", "begin", "end":
+	case "boot", "+kill", "panic", "code", "call", "handle", "begin", "end":
 		// Later notes refer to these.
 		return true
 	case "pick", "history":

@@ -101,6 +101,8 @@ interface Fields {
   gap: { isTruncated: boolean };
   /** The tester checks these operations for linearizability. */
   history: { operations: Value };
+  /** A panic begins. The goroutine may recover from it. */
+  panic: unknown;
   // The others are written only for a timeline; see hooks/timeline.go.
   /**
    * An object of a server has changed. The record of the statement that was reached follows, unless
@@ -109,7 +111,6 @@ interface Fields {
   "+fields": { name: string; isAfterGap: boolean; patch: Patch };
   "+wrote": unknown;
   "+kill": unknown;
-  "+panic": unknown;
   "+output": { text: string };
   /** The next statement sends to the channel `text`, or encodes that expression. */
   "+send": { text: string; value?: Value };
@@ -159,10 +160,10 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   go: ["child"],
   gap: ["isTruncated"],
   history: ["operations"],
+  panic: [],
   "+fields": ["name", "isAfterGap", "patch"],
   "+wrote": [],
   "+kill": [],
-  "+panic": [],
   "+output": ["text"],
   "+send": ["text", "value"],
   "+encode": ["text", "value"],

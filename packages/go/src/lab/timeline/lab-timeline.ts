@@ -19,6 +19,7 @@ import {
 } from "@raft-stress/harness/timeline";
 import type { RunEnd } from "../../engine/run/runner.ts";
 import { moduleFrames, ownFrames, type ServerLabel } from "../../verdict/frames.ts";
+import { crashIn } from "../../verdict/processes.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
 import { type ExecutionRecord, type GoFrame, recordParser } from "../records/records.ts";
 import { CodeSteps } from "./code-steps.ts";
@@ -72,8 +73,8 @@ export class LabTimeline {
   #bootedGroup: string | undefined;
   #linksChanged: Origin | undefined;
   #wanted: WantedRecords = { classes: 0, until: 0 };
-  /** The latest panic, and the number of entries before it. */
-  #panic: { readonly origin: Origin; readonly position: number } | undefined;
+  /** By process, the latest panic, and the number of entries before it. */
+  readonly #panics = new Map<number, { readonly origin: Origin; readonly position: number }>();
   #line = "";
   #records = 0;
   #event = 0;
@@ -133,11 +134,17 @@ export class LabTimeline {
   }
 
   /** `steps` describes each step of the run's plan. */
-  finish(run: RunEnd, failure: RunFailure | undefined, steps: readonly string[]): Timeline {
+  finish(
+    run: RunEnd,
+    output: string,
+    failure: RunFailure | undefined,
+    steps: readonly string[],
+  ): Timeline {
     this.#writes.flush();
     const { entries } = this.#builder;
-    // The deferred calls of a test that panics stop its servers.
-    const panic = failure?.kind === "panic" ? this.#panic : undefined;
+    // The deferred calls of a test that panics stop its servers. Other processes may panic later.
+    const panic =
+      failure?.kind === "panic" ? this.#panics.get(crashIn(output, true)?.[0] ?? 0) : undefined;
     if (panic !== undefined) entries.length = panic.position;
     const end =
       this.#failedMs === undefined
@@ -225,8 +232,8 @@ export class LabTimeline {
       this.#add(origin, "BOOT", content, [{ path: [], value: {} }]);
     } else if (record.kind === "+kill" && record.server && !origin.isKilled)
       this.#add(origin, "KILL", "Kill() is called", [{ path: [] }]);
-    else if (record.kind === "+panic")
-      this.#panic = { origin, position: this.#builder.entries.length };
+    else if (record.kind === "panic")
+      this.#panics.set(record.process, { origin, position: this.#builder.entries.length });
     else if ("call" in record) this.#addRpc(record, origin);
     else {
       const found = this.#contents.of(record);

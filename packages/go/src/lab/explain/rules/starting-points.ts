@@ -94,7 +94,11 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   }
   if (crash && ownFrames(crash[1].frames).length > 0) return crashClues(evidence, crash);
   // The tester's goroutine that receives from applyCh has rejected a message.
-  const received = crash && run.ofGoroutine({ process: crash[0], goroutine: crash[1].id }).at(-1);
+  const received =
+    crash &&
+    run
+      .ofGoroutine({ process: crash[0], goroutine: crash[1].id })
+      .findLast(({ kind }) => kind !== "panic");
   if (received?.kind === "apply") return deliveryClues(run, received, /^(?:Command|Snapshot)$/, 0);
   // Testers word a lack of progress in many different ways, so check for it here too.
   const stuck = stuckGoroutines(evidence);
@@ -162,7 +166,7 @@ function commandClues(
   );
 }
 
-/** The statement that crashed has no record, so one is synthesized from its stack. */
+/** A crash such as log.Fatal has no record, so one is synthesized from its stack. */
 function crashClues(
   { run }: RunEvidence,
   [process, crashed]: NonNullable<RunEvidence["crash"]>,
