@@ -76,7 +76,8 @@ function misplaced(step: ShownEvent, recording: Recording): string[] {
   const lines = [place, caller].flatMap((it) => (it === undefined ? [] : basename(it)));
   const hasLines = (entry: Entry) => {
     const recorded = linesOf(entry, recording).map((it) => basename(it));
-    return lines.every((line) => recorded.includes(line));
+    // A stack begins with its innermost line, so the caller must follow the place.
+    return lines.every((line, i) => recorded.includes(line, i && recorded.indexOf(lines[0]!) + 1));
   };
   const isThere =
     [...own, ...failures].some(hasLines) ||
@@ -107,5 +108,5 @@ function linesOf({ topic, text, stack }: Entry, { cwd }: Recording): readonly st
   if (file === undefined || topic !== "LINE" || !/\w\{$/.test(text)) return stack;
   const rest = readFileSync(resolve(cwd, file), "utf8").split("\n").slice(Number(first));
   const length = rest.findIndex((line) => line.trim().startsWith("}"));
-  return [...stack, ...Array.from({ length }, (_, i) => `${file}:${Number(first) + 1 + i}`)];
+  return [...Array.from({ length }, (_, i) => `${file}:${Number(first) + 1 + i}`), ...stack];
 }

@@ -122,6 +122,26 @@ const steps: readonly Claim[] = [
     /DELIVERED (?:"(.*)"|a command) at MSG/,
     (it, c, verb, command, index) => isDelivered(it, c, verb, index) && it.text.includes(command),
   ),
+  step(
+    /DELIVERED "(.*)" at index (\d+); entries up to that index had reached (.*)/,
+    (it, c, verb, command, index, names) => {
+      const brings = (request: Entry) => {
+        const [, previous, count] = /PrevLogIndex:(\d+).*<length (\d+)/.exec(request.text) ?? [];
+        return Number(count) > 0 && Number(previous) + Number(count) >= Number(index);
+      };
+      const holders = c.entries.filter((each) =>
+        each.topic === "PROP"
+          ? indexOf(each) >= Number(index)
+          : each.topic === "RECV" && brings(each),
+      );
+      const reached = [...new Set(holders.map(({ server }) => server))].sort();
+      return (
+        isDelivered(it, c, verb, `index ${index}`) &&
+        it.text.includes(command) &&
+        reached.join() === itemsOf(names).join()
+      );
+    },
+  ),
   step(/DELIVERED a different one/, (it, c, verb) => {
     const index = `index ${indexOf(it)}`;
     const commands = c.entries.filter(receives(index)).map(({ text }) => text);

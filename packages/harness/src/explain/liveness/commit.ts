@@ -33,12 +33,18 @@ function explainLeaderCommit({ server, term }: Tenure, stall: Stall): Diagnosis 
   const calls = interval?.acknowledgements(server, term, index) ?? [];
   const holders = receiversOf(calls.filter(({ reply }) => isSettled(reply, stall)));
   if (index > log.lastIndex || !members.isQuorum([server, ...holders])) return undefined;
+  // The leader should have committed the entry when this reply completed the majority.
+  const firsts = calls.filter((call) => calls.find(({ to }) => to === call.to) === call);
+  const decisive = firsts.find((_, i) =>
+    members.isQuorum([server, ...receiversOf(firsts.slice(0, i + 1))]),
+  );
   const shown = states[server] ? [] : [eventAt(last!.sent, "leaderCommit")];
   const acknowledgements: Clause = { kind: "acknowledgements", server, term, index, interval };
   return {
     headline: join(shown[0] ?? stateOf(server, "end", "commitIndex"), "although", acknowledgements),
     steps: shown,
-    decisions: eventsAt([calls[0]?.reply, calls.at(-1)?.reply]),
+    facts: eventsAt([decisive?.reply], "end"),
+    decisions: eventsAt([calls.at(-1)?.reply]),
     stalled: { server, part: "commitIndex" },
   };
 }

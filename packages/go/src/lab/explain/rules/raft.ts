@@ -64,6 +64,8 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
   // Of several similar steps, only the last is kept.
   const kindOf = ({ text }: ShownEvent) => (symptom ? text : text.replace(/^S\d+/, ""));
   const isLast = (step: ShownEvent) => all.findLast((it) => kindOf(it) === kindOf(step)) === step;
+  const stalledFields =
+    explanation?.stalled?.part === "commitIndex" ? /commit/i : logPositionFields;
   const steps = all.filter(isLast).slice(-4);
   return mergeClues(
     ...steps.map((step, i) => {
@@ -82,7 +84,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
       const id = detail && "call" in detail ? detail.call : undefined;
       const rpc = run.rpcOf(run.all("call").find(({ call }) => call === id));
       if (rpc && detail?.kind === "request") {
-        const wanted = symptom ? readByCheck[symptom.kind] : logPositionFields;
+        const wanted = symptom ? readByCheck[symptom.kind] : stalledFields;
         const keys = keysIn(rpc.call.message, (name) => wanted?.test(name) ?? false);
         // If sending the request is itself the bug, the outermost condition made that decision.
         const tests = run.pathTo(rpc.call).filter(({ kind }) => kind === "test");
@@ -108,7 +110,14 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
       const afterReply = detail?.kind === "reply" && rpc?.return && run.pathFrom(rpc.return);
       const decision =
         afterReply && outermostOf(afterReply.filter(({ kind }) => kind === "test").toReversed());
-      if (decision) return showAndSlice(decision, [], distance, step.text);
+      if (decision) {
+        // A goroutine that waits for a lock handles its reply in a later event.
+        const record = decision.event === event ? decision : rpc.return!;
+        return mergeClues(
+          { shown: [{ record, text: step.text }] },
+          sliceFrom([decision], distance),
+        );
+      }
       const serverRecords = label ? run.ofServer(label) : [];
       const applied =
         detail?.kind === "apply"
