@@ -43,7 +43,8 @@ export const plainKind: TestKind = {
   instrument: (_, inner) => inner,
   owns: () => true,
   planOf: () => undefined,
-  profile: () => plainProfile,
+  // Real servers share the profile, but file points would change the runs of their seeds.
+  profile: () => ({ ...plainProfile, hasFilePoints: true }),
   reader: ({ context }) => ({
     take: () => false,
     finish: (run, output) => ({

@@ -121,15 +121,21 @@ func (line *raftStressLine) readGiven() {
 // raftStressIsInlinedLibrary reports whether a file is one of those whose functions have points or
 // waits and may be inlined into the user's.
 func raftStressIsInlinedLibrary(file string) bool {
+	return raftStressIsInLibrary(file, "sync/", "context/", "internal/", "time/", "runtime/") ||
+		raftStressHasSuffix(file, "/zz_raft_stress_schedule.go")
+}
+
+// raftStressIsInLibrary reports whether a file is below one of these folders of Go's library.
+func raftStressIsInLibrary(file string, folders ...string) bool {
 	own := findfunc(raftStressAddressOfMix())
 	root, _ := funcline1(own, own.entry(), false)
 	root = root[:len(root)-len("runtime/zz_raft_stress_orders.go")]
-	for _, folder := range [...]string{"sync/", "context/", "internal/", "time/", "runtime/"} {
+	for _, folder := range folders {
 		if raftStressHasPrefix(file, root) && raftStressHasPrefix(file[len(root):], folder) {
 			return true
 		}
 	}
-	return raftStressHasSuffix(file, "/zz_raft_stress_schedule.go")
+	return false
 }
 
 func raftStressAddressOfMix() uintptr {

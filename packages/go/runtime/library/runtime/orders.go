@@ -37,6 +37,8 @@ var raftStressSchedule struct {
 	delayAt, delayRate, maxUnits, unitNs, share, loopUnits, delaysEndMs uint64
 	// What an experiment changes; see switches.go.
 	isWatched, isListed, isMasked, lastSwitch uint64
+	// Whether file operations are points.
+	hasFilePoints uint64
 }
 
 // raftStressGoroutine is part of each g.
@@ -82,7 +84,7 @@ func init() {
 	fields := [...]*uint64{
 		&s.random, &s.order, &s.orderRate, &s.delayAt, &s.delayRate, &s.maxUnits, &s.unitNs,
 		&s.share, &s.loopUnits, &s.delaysEndMs, &s.isWatched, &s.isListed, &s.isMasked,
-		&s.lastSwitch,
+		&s.lastSwitch, &s.hasFilePoints,
 	}
 	at := 0
 	for _, c := range gogetenv("RAFT_STRESS_SCHEDULE") {
@@ -140,6 +142,29 @@ func raftStressPointAfter() {
 	if raftStressHasChoice() {
 		code, pc := raftStressCaller(raftStressQuietCode)
 		raftStressOvertake(code, pc, raftStressAfter)
+	}
+}
+
+// RaftStressFilePoint is called before or after a file operation of package os. The point belongs
+// to the first caller outside the packages that use files on behalf of others. Go's own unwinder
+// is fast enough beside a system call, and it also sees inlined functions such as os.Create.
+func RaftStressFilePoint(isAfter bool) {
+	s := &raftStressSchedule
+	if s.hasFilePoints == 0 || !raftStressHasChoice() || !raftStressMaySwitch(getg()) {
+		return
+	}
+	phase := raftStressBefore
+	if isAfter {
+		phase = raftStressAfter
+	}
+	var pcs [2 * raftStressDepth]uintptr
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		file, _ := funcline1(findfunc(pc-1), pc-1, false)
+		if !raftStressIsInLibrary(file, "os/", "io/", "bufio/", "path/", "bytes/", "strings/",
+			"encoding/", "compress/", "archive/", "text/", "html/", "sync/", "runtime/") {
+			raftStressOvertake(raftStressCodeOf(pc), pc, phase)
+			return
+		}
 	}
 }
 

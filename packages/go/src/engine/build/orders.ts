@@ -5,6 +5,10 @@ import { before, type Changes, type Edit, renamed } from "./changes.ts";
 const point: Edit = { begin: "raftStressPoint()" };
 const sends: Edit = { begin: "raftStressPoint(); raftStressUse(c, true)" };
 const receives: Edit = { begin: "raftStressPoint(); raftStressUse(c, false)" };
+/** Printing must not change a run. */
+const usesFile: Edit = {
+  begin: "if f != nil && f.file != nil && !f.stdoutOrErr { raftStressPoint() }",
+};
 
 const inBubble = (test: string) => `func raftStressIsInBubble(gp *g) bool { return ${test} }`;
 
@@ -39,6 +43,25 @@ export const orderChanges: Changes = {
           raftStressUse((*[1 << 16]scase)(unsafe.Pointer(cas0))[i].c, i < nsends)
         }`,
     },
+  },
+  os: {
+    // Nearly every system call on a path goes through this function.
+    ignoringEINTR: [
+      point,
+      { declare: "func raftStressPoint() { runtime.RaftStressFilePoint(false) }" },
+    ],
+    openFileNolog: [
+      { ...point, until: 22 },
+      // Others must be able to see a new file empty, even if package fmt fills it without a point.
+      { begin: "defer runtime.RaftStressFilePoint(true)" },
+    ],
+    Readlink: point,
+    Chtimes: point,
+    // Nearly every method of an open file begins with this one.
+    "(f *File) checkValid": usesFile,
+    "(f *File) Stat": usesFile,
+    "(f *File) readdir": usesFile,
+    "(f *File) Close": usesFile,
   },
   sync: {
     ...renamed(["Lock", "Unlock"], "(*Mutex) "),

@@ -80,6 +80,8 @@ export interface ScheduleProfile {
   /** The delays among which a seed chooses if --schedules is not given. */
   defaultMix(delays: ReturnType<typeof delaysOf>, hasLongDelays: boolean): readonly GoSchedule[];
   readonly hasLateStarts: boolean;
+  /** Whether goroutines are also preempted at file operations. */
+  readonly hasFilePoints?: boolean;
   /** Whether runs start at different times of day by default. */
   readonly variesStartTime: boolean;
   /** Replaces all delays, for a test that measures time. */
@@ -188,8 +190,9 @@ export function scheduleVariables(
   const { only, isListed = false, lastSwitch = 999_999_999 } = probe ?? {};
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";
   const watched = [isWatched, isListed, only !== undefined, lastSwitch];
+  const files = profile.hasFilePoints ?? false;
   return {
-    RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched),
+    RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched, files),
     RAFT_STRESS_LINES: encodeLines(only ?? ((slowLines && parseSlowLines(slowLines)) || [])),
     RAFT_STRESS_TICK: numbers(hasTicks ? profile.tickNs : 1),
     RAFT_STRESS_TESTER: profile.frameworkPaths.map((end) => `${end},`).join(""),
