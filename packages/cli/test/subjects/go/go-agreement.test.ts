@@ -96,6 +96,19 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     expect((await start(args)).stdout).toContain("2 passed, 0 failed");
   });
 
+  it.each(engines)("are preempted at file operations on the engine %s", async (engine) => {
+    const args = [...alone, "TestSimulatedFile*", "--engine", engine, "--seed", "1", "--json", "-"];
+    const failed = async (...more: string[]) => {
+      const runs = runLines((await start([...args, ...more])).stdout);
+      return [...new Set(runs.flatMap(({ reason }) => reason ?? []))].toSorted();
+    };
+    const reasons = ["files_test.go:16: half-written", "files_test.go:28: created twice"];
+    expect(await failed("-n", "100", "--check-determinism")).toEqual(reasons);
+    expect(await failed("-n", "1", "--schedules", "in-turn")).toEqual([]);
+    const slow = "after:files_test.go:19=0,files_test.go:27=0";
+    expect(await failed("-n", "1", "--slow-lines", slow)).toEqual(reasons);
+  });
+
   it("have timers below a millisecond on WebAssembly", async () => {
     const args = [...alone, "TestSimulatedTimers", "--engine", "wasm", "--schedules", "plain"];
     expect((await start([...args, "-n", "20"])).stdout).toContain("20 passed, 0 failed");

@@ -149,8 +149,8 @@ func raftStressPointAfter() {
 // to the first caller outside the packages that use files on behalf of others. Go's own unwinder
 // is fast enough beside a system call, and it also sees inlined functions such as os.Create.
 func RaftStressFilePoint(isAfter bool) {
-	s := &raftStressSchedule
-	if s.hasFilePoints == 0 || !raftStressHasChoice() || !raftStressMaySwitch(getg()) {
+	if raftStressSchedule.hasFilePoints == 0 || !raftStressMaySwitch(getg()) ||
+		!raftStressHasChoice() && !raftStressHasWatchers() {
 		return
 	}
 	phase := raftStressBefore
@@ -162,7 +162,10 @@ func RaftStressFilePoint(isAfter bool) {
 		file, _ := funcline1(findfunc(pc-1), pc-1, false)
 		if !raftStressIsInLibrary(file, "os/", "io/", "bufio/", "path/", "bytes/", "strings/",
 			"encoding/", "compress/", "archive/", "text/", "html/", "sync/", "runtime/") {
-			raftStressOvertake(raftStressCodeOf(pc), pc, phase)
+			if raftStressCodeOf(pc) == raftStressUserCode {
+				raftStressWakeWatchers()
+				raftStressOvertake(raftStressUserCode, pc, phase)
+			}
 			return
 		}
 	}

@@ -101,6 +101,10 @@ func raftStressNow() int64 {
 	return int64(raftStressState.nowNs) + 5000*int64(raftStressState.turns)
 }
 
+// WebAssembly has no file watchers.
+func raftStressHasWatchers() bool { return false }
+func raftStressWakeWatchers()     {}
+
 // Only native runs name a busy loop, and end a deadlocked test early.
 func raftStressSampleLoop()        {}
 func raftStressBeforeLock(uintptr) {}

@@ -10,6 +10,20 @@ func raftStressIsCollecting() bool { return raftStressGarbage.isCollected }
 
 func raftStressIsHidden(gp *g) bool { return gp.raftStressHidden != 0 || raftStressIsCollecting() }
 
+func raftStressHasWatchers() bool { return netpollinited() && netpollAnyWaiters() }
+
+// raftStressWakeWatchers lets a file watcher run between two operations of a writer. Go would ask
+// the kernel for events only when no goroutine can run.
+func raftStressWakeWatchers() {
+	if raftStressHasWatchers() {
+		list, delta := netpoll(0)
+		for !list.empty() {
+			goready(list.pop(), 0)
+		}
+		netpollAdjustWaiters(delta)
+	}
+}
+
 func raftStressSwitches() *uint64 { return &raftStressShared.scheduled }
 
 //go:nowritebarrierrec

@@ -32,6 +32,11 @@ describe.runIf(isNative())("a proof", () => {
     );
   });
 
+  it("names the write that a file watcher overtakes", async () => {
+    const { text } = await run("something", ["TestWatchesFile", ...first, "--schedules", "plain"]);
+    expect(text).toMatch(/20 of 20 runs if the goroutine [^>]*watcher_linux_test.go:14/);
+  });
+
   it("has the period and the width of a time", async () => {
     expect((await run("something", ["TestSeconds", ...first])).text).toContain(
       "if the test starts from 57.000 to 59.999 s into any minute, and in 0 of 20 otherwise: 3s " +
