@@ -78,6 +78,20 @@ function actionAt(line: Line): string {
   return action.length > maxActionLength ? `${action.slice(0, maxActionLength - 3)}...` : action;
 }
 
+/** A slow line also delays between the steps of these calls, where no sleep can be put. */
+const severalFileOperations =
+  /\b(?:os|io|ioutil|fs|filepath)\.(?:(?:Read|Write)(?:File|Dir)|\w+All|Copy\w*|Walk\w*)\(/;
+
+/** A statement such as `go func() {` may continue on further lines. */
+const afterStatement = "after the end of the whole statement at";
+
+/** After an operation in the head of one of these statements, the goroutine enters its body. */
+const afterHeads = [
+  [/^(?:select|switch)\b/, "at the start of each case of"],
+  [/^(?:\} else )?if\b/, "at the start of each branch of"],
+  [/^(?:for|case)\b/, "at the start of the body of"],
+] as const;
+
 /**
  * Suggests where a sleep has the same effect as a slow line; undefined if there is no such place.
  */
@@ -88,12 +102,13 @@ export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): strin
   // No advice is possible for a lock taken implicitly, as in Cond.Wait. Deferred calls run in
   // reverse order, so "before" and "after" are swapped for them.
   if (source === "" || (found.isLock && !/Lock\(|Do\(/.test(source))) return undefined;
+  if (severalFileOperations.test(source)) return undefined;
   if (source.startsWith("defer "))
-    return `put defer ${sleep} ${phase === "before" ? "after" : "before"} ${place}`;
+    return `put defer ${sleep} ${phase === "before" ? afterStatement : "before"} ${place}`;
   if (phase === "before")
     return `put ${sleep} before ${source.startsWith("case ") ? "the select of " : ""}${place}`;
   if (/^(?:return\b|}$)/.test(source))
     return `put defer ${sleep} at the start of the function that contains ${place}`;
-  const where = source.startsWith("select") ? "at the start of each case of" : "after";
+  const where = afterHeads.find(([head]) => head.test(source))?.[1] ?? afterStatement;
   return `put ${sleep} ${where} ${place}`;
 }

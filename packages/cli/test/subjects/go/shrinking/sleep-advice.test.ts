@@ -1,0 +1,23 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { sleepAdvice } from "../../../../src/subjects/go/shrinking/lines/wording.ts";
+import { newDirectory } from "../../../support/command.ts";
+
+const sleep = "time.Sleep(time.Millisecond)";
+
+it.each([
+  ["go func() {", "after", `put ${sleep} after the end of the whole statement at a.go:1`],
+  ["out <- result{", "after", `put ${sleep} after the end of the whole statement at a.go:1`],
+  ["defer close(", "before", `put defer ${sleep} after the end of the whole statement at a.go:1`],
+  ["for job := range jobs {", "after", `put ${sleep} at the start of the body of a.go:1`],
+  ["if <-ready {", "after", `put ${sleep} at the start of each branch of a.go:1`],
+  ["select {", "after", `put ${sleep} at the start of each case of a.go:1`],
+  ["os.Mkdir(path, 0o700)", "before", `put ${sleep} before a.go:1`],
+  ["os.WriteFile(path, text, 0o600)", "before", undefined],
+])("places the sleep for `%s`", (source, phase, advice) => {
+  const file = join(newDirectory(), "a.go");
+  writeFileSync(file, `\t${source}\n`);
+  const slow = { found: { file, line: 1 }, phase } as Parameters<typeof sleepAdvice>[0];
+  expect(sleepAdvice(slow, 1)).toBe(advice);
+});
