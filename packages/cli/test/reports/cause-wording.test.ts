@@ -1,0 +1,8 @@
+import { expect, it } from "vitest";
+import { rewordCause } from "../../src/reports/cause-wording.ts";
+
+it("shows the dots of a Go package's name, and leaves a test's message alone", () => {
+  expect(rewordCause("panic: bad path %2e%2e in yaml%2ev3.(*parser).peek (decode.go:9)")).toBe(
+    "panic: bad path %2e%2e in yaml.v3.(*parser).peek (decode.go:9)",
+  );
+});
