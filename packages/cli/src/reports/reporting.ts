@@ -2,6 +2,7 @@ import { runsOfEach } from "../jobs/select.ts";
 import { formatDuration } from "../options/durations.ts";
 import { formatShard } from "../options/shard.ts";
 import { isAdversarial, isExternal } from "../options/table.ts";
+import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { count, type Tally } from "../results/tally.ts";
 import type { CommandGoal } from "../running/goal.ts";
@@ -35,10 +36,12 @@ type Ending = Pick<
 /** With --loop, minimum number of real milliseconds between two tables. */
 const roundTableEveryMs = 5_000;
 
-export function suggestNextCommand({ suggest }: Subject, session: FinishedCommand) {
+export function suggestNextCommand({ suggest }: Subject, session: FinishedCommand, tally: Tally) {
   const { iter, clock, loop, seed, shard } = session.options;
   const isReplay = seed !== undefined && iter === 1;
-  return clock === "real" || loop || shard || isReplay ? undefined : suggest?.(session);
+  const fallbacks = lostCheckCounts(tally)?.["the virtual clock"];
+  const isRealTime = clock === "real" || fallbacks === tally.passed + tally.failed;
+  return isRealTime || loop || shard || isReplay ? undefined : suggest?.(session);
 }
 
 /** Prints the header and starts the progress display. */
@@ -80,7 +83,8 @@ export function startReporting(
       unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
     },
     isReplay: request.comment !== undefined,
-    next: reason === "done" && !options.quiet ? suggestNextCommand(subject, session) : undefined,
+    next:
+      reason === "done" && !options.quiet ? suggestNextCommand(subject, session, tally) : undefined,
     replayCommand: backend.replayCommand,
   });
   return {

@@ -3,17 +3,23 @@ import { catalogue } from "../../src/jobs/catalogue.ts";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { shellWord } from "../../src/options/shell.ts";
 import { suggestNextCommand } from "../../src/reports/reporting.ts";
+import { count, emptyTally } from "../../src/results/tally.ts";
 import { subjectFor } from "../../src/subjects/choose.ts";
 import { commandStart } from "../support/portable.ts";
-import { testInfo } from "../support/tests.ts";
+import { finished, testInfo } from "../support/tests.ts";
 
 describe("the next command after clean runs", () => {
   const lab = testInfo("TestBackup2B", "2B");
   const beyond = { ...testInfo("TestPartitions2X", "2X", "beyond"), isBeyond: true };
-  const next = async (values: RawOptions, tests = [lab], patterns: readonly string[] = []) => {
+  const next = async (
+    values: RawOptions,
+    tests = [lab],
+    patterns: readonly string[] = [],
+    tally = emptyTally(tests),
+  ) => {
     const { options } = completeOptions([{ values, label: (name) => name }]);
     const session = { options, tests, request: { patterns, options, directory: "." } };
-    return suggestNextCommand(await subjectFor(options), session)?.command.replace(
+    return suggestNextCommand(await subjectFor(options), session, tally)?.command.replace(
       new RegExp(`^${commandStart} `),
       "",
     );
@@ -37,6 +43,15 @@ describe("the next command after clean runs", () => {
       "--go raft Churn --schedules stalls --max-stall 500ms",
     );
     expect(await next({ go: "raft" }, [lab])).toBeUndefined();
+  });
+
+  it("has no stalls if every run fell back to real time", async () => {
+    const tests = [testInfo("TestLock", "")];
+    const [tally, run] = [emptyTally(tests), finished({})];
+    count(tally, { ...run, result: { ...run.result, lostChecks: ["the virtual clock"] } });
+    expect(await next({ go: "." }, tests, [], tally)).toBeUndefined();
+    count(tally, run);
+    expect(await next({ go: "." }, tests, [], tally)).toContain("--max-stall");
   });
 
   it("adds the tests beyond the lab, then adversarial scheduling, then more runs", async () => {
