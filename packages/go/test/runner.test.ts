@@ -65,11 +65,19 @@ describe.runIf(has("go"))("a Go test on the virtual clock", () => {
     ["TestComputesUntilATimerEnds", 0, /^PASS/m],
     ["TestPartsRunSideBySide", 0, /^PASS/m],
     ["TestPrintingChangesNothing", 0, /^PASS/m],
-    ["TestSyncsTakeVirtualTime", 0, /^PASS/m],
   ])("%s ends with exit status %i", async (test, status, output) => {
     const result = await run(test);
     expect(result.output.toString()).toMatch(output);
     expect(result.exitCode).toBe(status);
+  });
+
+  // The usual seed has stalls, which would add to the durations of file operations.
+  const withoutDelays = { schedules: "plain" };
+
+  it("lets syncs take virtual time", async () => {
+    const { output, exitCode } = await run("TestSyncsTakeVirtualTime", seed, withoutDelays);
+    expect(output.toString()).toMatch(/^PASS/m);
+    expect(exitCode).toBe(0);
   });
 
   // The ends of seeds that have each order with each kind of delay.
@@ -111,7 +119,7 @@ describe.runIf(has("go"))("a Go test on the virtual clock", () => {
 
   it("starts each run with the same files, and returns the files that it leaves", async () => {
     for (let i = 0; i < 2; i++) {
-      const { output, written } = await run("TestFiles");
+      const { output, written } = await run("TestFiles", seed, withoutDelays);
       const call = /^raft-stress: TestFiles calls t.Fail .*\n.*\n.*\n/;
       expect(output.toString().replace(call, "")).toBe("--- FAIL: TestFiles (0.00s)\nFAIL\n");
       expect([...written!].map(([path, text]) => [path, Buffer.from(text).toString()])).toEqual([
