@@ -30,7 +30,7 @@ const rewordings: readonly (readonly [stored: string, shown: string])[] = [
 const nodeWrapper =
   /^.*Error \[ERR_TEST_FAILURE\]: (?:(.*?)(?: \| )?\] \{.*?(?= in \S+:\d+(?: from \S+)?$|$))?/;
 
-/** Go escapes the dots in the last element of an import path, as in `yaml%2ev3.Marshal (a.go:1)`. */
+/** Go escapes dots in the last element of an import path, as in `yaml%2ev3.Marshal (a.go:1)`. */
 const escapedDot = /%2e(?=\S* \(\S+\.go:\d+\))/g;
 
 export function rewordCause(cause: string): string {
