@@ -1,5 +1,5 @@
 // Go workspaces, checkouts of other users, and runs that are ended early or repeated.
-import { writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
@@ -83,3 +83,28 @@ describe.runIf(has("go", "git"))("in a workspace", () => {
     expect(runLines(stdout)).toMatchObject([{ outcome: "pass", traceHash: expect.any(String) }]);
   });
 });
+
+const usesCache = `package a
+
+import ("os"; "testing")
+
+func TestCache(t *testing.T) {
+	if entries, err := os.ReadDir("cache/keys"); err != nil || len(entries) > 0 {
+		t.Fatal(entries, err)
+	}
+	os.WriteFile("cache/keys/k", nil, 0600)
+	os.RemoveAll("cache")
+	os.MkdirAll("cache/keys", 0700)
+}
+`;
+
+it.runIf(has("go")).each(["native", "wasm"])(
+  "%s: an empty scratch directory is private to each run",
+  async (engine) => {
+    const cwd = project({ "go.mod": "module a\ngo 1.21\n", "a_test.go": usesCache });
+    mkdirSync(join(cwd, "cache/keys"), { recursive: true });
+    const { stdout } = await start(["--go", ".", "-n", "3", "--engine", engine], { cwd });
+    expect(stdout).toContain("3 passed, 0 failed");
+    expect(readdirSync(join(cwd, "cache/keys"))).toEqual([]);
+  },
+);

@@ -80,6 +80,25 @@ function namesBetween(outer: string, inner: string): readonly string[] {
     .filter((name) => name !== "");
 }
 
+/**
+ * Returns `path` and the directories below it, unless there is a file among them. Such a tree is
+ * typically scratch space that `go test` left behind, so each run needs its own.
+ */
+function emptyTree(base: string, path: string): string[] | undefined {
+  const tree = [path];
+  try {
+    for (const directory of tree)
+      for (const entry of readdirSync(join(base, directory), { withFileTypes: true })) {
+        if (!entry.isDirectory()) return undefined;
+        tree.push(`${directory}/${entry.name}`);
+      }
+  } catch {
+    // It is linked, and a test that reads it gets the real error.
+    return undefined;
+  }
+  return tree;
+}
+
 /** Returns the layout of a run's directory for a package. */
 export function runLayoutOf(
   { root, top: source }: Pick<TestBinary, "root" | "top">,
@@ -96,7 +115,9 @@ export function runLayoutOf(
       const { name } = entry;
       // This marker makes a symlink look like its target to the program; see files_linux.go.
       const mark = sep === "/" && !entry.isSymbolicLink() ? "/." : "";
-      if (name !== next) links.push([`${to}/${name}`, mark + join(from, name)]);
+      const empty = next === undefined && entry.isDirectory() && emptyTree(from, name);
+      if (empty) subdirectories.push(...empty.map((path) => `${to}/${path}`));
+      else if (name !== next) links.push([`${to}/${name}`, mark + join(from, name)]);
     }
     if (next === undefined) break;
     from = join(from, next);
