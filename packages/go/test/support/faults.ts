@@ -164,6 +164,9 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
   "success-without-entries": [
     ["raft/replication.go", "reply.ConflictIndex = rf.commitIndex + 1", "$&; reply.Success = BUG"],
   ],
+  "panic-after-kill": [
+    ["raft/raft.go", "time.Sleep(heartbeat)", '$&; if BUG && rf.killed() { panic("closed") }'],
+  ],
   "log-panic": [
     ["raft/replication.go", 'import "sort"', 'import ("log"; "sort")'],
     [

@@ -28,7 +28,7 @@ const words: Readonly<Record<string, RegExp>> = {
   LINE: /\S+\.go:\d+/,
   MSG: /(?:a snapshot up to )?index \d+/,
   DELIVERED: /began to deliver|delivered|applied/,
-  WHEN: /| at its start| in \w+| after a reply to \w+| for (?:a snapshot up to )?index \d+/,
+  WHEN: /| at its start| after it was killed| in \w+| after a reply to \w+| for (?:a snapshot up to )?index \d+/,
   WHY: /for a \w+|to \w+ \w+ a (?:nil )?channel|in \S+/,
 };
 
@@ -50,6 +50,7 @@ function step(
 const isAtPlace = ({ stack }: Entry, { step }: Context) => isSameLine(stack[0], step!.place);
 
 function happened(when: string, entry: Entry, context: Context): boolean {
+  if (when === " after it was killed") return entry.text.includes(when.trim());
   const [trigger, method] = [triggerOf(entry, context), when.split(" ").at(-1)!];
   if (when === "" || trigger === undefined) return when === "";
   if (when === " at its start") return trigger.topic === "BOOT";

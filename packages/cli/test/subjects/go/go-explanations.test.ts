@@ -103,6 +103,7 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
     ["heartbeat-waits", "raft TestLeaderFailure2B -n 4 -x"],
     ["late-entries", "raft TestRejoin2B -n 20 -x"],
     ["log-panic", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
+    ["panic-after-kill", "raft TestPersist12C -n 1"],
     ["log-fatal", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
     ["old-term-commit", "raft TestFigure82C -n 5 -x"],
     ["no-back-up", "raft TestFailAgree2B -n 1"],

@@ -1,5 +1,6 @@
 // Explains the failure of a lab from its trace, records and stacks. The category of the failure
 // determines where to start, and backward-slice.ts chooses the events from there.
+import { isDeepStrictEqual } from "node:util";
 import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../../engine/run/runner.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
@@ -51,13 +52,18 @@ export function explainFailure(
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
   // A run continues briefly after a violation, so ignore the later records.
   const last = failure.kind === "violation" ? failure.evidence?.at(-1)?.event : undefined;
-  const records = parseRecords(run.notes).filter(({ event }) => !last || event < last);
+  const all = parseRecords(run.notes).filter(({ event }) => !last || event < last);
+  const crash = crashIn(output, failure.kind === "panic");
+  const crashed =
+    crash && all.findLast((it) => it.process === crash[0] && it.goroutine === crash[1].id)?.server;
+  // What a killed server does has no effects, unless it crashes the program.
+  const records = all.filter(({ server }) => !server?.[3] || isDeepStrictEqual(server, crashed));
   const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
   const evidence = {
     failure,
     run: new RecordedRun(records, labels, run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0)),
     entries: run.entries ?? [],
-    crash: crashIn(output, failure.kind === "panic"),
+    crash,
     processes,
     startMs: run.startMs,
     baseline: baselineStacks === undefined ? undefined : goroutinesOf(baselineStacks).flat(),

@@ -36,11 +36,10 @@ export class RecordedRun {
     const gap = records.find((record) => record.kind === "gap");
     this.isTruncated = gap?.isTruncated ?? false;
     this.detailsFrom = gap?.position ?? 0;
-    // A killed server's records have no effects. In a truncated run, early messages are dropped
-    // too, because they would appear to have had no consequences.
+    // In a truncated run, early messages would appear to have had no consequences.
     const isKept = ({ kind, position }: ExecutionRecord) =>
       !this.isTruncated || position >= this.detailsFrom || ["boot", "set", "code"].includes(kind);
-    this.records = records.filter((record) => !record.server?.[3] && isKept(record));
+    this.records = records.filter(isKept);
     for (const record of this.records) {
       for (const key of [record.kind, goroutineOf(record), serverId(record.server)])
         addTo(this.#lists, key, record);
