@@ -303,6 +303,13 @@ describe("votes", () => {
       });
     }, /One Vote per Term: S1 voted for S1 in term 2, but its votedFor is S2/));
 
+  it("a server raises its term, and replaces the old votedFor in a later event", () =>
+    cleanUnless((world, wrong) => {
+      changes(world, 1, { currentTerm: 1, votedFor: 2 });
+      changes(world, 1, { currentTerm: 2, votedFor: wrong ? 0 : 2 });
+      changes(world, 1, { role: "candidate", votedFor: 1 });
+    }, /One Vote per Term: S1 changed its vote from S0 to S1/));
+
   it("votedFor is set to the term's leader after the election, also across a restart", () =>
     cleanUnless((world, wrong) => {
       changes(world, 0, { currentTerm: 1, role: "candidate", votedFor: 0 });

@@ -206,12 +206,14 @@ export class StateMonitor {
 
   /** votedFor changed, or the term did. */
   private checkVotedFor(
-    { server, voteInTerm }: ServerRecord,
+    { server, voteInTerm, votedFor: previous }: ServerRecord,
     term: number,
     votedFor: number | undefined,
   ): void {
     if (votedFor === undefined) return;
     const { oneVote, electionSafety, records } = this.checks;
+    // A server may await between raising its term and resetting votedFor. That is no new vote.
+    if (votedFor === previous && oneVote.of(server, term) === undefined) return;
     records[server]!.voteInTerm = votedFor;
     const former = voteInTerm ?? oneVote.of(server, term);
     // Some implementations set votedFor to the term's leader. The election is over then.
