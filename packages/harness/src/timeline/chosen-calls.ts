@@ -114,7 +114,8 @@ function withoutWrappers(timeline: Timeline, call: Call): Call {
   const decides = statement.positions.some(
     (it) => stepOf(timeline.entries[it]!)?.step === "condition",
   );
-  return inner?.statements[1] && !second && !decides ? withoutWrappers(timeline, inner) : call;
+  const target = inner && !second && !decides ? withoutWrappers(timeline, inner) : undefined;
+  return target?.statements[1] ? target : call;
 }
 
 /** A message arrives before its handler begins, and is answered after the handler has returned. */
@@ -181,7 +182,9 @@ function originOf(timeline: Timeline, call: Call, position: number) {
     const what = stage === "request" ? packet.method : `the reply to ${packet.method}`;
     const from = sender ? ` from ${nameOf(timeline, sender)}` : "";
     const when = entries[sent] ? `, sent in #${entries[sent].event}` : "";
-    return { position: sent, text: `receives ${what}${from}${when}`, share: shares.sender };
+    const isEarlier = stage === "answer" && message.atMs < entry.atMs - 1;
+    const verb = isEarlier ? `had received in #${message.event}` : "receives";
+    return { position: sent, text: `${verb} ${what}${from}${when}`, share: shares.sender };
   }
   // The start of a goroutine says little about a later round of its loop.
   if (call.statements.some(({ loopEnd, start }) => loopEnd && entries[start]!.event > first.event))

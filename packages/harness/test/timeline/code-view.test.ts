@@ -76,6 +76,12 @@ class Run {
 }
 
 describe("the code as it ran", () => {
+  it("shows the handler inside nested one-line wrappers", () => {
+    const run = new Run().enter(1, "receive", 5).run(1, 5).enter(2, "executor", 5, 1).run(2, 5);
+    run.enter(3, "requestVote", 20, 2).run(3, 21, 22).leave(3).leave(2).leave(1);
+    expect(run.view([1]).calls.map(({ text }) => text)).toEqual(["requestVote()"]);
+  });
+
   it("leaves out the writes of a call in events whose steps are not recorded", () => {
     const run = new Run().enter(1, "apply", 10).run(1, 11).set(11, "applied", 1, 0);
     run.at(200).set(11, "applied", 2, 1);
