@@ -146,7 +146,7 @@ describe("the file that init writes", () => {
     expect(stdout).toMatch(
       new RegExp(
         /\nexpected one leader, got none \[10 runs\]/.source +
-          /\n {2}no connected server has sent a request for \d\.\d s\n/.source,
+          /\n {2}S0 has started no election for \d\.\d s\n/.source,
       ),
     );
   });

@@ -41,7 +41,7 @@ describe("merge", () => {
     expect(results(merged.stdout)).toEqual(results(whole.stdout));
     expect(merged.stdout).toContain("\n14 runs in 3 shards; ");
     // Explained with positions in the source code, as the shard was.
-    expect(merged.stdout).toMatch(/ starts an election in term \d+\s+[\w./-]+:\d+\n/);
+    expect(merged.stdout).toMatch(/ sent RequestVote of term \d+ [^#]*?\s[\w./-]+:\d+\n/);
     const junit = readFileSync(join(cwd, "junit.xml"), "utf8");
     expect(junit).toContain("<failure ");
     expect(junit).not.toMatch(/<testsuite .*time="0\.000"/);

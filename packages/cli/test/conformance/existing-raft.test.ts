@@ -97,7 +97,9 @@ it("explains an election, although the replies to a leader fit several requests"
     "const isUpToDate = request.lastLogIndex < store.lastIndex ? false : ",
   ];
   const [stuck] = await run([ignoresHeartbeats, needsLongerLog], "TestRejoin2B");
-  expect(stuck!.failure?.explanation?.sentence).toMatch(/not elected|no vote from|does not vote/);
+  expect(stuck!.failure?.explanation?.sentence).toMatch(
+    /did not lead term \d+, and it had received no votes/,
+  );
 });
 
 it("claims nothing about unreadable messages", async () => {
@@ -116,7 +118,7 @@ it("finds a file that is rewritten in place", async () => {
   const inPlace: Edit = ["store.ts", "await writeFile(", "return writeFile(file, text); ("];
   const [result] = await run([inPlace], "TestCrashesAtSaves2X");
   expect(result!.failure?.explanation?.facts.join()).toContain(
-    "crashed before it wrote the contents",
+    "created data/vote.json (its last write before its crash)",
   );
 });
 

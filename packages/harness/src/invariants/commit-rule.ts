@@ -31,10 +31,7 @@ export class CommitRule extends Check {
     const leader = `S${server}, leader of term ${currentTerm}`;
     this.violated(
       server,
-      [
-        `${leader}, committed entry ${index} of term ${term} without an entry of its own term`,
-        "a later leader may overwrite it",
-      ],
+      `${leader}, committed entry ${index} of term ${term} without an entry of its own term`,
       [
         this.now(
           server,

@@ -306,9 +306,7 @@ const examples: Record<InvariantKey, Example> = {
         shown.commitIndex = 1;
       });
     },
-    sentence:
-      "S0, leader of term 2, committed entry 1 of term 1 without an entry of its own term: a " +
-      "later leader may overwrite it",
+    sentence: "S0, leader of term 2, committed entry 1 of term 1 without an entry of its own term",
     evidence: ["#8 S0: S0, leader of term 2, raised commitIndex to 1, an entry of term 1"],
   },
   durableQuorum: {

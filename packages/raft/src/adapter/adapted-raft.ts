@@ -149,5 +149,6 @@ function integer(name: string, value: unknown): number {
 }
 
 function wrong(name: string, expected: string, value: unknown): TypeError {
-  return new TypeError(`the adapter's state(): ${name} must be ${expected}, got ${String(value)}`);
+  const given = typeof value === "string" ? JSON.stringify(value) : String(value);
+  return new TypeError(`the adapter's state(): ${name} must be ${expected}, got ${given}`);
 }

@@ -32,7 +32,7 @@ export const gapTexts: Partial<Record<Counter, (count: number, example: string) 
     "state, and the part of Snapshot Consistency that reads the persisted snapshot",
   simulatedFiles: () =>
     "File storage: a missing fsync is not detected, and contents are checked only after " +
-    "restarts and after some of the votes and acknowledgements",
+    "restarts and after some of the votes and acknowledgements, if the server can load them then",
 };
 
 /** No change to the Raft or its adapter could close these gaps, so they are only remarks. */

@@ -79,13 +79,22 @@ export const counts: readonly Predicate[] = [
     RegExp(
       "has (sent|received|refused) (no|\\d+) (\\w+)(?: of term (\\d+))?" +
         `(?: (?:to|from) S(\\d+))? ${period}` +
-        "(, all without entries|, with \\d+ entries in all)?",
+        "(, all without entries|, with \\d+ entries in all)?" +
+        "(?:, (\\d+) of older terms than its reply)?",
     ),
-    (at, verb, count, rpc, term, peer, time, entries) =>
+    (at, verb, count, rpc, term, peer, time, entries, older) =>
       at.run.holdsInLast(time, traffic(at, verb, rpc, peer, term), (found) => {
         const total = found.reduce((sum, it) => sum + number(it, "entries"), 0);
+        const requests = new Set(found.map((it) => at.run.requestOf(it)));
+        const stale = () =>
+          at.run.all("answer", at.server).filter((it) => {
+            const request = at.run.requestOf(it);
+            return requests.has(request) && number(request!, "term") < number(it, "term");
+          });
         return (
-          found.length === countOf(count) && (!entries || total === +entries.replace(/\D/g, ""))
+          (!older || stale().length === +older) &&
+          found.length === countOf(count) &&
+          (!entries || total === +entries.replace(/\D/g, ""))
         );
       }),
   ],

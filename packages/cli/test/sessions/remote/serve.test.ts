@@ -122,7 +122,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     const cause = (stdout: string) => stdout.split("\n\n")[1]!.split("\n").slice(0, 2);
     expect(cause(serve.stdout)).toEqual(cause(alone.stdout));
     expect(cause(serve.stdout)[1]).toContain("TestInitialElection2A");
-    expect(serve.stdout).toMatch(/ was not elected in term \d+: no vote from S\d/);
+    expect(serve.stdout).toMatch(/ did not (lead|act as leader of) term \d+, and it had received /);
     const log = /log: +(\S+)/.exec(serve.stdout)![1]!;
     expect(readFileSync(join(cwd, log), "utf8")).toContain("RequestVote");
     // The password stays out of all files, the output and the list of processes.

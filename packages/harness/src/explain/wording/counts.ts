@@ -119,6 +119,11 @@ function packetsText(query: Query, interval: Interval): string {
   const what = `${calls.length || "no"} ${rpc}${term === undefined ? "" : ` of term ${term}`}`;
   const other = peer === undefined ? "" : ` ${action === "sent" ? "to" : "from"} S${peer}`;
   const text = `${action} ${what}${other} ${during(interval, calls.length)}`;
+  const stale = calls.filter(
+    ({ sent, answer }) => numberOf(sent, "term")! < numberOf(answer, "term")!,
+  );
+  if (action === "received" && stale.length > 0)
+    return `${text}, ${stale.length} of older terms than its reply`;
   const total = calls.reduce((sum, { sent }) => sum + (numberOf(sent, "entries") ?? Number.NaN), 0);
   if (action !== "sent" || calls[0]?.kind !== rpcKinds.appendEntries || Number.isNaN(total))
     return text;
