@@ -21,7 +21,7 @@ export async function printSteps(run: SteppedRun, first: number, output: Output)
     const { event } = entries[i]!;
     if (shown.at(-1)?.event === event) shown.at(-1)!.text += `\n${line}`;
     else
-      shown.push({ event, text: causes.has(event) ? `${line}  ${paint.red("<- cause")}` : line });
+      shown.push({ event, text: causes.has(event) ? `${line}  ${paint.red("<- needed")}` : line });
   }
   const start = indexOfEvent(first, shown);
   if (process.stdin.isTTY && process.stdout.isTTY) await printOnDemand(shown, start, output);

@@ -87,7 +87,7 @@ export function stepLines(
   const rows = steps.map(({ text, place, caller, isCause }) => {
     const source = isCause && place ? sources[place] : undefined;
     if (source !== undefined) return { text, place, caller, below: `^ ${source}` };
-    return { text: isCause ? `${text}  <-\u00a0cause` : text, place, caller };
+    return { text: isCause ? `${text}  <-\u00a0needed` : text, place, caller };
   });
   // A run that was stopped cannot be repeated to find the numbers of its events.
   const numbers = alignRight(steps.map(({ event }) => (event > 0 ? `#${event}` : "")));

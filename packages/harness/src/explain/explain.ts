@@ -156,7 +156,7 @@ export function explanationLines({ sentence, facts, steps }: Explanation): reado
     ...steps.map(({ event, atMs, text, place, caller, isCause }) => {
       const where = place === undefined ? "" : `  ${place}${caller ? `, from ${caller}` : ""}`;
       const number = event > 0 ? `#${event}  ` : "";
-      return `  ${number}${formatSeconds(atMs)}  ${text}${where}${isCause ? "  <- cause" : ""}`;
+      return `  ${number}${formatSeconds(atMs)}  ${text}${where}${isCause ? "  <- needed" : ""}`;
     }),
   ];
 }

@@ -229,7 +229,9 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
       const short = (it: Value) => shorten(formatValue(it), 24);
       const now = value === undefined ? "deleted" : short(value);
       const label = last.length === undefined ? name : `${name}.length`;
-      return `${label} ${old === undefined ? "=" : `${short(old)} →`} ${now} (#${event})`;
+      const isBack = first !== last && old === value;
+      const how = old === undefined ? "=" : isBack ? "back to" : `${short(old)} →`;
+      return `${label} ${how} ${now} (#${event})`;
     });
   const more = texts.length > maxChanged ? `, and ${texts.length - maxChanged} more` : "";
   return `${head}; meanwhile ${texts.slice(0, maxChanged).join(", ")}${more}`;

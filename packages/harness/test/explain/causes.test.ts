@@ -80,7 +80,7 @@ it("the first sentences name the faults", async () => {
     blocks.push(
       `${name}: ${fault.fault}\n${failure.cause}\n  ${sentence}`,
       ...facts.slice(0, 3).map((fact) => `  - ${fact}`),
-      ...(cause === undefined ? [] : [`  ${cause.text}  <- cause`]),
+      ...(cause === undefined ? [] : [`  ${cause.text}  <- needed`]),
       "",
     );
   }

@@ -103,6 +103,16 @@ describe("the code as it ran", () => {
     ]);
   });
 
+  it("says that a field has its old value again after a wait", () => {
+    const run = new Run().enter(1, "send", 10).run(1, 11);
+    run.at(2).enter(2, "count", 30).run(2, 31).set(31, "votes", 2, 1).leave(2);
+    run.at(3).enter(3, "campaign", 40).run(3, 41).set(41, "votes", 1, 2).leave(3);
+    run.at(4).compare(1, 13, 1, 2).leave(1);
+    expect(run.rows([4])[0]).toContain(
+      "continues in #4, 30 ms later; meanwhile votes back to 1 (#3)",
+    );
+  });
+
   it("does not show a call that was not awaited within its caller", () => {
     const run = new Run().enter(1, "campaign", 10).run(1, 11).enter(2, "ask", 20, 1).run(2, 21);
     run.run(1, 12).leave(1).at(2).compare(2, 22, 3, 2).leave(2);

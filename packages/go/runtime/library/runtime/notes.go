@@ -202,7 +202,7 @@ func (note *raftStressNote) writeHeadOf(gp *g, callers int) {
 	raftStressPut("]")
 }
 
-// The return addresses and the sites of steps that have been described lately.
+// The return addresses and the sites of steps that were described recently.
 var raftStressDescribed [1 << 13]uintptr
 
 func raftStressDescription(address uintptr) *uintptr {

@@ -39,7 +39,7 @@ function stepLines({ text, place, caller, isCause }: Step): readonly string[] {
     return code ? [`      ${mark} ${code}`] : [];
   };
   return [
-    `    ${text}${isCause ? "  <- cause" : ""}`,
+    `    ${text}${isCause ? "  <- needed" : ""}`,
     ...codeAt("|", place),
     ...codeAt("from", caller),
   ];
