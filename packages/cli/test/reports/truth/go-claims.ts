@@ -21,14 +21,18 @@ import {
 } from "./go-entries.ts";
 import type { Entry, Wait } from "./recording.ts";
 
+const applyMessage = /(?:a snapshot up to )?index \d+/;
+
 /** Each of these words stands for one group in a pattern. */
 const words: Readonly<Record<string, RegExp>> = {
   WHO: /a clerk|S\d+(?: of (?:group )?\w+)?/,
   TIME: /[\d.]+ m?s(?: or more)?/,
   LINE: /\S+\.go:\d+/,
-  MSG: /(?:a snapshot up to )?index \d+/,
+  MSG: applyMessage,
   DELIVERED: /began to deliver|delivered|applied/,
-  WHEN: /| at its start| after it was killed| in \w+| after a reply to \w+| for (?:a snapshot up to )?index \d+/,
+  WHEN: new RegExp(
+    `| at its start| after it was killed| (?:in|after a reply to) \\w+| for ${applyMessage.source}`,
+  ),
   WHY: /for a \w+|to \w+ \w+ a (?:nil )?channel|in \S+/,
 };
 
