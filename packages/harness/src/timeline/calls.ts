@@ -74,7 +74,9 @@ function arrange(timeline: Timeline): ReadonlyMap<number, Statement> {
       if (caller) latestOf(caller, position).calls.push(calls.get(step.call)!);
     }
     const call = calls.get(step.call);
-    running.set(actorOf(entry), step.step === "leave" ? call?.caller : call);
+    // A call that was not awaited does not return into its caller.
+    const returns = step.step === "leave" && call?.detachedAt === Infinity;
+    running.set(actorOf(entry), returns ? call.caller : call);
     if (call === undefined || step.step === "enter") continue;
     for (const inner of call.statements.at(-1)?.calls ?? [])
       inner.detachedAt = Math.min(inner.detachedAt, position);

@@ -44,6 +44,8 @@ const shares = {
   otherEvent: 0.7,
   chosenRound: 0.95,
   idleRound: 0.2,
+  // The most important event is shown even if it has no effect, so an effect only breaks a tie.
+  idleMainRound: 0.999,
   otherPath: 0.7,
   firstRound: 0.4,
   repeated: 0.2,
@@ -193,13 +195,17 @@ export class Layout {
     const [all, { call }] = [entries.flat(), rounds[0]![0]!];
     const isRunning = !call.results && call.statements.at(-1) === rounds.at(-1)!.at(-1);
     const isLong = all.at(-1)!.atMs - all[0]!.atMs >= (isRunning ? Number.MIN_VALUE : longLoopMs);
-    const relevanceOf = (entry: TimelineEntry) =>
-      this.#isWanted(entry)
-        ? shares.wanted
-        : ((events.get(entry.event) ?? 0) / weight) * (isEffect(entry) ? 1 : shares.idleRound);
-    const relevance = entries.map((some) => some.reduce((a, b) => Math.max(a, relevanceOf(b)), 0));
+    const relevanceWith = (idleShare: number) => {
+      const relevanceOf = (entry: TimelineEntry) =>
+        this.#isWanted(entry)
+          ? shares.wanted
+          : ((events.get(entry.event) ?? 0) / weight) * (isEffect(entry) ? 1 : idleShare);
+      return entries.map((some) => some.reduce((a, b) => Math.max(a, relevanceOf(b)), 0));
+    };
+    const relevance = relevanceWith(shares.idleRound);
+    const rank = relevanceWith(shares.idleMainRound);
     // An event of a long loop ends one round, and may begin the next.
-    const main = relevance[isLong ? "indexOf" : "lastIndexOf"](Math.max(...relevance));
+    const main = rank[isLong ? "indexOf" : "lastIndexOf"](Math.max(...rank));
     const byPath = new Set(new Map(rounds.map((it) => [this.#pathOf(it), it])).values());
     this.#shownPaths.add(this.#pathOf(rounds[main]!));
     const isShown = (round: readonly Statement[], i: number) => {

@@ -152,6 +152,17 @@ const minNoteLength = 48;
 
 const fieldName = (path: Path) => formatPath(path.slice(1));
 
+/** The values that a server has when it starts are recorded after its first event. */
+const isInitial = ({ content }: TimelineEntry) =>
+  typeof content !== "string" && content.kind === "change" && content.cause === "start";
+
+/** A read may not say which element it used, so a change of one element is named as that. */
+function changedPart(read: Path, { changes = [] }: TimelineEntry): Path {
+  const [only, other] = changes.filter(({ path }) => read.every((key, i) => key === path[i]));
+  const key = other ? undefined : only?.path[read.length];
+  return key?.startsWith("[") ? [...read, key] : read;
+}
+
 /**
  * Returns, by the position of their last change, the fields that were read at some positions of
  * one server. The latest come first, and changes at those positions are left out.
@@ -166,7 +177,7 @@ export function lastChanges({ entries }: Timeline, positions: readonly number[])
     for (const path of stepOf(entries[position]!)?.reads ?? []) {
       const at = writes.findLast((i) => i < position && changesValue(entries[i]!, reader!, path));
       if (at === undefined || own.has(at)) continue;
-      const [name, known] = [fieldName(path), names.get(at) ?? []];
+      const [name, known] = [fieldName(changedPart(path, entries[at]!)), names.get(at) ?? []];
       const isPart = (whole: string) => `${name}.`.replaceAll("[", ".").startsWith(`${whole}.`);
       if (!known.includes(name) && !known.some(isPart)) names.set(at, [...known, name]);
     }
@@ -182,10 +193,9 @@ function placeText(timeline: Timeline, entry: TimelineEntry): string {
 export function lastSet(timeline: Timeline, positions: readonly number[]): readonly string[] {
   return [...lastChanges(timeline, positions)].flatMap(([position, fields]) => {
     const entry = timeline.entries[position]!;
-    const { content, event, topic } = entry;
-    const cause = typeof content !== "string" && content.kind === "change" && content.cause;
+    const { event, topic } = entry;
     // A value that the server has had since its start has no line.
-    if (topic === "BOOT" || cause === "start") return [];
+    if (topic === "BOOT" || isInitial(entry)) return [];
     const when = topic === "SKIP" ? `before #${event}` : `in #${event}`;
     return `${fields.join(", ")} ${when}${placeText(timeline, entry)}`;
   });
@@ -213,7 +223,7 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
     .slice(from, to)
     .entries())
     if (server === after.server && group === after.group && topic === "SETS")
-      for (const last of own.includes(from + i) ? [] : changes) {
+      for (const last of own.includes(from + i) || isInitial(entries[from + i]!) ? [] : changes) {
         const name = fieldName(last.path);
         if (!last.isAlias)
           changed.set(name, { first: changed.get(name)?.first ?? last, last, event });

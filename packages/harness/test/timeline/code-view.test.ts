@@ -129,6 +129,37 @@ describe("the code as it ran", () => {
     expect(run.view([3]).calls[0]!.lastSet).toEqual(["term in #1 at raft.ts:31"]);
   });
 
+  it("names the element that was last set, if the read names only its list", () => {
+    const run = new Run().set(31, "next[2]", 5, 4);
+    Object.assign(run.entries[0]!.changes![0]!, { path: ["Raft", "next", "[2]"] });
+    run.at(2).enter(1, "send", 10);
+    run.compare(1, 11, 2, 2, [["Raft", "next"]]);
+    expect(run.view([2]).calls[0]!.lastSet).toEqual(["next[2] in #1 at raft.ts:31"]);
+  });
+
+  it("does not take the initial values of fields for changes during a wait", () => {
+    const run = new Run().enter(1, "tick", 10).run(1, 11).set(0, "term", 0, 0);
+    Object.assign(run.entries.at(-1)!, { content: { kind: "change", cause: "start" } });
+    expect(run.at(2).run(1, 12).rows([2])[0]).toContain(
+      "continues in #2, 10 ms later; no field has changed",
+    );
+  });
+
+  it("does not resume a caller when an inner function that it did not await ends", () => {
+    const run = new Run().enter(1, "campaign", 10).run(1, 11).enter(2, "ask", 12, 1).run(2, 13);
+    run.run(1, 18).at(2).leave(2).set(13, "votes", 2, 1);
+    expect(run.view([2]).calls.map(({ text }) => text)).toEqual(["ask()"]);
+  });
+
+  it("shows the round of the first event, although only another round has an effect", () => {
+    const run = new Run().enter(1, "replicate", 10);
+    const round = (event: number) =>
+      run.at(event).step(1, 11, "round", { lastLine: 14, values: [] });
+    round(1).run(1, 12).set(12, "sent", 1, 0);
+    round(20).compare(1, 13, 1, 2);
+    expect(run.rows([20, 1], 0)[0]).toContain("13 yes: 1 < 2");
+  });
+
   it("adds the sender's call, or names its event if there is no room", () => {
     const run = new Run().enter(1, "ask", 10).run(1, 11, 12).packet("request", 12).leave(1);
     run.at(2, 1).packet("arrival").enter(2, "vote", 20).run(2, 21, 22).leave(2, true);
