@@ -307,13 +307,10 @@ export function otherRunTexts({ count: runs, tests }: Cause, shown: ShownCause) 
   const locations = [...all, ...(failure.proof?.lines ?? [])].map(({ place }) => place);
   return linesOnlyInOtherRuns(lines, locations, runs)
     .filter(({ log }) => log !== run.log)
-    .map(({ places: [first], count, log }) => {
-      const point = count === 1 ? "points" : "point";
-      return {
-        text: `${count} of the ${runs} runs ${point} to ${first}:`,
-        log,
-      };
-    });
+    .map(({ places: [first], count, log }) => ({
+      text: `the events of ${count} of the ${runs} runs also include ${first}:`,
+      log,
+    }));
 }
 
 function joinWithLimit(items: readonly string[], max: number): string {

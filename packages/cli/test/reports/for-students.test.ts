@@ -37,7 +37,9 @@ describe("other runs of a cause", () => {
 
   it("are named with a log if they point to different lines, also after a merge", () => {
     const tally = mergeTallies([tallyOf([shown, shown, ["raft.go:77"]]), tallyOf([shown, other])]);
-    expect(blockOf(tally)).toContain("  other:  2 of the 5 runs point to raft.go:77: out/1.log");
+    expect(blockOf(tally)).toContain(
+      "  other:  the events of 2 of the 5 runs also include raft.go:77: out/1.log",
+    );
   });
 
   it("are not named for the same lines, a line of the test, or a rare line", () => {

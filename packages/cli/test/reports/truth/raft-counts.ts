@@ -44,6 +44,11 @@ export function traffic(
     });
 }
 
+const sendsAppends = (at: At, since: string, by: string | undefined) =>
+  traffic(at, "sent", "AppendEntries").some(
+    ({ event }) => +since <= event && event <= +(by ?? Infinity),
+  );
+
 /** Checks who had sent matching replies by an event, and their share: `2 of 5 servers`. */
 function areSenders(
   { run, server }: At,
@@ -118,8 +123,13 @@ export const counts: readonly Predicate[] = [
     },
   ],
   [
+    /had sent no AppendEntries since #(\d+)(?: by #(\d+))?/,
+    (at, since, by) => !sendsAppends(at, since, by),
+  ],
+  [
     RegExp(`had received (no )?replies to the AppendEntries sent since #(\\d+)${senders}`),
     (at, no, since, ...rest) =>
+      sendsAppends(at, since, rest[1]) &&
       areSenders(
         at,
         no,

@@ -49,7 +49,10 @@ export function countText(it: Count, interval: Interval, subject: string): strin
       return `${subject} has not answered ${methodOf(sent)} of S${from} ${during(interval, 0)}`;
     }
     case "responders": {
-      const what = `replies to the AppendEntries sent since #${entries[0]!.event}`;
+      const since = `since #${entries[0]!.event}`;
+      if (interval.find({ server: it.server, action: "sent", rpc: "AppendEntries" }).length === 0)
+        return `${subject} had sent no AppendEntries ${since}${by}`;
+      const what = `replies to the AppendEntries sent ${since}`;
       return received(it.server, interval.responders(it.server), what);
     }
     case "acknowledgements": {
