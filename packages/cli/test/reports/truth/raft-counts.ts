@@ -85,17 +85,16 @@ export const counts: readonly Predicate[] = [
       "has (sent|received|refused) (no|\\d+) (\\w+)(?: of term (\\d+))?" +
         `(?: (?:to|from) S(\\d+))? ${period}` +
         "(, all without entries|, with \\d+ entries in all)?" +
-        "(?:, (\\d+) of older terms than its reply)?",
+        "(?:; (\\d+) that it answered were of older terms)?",
     ),
     (at, verb, count, rpc, term, peer, time, entries, older) =>
       at.run.holdsInLast(time, traffic(at, verb, rpc, peer, term), (found) => {
         const total = found.reduce((sum, it) => sum + number(it, "entries"), 0);
-        const requests = new Set(found.map((it) => at.run.requestOf(it)));
         const stale = () =>
-          at.run.all("answer", at.server).filter((it) => {
-            const request = at.run.requestOf(it);
-            return requests.has(request) && number(request!, "term") < number(it, "term");
-          });
+          at.run
+            .all("answer", at.server)
+            .filter(({ event }) => event >= (found[0]?.event ?? Infinity))
+            .filter((it) => termOf(at.run.requestOf(it)) < termOf(it));
         return (
           (!older || stale().length === +older) &&
           found.length === countOf(count) &&

@@ -122,11 +122,14 @@ function packetsText(query: Query, interval: Interval): string {
   const what = `${calls.length || "no"} ${rpc}${term === undefined ? "" : ` of term ${term}`}`;
   const other = peer === undefined ? "" : ` ${action === "sent" ? "to" : "from"} S${peer}`;
   const text = `${action} ${what}${other} ${during(interval, calls.length)}`;
-  const stale = calls.filter(
-    ({ sent, answer }) => numberOf(sent, "term")! < numberOf(answer, "term")!,
-  );
-  if (action === "received" && stale.length > 0)
-    return `${text}, ${stale.length} of older terms than its reply`;
+  if (action === "received" && calls[0]) {
+    // Each delivery of a duplicated request has its own answer.
+    const stale = interval
+      .calls("answer", query.server)
+      .filter(({ answer }) => answer!.event >= calls[0]!.arrival!.event)
+      .filter(({ sent, answer }) => numberOf(sent, "term")! < numberOf(answer, "term")!);
+    if (stale.length > 0) return `${text}; ${stale.length} that it answered were of older terms`;
+  }
   const total = calls.reduce((sum, { sent }) => sum + (numberOf(sent, "entries") ?? Number.NaN), 0);
   if (action !== "sent" || calls[0]?.kind !== rpcKinds.appendEntries || Number.isNaN(total))
     return text;
