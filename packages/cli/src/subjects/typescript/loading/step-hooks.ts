@@ -18,6 +18,14 @@ const container = /^(?:Block|Empty|Try|Labeled)Statement$|^FunctionDeclaration$/
 /** Compilers name their temporary variables like this. */
 const isTemporary = ({ name }: Identifier) => /^_[a-z]\d*$|^import_/.test(name);
 
+/** esbuild does not map a parenthesis, which would get an earlier line, or none at all. */
+function firstOperandOf(node: AnyNode): AnyNode {
+  if (node.type === "ParenthesizedExpression") return firstOperandOf(node.expression);
+  if (node.type === "ConditionalExpression") return firstOperandOf(node.test);
+  const hasLeft = node.type === "BinaryExpression" || node.type === "LogicalExpression";
+  return hasLeft ? firstOperandOf(node.left) : node;
+}
+
 export class StepHooks {
   readonly #edits: SourceEdits;
   readonly #sites: StepSite[];
@@ -34,7 +42,7 @@ export class StepHooks {
 
   /** Must be called for a node before its other hooks are inserted, and before its children. */
   visit(node: AnyNode, variables: Variables): void {
-    if (this.#edits.sourceOf(node.loc!.start) === undefined) return;
+    if (this.#edits.sourceOf(firstOperandOf(node).loc!.start) === undefined) return;
     if (this.#hasFrame(node)) {
       if (isStatement(node)) this.#hookStatement(node, variables);
       else this.#hookExpression(node, variables);
@@ -210,7 +218,8 @@ export class StepHooks {
     const parent = this.#ancestors.at(-1);
     const isElseIf =
       node.type === "IfStatement" && parent?.type === "IfStatement" && parent.alternate === node;
-    for (const each of [isElseIf ? node.test : node, ...this.#ancestors.toReversed()]) {
+    const first = firstOperandOf(isElseIf ? node.test : node);
+    for (const each of [first, ...this.#ancestors.toReversed()]) {
       const entry = this.#edits.sourceOf(each.loc!.start);
       if (entry !== undefined) return entry.originalLine + 1;
     }
