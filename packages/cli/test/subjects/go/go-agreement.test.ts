@@ -143,7 +143,7 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
 
   it("are told without a search that all their failed runs had stalls", async () => {
     const tests = ["TestSimulatedStall", "TestFailsMissingFile"];
-    const { stdout } = await start([...alone, ...tests, "-n", "60", "--explain-budget", "0"]);
+    const { stdout } = await start([...alone, ...tests, "-n", "400", "--explain-budget", "0"]);
     expect(stdout.match(/.*\n.* had injected stalls/g)).toEqual([
       expect.stringContaining("no answer"),
     ]);
