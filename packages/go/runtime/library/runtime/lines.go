@@ -125,7 +125,7 @@ func raftStressIsInlinedLibrary(file string) bool {
 		raftStressHasSuffix(file, "/zz_raft_stress_schedule.go")
 }
 
-// raftStressIsInLibrary reports whether a file is below one of these folders of Go's library.
+// raftStressIsInLibrary reports whether a file is below one of these standard library folders.
 func raftStressIsInLibrary(file string, folders ...string) bool {
 	own := findfunc(raftStressAddressOfMix())
 	root, _ := funcline1(own, own.entry(), false)
