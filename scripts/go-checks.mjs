@@ -48,6 +48,7 @@ const vetted = [
   "packages/go/test/fixtures/processes",
   "packages/go/test/fixtures/cluster",
   "examples/go-lab",
+  "examples/go-server",
 ];
 // On a new machine, vet first compiles and analyses the standard library.
 if (includesTier("ci"))
