@@ -26,6 +26,8 @@ type File struct {
 	hooks []Hook
 	// The RPCs of the Rafts whose GetState it declares.
 	handlers []Handler
+	// Only if it declares the struct that has the state of a hand-written Raft.
+	state *StateLayout
 	// Declarations that follow the last line.
 	appendix string
 	// The results of names, which several placers may ask for.

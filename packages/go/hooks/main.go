@@ -37,17 +37,24 @@ type ChangedFile struct {
 	Plans *PlanSupport `json:"plans,omitempty"`
 	// Only of the file that declares the GetState of a Raft.
 	Handlers []Handler `json:"handlers,omitempty"`
+	// Only of the file that declares the struct with the state of a hand-written Raft.
+	State *StateLayout `json:"state,omitempty"`
+}
+
+// Request is the input of the program.
+type Request struct {
+	Folders []Folder
+	// The tests of part X that are to be added, by the directory of their package.
+	PlanTests map[string][]string
+	// Only for a real server.
+	State *StateRequest
 }
 
 func main() {
-	var request struct {
-		Folders []Folder
-		// The tests of part X that are to be added, by the directory of their package.
-		PlanTests map[string][]string
-	}
+	var request Request
 	err := json.NewDecoder(os.Stdin).Decode(&request)
 	if err == nil {
-		err = json.NewEncoder(os.Stdout).Encode(instrument(request.Folders, request.PlanTests))
+		err = json.NewEncoder(os.Stdout).Encode(instrument(request))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -55,10 +62,13 @@ func main() {
 	}
 }
 
-func instrument(folders []Folder, planTests map[string][]string) []ChangedFile {
+func instrument(request Request) []ChangedFile {
 	changed := []ChangedFile{}
-	packages := parse(folders)
-	changed = append(changed, placePlan(packages, planTests)...)
+	packages := parse(request.Folders)
+	changed = append(changed, placePlan(packages, request.PlanTests)...)
+	if request.State != nil {
+		placeState(packages, request.State)
+	}
 	for _, p := range packages {
 		for _, helper := range p.Helpers {
 			if placers[helper].needsTypes {
@@ -69,7 +79,7 @@ func instrument(folders []Folder, planTests map[string][]string) []ChangedFile {
 		}
 		for _, f := range p.files {
 			if len(f.hooks) > 0 {
-				file := ChangedFile{f.Path, p.name, f.edited(), f.hooks, nil, f.handlers}
+				file := ChangedFile{f.Path, p.name, f.edited(), f.hooks, nil, f.handlers, f.state}
 				changed = append(changed, file)
 			}
 		}

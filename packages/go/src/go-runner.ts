@@ -60,7 +60,7 @@ export class GoRunner {
     const Runner = options.tests.engine === "wasm" ? WasmRunner : NativeRunner;
     this.binaries = [options.tests.placed];
     const onProgram = (placed: object) => this.binaries.push(placed);
-    const instrument = instrumentWith(options.tests.observesAssertions);
+    const instrument = instrumentWith(options.tests.observesAssertions, options.names);
     this.#engine = new Runner({ ...options, instrument, onProgram });
   }
 
@@ -139,12 +139,12 @@ export class GoRunner {
   }
 
   async #runWithoutDetector(job: GoJob): Promise<GoRun> {
-    const { directory, tags } = this.#options;
+    const { directory, tags, names } = this.#options;
     const { coverage, hasDebugInformation: debug } = this.#options.tests;
     const { observesAssertions = false } = this.#options.tests;
     const request = { directory, tags, debug, cover: coverage !== undefined, observesAssertions };
-    const instrument = instrumentWith(observesAssertions);
-    this.#withoutDetector ??= compileTests(request).then(async (tests) => {
+    const instrument = instrumentWith(observesAssertions, names);
+    this.#withoutDetector ??= compileTests({ ...request, names }).then(async (tests) => {
       const runner = new NativeRunner({ ...this.#options, tests, instrument });
       // The watchdog needs an earlier run to recognise a loop that occupies the processor.
       await runner.list(this.#setupOf({ test: "" }));
@@ -193,7 +193,7 @@ export class GoRunner {
     };
     const environment = {
       ...(plan !== undefined && { RAFT_STRESS_PLAN: plan }),
-      ...kind.environment?.(variation),
+      ...kind.environment?.(variation, this.#known),
       RAFT_STRESS_NAMES: this.#layout,
     };
     return { profile: kind.profile(test, plan), environment, reading };

@@ -28,8 +28,9 @@ export function kindOf(test: string, known: PackageFacts): TestKind<PackageFacts
 /**
  * Without `observesAssertions`, assertions are hooked only for kinds that judge them by default.
  */
-export function instrumentWith(observesAssertions = false): Instrument {
-  return (build) => {
+export function instrumentWith(observesAssertions = false, names?: string): Instrument {
+  return (unnamed) => {
+    const build = { ...unnamed, names };
     const { tested } = build;
     const all = kinds.reduce((inner, kind) => kind.instrument(build, inner), scheduleHooks(build));
     const isDefault =

@@ -1,4 +1,4 @@
-import { isNameList, paperNames } from "@raft-stress/go/names";
+import { isNameList, paperNames, stateNames } from "@raft-stress/go/names";
 import {
   parseKinds,
   parseSlowLines,
@@ -134,14 +134,16 @@ const go = {
   testArgs: text("ARGS", "Arguments for the test binary, such as '-test.short -nodes=5'."),
   goNames: option<string>({
     argument: "LIST",
-    expected:
-      "pairs that map a name in the paper to an exported name in the lab, such as Term=Epoch",
+    expected: "pairs that map a name in the paper to one in your code, such as Term=Epoch",
     isList: true,
     parse: (text) => (isNameList(text) ? text : undefined),
-    hint: () => `the names in the paper are ${paperNames.join(", ")}`,
+    hint: () =>
+      `a lab has exported names for ${paperNames.join(", ")}; ` +
+      `a real server has fields for ${stateNames.join(", ")}`,
     description:
-      "What your lab calls the RPCs and fields of Figure 2, if they are not recognised, such as " +
-      "AppendEntries=Sync,PrevLogIndex=Prev.At,Success=Err:OK.",
+      "What your code calls the RPCs and fields of Figure 2, if they are not recognised, such as " +
+      "AppendEntries=Sync,PrevLogIndex=Prev.At,Success=Err:OK in a lab, or " +
+      "CurrentTerm=epoch,Role=mode:Primary:Electing in a real server.",
   }),
   engine: choice(
     ["auto", "native", "wasm"],

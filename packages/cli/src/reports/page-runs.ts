@@ -3,16 +3,15 @@ import { existsSync, readFileSync } from "node:fs";
 import type { ShownEvent } from "@raft-stress/harness";
 import {
   codeView,
-  entryOfLine,
   excerptOf,
   type Scope,
   select,
   splitPlace,
   type Timeline,
   textOf,
+  timelineOfTrace,
   wholeRun,
   windowsAround,
-  withReportedState,
 } from "@raft-stress/harness/timeline";
 import type { RunData } from "@raft-stress/report";
 import type { RunResult } from "../results/run-result.ts";
@@ -109,12 +108,10 @@ export function pageRun(investigation: Investigation, causes: number): RunData |
   // A run that ends its process cannot be recorded, and one without events has no diagram.
   if (!run.entries?.length) return undefined;
   const timelineFromTrace = () => ({
-    entries: withReportedState(run.entries!.map(entryOfLine), ["lastApplied"]),
-    stacks: [],
-    hasGroups: false,
-    fieldsNote: whyNoTimeline
-      ? `your fields and source lines were not recorded: ${whyNoTimeline}`
-      : "this run has only the state that inspect() or a Raft library reports",
+    ...timelineOfTrace(run.entries!),
+    ...(whyNoTimeline && {
+      fieldsNote: `your fields and source lines were not recorded: ${whyNoTimeline}`,
+    }),
   });
   const timeline = investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(run, causes));
   const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));

@@ -38,7 +38,7 @@ func (c *cluster) form() {
 	c.report.report("check", "")
 	c.tell("formed", !slices.ContainsFunc(members, func(s *server) bool {
 		role, _ := syscall.RaftStressRoleOf(machineOf(s.id))
-		return role == syscall.RaftStressUnknownRole
+		return role == syscall.RaftStressUnknownRole || !syscall.RaftStressHasLibrary(machineOf(s.id))
 	}))
 	c.nameRoles()
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // leaderAmong returns the server with the newest claim to lead, or nil. Without Leads and without
-// hooks in the Raft library, one that accepts a write stands for the leader.
+// hooks in the Raft, one that accepts a write stands for the leader.
 func (c *cluster) leaderAmong(servers []*server) (leader *server) {
 	var newest uint64
 	for _, s := range servers {
@@ -44,7 +44,7 @@ func (c *cluster) askIfLeads(s *server) bool {
 	return leads && err == nil
 }
 
-// updateClaim orders the claims by their terms. If the library has no hooks, the term is 0, and
+// updateClaim orders the claims by their terms. If the Raft has no hooks, the term is 0, and
 // they are ordered by when they were first seen.
 func (c *cluster) updateClaim(s *server, leads bool, term uint64) uint64 {
 	c.mu.Lock()

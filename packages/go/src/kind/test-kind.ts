@@ -27,7 +27,7 @@ export interface TestKind<Known = unknown> {
   /** The faults that a seed injects, or undefined if the test has no plan. */
   planOf(test: string, seed: string, known: Known): string | undefined;
   profile(test: string, plan: string | undefined): ScheduleProfile;
-  environment?(variation: Variation): EnvVariables;
+  environment?(variation: Variation, known: Known): EnvVariables;
   /**
    * Whether assertions are checked by default. If so, the kind's reader adds them to the verdict.
    */

@@ -1,4 +1,7 @@
 // The user's names for the RPCs and fields of Figure 2. recognition/recognise.ts applies them.
+import { statePairsIn } from "../raft/state-names.ts";
+
+export { stateNames } from "../raft/state-names.ts";
 
 export const paperNames = [
   ...["RequestVote", "AppendEntries", "InstallSnapshot", "Term", "LastLogIndex", "LastLogTerm"],
@@ -27,4 +30,11 @@ export function parseNames(list: string): readonly NamePair[] | undefined {
   return pairs.every(({ paper }) => paperNames.includes(paper)) ? pairs : undefined;
 }
 
-export const isNameList = (list: string): boolean => parseNames(list) !== undefined;
+/** A list names either the messages of a lab or the state of real servers. */
+export function isNameList(list: string): boolean {
+  return parseNames(list) !== undefined || isStateNameList(list);
+}
+
+export function isStateNameList(list: string): boolean {
+  return statePairsIn(list).length === list.split(",").length;
+}

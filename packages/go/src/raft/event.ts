@@ -1,12 +1,12 @@
 // What a Raft server does, independent of its transport, its storage and its implementation. The
-// hooks in labs and in Raft libraries are translated into these events for checks and traces.
+// hooks in labs and in real servers are translated into these events for checks and traces.
 import type { Members, RaftReply, RaftRequest, RaftView } from "@raft-stress/harness/invariants";
 
-export type RaftEvent = LifecycleEvent | CallEvent | StateEvent;
+export type RaftEvent = LifecycleEvent | CallEvent | StateEvent | UnsettledState | SettledState;
 
 export interface ObservedEntry {
   readonly term: number;
-  /** A hash of the command; undefined for an entry that changes the membership. */
+  /** A hash of the command; undefined if it may differ between servers, as for a membership. */
   readonly hash: number | undefined;
 }
 
@@ -70,3 +70,34 @@ type StateEvent =
   | Event<"storageFailed">
   /** The server is down, and will restart with lost or altered data. */
   | Event<"damaged">;
+
+/** The log begins after `baseIndex`, and the entries replace it from the index `from` to its end. */
+export interface LogChange {
+  readonly baseIndex: number;
+  readonly from: number;
+  readonly entries: readonly ObservedEntry[];
+}
+
+interface ReadState extends HardState {
+  readonly server: number;
+  readonly role: RaftView["role"];
+  /** Whether `votedFor` was assigned since the state last settled. */
+  readonly hasVoted: boolean;
+}
+
+/** The fields of a hand-written Raft after one write. They need not agree with each other. */
+export interface UnsettledState extends ReadState {
+  readonly type: "unsettled";
+  readonly hasChangedLog: boolean;
+}
+
+/** The fields of a hand-written Raft when none of its goroutines is changing them. */
+export interface SettledState extends ReadState {
+  readonly type: "settled";
+  /** Whether it is what a new process has loaded. */
+  readonly isFirst: boolean;
+  readonly hasChangedRole: boolean;
+  readonly commitIndex: number;
+  /** Undefined if the log is unchanged, or cannot be read. */
+  readonly log: LogChange | undefined;
+}

@@ -1,6 +1,6 @@
 import {
   type CheckedRun,
-  Checks,
+  type Checks,
   checkMembers,
   type InvariantKey,
   InvariantViolation,
@@ -12,9 +12,9 @@ import {
   rpcKinds,
   type ServerRecord,
   StateMonitor,
-  type Violation,
 } from "@raft-stress/harness/invariants";
 import { fieldsOf, kindOf, type ViolationReport } from "./calls.ts";
+import { ComparableChecks } from "./comparable-checks.ts";
 import type {
   CallEvent,
   ObservedEntry,
@@ -35,13 +35,6 @@ interface Call {
   /** Whether its sender had already stepped down. */
   readonly isFromDeposed: boolean;
   accepted?: { readonly by: ServerRecord; readonly boots: number; readonly at: Moment };
-}
-
-/** All servers of a library use the same log indexing, so all indices can be compared. */
-class ComparableChecks extends Checks {
-  override report(violation: Violation): void {
-    super.report({ ...violation, compares: undefined });
-  }
 }
 
 /**
@@ -151,7 +144,7 @@ export class LibraryChecks implements CheckedRun {
           this.#checkMembers(record);
         break;
       default:
-        this.#handleCallEvent(record, event);
+        if ("call" in event) this.#handleCallEvent(record, event);
     }
   }
 

@@ -1,6 +1,6 @@
 // What a run of real servers has exercised, so that a pass can state its coverage.
 import { parseSteps } from "../plans/text.ts";
-import type { LibraryRun } from "./libraries/run-checks.ts";
+import type { RaftRun } from "./raft-run.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
 import { clusterLanguage, countedVerbs } from "./steps.ts";
 
@@ -50,7 +50,7 @@ export function workloadCounts(record: ClusterRecord): Readonly<Record<string, W
 /** Returns how often each event occurred, except those that cannot be observed in this system. */
 export function eventCoverage(
   record: ClusterRecord,
-  libraryRun: LibraryRun | undefined,
+  raftRun: RaftRun | undefined,
 ): EventCoverage[] {
   const { calls, processes, losses, changed = 0, leaders = [], system } = record;
   const has = (method: string) => system?.methods.includes(method);
@@ -60,11 +60,11 @@ export function eventCoverage(
   const writes = [...calls.values()].filter(({ value }) => value !== undefined);
   add("acknowledgedWrites", writes.filter(({ end }) => end?.outcome === "done").length);
   add("restarts", processes.size - new Set(processes.values()).size);
-  if (libraryRun?.counts !== undefined) {
-    const { elections, truncations, snapshotsInstalled } = libraryRun.counts;
+  if (raftRun?.counts !== undefined) {
+    const { elections, truncations, snapshotsInstalled } = raftRun.counts;
     add("elections", elections);
     add("truncations", truncations, "run TestClusterLeaderChurn");
-    add("snapshotsInstalled", snapshotsInstalled, libraryRun.library.snapshotAdvice);
+    add("snapshotsInstalled", snapshotsInstalled, raftRun.snapshotAdvice);
   } else if (has("Leads")) {
     const changes = leaders.filter(({ server }, i) => i > 0 && server !== leaders[i - 1]!.server);
     add("leaderChanges", changes.length);
@@ -81,13 +81,13 @@ export function eventCoverage(
 export function faultCounts(
   { effects }: ClusterRecord,
   plan: string,
-  libraryRun: LibraryRun | undefined,
+  raftRun: RaftRun | undefined,
 ): Record<string, number> {
   if (effects === undefined) return {};
   const verbs = parseSteps(clusterLanguage, plan).map(([verb]) => verb);
   const counted = countedVerbs.filter((verb) => verbs.includes(verb));
   // AddLearner may have returned nil after adding a voter.
-  const hadNoLearner = libraryRun?.hasSeenLearner === false && !libraryRun.whyIncomplete;
+  const hadNoLearner = raftRun?.hasSeenLearner === false && !raftRun.whyIncomplete;
   const counts = hadNoLearner ? { ...effects, addLearner: 0, promote: 0 } : effects;
   return Object.fromEntries(counted.map((verb) => [verb, counts[verb] ?? 0]));
 }

@@ -39,13 +39,20 @@ export class EventSequence {
     this.driverEvents = this.#pending.filter(({ topic }) => topic !== "LOGS").length;
   }
 
-  /** Adds an event of a Raft library, after all that came before it. Returns its number. */
-  add(event: RaftEvent, atMs: number, { doesIo }: LibraryTraits): number {
+  /** Begins an event within a server, after all that came before it. Returns its number. */
+  begin(atMs: number): number {
     this.#advanceTo(atMs);
-    this.recording?.begin(this.#events + 1, atMs);
+    this.#events++;
+    this.recording?.begin(this.#events, atMs);
+    return this.#events;
+  }
+
+  /** Adds an event of a Raft library, and returns its number. */
+  add(event: RaftEvent, atMs: number, { doesIo }: LibraryTraits): number {
+    const number = this.begin(atMs);
     // The log of a library without I/O is only in memory.
     if (event.type !== "log" || doesIo) this.recording?.take(event);
-    return ++this.#events;
+    return number;
   }
 
   /** Returns the trace with a mark at the failure. It ends at a violation, as the checks do. */

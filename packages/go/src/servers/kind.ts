@@ -3,9 +3,11 @@ import { plainProfile } from "../kind/plain.ts";
 import type { TestKind } from "../kind/test-kind.ts";
 import { membershipChanges } from "./actions.ts";
 import { clusterPlanOf } from "./generator.ts";
-import { withLibraryHooks } from "./libraries/instrumentation.ts";
+import { usesLibrary, withLibraryHooks } from "./libraries/instrumentation.ts";
+import { withStateHooks } from "./own-raft/instrumentation.ts";
 import { type ServerFacts, serversReader } from "./reader.ts";
-import { clusterFileIn, withDriver } from "./sources.ts";
+import { clusterFileIn, mayStartItself, withDriver } from "./sources.ts";
+import { isTrialPlan } from "./steps.ts";
 
 /** Stands in for the user's system before the trial run. Its plans have all kinds of steps. */
 const placeholderSystem = {
@@ -25,6 +27,14 @@ function padPlan(plan: string): string {
   return text.padEnd(Math.ceil(text.length / unit) * unit);
 }
 
+/** See runtime/rafts/own/hooks.go. The driver must not look for a leader in a misread field. */
+function stateModeOf(plan: string | undefined, { stateReading }: ServerFacts): string {
+  const modes = { off: "0", trial: "1", confirmed: "2" };
+  if (isTrialPlan(plan)) return modes.trial;
+  const isConfirmed = stateReading !== undefined && stateReading.gaps.role === undefined;
+  return isConfirmed ? modes.confirmed : modes.off;
+}
+
 /** The fault-injection tests of a package that declares RaftStressCluster. */
 export const serversKind: TestKind<ServerFacts> = {
   addedTests: (directory) => clusterFileIn(directory)?.tests ?? [],
@@ -32,12 +42,17 @@ export const serversKind: TestKind<ServerFacts> = {
     const withClusterDriver = withDriver(build, inner);
     // A server is a program that the driver starts, or the test binary itself.
     const mayBeServer = withClusterDriver !== inner || "clusterTests" in (build.startedBy ?? {});
-    return mayBeServer ? withLibraryHooks(build, withClusterDriver) : inner;
+    if (!mayBeServer) return inner;
+    const hooked = withLibraryHooks(build, withClusterDriver);
+    // The package's other tests must not pay for hooks that only servers need.
+    const isOnlyDriver = build.tested !== undefined && !mayStartItself(build.tested);
+    return usesLibrary(build) || isOnlyDriver ? hooked : withStateHooks(build, hooked);
   },
   owns: (test, { clusterTests }) => clusterTests?.includes(test) ?? false,
   planOf: (test, seed, { system = placeholderSystem }) => clusterPlanOf(test, seed, system),
   profile: () => plainProfile,
-  environment: ({ plan, skipsFinalChecks, stopsLivelockEarly }) => ({
+  environment: ({ plan, skipsFinalChecks, stopsLivelockEarly }, known) => ({
+    RAFT_STRESS_STATE: stateModeOf(plan, known),
     ...(plan !== undefined && { RAFT_STRESS_PLAN: padPlan(plan) }),
     RAFT_STRESS_HASTY: skipsFinalChecks ? "2" : stopsLivelockEarly ? "1" : "0",
   }),

@@ -5,7 +5,7 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeconds } from "@raft-stress/harness/results";
 import type { FailureHints } from "./failure.ts";
-import type { LibraryRun } from "./libraries/run-checks.ts";
+import type { RaftRun } from "./raft-run.ts";
 import type { ClusterRecord, DiskLoss, LogLine } from "./record.ts";
 
 const stricterThanExt4 =
@@ -15,12 +15,12 @@ const stricterThanExt4 =
 export function withLossNotes(
   failure: RunFailure & FailureHints,
   record: ClusterRecord,
-  libraryRun: LibraryRun | undefined,
+  raftRun: RaftRun | undefined,
 ): RunFailure & FailureHints {
   const failureText = [failure.headline, failure.reason, ...(failure.excerpt ?? [])].join(" ");
   const words = new Set(failureText.split(/[^\w.-]+/));
   const isNamed = ({ file }: DiskLoss) => words.has(file);
-  const isSuspect = suspectFilter(failure, record, libraryRun);
+  const isSuspect = suspectFilter(failure, record, raftRun);
   const rank = (loss: DiskLoss) =>
     4 * Number(loss.server === record.end?.server) +
     2 * Number(isNamed(loss)) +
@@ -46,7 +46,7 @@ const noteOf = ({ server, atMs, text, isKept, change }: DiskLoss) =>
 function suspectFilter(
   { suspectDisks }: FailureHints,
   { end, starts = [] }: ClusterRecord,
-  libraryRun: LibraryRun | undefined,
+  raftRun: RaftRun | undefined,
 ): (loss: LogLine) => boolean {
   if (suspectDisks !== undefined)
     return (loss) =>
@@ -55,14 +55,14 @@ function suspectFilter(
       );
   // The hooks may show that the stores have returned everything that they had confirmed.
   const hasLostState = ({ server }: LogLine) =>
-    libraryRun?.serversWithLostState?.includes(server) ?? true;
+    raftRun?.serversWithLostState?.includes(server) ?? true;
   if (end?.kind === "behind") return (loss) => loss.server === end.server && hasLostState(loss);
   if (end?.kind !== "exit") return hasLostState;
   const startTimes = starts.filter(({ server }) => server === end.server).map(({ atMs }) => atMs);
-  const hasOpenedStores = (libraryRun?.startedMs[end.server] ?? 0) > (startTimes.at(-1) ?? 0);
+  const hasOpenedStores = (raftRun?.startedMs[end.server] ?? 0) > (startTimes.at(-1) ?? 0);
   return (loss) =>
     loss.server === end.server &&
-    (hasOpenedStores && libraryRun?.serversWithLostState
+    (hasOpenedStores && raftRun?.serversWithLostState
       ? hasLostState(loss)
       : loss.atMs > (startTimes.at(-2) ?? 0));
 }

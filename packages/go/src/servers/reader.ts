@@ -15,8 +15,12 @@ import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
 import { EventSequence } from "./event-sequence.ts";
 import type { FailureHints } from "./failure.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
-import { type LibraryRun, LibraryRunChecks } from "./libraries/run-checks.ts";
+import { LibraryRunChecks } from "./libraries/run-checks.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
+import { confirmReading, type StateReading } from "./own-raft/confirmation.ts";
+import { StateReports } from "./own-raft/reports.ts";
+import { StateRunChecks } from "./own-raft/run-checks.ts";
+import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
 
@@ -27,6 +31,8 @@ export interface ServerFacts {
   readonly system?: System;
   /** The places at which goroutines of healthy servers wait. */
   readonly usualWaits?: ReadonlySet<string>;
+  /** Only if the servers have their own Raft. */
+  readonly stateReading?: StateReading | undefined;
 }
 
 export interface ServerFindings extends KindFindings {
@@ -44,6 +50,9 @@ export interface ServerFindings extends KindFindings {
         readonly whyIncomplete: string | undefined;
       }
     | undefined;
+  /** In a trial run, what it has shown about the servers' own Raft. */
+  readonly stateReading?: StateReading | undefined;
+  readonly ownRaft?: RaftRun["ownRaft"];
   /** The causes that a run with `skipsFinalChecks` would have found too. */
   readonly earlyCauses?: readonly string[];
 }
@@ -61,7 +70,7 @@ const trialCheckers = blackBoxCheckers.filter((check) => check !== checkRace);
 interface Results {
   /** The verdict of `blackBoxCheckers`, which a violation mentions in a note. */
   readonly blackBox: Verdict;
-  readonly libraryRun: LibraryRun | undefined;
+  readonly raftRun: RaftRun | undefined;
   readonly assertions: readonly RunFailure[];
 }
 
@@ -71,20 +80,28 @@ const checkers: readonly Checker<Results>[] = [
   ({ blackBox }) =>
     blackBox.failure?.kind === "race" || isTestFileError(blackBox.failure) ? blackBox : undefined,
   // A violation is closer to the bug than what the clients saw.
-  (results) => violationVerdict(results.libraryRun?.failure, results),
-  ({ blackBox, libraryRun, assertions }) => {
-    const failure = blackBox.failure ? undefined : libraryRun?.tornVote;
+  (results) => violationVerdict(results.raftRun?.failure, results),
+  ({ blackBox, raftRun, assertions }) => {
+    const failure = blackBox.failure ? undefined : raftRun?.tornVote;
     return withAssertions(failure ? { outcome: "fail", failure } : blackBox, assertions);
   },
 ];
 
 export function serversReader(
   { context, plan, isRecorded, skippedInvariants, assertions }: ReadRequest,
-  { usualWaits = new Set(), system }: ServerFacts,
+  { usualWaits = new Set(), system, stateReading }: ServerFacts,
 ): RunReader<ServerFindings> {
   const [steps, recorder] = [new PlanCollector(), new ClusterRecorder()];
   const reports = new LibraryReports();
-  const invariants = new LibraryRunChecks(reports, skippedInvariants);
+  const states = new StateReports((server, site) => reports.stackOf(server, site));
+  const invariants: RaftRunChecks =
+    stateReading && system && plan !== undefined && !plan.startsWith(trialPlan)
+      ? new StateRunChecks(states, plan, {
+          reading: stateReading,
+          servers: system.servers,
+          skippedInvariants,
+        })
+      : new LibraryRunChecks(reports, skippedInvariants);
   const isUpgrade = plan?.includes("oldVersion") === true;
   return {
     isDecided: () => invariants.isViolated(),
@@ -92,9 +109,15 @@ export function serversReader(
       if (reports.take(text, virtualMs) || typeof text !== "string") return false;
       const report = JSON.parse(text);
       if (report[0] === "plan") steps.take(report, virtualMs);
+      if (report[0] === "raft" && recorder.record.end === undefined)
+        states.take(report[1], virtualMs);
       if (report[0] !== "cluster") return false;
       recorder.take(report, virtualMs);
-      if (report[1] === "damaged") reports.markDamaged(report[2], virtualMs);
+      if (report[1] === "damaged") {
+        reports.markDamaged(report[2], virtualMs);
+        states.take({ kind: "damaged", server: report[2] }, virtualMs);
+      }
+      if (report[1] === "formed") states.take({ kind: "formed" }, virtualMs);
       if (report[1] === "formed" && report[2] !== system?.hasHooks && isUpgrade)
         reports.markPartlyHooked(virtualMs);
       return false;
@@ -110,7 +133,8 @@ export function serversReader(
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
         const entries = new EventSequence(driven, isRecorded).finish(verdict.failure) ?? [];
-        return { verdict, planRun, cluster: record, entries };
+        const stateReading = record.system && confirmReading(states, record.system);
+        return { verdict, planRun, cluster: record, entries, stateReading };
       }
       const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
@@ -118,18 +142,18 @@ export function serversReader(
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
       const driven = { record, steps: planRun.steps, plan, endMs };
       const sequence = new EventSequence(driven, isRecorded || isRace);
-      const libraryRun = invariants.finish(sequence);
-      if (record.end?.kind === "decided" && libraryRun?.failure === undefined)
+      const raftRun = invariants.finish(sequence, record);
+      if (record.end?.kind === "decided" && raftRun?.failure === undefined)
         throw new Error(
-          `a run was ended for a violation that is not found again ${libraryRun?.internalError}`,
+          `a run was ended for a violation that is not found again ${raftRun?.internalError}`,
         );
       const assertionFailures =
         assertions?.failures((process) => record.processes.get(process), record.damages) ?? [];
-      const found = judge(checkers, { blackBox, libraryRun, assertions: assertionFailures });
+      const found = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
       const annotate = (failure: RunFailure) =>
         withSteps(
           withInterventions(
-            withDamageNotes(withLossNotes(failure, record, libraryRun), record),
+            withDamageNotes(withLossNotes(withStates(failure, raftRun), record, raftRun), record),
             record,
           ),
           plan,
@@ -142,16 +166,17 @@ export function serversReader(
         planRun: further ? planRun : executedUntil(failure?.atMs, planRun),
         earlyCauses: earlyCausesOf(failure, record),
         cluster: record,
-        covered: eventCoverage(record, libraryRun),
-        faultCounts: faultCounts(record, plan, libraryRun),
-        hooks: libraryRun && {
-          library: libraryRun.library.name,
-          unchecked: uncheckedFor(libraryRun.library.traits),
-          whyIncomplete: libraryRun.whyIncomplete,
+        covered: eventCoverage(record, raftRun),
+        faultCounts: faultCounts(record, plan, raftRun),
+        ownRaft: raftRun?.ownRaft,
+        hooks: raftRun?.library && {
+          library: raftRun.library.name,
+          unchecked: uncheckedFor(raftRun.library.traits),
+          whyIncomplete: raftRun.whyIncomplete,
         },
-        checkCounts: libraryRun?.checkCounts ?? [],
-        events: sequence.driverEvents + (libraryRun?.events ?? 0),
-        fault: libraryRun?.internalError,
+        checkCounts: raftRun?.checkCounts ?? [],
+        events: sequence.driverEvents + (raftRun?.events ?? 0),
+        fault: raftRun?.internalError,
         entries: sequence.finish(found.failure) ?? [],
       };
     },
@@ -160,6 +185,13 @@ export function serversReader(
 
 const workloadFailurePrefix = '["cluster","failure","workload"';
 const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
+
+function withStates(failure: RunFailure, raftRun: RaftRun | undefined): RunFailure {
+  // An idle server has caught up by the end of the run, and a shutdown is not about Raft.
+  const isAboutFinalStates = !/^liveness\/(?:idle|stop)$/.test(failure.id?.check ?? "");
+  if (!failure.observed?.isStall || !isAboutFinalStates) return failure;
+  return { ...failure, reason: [failure.reason, ...(raftRun?.stallLines ?? [])].join("\n") };
+}
 
 /** Says what the driver did before a failure. A repeated action is given with its last time. */
 function withInterventions(failure: RunFailure, { interventions }: ClusterRecord): RunFailure {

@@ -38,6 +38,15 @@ export function clusterFileIn(directory: string): ClusterFile | undefined {
   return undefined;
 }
 
+/** Reports whether the tests in a directory may start their own binary as a server. */
+export function mayStartItself(directory: string): boolean {
+  return goFilesIn(directory)
+    .filter((name) => name.endsWith("_test.go"))
+    .some((name) =>
+      /os\.(?:Args\[0\]|Executable)/.test(readFileSync(join(directory, name), "utf8")),
+    );
+}
+
 /** Returns the name of the package in a directory; undefined if that has no Go file. */
 export function packageNameIn(directory: string): string | undefined {
   return goFilesIn(directory)

@@ -3,5 +3,8 @@ export { type CoveredEvent, type WorkloadCounts, workloadCounts } from "./covera
 export { failsUnderOtherLeader } from "./history.ts";
 export type { BinaryFacts } from "./libraries/instrumentation.ts";
 export { LogComparison, shownLine } from "./log-lines.ts";
+export { readingLines, unusedNameLines, whyNoReading } from "./own-raft/advice.ts";
+export type { StateReading } from "./own-raft/confirmation.ts";
+export type { OwnRaftFacts } from "./own-raft/instrumentation.ts";
 export { otherFailureNote } from "./reader.ts";
 export { busyLoopIn, waitsIn } from "./waits.ts";

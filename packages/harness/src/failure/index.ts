@@ -1,7 +1,9 @@
 // Failures for all kinds of tests: their type, their identity, and how to parse them from output.
 // This module does not load the simulation.
 
+export type { StatePart } from "./action.ts";
 export { causeOf, foundBy, prefixed, unspecificCause } from "./cause.ts";
+export type { Evidence } from "./evidence.ts";
 export {
   type CodePosition,
   type FailureId,

@@ -18,6 +18,11 @@ export class DurableQuorum extends Check {
   /** Whether a minority had a committed entry even in memory, which no Raft may allow. */
   lacksReplicas = false;
 
+  /** Without a view of the disks, the holders include the servers that only may have the entry. */
+  private get storedText(): string {
+    return this.facts.hasOnlyStates ? "at most" : "persisted";
+  }
+
   /** Called for the first server that commits the entry. */
   committed({ server, role, currentTerm }: ServerRecord, index: number, term: number): void {
     const onDisk = this.holdersIfMinority(index, term);
@@ -28,7 +33,7 @@ export class DurableQuorum extends Check {
       2 * inMemory.length <= records.length &&
       records.every(({ saves, boots }) => saves === 0 && boots <= 1);
     const holders = this.lacksReplicas ? inMemory.map((record) => record.server) : onDisk;
-    const stored = this.lacksReplicas ? "in memory" : "persisted";
+    const stored = this.lacksReplicas ? "in memory" : this.storedText;
     const roleText = role === "leader" ? "leader" : `a ${role}`;
     this.violated(
       server,
@@ -53,15 +58,16 @@ export class DurableQuorum extends Check {
     const term = committed.termAt(index)!;
     const holders = this.holdersIfMinority(index, term);
     if (holders === undefined) return;
+    const action = this.facts.hasOnlyStates ? "has" : "saved, or restarted with,";
     this.violated(
       server,
-      `S${server} lost the committed entry ${index} of term ${term}, which is now persisted on ` +
+      `S${server} lost the committed entry ${index} of term ${term}, which is now ${this.storedText} on ` +
         `${holders.length} of ${records.length} servers`,
       [
         committed.evidenceOf(index),
         this.now(
           server,
-          `S${server} saved, or restarted with, a log without it; the entry is persisted on ` +
+          `S${server} ${action} a log without it; the entry is ${this.storedText} on ` +
             serverNames(holders),
           handles("log"),
         ),

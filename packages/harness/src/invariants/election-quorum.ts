@@ -3,8 +3,8 @@ import { invariants } from "../failure/invariant-catalogue.ts";
 import { Check } from "./check.ts";
 import { type LeadershipSign, leadershipActions } from "./election-safety.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
-import type { OneVote } from "./one-vote.ts";
-import { evidence } from "./violation.ts";
+import { type OneVote, recordedVote } from "./one-vote.ts";
+import { evidence, type Moment } from "./violation.ts";
 
 /**
  * A leader must have received votes from a majority in its term.
@@ -20,6 +20,26 @@ export class ElectionQuorum extends Check {
   constructor(facts: RunFacts, oneVote: OneVote) {
     super(facts);
     this.oneVote = oneVote;
+  }
+
+  /** Like `elected`, if only states are visible. `votes` says when each voter recorded its vote. */
+  electedWith(leader: number, term: number, votes: ReadonlyMap<number, Moment>): void {
+    this.checked++;
+    const { length: servers } = this.facts.records;
+    // A leader counts its own vote, whether it has recorded it or not.
+    const voters = [...new Set([leader, ...votes.keys()])].sort();
+    if (2 * voters.length > servers) return;
+    const names = voters.map((server) => `S${server}`).join(", ");
+    this.violated(
+      leader,
+      `S${leader} leads term ${term} with the votes of ${voters.length} of ${servers} servers ` +
+        `(${names})`,
+      [
+        ...Array.from(votes, ([voter, at]) => recordedVote(at, voter, term, leader)),
+        this.now(leader, `S${leader} became leader in term ${term}`, sets("role")),
+      ],
+      { term },
+    );
   }
 
   /**

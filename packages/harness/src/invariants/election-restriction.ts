@@ -1,9 +1,12 @@
-import { answers, sends } from "../failure/action.ts";
+import { answers, sends, sets } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
 import { Check } from "./check.ts";
 import type { PaperCall } from "./facts/figure2.ts";
 import type { LogEnd, ServerRecord } from "./facts/server-record.ts";
+import { recordedVote } from "./one-vote.ts";
 import { evidence } from "./violation.ts";
+
+type Candidacy = Pick<PaperCall, "from" | "term" | "index" | "logTerm" | "event" | "atUs">;
 
 /**
  * A server must vote only for a candidate whose log is at least as up-to-date as its own.
@@ -18,13 +21,24 @@ export class ElectionRestriction extends Check {
    * `voter` granted its vote to the sender of `call`. `logs` holds its last log position before and
    * after the voting event. The vote may depend on either, so both must be newer for a violation.
    */
-  granted(voter: number, call: PaperCall, logs: readonly [LogEnd, LogEnd]): void {
+  granted(voter: number, call: Candidacy, logs: readonly [LogEnd, LogEnd]): void {
     this.checked++;
     if (!logs.every((log) => isNewer(log, call))) return;
     const { from: candidate, term, index, logTerm } = call;
     const [log] = logs;
     const candidateEnd = `entry ${index} of term ${logTerm}`;
     const voterEnd = `entry ${log.index} of term ${log.term}`;
+    const { hasOnlyStates } = this.facts;
+    const request = hasOnlyStates
+      ? recordedVote(call, candidate, term, candidate)
+      : evidence(
+          call,
+          candidate,
+          `S${candidate} requested votes in term ${term} with lastLogIndex ${index}, lastLogTerm ` +
+            logTerm,
+          sends("RequestVote"),
+        );
+    const action = hasOnlyStates ? sets("votedFor") : answers;
     this.violated(
       voter,
       [
@@ -33,14 +47,8 @@ export class ElectionRestriction extends Check {
         `that log ends with ${candidateEnd}, the voter's with ${voterEnd}`,
       ],
       [
-        evidence(
-          call,
-          candidate,
-          `S${candidate} requested votes in term ${term} with lastLogIndex ${index}, lastLogTerm ` +
-            logTerm,
-          sends("RequestVote"),
-        ),
-        this.now(voter, `S${voter} granted its vote; its log ended with ${voterEnd}`, answers),
+        request,
+        this.now(voter, `S${voter} granted its vote; its log ended with ${voterEnd}`, action),
       ],
       { compares: "messages with inspect()" },
     );
@@ -66,6 +74,6 @@ export class ElectionRestriction extends Check {
 }
 
 /** Reports whether the log is more up-to-date than the candidate's (§5.4.1). */
-function isNewer({ index, term }: LogEnd, call: PaperCall): boolean {
+function isNewer({ index, term }: LogEnd, call: Candidacy): boolean {
   return index >= 0 && (term > call.logTerm || (term === call.logTerm && index > call.index));
 }

@@ -2,6 +2,7 @@ import { handles } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
 import { Check } from "./check.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
+import { entriesText } from "./violation.ts";
 
 /**
  * A server must delete entries only when they conflict with the log of its term's leader.
@@ -11,6 +12,29 @@ import type { ServerRecord } from "./facts/server-record.ts";
  */
 export class LogTruncation extends Check {
   readonly invariant = invariants.logTruncation;
+
+  /**
+   * If only states are visible: the server, now in `term`, deletes or replaces the entries of
+   * `record` from `first` on. Two kinds of entries are certainly in the log of that term's leader.
+   */
+  deleted(record: ServerRecord, first: number, term: number): void {
+    this.checked++;
+    const { committed } = this.facts;
+    const { server, lastIndex, lastTerm } = record;
+    const isCommitted =
+      first <= committed.lastIndex &&
+      committed.termAt(first) === record.termAt(first) &&
+      committed.commitOf(first).commitTerm <= term;
+    if (!isCommitted && lastTerm !== term) return;
+    const action = `S${server} deleted ${entriesText(first, lastIndex)} in term ${term}`;
+    const proof = isCommitted
+      ? `entry ${first} was committed`
+      : `the leader of that term had created entry ${lastIndex}, so there was no conflict`;
+    this.violated(server, `${action}, although ${proof}`, [
+      ...(isCommitted ? [committed.evidenceOf(first)] : []),
+      this.now(server, action, handles("log")),
+    ]);
+  }
 
   /**
    * Called when the server deletes or changes entries that were sent in AppendEntries. `change` is

@@ -1,4 +1,5 @@
 import { type Action, answers, sends, sets } from "../failure/action.ts";
+import type { Evidence } from "../failure/evidence.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
 import { Check } from "./check.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
@@ -46,18 +47,19 @@ export class OneVote extends Check {
         server,
         `S${server} voted for S${former.candidate} and for S${candidate} in term ${term}`,
         [
-          evidence(
-            former,
-            server,
-            voteText(server, term, former.candidate),
-            voteAction(server, former.candidate),
-          ),
-          this.now(server, voteText(server, term, candidate), voteAction(server, candidate)),
+          this.evidenceOf(server, term, former),
+          this.evidenceOf(server, term, { ...this.facts.now, candidate }),
         ],
         { term, votes: [former.candidate, candidate] },
       );
     }
     return false;
+  }
+
+  private evidenceOf(server: number, term: number, vote: Vote): Evidence {
+    const { candidate } = vote;
+    if (this.facts.hasOnlyStates) return recordedVote(vote, server, term, candidate);
+    return evidence(vote, server, voteText(server, term, candidate), voteAction(server, candidate));
   }
 
   /**
@@ -89,7 +91,7 @@ export class OneVote extends Check {
       server,
       `S${server} voted for S${candidate} in term ${term}, but its votedFor is S${votedFor}`,
       [
-        evidence(sent, server, voteText(server, term, candidate), voteAction(server, candidate)),
+        this.evidenceOf(server, term, sent),
         this.now(server, `S${server} has votedFor S${votedFor} in term ${term}`, sets("votedFor")),
       ],
       { term, votes: [candidate, votedFor] },
@@ -133,6 +135,12 @@ export class OneVote extends Check {
   find(server: number, term: number): Vote | undefined {
     return this.votes[server]!.get(term);
   }
+}
+
+/** Describes a vote that was seen in the voter's state, not in a message. */
+export function recordedVote(at: Moment, voter: number, term: number, candidate: number): Evidence {
+  const name = voter === candidate ? "itself" : `S${candidate}`;
+  return evidence(at, voter, `S${voter} voted for ${name} in term ${term}`, sets("votedFor"));
 }
 
 export function voteAction(server: number, candidate: number): Action {

@@ -1,13 +1,23 @@
 import type { RaftView } from "@raft-stress/raft/api";
-import { answers, sends } from "../failure/action.ts";
+import { answers, sends, sets } from "../failure/action.ts";
 import type { Evidence } from "../failure/evidence.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
 import { Check } from "./check.ts";
 import { voteText } from "./facts/disk.ts";
 import type { PaperCall } from "./facts/figure2.ts";
 import { type ServerRecord, votedForOf } from "./facts/server-record.ts";
-import { type Vote, voteAction } from "./one-vote.ts";
+import { recordedVote, type Vote, voteAction } from "./one-vote.ts";
 import { evidence, type Moment, type ViolationInfo } from "./violation.ts";
+
+/** A vote with which `leader` won `term`, and the restart at which the voter lacked it. */
+interface NeededVote {
+  readonly voter: number;
+  readonly leader: number;
+  readonly term: number;
+  readonly vote: Moment;
+  readonly election: Moment;
+  readonly restart: Moment & { readonly term: number };
+}
 
 /**
  * A restarted server must not have lost its term, its vote or an entry that it acknowledged.
@@ -94,6 +104,24 @@ export class StableStorage extends Check {
       "a term and its vote must be saved atomically",
     ];
     this.violated(server, sentence, [this.now(server, restart)]);
+  }
+
+  /** If only states are visible, an election shows that a vote was sent. */
+  neededVoteLost({ voter, leader, term, vote, election, restart }: NeededVote): void {
+    const hasTerm = restart.term === term;
+    const restarted = `S${voter} restarted in term ${restart.term}${hasTerm ? " with no vote" : ""}`;
+    const contradiction =
+      voter === leader
+        ? `it had voted for itself in term ${term}, and won`
+        : `it had voted for S${leader} in term ${term}, and only a minority still has the ` +
+          `votes that elected S${leader}`;
+    const events = [
+      recordedVote(vote, voter, term, leader),
+      evidence(election, leader, `S${leader} became leader in term ${term}`, sets("role")),
+      evidence(restart, voter, restarted, sets(hasTerm ? "votedFor" : "currentTerm")),
+    ].sort((a, b) => a.event - b.event);
+    const lost = hasTerm ? "vote" : "term";
+    this.violated(voter, `${restarted}: ${contradiction}`, events, { term, votes: [leader], lost });
   }
 
   /** An acknowledgement arrived after its sender had restarted without the entries. */

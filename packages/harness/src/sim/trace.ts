@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { Members, RaftView } from "@raft-stress/raft/api";
 import type { Detail, TermRuns } from "../timeline/detail.ts";
-import type { Content, TraceEntry } from "../timeline/timeline.ts";
+import type { Content, TraceEntry, TraceWrite } from "../timeline/timeline.ts";
 import { textOf } from "../timeline/wording.ts";
 import { machineName } from "./sim-event.ts";
 
@@ -95,6 +95,12 @@ export class Trace {
     if (this.debugOn) this.#push(topic, server, content, detail);
   }
 
+  /** Adds a change of a real server's fields. */
+  write(server: number, write: TraceWrite): void {
+    if (!this.traceOn || write.changes.length === 0) return;
+    this.#push("SETS", server, { kind: "change", cause: "reported" }, undefined, write);
+  }
+
   /** Adds an entry about the test. */
   test(text: string, detail?: Detail): void {
     if (this.debugOn) this.#push("TEST", testerEntry, text, detail);
@@ -138,8 +144,9 @@ export class Trace {
     server: number,
     content: Content | string,
     detail: Detail | undefined,
+    write?: TraceWrite,
   ): void {
-    const message = textOf({ content });
+    const message = textOf({ content, changes: write?.changes });
     const shortened =
       message.length > maxLineLength
         ? `${copyOfStart(message)}... (${message.length} characters)`
@@ -154,6 +161,7 @@ export class Trace {
       text,
       ...(typeof content !== "string" && { content }),
       ...(detail && { detail }),
+      ...(write && { write }),
     });
     this.#listener?.(this.#entries.at(-1)!);
     this.#characters += text.length + entryCharacters;

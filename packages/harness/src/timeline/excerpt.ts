@@ -31,14 +31,16 @@ export function excerptOf(timeline: Timeline, scope: Scope): Timeline {
 /**
  * Returns the entries for a border of a window. After its end they discard all fields, which would
  * become stale. At its start they set the reported state, and the recorder sets the other fields.
+ * If the whole run was recorded, they set all fields.
  */
 function resets(timeline: Timeline, position: number, after?: number): readonly TimelineEntry[] {
   const begins = after === undefined;
   const { event, atMs } = timeline.entries[begins ? position : Math.max(position - 1, 0)]!;
   const content = `the writes ${begins ? "up to" : "from"} here are not in this page`;
   return replayChanges(timeline, position - 1).map(({ server, group, isDown, fields }) => {
-    const value = begins ? fields[reportedName] : undefined;
-    const reported = value === undefined ? [] : [{ path: [reportedName], value }];
+    const reported = Object.entries(begins ? fields : {})
+      .filter(([name]) => name === reportedName || timeline.scope === undefined)
+      .map(([name, value]) => ({ path: [name], value }));
     const changes = [isDown ? { path: [] } : { path: [], value: {} }, ...reported];
     return { event: after ?? event, atMs, server, group, topic: "SKIP", content, changes };
   });

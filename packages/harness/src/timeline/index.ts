@@ -4,6 +4,7 @@ export * from "./code-step.ts";
 export * from "./code-view.ts";
 export * from "./excerpt.ts";
 export { firstClient } from "./names.ts";
+export * from "./of-trace.ts";
 export * from "./queries.ts";
 export * from "./reported-state.ts";
 export * from "./scope.ts";

@@ -193,6 +193,13 @@ export interface Timeline {
   readonly cutAt?: number | undefined;
 }
 
+/** A statement that has changed the fields of a real server. */
+export interface TraceWrite {
+  readonly changes: readonly Change[];
+  /** Its line, followed by those of its callers. */
+  readonly places: readonly string[];
+}
+
 /** One line of a run's log. */
 export interface TraceEntry {
   /** Number of the event that recorded it, from 1; 0 before the first event. */
@@ -207,6 +214,7 @@ export interface TraceEntry {
   readonly content?: Content;
   /** A structured form of `text`, if the harness recorded the entry. */
   readonly detail?: Detail;
+  readonly write?: TraceWrite;
 }
 
 export function entryOfLine({ event, atMs, server, topic, text, content, detail }: TraceEntry) {

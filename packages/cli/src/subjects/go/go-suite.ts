@@ -7,6 +7,7 @@ import {
   withoutFlag,
 } from "@raft-stress/go/arguments";
 import { type GoSettings, goSettings } from "@raft-stress/go/go-tool";
+import { isStateNameList } from "@raft-stress/go/names";
 import type { TestInfo } from "../../jobs/select.ts";
 import { noEffect } from "../../options/applicable.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
@@ -96,14 +97,21 @@ async function openPackages(request: OpenRequest, given: string): Promise<GoSuit
 
 /** Reports the given options that need a kind of package, which only its sources show. */
 function unusedBy(directories: readonly string[], suite: GoSuite, given: readonly OptionName[]) {
+  const namesState = isStateNameList(suite.opened.options.goNames ?? "");
   const hasCluster = () => directories.some((each) => clusterTests(each).length > 0);
   return [
     given.includes("workloads") &&
       !hasCluster() &&
       noEffect("workloads", "it needs a package that defines RaftStressCluster"),
     given.includes("goNames") &&
-      suite.goRuns?.tests.isLab === false &&
-      noEffect("goNames", "it needs a lab that uses labrpc"),
+      (suite.goRuns?.tests.isLab === false || namesState) &&
+      !hasCluster() &&
+      noEffect(
+        "goNames",
+        namesState
+          ? "these names need a package that defines RaftStressCluster"
+          : "it needs a lab that uses labrpc",
+      ),
   ].filter((notice) => notice !== false);
 }
 

@@ -3,12 +3,7 @@
 import { rmSync } from "node:fs";
 import type { CompiledTests, GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
-import {
-  entryOfLine,
-  type Scope,
-  type Timeline,
-  withReportedState,
-} from "@raft-stress/harness/timeline";
+import { type Scope, type Timeline, timelineOfTrace } from "@raft-stress/harness/timeline";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Scratch } from "../../running/run-directory.ts";
@@ -55,6 +50,7 @@ export function recording(scope: Scope): Partial<GoJob> {
   return { isRecorded: true, hasTimeline: true, scope };
 }
 
+const codeTopics = "SETS COND CHAN LINE PROP APPL PERS".split(" ");
 const libraryTopics = "SEND RECV ANSW REPL DROP STAT CMIT SAVE SNAP CONF".split(" ");
 
 /** Returns undefined for a test that is neither part of a lab nor one of real servers. */
@@ -63,19 +59,24 @@ export function timelineOf({
   cluster,
   entries = [],
   hooks,
+  ownRaft,
 }: GoRun): Timeline | undefined {
   if (cluster === undefined) return timeline;
+  if (ownRaft?.isRead) {
+    const unobservedTopics = [...codeTopics, ...libraryTopics].filter(
+      (topic) => topic !== "SETS" && topic !== "STAT",
+    );
+    return { ...timelineOfTrace(entries), unobservedTopics };
+  }
   const fieldsNote = hooks
     ? `the fields of real servers are not observed; this is what ${hooks.library} has reported` +
       (hooks.whyIncomplete ? `, which is incomplete: ${hooks.whyIncomplete}` : "")
-    : "the fields of real servers are not observed, and these have no Raft library with hooks";
-  // `lastApplied` is left out, because the hooks do not report what has been applied.
-  const withState = withReportedState(entries.map(entryOfLine), ["lastApplied"]);
+    : "the fields of real servers are not observed, and these have no Raft with hooks";
   const unobservedTopics = [
-    ...["SETS", "COND", "CHAN", "LINE", "PROP", "APPL", "PERS"],
+    ...codeTopics,
     ...(hooks ? [] : libraryTopics),
     // With etcd-io/raft the application persists the state, so the hooks see no saves.
     ...(hooks?.library === "etcd-io/raft" ? ["SAVE"] : []),
   ];
-  return { entries: withState, stacks: [], hasGroups: false, fieldsNote, unobservedTopics };
+  return { ...timelineOfTrace(entries), fieldsNote, unobservedTopics };
 }

@@ -83,7 +83,7 @@ export async function openVirtual(
   };
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const request = { directory, tags, race, engine, cover, debug };
+    const request = { directory, tags, race, engine, cover, debug, names: options.goNames };
     const observesAssertions = options.assertions === "on";
     const compiling = compileTests({ ...request, observesAssertions, onCompile: onCompileTests });
     const tests = await withProgress(compiling, directory, announce);
@@ -118,7 +118,7 @@ export async function openVirtual(
         throw error;
       });
     const recognised = await runner.recogniseMessages(declared, join(scratch.path, "names"));
-    for (const line of recognised.warnings) notify(line);
+    if (tests.isLab) for (const line of recognised.warnings) notify(line);
     if (recognised.inferred) announce(recognised.inferred);
     const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
     // Build tags may have excluded the file from the binary.

@@ -108,7 +108,9 @@ func raftStressAdvance(when int64) {
 //go:linkname raftStressAwaitDisk
 func raftStressAwaitDisk() {
 	if !raftStressIsInBubble(getg()) {
+		getg().raftStress.isSyncing = true
 		timeSleep(raftStressDiskNs * int64(raftStress.costPercent) / 100)
+		getg().raftStress.isSyncing = false
 	}
 }
 

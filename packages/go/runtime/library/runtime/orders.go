@@ -53,6 +53,8 @@ type raftStressGoroutine struct {
 	at, childAt raftStressPosition
 	// Whether it is in a delay of the schedule, and whether it takes a lock.
 	isLate, isLocking bool
+	// Whether it waits for the simulated disk.
+	isSyncing bool
 
 	priority uint32
 	// Whether it has yielded at a point. Its next turn then takes no virtual time.

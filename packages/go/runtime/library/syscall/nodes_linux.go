@@ -49,6 +49,11 @@ func RaftStressRoleOf(machine int) (RaftStressRole, uint64) {
 // RaftStressSetNodeName records the hash of the Raft ID that this process uses.
 func RaftStressSetNodeName(name uint64) { raftStressOwn().node.name = name }
 
+// RaftStressHasLibrary reports whether the hooks in a Raft library have run on a machine.
+func RaftStressHasLibrary(machine int) bool {
+	return raftStressFaults.machines[machine].node.name != 0
+}
+
 // RaftStressMachineNamed returns the machine of a Raft ID. For an unknown one it returns 0, whose
 // messages have no faults.
 func RaftStressMachineNamed(name uint64) int {

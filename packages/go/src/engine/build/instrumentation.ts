@@ -13,6 +13,8 @@ export interface Build {
   readonly tested: string | undefined;
   /** When a program is built, the `Instrumented.placed` value of the test binary that spawns it. */
   readonly startedBy?: object | undefined;
+  /** The value of --go-names. */
+  readonly names?: string | undefined;
 }
 
 /** Runs the Go program that inserts calls into sources. */

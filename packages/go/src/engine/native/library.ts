@@ -31,6 +31,8 @@ const simulatedSyscallEdits = (rest: string): readonly Edit[] => [
   after("runtime_exitsyscall()", "if isSync { raftStressSynced(trap, r1) }"),
 ];
 
+const awaitsInput: Edit = { begin: "raftStressAwaitInput(false)" };
+
 /** The functions whose names begin with raftStress are in runtime/library. */
 export const libraryChanges: Changes = {
   runtime: {
@@ -64,6 +66,16 @@ export const libraryChanges: Changes = {
     fatalthrow: { begin: "raftStressBreakAtEnd()" },
     // Go calls this after it has printed the stacks of a crash.
     printDebugLog: { begin: "raftStressAfterStacks()" },
+
+    // See inputs_linux.go.
+    chanrecv1: awaitsInput,
+    chanrecv2: awaitsInput,
+    timeSleep: awaitsInput,
+    notifyListWait: awaitsInput,
+    goexit1: { begin: "raftStressAwaitInput(true)" },
+    "selectgo(cas0, order0, pc0, nsends, nrecvs, block)": {
+      begin: "raftStressSelecting(nsends, nrecvs, block)",
+    },
 
     // Time passes when no goroutine can run.
     beforeIdle: { from: "return nil, false", to: "return nil, raftStressIdle()" },

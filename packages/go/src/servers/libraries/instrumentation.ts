@@ -22,6 +22,11 @@ export interface BinaryFacts {
 
 const commonFiles = ["common/reports.go", "common/race.go", "common/norace.go"];
 
+export function usesLibrary({ packages }: Build): boolean {
+  const paths = libraries.flatMap(({ importPath, formerPaths }) => [importPath, ...formerPaths]);
+  return packages.some(({ importPath }) => paths.includes(importPath));
+}
+
 export function withLibraryHooks({ packages }: Build, inner: Instrumentation): Instrumentation {
   // The C code of the Antithesis SDK only looks for its native library.
   const cgoPackages = packages

@@ -69,7 +69,7 @@ export class LibraryReports {
   take(report: Report, atMs: number): boolean {
     if (typeof report !== "string") {
       const [kind = 0, server = 0, site = 0, ...values] = report;
-      const stack = this.#stacks[server]?.[site] ?? [];
+      const stack = this.stackOf(server, site);
       if (!this.isFull && !this.isClosed) this.all.push({ kind, server, atMs, values, stack });
       return true;
     }
@@ -80,6 +80,10 @@ export class LibraryReports {
     if (level === 0) this.#stacks[server][site] = [];
     this.#stacks[server][site]!.push({ name: fields[5]!, file: fields.slice(6).join("\t"), line });
     return true;
+  }
+
+  stackOf(server: number, site: number): readonly GoFrame[] {
+    return this.#stacks[server]?.[site] ?? [];
   }
 
   markDamaged(server: number, atMs: number): void {

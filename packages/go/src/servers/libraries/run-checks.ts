@@ -3,35 +3,12 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { LibraryChecks } from "../../raft/library-checks.ts";
 import type { EventSequence } from "../event-sequence.ts";
+import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
 import { failureOf, isTornVote } from "./failure.ts";
 import { libraries } from "./instrumentation.ts";
 import type { Library } from "./library.ts";
 import { type LibraryReports, reportKinds } from "./reports.ts";
 import { type ReportedEvent, ReportTranslation } from "./translation.ts";
-
-export interface LibraryRun {
-  readonly library: Library;
-  /** The first violation. */
-  readonly failure?: RunFailure | undefined;
-  /**
-   * A violation that counts only if the run has no other failure. It is frequent in hashicorp/raft,
-   * so those who accept it would otherwise lose the checks of many runs.
-   */
-  readonly tornVote?: RunFailure | undefined;
-  readonly events?: number;
-  readonly checkCounts?: readonly number[];
-  readonly counts?: ReportTranslation["counts"];
-  /** The servers whose stores have lost confirmed data; undefined if that cannot be seen. */
-  readonly serversWithLostState?: readonly number[] | undefined;
-  /** Whether any membership had a learner. */
-  readonly hasSeenLearner?: boolean;
-  /** By server, when its library has last read its storage. */
-  readonly startedMs: readonly number[];
-  /** Why the invariants were not checked until the end of the run. */
-  readonly whyIncomplete?: string | undefined;
-  /** The stack of an exception in the checks themselves. */
-  readonly internalError?: string;
-}
 
 /** One pass over the events, up to the first violation. */
 class CheckPass {
@@ -76,11 +53,12 @@ class CheckPass {
     }
   }
 
-  result(isFull: boolean): LibraryRun {
+  result(isFull: boolean): RaftRun {
     const { events, counts, whyIncomplete, storeFaults, startedMs } = this.translation;
     const observesStores = this.#library.traits.doesIo && whyIncomplete === undefined && !isFull;
     return {
       library: this.#library,
+      snapshotAdvice: this.#library.snapshotAdvice,
       failure: this.failure,
       tornVote: this.tornVote,
       serversWithLostState: observesStores
@@ -96,7 +74,7 @@ class CheckPass {
 }
 
 /** Checks the reports of one run as they arrive, and once more at its end. */
-export class LibraryRunChecks {
+export class LibraryRunChecks implements RaftRunChecks {
   readonly #reports: LibraryReports;
   readonly #skipped: readonly string[];
   #pass: CheckPass | undefined;
@@ -114,15 +92,15 @@ export class LibraryRunChecks {
     return this.#reports.isClosed;
   }
 
-  /** Returns undefined if no server has hooks. Advances `sequence` up to the first violation. */
-  finish(sequence: EventSequence): LibraryRun | undefined {
+  finish(sequence: EventSequence): RaftRun | undefined {
     const library = this.#library();
     if (library === undefined) return undefined;
     if (!sequence.recording) this.#check();
     // Events that are shown need the numbers of the sequence, which exists only now.
     if (sequence.recording || this.#pass?.failure || this.#pass?.tornVote) this.#check(sequence);
     const internalError = this.#internalError;
-    if (internalError !== undefined) return { library, internalError, startedMs: [] };
+    if (internalError !== undefined)
+      return { library, snapshotAdvice: "", internalError, startedMs: [] };
     return this.#pass!.result(this.#reports.isFull);
   }
 

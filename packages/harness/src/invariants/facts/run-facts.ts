@@ -41,6 +41,8 @@ export abstract class RunFacts {
   usesFiles = false;
   /** Whether the Raft stores snapshots in a place or format that the checks cannot read. */
   hasOpaqueSnapshots = false;
+  /** Whether only the states in memory are visible, and neither messages nor disks. */
+  hasOnlyStates = false;
   /** Whether any server has had serviceIndex(). */
   countsCommands = false;
 

@@ -87,6 +87,8 @@ export class ServerRecord {
    * save.
    */
   hasAwaitedFile = false;
+  /** Whether a real server is loading or changing its log, so that it may have any entry. */
+  mayHaveUnseenEntries = false;
   // The persisted log is assumed to be the log at the end of the latest event with a save: `terms`
   // from `diskBase` to `diskLast`, except for what `overwritten` replaces.
   diskBase = 0;
@@ -305,6 +307,7 @@ export class ServerRecord {
 
   /** Reports whether the entry is persisted, or a persisted snapshot covers its index. */
   holdsOnDisk(index: number, term: number): boolean {
+    if (this.mayHaveUnseenEntries) return true;
     if (index <= this.diskBase || index > this.diskLast) return index <= this.diskBase;
     const from = this.overwrittenFrom;
     return (index < from ? this.terms[index] : this.overwritten[index - from]) === term;

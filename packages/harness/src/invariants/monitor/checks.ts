@@ -129,6 +129,13 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
     this.saved();
   }
 
+  /** Prepares the checks for servers that show only their states. The observer counts the votes. */
+  observeStates(): void {
+    this.hasOnlyStates = true;
+    this.electionQuorum.areVotesReadable = false;
+    this.saved();
+  }
+
   /** A server called save(). */
   saved(): void {
     if (this.hasSaved) return;

@@ -244,7 +244,8 @@ export class StateMonitor {
     }
     const term = committed.termAt(commitIndex)!;
     // Without readable messages, inspect() may omit an entry of the leader's own term.
-    if (record.role === "leader" && record.highestSentTerm === currentTerm)
+    const showsAllEntries = record.highestSentTerm === currentTerm || checks.hasOnlyStates;
+    if (record.role === "leader" && showsAllEntries)
       checks.commitRule.committed(record, commitIndex, term);
     if (checks.allInspected) checks.durableQuorum.committed(record, commitIndex, term);
     checks.leaderCompleteness.committed(commitIndex);

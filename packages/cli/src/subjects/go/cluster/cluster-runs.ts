@@ -5,7 +5,7 @@ import {
   primaryVerbsOf,
   type System,
 } from "@raft-stress/go/cluster";
-import { LogComparison } from "@raft-stress/go/cluster-verdict";
+import { LogComparison, readingLines, unusedNameLines } from "@raft-stress/go/cluster-verdict";
 import { invariantKeys } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../../jobs/select.ts";
 import type { Options } from "../../../options/table.ts";
@@ -27,6 +27,7 @@ export class ClusterRuns {
   readonly #file: ClusterFile;
   readonly #runner: GoRunner;
   readonly #checksInvariants: boolean;
+  readonly #names: string | undefined;
   readonly #runTrial: (test: string) => Promise<ClusterTrial>;
   #trial: ClusterTrial | undefined;
   readonly #logComparison = new LogComparison();
@@ -40,6 +41,7 @@ export class ClusterRuns {
   ) {
     this.#file = file;
     this.#runner = runner;
+    this.#names = options.goNames;
     this.#checksInvariants = (options.skipInvariants?.length ?? 0) < invariantKeys.length;
     this.#runTrial = async (test) => {
       const chosen = chosenWorkloads(options);
@@ -75,6 +77,11 @@ export class ClusterRuns {
   ) {
     if (isTrialPlan(plan)) return selected;
     const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
+    const { binaries } = this.#runner;
+    for (const line of unusedNameLines(binaries, this.#names)) notify(line, "noEffect");
+    if (this.#checksInvariants)
+      for (const line of readingLines(this.#trial!.stateReading, binaries, this.#names))
+        advise(line);
     for (const { text, kind } of this.#trial!.warnings) {
       if (kind === undefined) advise(text);
       else notify(text, kind);

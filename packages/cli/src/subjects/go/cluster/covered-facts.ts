@@ -1,25 +1,35 @@
 import type { GoRun } from "@raft-stress/go";
-import { type BinaryFacts, workloadCounts } from "@raft-stress/go/cluster-verdict";
+import {
+  type BinaryFacts,
+  type OwnRaftFacts,
+  whyNoReading,
+  workloadCounts,
+} from "@raft-stress/go/cluster-verdict";
 import type { CommandFact } from "../../../results/facts.ts";
-
-const noLibrary = "the servers use neither hashicorp/raft nor etcd-io/raft";
 
 /**
  * Returns what a passing run has covered, the checks that were off, and the limits that hold for
  * every such system. `checksInvariants` is false if the user has skipped them all.
  */
 export function coveredFacts(
-  { covered = [], hooks, cluster }: Pick<GoRun, "covered" | "hooks" | "cluster">,
-  binaries: readonly BinaryFacts[],
+  {
+    covered = [],
+    hooks,
+    cluster,
+    ownRaft,
+  }: Pick<GoRun, "covered" | "ownRaft" | "hooks" | "cluster">,
+  binaries: readonly (BinaryFacts & OwnRaftFacts)[],
   checksInvariants: boolean,
 ): readonly CommandFact[] {
   const limits: string[] = [];
   const checksOff: string[] = [];
   const lostInvariants = checksInvariants ? checksOff : limits;
-  if (hooks === undefined) {
+  if (ownRaft !== undefined) {
+    limits.push(...ownRaft.gaps);
+  } else if (hooks === undefined) {
     const why = binaries.find(({ whyUnhooked }) => whyUnhooked)?.whyUnhooked;
     const what = "Raft's invariants and the counts of truncations and snapshots";
-    (why ? lostInvariants : limits).push(`${what}, because ${why ?? noLibrary}`);
+    (why ? lostInvariants : limits).push(`${what}, because ${why ?? whyNoReading(binaries)}`);
   } else if (hooks.whyIncomplete !== undefined) {
     lostInvariants.push(`Raft's invariants in the runs in which ${hooks.whyIncomplete}`);
   } else if (hooks.unchecked.length > 0) {
@@ -35,7 +45,8 @@ export function coveredFacts(
   for (const name of unused ?? []) limits.push(`the workload ${name}, which no plan has used`);
   for (const name of cluster?.checkedOnce ?? [])
     limits.push(`the workload ${name} under other leaders, when its Check did not pass twice`);
-  if (lacks("Leads") && (hooks === undefined || hooks.whyIncomplete !== undefined))
+  const showsRoles = ownRaft?.isRead ?? (hooks !== undefined && hooks.whyIncomplete === undefined);
+  if (lacks("Leads") && !showsRoles)
     checksOff.push(
       "faults aimed at the leader, if followers forward writes (define Leads)",
       ...(lacks("State") ? [] : ["catching up without a write (define Leads)"]),

@@ -7,6 +7,7 @@ import {
   busyLoopIn,
   failsUnderOtherLeader,
   isTestFileError,
+  type StateReading,
   shownLine,
   testFileError,
   waitsIn,
@@ -25,6 +26,7 @@ export interface ClusterTrial {
   readonly system: System;
   /** The source locations at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
+  readonly stateReading: StateReading | undefined;
   readonly warnings: readonly TrialWarning[];
 }
 
@@ -75,6 +77,7 @@ export async function runClusterTrial(
       return {
         system: { ...record.system!, hasHooks: record.hasHooks === true },
         usualWaits,
+        stateReading: run.stateReading,
         warnings,
       };
     }

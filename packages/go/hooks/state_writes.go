@@ -1,0 +1,262 @@
+// The hooks of ../runtime/rafts/own. They compare the state with its last reading, so one that
+// follows a statement without an effect does no harm.
+
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"regexp"
+	"strings"
+)
+
+// The flags of Wrote in ../runtime/rafts/own/hooks.go.
+const (
+	assignsVote = 1 << iota
+	overwritesEntries
+)
+
+// A possibleWrite is an expression that a statement or a call may change.
+type possibleWrite struct {
+	target ast.Expr
+	// Nil if it is unknown.
+	value ast.Expr
+	// Whether the elements of a slice may change.
+	isInPlace bool
+}
+
+var (
+	atomicSetter = regexp.MustCompile(`^(Store|Swap|Add|CompareAndSwap|CAS|Inc)`)
+	decoderName  = regexp.MustCompile(`(?i)decode|unmarshal`)
+)
+
+func writesOf(node ast.Node) (writes []possibleWrite) {
+	switch n := node.(type) {
+	case *ast.IncDecStmt:
+		return []possibleWrite{{target: n.X}}
+	case *ast.AssignStmt:
+		for i, target := range n.Lhs {
+			if !is[*ast.Ident](target) {
+				writes = append(writes, possibleWrite{target: target, value: n.Rhs[i%len(n.Rhs)]})
+			}
+		}
+	case *ast.CallExpr:
+		return writesOfCall(n)
+	}
+	return writes
+}
+
+func writesOfCall(call *ast.CallExpr) (writes []possibleWrite) {
+	name := lastName(call.Fun)
+	if atomicFunction.MatchString(name) && strings.HasPrefix(name, "Load") {
+		return nil
+	}
+	var value ast.Expr
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && atomicSetter.MatchString(name) {
+		if len(call.Args) > 0 {
+			value = call.Args[len(call.Args)-1]
+		}
+		if !is[*ast.Ident](method.X) {
+			writes = append(writes, possibleWrite{target: method.X, value: value})
+		}
+	}
+	for i, argument := range call.Args {
+		if name == "copy" && i == 0 || decoderName.MatchString(name) {
+			writes = append(writes, possibleWrite{target: argument, isInPlace: true})
+		}
+		inspectOwn(argument, func(part ast.Node) {
+			address, ok := part.(*ast.UnaryExpr)
+			if !ok || address.Op != token.AND || !is[*ast.SelectorExpr](address.X) {
+				return
+			}
+			writes = append(writes, possibleWrite{target: address.X, value: value})
+		})
+	}
+	return writes
+}
+
+// fieldIn returns the field f for x.f, *x.f, x.f[i] and x.f[i:], and otherwise nil.
+func fieldIn(p *Package, target ast.Expr) *types.Var {
+	switch e := target.(type) {
+	case *ast.SelectorExpr:
+		field, _ := p.info.Uses[e.Sel].(*types.Var)
+		return field
+	case *ast.ParenExpr:
+		return fieldIn(p, e.X)
+	case *ast.StarExpr:
+		return fieldIn(p, e.X)
+	case *ast.IndexExpr:
+		return fieldIn(p, e.X)
+	case *ast.SliceExpr:
+		return fieldIn(p, e.X)
+	}
+	return nil
+}
+
+// stateHooks knows which writes concern the state.
+type stateHooks struct {
+	root *types.TypeName
+	// The flags for each field on a path to the state.
+	fields map[token.Pos]int
+	// The types of these fields, which may be written through a pointer.
+	types map[*types.TypeName]bool
+}
+
+func placeState(packages []*Package, request *StateRequest) {
+	m := newModule(packages)
+	search := findState(m, request)
+	if search == nil {
+		return
+	}
+	hooks := newStateHooks(search)
+	for _, f := range m.files {
+		f.pkg.helper = "state"
+		before := len(f.hooks)
+		if search.isReadable() {
+			ast.Inspect(f.tree, func(node ast.Node) bool {
+				hooks.place(f, node)
+				return true
+			})
+		}
+		if len(f.hooks) > before {
+			f.insert(f.tree.Name.End(), "; import raftStressState %q", request.Observer)
+		}
+		if f.tree.Pos() <= hooks.root.Pos() && hooks.root.Pos() < f.tree.End() {
+			f.placed("layout", f.tree)
+			f.state = &search.layout
+		}
+	}
+}
+
+func newStateHooks(search *stateSearch) *stateHooks {
+	root := search.root.Obj()
+	h := &stateHooks{root, map[token.Pos]int{}, map[*types.TypeName]bool{root: true}}
+	for part, paths := range search.found {
+		flags := 0
+		if part == votePart.name {
+			flags = assignsVote
+		}
+		for _, path := range paths {
+			for _, field := range path {
+				h.fields[field.Pos()] |= flags
+				if name := typeNameOf(field.Type()); name != nil {
+					h.types[name] = true
+				}
+			}
+		}
+	}
+	return h
+}
+
+// typeNameOf returns nil unless t is a named type, or a pointer to one.
+func typeNameOf(t types.Type) *types.TypeName {
+	if t == nil {
+		return nil
+	}
+	if declared, ok := pointee(t).(*types.Named); ok {
+		return declared.Obj()
+	}
+	return nil
+}
+
+func (h *stateHooks) place(f *File, node ast.Node) {
+	switch n := node.(type) {
+	case *ast.FuncDecl:
+		if n.Body != nil && n.Recv.NumFields() == 1 {
+			h.placeEnter(f, n)
+		}
+	case *ast.IfStmt:
+		if hook := h.hookFor(f, n); hook != "" {
+			f.insert(n.Body.Lbrace+1, " %s;", hook)
+			if n.Else == nil {
+				f.insertFirst(n.End(), " else { "+hook+" }")
+			} else {
+				f.insert(n.Else.Pos(), "{ %s; ", hook)
+				f.insert(n.End(), " }")
+			}
+		}
+	}
+	for _, statement := range statementsIn(node) {
+		h.placeWrote(f, statement)
+	}
+}
+
+func (h *stateHooks) placeEnter(f *File, method *ast.FuncDecl) {
+	receiver := method.Recv.List[0].Type
+	if is[*ast.StarExpr](receiver) && typeNameOf(f.pkg.info.TypeOf(receiver)) == h.root {
+		f.begin("enter", method.Body, "raftStressState.Enter(%s)", f.names(method.Recv)[0])
+	}
+}
+
+// placeWrote puts nothing after a terminating statement, which has to stay the last one.
+func (h *stateHooks) placeWrote(f *File, statement ast.Stmt) {
+	switch s := statement.(type) {
+	case *ast.AssignStmt, *ast.IncDecStmt, *ast.ExprStmt:
+		if call := callIn(s); call != nil && lastName(call.Fun) == "panic" {
+			return
+		}
+		if hook := h.hookFor(f, s); hook != "" {
+			f.insert(s.End(), "; %s", hook)
+		}
+	case *ast.ReturnStmt, *ast.DeferStmt:
+		if hook := h.hookFor(f, s); hook != "" {
+			f.insert(s.Pos(), "defer %s; ", hook)
+		}
+	case *ast.ForStmt:
+		if hook := h.hookFor(f, s); hook != "" {
+			f.insert(s.Body.Lbrace+1, " %s;", hook)
+			if s.Cond != nil {
+				f.insert(s.End(), "; %s", hook)
+			}
+		}
+	case *ast.CommClause:
+		if s.Comm == nil {
+			return
+		}
+		if hook := h.hookFor(f, s.Comm); hook != "" {
+			f.insert(s.Colon+1, " %s;", hook)
+		}
+	}
+}
+
+// hookFor returns "" if the statement, without its blocks, cannot change the state. Otherwise it
+// records the hook, which the caller must insert.
+func (h *stateHooks) hookFor(f *File, statement ast.Stmt) string {
+	isWrite := false
+	flags := 0
+	inspectOwn(statement, func(node ast.Node) {
+		for _, write := range writesOf(node) {
+			if more, ok := h.flagsOf(f.pkg, write); ok {
+				isWrite = true
+				flags |= more
+			}
+		}
+	})
+	if !isWrite {
+		return ""
+	}
+	f.placed("wrote", statement)
+	line := f.pkg.positions.Position(statement.Pos()).Line
+	return fmt.Sprintf("raftStressState.Wrote(%d, %d)", line, flags)
+}
+
+func (h *stateHooks) flagsOf(p *Package, write possibleWrite) (flags int, isState bool) {
+	if field := fieldIn(p, write.target); field != nil {
+		flags, isState = h.fields[field.Pos()]
+	} else if element, ok := write.target.(*ast.IndexExpr); ok {
+		isState = h.types[typeNameOf(p.info.TypeOf(element.X))]
+	} else {
+		isState = h.types[typeNameOf(p.info.TypeOf(write.target))]
+	}
+	// A constant resets the vote, even if it is also the ID of a server.
+	if value := p.info.Types[write.value]; write.value == nil || value.Value != nil || value.IsNil() {
+		flags &^= assignsVote
+	}
+	hasIndex := strings.Contains(types.ExprString(write.target), "[")
+	if write.isInPlace || hasIndex {
+		flags |= overwritesEntries
+	}
+	return flags, isState
+}

@@ -1,0 +1,138 @@
+//go:build go1.21
+
+// Compares the state with what the host knows of it.
+
+package raft
+
+import (
+	"reflect"
+	"strings"
+)
+
+const unknownSite, unknownLine = 0, 0
+
+// scalars is the state without its log. The vote and the role are in JSON.
+type scalars struct {
+	term, commit, snapshot, members int64
+	vote, role                      string
+}
+
+type entry struct {
+	term, index int64
+	hash        uint32
+}
+
+type change struct {
+	scalars
+	assignsVote bool
+	// The entries replace the log's elements from this position on.
+	from    int
+	entries []entry
+}
+
+var (
+	reported    scalars
+	reportedLog []entry
+	// The address of the log's first element at the last reading.
+	logAddress uintptr
+)
+
+// readChange returns nil if there is nothing to report.
+func readChange(flags int) *change {
+	root := reflect.ValueOf(node)
+	now := change{scalars: readScalars(root), assignsVote: flags&assignsVote != 0}
+	if log := partOf(root, "Log"); log.Kind() == reflect.Slice {
+		now.from = firstDifference(log, flags&overwritesEntries != 0)
+		for i := now.from; i < log.Len(); i++ {
+			now.entries = append(now.entries, readEntry(log.Index(i)))
+		}
+	}
+	isSameLog := now.from == len(reportedLog) && len(now.entries) == 0
+	// Voting for the candidate of an earlier term again does not change the field.
+	if now.scalars == reported && isSameLog && !now.assignsVote {
+		return nil
+	}
+	return &now
+}
+
+func readScalars(root reflect.Value) scalars {
+	now := scalars{
+		term:     numberOf(partOf(root, "CurrentTerm")),
+		commit:   numberOf(partOf(root, "CommitIndex")),
+		snapshot: numberOf(partOf(root, "SnapshotIndex")),
+		vote:     jsonOf(partOf(root, "VotedFor")),
+	}
+	if role := partOf(root, "Role"); role.Kind() == reflect.Struct {
+		// Each role has its own type.
+		now.role = quote(role.Type().Name())
+	} else {
+		now.role = jsonOf(role)
+	}
+	for _, path := range layout.members {
+		members := unwrap(follow(root, path))
+		if members.Kind() == reflect.Slice || members.Kind() == reflect.Map {
+			now.members += int64(members.Len())
+		}
+	}
+	return now
+}
+
+// firstDifference reads only the former last entry after an append, so that the cost of a write
+// does not grow with the log.
+func firstDifference(log reflect.Value, mayBeOverwritten bool) int {
+	known := len(reportedLog)
+	isExtended := !mayBeOverwritten && log.Pointer() == logAddress && log.Len() >= known
+	logAddress = log.Pointer()
+	if isExtended && known > 0 && readEntry(log.Index(known-1)) == reportedLog[known-1] {
+		return known
+	}
+	same := 0
+	for same < min(known, log.Len()) && readEntry(log.Index(same)) == reportedLog[same] {
+		same++
+	}
+	return same
+}
+
+func readEntry(element reflect.Value) entry {
+	element = unwrap(element)
+	var hash uint64
+	for _, name := range layout.commands {
+		hash = 31*hash + hashOf(fieldOf(element, name), 0)
+	}
+	return entry{
+		term:  numberOf(partOf(element, "EntryTerm")),
+		index: numberOf(partOf(element, "EntryIndex")),
+		hash:  uint32(hash),
+	}
+}
+
+// roleOf takes every other value, such as that of a pre-candidate, to mean a follower.
+func roleOf(value string) string {
+	if role, isKnown := layout.roles[value]; isKnown {
+		return role
+	}
+	name := strings.ToLower(value)
+	switch {
+	case len(layout.roles) > 0:
+	case strings.Contains(name, "leader"):
+		return "leader"
+	case strings.Contains(name, "candidate") && !strings.Contains(name, "pre"):
+		return "candidate"
+	}
+	return "follower"
+}
+
+func (c *change) report(site int32, line int) {
+	reported = c.scalars
+	reportedLog = append(reportedLog[:c.from], c.entries...)
+	r := newReport("write").number("site", int64(site)).number("line", int64(line)).
+		number("term", c.term).text("vote", c.vote).
+		text("role", roleOf(c.role)).json("roleValue", c.role).
+		text("roleConstant", layout.constants[c.role]).
+		number("commit", c.commit).number("snapshot", c.snapshot).number("members", c.members).
+		number("from", int64(c.from)).entries(c.entries)
+	if c.assignsVote {
+		r = r.json("assignsVote", "true")
+	}
+	r.send()
+}

@@ -1,0 +1,189 @@
+import {
+  type CheckedRun,
+  type Checks,
+  InvariantViolation,
+  invariantKeys,
+  invariants,
+  type ServerRecord,
+  StateMonitor,
+} from "@raft-stress/harness/invariants";
+import type { ViolationReport } from "./calls.ts";
+import { ComparableChecks } from "./comparable-checks.ts";
+import type { LogChange, RaftEvent, SettledState } from "./event.ts";
+import { ServerView } from "./server-view.ts";
+import { StateElections } from "./state-elections.ts";
+import { isCheckedWith, type StateGaps, stateInvariants } from "./state-invariants.ts";
+
+const emptyState = { term: 0, votedFor: undefined, snapshot: { index: 0, term: 0 }, entries: [] };
+
+/**
+ * Passes the states of servers whose messages and disks are invisible to the harness's monitors.
+ * Only a settled state can violate an invariant. An unsettled one may already have had effects, so
+ * it counts in favour of the other servers.
+ */
+export class StateChecks implements CheckedRun {
+  events = 0;
+  nowUs = 0;
+  readonly stopped = false;
+  readonly trace = { state() {} };
+  readonly counts = { elections: 0, truncations: 0, snapshotsInstalled: 0 };
+  readonly #gaps: StateGaps;
+  readonly #report: ViolationReport;
+  readonly #checks: Checks;
+  readonly #states: StateMonitor;
+  readonly #elections: StateElections;
+  readonly #views: ServerView[] = [];
+
+  /** The caller may add to `gaps` during the run. */
+  constructor(servers: number, gaps: StateGaps, report: ViolationReport) {
+    this.#gaps = gaps;
+    this.#report = report;
+    this.#checks = new ComparableChecks(this, servers, false);
+    this.#checks.observeStates();
+    this.#checks.skippedInvariants = invariantKeys
+      .filter((key) => !stateInvariants.includes(key))
+      .map((key) => invariants[key].name);
+    this.#states = new StateMonitor(this.#checks, false, () => false);
+    this.#elections = new StateElections(this.#checks, gaps);
+  }
+
+  /** Called by all checks for each violation. */
+  fail(thrown: unknown): void {
+    if (!(thrown instanceof InvariantViolation)) throw thrown;
+    const key = stateInvariants.find((each) => each === thrown.details.symptom?.kind)!;
+    if (isCheckedWith(this.#gaps, key)) this.#report(thrown);
+  }
+
+  /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
+  checkCounts(): readonly number[] {
+    const counts = this.#checks.checkCounts();
+    return invariantKeys.map((key, i) => (isCheckedWith(this.#gaps, key) ? counts[i]! : 0));
+  }
+
+  /** Returns a server's latest settled state, without its vote. */
+  viewOf(server: number): ServerView | undefined {
+    return this.#views[server];
+  }
+
+  take(event: RaftEvent): void {
+    const record = this.#checks.records[event.server]!;
+    if (event.type === "started") record.mayHaveUnseenEntries = true;
+    else if (event.type === "unsettled") {
+      record.mayHaveUnseenEntries ||= event.hasChangedLog;
+      this.#elections.seen(event);
+    } else if (event.type === "settled") {
+      record.mayHaveUnseenEntries = false;
+      if (event.isFirst) this.#loaded(record, event);
+      else this.#updated(record, event);
+    }
+  }
+
+  #loaded(record: ServerRecord, state: SettledState): void {
+    const view = new ServerView({ ...emptyState, term: state.term });
+    this.#updateLog(view, state);
+    this.#views[record.server] = view;
+    // The monitor compares this vote with the one from before the crash. It must see no other,
+    // because it would take each for one that was sent.
+    view.votedFor = this.#elections.restarted(state);
+    this.#elections.seen(state);
+    record.beginObserved();
+    this.#checkState(record, state.log);
+    view.votedFor = undefined;
+  }
+
+  #updated(record: ServerRecord, state: SettledState): void {
+    const { server, term, votedFor, log } = state;
+    const view = this.#views[server]!;
+    const wasLeader = view.leads(term);
+    // One update may commit entries and then replace them with a snapshot.
+    if (wasLeader && log !== undefined && log.baseIndex > view.commitIndex) {
+      view.commitIndex = Math.min(log.baseIndex, view.lastIndex);
+      this.#checkState(record, undefined);
+    }
+    // A leader may adopt a later term, and leave it to another goroutine to change its role.
+    const isElected = state.role === "leader" && !wasLeader && this.#actsAsLeader(state);
+    const isDeposed = state.role === "leader" && !wasLeader && !isElected;
+    view.role = isDeposed ? "follower" : state.role;
+    view.currentTerm = term;
+    this.#updateLog(view, state);
+
+    this.#elections.seen(state);
+    if (state.hasVoted && votedFor !== undefined) {
+      const logEnd = { index: view.lastIndex, term: view.termAt(view.lastIndex) };
+      this.#elections.voted(state, votedFor, [record.logEnd, logEnd]);
+    }
+    if (isElected && this.#checks.electionSafety.of(term) === undefined) {
+      this.counts.elections++;
+      this.#elections.elected(server, term);
+    }
+    if (log !== undefined && view.role !== "leader") this.#checkDeletion(record, log);
+    this.#checkState(record, log);
+  }
+
+  #actsAsLeader({ server, hasChangedRole, term, log }: SettledState): boolean {
+    if (hasChangedRole) return true;
+    if (log?.entries.at(-1)?.term !== term) return false;
+    const { logMatching, records } = this.#checks;
+    const mayBeCopy = records.some((each) => each.server !== server && each.mayHaveUnseenEntries);
+    return !mayBeCopy && logMatching.find(log.from + log.entries.length - 1, term) === undefined;
+  }
+
+  #updateLog(view: ServerView, state: SettledState): void {
+    const { log } = state;
+    if (log !== undefined) {
+      if (log.baseIndex !== view.firstIndex - 1)
+        view.compact({ index: log.baseIndex, term: this.#committedTerm(log.baseIndex, state) });
+      view.replace(log.from, log.entries);
+    }
+    // A commit index that goes back, or beyond the log, does no harm by itself.
+    view.commitIndex = Math.min(Math.max(view.commitIndex, state.commitIndex), view.lastIndex);
+  }
+
+  /**
+   * Returns the last term of a snapshot. If a crash has hidden the commit of its entries, they are
+   * those of the most up-to-date log.
+   */
+  #committedTerm(index: number, { server, term }: SettledState): number {
+    const { committed, records, now } = this.#checks;
+    const [newest] = records.toSorted(
+      (a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex,
+    );
+    for (let next = committed.lastIndex + 1; next <= index; next++)
+      committed.append(newest!.termAt(next) ?? term, { ...now, server, commitTerm: term });
+    return committed.termAt(index)!;
+  }
+
+  /** `record` still has the log from before the change. */
+  #checkDeletion(record: ServerRecord, log: LogChange): void {
+    const view = this.#views[record.server]!;
+    if (
+      log.baseIndex > record.commitIndex &&
+      !record.holds(log.baseIndex, view.termAt(log.baseIndex))
+    )
+      this.counts.snapshotsInstalled++;
+    // Durable Quorum finds out whether a snapshot has discarded entries that matter.
+    if (log.baseIndex !== record.baseIndex) return;
+    let first = log.from;
+    while (first <= view.lastIndex && view.termAt(first) === record.termAt(first)) first++;
+    if (first > record.lastIndex) return;
+    this.counts.truncations++;
+    this.#checks.logTruncation.deleted(record, first, view.currentTerm);
+  }
+
+  #checkState(record: ServerRecord, log: LogChange | undefined): void {
+    const { logMatching } = this.#checks;
+    const { server } = record;
+    const view = this.#views[server]!;
+    // What a disk lacks shows at the next restart.
+    if (log !== undefined) record.markPersisted();
+    this.#states.check(record, view);
+    record.finishObservedEvent();
+    // The monitor compares only terms, and only from the end of the log.
+    for (const [i, { term, hash }] of log?.entries.entries() ?? []) {
+      const index = log!.from + i;
+      const entry = logMatching.entrySeen(server, index, term, view.termAt(index - 1), "in log");
+      if (hash !== undefined)
+        logMatching.commandSeen(entry, server, `data hash ${hash.toString(16)}`, "in log");
+    }
+  }
+}

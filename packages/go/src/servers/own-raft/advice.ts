@@ -1,0 +1,97 @@
+// Tells the user which fields of a hand-written Raft are read, and how to correct that.
+import { gapTexts, isCheckedWith, stateInvariants } from "../../raft/state-invariants.ts";
+import { type StateName, stateNames, statePairsIn } from "../../raft/state-names.ts";
+import type { StateReading } from "./confirmation.ts";
+import type { OwnRaftFacts } from "./instrumentation.ts";
+import type { StateLayout } from "./layout.ts";
+
+const requiredNames: readonly StateName[] = [
+  "CurrentTerm",
+  "VotedFor",
+  "Role",
+  "CommitIndex",
+  "Log",
+];
+
+const layoutIn = (binaries: readonly OwnRaftFacts[]) =>
+  binaries.findLast(({ stateLayout }) => stateLayout)?.stateLayout;
+
+/** Returns the lines to print once, after the trial run. `names` is the value of --go-names. */
+export function readingLines(
+  reading: StateReading | undefined,
+  binaries: readonly OwnRaftFacts[],
+  names: string | undefined,
+): readonly string[] {
+  const layout = layoutIn(binaries);
+  if (layout === undefined && !binaries.some(({ whyUnobserved }) => whyUnobserved)) return [];
+  const gaps = reading?.gaps ?? { role: whyNoReading(binaries) };
+  const lines = gapTexts(gaps).map((text) => `not checking ${text}`);
+  if (reading !== undefined && gaps.role === undefined) {
+    const count = stateInvariants.filter((key) => isCheckedWith(gaps, key)).length;
+    const paths = [...requiredNames, "SnapshotIndex" as const].flatMap(
+      (it) => reading.fields[it] ?? [],
+    );
+    lines.unshift(`checking ${count} invariants of Raft on ${reading.root}: ${paths.join(", ")}`);
+  }
+  const mayBeMisread = (gaps.role ?? gaps.vote ?? gaps.log) !== undefined;
+  if (layout !== undefined && mayBeMisread)
+    lines.push(
+      `if ${layout.root} has Raft's state, check these fields and pass them as ` +
+        `--go-names ${completeOption(layout, names)}`,
+    );
+  return lines;
+}
+
+/** Continues "because ...", for servers that have reported no state. */
+export function whyNoReading(binaries: readonly OwnRaftFacts[]): string {
+  const whyUnobserved = binaries.find((each) => each.whyUnobserved)?.whyUnobserved;
+  if (whyUnobserved !== undefined) return whyUnobserved.replace(/^because /, "");
+  const layout = layoutIn(binaries);
+  if (layout === undefined)
+    return (
+      "the servers use neither hashicorp/raft nor etcd-io/raft, and no struct in their module " +
+      "has Raft's state (see raft-stress help go-own-raft)"
+    );
+  if (layout.paths.CurrentTerm === undefined) return `no term was found in ${layout.root}`;
+  if (layout.paths.Role === undefined) return `no role was found in ${layout.root}`;
+  return `the servers called no method of *${layout.root} in the trial run`;
+}
+
+function completeOption({ paths, guesses }: StateLayout, names: string | undefined): string {
+  const given = statePairsIn(names);
+  const pairs = stateNames.flatMap((name) => {
+    const found = paths[name]?.[0]?.join(".");
+    if (found !== undefined)
+      return given.find((it) => it.name === name)?.text ?? `${name}=${found}`;
+    if (guesses[name] !== undefined) return `${name}=${guesses[name]}`;
+    return requiredNames.includes(name) ? `${name}=FIELD` : [];
+  });
+  return pairs.join();
+}
+
+const expectedFields: Readonly<Record<StateName, string>> = {
+  CurrentTerm: "an integer field that the code changes",
+  VotedFor: "a field with a server's ID that the code changes",
+  Role: "a field with its values, as in Role=mode:Primary:Electing",
+  CommitIndex: "an integer field that the code changes",
+  Log: "a slice of structs that have a term (name it with EntryTerm)",
+  SnapshotIndex: "an integer field that the code changes, and a log",
+  EntryTerm: "an integer field of the log's entries",
+  EntryIndex: "an integer field of the log's entries",
+};
+
+/** Returns a warning for each pair of --go-names that names nothing in the servers. */
+export function unusedNameLines(binaries: readonly OwnRaftFacts[], names: string | undefined) {
+  const layout = layoutIn(binaries);
+  const whyUnused = (text: string) => {
+    const [pair] = statePairsIn(text);
+    if (pair === undefined) return `the names for real servers are ${stateNames.join(", ")}`;
+    if (layout === undefined) return "no hand-written Raft is observed in these servers";
+    if (layout.paths[pair.name] !== undefined) return undefined;
+    return `${layout.root} has no such ${pair.own}; expected ${expectedFields[pair.name]}`;
+  };
+  return (names?.split(",") ?? []).flatMap((text) => {
+    const why = whyUnused(text);
+    return why === undefined ? [] : `--go-names ${text.trim()} has no effect: ${why}`;
+  });
+}

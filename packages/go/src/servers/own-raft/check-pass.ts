@@ -1,0 +1,109 @@
+import type { RunFailure } from "@raft-stress/harness/failure";
+import type { RaftEvent, SettledState } from "../../raft/event.ts";
+import { StateChecks } from "../../raft/state-checks.ts";
+import type { StateGaps } from "../../raft/state-invariants.ts";
+import type { EventSequence } from "../event-sequence.ts";
+import type { StateReading } from "./confirmation.ts";
+import { failureOf } from "./failure.ts";
+import { tracedWrite } from "./field-changes.ts";
+import { WriteHistory } from "./history.ts";
+import type { StateReport, Write } from "./reports.ts";
+import type { FinalState } from "./stall.ts";
+import { StateTranslation } from "./translation.ts";
+
+export interface PassSettings {
+  /** Its gaps include those of the run's plan. */
+  readonly reading: StateReading;
+  /** The number of servers with which the cluster starts. */
+  readonly servers: number;
+  readonly skippedInvariants: readonly string[];
+}
+
+/** See mostServers in runtime/cluster. */
+const maxServers = 10;
+
+/** One pass over the reports of a run, up to the first violation. Each write is one event. */
+export class CheckPass {
+  readonly gaps: StateGaps;
+  readonly checks: StateChecks;
+  readonly history = new WriteHistory();
+  failure: RunFailure | undefined;
+  readonly #reading: StateReading;
+  readonly #sequence: EventSequence | undefined;
+  readonly #translation: StateTranslation;
+  readonly #events = new Map<Write, number>();
+  #taken = 0;
+
+  constructor({ reading, servers, skippedInvariants }: PassSettings, sequence?: EventSequence) {
+    this.#reading = reading;
+    this.#sequence = sequence;
+    this.gaps = { ...reading.gaps };
+    const records = this.gaps.majority === undefined ? servers : maxServers;
+    this.checks = new StateChecks(records, this.gaps, (violation) => {
+      if (skippedInvariants.includes(violation.details.property)) return;
+      this.failure ??= failureOf(violation, this.history, reading);
+    });
+    this.#translation = new StateTranslation(servers, this.gaps, reading.log, {
+      write: (write) => this.#number(write),
+      event: (event, write) => this.#check(event, write),
+    });
+  }
+
+  /** Continues with the reports that were added since the last call. */
+  advance(reports: readonly StateReport[]): void {
+    for (; this.#taken < reports.length && this.failure === undefined; this.#taken++)
+      this.#translation.take(reports[this.#taken]!);
+  }
+
+  finalStates(): readonly FinalState[] {
+    return [...this.#translation.images.values()]
+      .map((image) => ({ latest: image.latest!, lastIndex: this.#translation.lastIndexOf(image) }))
+      .sort((a, b) => a.latest.server - b.latest.server);
+  }
+
+  #number(write: Write): void {
+    // The timeline ends with the state that violates an invariant.
+    if (this.failure !== undefined) return;
+    const image = this.#translation.images.get(write.server)!;
+    const event = this.#sequence?.begin(write.atMs) ?? this.history.all.length + 1;
+    const isStart = image.latest === undefined;
+    const beginsUpdate = image.update.parts.size === 0;
+    this.#events.set(write, event);
+    this.history.all.push({
+      event,
+      write,
+      parts: image.partsChangedBy(write),
+      isStart,
+      beginsUpdate,
+    });
+    this.#sequence?.recording?.trace.write(write.server, tracedWrite(this.#reading, image, write));
+  }
+
+  #check(event: RaftEvent, write: Write): void {
+    if (this.failure !== undefined) return;
+    this.checks.events = this.#events.get(write)!;
+    this.checks.nowUs = write.atMs * 1000;
+    this.checks.take(event);
+    if (event.type === "settled") this.#draw(event);
+  }
+
+  /** Records the role, term and log for the diagram. */
+  #draw({ server, role, votedFor }: SettledState): void {
+    const trace = this.#sequence?.recording?.trace;
+    if (trace === undefined) return;
+    const view = this.checks.viewOf(server)!;
+    const unknownLog = this.gaps.log !== undefined && {
+      firstIndex: 1,
+      lastIndex: 0,
+      commitIndex: 0,
+    };
+    const { members: _, ...fields } = view;
+    trace.state(server, {
+      ...fields,
+      ...unknownLog,
+      role,
+      votedFor,
+      termAt: (i) => view.termAt(i),
+    });
+  }
+}

@@ -1,0 +1,201 @@
+// Decides from the trial run which fields behave like those of Figure 2. It must not rely on the
+// invariants, because a broken Raft may violate them even without a fault.
+import type { StateGaps } from "../../raft/state-invariants.ts";
+import type { System } from "../record.ts";
+import { isNobody, StateImage } from "./image.ts";
+import type { LogConventions } from "./numbering.ts";
+import type { Element, FieldPaths, StateReports, Write } from "./reports.ts";
+import { StateTranslation, severalNodes } from "./translation.ts";
+
+/** How the state of a hand-written Raft is read. */
+export interface StateReading {
+  /** The name of the struct that has the state. */
+  readonly root: string;
+  readonly fields: FieldPaths;
+  readonly gaps: StateGaps;
+  /** Undefined if the log cannot be read. */
+  readonly log?: LogConventions | undefined;
+}
+
+/** A settled state. */
+interface Sample extends Write {
+  /** Undefined once the log has been cut, after which a position may mean another index. */
+  readonly elements: readonly Element[] | undefined;
+  readonly hasCommitted: boolean;
+}
+
+/** Enough to learn the conventions, and a bound on the time for it. */
+const maxSampledElements = 200;
+
+/** Returns undefined if no server has reported its state. */
+export function confirmReading(reports: StateReports, system: System): StateReading | undefined {
+  const { root, fields } = reports;
+  if (root === "") return undefined;
+  const samples = samplesOf(reports);
+  const founders = foundersIn(samples);
+  const whyNoRole = reports.all.some(({ kind }) => kind === "several")
+    ? severalNodes
+    : roleProblem(samples, fields, system.servers, founders);
+  if (whyNoRole !== undefined) return { root, fields, gaps: { role: whyNoRole } };
+
+  const gaps: StateGaps = {};
+  const whyNoVote = voteProblem(samples, fields, system.servers);
+  if (whyNoVote !== undefined) gaps.vote = whyNoVote;
+  const log = logConventions(samples, reports);
+  if (typeof log === "string") gaps.log = log;
+  const isJoined = system.methods.includes("AfterFirstStart") || founders.size > 0;
+  if (isJoined && system.servers > 1)
+    gaps.majority = "the servers join the cluster one by one, so its voters are unknown";
+  if (typeof log === "string") return { root, fields, gaps };
+
+  // If the trial has compacted a log, the runs need not learn how.
+  const translation = new StateTranslation(system.servers, { ...gaps }, log);
+  for (const report of reports.all) translation.take(report);
+  const { compactedDummies } = translation.numbering!;
+  return { root, fields, gaps, log: { ...log, compactedDummies } };
+}
+
+function samplesOf({ all }: StateReports): readonly Sample[] {
+  const samples: Sample[] = [];
+  const images = new Map<number, StateImage>();
+  const cutLogs = new Set<number>();
+  for (const report of all) {
+    if (report.kind === "process") images.set(report.server, new StateImage());
+    if (report.kind === "write") images.get(report.server)!.apply(report);
+    if (report.kind !== "settled") continue;
+    const image = images.get(report.server)!;
+    const { latest, elements, update } = image;
+    const isCut = update.beforeCut !== undefined && latest!.commit > 0;
+    if (isCut || elements.length > maxSampledElements) cutLogs.add(report.server);
+    samples.push({
+      ...latest!,
+      elements: cutLogs.has(report.server) ? undefined : [...elements],
+      hasCommitted: update.parts.has("commitIndex"),
+    });
+    image.settle();
+  }
+  return samples;
+}
+
+/** Returns the first state of each leader in each of its terms. */
+function electionsIn(samples: readonly Sample[]): readonly Sample[] {
+  const roles = new Map<number, string>();
+  const elections: Sample[] = [];
+  for (const sample of samples) {
+    if (sample.role === "leader" && roles.get(sample.server) !== "leader") elections.push(sample);
+    roles.set(sample.server, sample.role);
+  }
+  return elections;
+}
+
+function hasVoter(samples: readonly Sample[], { server, term, vote }: Sample): boolean {
+  if (isNobody(vote)) return false;
+  return samples.some(
+    (other) => other.server !== server && other.term === term && other.vote === vote,
+  );
+}
+
+/** Returns the servers that began as clusters of their own. */
+function foundersIn(samples: readonly Sample[]): ReadonlySet<number> {
+  const isAlone = (election: Sample) => {
+    const earlier = samples.slice(0, samples.indexOf(election));
+    const hasFollower = earlier.some(
+      ({ server, term, role }) =>
+        server !== election.server && term === election.term && role === "follower",
+    );
+    // A candidate that merely counts its votes wrongly has still asked for them.
+    return election.term <= 1 && !hasFollower && !hasVoter(samples, election);
+  };
+  return new Set(
+    electionsIn(samples)
+      .filter(isAlone)
+      .map(({ server }) => server),
+  );
+}
+
+function roleProblem(
+  samples: readonly Sample[],
+  fields: FieldPaths,
+  servers: number,
+  founders: ReadonlySet<number>,
+): string | undefined {
+  if (new Set(samples.map(({ server }) => server)).size < servers)
+    return "only some servers showed their state in the trial run";
+  const elections = electionsIn(samples);
+  if (elections.length === 0) return `${fields.Role} showed no leader in the trial run`;
+  const isFollowed = ({ server, term }: Sample) =>
+    samples.some((it) => it.server !== server && it.term === term && it.role === "follower");
+  const isPlausible = (election: Sample) =>
+    election.term > 0 && (servers === 1 || isFollowed(election));
+  if (!elections.some(isPlausible))
+    return `${fields.CurrentTerm} did not behave like a term in the trial run`;
+  if (founders.size > 1) return "several servers begin as leaders of their own clusters";
+  return undefined;
+}
+
+function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: number) {
+  if (fields.VotedFor === undefined) return "no field for the vote was found";
+  const elections = electionsIn(samples).filter(({ vote }) => !isNobody(vote));
+  const isShared = elections.some((a) =>
+    elections.some((b) => a.server !== b.server && a.vote === b.vote),
+  );
+  const isVotedFor = (election: Sample) => servers === 1 || hasVoter(samples, election);
+  if (!isShared && elections.some(isVotedFor)) return undefined;
+  return `${fields.VotedFor} did not show who voted for a leader in the trial run`;
+}
+
+/** Returns the reason if the log cannot be read. */
+function logConventions(
+  samples: readonly Sample[],
+  reports: StateReports,
+): LogConventions | string {
+  const { fields } = reports;
+  if (fields.Log === undefined) return "no slice with the entries of the log was found";
+  if (fields.CommitIndex === undefined) return "no field for the commit index was found";
+  const unconfirmed = `${fields.Log} and ${fields.CommitIndex} did not grow together in the trial run`;
+  const logs = samples.flatMap(({ elements }) => (elements?.length ? [elements] : []));
+  const dummies = logs.some(([first]) => first!.term <= 0) ? 1 : 0;
+  const commits = samples.filter(
+    ({ role, hasCommitted, elements, term }) =>
+      role === "leader" && hasCommitted && elements?.at(-1)?.term === term,
+  );
+  // The first writes are sequential, so some commit reaches the end of the leader's log.
+  const commitShift = Math.min(...commits.map((it) => it.elements!.length - dummies - it.commit));
+  if (Math.abs(commitShift) > 1) return unconfirmed;
+  const lengthsOf = (server: number) =>
+    samples.filter((it) => it.server === server).map((it) => it.from + it.entries.length);
+  const servers = [...new Set(samples.map(({ server }) => server))];
+  // A queue that only the leader fills is not the log.
+  if (servers.some((server) => lengthsOf(server).every((it) => it <= dummies))) return unconfirmed;
+  // A server has initialised all of its fields by the time that it is a candidate.
+  const initial = reports.all.find(
+    (it): it is Write => it.kind === "write" && it.role !== "follower" && it.term > 0,
+  )!;
+  return {
+    dummies,
+    indexShift: fields.EntryIndex === undefined ? undefined : indexShiftOf(logs, dummies),
+    commitShift,
+    initialCommit: initial.commit,
+    initialSnapshot: fields.SnapshotIndex === undefined ? undefined : initial.snapshot,
+    hasHashes: haveEqualHashes(logs),
+  };
+}
+
+/** Returns undefined unless the field has the entry's index on every server. */
+function indexShiftOf(logs: readonly (readonly Element[])[], dummies: number): number | undefined {
+  const shifts = new Set<number>();
+  for (const log of logs)
+    for (const [i, { index }] of log.slice(dummies).entries()) shifts.add(i + 1 - index);
+  return shifts.size === 1 ? [...shifts][0] : undefined;
+}
+
+function haveEqualHashes(logs: readonly (readonly Element[])[]): boolean {
+  const hashes = new Map<string, number>();
+  for (const log of logs)
+    for (const [position, { term, hash }] of log.entries()) {
+      const key = `${position} ${term}`;
+      if (hash !== (hashes.get(key) ?? hash)) return false;
+      hashes.set(key, hash);
+    }
+  return true;
+}

@@ -1,0 +1,93 @@
+// Describes a violation in a hand-written Raft, with the lines that wrote the state.
+import type { ShownEvent } from "@raft-stress/harness";
+import type { Evidence } from "@raft-stress/harness/failure";
+import type { InvariantViolation } from "@raft-stress/harness/invariants";
+import type { StateName } from "../../raft/state-names.ts";
+import { lineOf } from "../../verdict/frames.ts";
+import { stackSites } from "../../verdict/sites.ts";
+import type { ClusterFailure } from "../failure.ts";
+import { functionOf } from "../libraries/sites.ts";
+import type { StateReading } from "./confirmation.ts";
+import type { NumberedWrite, WriteHistory } from "./history.ts";
+
+const namesByPart: Readonly<Record<string, StateName>> = {
+  role: "Role",
+  currentTerm: "CurrentTerm",
+  votedFor: "VotedFor",
+  commitIndex: "CommitIndex",
+  log: "Log",
+};
+
+const maxShownCalls = 3;
+
+export function failureOf(
+  { details, message }: InvariantViolation,
+  history: WriteHistory,
+  reading: StateReading,
+): ClusterFailure {
+  const reason = message.slice(`${details.property}: `.length);
+  const last = details.evidence.at(-1)!;
+  const culprit = writeBehind(last, history);
+  const isRestart = history.updateAt(last.server!, last.event).some(({ isStart }) => isStart);
+  const lost = details.symptom?.lost;
+  // The code that loads a state is rarely the code that has failed to save it. The id has no line
+  // number, so that an accepted failure survives edits.
+  let component = callsOf(culprit)[0];
+  let cause = component === undefined ? details.cause : `${details.cause} in ${component}`;
+  if (isRestart || lost !== undefined) {
+    component = lost === undefined ? "restart" : `restart (lost ${lost})`;
+    cause = `${details.cause} by a ${component}`;
+  }
+  const steps = details.evidence.map((step) => shownStep(step, writeBehind(step, history)));
+  const isAboutLog = details.symptom?.index !== undefined || partOf(last) === "log";
+  const isShifted = isAboutLog && reading.log?.commitShift === 1;
+  const facts = isShifted ? ["this report numbers entries from 1, and the server from 0"] : [];
+  const name = namesByPart[partOf(last) ?? ""];
+  return {
+    ...details,
+    kind: "violation",
+    id: { ...details.id, ...(component && { component }) },
+    cause,
+    headline: cause,
+    reason,
+    event: last.event,
+    atMs: last.atMs,
+    explanation: { sentence: reason, facts, steps: steps.sort((a, b) => a.event - b.event) },
+    observed: { field: name && reading.fields[name] },
+    sites: stackSites(culprit.write.stack),
+    suspectDisks: isRestart || lost !== undefined ? [{ server: details.server!, sinceMs: 0 }] : [],
+  };
+}
+
+function partOf({ action }: Evidence) {
+  return action !== undefined && "part" in action ? action.part : undefined;
+}
+
+/** The checks date a state at the end of its update. This finds the statement within that. */
+function writeBehind(step: Evidence, history: WriteHistory): NumberedWrite {
+  const part = partOf(step);
+  const update = history.updateAt(step.server!, step.event);
+  const isRestart = update.some(({ isStart }) => isStart);
+  const writes = update.filter(({ parts }) => part !== undefined && parts.includes(part));
+  // A log is cut before it is extended, and extended before it is compacted.
+  const found = part === "log" && !isRestart ? writes.at(-1) : writes[0];
+  return found ?? update[0]!;
+}
+
+function callsOf({ write }: NumberedWrite): readonly string[] {
+  return [...new Set(write.stack.map(functionOf))];
+}
+
+function shownStep(step: Evidence, writer: NumberedWrite): ShownEvent {
+  const [frame, caller] = writer.write.stack;
+  if (frame === undefined) return step;
+  const calls = callsOf(writer).slice(0, maxShownCalls).join(" from ");
+  return {
+    ...step,
+    event: writer.event,
+    atMs: writer.write.atMs,
+    text: `${step.text} (${calls})`,
+    place: lineOf(frame),
+    ...(caller && { caller: lineOf(caller) }),
+  };
+}

@@ -1,0 +1,57 @@
+import type { StatePart } from "@raft-stress/harness/failure";
+import type { Element, Write } from "./reports.ts";
+
+/** What a server has done since its state last settled. */
+export interface Update {
+  readonly parts: Set<StatePart>;
+  /** Whether its last write of the vote may name a candidate. */
+  hasVoted: boolean;
+  /** The first position of the slice that has changed. */
+  from: number;
+  /** The log just before it first became shorter or got another snapshot index. */
+  beforeCut?: { readonly elements: readonly Element[]; readonly snapshot: number };
+}
+
+const newUpdate = (): Update => ({ parts: new Set(), hasVoted: false, from: Infinity });
+
+/** A copy of the fields of one process, which follows its writes. */
+export class StateImage {
+  /** Undefined before the first reading. */
+  latest: Write | undefined;
+  readonly elements: Element[] = [];
+  update = newUpdate();
+
+  /** Returns the parts that a write changes. The first reading changes all. */
+  partsChangedBy(write: Write): readonly StatePart[] {
+    const { latest, elements } = this;
+    const parts: StatePart[] = [];
+    if (write.term !== latest?.term) parts.push("currentTerm");
+    if (write.vote !== latest?.vote || write.assignsVote) parts.push("votedFor");
+    if (write.role !== latest?.role) parts.push("role");
+    if (write.commit !== latest?.commit) parts.push("commitIndex");
+    const changesElements = write.from < elements.length || write.entries.length > 0;
+    if (changesElements || write.snapshot !== latest?.snapshot) parts.push("log");
+    return parts;
+  }
+
+  apply(write: Write): void {
+    const { latest, elements, update } = this;
+    const parts = this.partsChangedBy(write);
+    for (const part of parts) update.parts.add(part);
+    if (parts.includes("votedFor")) update.hasVoted = write.assignsVote === true;
+    const isShorter = write.from + write.entries.length < elements.length;
+    if (latest !== undefined && (isShorter || write.snapshot !== latest.snapshot))
+      update.beforeCut ??= { elements: [...elements], snapshot: latest.snapshot };
+    update.from = Math.min(update.from, write.from);
+    elements.length = write.from;
+    for (const element of write.entries) elements.push(element);
+    this.latest = write;
+  }
+
+  settle(): void {
+    this.update = newUpdate();
+  }
+}
+
+/** Reports whether a vote in JSON is one of the values that always mean nobody. */
+export const isNobody = (vote: string): boolean => /^(?:null|""|-\d+)$/.test(vote);

@@ -1,0 +1,63 @@
+// Adds the hooks that observe a hand-written Raft to a server's binary.
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ChangedFile } from "../../engine/build/hooks.ts";
+import type { Build, Instrumentation } from "../../engine/build/instrumentation.ts";
+import { statePairsIn } from "../../raft/state-names.ts";
+import { layoutSource, type StateLayout } from "./layout.ts";
+
+/** What the build of a binary has shown about its own Raft. */
+export interface OwnRaftFacts {
+  /** Absent if no struct resembles a Raft. */
+  readonly stateLayout?: StateLayout | undefined;
+  /** Why the binary was built without the hooks. */
+  readonly whyUnobserved?: string;
+}
+
+const observerName = "raftStressState";
+
+export function withStateHooks(
+  { packages, names }: Build,
+  inner: Instrumentation,
+): Instrumentation {
+  const module = packages.findLast(({ isOwn }) => isOwn)?.module;
+  if (!module?.directory) return inner;
+  const state = {
+    observer: `${module.path}/${observerName}`,
+    names: Object.fromEntries(statePairsIn(names).map((pair) => [pair.name, pair])),
+  };
+  const sources = observerSources();
+  const pathOf = (name: string) => join(module.directory, observerName, `zz_raft_stress_${name}`);
+  return {
+    ...inner,
+    identity: [inner.identity, state, [...sources]],
+    async apply(place, patch) {
+      let files: readonly (ChangedFile & { readonly state?: StateLayout })[] = [];
+      const { overlay, placed } = await inner.apply(async (request) => {
+        const extended = { ...request, state };
+        files = await place(extended);
+        return files;
+      }, patch);
+      const stateLayout = files.find((file) => file.state)?.state;
+      if (stateLayout !== undefined) {
+        for (const [name, text] of sources) overlay.set(pathOf(name), text);
+        overlay.set(pathOf("layout.go"), layoutSource(stateLayout));
+      }
+      return { overlay, placed: { ...placed, stateLayout } satisfies OwnRaftFacts };
+    },
+    async fallback(place, why, patch) {
+      const { overlay, placed } = await inner.apply(place, patch);
+      return { overlay, placed: { ...placed, whyUnobserved: why } satisfies OwnRaftFacts };
+    },
+  };
+}
+
+function observerSources(): ReadonlyMap<string, string> {
+  const sources = new Map<string, string>();
+  for (const part of ["common", "own"]) {
+    const directory = new URL(`../../../runtime/rafts/${part}/`, import.meta.url);
+    for (const name of readdirSync(directory).toSorted())
+      sources.set(name, readFileSync(new URL(name, directory), "utf8"));
+  }
+  return sources;
+}

@@ -1,0 +1,107 @@
+// Collects the reports of runtime/rafts/own, and those of the driver that concern their checks.
+import type { RaftView } from "@raft-stress/harness/invariants";
+import type { Value } from "@raft-stress/harness/timeline";
+import type { StateName } from "../../raft/state-names.ts";
+import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
+
+/** An element of the server's slice. A field that it lacks is 0. */
+export interface Element {
+  readonly term: number;
+  readonly index: number;
+  readonly hash: number;
+}
+
+/** The state after one statement, with the numbers that the server itself uses. */
+interface WrittenState {
+  readonly kind: "write";
+  readonly server: number;
+  readonly term: number;
+  /** In JSON, so that IDs of all types can be compared. */
+  readonly vote: string;
+  /** Whether the statement assigns the vote something other than a constant. */
+  readonly assignsVote?: true;
+  readonly role: RaftView["role"];
+  readonly roleValue: Value;
+  /** Empty if the value has no name. */
+  readonly roleConstant: string;
+  readonly commit: number;
+  readonly snapshot: number;
+  /** A number that changes with the membership. */
+  readonly members: number;
+  /** The elements replace those of the slice from this position on. */
+  readonly from: number;
+  readonly entries: readonly Element[];
+}
+
+export interface Write extends WrittenState {
+  readonly atMs: number;
+  /** The statement and its callers. Empty if no hook has seen the statement. */
+  readonly stack: readonly GoFrame[];
+}
+
+/**
+ * - `process`: a new process has made its Raft. A write with the first reading follows.
+ * - `settled`: no goroutine of the server is within an update any more.
+ * - `several`: the process has made a second Raft.
+ * - `damaged`: the driver has damaged the server's files.
+ */
+interface Signal {
+  readonly kind: "process" | "settled" | "several" | "damaged";
+  readonly server: number;
+}
+
+export type StateReport = Write | Signal | { readonly kind: "formed" };
+
+export type SentReport =
+  | (WrittenState & { readonly site: number; readonly line: number })
+  | Exclude<StateReport, Write>
+  | {
+      readonly kind: "field";
+      readonly part: StateName;
+      readonly root: string;
+      readonly path: string;
+    };
+
+/** The path of each field that was read, such as `storage.entries`. */
+export type FieldPaths = Partial<Record<StateName, string>>;
+
+/** Limits memory use. Only a livelock produces more reports. */
+const maxReports = 500_000;
+
+export class StateReports {
+  readonly all: StateReport[] = [];
+  root = "";
+  readonly fields: FieldPaths = {};
+  readonly #framesOf: (server: number, site: number) => readonly GoFrame[];
+  readonly #stacks = new WeakMap<readonly GoFrame[], readonly GoFrame[]>();
+
+  constructor(framesOf: (server: number, site: number) => readonly GoFrame[]) {
+    this.#framesOf = framesOf;
+  }
+
+  get isFull(): boolean {
+    return this.all.length >= maxReports;
+  }
+
+  take(report: SentReport, atMs: number): void {
+    if (this.isFull) return;
+    if (report.kind === "field") {
+      this.root = report.root;
+      this.fields[report.part] ??= report.path;
+    } else if (report.kind === "write") {
+      const stack = this.#stackOf(this.#framesOf(report.server, report.site), report.line);
+      this.all.push(Object.assign(report, { atMs, stack }));
+    } else this.all.push(report);
+  }
+
+  /** A hook runs at the end of its statement, so it says at which line that begins. */
+  #stackOf(frames: readonly GoFrame[], line: number): readonly GoFrame[] {
+    const known = this.#stacks.get(frames);
+    if (known !== undefined) return known;
+    const [innermost, ...callers] = moduleFrames(frames);
+    // The first reading has no statement. It is at a call of the Raft's first method.
+    const stack = innermost && line > 0 ? [{ ...innermost, line }, ...callers] : callers;
+    this.#stacks.set(frames, stack);
+    return stack;
+  }
+}

@@ -1,0 +1,83 @@
+// Checks Raft's invariants on the states that the servers of a run have reported.
+import { parseSteps } from "../../plans/text.ts";
+import { gapTexts, type StateGaps } from "../../raft/state-invariants.ts";
+import type { EventSequence } from "../event-sequence.ts";
+import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
+import type { ClusterRecord } from "../record.ts";
+import { clusterLanguage } from "../steps.ts";
+import { CheckPass, type PassSettings } from "./check-pass.ts";
+import type { StateReports } from "./reports.ts";
+import { stallLines } from "./stall.ts";
+
+const membershipVerbs = ["add", "addLearner", "remove"];
+
+function gapsOfPlan(plan: string): StateGaps {
+  const verbs = parseSteps(clusterLanguage, plan).map(([verb]) => verb);
+  if (verbs.includes("oldVersion"))
+    return { role: "some plans have an old version, which the trial run has not confirmed" };
+  if (verbs.some((verb) => membershipVerbs.includes(verb)))
+    return { majority: "the voters are unknown in plans with membership changes" };
+  return {};
+}
+
+/** Checks the reports of one run as they arrive, and once more if its events are to be shown. */
+export class StateRunChecks implements RaftRunChecks {
+  readonly #reports: StateReports;
+  readonly #settings: PassSettings;
+  #pass: CheckPass;
+  #internalError: string | undefined;
+
+  constructor(reports: StateReports, plan: string, { reading, ...settings }: PassSettings) {
+    const gaps = { ...gapsOfPlan(plan), ...reading.gaps };
+    this.#reports = reports;
+    this.#settings = { ...settings, reading: { ...reading, gaps } };
+    this.#pass = new CheckPass(this.#settings);
+  }
+
+  isViolated(): boolean {
+    this.#advance();
+    return this.#pass.failure !== undefined;
+  }
+
+  finish(sequence: EventSequence, record: ClusterRecord): RaftRun {
+    this.#advance();
+    // Events that are shown need the numbers of the sequence, which exists only now.
+    if (sequence.recording || this.#pass.failure) {
+      this.#pass = new CheckPass(this.#settings, sequence);
+      this.#advance();
+    }
+    const common = { startedMs: [], snapshotAdvice: "lower the servers' threshold for snapshots" };
+    if (this.#internalError !== undefined) return { ...common, internalError: this.#internalError };
+    const { gaps, checks, history, failure } = this.#pass;
+    if (this.#reports.isFull) gaps.role ??= "a run has too many events";
+    const isComplete = gaps.role === undefined;
+    return {
+      ...common,
+      failure,
+      events: history.all.length,
+      checkCounts: checks.checkCounts(),
+      ...(isComplete && gaps.log === undefined && { counts: checks.counts }),
+      ownRaft: { isRead: history.all.length > 0, gaps: gapTexts(gaps) },
+      stallLines: isComplete && record.end !== undefined ? this.#stallLines(record) : [],
+    };
+  }
+
+  #stallLines(record: ClusterRecord): readonly string[] {
+    const down = record.faults.filter(({ fault, toMs }) => fault === "down" && toMs === undefined);
+    const running = this.#pass
+      .finalStates()
+      .filter(({ latest }) => down.every(({ server }) => server !== latest.server));
+    return stallLines(running, this.#pass.history, record);
+  }
+
+  #advance(): void {
+    if (this.#internalError !== undefined) return;
+    if (this.#settings.reading.gaps.role !== undefined) return;
+    try {
+      this.#pass.advance(this.#reports.all);
+    } catch (error) {
+      // An error of ours must not be blamed on the servers.
+      this.#internalError = error instanceof Error ? String(error.stack) : String(error);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+// Says what the servers' states show about a cluster that makes no progress.
+import type { StatePart } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
+import { lineOf } from "../../verdict/frames.ts";
+import { functionOf } from "../libraries/sites.ts";
+import type { ClusterRecord } from "../record.ts";
+import type { NumberedWrite, WriteHistory } from "./history.ts";
+import type { Write } from "./reports.ts";
+
+/** A running server at the end of a run. */
+export interface FinalState {
+  readonly latest: Write;
+  /** As the server numbers its log; undefined if that is not certain. */
+  readonly lastIndex: number | undefined;
+}
+
+/** Returns one line for each server, and then what has stopped changing. */
+export function stallLines(
+  states: readonly FinalState[],
+  history: WriteHistory,
+  record: ClusterRecord,
+): readonly string[] {
+  const servers = states.map(({ latest }) => latest.server);
+  const isCutOff = (server: number) =>
+    servers.length > 1 && servers.every((peer) => peer === server || isCut(record, server, peer));
+  const lines = states.map(({ latest, lastIndex }) => {
+    const { server, role, term, commit } = latest;
+    const log = lastIndex === undefined ? "" : `, last index ${lastIndex}, commit index ${commit}`;
+    return `S${server}${isCutOff(server) ? " (cut off)" : ""}: ${role} in term ${term}${log}`;
+  });
+  const connected = states.filter(({ latest }) => !isCutOff(latest.server));
+  if (connected.length === 0) return lines;
+  return [...lines, ...leadsOf(connected, history, record)];
+}
+
+function isCut({ faults }: ClusterRecord, from: number, to: number): boolean {
+  return faults.some(
+    ({ server, peer, fault, toMs }) =>
+      server === from && peer === to && fault === "cut" && toMs === undefined,
+  );
+}
+
+/** With more elections than this in one wait, the leaders themselves are the lead. */
+const maxUsualElections = 2;
+
+function leadsOf(states: readonly FinalState[], history: WriteHistory, record: ClusterRecord) {
+  const servers = states.map(({ latest }) => latest.server);
+  const changesOf = (part: StatePart) =>
+    history.all.filter(
+      ({ write, parts }) => servers.includes(write.server) && parts.includes(part),
+    );
+  const isDuringWait = ({ write }: NumberedWrite) => write.atMs >= record.checkStartMs;
+  const roleChanges = changesOf("role");
+  const elections = roleChanges.filter((it) => isDuringWait(it) && it.write.role === "leader");
+  if (elections.length > maxUsualElections) {
+    const { event, write } = elections.at(-2)!;
+    const end = roleChanges.find((it) => it.write.server === write.server && it.event > event);
+    const how = end
+      ? `; S${write.server} stopped leading term ${write.term} ${whenAndWhere(end)}`
+      : "";
+    return [`${elections.length} elections were won while the test waited${how}`];
+  }
+  const halfwayMs = (record.checkStartMs + record.end!.atMs) / 2;
+  const leader = states
+    .filter(({ latest }) => latest.role === "leader")
+    .sort((a, b) => b.latest.term - a.latest.term)[0];
+  if (leader !== undefined) return replicationLeads(leader, states, history, halfwayMs);
+  const names = servers.map((server) => `S${server}`).join(", ");
+  const last = changesOf("currentTerm").at(-1)!;
+  if (last.write.atMs < halfwayMs)
+    return [`none of ${names} leads, and their terms last changed ${whenAndWhere(last)}`];
+  const terms = new Set(
+    changesOf("currentTerm")
+      .filter(isDuringWait)
+      .map((it) => it.write.term),
+  );
+  const won = elections.length === 0 ? "none" : elections.length;
+  return [
+    `${names} went through ${terms.size} terms while the test waited, and won ${won} of them`,
+  ];
+}
+
+function replicationLeads(
+  leader: FinalState,
+  states: readonly FinalState[],
+  history: WriteHistory,
+  halfwayMs: number,
+): readonly string[] {
+  if (leader.lastIndex === undefined) return [];
+  const ifStopped = ({ latest }: FinalState, part: StatePart, name: string) => {
+    const last = history.writerOf(latest.server, part)!;
+    if (last.write.atMs >= halfwayMs) return [];
+    const subject = `the ${name} of S${latest.server}`;
+    if (last.isStart) return [`${subject} has not changed since its start`];
+    return [`${subject} last changed ${whenAndWhere(last)}`];
+  };
+  return states.flatMap((state) => {
+    if (state.lastIndex === undefined) return [];
+    if (state.lastIndex < leader.lastIndex!) return ifStopped(state, "log", "log");
+    const reachable = state === leader ? state.lastIndex : leader.latest.commit;
+    if (state.latest.commit < reachable) return ifStopped(state, "commitIndex", "commit index");
+    return state === leader ? ifStopped(state, "log", "log") : [];
+  });
+}
+
+function whenAndWhere({ write }: NumberedWrite): string {
+  const [frame, caller] = write.stack;
+  const time = `at ${formatSeconds(write.atMs)}`;
+  if (frame === undefined) return time;
+  const from = caller ? `, from ${functionOf(caller)} (${lineOf(caller)})` : "";
+  return `${time}, in ${functionOf(frame)} (${lineOf(frame)})${from}`;
+}

@@ -1,0 +1,176 @@
+// Translates the reports of a hand-written Raft into RaftEvents.
+import type { RaftEvent, SettledState } from "../../raft/event.ts";
+import type { StateGaps } from "../../raft/state-invariants.ts";
+import { isNobody, StateImage } from "./image.ts";
+import { Loading } from "./loading.ts";
+import { type LogConventions, LogNumbering, UncertainLog } from "./numbering.ts";
+import type { StateReport, Write } from "./reports.ts";
+
+interface Listener {
+  /** Called before the server's image has the write. */
+  write(write: Write): void;
+  /** `write` is the last one that the event's state includes. */
+  event(event: RaftEvent, write: Write): void;
+}
+
+export const severalNodes = "a process has more than one Raft node";
+
+const shutdownFunction = /\.(?:close|stop|shutdown)(?:\.func\d+)?$/i;
+
+export class StateTranslation {
+  /** Grows when the run does something that makes a check uncertain. */
+  readonly gaps: StateGaps;
+  readonly numbering: LogNumbering | undefined;
+  /** By server, the fields of its latest process. */
+  readonly images = new Map<number, StateImage>();
+  readonly #servers: number;
+  readonly #listener: Listener | undefined;
+  readonly #loading = new Loading();
+  /** The servers by their Raft IDs. */
+  readonly #owners = new Map<string, number>();
+  /** The processes that have begun to release their state. */
+  readonly #closed = new Set<StateImage>();
+  /** By server, `Write.members` when the cluster had formed. */
+  readonly #members = new Map<number, number | undefined>();
+
+  constructor(
+    servers: number,
+    gaps: StateGaps,
+    log: LogConventions | undefined,
+    listener?: Listener,
+  ) {
+    this.#servers = servers;
+    this.gaps = gaps;
+    this.numbering = log && new LogNumbering(log);
+    this.#listener = listener;
+  }
+
+  take(report: StateReport): void {
+    switch (report.kind) {
+      case "process":
+        this.images.set(report.server, new StateImage());
+        this.#loading.begin(report.server);
+        break;
+      case "write":
+        this.#wrote(report);
+        break;
+      case "settled":
+        this.#settled(report.server);
+        break;
+      case "formed":
+        if (this.images.size < this.#servers)
+          this.gaps.role ??= "the state of some servers was not found";
+        for (const [server, { latest }] of this.images) this.#members.set(server, latest?.members);
+        break;
+      case "several":
+        this.gaps.role ??= severalNodes;
+        break;
+      case "damaged":
+        this.gaps.role ??= "a server's files were damaged, after which its state is arbitrary";
+    }
+  }
+
+  /** Returns the last index as the server numbers it; undefined if that is uncertain. */
+  lastIndexOf(image: StateImage): number | undefined {
+    const isFirst = this.#loading.has(image.latest!.server);
+    return this.gaps.log === undefined ? this.numbering!.ownLastIndexOf(image, isFirst) : undefined;
+  }
+
+  #wrote(write: Write): void {
+    const { server, term, role } = write;
+    const image = this.images.get(server)!;
+    if (releasesState(write, image)) this.#closed.add(image);
+    if (this.#loading.has(server) && this.#loading.isEndedBy(write, image)) {
+      this.#loading.end(image.latest!);
+      this.#emitSettled(image, true);
+    }
+    this.#listener?.write(write);
+    if (image.latest === undefined) this.#listener?.event({ type: "started", server }, write);
+    image.apply(write);
+    if (this.#loading.has(server) || this.#closed.has(image)) return;
+    this.#loading.sawRunning(write);
+    this.numbering?.sawWrite(write);
+    const { hasVoted, parts } = image.update;
+    const votedFor = this.#candidateOf(write);
+    const hasChangedLog = parts.has("log");
+    this.#listener?.event(
+      { type: "unsettled", server, term, role, votedFor, hasVoted, hasChangedLog },
+      write,
+    );
+  }
+
+  #settled(server: number): void {
+    const image = this.images.get(server)!;
+    const write = image.latest!;
+    if (this.#loading.has(server)) {
+      this.#loading.settled(write);
+      return;
+    }
+    if (write.members !== (this.#members.get(server) ?? write.members))
+      this.gaps.majority ??= "the number of a server's peers changed during a run";
+    if (this.#votesForItself(image)) this.#owners.set(write.vote, server);
+    this.#emitSettled(image, false);
+  }
+
+  #emitSettled(image: StateImage, isFirst: boolean): void {
+    if (this.#closed.has(image)) return;
+    const write = image.latest!;
+    const { hasVoted, parts } = image.update;
+    const log = parts.has("log") ? this.#logChangeOf(image, isFirst) : undefined;
+    const state: SettledState = {
+      type: "settled",
+      server: write.server,
+      isFirst,
+      term: write.term,
+      role: write.role,
+      hasChangedRole: parts.has("role"),
+      votedFor: this.#candidateOf(write),
+      hasVoted,
+      commitIndex: this.gaps.log === undefined ? this.numbering!.commitIndexOf(write) : 0,
+      log,
+    };
+    image.settle();
+    this.#listener?.event(state, write);
+  }
+
+  #logChangeOf(image: StateImage, isFirst: boolean) {
+    if (this.gaps.log !== undefined) return undefined;
+    try {
+      return this.numbering!.changeOf(image, isFirst);
+    } catch (error) {
+      if (!(error instanceof UncertainLog)) throw error;
+      this.gaps.log = error.message;
+      return undefined;
+    }
+  }
+
+  /** Returns the server that a vote is for. The update of that candidate may not have settled. */
+  #candidateOf({ server: voter, vote, term }: Write): number | undefined {
+    if (this.gaps.vote !== undefined) return undefined;
+    for (const [server, image] of this.images) {
+      const isSameVote = image.latest?.vote === vote && image.latest.term === term;
+      if (server !== voter && isSameVote && this.#votesForItself(image))
+        this.#owners.set(vote, server);
+    }
+    return this.#owners.get(vote);
+  }
+
+  /**
+   * Reports whether an update reveals a server's ID. Nobody can vote for an ID before its owner
+   * has, so it is the first unknown vote of a candidate.
+   */
+  #votesForItself({ latest, update }: StateImage): boolean {
+    const { server, vote, role } = latest!;
+    if (!update.hasVoted || this.#owners.has(vote) || isNobody(vote)) return false;
+    if (this.#loading.has(server) || [...this.#owners.values()].includes(server)) return false;
+    if (role !== "follower") return true;
+    // A Raft whose role is a flag has no candidates, and resets its vote with a constant.
+    return typeof latest!.roleValue === "boolean" && update.parts.has("currentTerm");
+  }
+}
+
+/** A server may drop its log or reset its term in memory while it shuts down. */
+function releasesState(write: Write, { latest, elements }: StateImage): boolean {
+  const losesState = write.from < elements.length || write.term < (latest?.term ?? 0);
+  return losesState && write.stack.some(({ name }) => shutdownFunction.test(name));
+}

@@ -1,0 +1,48 @@
+// What the checks of Raft's invariants offer, whether the servers use a library or their own Raft.
+import type { RunFailure } from "@raft-stress/harness/failure";
+import type { EventSequence } from "./event-sequence.ts";
+import type { Library } from "./libraries/library.ts";
+import type { ClusterRecord } from "./record.ts";
+
+export interface RaftRunChecks {
+  /** Reports whether an invariant is violated so far. */
+  isViolated(): boolean;
+  /** Returns undefined if no server has hooks. Advances `sequence` up to the first violation. */
+  finish(sequence: EventSequence, record: ClusterRecord): RaftRun | undefined;
+}
+
+export interface RaftRun {
+  /** Absent for a hand-written Raft. */
+  readonly library?: Library;
+  /** What to change so that leaders send snapshots in short tests. */
+  readonly snapshotAdvice: string;
+  /** The first violation. */
+  readonly failure?: RunFailure | undefined;
+  /**
+   * A violation that counts only if the run has no other failure. It is frequent in hashicorp/raft,
+   * so those who accept it would otherwise lose the checks of many runs.
+   */
+  readonly tornVote?: RunFailure | undefined;
+  readonly events?: number;
+  readonly checkCounts?: readonly number[];
+  readonly counts?: Readonly<Record<"elections" | "truncations" | "snapshotsInstalled", number>>;
+  /** The servers whose stores have lost confirmed data; undefined if that cannot be seen. */
+  readonly serversWithLostState?: readonly number[] | undefined;
+  /** Whether any membership had a learner. */
+  readonly hasSeenLearner?: boolean;
+  /** By server, when its library has last read its storage. */
+  readonly startedMs: readonly number[];
+  /** Why a library's invariants were not checked until the end of the run. */
+  readonly whyIncomplete?: string | undefined;
+  /** Only if the servers have a hand-written Raft with hooks. */
+  readonly ownRaft?: {
+    /** Whether at least its terms and roles were read. */
+    readonly isRead: boolean;
+    /** Which checks were off, and why. */
+    readonly gaps: readonly string[];
+  };
+  /** What the final states show, in case the run has failed for lack of progress. */
+  readonly stallLines?: readonly string[];
+  /** The stack of an exception in the checks themselves. */
+  readonly internalError?: string;
+}
