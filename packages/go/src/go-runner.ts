@@ -68,6 +68,10 @@ export class GoRunner {
     return this.#options.tests.hasRaceDetector;
   }
 
+  get skippedInvariants(): readonly string[] {
+    return this.#options.skippedInvariants ?? [];
+  }
+
   kindOf(test: string): TestKind<PackageFacts> {
     return kindOf(test, this.#known);
   }
@@ -182,7 +186,7 @@ export class GoRunner {
       scope: job.scope,
       listsCalls: job.listsCalls,
       assertionMode: this.#options.assertions ?? "auto",
-      skippedInvariants: job.skippedInvariants ?? this.#options.skippedInvariants ?? [],
+      skippedInvariants: job.skippedInvariants ?? this.skippedInvariants,
       context: {
         test,
         limit,

@@ -16,6 +16,8 @@ import { isCheckedWith, type StateGaps, stateInvariants } from "./state-invarian
 
 const emptyState = { term: 0, votedFor: undefined, snapshot: { index: 0, term: 0 }, entries: [] };
 
+const commandOf = (hash: number) => `data hash ${hash.toString(16)}`;
+
 /**
  * Passes the states of servers whose messages and disks are invisible to the harness's monitors.
  * Only a settled state can violate an invariant. An unsettled one may already have had effects, so
@@ -96,8 +98,10 @@ export class StateChecks implements CheckedRun {
     const view = this.#views[server]!;
     const wasLeader = view.leads(term);
     // One update may commit entries and then replace them with a snapshot.
-    if (wasLeader && log !== undefined && log.baseIndex > view.commitIndex) {
-      view.commitIndex = Math.min(log.baseIndex, view.lastIndex);
+    const compactsNewCommits = log !== undefined && log.baseIndex > view.commitIndex;
+    const staysLeader = wasLeader && state.role === "leader";
+    if (staysLeader && compactsNewCommits && state.commitIndex <= view.lastIndex) {
+      view.commitIndex = Math.max(view.commitIndex, state.commitIndex);
       this.#checkState(record, undefined);
     }
     // A leader may adopt a later term, and leave it to another goroutine to change its role.
@@ -117,6 +121,7 @@ export class StateChecks implements CheckedRun {
       this.#elections.elected(server, term);
     }
     if (log !== undefined && view.role !== "leader") this.#checkDeletion(record, log);
+    else if (log !== undefined && wasLeader) this.#checkReplacement(record, log);
     this.#checkState(record, log);
   }
 
@@ -170,6 +175,19 @@ export class StateChecks implements CheckedRun {
     this.#checks.logTruncation.deleted(record, first, view.currentTerm);
   }
 
+  /** The monitor does not notice if a leader replaces an entry with another of the same term. */
+  #checkReplacement(
+    { server, currentTerm, lastIndex, baseIndex }: ServerRecord,
+    log: LogChange,
+  ): void {
+    const { logMatching, leaderAppendOnly } = this.#checks;
+    const [entry] = log.entries;
+    if (entry?.hash === undefined || log.from > lastIndex || log.baseIndex !== baseIndex) return;
+    const former = logMatching.find(log.from, entry.term);
+    if (former?.hasCommand && former.command !== commandOf(entry.hash))
+      leaderAppendOnly.logChanged(server, currentTerm, `replaced the command of entry ${log.from}`);
+  }
+
   #checkState(record: ServerRecord, log: LogChange | undefined): void {
     const { logMatching } = this.#checks;
     const { server } = record;
@@ -182,8 +200,7 @@ export class StateChecks implements CheckedRun {
     for (const [i, { term, hash }] of log?.entries.entries() ?? []) {
       const index = log!.from + i;
       const entry = logMatching.entrySeen(server, index, term, view.termAt(index - 1), "in log");
-      if (hash !== undefined)
-        logMatching.commandSeen(entry, server, `data hash ${hash.toString(16)}`, "in log");
+      if (hash !== undefined) logMatching.commandSeen(entry, server, commandOf(hash), "in log");
     }
   }
 }

@@ -186,7 +186,11 @@ export function serversReader(
 const workloadFailurePrefix = '["cluster","failure","workload"';
 const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
 
-function withStates(failure: RunFailure, raftRun: RaftRun | undefined): RunFailure {
+/** Adds what the states of a hand-written Raft say about a failure. */
+function withStates(found: RunFailure, raftRun: RaftRun | undefined): RunFailure {
+  const why = raftRun?.ownRaft?.whyLogUncertain;
+  const note = `the checks of the logs ended early, because ${why}`;
+  const failure = why === undefined ? found : { ...found, notes: [...(found.notes ?? []), note] };
   // An idle server has caught up by the end of the run, and a shutdown is not about Raft.
   const isAboutFinalStates = !/^liveness\/(?:idle|stop)$/.test(failure.id?.check ?? "");
   if (!failure.observed?.isStall || !isAboutFinalStates) return failure;

@@ -31,12 +31,14 @@ export function readingLines(
     const paths = [...requiredNames, "SnapshotIndex" as const].flatMap(
       (it) => reading.fields[it] ?? [],
     );
-    lines.unshift(`checking ${count} invariants of Raft on ${reading.root}: ${paths.join(", ")}`);
+    lines.unshift(
+      `checking ${count} invariants on these fields of ${reading.root}: ${paths.join(", ")}`,
+    );
   }
   const mayBeMisread = (gaps.role ?? gaps.vote ?? gaps.log) !== undefined;
   if (layout !== undefined && mayBeMisread)
     lines.push(
-      `if ${layout.root} has Raft's state, check these fields and pass them as ` +
+      `if the struct ${layout.root} has what is missing, correct this option and pass it: ` +
         `--go-names ${completeOption(layout, names)}`,
     );
   return lines;

@@ -21,6 +21,7 @@ export interface StateReading {
 interface Sample extends Write {
   /** Undefined once the log has been cut, after which a position may mean another index. */
   readonly elements: readonly Element[] | undefined;
+  readonly hasVoted: boolean;
   readonly hasCommitted: boolean;
 }
 
@@ -70,6 +71,7 @@ function samplesOf({ all }: StateReports): readonly Sample[] {
     samples.push({
       ...latest!,
       elements: cutLogs.has(report.server) ? undefined : [...elements],
+      hasVoted: update.hasVoted,
       hasCommitted: update.parts.has("commitIndex"),
     });
     image.settle();
@@ -136,9 +138,12 @@ function roleProblem(
 function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: number) {
   if (fields.VotedFor === undefined) return "no field for the vote was found";
   const elections = electionsIn(samples).filter(({ vote }) => !isNobody(vote));
-  const isShared = elections.some((a) =>
-    elections.some((b) => a.server !== b.server && a.vote === b.vote),
+  const candidacies = samples.filter(
+    ({ role, hasVoted, vote }) => role !== "follower" && hasVoted && !isNobody(vote),
   );
+  // A server's first vote as a candidate is for itself, so no two of them are equal.
+  const ownVotes = new Map(candidacies.toReversed().map(({ server, vote }) => [server, vote]));
+  const isShared = new Set(ownVotes.values()).size < ownVotes.size;
   const isVotedFor = (election: Sample) => servers === 1 || hasVoter(samples, election);
   if (!isShared && elections.some(isVotedFor)) return undefined;
   return `${fields.VotedFor} did not show who voted for a leader in the trial run`;
@@ -177,7 +182,7 @@ function logConventions(
     commitShift,
     initialCommit: initial.commit,
     initialSnapshot: fields.SnapshotIndex === undefined ? undefined : initial.snapshot,
-    hasHashes: haveEqualHashes(logs),
+    hasHashes: haveEqualHashes(reports),
   };
 }
 
@@ -189,13 +194,15 @@ function indexShiftOf(logs: readonly (readonly Element[])[], dummies: number): n
   return shifts.size === 1 ? [...shifts][0] : undefined;
 }
 
-function haveEqualHashes(logs: readonly (readonly Element[])[]): boolean {
-  const hashes = new Map<string, number>();
-  for (const log of logs)
-    for (const [position, { term, hash }] of log.entries()) {
-      const key = `${position} ${term}`;
-      if (hash !== (hashes.get(key) ?? hash)) return false;
-      hashes.set(key, hash);
+/** Reports whether commands reach the followers with the hashes that their leaders had. */
+function haveEqualHashes({ all }: StateReports): boolean {
+  const created = new Set<number>();
+  for (const report of all) {
+    if (report.kind !== "write") continue;
+    for (const { term, hash } of report.entries) {
+      if (report.role === "leader" && report.term === term) created.add(hash);
+      else if (term > 0 && hash !== 0 && !created.has(hash)) return false;
     }
+  }
   return true;
 }

@@ -54,7 +54,7 @@ export function failureOf(
     atMs: last.atMs,
     explanation: { sentence: reason, facts, steps: steps.sort((a, b) => a.event - b.event) },
     observed: { field: name && reading.fields[name] },
-    sites: stackSites(culprit.write.stack),
+    sites: culprit.isStart ? [] : stackSites(culprit.write.stack),
     suspectDisks: isRestart || lost !== undefined ? [{ server: details.server!, sinceMs: 0 }] : [],
   };
 }

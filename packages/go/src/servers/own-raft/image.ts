@@ -8,6 +8,8 @@ export interface Update {
   hasVoted: boolean;
   /** The first position of the slice that has changed. */
   from: number;
+  /** The last write that has added elements. */
+  append?: Write;
   /** The log just before it first became shorter or got another snapshot index. */
   beforeCut?: { readonly elements: readonly Element[]; readonly snapshot: number };
 }
@@ -43,6 +45,7 @@ export class StateImage {
     if (latest !== undefined && (isShorter || write.snapshot !== latest.snapshot))
       update.beforeCut ??= { elements: [...elements], snapshot: latest.snapshot };
     update.from = Math.min(update.from, write.from);
+    if (write.entries.length > 0) update.append = write;
     elements.length = write.from;
     for (const element of write.entries) elements.push(element);
     this.latest = write;

@@ -1,5 +1,6 @@
 // Gives the entries of a server's slice the indices of the paper, which begin at 1.
 import type { LogChange } from "../../raft/event.ts";
+import { lineOf } from "../../verdict/frames.ts";
 import type { StateImage } from "./image.ts";
 import type { Element, Write } from "./reports.ts";
 
@@ -65,6 +66,9 @@ export class LogNumbering {
     const before = isFirst ? undefined : this.#ranges.get(server);
     const range = this.#rangeOf(image, before);
     const { first, baseIndex } = range;
+    // Only a cut can move the beginning, so the last entry has a wrong index.
+    const isShifted = before !== undefined && before.first !== first && image.update.from > 1;
+    if (indexShift !== undefined && isShifted) throw new UncertainLog(indexGapText(image));
     // Only committed entries are compacted.
     if (baseIndex > Math.min(this.#highestCommit, maxLogIndex))
       throw new UncertainLog(unknownStart);
@@ -73,10 +77,12 @@ export class LogNumbering {
     const from = hasMoved ? baseIndex + 1 : Math.max(baseIndex + 1, first + image.update.from);
     const entries = image.elements.slice(from - first).map(({ term, index, hash }, i) => {
       if (indexShift !== undefined && index + indexShift !== from + i)
-        throw new UncertainLog("the entries of a log did not have consecutive indices");
+        throw new UncertainLog(indexGapText(image));
       // The first element may stand for a snapshot, with its index and term but no command.
       const mayBeDummy = from + i === first && (first > 1 || dummies > 0);
-      return { term, hash: hasHashes && !mayBeDummy ? hash : undefined };
+      // A server may release a command once it has applied it.
+      const hasCommand = hasHashes && hash !== 0 && !mayBeDummy;
+      return { term, hash: hasCommand ? hash : undefined };
     });
     return { baseIndex, from, entries };
   }
@@ -167,6 +173,12 @@ export class LogNumbering {
     if (looksLikeTruncation && initialSnapshot !== undefined) return false;
     return endsWith(former, kept);
   }
+}
+
+/** This is probably a bug of the server, so it names the line. */
+function indexGapText({ update }: StateImage): string {
+  const lines = update.append?.stack.slice(0, 2).map(lineOf).join(", called from ");
+  return `the indices in a log's entries were not consecutive${lines ? ` after ${lines}` : ""}`;
 }
 
 function endsWith(whole: readonly Element[], end: readonly Element[]): boolean {

@@ -87,9 +87,9 @@ export class StateTranslation {
     this.#listener?.write(write);
     if (image.latest === undefined) this.#listener?.event({ type: "started", server }, write);
     image.apply(write);
+    this.numbering?.sawWrite(write);
     if (this.#loading.has(server) || this.#closed.has(image)) return;
     this.#loading.sawRunning(write);
-    this.numbering?.sawWrite(write);
     const { hasVoted, parts } = image.update;
     const votedFor = this.#candidateOf(write);
     const hasChangedLog = parts.has("log");

@@ -51,7 +51,8 @@ export class ClusterRuns {
       const system = { ...trial.system, workloads: workloads ?? [] };
       runner.learn({ ...trial, system });
       if (options.plan !== undefined) return trial;
-      const warning = await restartWarning(runner, scratch, { ...system, test }, save);
+      const hasOwnRaft = trial.stateReading !== undefined;
+      const warning = await restartWarning(runner, scratch, { ...system, test, hasOwnRaft }, save);
       if (warning === undefined) return trial;
       runner.learn({ ...trial, system: { ...system, failsRestart: true } });
       return { ...trial, warnings: [...trial.warnings, { text: warning, kind: "checksOff" }] };

@@ -13,7 +13,7 @@ import {
   waitsIn,
 } from "@raft-stress/go/cluster-verdict";
 import type { RunFailure } from "@raft-stress/harness/failure";
-import { shownPath } from "@raft-stress/harness/results";
+import { invariants, shownPath } from "@raft-stress/harness/results";
 import { variationOf } from "../../../options/table.ts";
 import type { QualificationKind } from "../../../results/qualification.ts";
 import type { Scratch } from "../../../running/run-directory.ts";
@@ -111,11 +111,14 @@ function isIsolated({ cluster }: GoRun, id: number): boolean {
 export async function restartWarning(
   runner: GoRunner,
   scratch: Scratch,
-  { test, servers }: { test: string; servers: number },
+  { test, servers, hasOwnRaft }: { test: string; servers: number; hasOwnRaft: boolean },
   save: SaveTrial,
 ): Promise<string | undefined> {
   const plan = `cluster:${servers} finalRestart`;
-  const { output, result } = await runOnce(runner, scratch, test, seeds[0]!, plan);
+  // A hand-written Raft may violate the other invariants in any run, which says nothing of restarts.
+  const others = Object.values(invariants).filter((each) => each !== invariants.stableStorage);
+  const skipped = hasOwnRaft ? others.map(({ name }) => name) : [];
+  const { output, result } = await runOnce(runner, scratch, test, seeds[0]!, plan, skipped);
   const { failure } = result;
   if (failure === undefined || failure.kind === "race") return undefined;
   return (
@@ -130,6 +133,7 @@ async function runOnce(
   test: string,
   seed: string,
   plan: string,
+  alsoSkipped: readonly string[] = [],
 ) {
   const outputFile = join(scratch.path, "output-of-trial");
   const variation = variationOf({ plan, schedules: "in-turn" });
@@ -138,6 +142,7 @@ async function runOnce(
     seed,
     isHarsh: false,
     isTrial: true,
+    skippedInvariants: [...runner.skippedInvariants, ...alsoSkipped],
     outputFile,
     variation,
     timeoutMs: runner.kindOf(test).timeoutMs!(variation.plan)!,
