@@ -25,38 +25,16 @@ func (c *cluster) within(limit time.Duration, isDone func() bool) bool {
 func (c *cluster) demand(isDone func() bool) bool {
 	c.nextPhase()
 	c.tell("demand")
-	soon, hastyLimit := 2*c.election, min(c.recovery, 2*time.Second+10*c.election)
-	if c.within(soon, isDone) {
-		return true
-	}
-	// Without latency, a livelock would take minutes of processor time. A server that is applying
-	// entries is in no livelock, and latency could make it miss the limit.
-	planned, slow := c.latency, min(c.election/10, 20*time.Millisecond)
-	useLatency := func(latency time.Duration) {
-		if latency != c.latency {
-			c.intervene("set the latency of all links to %v", latency)
-			c.setLatency(latency)
-		}
-	}
-	defer useLatency(planned)
-	ask := isDone
-	isDone = func() bool {
-		if time.Since(c.advancedAt) < soon {
-			useLatency(planned)
-		} else {
-			useLatency(max(planned, slow))
-		}
-		return ask()
-	}
-	if c.within(hastyLimit-soon, isDone) {
-		return true
-	}
-	if haste() == skipsFinalChecks {
+	began := time.Now()
+	hasSucceeded := false
+	c.withinRecovery(func() bool {
+		hasSucceeded = isDone()
+		return hasSucceeded || c.givesUpAfter(time.Since(began))
+	})
+	if !hasSucceeded && haste() == skipsFinalChecks {
 		c.fail("none", -1)
 	}
-	const livelockLines = 100
-	isBusy := with(c, func() bool { return linesPerPhase-c.linesLeft > livelockLines })
-	return !(isBusy && haste() == stopsLivelocks) && c.within(c.recovery-hastyLimit, isDone)
+	return hasSucceeded
 }
 
 // demandOfAny lets an operation succeed at one of the servers, and returns that. Otherwise the run

@@ -20,6 +20,16 @@ const (
 
 func haste() string { return os.Getenv("RAFT_STRESS_HASTY") }
 
+// givesUpAfter reports whether a demand may end early. The host never shows such a run.
+func (c *cluster) givesUpAfter(waited time.Duration) bool {
+	if waited < 2*time.Second+10*c.election {
+		return false
+	}
+	const livelockLines = 100
+	isBusy := with(c, func() bool { return linesPerPhase-c.linesLeft > livelockLines })
+	return haste() == skipsFinalChecks || haste() == stopsLivelocks && isBusy
+}
+
 //go:linkname askHost runtime.raftStressAsk
 func askHost(question string) [2]int32
 

@@ -57,10 +57,18 @@ describe.runIf(has("linux", "go"))("real servers", () => {
     expect(covered().testsWithoutFault).toEqual([]);
   });
 
-  it("must catch up without a write, and the report says what the checks did", async () => {
+  it("must catch up without a write", async () => {
     const { text } = await runPlan("kill:F write:L:5 wait:200 start:F", "sends-on-write");
     expect(text).toContain("a server stays behind its leader until the next write");
-    expect(text).toContain("raft-stress also set the latency of all links to 10ms");
+  });
+
+  it.each([
+    { variant: "impatient", getsLatency: false },
+    { variant: "impatient-storm", getsLatency: true },
+  ])("do not fail because of added latency: $variant", async ({ variant, getsLatency }) => {
+    const { text, exitCode, log } = await runPlan("kill:all start:all", variant);
+    expect(exitCode, text).toBe(0);
+    expect(log().includes("set the latency of all links to 10ms")).toBe(getsLatency);
   });
 
   it("name the log and the replay command of a run with a warning", async () => {

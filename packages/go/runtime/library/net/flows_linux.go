@@ -149,6 +149,7 @@ func raftStressCarry(head raftStressHead, content []byte) {
 }
 
 func raftStressCarryPacket(head raftStressHead, content []byte) {
+	syscall.RaftStressPacket.Count()
 	isOpen, delayNs := syscall.RaftStressPath(head.machine, raftStressOwnMachine, head.sentNs)
 	leftNs := head.sentNs + int64(head.latencyNs) + delayNs - raftStressNow()
 	if isOpen && leftNs <= 0 {
@@ -159,6 +160,7 @@ func raftStressCarryPacket(head raftStressHead, content []byte) {
 }
 
 func (flow *raftStressFlow) add(head raftStressHead, content []byte) {
+	syscall.RaftStressPacket.Count()
 	if flow.queue = append(flow.queue, raftStressLetter{head, content}); len(flow.queue) == 1 {
 		flow.advance()
 	}

@@ -267,6 +267,8 @@ const (
 	RaftStressDuplicatedMessage
 	RaftStressReorderedMessage
 	RaftStressDelayedMessage
+	// This one needs no fault: it is anything that one machine sends to another.
+	RaftStressPacket
 	raftStressEffects
 )
 
