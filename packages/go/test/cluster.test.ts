@@ -8,11 +8,11 @@ import { parsePlan } from "../src/any-plan.ts";
 import { planLines } from "../src/plans/describe.ts";
 import { clusterCheckers } from "../src/servers/checkers.ts";
 import { clusterPlanOf } from "../src/servers/generator.ts";
-import { ClusterRecorder, type ClusterReport } from "../src/servers/record.ts";
+import { type ClusterRecord, ClusterRecorder, type ClusterReport } from "../src/servers/record.ts";
 import { clusterScenarios } from "../src/servers/scenarios.ts";
 import { clusterFileIn } from "../src/servers/sources.ts";
 import { clusterLanguage } from "../src/servers/steps.ts";
-import { LogComparison } from "../src/servers/verdicts.ts";
+import { LogComparison, type Routine, routineOf } from "../src/servers/verdicts.ts";
 import { judge } from "../src/verdict/checker.ts";
 
 const system = {
@@ -184,5 +184,56 @@ describe("the output of servers", () => {
       "this line from S0 appears in all 3 failing runs of this plan, and in none " +
         "of 3 passing runs of it: dropped entry 9",
     ]);
+  });
+});
+
+describe("the lead for a stall", () => {
+  const started = [0, 1, 2].map((server) => ["process", server, server + 1]);
+  const logs = (server: number, text: string) =>
+    Array.from({ length: 9 }, (_, round) => [["log", server, `${text} ${round}`], 100]).flat();
+  /** In a check of a bare majority, S0 is isolated. */
+  function stalled(kind: string, during: readonly (Report | number)[]) {
+    const cuts = kind === "majority" ? [1, 2].map((peer) => ["fault", 0, "cut", true, peer]) : [];
+    return recordOf([...started, ...cuts, ["demand"], ...during, ["failure", kind, -1, []]]);
+  }
+  const failureOf = (record: ClusterRecord, output: string, routine: Routine) =>
+    judge(clusterCheckers, { record, output, routine, usualWaits: new Set() }).failure!;
+  const trial = recordOf([
+    ...started,
+    ...logs(1, "no leader"),
+    ["formed", false],
+    ...logs(1, "queued entry"),
+    ["recovered", false],
+    ["failure", "none", -1, []],
+  ]);
+
+  it.each([
+    { kind: "write", server: 1, text: "queued entry", isClue: false },
+    { kind: "write", server: 1, text: "no leader", isClue: true },
+    { kind: "write", server: 1, text: "i/o timeout", isClue: true },
+    { kind: "majority", server: 1, text: "i/o timeout", isClue: false },
+    { kind: "majority", server: 0, text: "no leader", isClue: false },
+    { kind: "majority", server: 1, text: "no leader", isClue: true },
+  ])("in $kind may be $text from server $server: $isClue", ({ kind, server, text, isClue }) => {
+    const { id, formerly } = failureOf(stalled(kind, logs(server, text)), "", routineOf(trial, ""));
+    const withLine = { check: `liveness/${kind}`, message: `${text} #` };
+    expect(id).toEqual(isClue ? withLine : { check: withLine.check });
+    expect(formerly?.[0]?.id).toEqual(isClue ? undefined : withLine);
+  });
+
+  const goroutine = "goroutine 5 [select]:\nmain.ask()\n\t/app/main.go:9 +0x1\nwaited: 5 ms\n\n";
+  const stacks = (server: number, count: number) =>
+    `\n--- STACKS: process ${server + 1}: server\n\n${goroutine.repeat(count)}`;
+  const stall = stalled("majority", [3000]);
+
+  it.each([
+    { name: "a pile-up", server: 1, trial, inTrial: 1, isNamed: true },
+    { name: "one that stalled the trial", server: 1, trial: stall, inTrial: 20, isNamed: true },
+    { name: "a pool of workers", server: 1, trial, inTrial: 20, isNamed: false },
+    { name: "an isolated server", server: 0, trial, inTrial: 1, isNamed: false },
+  ])("names the goroutines of $name: $isNamed", ({ server, trial, inTrial, isNamed }) => {
+    const { reason } = failureOf(stall, stacks(server, 20), routineOf(trial, stacks(2, inTrial)));
+    const sentence = `20 goroutines of S${server} have piled up in main.ask (main.go:9)`;
+    expect(reason.includes(sentence)).toBe(isNamed);
   });
 });

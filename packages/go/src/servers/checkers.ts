@@ -10,7 +10,8 @@ import { exitFailure, handlerPanic } from "./exits.ts";
 import type { ClusterFailure } from "./failure.ts";
 import { historyFailure } from "./history.ts";
 import { patternOf, repeatedLine, shownLine } from "./log-lines.ts";
-import type { ClusterRecord } from "./record.ts";
+import type { ClusterRecord, LogLine } from "./record.ts";
+import { expectedLineTest, isCutOff, pileUps, type Routine } from "./routine.ts";
 import { waitsIn } from "./waits.ts";
 import {
   hungWorkloadFailure,
@@ -23,6 +24,7 @@ export interface ClusterRun {
   readonly output: string;
   /** The source locations at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
+  readonly routine?: Routine | undefined;
   /** Whether it is the run without faults that precedes the tests. */
   readonly isTrial?: boolean;
 }
@@ -117,19 +119,46 @@ function headlineOf(kind: string, isTrial = false): string {
   return symptoms[kind] ?? `${text}${isTrial ? "" : " after the faults"}`;
 }
 
+/** The evidence that says nothing about a stall. */
+interface Ignored {
+  line(line: LogLine): boolean;
+  waitsOf(server: number): boolean;
+}
+
+function livenessFailure(run: ClusterRun): ClusterFailure {
+  const { record, output, routine } = run;
+  const failure = stallWithClue(run, {
+    line: expectedLineTest(record, routine),
+    waitsOf: (server) => isCutOff(record, server),
+  });
+  // Releases up to 1.7.0 ignored nothing.
+  const { cause, id } = stallWithClue(run, { line: () => false, waitsOf: () => false });
+  const piles = pileUps(record, output, routine);
+  const sentences = piles.map(
+    ({ count, server, place }) => `${count} goroutines of S${server} have piled up in ${place}`,
+  );
+  const sites = [...failure.sites!, ...piles.map(({ frame }) => siteOf("waits", frame))];
+  return {
+    ...failure,
+    ...(cause !== failure.cause && { formerly: [{ cause, id, isBroad: true, idVersion: 2 }] }),
+    reason: [failure.reason, ...sentences].join("\n"),
+    sites: sites.filter(({ place }, at) => sites.findIndex((it) => it.place === place) === at),
+  };
+}
+
 /**
  * One symptom can have several causes, so the cause includes the best available clue: the leader's
  * error, or else a repeated log line, or else the location of an unusual wait.
  */
-function livenessFailure(run: ClusterRun): ClusterFailure {
+function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
   const { record } = run;
   const { kind, server, details, atMs } = record.end!;
   const hasAnswers = !["behind", "lead", "change", "hook", "stop"].includes(kind);
   const answer = hasAnswers ? details[server] : kind === "lead" ? details[0] : undefined;
   // A server that hangs in its shutdown is identified by where it is blocked.
-  const repeated = kind === "stop" ? undefined : repeatedLine(record, atMs, server);
+  const repeated = kind === "stop" ? undefined : repeatedLine(record, atMs, server, ignored.line);
   // If a server stays behind without logging anything, its leader has probably stopped sending.
-  const waits = unusualWaits(run, kind === "behind" && repeated === undefined);
+  const waits = unusualWaits(run, kind === "behind" && repeated === undefined, ignored);
   const message =
     answer !== undefined && answer !== noAnswer ? patternOf(answer) : repeated?.pattern;
   const wait = message === undefined ? waits.find(({ isSelect }) => !isSelect) : undefined;
@@ -188,11 +217,16 @@ const noAnswer = "no answer in time";
  * Returns up to two unusual waits, preferring those of the failing server and those outside a
  * `select`.
  */
-function unusualWaits({ record, output, usualWaits }: ClusterRun, suspectsPeers: boolean) {
+function unusualWaits(
+  { record, output, usualWaits }: ClusterRun,
+  suspectsPeers: boolean,
+  ignored: Ignored,
+) {
   const { server, atMs } = record.end!;
   const rank = (wait: { server: number; isSelect: boolean }) =>
     2 * Number(wait.server !== server) + Number(wait.isSelect);
   return waitsIn(record, output)
+    .filter((wait) => !ignored.waitsOf(wait.server))
     .filter(
       ({ place, sinceMs }) => !usualWaits.has(place) && sinceMs < (record.checkStartMs + atMs) / 2,
     )

@@ -36,6 +36,7 @@ export function repeatedLine(
   { lines, checkStartMs }: ClusterRecord,
   endMs: number,
   server: number,
+  isExpected: (line: LogLine) => boolean,
 ) {
   const checkLines = lines.filter(({ atMs }) => atMs > checkStartMs);
   // In a livelock, the driver stops reporting lines before the run ends.
@@ -43,7 +44,8 @@ export function repeatedLine(
   // Early lines may still be about the faults. Retries that back off leave few late ones.
   const countLate = (group: readonly LogLine[]) =>
     group.filter(({ atMs }) => atMs > checkStartMs + (lastMs - checkStartMs) / 3).length;
-  for (const candidates of [checkLines.filter((line) => line.server === server), checkLines]) {
+  const unexpected = checkLines.filter((line) => !isExpected(line));
+  for (const candidates of [unexpected.filter((line) => line.server === server), unexpected]) {
     const groups = new Map<string, LogLine[]>();
     for (const line of candidates) {
       const pattern = patternOf(line.text);

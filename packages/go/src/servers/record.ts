@@ -144,6 +144,8 @@ export interface ClusterRecord {
   readonly faults: FaultSpan[];
   /** The server of each process, by the process number in its stack dumps. */
   readonly processes: Map<number, number>;
+  /** When every server took part in the cluster. */
+  formedMs?: number;
   /** When the faults ended. */
   healedMs?: number;
   /** When the latest liveness check began. */
@@ -224,6 +226,7 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
       break;
     case "formed":
       record.hasHooks = report[2];
+      record.formedMs = atMs;
       break;
     case "effects":
       record.effects = report[2];

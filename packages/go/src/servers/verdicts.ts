@@ -7,4 +7,5 @@ export { readingLines, unusedNameLines, whyNoReading } from "./own-raft/advice.t
 export type { StateReading } from "./own-raft/confirmation.ts";
 export type { OwnRaftFacts } from "./own-raft/instrumentation.ts";
 export { otherFailureNote } from "./reader.ts";
+export { type Routine, routineOf } from "./routine.ts";
 export { busyLoopIn, waitsIn } from "./waits.ts";

@@ -1,6 +1,6 @@
 // Finds goroutines that wait where those of healthy servers do not.
 
-import { callText, innermostText, isGoFrame } from "../verdict/frames.ts";
+import { callText, innermostText, isGoFrame, type StackCall } from "../verdict/frames.ts";
 import { parseGoroutines } from "../verdict/goroutines.ts";
 import { processStacks } from "../verdict/processes.ts";
 import { followWaits, holderOf } from "../verdict/waits.ts";
@@ -36,6 +36,38 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
       }),
     )
     .sort((a, b) => a.sinceMs - b.sinceMs);
+}
+
+/** The goroutines of one server that wait at one place. */
+export interface WaitGroup {
+  readonly server: number;
+  readonly frame: StackCall;
+  readonly place: string;
+  /** Whether they wait for other goroutines. */
+  readonly isBlocked: boolean;
+  readonly count: number;
+}
+
+/** Groups the goroutines at the end of a run. `isCounted` gets the time at which a wait began. */
+export function groupedWaits(
+  { processes, end }: ClusterRecord,
+  output: string,
+  isCounted: (sinceMs: number) => boolean,
+): WaitGroup[] {
+  return processStacks(output).flatMap(({ kind, process, text }) => {
+    const server = processes.get(process);
+    if (kind !== "STACKS" || server === undefined) return [];
+    const groups = new Map<string, WaitGroup>();
+    for (const { frames, state, waitedMs } of parseGoroutines(text)) {
+      const frame = frames.find((each) => !isGoFrame(each));
+      if (frame === undefined || !isCounted(end!.atMs - waitedMs)) continue;
+      const place = callText(frame);
+      const count = (groups.get(place)?.count ?? 0) + 1;
+      const isBlocked = blockedStatePattern.test(state);
+      groups.set(place, { server, frame, place, isBlocked, count });
+    }
+    return [...groups.values()];
+  });
 }
 
 /** Returns the location of a busy loop in an idle server, from the stacks at the end of a run. */

@@ -29,6 +29,8 @@ export interface FormerIdentity {
   readonly id?: FailureId | undefined;
   /** Whether unrelated failures had the same one, such as ctest's `Failed`. */
   readonly isBroad?: boolean;
+  /** For a broad one, the highest `idVersion` with which it was stored. The default is 1. */
+  readonly idVersion?: number;
 }
 
 /** The `check` of a failure that is caused by an error in the user's test, not by the Raft. */

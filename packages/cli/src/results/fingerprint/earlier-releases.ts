@@ -6,7 +6,7 @@ import { messageOf, withoutLines } from "./message.ts";
 
 /**
  * Stored with each id. A former id may equal the current id of another failure, so it applies only
- * to data with a lower version, or with none.
+ * to data up to its own `idVersion`.
  */
 export const idVersion = 2;
 

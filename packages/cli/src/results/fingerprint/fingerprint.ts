@@ -2,13 +2,7 @@
 // command, line numbers do not change, so failures are simply grouped by cause.
 import { type FailureId, type FormerIdentity, locationsOf } from "@raft-stress/harness/failure";
 import { type FailingCode, isAtAnchor } from "./anchor.ts";
-import {
-  comparable,
-  formerIdentities,
-  idVersion,
-  isSameMasked,
-  isSameMessage,
-} from "./earlier-releases.ts";
+import { comparable, formerIdentities, isSameMasked, isSameMessage } from "./earlier-releases.ts";
 import { exitStatusSuffix, linesIn, messageOf } from "./message.ts";
 
 /** The stored description of a failure. An absent field matches anything. */
@@ -130,9 +124,8 @@ export function matchesPattern(pattern: string, cause: string): boolean {
  * this failure, which it could not distinguish from the test's other failures.
  */
 export function matchesBroadly(stored: Fingerprint, found: Occurrence): boolean {
-  if (stored.idVersion === idVersion) return false;
-  return formerIdentities(found).some(({ cause, id, isBroad }) => {
-    if (!isBroad) return false;
+  return formerIdentities(found).some(({ cause, id, isBroad, idVersion = 1 }) => {
+    if (!isBroad || (stored.idVersion ?? 1) > idVersion) return false;
     if (id === undefined) return stored.id === undefined && hasText(stored, cause);
     // Only the code at the current location is known.
     const hasMoved = id.location !== found.id?.location;

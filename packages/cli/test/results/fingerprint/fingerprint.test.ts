@@ -8,6 +8,7 @@ import { isSameMessage } from "../../../src/results/fingerprint/earlier-releases
 import {
   differences,
   fingerprintOf,
+  matchesBroadly,
   matchesPattern,
 } from "../../../src/results/fingerprint/fingerprint.ts";
 import { messageOf } from "../../../src/results/fingerprint/message.ts";
@@ -143,4 +144,18 @@ it("compares the number of a line whose source is unknown", () => {
   const stored = fingerprintOf({ cause: "assert False in a.py:3" });
   expect(differences(stored, { cause: "assert False in a.py:3" })).toEqual([]);
   expect(differences(stored, { cause: "assert False in a.py:9" })).toEqual(["line"]);
+});
+
+it.each([
+  { idVersion: 1, isMatch: false },
+  { idVersion: 2, isMatch: true },
+])("an entry of version 2 and a former id of version $idVersion", ({ idVersion, isMatch }) => {
+  const check = "liveness/write";
+  const old = {
+    cause: "no write succeeds after the faults: queued entry #",
+    id: { check, message: "queued entry #" },
+  };
+  const formerly = [{ ...old, isBroad: true, idVersion }];
+  const found = { cause: "no write succeeds after the faults", id: { check }, formerly };
+  expect(matchesBroadly({ ...old, idVersion: 2 }, found)).toBe(isMatch);
 });
