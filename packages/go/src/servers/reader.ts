@@ -22,6 +22,7 @@ import { StateReports } from "./own-raft/reports.ts";
 import { StateRunChecks } from "./own-raft/run-checks.ts";
 import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
+import type { Routine } from "./routine.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
 
 /** What the build and the fault-free trial have found out about the user's servers. */
@@ -33,6 +34,7 @@ export interface ServerFacts {
   readonly usualWaits?: ReadonlySet<string>;
   /** Only if the servers have their own Raft. */
   readonly stateReading?: StateReading | undefined;
+  readonly routine?: Routine;
 }
 
 export interface ServerFindings extends KindFindings {
@@ -89,7 +91,7 @@ const checkers: readonly Checker<Results>[] = [
 
 export function serversReader(
   { context, plan, isRecorded, skippedInvariants, assertions }: ReadRequest,
-  { usualWaits = new Set(), system, stateReading }: ServerFacts,
+  { usualWaits = new Set(), routine, system, stateReading }: ServerFacts,
 ): RunReader<ServerFindings> {
   const [steps, recorder] = [new PlanCollector(), new ClusterRecorder()];
   const reports = new LibraryReports();
@@ -127,7 +129,7 @@ export function serversReader(
     hasSourcePaths: (report) => isFrameReport(report) || report.startsWith(workloadFailurePrefix),
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
-      const evidence = { run, output, context, record, usualWaits };
+      const evidence = { run, output, context, record, usualWaits, routine };
       if (plan === undefined || plan.startsWith(trialPlan)) {
         const verdict = judge(trialCheckers, { ...evidence, isTrial: true });
         // A trial has no steps to describe.

@@ -206,6 +206,12 @@ describe.runIf(has("go"))("a small server", () => {
     expect(exitCode).toBe(2);
   });
 
+  it("gets both explanations for a stale read in the trial", async () => {
+    const { stderr, exitCode } = await run(withPlan("wait:10"), "answers-early");
+    expect(flat(stderr)).toMatch(/before it was committed.* add a method StaleReads/);
+    expect(exitCode).toBe(3);
+  });
+
   it("may have stale reads if its file says so", async () => {
     const folder = withFewest();
     const plan = "isolate:L successor write:FG:1 wait:50 read:L";

@@ -7,6 +7,8 @@ import {
   busyLoopIn,
   failsUnderOtherLeader,
   isTestFileError,
+  type Routine,
+  routineOf,
   type StateReading,
   shownLine,
   testFileError,
@@ -27,6 +29,7 @@ export interface ClusterTrial {
   /** The source locations at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
   readonly stateReading: StateReading | undefined;
+  readonly routine: Routine;
   readonly warnings: readonly TrialWarning[];
 }
 
@@ -78,6 +81,7 @@ export async function runClusterTrial(
         system: { ...record.system!, hasHooks: record.hasHooks === true },
         usualWaits,
         stateReading: run.stateReading,
+        routine: routineOf(record, output),
         warnings,
       };
     }
@@ -191,7 +195,10 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
     return [
       `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
       ...reason.split("\n").map((line) => `  ${line}`),
-      "If reads may be stale, add a method StaleReads that returns true.",
+      "A server may have acknowledged a write before it was committed and applied. If that is " +
+        "intended, make Write poll until the value is readable.",
+      "If reads may be stale, add a method StaleReads that returns true. Only the final reads " +
+        "must then be up to date.",
     ].join("\n");
   const hint =
     end === "form"
