@@ -4,6 +4,7 @@ import { formatSeconds } from "@raft-stress/harness/results";
 import { lineOf } from "../../verdict/frames.ts";
 import { functionOf } from "../libraries/sites.ts";
 import type { ClusterRecord } from "../record.ts";
+import { isCutOff } from "../routine.ts";
 import type { NumberedWrite, WriteHistory } from "./history.ts";
 import type { Write } from "./reports.ts";
 
@@ -20,24 +21,14 @@ export function stallLines(
   history: WriteHistory,
   record: ClusterRecord,
 ): readonly string[] {
-  const servers = states.map(({ latest }) => latest.server);
-  const isCutOff = (server: number) =>
-    servers.length > 1 && servers.every((peer) => peer === server || isCut(record, server, peer));
   const lines = states.map(({ latest, lastIndex }) => {
     const { server, role, term, commit } = latest;
     const log = lastIndex === undefined ? "" : `, last index ${lastIndex}, commit index ${commit}`;
-    return `S${server}${isCutOff(server) ? " (cut off)" : ""}: ${role} in term ${term}${log}`;
+    return `S${server}${isCutOff(record, server) ? " (cut off)" : ""}: ${role} in term ${term}${log}`;
   });
-  const connected = states.filter(({ latest }) => !isCutOff(latest.server));
+  const connected = states.filter(({ latest }) => !isCutOff(record, latest.server));
   if (connected.length === 0) return lines;
   return [...lines, ...leadsOf(connected, history, record)];
-}
-
-function isCut({ faults }: ClusterRecord, from: number, to: number): boolean {
-  return faults.some(
-    ({ server, peer, fault, toMs }) =>
-      server === from && peer === to && fault === "cut" && toMs === undefined,
-  );
 }
 
 /** With more elections than this in one wait, the leaders themselves are the lead. */
