@@ -10,14 +10,18 @@ import (
 	"time"
 )
 
-// A storm has stormPackets more than calmPacketsPerSecond allows.
-const stormPackets, calmPacketsPerSecond = 5000, 1000
+const (
+	calmPacketsPerSecond = 1000
+	// A storm exceeds that rate by so many packets. The second gets more, because it fails the run.
+	firstStormPackets  = 500
+	secondStormPackets = 5000
+)
 
 // withinRecovery is within for the recovery time. Time with added latency does not count against
 // the servers, unless the storm returns when the latency ends.
 func (c *cluster) withinRecovery(isDone func() bool) bool {
 	deadline := time.Now().Add(c.recovery)
-	if c.beforeStorm(c.recovery, isDone) {
+	if c.beforeStorm(c.recovery, firstStormPackets, isDone) {
 		return true
 	}
 	left := time.Until(deadline)
@@ -27,11 +31,12 @@ func (c *cluster) withinRecovery(isDone func() bool) bool {
 	if c.withLatency(left, isDone) {
 		return true
 	}
-	return c.beforeStorm(left, isDone)
+	return c.beforeStorm(left, secondStormPackets, isDone)
 }
 
 // beforeStorm is within, but gives up at a storm in which no server is seen to catch up.
-func (c *cluster) beforeStorm(limit time.Duration, isDone func() bool) (hasSucceeded bool) {
+func (c *cluster) beforeStorm(limit time.Duration, stormPackets int, isDone func() bool) bool {
+	hasSucceeded := false
 	since := time.Now()
 	before := syscall.RaftStressPacket.Total()
 	c.within(limit, func() bool {
