@@ -1,7 +1,8 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { currentCheckouts } from "@raft-stress/harness/failure";
 import { compileTests } from "./compile.ts";
-import { selectedLevel } from "./engine/arguments.ts";
+import { selectedLevel, testNames } from "./engine/arguments.ts";
+import { NeedsRealTime } from "./engine/build/go-tool.ts";
 import { NativeRunner } from "./engine/native/runner.ts";
 import type { BaseRunner } from "./engine/run/base-runner.ts";
 import { wholeOutput } from "./engine/run/output.ts";
@@ -87,8 +88,15 @@ export class GoRunner {
   }
 
   /** Returns the names of all tests, examples and fuzz tests. */
-  list(onOutput?: (text: string) => void): Promise<readonly string[]> {
-    return this.#engine.list(this.#setupOf({ test: "" }), onOutput);
+  async list(onOutput?: (text: string) => void): Promise<readonly string[]> {
+    const run = await this.#engine.list(this.#setupOf({ test: "" }));
+    const output = run.output.toString();
+    if (run.whyRealTime !== undefined) {
+      const reason = withPlace(run.whyRealTime, output);
+      throw new NeedsRealTime(`before its first test, the package ${reason}`);
+    }
+    onOutput?.(output);
+    return testNames(output, this.#options.directory);
   }
 
   /**
@@ -168,7 +176,7 @@ export class GoRunner {
       ...((findings as KindFindings) ?? createReader(setup.reading).finish(run, output())),
       ...(run.stopped &&
         failureBeforeStop({ run, output: output() }) && { failedBeforeStop: true }),
-      whyRealTime: run.whyRealTime && withPlace(run.whyRealTime),
+      whyRealTime: run.whyRealTime && withPlace(run.whyRealTime, output()),
     };
   }
 

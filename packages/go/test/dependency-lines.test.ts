@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { anyCause, judgeFailure, qualifiedLineOf } from "../src/verdict/index.ts";
+import { withPlace } from "../src/verdict/stopped.ts";
 
 const cached = "/home/u/go/pkg/mod/github.com/hashicorp/raft@v1.7.1/raft.go";
 
@@ -31,4 +32,16 @@ it("shows the module of a panic in a dependency, and keeps its identity", () => 
   });
   expect(own.reason).toContain("panic: no log in raft.(*Raft).run (raft.go:123)");
   expect(own.dependencyLines).toBeUndefined();
+});
+
+const stack =
+  "goroutine 1 [syscall]:\nos.Pipe()\n\t/go/src/os/pipe.go:3 +0x1\n" +
+  "gopkg.in/db%2ev3.(*DB[...]).Open.func1()\n\t/go/pkg/mod/gopkg.in/db.v3@v3.0.1/db.go:9 +0x1\n" +
+  "example.org/app.init.0()\n\t/app/app.go:5 +0x1\n";
+
+it.each([
+  { source: "report", report: `waits\n${stack}`, output: "" },
+  { source: "output", report: "waits", output: stack },
+])("a fallback names its package and line, from a stack in the $source", ({ report, output }) => {
+  expect(withPlace(report, output)).toBe("waits (db.go:9 in gopkg.in/db.v3, called from app.go:5)");
 });

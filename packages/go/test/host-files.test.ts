@@ -14,7 +14,7 @@ writeFileSync(join(directory, "file"), "");
 /** Returns the files of a run that started at 1 s, and is now at 2 s. */
 function openFiles() {
   const files = new WasmFiles(
-    new FileTree(directory, 1000),
+    new FileTree(directory, process.execPath, 1000),
     virtualRunDirectory,
     () => 2000000000n,
   );

@@ -119,6 +119,10 @@ export function qualifiedLineOf({ file, line }: Pick<GoFrame, "file" | "line">):
   return `${dependencyRoot.test(file) ? file.replace(dependencyRoot, "") : basename(file)}:${line}`;
 }
 
+/** Returns the import path of a frame's package. Go escapes the dots in its last element. */
+export const packageOf = ({ name }: GoFrame): string =>
+  name.replace(/\.[^/]*$/, "").replaceAll("%2e", ".");
+
 export const positionOf = (frame: GoFrame): CodePosition => ({
   name: basename(frame.name),
   location: lineOf(frame),

@@ -13,7 +13,7 @@ import {
   isGoFrame,
   lineOf,
   moduleFrames,
-  qualifiedLineOf,
+  packageOf,
 } from "./frames.ts";
 import { type Goroutine, parseGoroutines } from "./goroutines.ts";
 import { processStacks } from "./processes.ts";
@@ -101,9 +101,7 @@ const loopSentences: Readonly<Record<string, string>> = {
  */
 function spinningVerdict(check: string, sentence: string, text: string): Verdict {
   const stopped = stoppedServer(text);
-  const running = parseGoroutines(stopped?.text ?? text).find(({ state }) =>
-    /^(?:running|syscall)$/.test(state),
-  );
+  const running = runningGoroutine(stopped?.text ?? text);
   const place = running && innermostText(running.frames);
   const where = place === undefined ? "" : ` in ${place}`;
   const sites = stackSites(running?.frames ?? []);
@@ -113,6 +111,9 @@ function spinningVerdict(check: string, sentence: string, text: string): Verdict
     verdict("spinning", { id, cause: sentence + where, sites }),
   );
 }
+
+const runningGoroutine = (stacks: string) =>
+  parseGoroutines(stacks).find(({ state }) => /^(?:running|syscall)$/.test(state));
 
 /** Returns the stacks of the server that was running when the run was stopped, if one was. */
 function stoppedServer(output: string) {
@@ -178,14 +179,16 @@ export function wasOverloaded({ exitCode, stopped, virtualMs = 0, idleMs }: RunE
 }
 
 /**
- * Shortens a report of why a run needs real time, replacing its stack with the responsible line.
+ * Shortens a report of why a run needs real time, replacing its stack with the responsible line
+ * and its package. If the watchdog stopped the run, the stack is in the output instead.
  */
-export function withPlace(report: string): string {
-  const calls = callsIn(report).filter((call) => !isGoFrame(call));
+export function withPlace(report: string, output: string): string {
+  const reported = callsIn(report);
+  const stack = reported.length > 0 ? reported : (runningGoroutine(output)?.frames ?? []);
+  const calls = stack.filter((call) => !isGoFrame(call));
   const [first, userCall] = [calls[0], calls.find((call) => !isDependencyFrame(call))];
   const reason = report.split("\n", 1)[0]!;
   if (first === undefined) return reason;
-  if (first === userCall) return `${reason} (${lineOf(userCall)})`;
-  const caller = userCall === undefined ? "" : `, called from ${lineOf(userCall)}`;
-  return `${reason} (${qualifiedLineOf(first)}${caller})`;
+  const caller = userCall && userCall !== first ? `, called from ${lineOf(userCall)}` : "";
+  return `${reason} (${lineOf(first)} in ${packageOf(first)}${caller})`;
 }

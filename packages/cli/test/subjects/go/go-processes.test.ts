@@ -52,9 +52,9 @@ describe.runIf(has("linux", "go"))("processes", () => {
 
   it("use real time beside a foreign program, and say why", async () => {
     const { stderr, exitCode } = await run(["TestRealForeign", "-n", "1"]);
-    expect(stderr.replace(/:\d+\)/g, ")")).toContain(
+    expect(stderr.replace(/:\d+/g, "")).toContain(
       "in real time, because the test starts servers and runs sh, which is outside the " +
-        "module (roles_test.go): TestRealForeign",
+        "module (roles_test.go in example.org/processes): TestRealForeign",
     );
     expect(exitCode).toBe(0);
   });

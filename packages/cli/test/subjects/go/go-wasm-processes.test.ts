@@ -22,12 +22,12 @@ describe.runIf(has("go"))("processes on WebAssembly", () => {
     const tests = ["TestOk", "TestClockAdvances", "TestAllocationTakesTime", "TestBusyServers"];
     const { runs } = await run([...tests, "-n", "2", "--check-determinism"]);
     expect(runs.filter(({ outcome, traceHash }) => outcome !== "pass" || !traceHash)).toEqual([]);
-    expect(runs).toHaveLength(2 * 7);
+    expect(runs).toHaveLength(2 * 8);
   });
 
   it.runIf(has("linux"))("are tested for what a real machine does", async () => {
     const { runs } = await run(["TestOk", "-n", "1"], ["--clock", "real"]);
-    expect(runs.map(({ outcome }) => outcome)).toEqual(Array(4).fill("pass"));
+    expect(runs.map(({ outcome }) => outcome)).toEqual(Array(5).fill("pass"));
   });
 
   it("are named with their line when they crash or are stuck", async () => {
@@ -52,18 +52,27 @@ describe.runIf(has("go"))("processes on WebAssembly", () => {
 
   it.runIf(has("linux"))("use real time for anything else, and say why", async () => {
     const { runs, stderr } = await run(["TestReal", "TestFailsBeforeRealTime", "-n", "1"]);
-    const reasons = withoutLines(stderr).matchAll(/because the test (.*) \(portable_test.go\) ?:/g);
+    const reasons = withoutLines(stderr).matchAll(
+      /the test (.*) \(portable_test.go in portable\)/g,
+    );
     expect([...reasons].map(([, reason]) => reason).sort()).toEqual([
       "may start programs, and sets a deadline on a socket",
       "may start programs, and uses a tcp socket",
       "runs sh",
       "sends a signal, other than SIGKILL to a program that it has started",
+      "starts its own binary",
       "uses a pipe",
     ]);
     expect(runs.filter(({ outcome }) => outcome !== "pass")).toMatchObject([
       { test: "TestFailsBeforeRealTime" },
     ]);
-    expect(runs).toHaveLength(6);
+    expect(runs).toHaveLength(7);
+  });
+
+  it("name the line that needs real time before the first test", async () => {
+    const env = { PIPE_AT_START: "1" };
+    const { stderr } = await start(["--go", fixture, "--engine", "wasm"], { env });
+    expect(withoutLines(stderr)).toContain("package uses a pipe (portable_test.go in portable)");
   });
 });
 

@@ -121,7 +121,9 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
     for (const { test, traceHash } of runs)
       expect(Boolean(traceHash), test).toBe(!test.startsWith("TestReal"));
     expect(virtual.stderr).toMatch(/compiling again for real time, because TestReal/);
-    expect(virtual.stderr).toMatch(/a real socket \(network_test\.go:\d+\): TestRealSocketAsFile/);
+    expect(virtual.stderr).toMatch(
+      /a real socket \(network_test\.go:\d+ in \S+\): TestRealSocketAsFile/,
+    );
   });
 
   it.runIf(has("linux"))("reports too few descriptors in a sentence", async () => {

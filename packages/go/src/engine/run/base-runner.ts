@@ -1,8 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runArguments, testNames } from "../arguments.ts";
-import { NeedsRealTime } from "../build/go-tool.ts";
+import { runArguments } from "../arguments.ts";
 import { type RunLayout, runLayoutOf } from "./run-layout.ts";
 import type { EngineJob, EngineOptions, EngineRun, RunSetup } from "./runner.ts";
 import { type GoSchedule, scheduleOf, scheduleVariables } from "./schedule.ts";
@@ -50,17 +49,14 @@ export abstract class BaseRunner {
     return this.options.outputLimitBytes ?? 64 * 1024 ** 2;
   }
 
-  async list(setup: RunSetup, onOutput?: (text: string) => void): Promise<readonly string[]> {
+  /** Makes the binary print the names of its tests. */
+  async list(setup: RunSetup): Promise<EngineRun> {
     const scratch = mkdtempSync(join(tmpdir(), "raft-stress-list-"));
     try {
       const outputFile = join(scratch, "output");
       const job = { test: "", seed: "0".repeat(16), isHarsh: false, outputFile };
-      const { args = [], directory } = this.options;
-      const { output, whyRealTime } = await this.#launch(["-test.list", ".*", ...args], job, setup);
-      if (whyRealTime !== undefined)
-        throw new NeedsRealTime(`before its first test, the package ${whyRealTime.split("\n")[0]}`);
-      onOutput?.(output.toString());
-      return testNames(output.toString(), directory);
+      const { args = [] } = this.options;
+      return await this.#launch(["-test.list", ".*", ...args], job, setup);
     } finally {
       rmSync(scratch, { recursive: true, force: true });
     }

@@ -1,6 +1,7 @@
 // The standard library patches that only the WebAssembly engine needs. The functions whose names
 // begin with raftStress are in runtime/library.
 import { after, before, type Changes, type Edit, returning } from "../build/changes.ts";
+import { virtualBinary } from "./host/paths.ts";
 
 const ownFrame = (results: string) =>
   `//go:noinline\nfunc raftStressOwnFrame() (pc, sp uintptr) { return ${results} }`;
@@ -15,6 +16,18 @@ const onHostSocket = (call: string): Edit => ({
 });
 
 const notOnHostSocket: Edit = { begin: "if ffd == nil { raftStressNeedKernel() }", since };
+
+/**
+ * This function makes protobuf's output depend on a hash of the binary, so that a new print
+ * statement would change a run. It gets Go's error instead of a path, and then uses a constant.
+ */
+const protobufHash = "google.golang.org/protobuf/internal/detrand.binaryHash";
+
+const findBinary = `caller, _, _, _ := runtime.Caller(2)
+  if runtime.FuncForPC(caller).Name() != "${protobufHash}" {
+    if runtime.RaftStressProcess() == 0 { return "${virtualBinary}", nil }
+    raftStressNeedRealTime("starts a program that looks for its own binary")
+  }`;
 
 export const wasmChanges: Changes = {
   runtime: {
@@ -129,10 +142,10 @@ export const wasmChanges: Changes = {
     "(ffd *fakeNetFD) writeTo": notOnHostSocket,
   },
 
-  // These need real time, because Go's own versions return an error that would fail a correct test.
+  // Go's own versions of these return an error that would fail a correct test.
   os: {
     Pipe: { begin: 'raftStressNeedRealTime("uses a pipe")' },
-    executable: { begin: 'raftStressNeedRealTime("looks for its own binary")' },
+    executable: { begin: findBinary },
     // Without openat, a Root knows only its directory's name, so it must notice if that has moved.
     "type root": { end: "raftStressInfo FileInfo", since: 24 },
     "newRoot(name)": { from: "name: name", to: "$&, raftStressInfo: fi", since: 24 },

@@ -13,10 +13,12 @@ import type { ProgramChannel, WasmBinary } from "./task.ts";
 
 export class WasmPrograms {
   readonly #builds: ProgramBuilds;
+  readonly #testBinary: string;
   readonly #modules = new Map<string, WebAssembly.Module>();
 
   constructor(options: EngineOptions) {
     this.#builds = new ProgramBuilds(options, wasmTarget);
+    this.#testBinary = options.tests.file;
   }
 
   /** Answers the requests of one run until it closes the port. Aborts it at an internal error. */
@@ -32,6 +34,7 @@ export class WasmPrograms {
   }
 
   async #programAt(path: string, run: RunPaths): Promise<WasmBinary | string> {
+    if (path === this.#testBinary) return "starts its own binary";
     try {
       const isInModule = pathInModule(path, run) !== undefined;
       const file = await this.#builds.binaryFor(realPath(path), isInModule);

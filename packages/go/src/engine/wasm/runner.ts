@@ -78,6 +78,7 @@ export class WasmRunner extends BaseRunner {
       },
       variables,
       runDirectory,
+      binary: this.options.tests.file,
       directory,
       sources: [`${source.replaceAll(sep, "/")}/`, `${virtualRunDirectory}/${top}/`],
       seed,

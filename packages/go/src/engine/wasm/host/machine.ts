@@ -28,6 +28,8 @@ export interface RunRequest {
   readonly variables: EnvVariables;
   /** The real path of `virtualRunDirectory`. */
   readonly runDirectory: string;
+  /** The real path of `virtualBinary`. */
+  readonly binary: string;
   readonly directory: string;
   /** Both paths end with a slash. */
   readonly sources: SourcePaths;
@@ -95,7 +97,7 @@ export class WasmMachine implements ProcessHost {
     this.clock = new VirtualClock(request.costPercent);
     this.startMs = Number(request.environment.RAFT_STRESS_START_MS);
     this.tickNs = request.environment.RAFT_STRESS_TESTER ? ticksNs.lab : ticksNs.other;
-    this.tree = new FileTree(request.runDirectory, this.startMs);
+    this.tree = new FileTree(request.runDirectory, request.binary, this.startMs);
     this.sources = request.sources;
     this.limitMs = request.limitMs;
     this.wasmExec = request.wasmExec;

@@ -7,6 +7,9 @@ import { isBelow } from "../../programs/paths.ts";
 /** The directory of a run as its program sees it. It is the same for all runs. */
 export const virtualRunDirectory = "/raft-stress-run";
 
+/** The result of `os.Executable` in a test. */
+export const virtualBinary = `${virtualRunDirectory}/go.test`;
+
 /** An operation that is not simulated. The message continues the sentence "The test ...". */
 export class Unsimulated extends Error {
   readonly code = "UNSIMULATED";
@@ -49,12 +52,15 @@ const options = { bigint: true, throwIfNoEntry: false } as const;
 export class FileTree {
   /** The real path of `virtualRunDirectory`. */
   readonly #runDirectory: string;
+  /** The real path of `virtualBinary`. */
+  readonly #binary: string;
   readonly #beforeStartNs: bigint;
   readonly #inodes = new Map<string, Inode>();
   #lastNumber = 0;
 
-  constructor(runDirectory: string, startMs: number) {
+  constructor(runDirectory: string, binary: string, startMs: number) {
     this.#runDirectory = runDirectory;
+    this.#binary = binary;
     this.#beforeStartNs = BigInt(startMs - 1000) * 1_000_000n;
   }
 
@@ -126,6 +132,7 @@ export class FileTree {
   /** Returns the host's name of an absolute path. */
   realPath(path: string): string {
     if (path === "/dev/null") return devNull;
+    if (path === virtualBinary) return this.#binary;
     if (`${path}/`.startsWith(`${virtualRunDirectory}/`))
       return join(this.#runDirectory, path.slice(virtualRunDirectory.length));
     if (!isWindows) return path;
