@@ -1,4 +1,4 @@
-import { copyFileSync } from "node:fs";
+import { closeSync, copyFileSync, openSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { execa } from "execa";
 import type { TestInfo } from "../../jobs/select.ts";
@@ -6,11 +6,12 @@ import { replayCommandFor } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
 import type { Options } from "../../options/table.ts";
 import type { OpenRequest } from "../../running/request.ts";
-import type { Scratch } from "../../running/run-directory.ts";
+import { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { markUnwritten } from "../../terminal/output.ts";
 import { ExternalExecutor } from "./external-executor.ts";
+import { descriptor } from "./run-process.ts";
 import type { ProcessTarget } from "./target.ts";
 
 /** Runs the command of --before. Throws UserError with its output if it fails. */
@@ -20,10 +21,24 @@ export async function prepareProcesses({ options, request, output }: OpenRequest
   if (line !== undefined && dryRun) output.print(line);
   else if (line !== undefined) output.notify(`raft-stress: ${line}`);
   if (before === undefined || request.skipsBefore) return;
-  const cwd = request.directory;
-  const { exitCode, all } = await execa(before, { cwd, shell: true, all: true, reject: false });
+  const { exitCode, all } = await runShell(before, request.directory);
   if (exitCode !== 0)
     throw new UserError(`--before: '${before}' failed${all && `:\n${all}`}`, exitCodes.notLoaded);
+}
+
+/** The output goes to a file, because a process in the background would keep a pipe open. */
+async function runShell(command: string, cwd: string) {
+  const scratch = new Scratch();
+  const file = join(scratch.path, "output");
+  const output = descriptor(openSync(file, "w"));
+  try {
+    const stdio = ["ignore", output, output] as const;
+    const { exitCode } = await execa(command, { cwd, shell: true, stdio, reject: false });
+    return { exitCode, all: readFileSync(file, "utf8").trimEnd() };
+  } finally {
+    closeSync(output);
+    scratch.remove();
+  }
 }
 
 /** Returns the suite for a target whose runs are subprocesses on the real clock. */

@@ -83,7 +83,7 @@ export async function runProcess(
 const neededDescriptors = 4;
 
 /** execa accepts any file descriptor, but its types allow only the first few. */
-function descriptor(number: number): 3 {
+export function descriptor(number: number): 3 {
   return number as 3;
 }
 
