@@ -5,6 +5,7 @@ import { unreachedEvents } from "../results/goals.ts";
 import { type HistoryReport, historyLines } from "../results/history/changes.ts";
 import { invariantUsage } from "../results/qualifications/invariants.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
+import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
 import { causesOf, hasFailed, type Tally } from "../results/tally.ts";
@@ -142,8 +143,10 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
 }
 
 /** Rates are labelled as simulated, because a real machine has other schedules and frequencies. */
-const isSimulated = ({ tests }: Tally, { clock }: ClosingOptions) =>
-  clock === "virtual" && !tests.some(({ test }) => test.isRealTime);
+const isSimulated = (tally: Tally, { clock }: ClosingOptions) =>
+  clock === "virtual" &&
+  !tally.tests.some(({ test }) => test.isRealTime) &&
+  !lostCheckCounts(tally)?.["the virtual clock"];
 
 /** A bound on the failure rate above this is too weak to be worth printing. */
 const maxRateBound = 0.3;

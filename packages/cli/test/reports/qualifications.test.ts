@@ -94,6 +94,20 @@ function outputsOf(tally: Tally, skipInvariants: readonly string[] | undefined) 
   };
 }
 
+it.each([
+  { realRuns: 0, text: "; simulated failure rate below" },
+  { realRuns: 1, text: "; failure rate below" },
+  { realRuns: 30, text: "; failure rate below" },
+])("with $realRuns of 30 runs in real time, the summary has $text", ({ realRuns, text }) => {
+  const tally = emptyTally(tests);
+  const run = finished({});
+  for (let i = 0; i < 30; i++) {
+    const lostChecks = i < realRuns ? ["the virtual clock"] : [];
+    count(tally, { ...run, result: { ...run.result, lostChecks } });
+  }
+  expect(closingLines(tally, ending, createPaints(false)).join(" ")).toContain(text);
+});
+
 describe.each(Object.entries(examples))("the qualification %s", (kind, [fields, text, status]) => {
   const skipInvariants = kind === "skippedInvariants" ? ["Commit Rule"] : undefined;
   const [tally, run] = [emptyTally(tests), finished({})];
