@@ -79,7 +79,10 @@ jobs:
           done
       # Caches cannot be changed. Each night restores the latest one and saves a new one.
       - uses: actions/cache/restore@v6
-        with: { path: history.jsonl, key: "raft-${{ github.run_id }}", restore-keys: raft- }
+        with:
+          path: history.jsonl
+          key: raft-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: raft-
       - name: merge
         run: node_modules/.bin/raft-stress merge shards/* --history history.jsonl --junit junit.xml
       - uses: actions/upload-artifact@v7
@@ -87,4 +90,6 @@ jobs:
         with: { name: junit, path: junit.xml, overwrite: true }
       - uses: actions/cache/save@v6
         if: always()
-        with: { path: history.jsonl, key: "raft-${{ github.run_id }}" }
+        with:
+          path: history.jsonl
+          key: raft-${{ github.run_id }}-${{ github.run_attempt }}

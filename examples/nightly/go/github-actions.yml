@@ -126,7 +126,10 @@ jobs:
           done
       # Caches cannot be changed. Each night restores the latest history and saves a new one.
       - uses: actions/cache/restore@v6
-        with: { path: history.jsonl, key: "history-${{ github.run_id }}", restore-keys: history- }
+        with:
+          path: history.jsonl
+          key: history-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: history-
       - name: merge
         run: raft-stress merge shards/* --history history.jsonl --junit junit.xml
       - uses: actions/upload-artifact@v7
@@ -134,4 +137,6 @@ jobs:
         with: { name: junit, path: junit.xml, overwrite: true }
       - uses: actions/cache/save@v6
         if: always()
-        with: { path: history.jsonl, key: "history-${{ github.run_id }}" }
+        with:
+          path: history.jsonl
+          key: history-${{ github.run_id }}-${{ github.run_attempt }}

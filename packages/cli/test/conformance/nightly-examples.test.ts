@@ -96,6 +96,12 @@ describe("the examples for nightly runs", () => {
     expect(await long).toMatchObject({ exitCode: 143 });
   });
 
+  // A cache cannot be overwritten, and a re-run keeps its run_id.
+  it.each(["github-actions.yml", "go/github-actions.yml"])("%s caches each attempt", (name) => {
+    const keys = readFileSync(fileOf(`examples/nightly/${name}`), "utf8").match(/key: .*run_id.*/g);
+    expect(keys).toEqual(Array(2).fill(expect.stringContaining("github.run_attempt")));
+  });
+
   it("Kubernetes: a restarted pod continues its shard", async () => {
     const { spec } = (read("kubernetes.yaml") as CronJob).spec.jobTemplate;
     const cwd = installed();
