@@ -5,6 +5,7 @@ import { withProgress } from "../beyond/liveness.ts";
 import { type LabTest, raftTest } from "../lab/lab-test.ts";
 import * as members from "./members.ts";
 import { reads } from "./reads.ts";
+import { singleServer } from "./single-server.ts";
 import { transfers } from "./transfers.ts";
 
 const duration = { minMs: 6000, maxMs: 12_000 };
@@ -81,4 +82,5 @@ export const paperTests: readonly LabTest[] = [
     writesTakeTime: true,
   },
   faultTest("DateJumps", "the time of day changes by up to an hour", dateJumps),
+  raftTest("2P", "SingleServer", 1, "a single server commits and restarts", singleServer),
 ];
