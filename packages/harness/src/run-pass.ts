@@ -7,6 +7,7 @@ import { SimCluster } from "./cluster/cluster.ts";
 import type { Failure } from "./failure/run-failure.ts";
 import { describeFailure, recordFailure } from "./failure-text.ts";
 import { Monitor } from "./invariants/monitor/monitor.ts";
+import type { UnreadableMessage } from "./net/message-reader.ts";
 import { unansweredCalls } from "./net/unanswered.ts";
 import type { Outcome, RunSettings } from "./run-types.ts";
 import { layerNotes } from "./scenarios/kv/layers.ts";
@@ -38,7 +39,7 @@ export interface Pass {
   readonly excused: Failure | undefined;
   readonly counts: LabCounts;
   readonly goals: readonly Goal[] | undefined;
-  readonly firstUnreadable: string | undefined;
+  readonly unreadable: readonly UnreadableMessage[];
   readonly simulation: Simulation;
   readonly monitor: Monitor | undefined;
   /** Whether a server may have seen another server's changes to built-in objects. */
@@ -146,7 +147,7 @@ export async function runPass(
   const common = {
     counts,
     goals: lab.userScript?.goals(),
-    firstUnreadable: cluster.network.reader.firstUnreadable,
+    unreadable: cluster.network.reader.unreadable,
     simulation,
     monitor,
     sharedChanges,

@@ -1,6 +1,7 @@
 // The input and the result of a run. Plain data, since both are sent between threads.
 import type { RecordRun } from "./explain/source-lines.ts";
 import type { Failure, Outcome } from "./failure/run-failure.ts";
+import type { UnreadableMessage } from "./net/message-reader.ts";
 import type { Goal } from "./scenarios/lab/lab.ts";
 import type { BeforeEvent } from "./sim/run-observer.ts";
 import type { Job } from "./sim/seed.ts";
@@ -83,8 +84,8 @@ export interface IterationResult {
   readonly coverage?: readonly number[];
   /** Present only for users' tests. */
   readonly goals?: readonly Goal[];
-  /** Describes the first message that the invariants could not read. */
-  readonly firstUnreadable?: string;
+  /** Examples of the messages that the invariants could not read. */
+  readonly unreadable?: readonly UnreadableMessage[];
   readonly failure?: Failure;
   /** With checks `race`: the adversarial schedule, and which requirements were checked. */
   readonly schedule?: string;

@@ -78,7 +78,7 @@ export async function runTest(
   // Repeat a run whose servers shared changes of built-in objects: the sandbox now isolates them.
   if (sharedChanges && repeatsLeft > 0)
     return runTest(test, job, makeRaft, settings, kv, repeatsLeft - 1);
-  const { simulation, counts, monitor, excused, goals, firstUnreadable } = first;
+  const { simulation, counts, monitor, excused, goals, unreadable } = first;
   return {
     job,
     outcome,
@@ -95,7 +95,7 @@ export async function runTest(
       ? {}
       : { checkCounts: monitor.checkCounts(), coverage: monitor.coverage.values() }),
     ...(goals === undefined ? {} : { goals }),
-    ...(firstUnreadable === undefined ? {} : { firstUnreadable }),
+    ...(unreadable.length === 0 ? {} : { unreadable }),
     ...(failure === undefined ? {} : { failure }),
     ...(schedule === undefined ? {} : { schedule: describeSchedule(schedule) }),
     ...(excused === undefined ? {} : { excused: excused.reason }),

@@ -17,7 +17,8 @@ import type { QualificationKind } from "./qualification.ts";
  * - `busyLoop`: the iterations and times of a loop that slows down a lab's run. `key` is its line.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `unchecked`: the name of an invariant whose inputs a Go run did not expose.
- * - `unreadable`: an example of the messages that the invariants could not read.
+ * - `unreadable`: an example of the messages that the invariants could not read. `key` is what is
+ *   wrong with a field, or empty.
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
  * - `covered`: how to trigger the event `key` in real servers. `runs` counts its occurrences.
  * - `fault`: the verb of a plan step for real servers. `runs` counts how often it took effect.

@@ -193,8 +193,8 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   for (const fact of result.facts ?? []) tally.facts.add({ ...fact, test: name });
   for (const { key, text, isReached } of result.goals ?? [])
     tally.facts.add({ kind: "goal", key, text, test: name, runs: Number(isReached) });
-  if (result.firstUnreadable)
-    tally.facts.add({ kind: "unreadable", key: "", text: result.firstUnreadable, test: name });
+  for (const { problem, text } of result.unreadable ?? [])
+    tally.facts.add({ kind: "unreadable", key: problem, text, test: name });
   if (activeMsOf(result) >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
   if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });
   if (result.hasSkippedSubtest) tally.facts.add({ kind: "skippedSubtest", text: "", test: name });

@@ -44,6 +44,8 @@ const translation = hook(`toRaftMessage(bytes) {
   return { ...m, type, voteGranted: m.granted, success: m.ok,
     prevLogIndex: m.prevIndex, prevLogTerm: m.prevTerm };
 }`);
+const atStart = (code: string): Edit => ["raft.ts", "return adapter.raft(", `${code}; $&`];
+const ping = atStart('for (const to of adapter.peers) adapter.send(to, { type: "ping" })');
 const transports: Record<string, Edit[]> = {
   "send()": [],
   "binary messages with toRaftMessage()": [...binary, translation],
@@ -102,6 +104,19 @@ it("explains an election, although the replies to a leader fit several requests"
   );
 });
 
+it("translates and answers the calls that servers make while they start or restart", async () => {
+  const edits: Edit[] = [
+    // A lost call is an unhandled rejection, which fails the run.
+    atStart('for (const to of adapter.peers) void adapter.call(to, "ping")'),
+    ["raft.ts", "node.receive(", 'message === "ping" ? "pong" : $&'],
+    hook('toRaftMessage: (m) => m === "ping" ? { type: "Other" } : undefined'),
+  ];
+  for (const result of await run(edits, "TestPersist12C", "TestSnapshotInit2D")) {
+    expect(result.failure?.reason).toBeUndefined();
+    expect(result.coverage![coverageKeys.indexOf("unreadableMessages")]).toBe(0);
+  }
+});
+
 it("claims nothing about unreadable messages", async () => {
   const [count, stuck] = await run([...binary, neverBacksUp], "TestCount2B", "TestRejoin2B");
   expect(count!.failure).toBeUndefined();
@@ -112,6 +127,13 @@ it("does not take a line in a log file for a persisted vote", async () => {
   const logged = 'store.votedFor = candidate; require("fs").appendFileSync("debug.log", "voted")';
   const [result] = await run([["node.ts", saveVote, logged]], "TestInitialElection2A");
   expect(result!.failure?.reason).toMatch(/^Write-Ahead Rule: .* with no vote/);
+});
+
+it("finds a leader that commits only when a reply arrives", async () => {
+  const edit: Edit = ["node.ts", "\n    this.#commitReplicated();", ""];
+  const [three, one] = await run([edit], "TestBasicAgree2B", "TestSingleServer2P");
+  expect(three!.failure).toBeUndefined();
+  expect(one!.failure?.reason).toContain("agreement");
 });
 
 it("finds a file that is rewritten in place", async () => {
@@ -165,10 +187,12 @@ it("a pass says what was off", async () => {
 
 it("--strict counts unreadable messages, and the summary names their field", async () => {
   const prevTerm = "prevTerm: store.termAt(progress.sent)";
-  const file = variant([["node.ts", `${prevTerm}!`, `${prevTerm} || null`]]);
+  const file = variant([["node.ts", `${prevTerm}!`, `${prevTerm} || null`], ping]);
   const args = ["--raft", file, "TestBasicAgree2B", "-n", "1", "--strict"];
   const { exitCode, stdout } = await start(args);
   expect(stdout).toMatch(/prevTerm:null.*whose\s+prevLogTerm must be an integer/s);
+  expect(stdout).toMatch(/integer:\s+make\s+your\s+Raft\s+send/);
+  expect(stdout).toMatch(/ping"?}: translate it/);
   expect(stdout).not.toContain("give replies a matchIndex");
   expect(exitCode).toBe(5);
   expect((await start([...args, "--skip-invariants", "all"])).exitCode).toBe(0);

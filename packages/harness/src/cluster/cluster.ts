@@ -163,6 +163,7 @@ export class SimCluster extends Connections implements ObservedCluster {
     machine.incarnation = incarnation;
     machine.ends = Array.from({ length: this.size }, (_, to) => this.network.makeEnd(server, to));
     machine.disk = machine.disk.forNextIncarnation();
+    this.network.starting.add(server);
     this.traceFault("start", server);
     const boot = () => bootServer(this, machine, incarnation);
     await this.simulation.invoke(incarnation, "MakeRaft", boot);

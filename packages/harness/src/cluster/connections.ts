@@ -50,6 +50,7 @@ export class Connections {
     this.machines[server]!.isConnected = true;
     this.partitioned = false;
     this.enableEnds(server, ({ isConnected }) => isConnected);
+    this.network.starting.release(server);
   }
 
   /** Disconnects a server from all others. It keeps running. */

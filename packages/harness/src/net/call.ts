@@ -69,7 +69,7 @@ export class Call implements EventAction, Packet {
   protected readonly network: Network;
   readonly end: ClientEnd;
   private readonly caller: Incarnation | undefined;
-  protected readonly server: NetworkServer | undefined;
+  protected server: NetworkServer | undefined;
   private onReply: (reply: unknown) => void;
   /** The caller's copy of the reply. */
   private reply: unknown = undefined;
@@ -117,6 +117,21 @@ export class Call implements EventAction, Packet {
   send(mayArrive: boolean): void {
     const { network, end } = this;
     if (network.simulation.trace.traceOn) this.trace("request", this.args);
+    if (!end.enabled && network.starting.has(end.from)) this.hold(mayArrive);
+    else this.transmit(mayArrive);
+  }
+
+  private hold(mayArrive: boolean): void {
+    const { network, end } = this;
+    network.starting.hold(end.from, () => {
+      // The callee may have started since.
+      this.server = network.server(end.to);
+      this.transmit(mayArrive);
+    });
+  }
+
+  private transmit(mayArrive: boolean): void {
+    const { network, end } = this;
     const isReachable =
       end.enabled && this.server !== undefined && network.isOpen(end.from, end.to);
     let transit = isReachable ? this.decideTransit() : failToReach(this);

@@ -13,14 +13,21 @@ const paperFields: Readonly<Record<string, readonly [string, string]>> = {
   installsnapshot: ["lastIncludedIndex", "LastIncludedIndex"],
 };
 
+export interface UnreadableMessage {
+  /** What is wrong with a field; empty if the message was not recognized at all. */
+  readonly problem: string;
+  readonly text: string;
+}
+
 /** Translates the messages of a Raft into `RaftMessage`s. */
 export class MessageReader {
   private readonly simulation: Simulation;
   private raft: Raft | undefined = undefined;
   /** Undefined until the first RequestVote, and false after the first entries. */
   private votesCountFromZero: boolean | undefined = undefined;
-  /** The first message that could not be read, with the field at fault if that is known. */
-  firstUnreadable: string | undefined = undefined;
+  private readonly waiting: (() => void)[] = [];
+  /** The first message with each problem, so that a harmless one cannot hide a missing field. */
+  readonly unreadable: UnreadableMessage[] = [];
 
   constructor(simulation: Simulation) {
     this.simulation = simulation;
@@ -29,6 +36,16 @@ export class MessageReader {
   /** All servers run the same code, so any of them can translate. */
   booted(raft: Raft): void {
     this.raft = raft;
+    for (const send of this.waiting.splice(0)) send();
+  }
+
+  /** Until the first MakeRaft has returned, its handlers and its translation are unknown. */
+  get isReady(): boolean {
+    return this.raft !== undefined;
+  }
+
+  whenReady(send: () => void): void {
+    this.waiting.push(send);
   }
 
   get hasOwnTranslation(): boolean {
@@ -70,9 +87,14 @@ export class MessageReader {
       if (this.hasOwnTranslation) this.checkNumbering(sender, read, translated !== undefined);
       return read;
     }
-    const fault = read ? `, whose ${read}` : "";
-    this.firstUnreadable ??= `${method} ${showValue(method, value)}${fault}`;
+    this.noteUnreadable(read ?? "", method, value);
     return undefined;
+  }
+
+  private noteUnreadable(problem: string, method: string, value: unknown): void {
+    if (this.unreadable.some((known) => known.problem === problem)) return;
+    const suffix = problem && `, whose ${problem}`;
+    this.unreadable.push({ problem, text: `${method} ${showValue(method, value)}${suffix}` });
   }
 
   /** The checks add 1 to the indexes of all messages, if the first RequestVote counts from 0. */

@@ -10,6 +10,7 @@ import { type Method, Methods } from "./methods.ts";
 import { crashed, type DeliveryHooks, type NetworkServer } from "./network-server.ts";
 import type { MessageObserver } from "./observer.ts";
 import { OldMessages, type SentRequest } from "./old-messages.ts";
+import { StartingServers } from "./starting-servers.ts";
 import { tracePacket } from "./trace-packet.ts";
 import { Translation } from "./translation.ts";
 import { copiedBytes, copiedDigest, copyOverWire, elementShapes } from "./wire.ts";
@@ -73,6 +74,7 @@ export class Network {
   /** Observes the messages between servers, if set. */
   readonly observer: MessageObserver | undefined;
   readonly reader: MessageReader;
+  readonly starting: StartingServers;
   private readonly servers: (NetworkServer | undefined)[] = [];
   private readonly linksByName = new Map<string, Link>();
   private readonly methods: Methods;
@@ -85,6 +87,7 @@ export class Network {
     this.simulation = simulation;
     this.observer = observer;
     this.reader = new MessageReader(simulation);
+    this.starting = new StartingServers(simulation);
     this.methods = new Methods(simulation.methods, observer);
     for (const shape of elementShapes) shape.reset();
     const { without } = simulation.seed;
@@ -150,6 +153,10 @@ export class Network {
     const copy = copyOverWire(args, known.shapes.args);
     if (this.closed) {
       onReply?.(undefined);
+      return;
+    }
+    if (!this.reader.isReady && this.starting.has(end.from)) {
+      this.reader.whenReady(this.call.bind(this, end, caller, method, copy, onReply));
       return;
     }
     if (this.lastCall++ === 0) this.firstCallMs = this.simulation.nowMs;

@@ -6,6 +6,7 @@ import {
   invariants,
 } from "@raft-stress/harness/results";
 import { pluralise } from "../../terminal/text.ts";
+import type { CommandFact } from "../facts.ts";
 import { checkCountsOf, type Tally } from "../tally.ts";
 
 type Counter = (typeof coverageKeys)[number];
@@ -19,7 +20,7 @@ export const gapTexts: Partial<Record<Counter, (count: number, example: string) 
     "service or of messages, which number them differently: add serviceIndex() to inspect()",
   unreadableMessages: (count, example) =>
     `${pluralise(count, "message")} could not be read, so the invariants on messages are off or ` +
-    `incomplete: add toRaftMessage() (raft-stress help existing-raft)${example}`,
+    `incomplete (raft-stress help existing-raft)${example}`,
   ambiguousReplies: (count) =>
     `For ${pluralise(count, "acknowledgement")} the request was uncertain, so Write-Ahead Rule, ` +
     "Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or requestId",
@@ -51,9 +52,20 @@ const weakened: Partial<Record<Counter, readonly Invariant[]>> = {
   ],
 };
 
+/** Returns a line with an example and advice for each problem. */
+function unreadableExamples(facts: readonly CommandFact[]): string {
+  const lines = new Map<string, string>();
+  for (const { key = "", text } of facts) {
+    const advice = key
+      ? "make your Raft send that; if it does in another form, translate it in toRaftMessage()"
+      : 'translate it in toRaftMessage(), to { type: "Other" } if it neither votes nor replicates';
+    if (!lines.has(key)) lines.set(key, `\n- ${text}: ${advice}`);
+  }
+  return [...lines.values()].join("");
+}
+
 function linesOfGaps({ tests, facts }: Tally, applies: (key: Counter) => boolean) {
-  const [unreadable] = facts.of("unreadable");
-  const example = unreadable ? `\n- for example, ${unreadable.text}` : "";
+  const example = unreadableExamples(facts.of("unreadable"));
   return coverageKeys.flatMap((key, i) => {
     const count = tests.reduce((sum, { coverage }) => sum + (coverage[i] ?? 0), 0);
     return (count > 0 && applies(key) && gapTexts[key]?.(count, example)) || [];

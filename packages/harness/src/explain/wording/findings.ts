@@ -74,7 +74,7 @@ export class Wording {
         const { event, detail } = it.packet;
         const problem =
           detail.readAs === "unreadable"
-            ? `messages such as #${event} could not be read: add toRaftMessage()`
+            ? `messages such as #${event} could not be read: they lack a field or a translation`
             : `replies such as #${event} fit no single request: give them a requestId`;
         return `the cause is unknown, because ${problem}`;
       }
