@@ -114,7 +114,7 @@ if (process.env.npm_config_global === "true" && root.includes("git-clone")) {
   // npm would delete the package at the end, because it also links this copy.
   process.stderr.write(
     "raft-stress: npm before version 12 cannot install a git URL globally. Use\n" +
-      '  npm install --global "$(npm pack --silent git+URL)"\n',
+      '  npm install --global "$(npm pack --silent --allow-git=all git+URL)"\n',
   );
   process.exit(3);
 }

@@ -95,7 +95,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        row: [oldest, newest, next, wasm, arm64, libraries, servers, runners, windows]
+        row: [oldest, newest, next, wasm, arm64, libraries, servers, runners, windows, install]
     runs-on: ${{ matrix.row == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 90
     steps:
