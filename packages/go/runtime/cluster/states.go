@@ -17,7 +17,31 @@ func (c *cluster) demandCatchUp() {
 	if c.State == nil {
 		return
 	}
-	members, highest := c.members(), uint64(0)
+	behind, highest := c.awaitCatchUp()
+	// A new leader commits the entries of its predecessor only with one of its own term (§5.4.2).
+	if behind != nil && c.hasNewLeaderBelow(highest) {
+		c.demandWrite("write", c.voters())
+		behind, _ = c.awaitCatchUp()
+	}
+	if behind != nil {
+		c.fail("behind", behind.server, behind.text)
+	}
+}
+
+func (c *cluster) hasNewLeaderBelow(position uint64) bool {
+	var below []*server
+	for _, s := range c.voters() {
+		now, err := c.stateOf(s)
+		if err == nil && now.position < position && s != c.lastTaker {
+			below = append(below, s)
+		}
+	}
+	return c.leaderAmong(below) != nil
+}
+
+// awaitCatchUp returns nil if all servers have reached the highest position.
+func (c *cluster) awaitCatchUp() (behind *lag, highest uint64) {
+	members := c.members()
 	for _, s := range members {
 		now, _ := c.stateOf(s)
 		highest = max(highest, now.position)
@@ -35,8 +59,9 @@ func (c *cluster) demandCatchUp() {
 		if err != nil {
 			why = "State returns: " + err.Error()
 		}
-		c.fail("behind", s.id, why+c.otherPositions(s))
+		return &lag{s.id, why + c.otherPositions(s)}, highest
 	}
+	return nil, highest
 }
 
 // stateAfter is stateOf for a server that is catching up.

@@ -51,7 +51,7 @@ export function whyNoReading(binaries: readonly OwnRaftFacts[]): string {
   const layout = layoutIn(binaries);
   if (layout === undefined)
     return (
-      "the servers use neither hashicorp/raft nor etcd-io/raft, and no struct in their module " +
+      "the servers use neither hashicorp/raft nor etcd-io/raft, and no struct in their own code " +
       "has Raft's state (see raft-stress help go-own-raft)"
     );
   if (layout.paths.CurrentTerm === undefined) return `no term was found in ${layout.root}`;

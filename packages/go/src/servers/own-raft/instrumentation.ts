@@ -1,8 +1,14 @@
 // Adds the hooks that observe a hand-written Raft to a server's binary.
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { moduleFile } from "../../engine/arguments.ts";
 import type { ChangedFile } from "../../engine/build/hooks.ts";
-import type { Build, Instrumentation } from "../../engine/build/instrumentation.ts";
+import {
+  type Build,
+  hookedPackage,
+  type Instrumentation,
+} from "../../engine/build/instrumentation.ts";
+import type { GoModule, GoPackage } from "../../engine/build/packages.ts";
 import { statePairsIn } from "../../raft/state-names.ts";
 import { layoutSource, type StateLayout } from "./layout.ts";
 
@@ -20,8 +26,9 @@ export function withStateHooks(
   { packages, names }: Build,
   inner: Instrumentation,
 ): Instrumentation {
-  const module = packages.findLast(({ isOwn }) => isOwn)?.module;
-  if (!module?.directory) return inner;
+  const module = mainModuleOf(packages);
+  if (module === undefined) return inner;
+  const others = packages.filter(isOtherLocalCode).map((each) => hookedPackage(each, []));
   const state = {
     observer: `${module.path}/${observerName}`,
     names: Object.fromEntries(statePairsIn(names).map((pair) => [pair.name, pair])),
@@ -34,7 +41,7 @@ export function withStateHooks(
     async apply(place, patch) {
       let files: readonly (ChangedFile & { readonly state?: StateLayout })[] = [];
       const { overlay, placed } = await inner.apply(async (request) => {
-        const extended = { ...request, state };
+        const extended = { ...request, folders: [...request.folders, ...others], state };
         files = await place(extended);
         return files;
       }, patch);
@@ -50,6 +57,25 @@ export function withStateHooks(
       return { overlay, placed: { ...placed, whyUnobserved: why } satisfies OwnRaftFacts };
     },
   };
+}
+
+/** The package of `go run main.go`. The go tool does not name its module. */
+const isBuiltFromFiles = ({ importPath }: GoPackage) => importPath === "command-line-arguments";
+
+/** A server's Raft may be in another module of its repository, to which go.mod points. */
+function isOtherLocalCode(goPackage: GoPackage): boolean {
+  if (goPackage.isOwn) return false;
+  const directory = goPackage.module?.directory ?? "";
+  const isDownloaded = /@v\d[^/]*$/.test(directory);
+  return isBuiltFromFiles(goPackage) || (directory !== "" && !isDownloaded);
+}
+
+function mainModuleOf(packages: readonly GoPackage[]): Omit<GoModule, "version"> | undefined {
+  const main = packages.findLast((each) => each.isOwn || isBuiltFromFiles(each));
+  const file = main && moduleFile(main.directory);
+  if (file === undefined) return undefined;
+  const path = /^module\s+"?([^\s"]+)/m.exec(readFileSync(file, "utf8"))?.[1];
+  return path === undefined ? undefined : { path, directory: dirname(file) };
 }
 
 function observerSources(): ReadonlyMap<string, string> {

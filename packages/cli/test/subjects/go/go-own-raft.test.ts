@@ -1,0 +1,145 @@
+// Real servers with a hand-written Raft, through the command. packages/go/test/own-raft has the
+// cases of the recognition and of each check.
+import { appendFileSync, cpSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { repetition } from "../../../../../scripts/tiers.mjs";
+import { serverMutants, writeServerMutant } from "../../../../go/test/support/server-mutants.ts";
+import { newDirectory, start } from "../../support/command.ts";
+import { fileOf } from "../../support/rafts.ts";
+
+const example = fileOf("examples/go-server");
+const styleOf = (name: string) => fileOf(`packages/go/test/fixtures/raft-styles/${name}`);
+const plan = (steps: string) => ["TestClusterWeather", "--plan", `cluster:3 ${steps}`, "-n", "1"];
+
+async function run(directory: string, args: readonly string[], env = {}) {
+  const cwd = newDirectory();
+  const options = ["--go", directory, "-p", "1", "--seed", "1", "-o", "logs"];
+  const { stdout, stderr, exitCode } = await start([...options, ...args], { cwd, env });
+  return { text: `${stderr} ${stdout}`.replaceAll(/\s+/g, " "), exitCode, cwd };
+}
+
+function copyOfExample(file: string, text: string, replacement: string) {
+  const directory = newDirectory();
+  writeServerMutant({ file, text, replacement }, directory);
+  return directory;
+}
+
+describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
+  const tests = repetition({
+    usual: [
+      "TestClusterLeaderChurn",
+      "TestClusterSnapshotCrashes",
+      "TestClusterPowerLoss",
+      "-n",
+      "2",
+    ],
+    nightly: ["TestCluster", "-n", "5"],
+  });
+
+  it.each([
+    { name: "the example", directory: example },
+    { name: "an event loop", directory: styleOf("eventloop") },
+    { name: "a log from 0", directory: styleOf("zerobased") },
+    { name: "atomic fields", directory: styleOf("atomics") },
+  ])("that is correct passes all invariants: $name", async ({ directory }) => {
+    const { text, exitCode } = await run(directory, tests);
+    expect(exitCode, text).toBe(0);
+    expect(text.match(/checking \d+ invariants/g)).toEqual(["checking 13 invariants"]);
+    expect(text).not.toMatch(/Log Matching|define Leads/);
+  });
+
+  it("loses the checks of quorums in a plan that changes the membership", async () => {
+    const { text, exitCode } = await run(
+      styleOf("atomics"),
+      plan("add wait:2000 remove:L wait:2000"),
+    );
+    expect(text).toMatch(/Not covered: Election Quorum, .* membership changes/);
+    expect(exitCode, text).toBe(0);
+  });
+
+  const mutants = repetition<typeof serverMutants>({
+    usual: serverMutants.filter(({ name }) => /^(?:vote-not|truncates|commits-old)/.test(name)),
+    nightly: serverMutants,
+  });
+
+  it.each(mutants)("with the bug $name violates an invariant", async (mutant) => {
+    const directory = newDirectory();
+    writeServerMutant(mutant, directory);
+    const { text, exitCode } = await run(directory, ["TestCluster", "-n", "20", "--bail"]);
+    expect(text).toMatch(/is violated .* #\d+ .* \w+\.go:\d+/);
+    // The report shows what wrote the state, and this bug is in a function that only saves it.
+    if (mutant.name !== "entries-not-persisted") expect(text).toContain(mutant.faultyFunction);
+    expect(exitCode).toBe(1);
+  });
+
+  it("shows its fields and their lines in a stall, in logs and in report.html", async () => {
+    const directory = copyOfExample(
+      "replication.go",
+      "== r.currentTerm {",
+      "== r.currentTerm && index < 500 {",
+    );
+    const { text, cwd } = await run(directory, plan("write:L:60 wait:200 ".repeat(9).trim()));
+    expect(text).toMatch(/S\d: leader in term \d+, last index \d+, commit index 499/);
+    expect(text).toMatch(/commit index of S\d last changed at \S+ s, in advanceCommitIndex/);
+    const ask = (...question: string[]) =>
+      start(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
+    expect((await ask("--state", "end")).stdout).toMatch(/commitIndex\W+499/);
+    expect((await ask("--field", "role")).stdout).toMatch(/role = Leader.*election\.go:\d+/);
+    expect(readdirSync(join(cwd, "logs"))).toContain("report.html");
+  });
+
+  it("with unusual names gets the invariants through the printed option", async () => {
+    const server = fileOf("packages/go/test/fixtures/cluster");
+    const [, names = ""] = /--go-names (\S+)/.exec((await run(server, plan("wait:10"))).text) ?? [];
+    const args = ["TestClusterPowerLoss", "-n", "30", "--bail", "--go-names", names];
+    const env = { FAULT: "no-folder-sync" };
+    const { text, cwd } = await run(server, args, env);
+    expect(text).toContain("is violated by a restart");
+    expect((await start(["replay", "logs"], { cwd, env })).stdout).toContain(
+      "is violated by a restart",
+    );
+  });
+
+  it("is found in a program that is run from its files", async () => {
+    const files = readdirSync(example).filter((name) => /(?<!_test)\.go$/.test(name));
+    const directory = copyOfExample("cluster_test.go", '"."', files.map((it) => `"${it}"`).join());
+    expect((await run(directory, plan("wait:10"))).text).toContain("checking 13 invariants");
+  });
+
+  it("is found in another module of the repository", async () => {
+    const directory = newDirectory();
+    cpSync(styleOf(""), directory, { recursive: true });
+    const logModule = "example.com/raft-styles/eventloop/raftlog";
+    writeFileSync(join(directory, "eventloop/raftlog/go.mod"), `module ${logModule}\ngo 1.22\n`);
+    const replacement = `require ${logModule} v0.0.0\nreplace ${logModule} => ./eventloop/raftlog\n`;
+    appendFileSync(join(directory, "go.mod"), replacement);
+    const { text } = await run(join(directory, "eventloop"), plan("wait:10"));
+    expect(text).toContain("checking 13 invariants");
+  });
+
+  it("runs without hooks that do not compile, and says why", async () => {
+    const directory = copyOfExample(
+      "raft.go",
+      "type Role int",
+      "type Role int\nvar raftStressState int",
+    );
+    const { text, exitCode } = await run(directory, plan("wait:10"));
+    expect(text).toMatch(/not checking Raft's invariants, .* do not compile .* raftStressState/);
+    expect(exitCode, text).toBe(0);
+  });
+
+  it.runIf(has("linux", "go", "cc"))("has no data race because it is observed", async () => {
+    const { text, exitCode } = await run(styleOf("atomics"), [...plan("load:20 wait:500"), "-r"]);
+    expect(text).toContain("checking 13 invariants");
+    expect(exitCode, text).toBe(0);
+  });
+
+  it.runIf(has("linux", "go", "cc"))("keeps a data race on its state", async () => {
+    const write = "go func() { r.role = Leader }()";
+    const directory = copyOfExample("election.go", "r.role = Leader", `r.role = Leader; ${write}`);
+    const { text } = await run(directory, [...plan("load:20 wait:500"), "-r"]);
+    expect(text).toMatch(/data race.*becomeLeader/i);
+  });
+});

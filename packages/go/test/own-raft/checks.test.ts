@@ -1,0 +1,229 @@
+import { invariants } from "@raft-stress/harness/invariants";
+import { describe, expect, it } from "vitest";
+import { stateInvariants } from "../../src/raft/state-invariants.ts";
+import { stallLines } from "../../src/servers/own-raft/stall.ts";
+import { ClusterRecorder } from "../../src/servers/record.ts";
+import { formed, type WrittenStates } from "../support/written-states.ts";
+
+type Act = (run: WrittenStates) => WrittenStates;
+
+const reading = formed().reading();
+
+/** S0 and S1 get a second entry. */
+const replicate: Act = (run) => run.update(0, { log: [1, 1] }).update(1, { log: [1, 1] });
+const commit: Act = (run) => replicate(run).update(0, { commit: 2 });
+/** S0 has an entry 2 of term 1, and the new leader S1 one of term 2. */
+const diverge: Act = (run) =>
+  run
+    .update(0, { log: [1, 1] })
+    .elect(1, 2, 2)
+    .update(1, { log: [1, 2] });
+const follow = { term: 2, role: "follower", vote: -1 } as const;
+
+const violations: Record<string, Act> = {
+  electionSafety: (run) => run.update(2, { role: "leader" }, "bug"),
+  oneVote: (run) => run.campaign(1, 2).campaign(2, 2).update(2, { vote: 1 }, "bug"),
+  electionQuorum: (run) => run.campaign(2, 2).update(2, { role: "leader" }, "bug"),
+  electionRestriction: (run) =>
+    replicate(run).campaign(2, 2).update(1, { term: 2, vote: 2 }, "bug"),
+  monotoneTerm: (run) => run.campaign(2, 2).update(2, { term: 1 }, "bug"),
+  stableStorage: (run) => run.restart(1, { term: 1, log: [1] }),
+  logMatching: (run) =>
+    diverge(run)
+      .update(1, { log: [1, 2, 2] })
+      .update(0, { ...follow, log: [1, 1, 2] }, "bug"),
+  leaderAppendOnly: (run) => replicate(run).update(0, { log: [1] }, "bug"),
+  logTruncation: (run) => replicate(run).update(1, { log: [1] }, "bug"),
+  leaderCompleteness: (run) =>
+    commit(run).campaign(2, 2).write(1, { term: 2, vote: 2 }).update(2, { role: "leader" }, "bug"),
+  commitRule: (run) => replicate(run).elect(1, 2, 2).update(1, { commit: 2 }, "bug"),
+  durableQuorum: (run) => run.update(0, { log: [1, 1] }).update(0, { commit: 2 }, "bug"),
+  stateMachineSafety: (run) =>
+    diverge(run)
+      .update(2, { log: [1, 2] })
+      .update(1, { commit: 2 })
+      .update(0, { ...follow, commit: 2 }, "bug"),
+};
+
+describe("a broken Raft", () => {
+  it.each(stateInvariants)("violates %s", (key) => {
+    const run = violations[key]!(formed());
+    const component = key === "stableStorage" ? "restart (lost vote)" : "bug";
+    expect(run.check(reading).failure?.id).toEqual({ check: `invariant/${key}`, component });
+    const { name } = invariants[key];
+    expect(run.check(reading, [name]).failure?.property).not.toBe(name);
+  });
+
+  it.each(
+    Object.entries<Act>({
+      "S1 lost the committed entry 2": (run) =>
+        commit(run).restart(1, { term: 1, vote: 0, log: [1] }),
+      "S1 restarted in term 0": (run) => run.restart(1, {}),
+      "S1 restarted in term 2 with no vote": (run) =>
+        run
+          .campaign(2, 2)
+          .update(1, { term: 2, vote: 2 })
+          .restart(1, { term: 2, log: [1] })
+          .update(2, { role: "leader" }),
+      "replaced the command of entry 2": (run) =>
+        run
+          .update(0, { log: [1, { term: 1, hash: 7 }] })
+          .update(0, { log: [1, { term: 1, hash: 8 }] }),
+      "S0 leads term 2 with the votes of 1": (run) =>
+        run.update(0, { term: 2, vote: -1 }).update(0, { log: [1, 2] }),
+    }),
+  )("is told that %s", (reason, act) => {
+    expect(act(formed()).check(reading).failure?.reason).toContain(reason);
+  });
+
+  it("is shown the write within an update that broke the rule", () => {
+    const run = formed()
+      .campaign(2, 2)
+      .write(2, { role: "leader" }, "bug")
+      .update(2, { log: [1, 2] });
+    expect(run.check(reading).failure?.explanation?.steps.at(-1)).toMatchObject({
+      text: "S2 became leader in term 2 (bug)",
+      place: "raft.go:3",
+    });
+  });
+});
+
+describe("a correct Raft", () => {
+  it.each(
+    Object.entries<Act>({
+      "raises its term before it steps down": (run) =>
+        run.elect(1, 2, 2).update(0, { term: 2 }).update(0, follow),
+      "votes before it raises its term": (run) =>
+        run.write(1, { vote: 1 }).update(1, { term: 2, role: "candidate" }),
+      "sends its vote within an update": (run) =>
+        run
+          .write(2, { term: 2, vote: 2, role: "candidate" })
+          .write(1, { term: 2, vote: 2 })
+          .update(2, { role: "leader" }),
+      "acknowledges within an update": (run) =>
+        run
+          .update(0, { log: [1, 1] })
+          .write(1, { log: [1, 1] })
+          .update(0, { commit: 2 }),
+      "rebuilds its log": (run) =>
+        commit(run)
+          .write(1, { log: [] })
+          .update(1, { log: [1, 1] }),
+      "deletes a conflicting entry": (run) => diverge(run).update(0, { ...follow, log: [1, 2] }),
+      "sets its vote to the leader": (run) =>
+        run.campaign(2, 2).elect(1, 2, 0).update(2, { role: "follower", vote: 1 }),
+      "loses a vote that it has not sent": (run) =>
+        run
+          .campaign(2, 2)
+          .update(1, { term: 2, vote: 2 })
+          .start(1, { term: 2, log: [1] })
+          .elect(0, 2, 1),
+      "loses an entry that it has not acknowledged": (run) =>
+        replicate(run).restart(1, { term: 1, vote: 0, log: [1] }),
+      "loads its state late, in two steps": (run) =>
+        commit(run)
+          .start(1)
+          .update(1, { term: 1, vote: 0 }, "loadVote")
+          .update(1, { log: [1, 1] }, "loadLog")
+          .campaign(1, 2),
+      "drops its log while it shuts down": (run) => commit(run).update(1, { log: [] }, "Close"),
+      "campaigns with only a snapshot": (run) =>
+        run.update(2, { commit: 1, snapshot: 1, log: [] }).elect(2, 2, 1),
+      "commits, and at once compacts up to an older term": (run) =>
+        replicate(run)
+          .elect(1, 2, 0)
+          .update(1, { log: [1, 1, 2] })
+          .update(0, { log: [1, 1, 2] })
+          .write(1, { commit: 3 })
+          .update(1, { snapshot: 2, log: [2] }),
+    }),
+  )("may be one that %s", (_, act) => {
+    const { failure, gaps } = act(formed()).check(reading);
+    expect({ reason: failure?.reason, gaps }).toEqual({ reason: undefined, gaps: {} });
+  });
+
+  it("loses the checks of quorums when its peers change", () => {
+    const run = formed().update(0, { members: 0, log: [1, 1], commit: 2 });
+    const { failure, gaps } = run.check(reading);
+    expect(failure).toBeUndefined();
+    expect(Object.keys(gaps)).toEqual(["majority"]);
+  });
+
+  it("loses only the checks of logs at a compaction that no field explains", () => {
+    const run = formed({ otherFields: { SnapshotIndex: undefined } });
+    const withoutSnapshots = run.reading();
+    violations.electionSafety!(run.update(0, { log: [] }));
+    const { failure, gaps } = run.check(withoutSnapshots);
+    expect(gaps).toEqual({ log: expect.stringContaining("SnapshotIndex=FIELD") });
+    expect(failure?.property).toBe("Election Safety");
+  });
+});
+
+describe("the trial run", () => {
+  const indexed = { EntryIndex: "Index" };
+
+  it.each([
+    { name: "from 1", style: {}, log: { dummies: 0, commitShift: 0 } },
+    { name: "from 0", style: { initial: { commit: -1 }, commit: 0 }, log: { commitShift: 1 } },
+    {
+      name: "with a dummy",
+      style: { initial: { log: [0] }, log: [0, 1] },
+      log: { dummies: 1, commitShift: 0 },
+    },
+    {
+      name: "with indices",
+      style: { otherFields: indexed, log: [{ term: 1, index: 1 }] },
+      log: { indexShift: 0 },
+    },
+    {
+      name: "with unset indices",
+      style: { otherFields: indexed, log: [1, 1], commit: 2 },
+      log: { indexShift: undefined },
+    },
+  ])("reads a log $name", ({ style, log }) => {
+    const { gaps, log: found } = formed(style).reading();
+    expect(gaps).toEqual({});
+    expect(found).toMatchObject(log);
+  });
+
+  it.each([
+    { gap: "role", misread: { role: "follower" } },
+    { gap: "role", misread: { term: 0 } },
+    { gap: "vote", misread: { vote: "-1" } },
+    { gap: "log", misread: { from: 0, entries: [] } },
+    { gap: "log", misread: { commit: 0 } },
+  ])("rejects a $gap that is always $misread", ({ gap, misread }) => {
+    const run = formed();
+    for (const report of run.reports.all) Object.assign(report, misread);
+    expect(Object.keys(run.reading().gaps)).toEqual([gap]);
+  });
+
+  it("does not assume that servers which are joined all vote", () => {
+    expect(Object.keys(formed().reading(["AfterFirstStart"]).gaps)).toEqual(["majority"]);
+  });
+
+  it.each(stateInvariants)("keeps all checks although it violates %s", (key) => {
+    expect(violations[key]!(formed()).reading().gaps).toEqual({});
+  });
+});
+
+it.each(
+  Object.entries<Act>({
+    "the commit index of S0 last changed at 0.010 s, in handle (raft.go:6)": replicate,
+    "the log of S2 last changed": commit,
+    "3 elections were won while the test waited; S2 stopped leading term 3": (run) =>
+      run.elect(1, 2, 0).elect(2, 3, 1).elect(0, 4, 2),
+    "none of S0, S1, S2 leads, and their terms last changed": (run) => run.update(0, follow),
+    "S0, S1, S2 went through 2 terms while the test waited, and won none": (run) => {
+      run.nowMs = 900;
+      return run.campaign(0, 2).campaign(1, 3);
+    },
+  }),
+)("a stall has the lead: %s", (lead, act) => {
+  const pass = act(formed()).check(reading);
+  const end = { kind: "write", server: -1, details: [], atMs: 1000 } as const;
+const record = { ...new ClusterRecorder().record, checkStartMs: 10.5, end };
+  const lines = stallLines(pass.finalStates(), pass.history, record);
+  expect(lines[0]).toMatch(/^S0: \w+ in term \d, last index \d, commit index \d$/);
+  expect(lines.join("\n")).toContain(lead);
+});
