@@ -40,8 +40,8 @@ export interface RaftRun {
     readonly isRead: boolean;
     /** Which checks were off, and why. */
     readonly gaps: readonly string[];
-    /** Why this run lost the checks of its logs, which the trial run had confirmed. */
-    readonly whyLogUncertain: string | undefined;
+    /** What may explain any failure of the run. */
+    readonly notes: readonly string[];
   };
   /** What the final states show, in case the run has failed for lack of progress. */
   readonly stallLines?: readonly string[];

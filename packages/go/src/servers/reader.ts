@@ -190,9 +190,8 @@ const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workloa
 
 /** Adds what the states of a hand-written Raft say about a failure. */
 function withStates(found: RunFailure, raftRun: RaftRun | undefined): RunFailure {
-  const why = raftRun?.ownRaft?.whyLogUncertain;
-  const note = `the checks of the logs ended early, because ${why}`;
-  const failure = why === undefined ? found : { ...found, notes: [...(found.notes ?? []), note] };
+  const notes = [...(found.notes ?? []), ...(raftRun?.ownRaft?.notes ?? [])];
+  const failure = notes.length === 0 ? found : { ...found, notes };
   // An idle server has caught up by the end of the run, and a shutdown is not about Raft.
   const isAboutFinalStates = !/^liveness\/(?:idle|stop)$/.test(failure.id?.check ?? "");
   if (!failure.observed?.isStall || !isAboutFinalStates) return failure;

@@ -58,6 +58,7 @@ describe("a broken Raft", () => {
     Object.entries<Act>({
       "S1 lost the committed entry 2": (run) =>
         commit(run).restart(1, { term: 1, vote: 0, log: [1] }),
+      "S1 restarted in term 0:": (run) => run.start(1).update(1, { term: 1 }, "AppendEntries"),
       "S1 restarted in term 0": (run) => run.restart(1, {}),
       "S1 restarted in term 2 with no vote": (run) =>
         run
@@ -74,6 +75,16 @@ describe("a broken Raft", () => {
     }),
   )("is told that %s", (reason, act) => {
     expect(act(formed()).check(reading).failure?.reason).toContain(reason);
+  });
+
+  it("is told of entries that are missing after a loaded snapshot", () => {
+    const log = [1, 2, 3].map((index) => ({ term: 1, index }));
+    const run = formed({ otherFields: { EntryIndex: "Index" }, log, commit: 3 });
+    const withIndices = run.reading();
+    run.restart(2, { term: 1, snapshot: 1, log: log.slice(2) });
+    expect(run.check(withIndices).notes()).toEqual([
+      expect.stringContaining("up to index 1, but its log began at 3"),
+    ]);
   });
 
   it("is shown the write within an update that broke the rule", () => {
@@ -222,7 +233,7 @@ it.each(
 )("a stall has the lead: %s", (lead, act) => {
   const pass = act(formed()).check(reading);
   const end = { kind: "write", server: -1, details: [], atMs: 1000 } as const;
-const record = { ...new ClusterRecorder().record, checkStartMs: 10.5, end };
+  const record = { ...new ClusterRecorder().record, checkStartMs: 10.5, end };
   const lines = stallLines(pass.finalStates(), pass.history, record);
   expect(lines[0]).toMatch(/^S0: \w+ in term \d, last index \d, commit index \d$/);
   expect(lines.join("\n")).toContain(lead);

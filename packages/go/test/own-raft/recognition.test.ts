@@ -30,15 +30,17 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
     const sources = [{ path: join("/src", "main.go"), text }];
     const folders = [{ name: "main", importPath: "kv", directory: "/src", sources, helpers: [] }];
     const names = Object.fromEntries(statePairsIn(list).map((pair) => [pair.name, pair]));
-const request = { folders, state: { observer: "kv/state", names } };
-const [file] = await placeHooks(request, settings);
-return file as ChangedFile & { state: StateLayout };
+    const request = { folders, state: { observer: "kv/state", names } };
+    const [file] = await placeHooks(request, settings);
+    return file as ChangedFile & { state: StateLayout };
   }
 
   const pathsOf = ({ root, paths }: StateLayout) =>
     [
       root,
-      ...(["CurrentTerm", "Role", "Log"] as const).map((name) => paths[name]?.map((it) => it.join("."))),
+      ...(["CurrentTerm", "Role", "Log"] as const).map((name) =>
+        paths[name]?.map((it) => it.join(".")),
+      ),
     ].join(" ");
 
   it.each([

@@ -116,7 +116,10 @@ export const serverMutants: readonly ServerMutant[] = [
 const example = fileURLToPath(new URL("../../../../examples/go-server", import.meta.url));
 
 /** Writes a copy of the example with one bug. */
-export function writeServerMutant(mutant: Omit<ServerMutant, "name" | "faultyFunction">, directory: string): void {
+export function writeServerMutant(
+  mutant: Omit<ServerMutant, "name" | "faultyFunction">,
+  directory: string,
+): void {
   const parts = readFileSync(join(example, mutant.file), "utf8").split(mutant.text);
   if (parts.length !== 2)
     throw new Error(`${mutant.file} has '${mutant.text}' ${parts.length - 1} times, expected once`);

@@ -16,10 +16,21 @@ const fields = {
 
 /** A list of terms, or of whole elements. */
 type Log = readonly (number | Partial<Element>)[];
-type State = Pick<Write, "term" | "role" | "commit" | "snapshot" | "members"> & { vote: number; log: Log };
+type State = Pick<Write, "term" | "role" | "commit" | "snapshot" | "members"> & {
+  vote: number;
+  log: Log;
+};
 type Changes = Partial<State>;
 
-const blank: State = { term: 0, vote: -1, role: "follower", commit: 0, snapshot: 0, members: 2, log: [] };
+const blank: State = {
+  term: 0,
+  vote: -1,
+  role: "follower",
+  commit: 0,
+  snapshot: 0,
+  members: 2,
+  log: [],
+};
 
 export class WrittenStates {
   reports = new StateReports((_, site) => [
@@ -34,7 +45,8 @@ export class WrittenStates {
   constructor(initial: Changes = {}, otherFields = {}) {
     this.initial = { ...blank, ...initial };
     for (const [part, path] of Object.entries({ ...fields, ...otherFields }))
-      if (path) this.reports.take({ kind: "field", part: part as StateName, root: "Raft", path }, 0);
+      if (path)
+        this.reports.take({ kind: "field", part: part as StateName, root: "Raft", path }, 0);
     for (const server of [0, 1, 2]) this.start(server);
     this.reports.take({ kind: "formed" }, 0);
   }
@@ -94,7 +106,7 @@ export class WrittenStates {
   }
 
   reading(methods: string[] = []) {
- const rest = { electionMs: 100, recoveryMs: 1000, hasStaleReads: false, actions: [] };
+    const rest = { electionMs: 100, recoveryMs: 1000, hasStaleReads: false, actions: [] };
     return confirmReading(this.reports, { servers: 3, methods, ...rest })!;
   }
 
@@ -106,7 +118,12 @@ export class WrittenStates {
 }
 
 const elementsOf = (log: Log) =>
-  log.map((it) => ({ term: 0, index: 0, hash: 0, ...(typeof it === "number" ? { term: it } : it) }));
+  log.map((it) => ({
+    term: 0,
+    index: 0,
+    hash: 0,
+    ...(typeof it === "number" ? { term: it } : it),
+  }));
 const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
 /** S0 leads term 1 with the vote of S1. All servers have `log`, which S0 has committed. */

@@ -55,6 +55,14 @@ export class CheckPass {
       this.#translation.take(reports[this.#taken]!);
   }
 
+  /** Returns what was odd about the logs, without being a violation. */
+  notes(): readonly string[] {
+    const { numbering } = this.#translation;
+    if (numbering === undefined) return [];
+    const ending = this.gaps.log && `the checks of the logs ended early, because ${this.gaps.log}`;
+    return [numbering.firstHole, ending].filter((note) => note !== undefined);
+  }
+
   finalStates(): readonly FinalState[] {
     return [...this.#translation.images.values()]
       .map((image) => ({ latest: image.latest!, lastIndex: this.#translation.lastIndexOf(image) }))

@@ -1,3 +1,4 @@
+import { functionOf } from "../libraries/sites.ts";
 import type { StateImage } from "./image.ts";
 import type { Write } from "./reports.ts";
 
@@ -36,6 +37,7 @@ export class Loading {
     const initialTerm = this.#initialTerms.get(write.server);
     // A first process has nothing to load.
     if (initialTerm === undefined) return write.term !== latest.term;
+    if (write.term !== latest.term && isInHandler(write)) return true;
     const hasLoadedTerm = settledTerm > initialTerm;
     return hasLoadedTerm && (write.term !== latest.term || write.vote !== latest.vote);
   }
@@ -52,5 +54,9 @@ export class Loading {
     this.#runningLines.add(linesOf(write));
   }
 }
+
+/** A server that persists nothing learns its term from a message, perhaps at a new line. */
+const isInHandler = ({ stack }: Write) =>
+  stack.some((frame) => /AppendEntr|RequestVote|Heartbeat|^handle/i.test(functionOf(frame)));
 
 const linesOf = ({ stack }: Write) => stack.map(({ name, line }) => `${name}:${line}`).join();

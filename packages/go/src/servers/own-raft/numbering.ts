@@ -1,4 +1,5 @@
 // Gives the entries of a server's slice the indices of the paper, which begin at 1.
+import { formatSeconds } from "@raft-stress/harness/results";
 import type { LogChange } from "../../raft/event.ts";
 import { lineOf } from "../../verdict/frames.ts";
 import type { StateImage } from "./image.ts";
@@ -41,6 +42,8 @@ interface LogRange {
 export class LogNumbering {
   readonly #conventions: LogConventions;
   compactedDummies: number | undefined;
+  /** Describes the first log that a server has loaded with entries missing after its snapshot. */
+  firstHole: string | undefined;
   /** By server, as of its latest settled state. */
   readonly #ranges = new Map<number, LogRange>();
   #highestCommit = 0;
@@ -62,16 +65,24 @@ export class LogNumbering {
   /** Returns how an update has changed the log. Throws UncertainLog. */
   changeOf(image: StateImage, isFirst: boolean): LogChange {
     const { dummies, indexShift, hasHashes } = this.#conventions;
-    const { server } = image.latest!;
+    const { server, snapshot, atMs } = image.latest!;
     const before = isFirst ? undefined : this.#ranges.get(server);
     const range = this.#rangeOf(image, before);
     const { first, baseIndex } = range;
     // Only a cut can move the beginning, so the last entry has a wrong index.
     const isShifted = before !== undefined && before.first !== first && image.update.from > 1;
     if (indexShift !== undefined && isShifted) throw new UncertainLog(indexGapText(image));
+    const covered = this.#coveredBy(snapshot);
+    const hasHole = isFirst && indexShift !== undefined && covered > 0 && first > covered + 1;
+    if (hasHole)
+      this.firstHole ??=
+        `S${server} restarted with a snapshot up to index ${covered - indexShift}, but its log ` +
+        `began at ${first - indexShift} (${formatSeconds(atMs)})`;
     // Only committed entries are compacted.
     if (baseIndex > Math.min(this.#highestCommit, maxLogIndex))
-      throw new UncertainLog(unknownStart);
+      throw new UncertainLog(
+        hasHole ? "a server restarted without the entries that follow its snapshot" : unknownStart,
+      );
     this.#ranges.set(server, range);
     const hasMoved = before?.first !== first || before.baseIndex !== baseIndex;
     const from = hasMoved ? baseIndex + 1 : Math.max(baseIndex + 1, first + image.update.from);

@@ -50,7 +50,6 @@ export class StateRunChecks implements RaftRunChecks {
     if (this.#internalError !== undefined) return { ...common, internalError: this.#internalError };
     const { gaps, checks, history, failure } = this.#pass;
     if (this.#reports.isFull) gaps.role ??= "a run has too many events";
-    const whyLogUncertain = this.#settings.reading.log && gaps.log;
     const isComplete = gaps.role === undefined;
     return {
       ...common,
@@ -58,7 +57,7 @@ export class StateRunChecks implements RaftRunChecks {
       events: history.all.length,
       checkCounts: checks.checkCounts(),
       ...(isComplete && gaps.log === undefined && { counts: checks.counts }),
-      ownRaft: { isRead: history.all.length > 0, gaps: gapTexts(gaps), whyLogUncertain },
+      ownRaft: { isRead: history.all.length > 0, gaps: gapTexts(gaps), notes: this.#pass.notes() },
       stallLines: isComplete && record.end !== undefined ? this.#stallLines(record) : [],
     };
   }
