@@ -17,11 +17,11 @@ func (c *cluster) demandCatchUp() {
 	if c.State == nil {
 		return
 	}
-	behind, highest := c.awaitCatchUp()
+	behind, highest := c.findLaggard()
 	// A new leader commits the entries of its predecessor only with one of its own term (§5.4.2).
 	if behind != nil && c.hasNewLeaderBelow(highest) {
 		c.demandWrite("write", c.voters())
-		behind, _ = c.awaitCatchUp()
+		behind, _ = c.findLaggard()
 	}
 	if behind != nil {
 		c.fail("behind", behind.server, behind.text)
@@ -39,8 +39,8 @@ func (c *cluster) hasNewLeaderBelow(position uint64) bool {
 	return c.leaderAmong(below) != nil
 }
 
-// awaitCatchUp returns nil if all servers have reached the highest position.
-func (c *cluster) awaitCatchUp() (behind *lag, highest uint64) {
+// findLaggard waits for the servers, and returns nil if all reach the highest position.
+func (c *cluster) findLaggard() (behind *lag, highest uint64) {
 	members := c.members()
 	for _, s := range members {
 		now, _ := c.stateOf(s)
