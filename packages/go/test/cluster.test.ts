@@ -197,7 +197,7 @@ describe("the lead for a stall", () => {
     return recordOf([...started, ...cuts, ["demand"], ...during, ["failure", kind, -1, []]]);
   }
   const failureOf = (record: ClusterRecord, output: string, routine: Routine) =>
-    judge(clusterCheckers, { record, output, routine, usualWaits: new Set() }).failure!;
+    judge(clusterCheckers, { record, output, routine, usualWaits: new Set<string>() }).failure!;
   const trial = recordOf([
     ...started,
     ...logs(1, "no leader"),
