@@ -136,6 +136,16 @@ it("finds a leader that commits only when a reply arrives", async () => {
   expect(one!.failure?.reason).toContain("agreement");
 });
 
+it("passes a single server that elects itself while it starts", async () => {
+  const edit: Edit = [
+    "node.ts",
+    "this.#resetTimer();",
+    "$& this.#enqueue(() => this.#campaign());",
+  ];
+  const [result] = await run([edit], "TestSingleServer2P");
+  expect(result!.failure?.reason).toBeUndefined();
+});
+
 it("finds a file that is rewritten in place", async () => {
   const inPlace: Edit = ["store.ts", "await writeFile(", "return writeFile(file, text); ("];
   const [result] = await run([inPlace], "TestCrashesAtSaves2X");

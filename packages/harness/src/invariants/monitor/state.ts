@@ -117,6 +117,8 @@ export class StateMonitor {
     record.voteInTerm = record.votedFor;
     record.savesBeforeTerm = Number.NEGATIVE_INFINITY;
     record.acknowledgedIndex = Math.min(record.acknowledgedIndex, view.lastIndex);
+    // A single voter may elect itself while it starts.
+    if (view.role === "leader") checks.leads(server, view.currentTerm, "became leader");
     this.log.updateLog(record, view, Number.POSITIVE_INFINITY, "booted");
     this.recordVote(record, record.logEnd);
     this.log.diskRead(record);
