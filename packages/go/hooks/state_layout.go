@@ -162,6 +162,10 @@ func (s *stateSearch) candidates(part statePart, paths []fieldPath) (found []fie
 		if !s.written[whole.leaf().Pos()] {
 			costs[whole.String()] += 5
 		}
+		// The server may use another implementation.
+		if path.firstInterface() != nil {
+			costs[whole.String()] += 4
+		}
 		found = append(found, whole)
 	}
 	sort.SliceStable(found, func(i, j int) bool {

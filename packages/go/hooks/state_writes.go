@@ -167,6 +167,8 @@ func (h *stateHooks) place(f *File, node ast.Node) {
 		if n.Body != nil && n.Recv.NumFields() == 1 {
 			h.placeEnter(f, n)
 		}
+	case *ast.UnaryExpr:
+		h.placeMade(f, n)
 	case *ast.IfStmt:
 		if hook := h.hookFor(f, n); hook != "" {
 			f.insert(n.Body.Lbrace+1, " %s;", hook)
@@ -188,6 +190,17 @@ func (h *stateHooks) placeEnter(f *File, method *ast.FuncDecl) {
 	if is[*ast.StarExpr](receiver) && typeNameOf(f.pkg.info.TypeOf(receiver)) == h.root {
 		f.begin("enter", method.Body, "raftStressState.Enter(%s)", f.names(method.Recv)[0])
 	}
+}
+
+// placeMade skips an empty literal, which may only assert that the type has an interface.
+func (h *stateHooks) placeMade(f *File, address *ast.UnaryExpr) {
+	literal, ok := address.X.(*ast.CompositeLit)
+	if !ok || len(literal.Elts) == 0 || typeNameOf(f.pkg.info.TypeOf(literal)) != h.root {
+		return
+	}
+	f.placed("made", address)
+	f.insert(address.Pos(), "raftStressState.Made(")
+	f.insertFirst(address.End(), ").(*"+types.ExprString(literal.Type)+")")
 }
 
 // placeWrote puts nothing after a terminating statement, which has to stay the last one.

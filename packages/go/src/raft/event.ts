@@ -71,7 +71,7 @@ type StateEvent =
   /** The server is down, and will restart with lost or altered data. */
   | Event<"damaged">;
 
-/** The log begins after `baseIndex`, and the entries replace it from the index `from` to its end. */
+/** The log begins after `baseIndex`. The entries replace it from the index `from` to its end. */
 export interface LogChange {
   readonly baseIndex: number;
   readonly from: number;
@@ -89,6 +89,8 @@ interface ReadState extends HardState {
 export interface UnsettledState extends ReadState {
   readonly type: "unsettled";
   readonly hasChangedLog: boolean;
+  /** Whether the process may still be loading its state. */
+  readonly isLoading: boolean;
 }
 
 /** The fields of a hand-written Raft when none of its goroutines is changing them. */

@@ -69,9 +69,8 @@ export class StateChecks implements CheckedRun {
 
   take(event: RaftEvent): void {
     const record = this.#checks.records[event.server]!;
-    if (event.type === "started") record.mayHaveUnseenEntries = true;
-    else if (event.type === "unsettled") {
-      record.mayHaveUnseenEntries ||= event.hasChangedLog;
+    if (event.type === "unsettled") {
+      record.mayHaveUnseenEntries ||= event.hasChangedLog || event.isLoading;
       this.#elections.seen(event);
     } else if (event.type === "settled") {
       record.mayHaveUnseenEntries = false;

@@ -47,11 +47,12 @@ export class StateElections {
   /** Records what other servers may learn of a state. */
   seen(state: UnsettledState | SettledState): void {
     const { server, term, votedFor } = state;
-    this.#latest.set(server, state);
+    const isLoading = state.type === "unsettled" && state.isLoading;
+    if (!isLoading) this.#latest.set(server, state);
     if (state.role === "leader") this.#campaignOf(server, term).mayHaveWon = true;
     if (votedFor === undefined) return;
     // Within an update, the field may still have the vote of the previous term.
-    if (state.type === "unsettled" && !state.hasVoted) return;
+    if (state.type === "unsettled" && !state.hasVoted && !isLoading) return;
     const { votes } = this.#campaignOf(votedFor, term);
     const isKnown = votes.has(server) && votes.get(server)!.loss === undefined;
     if (!isKnown) votes.set(server, this.#checks.now);

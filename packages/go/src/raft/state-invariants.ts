@@ -2,7 +2,7 @@
 import { type InvariantKey, invariants } from "@raft-stress/harness/invariants";
 
 /** `role` includes the term, `log` the commit index, and `majority` means that all servers vote. */
-export type StateInput = "role" | "vote" | "log" | "majority";
+type StateInput = "role" | "vote" | "log" | "majority";
 
 const inputsByInvariant = new Map<InvariantKey, readonly StateInput[]>([
   ["electionSafety", ["role"]],

@@ -87,6 +87,18 @@ describe("a broken Raft", () => {
     ]);
   });
 
+  it("violates Log Matching if it stores an entry at the wrong position", () => {
+    const log = [1, 2, 3, 4].map((index) => ({ term: 1, index, hash: index }));
+    const run = formed({ otherFields: { EntryIndex: "Index" }, log: log.slice(0, 2), commit: 2 });
+    const withIndices = run.reading();
+    const pass = run
+      .update(0, { log })
+      .update(1, { log: log.toSpliced(2, 1) })
+      .check(withIndices);
+    expect(pass.failure?.reason).toContain("entry 3 of term 1 has two commands");
+    expect(pass.notes()).toEqual([expect.stringContaining("not consecutive after raft.go:6")]);
+  });
+
   it("is shown the write within an update that broke the rule", () => {
     const run = formed()
       .campaign(2, 2)
@@ -111,6 +123,12 @@ describe("a correct Raft", () => {
           .write(2, { term: 2, vote: 2, role: "candidate" })
           .write(1, { term: 2, vote: 2 })
           .update(2, { role: "leader" }),
+      "votes while it may still be loading": (run) =>
+        run
+          .campaign(1, 2)
+          .start(2)
+          .write(2, { term: 2, vote: 1 }, "grant")
+          .update(1, { role: "leader" }),
       "acknowledges within an update": (run) =>
         run
           .update(0, { log: [1, 1] })
@@ -207,6 +225,14 @@ describe("the trial run", () => {
     const run = formed();
     for (const report of run.reports.all) Object.assign(report, misread);
     expect(Object.keys(run.reading().gaps)).toEqual([gap]);
+  });
+
+  it("confirms a vote that the winner resets", () => {
+    const run = formed();
+    for (const report of run.reports.all)
+      if (report.kind === "write" && report.role === "leader")
+        Object.assign(report, { vote: "-1" });
+    expect(run.reading().gaps).toEqual({});
   });
 
   it("does not assume that servers which are joined all vote", () => {

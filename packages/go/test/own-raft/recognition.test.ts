@@ -53,11 +53,21 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
     },
     {
       name: "a log behind an interface",
-      code: `type Store interface{ Cut() }; type A struct{ entries []Entry }; type B struct{ log []*Entry }
+      code: `type Store interface{ Cut() }; type A struct{ entries []Entry }
+        type B struct{ log []*Entry }
         func (a *A) Cut() { a.entries = nil }; func (b *B) Cut() { b.log = nil }
         type Node struct{ term int; isLeader bool; store Store }
         func (n *Node) f() { n.term++; n.isLeader = true }`,
       found: "Node term isLeader store.log,store.entries",
+    },
+    {
+      name: "its own log, not that of a mock",
+      code: `type Store interface{ Cut() }; type Mock struct{ log []Entry }
+        func (m *Mock) Cut() { m.log = nil }
+        type Log struct{ entries []Entry; base int }
+        type Node struct{ term int; role string; store Store; log Log }
+        func (n *Node) f() { n.term++; n.role = ""; n.log.entries = nil }`,
+      found: "Node term role log.entries",
     },
     {
       name: "a wrapped term, and a role that only its constants reveal",
@@ -119,6 +129,7 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
     ["if read(&n.term) {} else if id > 0 {}", "if read(&n.term) { W0;} else { W0; if id > 0 {} }"],
     ["for ; id > 0; n.term++ {}", "for ; id > 0; n.term++ { W0;}; W0"],
     ["select { case n.term = <-c: }", "select { case n.term = <-c: W0; }"],
+    ["n = &Node{vote: 1}", "n = raftStressState.Made(&Node{vote: 1}).(*Node)"],
     ["panic(&n.term)", "panic(&n.term)"],
     ["id = atomic.LoadInt64(&n.term)", "id = atomic.LoadInt64(&n.term)"],
   ])("is read after %s", async (statement, expected) => {

@@ -61,8 +61,8 @@ export class DurableQuorum extends Check {
     const action = this.facts.hasOnlyStates ? "has" : "saved, or restarted with,";
     this.violated(
       server,
-      `S${server} lost the committed entry ${index} of term ${term}, which is now ${this.storedText} on ` +
-        `${holders.length} of ${records.length} servers`,
+      `S${server} lost the committed entry ${index} of term ${term}, which is now ` +
+        `${this.storedText} on ${holders.length} of ${records.length} servers`,
       [
         committed.evidenceOf(index),
         this.now(

@@ -109,7 +109,8 @@ export class StableStorage extends Check {
   /** If only states are visible, an election shows that a vote was sent. */
   neededVoteLost({ voter, leader, term, vote, election, restart }: NeededVote): void {
     const hasTerm = restart.term === term;
-    const restarted = `S${voter} restarted in term ${restart.term}${hasTerm ? " with no vote" : ""}`;
+    const missing = hasTerm ? " with no vote" : "";
+    const restarted = `S${voter} restarted in term ${restart.term}${missing}`;
     const contradiction =
       voter === leader
         ? `it had voted for itself in term ${term}, and won`

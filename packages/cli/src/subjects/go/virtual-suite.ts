@@ -138,7 +138,9 @@ export async function openVirtual(
       await runner.close();
       const [first] = output.trim().split("\n");
       const printed = first ? `, and prints "${first.slice(0, 200)}"` : "";
-      const why = `on the virtual clock its test binary lists no tests${printed}`;
+      const listsNone = `on the virtual clock its test binary lists no tests${printed}`;
+      // The tests of real servers exist only on the native engine.
+      const why = (clusterFileIn(directory) && tests.whyNotNative) || listsNone;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
     const planOf: GoRuns["planOf"] = async (job) => {

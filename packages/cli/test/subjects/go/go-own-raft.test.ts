@@ -74,7 +74,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(exitCode).toBe(1);
   });
 
-  it("shows its fields and their lines in a stall, in logs and in report.html", async () => {
+  it("shows its fields and their lines in a stall and in logs", async () => {
     const directory = copyOfExample(
       "replication.go",
       "== r.currentTerm {",
@@ -87,7 +87,6 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
       start(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
     expect((await ask("--state", "end")).stdout).toMatch(/commitIndex\W+499/);
     expect((await ask("--field", "role")).stdout).toMatch(/role = Leader.*election\.go:\d+/);
-    expect(readdirSync(join(cwd, "logs"))).toContain("report.html");
   });
 
   it("with unusual names gets the invariants through the printed option", async () => {
@@ -113,8 +112,8 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     cpSync(styleOf(""), directory, { recursive: true });
     const logModule = "example.com/raft-styles/eventloop/raftlog";
     writeFileSync(join(directory, "eventloop/raftlog/go.mod"), `module ${logModule}\ngo 1.22\n`);
-    const replacement = `require ${logModule} v0.0.0\nreplace ${logModule} => ./eventloop/raftlog\n`;
-    appendFileSync(join(directory, "go.mod"), replacement);
+    const lines = `require ${logModule} v0.0.0\nreplace ${logModule} => ./eventloop/raftlog\n`;
+    appendFileSync(join(directory, "go.mod"), lines);
     const { text } = await run(join(directory, "eventloop"), plan("wait:10"));
     expect(text).toContain("checking 13 invariants");
   });

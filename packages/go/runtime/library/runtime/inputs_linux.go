@@ -1,4 +1,4 @@
-// Tells the observer of a hand-written Raft when a goroutine has finished its current work and turns
+// Tells the observer of a hand-written Raft when a goroutine has finished its work and turns
 // to its next input; see ../../rafts/own/updates.go.
 
 package runtime

@@ -41,6 +41,12 @@ func Enter(receiver any) {
 	}
 }
 
+// Made wraps a literal of that struct, because its first method may be called much later.
+func Made(literal any) any {
+	Enter(literal)
+	return literal
+}
+
 // Wrote follows each statement that may have changed the state.
 //
 //go:norace
@@ -71,6 +77,11 @@ func adopt(receiver any) {
 	if reflect.ValueOf(receiver).IsNil() {
 		return
 	}
+	// Each role may have its own struct, all pointing to one state.
+	isSameNode := node != nil && termAddress(node) != 0 && termAddress(node) == termAddress(receiver)
+	if isSameNode {
+		return
+	}
 	node = receiver
 	nodesSeen++
 	// A constructor may call methods of a value, and then return a copy.
@@ -88,4 +99,11 @@ func adopt(receiver any) {
 	if change := readChange(overwritesEntries); change != nil {
 		change.report(raftStressSite(), unknownLine)
 	}
+}
+
+func termAddress(root any) uintptr {
+	if term := partOf(reflect.ValueOf(root), "CurrentTerm"); term.CanAddr() {
+		return term.UnsafeAddr()
+	}
+	return 0
 }

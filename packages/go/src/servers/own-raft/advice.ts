@@ -4,6 +4,7 @@ import { type StateName, stateNames, statePairsIn } from "../../raft/state-names
 import type { StateReading } from "./confirmation.ts";
 import type { OwnRaftFacts } from "./instrumentation.ts";
 import type { StateLayout } from "./layout.ts";
+import { severalNodes } from "./translation.ts";
 
 const requiredNames: readonly StateName[] = [
   "CurrentTerm",
@@ -35,7 +36,8 @@ export function readingLines(
       `checking ${count} invariants on these fields of ${reading.root}: ${paths.join(", ")}`,
     );
   }
-  const mayBeMisread = (gaps.role ?? gaps.vote ?? gaps.log) !== undefined;
+  const mayBeMisread =
+    gaps.role !== severalNodes && (gaps.role ?? gaps.vote ?? gaps.log) !== undefined;
   if (layout !== undefined && mayBeMisread)
     lines.push(
       `if the struct ${layout.root} has what is missing, correct this option and pass it: ` +

@@ -60,7 +60,7 @@ export class CheckPass {
     const { numbering } = this.#translation;
     if (numbering === undefined) return [];
     const ending = this.gaps.log && `the checks of the logs ended early, because ${this.gaps.log}`;
-    return [numbering.firstHole, ending].filter((note) => note !== undefined);
+    return [numbering.firstDefect, ending].filter((note) => note !== undefined);
   }
 
   finalStates(): readonly FinalState[] {

@@ -137,16 +137,15 @@ function roleProblem(
 
 function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: number) {
   if (fields.VotedFor === undefined) return "no field for the vote was found";
-  const elections = electionsIn(samples).filter(({ vote }) => !isNobody(vote));
   const candidacies = samples.filter(
     ({ role, hasVoted, vote }) => role !== "follower" && hasVoted && !isNobody(vote),
   );
   // A server's first vote as a candidate is for itself, so no two of them are equal.
   const ownVotes = new Map(candidacies.toReversed().map(({ server, vote }) => [server, vote]));
   const isShared = new Set(ownVotes.values()).size < ownVotes.size;
-  const isVotedFor = (election: Sample) => servers === 1 || hasVoter(samples, election);
-  if (!isShared && elections.some(isVotedFor)) return undefined;
-  return `${fields.VotedFor} did not show who voted for a leader in the trial run`;
+  const isVotedFor = (candidacy: Sample) => servers === 1 || hasVoter(samples, candidacy);
+  if (!isShared && candidacies.some(isVotedFor)) return undefined;
+  return `${fields.VotedFor} did not show who voted for a candidate in the trial run`;
 }
 
 /** Returns the reason if the log cannot be read. */
@@ -157,7 +156,7 @@ function logConventions(
   const { fields } = reports;
   if (fields.Log === undefined) return "no slice with the entries of the log was found";
   if (fields.CommitIndex === undefined) return "no field for the commit index was found";
-  const unconfirmed = `${fields.Log} and ${fields.CommitIndex} did not grow together in the trial run`;
+  const unconfirmed = `${fields.Log} and ${fields.CommitIndex} did not agree in the trial run`;
   const logs = samples.flatMap(({ elements }) => (elements?.length ? [elements] : []));
   const dummies = logs.some(([first]) => first!.term <= 0) ? 1 : 0;
   const commits = samples.filter(

@@ -37,7 +37,7 @@ export function withStateHooks(
   const pathOf = (name: string) => join(module.directory, observerName, `zz_raft_stress_${name}`);
   return {
     ...inner,
-    identity: [inner.identity, state, [...sources]],
+    identity: [inner.identity, state, others.map(({ importPath }) => importPath), [...sources]],
     async apply(place, patch) {
       let files: readonly (ChangedFile & { readonly state?: StateLayout })[] = [];
       const { overlay, placed } = await inner.apply(async (request) => {

@@ -32,12 +32,12 @@ export class Loading {
     if (latest === undefined) return false;
     if (write.role !== latest.role && write.role !== "follower") return true;
     if (this.#runningLines.has(linesOf(write))) return true;
+    if (write.term !== latest.term && isInHandler(write)) return true;
     const settledTerm = this.#settledTerms.get(write.server);
     if (settledTerm === undefined) return false;
     const initialTerm = this.#initialTerms.get(write.server);
     // A first process has nothing to load.
     if (initialTerm === undefined) return write.term !== latest.term;
-    if (write.term !== latest.term && isInHandler(write)) return true;
     const hasLoadedTerm = settledTerm > initialTerm;
     return hasLoadedTerm && (write.term !== latest.term || write.vote !== latest.vote);
   }
@@ -55,8 +55,10 @@ export class Loading {
   }
 }
 
+const handlerName = /AppendEntr|RequestVote|Heartbeat|^(?:handle|on|process)(?:Append|Vote|RPC)/i;
+
 /** A server that persists nothing learns its term from a message, perhaps at a new line. */
 const isInHandler = ({ stack }: Write) =>
-  stack.some((frame) => /AppendEntr|RequestVote|Heartbeat|^handle/i.test(functionOf(frame)));
+  stack.some((frame) => handlerName.test(functionOf(frame)));
 
 const linesOf = ({ stack }: Write) => stack.map(({ name, line }) => `${name}:${line}`).join();

@@ -42,8 +42,8 @@ interface LogRange {
 export class LogNumbering {
   readonly #conventions: LogConventions;
   compactedDummies: number | undefined;
-  /** Describes the first log that a server has loaded with entries missing after its snapshot. */
-  firstHole: string | undefined;
+  /** Describes the first log whose indices had a gap, or were out of order. */
+  firstDefect: string | undefined;
   /** By server, as of its latest settled state. */
   readonly #ranges = new Map<number, LogRange>();
   #highestCommit = 0;
@@ -69,13 +69,10 @@ export class LogNumbering {
     const before = isFirst ? undefined : this.#ranges.get(server);
     const range = this.#rangeOf(image, before);
     const { first, baseIndex } = range;
-    // Only a cut can move the beginning, so the last entry has a wrong index.
-    const isShifted = before !== undefined && before.first !== first && image.update.from > 1;
-    if (indexShift !== undefined && isShifted) throw new UncertainLog(indexGapText(image));
     const covered = this.#coveredBy(snapshot);
     const hasHole = isFirst && indexShift !== undefined && covered > 0 && first > covered + 1;
     if (hasHole)
-      this.firstHole ??=
+      this.firstDefect ??=
         `S${server} restarted with a snapshot up to index ${covered - indexShift}, but its log ` +
         `began at ${first - indexShift} (${formatSeconds(atMs)})`;
     // Only committed entries are compacted.
@@ -87,8 +84,10 @@ export class LogNumbering {
     const hasMoved = before?.first !== first || before.baseIndex !== baseIndex;
     const from = hasMoved ? baseIndex + 1 : Math.max(baseIndex + 1, first + image.update.from);
     const entries = image.elements.slice(from - first).map(({ term, index, hash }, i) => {
-      if (indexShift !== undefined && index + indexShift !== from + i)
-        throw new UncertainLog(indexGapText(image));
+      if (indexShift !== undefined && index + indexShift !== from + i) {
+        if (!keepsStart(image, before)) throw new UncertainLog(indexGapText(image));
+        this.firstDefect ??= `on S${server}, ${indexGapText(image)} (${formatSeconds(atMs)})`;
+      }
       // The first element may stand for a snapshot, with its index and term but no command.
       const mayBeDummy = from + i === first && (first > 1 || dummies > 0);
       // A server may release a command once it has applied it.
@@ -132,7 +131,9 @@ export class LogNumbering {
     return snapshot + indexShift;
   }
 
-  #firstByIndex({ elements, latest }: StateImage, covered: number, before?: LogRange): number {
+  #firstByIndex(image: StateImage, covered: number, before?: LogRange): number {
+    if (keepsStart(image, before)) return before!.first;
+    const { elements, latest } = image;
     const { indexShift, initialSnapshot } = this.#conventions;
     const last = elements.at(-1);
     if (last !== undefined && last.term > 0) return last.index + indexShift! - elements.length + 1;
@@ -184,6 +185,14 @@ export class LogNumbering {
     if (looksLikeTruncation && initialSnapshot !== undefined) return false;
     return endsWith(former, kept);
   }
+}
+
+/** Reports whether an update has kept some entries in place, so that positions give the indices. */
+function keepsStart({ update }: StateImage, before: LogRange | undefined): boolean {
+  // The first element may be a dummy.
+  if (before === undefined || update.from <= 1) return false;
+  const lastKept = before.first + update.from - 1;
+  return lastKept >= before.baseIndex;
 }
 
 /** This is probably a bug of the server, so it names the line. */

@@ -99,7 +99,7 @@ export class StateReports {
     const known = this.#stacks.get(frames);
     if (known !== undefined) return known;
     const [innermost, ...callers] = moduleFrames(frames);
-    // The first reading has no statement. It is at a call of the Raft's first method.
+    // The first reading has no statement. It is at the call of a constructor or a method.
     const stack = innermost && line > 0 ? [{ ...innermost, line }, ...callers] : callers;
     this.#stacks.set(frames, stack);
     return stack;

@@ -6,7 +6,7 @@ import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
 import type { ClusterRecord } from "../record.ts";
 import { clusterLanguage } from "../steps.ts";
 import { CheckPass, type PassSettings } from "./check-pass.ts";
-import type { StateReports } from "./reports.ts";
+import type { StateReports, Write } from "./reports.ts";
 import { stallLines } from "./stall.ts";
 
 const membershipVerbs = ["add", "addLearner", "remove"];
@@ -63,10 +63,12 @@ export class StateRunChecks implements RaftRunChecks {
   }
 
   #stallLines(record: ClusterRecord): readonly string[] {
-    const down = record.faults.filter(({ fault, toMs }) => fault === "down" && toMs === undefined);
-    const running = this.#pass
-      .finalStates()
-      .filter(({ latest }) => down.every(({ server }) => server !== latest.server));
+    const isOfEndedProcess = (write: Write) =>
+      record.faults.some(
+        ({ server, fault, fromMs }) =>
+          server === write.server && fault === "down" && fromMs >= write.atMs,
+      );
+    const running = this.#pass.finalStates().filter(({ latest }) => !isOfEndedProcess(latest));
     return stallLines(running, this.#pass.history, record);
   }
 

@@ -24,7 +24,8 @@ export function stallLines(
   const lines = states.map(({ latest, lastIndex }) => {
     const { server, role, term, commit } = latest;
     const log = lastIndex === undefined ? "" : `, last index ${lastIndex}, commit index ${commit}`;
-    return `S${server}${isCutOff(record, server) ? " (cut off)" : ""}: ${role} in term ${term}${log}`;
+    const remark = isCutOff(record, server) ? " (cut off)" : "";
+    return `S${server}${remark}: ${role} in term ${term}${log}`;
   });
   const connected = states.filter(({ latest }) => !isCutOff(record, latest.server));
   if (connected.length === 0) return lines;
@@ -85,13 +86,15 @@ function replicationLeads(
     if (last.isStart) return [`${subject} has not changed since its start`];
     return [`${subject} last changed ${whenAndWhere(last)}`];
   };
-  return states.flatMap((state) => {
+  const leads = states.flatMap((state) => {
     if (state.lastIndex === undefined) return [];
     if (state.lastIndex < leader.lastIndex!) return ifStopped(state, "log", "log");
     const reachable = state === leader ? state.lastIndex : leader.latest.commit;
     if (state.latest.commit < reachable) return ifStopped(state, "commitIndex", "commit index");
-    return state === leader ? ifStopped(state, "log", "log") : [];
+    return [];
   });
+  // If all servers are up to date, the leader may have stopped accepting commands.
+  return leads.length > 0 ? leads : ifStopped(leader, "log", "log");
 }
 
 function whenAndWhere({ write }: NumberedWrite): string {

@@ -85,16 +85,16 @@ export class StateTranslation {
       this.#emitSettled(image, true);
     }
     this.#listener?.write(write);
-    if (image.latest === undefined) this.#listener?.event({ type: "started", server }, write);
     image.apply(write);
     this.numbering?.sawWrite(write);
-    if (this.#loading.has(server) || this.#closed.has(image)) return;
-    this.#loading.sawRunning(write);
+    if (this.#closed.has(image)) return;
+    const isLoading = this.#loading.has(server);
+    if (!isLoading) this.#loading.sawRunning(write);
     const { hasVoted, parts } = image.update;
     const votedFor = this.#candidateOf(write);
     const hasChangedLog = parts.has("log");
     this.#listener?.event(
-      { type: "unsettled", server, term, role, votedFor, hasVoted, hasChangedLog },
+      { type: "unsettled", server, term, role, votedFor, hasVoted, hasChangedLog, isLoading },
       write,
     );
   }

@@ -119,7 +119,7 @@ export async function restartWarning(
   save: SaveTrial,
 ): Promise<string | undefined> {
   const plan = `cluster:${servers} finalRestart`;
-  // A hand-written Raft may violate the other invariants in any run, which says nothing of restarts.
+  // A hand-written Raft may violate the other invariants in any run, with or without restarts.
   const others = Object.values(invariants).filter((each) => each !== invariants.stableStorage);
   const skipped = hasOwnRaft ? others.map(({ name }) => name) : [];
   const { output, result } = await runOnce(runner, scratch, test, seeds[0]!, plan, skipped);
