@@ -1,5 +1,5 @@
 // Describes what each statement reads and writes. A package notes that when it is initialized, so
-// that the notes of a run are all that its explanation needs; see src/lab/records/code.ts.
+// that the notes of a run are all that its explanation needs; see src/recorder/code.ts.
 
 package main
 

@@ -1,5 +1,5 @@
 // Collects the fields, functions and local variables of a package, for reads.go and code.go.
-// src/lab/records/code.ts describes the keys.
+// src/recorder/code.ts describes the keys.
 
 package main
 

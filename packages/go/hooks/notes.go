@@ -1,4 +1,4 @@
-// Hooks of ../runtime/notes.go. src/lab/records/records.ts lists the values of each note kind.
+// Hooks of ../runtime/notes.go. src/recorder/records.ts lists the values of each note kind.
 
 package main
 

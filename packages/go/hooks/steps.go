@@ -1,5 +1,5 @@
 // The hooks of ../runtime/notes.go that note each step of the user's code for a timeline; see
-// src/lab/timeline/code-steps.ts. They get variables by value, so that none escapes to the heap.
+// src/recorder/code-steps.ts. They get variables by value, so that none escapes to the heap.
 
 package main
 

@@ -3,8 +3,8 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
 import { type HookedPackage, placeHooks } from "../src/engine/build/hooks.ts";
-import type { CodeSite } from "../src/lab/records/code.ts";
-import type { StepSite } from "../src/lab/records/records.ts";
+import type { CodeSite } from "../src/recorder/code.ts";
+import type { StepSite } from "../src/recorder/records.ts";
 
 function folder(name: string, text: string, helpers: readonly string[]): HookedPackage {
   const directory = join("/src", name);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { RecordCollector } from "../src/lab/records/collector.ts";
-import { parseRecords } from "../src/lab/records/records.ts";
+import { RecordCollector } from "../src/recorder/collector.ts";
+import { parseRecords } from "../src/recorder/records.ts";
 
 it("drops the early details of a long run, but no place and nothing about Raft", () => {
   const collector = new RecordCollector(1000);

@@ -8,6 +8,7 @@ import { describePlan } from "../plans/describe.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
+import { RecordCollector } from "../recorder/collector.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { categorize } from "./explain/rules/categories.ts";
@@ -15,7 +16,6 @@ import type { LabFacts } from "./instrumentation.ts";
 import { labLanguage } from "./plans/steps.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
-import { RecordCollector } from "./records/collector.ts";
 import { LabTimeline } from "./timeline/lab-timeline.ts";
 
 export interface LabFindings extends KindFindings {

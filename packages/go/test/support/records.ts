@@ -11,7 +11,7 @@ import type { RunFailure } from "@raft-stress/harness/failure";
 import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
 import { RecordedRun } from "../../src/lab/explain/slice/recorded-run.ts";
-import { parseRecords } from "../../src/lab/records/records.ts";
+import { parseRecords } from "../../src/recorder/records.ts";
 
 const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\w+) ?([^|]*?)(?: *\|(.*?)<-(.*?)(?:!(.*))?)?$/;
 const owners: Readonly<Record<string, string>> = { rf: "raft", kv: "object", reply: "reply" };

@@ -1,6 +1,6 @@
 //go:build go1.23
 
-// Notes say what the servers of a lab do; lab/records/records.ts reads them. They are only written
+// Notes say what the servers of a lab do; recorder/records.ts reads them. They are only written
 // when a failed run is repeated, and must not change that run. So they are written on the stack of
 // the thread, allocate nothing, take no virtual time and no random numbers, and are not hashed.
 
@@ -86,7 +86,7 @@ type raftStressNote struct {
 	frame   uintptr
 }
 
-// The classes of notes that the host may want for a timeline; see lab/timeline/wanted-records.ts.
+// The classes of notes that the host may want for a timeline; see recorder/wanted-records.ts.
 // The bits above them number the window of events, if there is one.
 const (
 	raftStressWriteNotes = 1 << iota

@@ -3,11 +3,11 @@
 import { isDeepStrictEqual } from "node:util";
 import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../../engine/run/runner.ts";
+import { isField, type Key, overlap } from "../../recorder/code.ts";
+import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
 import { isTesterFile } from "../../verdict/tester-files.ts";
 import type { LabFindings } from "../reader.ts";
-import { isField, type Key, overlap } from "../records/code.ts";
-import { type ExecutionRecord, parseRecords } from "../records/records.ts";
 import { factsOf } from "./describe/findings.ts";
 import { stepOf } from "./describe/steps.ts";
 import { categorize, type FailureCategory } from "./rules/categories.ts";

@@ -18,16 +18,16 @@ import {
   windowAt,
 } from "@raft-stress/harness/timeline";
 import type { RunEnd } from "../../engine/run/runner.ts";
+import { CodeSteps } from "../../recorder/code-steps.ts";
+import { FieldWrites } from "../../recorder/field-writes.ts";
+import { GoroutineWaits } from "../../recorder/goroutine-waits.ts";
+import { RecordContents } from "../../recorder/record-contents.ts";
+import { type ExecutionRecord, type GoFrame, recordParser } from "../../recorder/records.ts";
+import { shortValue, wholeValue } from "../../recorder/values.ts";
+import { type WantedRecords, wantedRecords } from "../../recorder/wanted-records.ts";
 import { moduleFrames, ownFrames, type ServerLabel } from "../../verdict/frames.ts";
 import { crashIn } from "../../verdict/processes.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
-import { type ExecutionRecord, type GoFrame, recordParser } from "../records/records.ts";
-import { CodeSteps } from "./code-steps.ts";
-import { FieldWrites } from "./field-writes.ts";
-import { GoroutineWaits } from "./goroutine-waits.ts";
-import { RecordContents } from "./record-contents.ts";
-import { shortValue, wholeValue } from "./values.ts";
-import { type WantedRecords, wantedRecords } from "./wanted-records.ts";
 
 /** Entries are completed by later records, such as a request by its arrival. */
 type Mutable<Fields> = { -readonly [Key in keyof Fields]: Fields[Key] };

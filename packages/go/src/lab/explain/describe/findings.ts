@@ -1,8 +1,8 @@
 // Words the findings of the rules. A sentence says only what the records in its finding show.
 import { pluralise } from "@raft-stress/harness/results";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
 import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
-import type { ExecutionRecord } from "../../records/records.ts";
 import type { Finding } from "../slice/finding.ts";
 import { frameOf, framesOf, methodOf, type RecordedRun } from "../slice/recorded-run.ts";
 import { formatDuration, formatList, formatLowerBound } from "../slice/values.ts";

@@ -2,10 +2,10 @@
 import type { ShownEvent } from "@raft-stress/harness/explain";
 import { shownPath } from "@raft-stress/harness/results";
 import { formatValue, shorten } from "@raft-stress/harness/timeline";
-import { isField, isTransient, type Key, partsOf } from "../../records/code.ts";
-import type { ExecutionRecord, GoFrame, Value } from "../../records/records.ts";
-import { writeOf } from "../../timeline/record-contents.ts";
-import { shortValue } from "../../timeline/values.ts";
+import { isField, isTransient, type Key, partsOf } from "../../../recorder/code.ts";
+import { writeOf } from "../../../recorder/record-contents.ts";
+import type { ExecutionRecord, GoFrame, Value } from "../../../recorder/records.ts";
+import { shortValue } from "../../../recorder/values.ts";
 import { originOfTransient, siteFor } from "../slice/dependences.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
 import { framesOf, isInGroup, methodOf, outermostOf } from "../slice/recorded-run.ts";

@@ -1,6 +1,6 @@
 // Detects state corruption, after which a service can fail in arbitrary ways. A correct lab has
 // none.
-import type { ExecutionRecord } from "../../records/records.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { type Clues, mergeClues, showAndSlice } from "../slice/clues.ts";
 import { groupOf, isSameServer, type RecordedRun, serverId } from "../slice/recorded-run.ts";
 import type { AssignmentRecord } from "../slice/state.ts";

@@ -1,5 +1,5 @@
 // Reconstructs the clerks' operations, and what happened to their requests at the servers.
-import type { ExecutionRecord } from "../../records/records.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { operationText } from "../describe/steps.ts";
 import {
   frameOf,

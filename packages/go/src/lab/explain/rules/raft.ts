@@ -2,7 +2,7 @@
 // violation.
 import type { ShownEvent, Symptom } from "@raft-stress/harness/explain";
 import { checkedFields } from "@raft-stress/harness/failure";
-import type { ExecutionRecord, ServerLabel, Value } from "../../records/records.ts";
+import type { ExecutionRecord, ServerLabel, Value } from "../../../recorder/records.ts";
 import { targetOf } from "../describe/steps.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
 import { keysIn, mergeClues, showAndSlice, sliceFrom } from "../slice/clues.ts";

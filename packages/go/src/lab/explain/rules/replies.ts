@@ -1,4 +1,4 @@
-import type { ExecutionRecord } from "../../records/records.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { type Clues, isStatus, keysIn, mergeClues, showAndSlice } from "../slice/clues.ts";
 import type { Finding } from "../slice/finding.ts";
 import { isSameServer, type RecordedRun } from "../slice/recorded-run.ts";

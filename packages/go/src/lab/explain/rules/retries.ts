@@ -1,5 +1,5 @@
 // Finds the request to a service that has still not succeeded at the end of a run.
-import type { ExecutionRecord } from "../../records/records.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import {
   type Clues,
   isStatus,

@@ -1,5 +1,5 @@
 // Detects bugs in how a server creates, persists and restores its snapshots.
-import type { ExecutionRecord } from "../../records/records.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { type Clues, mergeClues, type RunEvidence, sliceFromSkips } from "../slice/clues.ts";
 import { isInRaftPackage, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
 import { type AssignmentRecord, isStateWrite, recentRecords } from "../slice/state.ts";

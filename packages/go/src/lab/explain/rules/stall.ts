@@ -1,8 +1,8 @@
 // Finds where a cluster stalls, or sends too many requests.
 import type { Explanation } from "@raft-stress/harness/explain";
+import { type Key, partsOf } from "../../../recorder/code.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
-import { type Key, partsOf } from "../../records/code.ts";
-import type { ExecutionRecord } from "../../records/records.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
 import { isStatus, keysIn, mergeClues, showAndSlice, sliceFrom } from "../slice/clues.ts";
 import type { RecordedRun, Rpc } from "../slice/recorded-run.ts";

@@ -1,7 +1,7 @@
 // For each category of failure, finds what the failed check observed. The slice starts there.
 
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
-import type { ExecutionRecord } from "../../records/records.ts";
 import { triggerText } from "../describe/steps.ts";
 import { type Clues, mergeClues, type RunEvidence, showAndSlice } from "../slice/clues.ts";
 import { isInGroup } from "../slice/recorded-run.ts";

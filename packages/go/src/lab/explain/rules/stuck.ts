@@ -1,11 +1,11 @@
 // Finds server goroutines that have been blocked for a long time, and the goroutines they wait for.
 
 import type { ShownEvent } from "@raft-stress/harness/explain";
+import type { GoFrame } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import { siteOf } from "../../../verdict/sites.ts";
 import { followWaits, holderOf, type WaitChain } from "../../../verdict/waits.ts";
-import type { GoFrame } from "../../records/records.ts";
 import { placeOf } from "../describe/steps.ts";
 import { activityOf, waitText } from "../describe/waits.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";

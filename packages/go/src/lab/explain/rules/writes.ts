@@ -1,4 +1,4 @@
-import type { ExecutionRecord, Value } from "../../records/records.ts";
+import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import { type Clues, mergeClues, showAndSlice } from "../slice/clues.ts";
 import { isInGroup, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
 import { keysOf } from "../slice/state.ts";

@@ -1,9 +1,9 @@
 // Chooses the events of an explanation. It computes a backward dynamic slice (Korel and Laski,
 // 1988) from the failed check, and keeps the closest and rarest records.
 
+import { isField, isTransient, type Key } from "../../../recorder/code.ts";
+import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import { isDependencyFrame } from "../../../verdict/frames.ts";
-import { isField, isTransient, type Key } from "../../records/code.ts";
-import type { ExecutionRecord, Value } from "../../records/records.ts";
 import type { Clues } from "./clues.ts";
 import { type Dependence, dependencesOf } from "./dependences.ts";
 import {

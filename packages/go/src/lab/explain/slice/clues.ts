@@ -1,8 +1,8 @@
 import type { ShownEvent, TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import type { Key } from "../../../recorder/code.ts";
+import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
-import type { Key } from "../../records/code.ts";
-import type { ExecutionRecord, Value } from "../../records/records.ts";
 import type { Dependence } from "./dependences.ts";
 import type { Finding } from "./finding.ts";
 import type { RecordedRun } from "./recorded-run.ts";

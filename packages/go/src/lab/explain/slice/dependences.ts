@@ -1,8 +1,8 @@
 // Computes the direct dependences of a record: the assignments, messages, saves and restarts that
 // produced the values it read, and the conditions that allowed it to execute.
-import type { CodeSite, Key } from "../../records/code.ts";
-import { isField, isTransient, overlap, partsOf } from "../../records/code.ts";
-import type { ExecutionRecord } from "../../records/records.ts";
+import type { CodeSite, Key } from "../../../recorder/code.ts";
+import { isField, isTransient, overlap, partsOf } from "../../../recorder/code.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { RecordedRun } from "./recorded-run.ts";
 import {
   countBefore,

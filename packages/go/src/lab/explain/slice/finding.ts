@@ -1,10 +1,10 @@
 // What a rule can report besides steps. A rule writes no text: describe/findings.ts words these,
 // and a finding that states a count or an absence must hold its `Tally`.
 import type { explainViolation } from "@raft-stress/harness/linearizability";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import type { WaitChain } from "../../../verdict/waits.ts";
 import type { WrongValue } from "../../../verdict/wrong-value.ts";
-import type { ExecutionRecord } from "../../records/records.ts";
 import type { Absence, Tally } from "./tally.ts";
 
 type Write = ExecutionRecord<"set">;

@@ -1,8 +1,8 @@
 // The records of a failed run, indexed by kind, goroutine, server and RPC.
 
+import { Code, type CodeSite } from "../../../recorder/code.ts";
+import type { ExecutionRecord, GoFrame, Kind, ServerLabel } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
-import { Code, type CodeSite } from "../../records/code.ts";
-import type { ExecutionRecord, GoFrame, Kind, ServerLabel } from "../../records/records.ts";
 import { addTo, indexOf } from "./values.ts";
 
 export interface Rpc {

@@ -1,6 +1,6 @@
 // Finds the statements that assigned a field of a server, and those that were skipped.
-import { isField, isTransient, type Key, overlap } from "../../records/code.ts";
-import type { ExecutionRecord } from "../../records/records.ts";
+import { isField, isTransient, type Key, overlap } from "../../../recorder/code.ts";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { countBefore, frameOf, isSameServer, type RecordedRun } from "./recorded-run.ts";
 import { absence } from "./tally.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";

@@ -1,4 +1,4 @@
-import type { ExecutionRecord, Struct, Value } from "../../records/records.ts";
+import type { ExecutionRecord, Struct, Value } from "../../../recorder/records.ts";
 
 export const isStruct = (value: Value | undefined): value is Struct =>
   typeof value === "object" && value !== null && "#type" in value;

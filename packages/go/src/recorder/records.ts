@@ -2,7 +2,7 @@
 // calls them notes: hooks/notes.go inserts the hooks, and runtime/library/runtime/notes.go writes
 // the records.
 import type { CodeStep, SourceFunction } from "@raft-stress/harness/timeline";
-import type { GoFrame, ServerLabel } from "../../verdict/frames.ts";
+import type { GoFrame, ServerLabel } from "../verdict/frames.ts";
 
 export type { GoFrame, ServerLabel };
 

@@ -6,7 +6,7 @@ import {
   unread,
   type Value,
 } from "@raft-stress/harness/timeline";
-import type { Value as GoValue, Patch, Struct } from "../records/records.ts";
+import type { Value as GoValue, Patch, Struct } from "./records.ts";
 
 /** A record that is not written whole has only so many bytes of a string; see values.go. */
 const shortText = 100;

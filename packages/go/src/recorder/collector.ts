@@ -1,4 +1,4 @@
-import type { FoundViolation } from "../../raft/violation.ts";
+import type { FoundViolation } from "../raft/violation.ts";
 
 /**
  * The size limit for the early records and, separately, for the late ones. More would take many

@@ -1,8 +1,8 @@
 // Turns the records of the user's code, as it ran, into the steps of a timeline.
 import { shownPath } from "@raft-stress/harness/results";
 import { type CodeStep, isUnread, type SourceFunction } from "@raft-stress/harness/timeline";
-import { moduleFrames } from "../../verdict/frames.ts";
-import type { ExecutionRecord, StepSite } from "../records/records.ts";
+import { moduleFrames } from "../verdict/frames.ts";
+import type { ExecutionRecord, StepSite } from "./records.ts";
 import { shortValue } from "./values.ts";
 
 type Site = StepSite & { readonly function: SourceFunction };

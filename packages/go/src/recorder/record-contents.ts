@@ -6,8 +6,8 @@ import {
   type TimelineEntry,
   type Write,
 } from "@raft-stress/harness/timeline";
-import { ownFrames } from "../../verdict/frames.ts";
-import type { ExecutionRecord, Struct } from "../records/records.ts";
+import { ownFrames } from "../verdict/frames.ts";
+import type { ExecutionRecord, Struct } from "./records.ts";
 import { shortValue, wholeValue } from "./values.ts";
 
 type Content = TimelineEntry["content"];

@@ -1,9 +1,9 @@
 // Matches the changes of a lab's fields with the statements that made them.
 import type { Origin, Reading, TimelineBuilder, Value, Write } from "@raft-stress/harness/timeline";
-import { ownFrames } from "../../verdict/frames.ts";
-import { Code } from "../records/code.ts";
-import type { ExecutionRecord } from "../records/records.ts";
+import { ownFrames } from "../verdict/frames.ts";
+import { Code } from "./code.ts";
 import { writeOf } from "./record-contents.ts";
+import type { ExecutionRecord } from "./records.ts";
 import { patched } from "./values.ts";
 
 const idOf = ({ group, server }: Origin) => `${group}/${server}`;

@@ -1,8 +1,8 @@
 // Follows where the goroutines of a lab's servers wait.
 import { shownPath } from "@raft-stress/harness/results";
 import { endless, type GoroutineWait, type Origin } from "@raft-stress/harness/timeline";
-import { type GoFrame, ownFrames } from "../../verdict/frames.ts";
-import type { ExecutionRecord } from "../records/records.ts";
+import { type GoFrame, ownFrames } from "../verdict/frames.ts";
+import type { ExecutionRecord } from "./records.ts";
 
 const placeOf = ({ file, line }: GoFrame) => `${shownPath(file)}:${line}`;
 
