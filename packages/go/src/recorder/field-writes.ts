@@ -58,7 +58,7 @@ export class FieldWrites {
       this.#open.writes.push(write ?? {});
     }
     if (this.#readings.length === 0) return;
-    const writer = isDecode || record.server?.[3] ? undefined : this.#open;
+    const writer = isDecode || record.server?.isKilled ? undefined : this.#open;
     for (const { owner, reading } of this.#readings.splice(0))
       if (writer && isSameServer(owner, writer.origin)) writer.readings.push(reading);
       else this.#builder.addWrites(owner, [reading]);

@@ -2,7 +2,12 @@
 // calls them notes: hooks/notes.go inserts the hooks, and runtime/library/runtime/notes.go writes
 // the records.
 import type { CodeStep, SourceFunction } from "@raft-stress/harness/timeline";
-import type { GoFrame, ServerLabel } from "../verdict/frames.ts";
+import {
+  decodeLabel,
+  type EncodedLabel,
+  type GoFrame,
+  type ServerLabel,
+} from "../verdict/frames.ts";
 
 export type { GoFrame, ServerLabel };
 
@@ -193,7 +198,7 @@ export type ExecutionRecord<Kinds extends Kind = Kind> = {
 type StackEntry =
   | number
   | [address: number, ...frames: [name: string, file: string, line: number][]];
-type Line = [string, number, number, ServerLabel | null, StackEntry[], ...Value[]];
+type Line = [string, number, number, EncodedLabel | null, StackEntry[], ...Value[]];
 
 export function parseRecords(notes: Uint8Array = new Uint8Array()): readonly ExecutionRecord[] {
   const parse = recordParser();
@@ -245,8 +250,8 @@ export function recordParser(): (json: string, moment: Moment) => ExecutionRecor
       const values = JSON.parse(`[${json.slice(head[0].length)}`);
       return recordOf(head[1]!, Number(head[2]), Number(head[3]), known, values, moment);
     }
-    const [tag, process, goroutine, server, places, ...values] = JSON.parse(json) as Line;
-    const source = { server, callers: callersOf(process, places) };
+    const [tag, process, goroutine, label, places, ...values] = JSON.parse(json) as Line;
+    const source = { server: label && decodeLabel(label), callers: callersOf(process, places) };
     sources[process] ??= new Map();
     if (head) sources[process].set(head[4]!, source);
     return recordOf(tag, process, goroutine, source, values, moment);

@@ -11,8 +11,22 @@ export interface GoFrame {
   readonly line: number;
 }
 
-/** The package of a server's constructor, its group or 0, its number, and whether it is killed. */
-export type ServerLabel = readonly [kind: string, group: number, me: number, isKilled: boolean];
+/** The server that a goroutine works for. */
+export interface ServerLabel {
+  /** The package of its constructor. */
+  readonly kind: string;
+  /** 0 if it has none. */
+  readonly group: number;
+  readonly me: number;
+  readonly isKilled: boolean;
+}
+
+/** A label as the runtime writes it, in records and below stacks. */
+export type EncodedLabel = readonly [kind: string, group: number, me: number, isKilled: boolean];
+
+export function decodeLabel([kind, group, me, isKilled]: EncodedLabel): ServerLabel {
+  return { kind, group, me, isKilled };
+}
 
 /** A call in a stack that Go has printed. */
 export interface StackCall extends GoFrame {

@@ -1,6 +1,6 @@
 // Parses the goroutine stacks that Go prints at a panic or a signal. The simulated runtime adds
 // which goroutine each one waits for; see waits.go in runtime/library/runtime.
-import { callsIn, type GoFrame, type ServerLabel, type StackCall } from "./frames.ts";
+import { callsIn, decodeLabel, type GoFrame, type ServerLabel, type StackCall } from "./frames.ts";
 
 export interface Goroutine {
   readonly id: number;
@@ -51,7 +51,7 @@ export function parseGoroutines(text: string): readonly Goroutine[] {
       isInBubble: /, synctest (?:bubble|group) /.test(status!),
       frames: callsIn(stack),
       creator: /^created by (\S+)/m.exec(stack)?.[1] ?? "",
-      server: label === undefined ? undefined : JSON.parse(label),
+      server: label === undefined ? undefined : decodeLabel(JSON.parse(label)),
       waitedMs: Number(/^waited: (\d+) ms$/m.exec(stack)?.[1] ?? 0),
       partner: Number(/^channel: last used by goroutine (\d+)$/m.exec(stack)?.[1]) || undefined,
       holders: Array.from(holders, ([, id, line]) => ({ id: Number(id), line: line! })),

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { innermostText, moduleFrames, ownFrames } from "../../src/verdict/frames.ts";
+import { decodeLabel, innermostText, moduleFrames, ownFrames } from "../../src/verdict/frames.ts";
 import { type Goroutine, parseGoroutines } from "../../src/verdict/goroutines.ts";
 import { followWaits, lockDeadlock } from "../../src/verdict/waits.ts";
 
@@ -28,9 +28,12 @@ const goroutine = fc.record({
   isInBubble: fc.boolean(),
   frames: fc.array(call, { maxLength: 4 }),
   creator: fc.constantFrom("", "testing.(*T).Run", "lab/raft.Make"),
-  server: fc.option(fc.tuple(fc.constant("raft"), fc.nat(9), fc.nat(4), fc.boolean()), {
-    nil: undefined,
-  }),
+  server: fc.option(
+    fc.tuple(fc.constant("raft"), fc.nat(9), fc.nat(4), fc.boolean()).map(decodeLabel),
+    {
+      nil: undefined,
+    },
+  ),
   waitedMs: fc.nat(600_000),
   partner: fc.option(id, { nil: undefined }),
   holders: fc.array(fc.record({ id, line: fc.constant("raft.go:27") }), { maxLength: 2 }),
@@ -49,7 +52,7 @@ function printed(each: Goroutine, isAfterSignal: boolean): string {
     `goroutine ${each.id} ${isAfterSignal ? "gp=0xc000002380 m=nil " : ""}[${status.join(", ")}]:`,
     ...each.frames.map(({ name, args, file, line }) => `${name}(${args})\n\t${file}:${line}${end}`),
     ...(each.creator ? [`created by ${each.creator} in goroutine 1\n\t/a/raft.go:3 +0x5`] : []),
-    ...(each.server ? [`server: ${JSON.stringify(each.server)}`] : []),
+    ...(each.server ? [`server: ${JSON.stringify(Object.values(each.server))}`] : []),
     `waited: ${each.waitedMs} ms`,
     ...each.holders.map(({ id, line }) => `lock: taken by goroutine ${id} at /a/${line}`),
     ...(each.partner ? [`channel: last used by goroutine ${each.partner}`] : []),

@@ -57,7 +57,9 @@ export function explainFailure(
   const crashed =
     crash && all.findLast((it) => it.process === crash[0] && it.goroutine === crash[1].id)?.server;
   // What a killed server does has no effects, unless it crashes the program.
-  const records = all.filter(({ server }) => !server?.[3] || isDeepStrictEqual(server, crashed));
+  const records = all.filter(
+    ({ server }) => !server?.isKilled || isDeepStrictEqual(server, crashed),
+  );
   const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
   const evidence = {
     failure,

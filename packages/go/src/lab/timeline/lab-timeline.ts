@@ -287,8 +287,7 @@ export class LabTimeline {
 
   /** The test's goroutine keeps its label within `Kill`, so that a deadlock there is reported. */
   #serverOf({ kind, server, goroutine, callers }: ExecutionRecord): ExecutionRecord["server"] {
-    if (kind === "+kill" && server)
-      this.#killed.set(goroutine, [server[0], server[1], server[2], true]);
+    if (kind === "+kill" && server) this.#killed.set(goroutine, { ...server, isKilled: true });
     const killed = !server && this.#killed.get(goroutine);
     return killed && callers.some(({ name }) => name.endsWith(".Kill")) ? killed : server;
   }
@@ -313,12 +312,12 @@ function originOf(record: ExecutionRecord, server: ServerLabel | null, stack?: n
   return {
     event,
     atMs,
-    server: server?.[2] ?? testerEntry,
-    group: server ? String(server[1] || server[0]) : undefined,
+    server: server?.me ?? testerEntry,
+    group: server ? String(server.group || server.kind) : undefined,
     goroutine,
     stack,
     record: position + 1,
-    isKilled: server?.[3] || undefined,
+    isKilled: server?.isKilled || undefined,
   };
 }
 

@@ -48,8 +48,8 @@ export function stepOf(
     event,
     atMs,
     text: text ?? `${run.name(server)} ${describeAction(run, record, keys)}`,
-    ...(server && { server: server[2] }),
-    ...(server && run.hasGroups && { group: server[1] }),
+    ...(server && { server: server.me }),
+    ...(server && run.hasGroups && { group: server.group }),
     ...(frame && { place: placeOf(frame) }),
     ...(caller && { caller: placeOf(caller) }),
   };
@@ -99,7 +99,7 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
       return `found ${conditionText(record)}`;
     case "call": {
       const to = rpc?.handle?.server ?? null;
-      const name = to && isInGroup(record, to) ? `S${to[2]}` : run.name(to);
+      const name = to && isInGroup(record, to) ? `S${to.me}` : run.name(to);
       const peer = rpc?.handle ? ` to ${name}` : "";
       return `sent ${methodOf(rpc!)} ${messageText(record.message, keys)}${peer}`;
     }

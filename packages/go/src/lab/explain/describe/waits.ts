@@ -52,7 +52,8 @@ export function blockedText(
   if (end === "itself") return `${start}; the same goroutine ${acquired}`;
   const activity = other && activityOf(other);
   // Each server has its own lock. If their holders call each other, that is a deadlock.
-  const where = new Set(roots.flatMap(({ server }) => server?.join() ?? [])).size > 1;
+  const where =
+    new Set(roots.flatMap(({ server }) => (server ? JSON.stringify(server) : []))).size > 1;
   if (activity)
     return `${start}; ${where ? "on each server, " : ""}a goroutine ${acquired}, and ${activity}`;
   const current = other && ownFrames(other.frames, isLab)[0]?.name.split(".").at(-1);

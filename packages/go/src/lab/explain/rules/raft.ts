@@ -50,7 +50,7 @@ export function labelOf(
   const { detail } = entries.find((entry) => entry.detail?.kind === "request") ?? {};
   const call = detail?.kind === "request" && run.all("call").find((it) => it.call === detail.call);
   const member = call ? call.server : run.hasGroups ? null : run.all("boot")[0]?.server;
-  return member && me !== undefined ? [member[0], member[1], me, false] : undefined;
+  return member && me !== undefined ? { ...member, me, isKilled: false } : undefined;
 }
 
 /**
@@ -127,7 +127,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
         const wanted = symptom?.kind === "stateMachineSafety" ? /^Command$/ : /Index$/;
         return deliveryClues(run, applied, wanted, distance, step.text);
       }
-      const group = label && run.hasGroups && { group: label[1] };
+      const group = label && run.hasGroups && { group: label.group };
       const last = serverRecords.findLast((it) => it.event <= event);
       // A violation without a message was detected through GetState.
       const reads = symptom && last && distance === 0 ? run.code.readsFor("GetState()") : [];

@@ -15,7 +15,7 @@ export function latencyBreakdown({ attempts }: Requests, entries: readonly Trace
   const sentMs = ({ rpc, start }: Attempt) =>
     sends.find(
       ({ server, atMs, last }) =>
-        server === start!.server?.[2] && atMs >= rpc.handle!.atMs && last >= start!.index,
+        server === start!.server?.me && atMs >= rpc.handle!.atMs && last >= start!.index,
     )?.atMs;
   const rows = done.slice(0, -1).flatMap((each, i) => {
     const { rpc, start, applied } = each;

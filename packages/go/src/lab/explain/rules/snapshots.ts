@@ -94,7 +94,7 @@ export function lastCompaction(run: RecordedRun): Clues {
   const lastSnapshotOf = ({ server }: ExecutionRecord) => run.last(server, "snapshot");
   const [boot] = run
     .all("boot")
-    .filter(({ server }) => !/ctrl|master/.test(server?.[0] ?? ""))
+    .filter(({ server }) => !/ctrl|master/.test(server?.kind ?? ""))
     .toSorted((a, b) => (lastSnapshotOf(a)?.position ?? 0) - (lastSnapshotOf(b)?.position ?? 0));
   if (!boot?.server) return {};
   const snapshot = lastSnapshotOf(boot);

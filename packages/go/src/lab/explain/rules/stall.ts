@@ -46,7 +46,7 @@ export function stalledField(evidence: RunEvidence): Clues {
   const isRelevant = (record: ExecutionRecord) => {
     const trigger = run.triggerOf(record);
     if (peer === undefined) return !(isIdle && trigger);
-    return run.rpcOf(trigger)?.answer?.server?.[2] === peer;
+    return run.rpcOf(trigger)?.answer?.server?.me === peer;
   };
   const tests = recentRecords(run, last).filter(
     (record) => record.kind === "test" && isRelevant(record),

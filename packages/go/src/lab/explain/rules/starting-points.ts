@@ -184,7 +184,9 @@ function crashClues(
     const record: ExecutionRecord = { ...common, kind: "leave", callers: callers.slice(depth) };
     return { record, distance: startDistance.earlier * depth };
   });
-  const when = last?.server?.[3] ? " after it was killed" : triggerText(run, starts[0]!.record);
+  const when = last?.server?.isKilled
+    ? " after it was killed"
+    : triggerText(run, starts[0]!.record);
   const text = `${run.name(server)} failed${when}`;
   return { starts, shown: [{ record: starts[0]!.record, text }] };
 }

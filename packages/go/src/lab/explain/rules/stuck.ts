@@ -32,7 +32,7 @@ export function stuckGoroutines(
   // Ignore a killed server, unless it was already stuck before the kill and has not been restarted.
   // In that case the test may be blocked in Kill.
   const isObsolete = ({ server, waitedMs }: Goroutine) => {
-    if (!server?.[3]) return false;
+    if (!server?.isKilled) return false;
     const later = run.ofServer(server).filter(({ atMs }) => atMs > run.endMs - waitedMs);
     const livedMs = (later.at(-1)?.atMs ?? 0) - (run.endMs - waitedMs);
     return livedMs < longWaitMs / 2 || later.some(({ kind }) => kind === "boot");
@@ -50,7 +50,7 @@ export function stuckGoroutines(
     if (isIdle(each) && hasPendingRequest && !baselineLines) return false;
     const isNew = baselineLines && !baselineLines.has(lineOf(each));
     if (isIdle(each) && failure.explanation?.steps.length)
-      return failure.explanation.stalled?.server === server[2] && isNew;
+      return failure.explanation.stalled?.server === server.me && isNew;
     if (frames.some(isDispatch)) return waitedMs >= longHandlerWaitMs;
     return isNew ?? looksUnusual(each, frameOf(each)!);
   };
@@ -86,7 +86,7 @@ export function stuckGoroutines(
       event,
       atMs,
       text: waitText(run, each, before),
-      ...(server && { server: server[2], ...(run.hasGroups && { group: server[1] }) }),
+      ...(server && { server: server.me, ...(run.hasGroups && { group: server.group }) }),
       place: lineOf(each),
     };
   };
@@ -123,7 +123,7 @@ export function heldLock(
   const found = processes.flatMap((all) =>
     all.flatMap((waiter) => {
       const { holders, server, frames } = waiter;
-      if (holders.length === 0 || !ownFrames(frames)[0] || !server || server[3]) return [];
+      if (holders.length === 0 || !ownFrames(frames)[0] || !server || server.isKilled) return [];
       const holder = all.find(({ id }) => id === holderOf(waiter).id);
       return holder && activityOf(holder) ? [{ kind: "heldLock", waiter, holder } as const] : [];
     }),
@@ -139,7 +139,7 @@ const isDispatch = ({ name }: GoFrame) => name.endsWith("(*Service).dispatch");
 
 /** A handler that sleeps is polling for its result. */
 const isBlockedHandler = ({ state, frames, server }: Goroutine) =>
-  frames.some(isDispatch) && !/^runn/.test(state) && !server?.[3];
+  frames.some(isDispatch) && !/^runn/.test(state) && !server?.isKilled;
 
 const isIdle = ({ state, frames }: Goroutine) =>
   /receive|Cond|select/.test(state) && !frames.some(isDispatch);

@@ -68,7 +68,7 @@ function hintsAt(run: RecordedRun, record: ExecutionRecord, values: readonly Val
   const trigger = record.kind === "call" ? record : (sent ?? run.triggerOf(record));
   const rpc = run.rpcOf(trigger);
   const hints = [...values, ...(record.kind === "set" ? record.indices : [])];
-  if (rpc && isRaftCall(rpc.call)) hints.push(rpc.handle?.server?.[2] ?? -1);
+  if (rpc && isRaftCall(rpc.call)) hints.push(rpc.handle?.server?.me ?? -1);
   else if (rpc) hints.push(...leavesOf(rpc.call.message));
   if (trigger?.kind === "apply") hints.push(...leavesOf(trigger.message.Command ?? null));
   return new Set(hints.map(contentOf));

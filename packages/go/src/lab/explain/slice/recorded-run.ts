@@ -168,7 +168,7 @@ export class RecordedRun {
   name(server: ServerLabel | null): string {
     if (server === null) return "a clerk";
     const needsGroup = this.hasGroups && groupOf(server) !== this.namedGroup;
-    return `S${server[2]}${needsGroup ? ` of ${groupOf(server)}` : ""}`;
+    return `S${server.me}${needsGroup ? ` of ${groupOf(server)}` : ""}`;
   }
 }
 
@@ -185,12 +185,12 @@ export const goroutineOf = ({
 
 /** A server is identified by its group and its number. */
 export const serverId = (server: ServerLabel | null): string =>
-  server ? `${server[0]} ${server[1]} ${server[2]}` : "no server";
+  server ? `${server.kind} ${server.group} ${server.me}` : "no server";
 
 export const isSameServer = (a: ServerLabel | null, b: ServerLabel | null): boolean =>
   serverId(a) === serverId(b);
 
-export function groupOf([kind, group]: ServerLabel): string {
+export function groupOf({ kind, group }: ServerLabel): string {
   return group === 0 ? kind : `group ${group}`;
 }
 
