@@ -1,5 +1,5 @@
 // The hooks of ../runtime/notes.go that note each step of the user's code for a timeline; see
-// src/recorder/code-steps.ts. They get variables by value, so that none escapes to the heap.
+// src/recorder/code-steps.ts. They let no variable escape to the heap.
 
 package main
 
@@ -105,11 +105,12 @@ func (s stepper) noteFunction(name string, signature *ast.FuncType, body *ast.Bl
 		}
 	}
 	// The deferred function is called in every run, because a goroutine can be preempted there.
+	// A function literal would renumber the user's own in stacks.
 	s.begin("noteSteps", body, "raftStressOuter := raftStressNoCall; "+
 		"if raftStressHasSteps() { raftStressOuter = raftStressBeginCall(%s) }; "+
-		"defer func() { if raftStressHasSteps() { raftStressEndCall(%s, %s) } }()",
+		"defer raftStressEndCall(%s, %s)",
 		s.arguments(signature.Pos(), step{Step: "enter"}, args),
-		s.site(body.Rbrace, step{Step: "leave"}), strings.Join(results, ", "))
+		s.site(body.Rbrace, step{Step: "leave"}), strings.Join(results, ", &"))
 	ast.Inspect(body, func(node ast.Node) bool {
 		s.noteConditions(node)
 		s.noteBeginning(node)

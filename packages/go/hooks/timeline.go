@@ -15,8 +15,8 @@ func watchServer(f *File, function *ast.FuncDecl) {
 	if f.IsTester || function.Type.Results.NumFields() == 0 || len(function.Body.List) == 0 {
 		return
 	}
-	f.begin("watch", function.Body, "defer func() { raftStressWatch(%s); %s }()",
-		f.names(function.Type.Results)[0], wrote)
+	f.begin("watch", function.Body, "defer raftStressWatchResult(&%s)",
+		f.names(function.Type.Results)[0])
 	f.pkg.servers = append(f.pkg.servers, f.pkg.signatureOf(function).Results().At(0).Type())
 	inspectOwn(function.Body.List[len(function.Body.List)-1], func(node ast.Node) {
 		if name, ok := node.(*ast.Ident); ok {

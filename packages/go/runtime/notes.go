@@ -87,7 +87,9 @@ func raftStressBeginCall(site string, args ...interface{}) uint64 {
 
 //go:nosplit
 func raftStressEndCall(site string, outer uint64, results ...interface{}) {
-	runtime.RaftStressEndCall(site, outer, results)
+	if runtime.RaftStressHasSteps {
+		runtime.RaftStressEndCall(site, outer, results)
+	}
 }
 
 //go:nosplit
@@ -120,6 +122,12 @@ func raftStressEnter(object interface{}) int32 { return runtime.RaftStressEnter(
 func raftStressLeave(before int32)             { runtime.RaftStressLeave(before) }
 func raftStressKilled(object interface{})      { runtime.RaftStressKill(object) }
 func raftStressWatch(object interface{})       { runtime.RaftStressWatch(object) }
+
+// raftStressWatchResult is deferred by a constructor.
+func raftStressWatchResult(address interface{}) {
+	runtime.RaftStressWatch(runtime.RaftStressValueAt(address))
+	raftStressNote("+wrote")
+}
 
 // raftStressLabelled returns a function that runs another one for the caller's server.
 func raftStressLabelled(function func()) func() {

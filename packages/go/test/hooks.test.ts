@@ -52,6 +52,14 @@ describe.runIf(has("go"))("hooks", () => {
     return (await placed(folder("raft", code, ["notes"]))).text;
   }
 
+  it("adds no function literal to a function, because that would renumber the user's", async () => {
+    const code = `${imports} func (r *R) GetState() (int, bool) { return 0, false }
+      func Make(${parameters}) *R { go func() {}(); return &R{} }`;
+    const { text, hooks } = await placed(folder("raft", code, ["notes"]));
+    expect(hooks).toMatch(/watch.*noteSteps/);
+    expect(text.match(/\w+ func\(/g)).toEqual(["go func("]);
+  });
+
   it.each([
     ["log.Print(r.term(), time.Now())", "«log.Print(r.term(), time.Now())»"],
     ["if r.term() > 0 { r.dump() }", "«if r.term() > 0 { r.dump() }»"],

@@ -34,7 +34,7 @@ export class CodeSteps {
       if (open) steps.push({ kind: "code", call: open.call, line: open.line, step: "cut" });
       return { steps, isInKill: open?.isInKill ?? false };
     }
-    const site = this.#siteOf(record);
+    const site = this.#siteOf(record, open);
     if (open === undefined) {
       const isInKill = site.function.name === "Kill" || caller?.isInKill === true;
       open = { call: id, function: site.function, caller, isInKill, line: site.line };
@@ -58,9 +58,11 @@ export class CodeSteps {
     return { steps, isInKill: open.isInKill };
   }
 
-  #siteOf({ process, address, site, callers }: ExecutionRecord<"+step">): Site {
+  #siteOf({ process, address, site, callers }: ExecutionRecord<"+step">, open?: OpenCall): Site {
     if (site !== null) {
-      const file = shownPath(moduleFrames(callers)[0]?.file ?? "");
+      // During a panic, the caller of a deferred hook is the function that panics.
+      const known = site.step === "leave" ? open?.function.file : undefined;
+      const file = known ?? shownPath(moduleFrames(callers)[0]?.file ?? "");
       this.#sites.set(idOf(process, address), { ...site, function: { ...site.function, file } });
     }
     return this.#sites.get(idOf(process, address))!;

@@ -16,6 +16,7 @@ func RaftStressNote(string, bool, []any)                   {}
 func RaftStressHasNotes() bool                             { return false }
 func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
 func RaftStressNextGoroutine() int64                       { return 0 }
+func RaftStressValueAt(any) any                            { return nil }
 func RaftStressWatch(any)                                  {}
 func RaftStressOwn(any)                                    {}
 func RaftStressEnter(any) int32                            { return 0 }

@@ -29,15 +29,39 @@ func RaftStressBeginCall(site string, args []any) uint64 {
 	return outer
 }
 
-// RaftStressEndCall is deferred. During a panic or Goexit, a function may have no results.
+// RaftStressEndCall is deferred, with the addresses of the results. During a panic or Goexit, a
+// function may have none.
 //
 //go:nosplit
 func RaftStressEndCall(site string, outer uint64, results []any) {
 	if getg()._panic != nil {
 		results = nil
 	}
+	for i := range results {
+		results[i] = RaftStressValueAt(results[i])
+	}
 	RaftStressStep(site, results)
 	getg().raftStress.calls = outer
+}
+
+// RaftStressValueAt returns the variable at an address without moving it to the heap. Unless it is
+// a pointer, the result is valid only as long as the variable.
+//
+//go:nosplit
+func RaftStressValueAt(address any) (value any) {
+	pointer := efaceOf(&address)
+	t, at := (*abi.PtrType)(noescape(unsafe.Pointer(pointer._type))).Elem, noescape(pointer.data)
+	switch {
+	case t.Kind() == abi.Interface && len((*abi.InterfaceType)(unsafe.Pointer(t)).Methods) == 0:
+		return *(*any)(at)
+	case t.Kind() == abi.Interface:
+		// All interfaces with methods have the same layout.
+		return *(*error)(at)
+	case t.IsDirectIface():
+		at = *(*unsafe.Pointer)(at)
+	}
+	*efaceOf(&value) = eface{t, at}
+	return value
 }
 
 // RaftStressCompare notes a comparison of integers; see `accepted` in hooks/paths.go.
