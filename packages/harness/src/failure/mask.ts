@@ -109,6 +109,12 @@ const timeParts: readonly (readonly [RegExp, string])[] = [
 
 const falsyValue = "The expression evaluated to a falsy value";
 
+const nodeWord =
+  "(?<![A-Za-z])(?:[Nn]ode|[Ss]erver|[Pp]eer|[Rr]eplica|[Mm]ember|[Hh]ost|[Ii]nstance|[Cc]lient|" +
+  "[Ll]eader|[Ff]ollower|[Cc]andidate|[Vv]oter|[Ll]earner)";
+/** `node1.Start` and the name of a file are code, and `server I/O` is no node. */
+const nameEnd = "(?![\\w#]|[./][A-Za-z])";
+
 /** Like `timeParts`, for random ids, minus signs and lists of varying length. */
 const valueParts: readonly (readonly [RegExp, string])[] = [
   // Hexadecimal ids whose leading digits are already masked: `3fa9c2` is `#fa9c2` at this point.
@@ -119,6 +125,10 @@ const valueParts: readonly (readonly [RegExp, string])[] = [
   [/(?<![a-z\d])(?:[\da-f]{8,}|(?=[a-f]*\d)[\da-f]{6,7})(?![a-z\d]|\.[a-z]+:)/gi, "#"],
   // Which server has a role depends on the run.
   [/\bS\d+\b/g, "S#"],
+  // `node1`, `peer_2`, `n3`, `leader vm4`
+  [new RegExp(`(${nodeWord}(?:_|[ =:"'-]{1,3}[A-Za-z_]+)?|\\b[nNs])\\d+${nameEnd}`, "g"), "$1#"],
+  // `nodeA`, `node-b`, `leader "c"`
+  [new RegExp(`(${nodeWord})(?:[A-Z]|([ =_-]["']?)[A-Za-z])${nameEnd}`, "g"), "$1$2#"],
   // Node words a bare assert.ok in either way, depending on its version.
   [/(?<=^|: )(?:false|null|undefined|NaN|#|'') == true\b/g, falsyValue],
   [new RegExp(`${falsyValue}:`, "g"), falsyValue],

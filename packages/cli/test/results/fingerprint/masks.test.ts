@@ -45,6 +45,29 @@ it.each(variants)("every kind of suite masks %s and %s alike", (...values) => {
   expect([...new Set(all)]).toEqual([expect.stringMatching(/^lost .* here$/)]);
 });
 
+it.each([
+  ["node1", "node12"],
+  ["raft_peer_1", "raft_peer_2"],
+  ["n1", "n2"],
+  ["leader vm1", "leader vm2"],
+  ["nodeA", "nodeB"],
+  ["node-a", "node-b"],
+  ['leader "a"', 'leader "b"'],
+])("%s and %s are one cause, which matches what was stored for either", (first, second) => {
+  const found = causeOf(`${second} is late`);
+  const stored = `${first} is late`;
+  expect(causeOf(stored).cause).toBe(found.cause);
+  for (const entry of [{ id: { message: stored } }, { cause: stored }, { pattern: `${first} *` }])
+    expect(differences(entry, found)).toEqual([]);
+});
+
+it.each(["TestNode1", "node1.go", "http2", "server I/O", "the leader's log"])(
+  "%s is not masked",
+  (text) => {
+    expect(causeOf(text).cause).toBe(text);
+  },
+);
+
 it.each(Object.entries(suites))("%s ignore how Node words a bare assert.ok", (_, mask) => {
   expect(mask("false == true")).toBe(mask("The expression evaluated to a falsy value:"));
 });
