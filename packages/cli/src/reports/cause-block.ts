@@ -68,10 +68,11 @@ export function causeBlock(
   const plan = steps.flatMap((step, i) => labelledLines(i ? "" : "plan", step, width));
   const { job, log, external } = run;
   const bySeed = options.replayCommand(job.test, job.seed);
-  const fix = fixCheckText(cause, shown, options.goal.maxFailures, bySeed);
+  const fix = fixCheckText(cause, shown, options, bySeed);
   const replay = (isBrief && replayByLog(shown)) || proof?.command;
   const tail = [
     ...siteLines(shown, width),
+    ...stallRemarks(shown).flatMap((text) => labelledLines("stall", text, width)),
     ...(isBrief ? mainRemarks(cause, shown) : allRemarks(cause, shown, options)).flatMap(
       ([label, text]) => labelledLines(label, text, width),
     ),
@@ -412,7 +413,7 @@ function stressOptionsIn(command: string): string {
 function fixCheckText(
   { tests }: Cause,
   { failure }: ShownCause,
-  maxFailures: number | undefined,
+  { goal: { maxFailures }, isReplay, loggedRunsToShowFix }: ClosingOptions,
   replay: string,
 ) {
   // The runs of a kept log stay close to its failure, so they overstate the rate of new runs.
@@ -428,7 +429,9 @@ function fixCheckText(
     tests.length > 1 && test.suite === "go" ? "each test that failed" : test.name;
   // New runs must pass too, because a fix may prevent only the replay command's way to fail.
   if (failure.proof?.rate?.failed) {
-    const runs = pluralise(Math.max(all[0]!.runs, runsForPartialFix), "new run");
+    // A replay has chosen a run that fails, so only its log knows how rare the failure is.
+    const count = isReplay ? loggedRunsToShowFix : Math.max(all[0]!.runs, runsForPartialFix);
+    const runs = count === undefined ? "many new runs" : pluralise(count, "new run");
     const name = nameOf(all[0]!.tally);
     const passes = `when the replay command and ${runs} of ${name} pass${withOptions}`;
     // A sleep that outlasts the delayed goroutine would pass all these runs, but fail on a busy
@@ -440,7 +443,8 @@ function fixCheckText(
   const best = all.find(({ tally }) => tally.total > 1 || stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;
   const { tally } = best;
-  const runs = Math.max(best.runs, Math.min(tally.total, runsForPartialFix));
+  const logged = forcingOption ? 0 : (loggedRunsToShowFix ?? 0);
+  const runs = Math.max(best.runs, Math.min(tally.total, runsForPartialFix), logged);
   const when = `when ${pluralise(runs, "new run")} of ${nameOf(tally)} pass${withOptions}`;
   if (forcingOption)
     return (

@@ -45,6 +45,8 @@ export interface ClosingOptions {
   readonly wallSeconds: number;
   readonly goal: CommandGoal;
   readonly isReplay?: boolean;
+  /** See `SessionRequest`. */
+  readonly loggedRunsToShowFix?: number | undefined;
   readonly stats?: boolean;
   /** The number of merged shards. Their throughput is unknown. */
   readonly shards?: number;

@@ -83,6 +83,7 @@ export function startReporting(
       unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
     },
     isReplay: request.comment !== undefined,
+    loggedRunsToShowFix: request.loggedRunsToShowFix,
     next:
       reason === "done" && !options.quiet ? suggestNextCommand(subject, session, tally) : undefined,
     replayCommand: backend.replayCommand,

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import type { SimulationIdentity } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
 import { ownVersion, valueText } from "../options/invocation.ts";
@@ -6,6 +7,7 @@ import { namesWithRole, pickOptions, settingRoles } from "../options/scopes.ts";
 import { shellWord } from "../options/shell.ts";
 import { isExternal, type Options, optionTable } from "../options/table.ts";
 import { pathInCheckout } from "../terminal/checkout.ts";
+import { replaceFile } from "./log-store.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** Identifies the tested code in the header of a log. */
@@ -127,6 +129,20 @@ export function formatLogHeader(
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}: ${String(value).replaceAll("\n", " ")}`);
   return [firstLine, ...lines, "", ""].join("\n");
+}
+
+/** Completes the header of a log that was saved before the rate of its failure was known. */
+export function addRunsToShowFix(path: string, runs: number): void {
+  try {
+    const log = readFileSync(path);
+    const end = log.indexOf("\nseconds: ");
+    if (end === -1) return;
+    const before = log.toString("utf8", 0, end).replace(/\nruns to show a fix: \d+$/, "");
+    const start = Buffer.from(`${before}\nruns to show a fix: ${runs}`);
+    replaceFile(path, Buffer.concat([start, log.subarray(end)]));
+  } catch {
+    // The log may be deleted, or the disk full. A replay then gives no count.
+  }
 }
 
 /** Returns a hash of what a simulated run has printed; undefined if it has no log. */

@@ -190,7 +190,7 @@ export function writeOrRemove(path: string, write: () => void): void {
 }
 
 /** Replaces a file atomically, so that an interrupt or a full disk leaves a complete one. */
-export function replaceFile(path: string, text: string): void {
+export function replaceFile(path: string, text: string | Buffer): void {
   const draft = `${path}.new`;
   writeOrRemove(draft, () => writeFileSync(draft, text));
   renameSync(draft, path);

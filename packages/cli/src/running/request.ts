@@ -35,6 +35,8 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly skipsBefore?: boolean;
   /** The trace hash of the run in `replayedLog`. */
   readonly loggedHash?: string | undefined;
+  /** The number of ordinary runs that show a fix, if `replayedLog` has it. */
+  readonly loggedRunsToShowFix?: number | undefined;
   /** Whether Go tests are built with debug information. */
   readonly isDebugged?: boolean;
   /**

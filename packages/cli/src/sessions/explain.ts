@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { withTimeline } from "../reports/page-runs.ts";
 import { startSearchProgress } from "../reports/search-progress.ts";
-import type { RunResult } from "../results/run-result.ts";
+import { addRunsToShowFix } from "../results/log-file.ts";
 import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
   type Cause,
@@ -62,6 +62,10 @@ export async function explain(
   for (const [i, cause] of causes.entries()) {
     if (cancelSignal.aborted || (i >= mainCauses && shareOf(1) < minOtherShareMs)) break;
     const fairMs = shareOf(causes.length - i);
+    const runs = runsToShowFix(cause, session);
+    const { log } = cause.shortest;
+    // A replay of this log may continue the search, and then needs the count.
+    if (log !== undefined && runs !== undefined) addRunsToShowFix(log, runs);
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
@@ -72,10 +76,7 @@ export async function explain(
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
       saveLog: (result) =>
-        saveLog(
-          { ...result, runsToShowFix: runsToShowFix(cause, result) },
-          i === 0 ? "shortest" : `shortest-${i + 1}`,
-        ),
+        saveLog({ ...result, runsToShowFix: runs }, i === 0 ? "shortest" : `shortest-${i + 1}`),
     });
     const reduced = keep(cause, reduction);
     if (reduction.type === "recorded" && reduction.refine)
@@ -107,8 +108,11 @@ export async function explain(
 }
 
 /** Returns the number of ordinary runs that `fixed:` demands besides the replay command. */
-function runsToShowFix({ tests }: Cause, { job, variation }: RunResult): number | undefined {
-  if ((variation?.slowLines ?? variation?.plan) === undefined) return undefined;
+function runsToShowFix({ tests, shortest }: Cause, { request }: Session): number | undefined {
+  const { job, failure, external } = shortest;
+  const isSimulatedGo = failure?.kind !== undefined && external === undefined;
+  if (!isSimulatedGo) return undefined;
+  if (request.replayedLog !== undefined) return request.loggedRunsToShowFix;
   const { found, tally } = tests.find((each) => each.tally.test.name === job.test)!;
   return Math.max(runsForPartialFix, cleanRunsToShowFix(found.count, tally.total));
 }

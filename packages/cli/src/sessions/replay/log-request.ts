@@ -94,6 +94,7 @@ export async function logRequest(
     directory: runsInPlace ? paths.workingDirectory : process.cwd(),
     iteration: header.iteration,
     loggedHash: header.traceHash,
+    loggedRunsToShowFix: header.runsToShowFix,
     loggedCommands: commandText ? `${file} runs${commandText}` : undefined,
     // A dry run is how the commands in a log are reviewed.
     skipsBefore: options.dryRun && commands.before !== undefined,
