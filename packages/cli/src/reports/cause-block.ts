@@ -20,7 +20,7 @@ import type { ClosingOptions } from "./closing.ts";
 import { repeatedSteps } from "./next-command.ts";
 import { formatSeconds, hardWrap, rowLines, stepLines, truncate } from "./rows.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
-import { simulationRemark } from "./simulation-remark.ts";
+import { simulationRemark, stallRemarks } from "./simulation-remark.ts";
 
 /**
  * The width of a cause's block, even in a file or a pipe. Only commands and paths may be longer.
@@ -238,9 +238,10 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
     event === undefined || atMs === undefined ? "" : `, event ${event} at ${formatSeconds(atMs)}`;
   return [
     ...(place === undefined ? [] : labelledLines("at", `${place}${when}`, width)),
-    ...sites.map(({ role, place, source = "" }) => {
+    ...sites.flatMap(({ role, place, source = "", wait }) => {
       const code = space < 20 ? "" : truncate(source, space);
-      return `${`  ${role}: `.padEnd(labelWidth)}${place.padEnd(column)}${code}`.trimEnd();
+      const line = `${`  ${role}: `.padEnd(labelWidth)}${place.padEnd(column)}${code}`.trimEnd();
+      return wait === undefined ? [line] : [line, ...labelledLines("", `(${wait})`, width)];
     }),
   ];
 }

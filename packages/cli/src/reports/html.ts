@@ -17,7 +17,7 @@ import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
 import { remarks } from "./remarks.ts";
 import { shownCause } from "./shown-cause.ts";
-import { simulationRemark } from "./simulation-remark.ts";
+import { simulationRemark, stallRemarks } from "./simulation-remark.ts";
 
 export interface ReportParts {
   readonly session: Session;
@@ -95,6 +95,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       ...others,
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),
+      ...stallRemarks(shown).map((text) => `stall: ${text}`),
       ...sameFailureTexts(cause, shown).map((text) => `also: ${text}`),
       ...otherRunTexts(cause, shown).map(({ text, log }) => `${text} ${log}`),
       ...notesOf(cause, shown),
@@ -108,7 +109,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       },
     }),
     ...(plan && { plan }),
-    sites: shown.sites.map(({ role, ...site }) => ({ text: role, ...site })),
+    sites: shown.sites.map(({ role, wait, ...site }) => ({ text: wait ?? role, ...site })),
     ...((timeline ?? excerpt) && { timeline: timeline ?? excerpt! }),
     ...((sentence !== headline || property !== undefined) && { source: title }),
     tests: cause.tests.map(({ tally, found }) => ({

@@ -1,4 +1,5 @@
 // What a report says first: whether a failure may come from the simulation of a Go test.
+import { lastStallTexts } from "../results/stalls.ts";
 import type { Cause } from "../results/tally.ts";
 import type { ShownCause } from "./shown-cause.ts";
 
@@ -14,6 +15,14 @@ export function stalledRuns(tests: Cause["tests"]): number {
   return tests.reduce((sum, { found }) => sum + (found.stalled ?? 0), 0);
 }
 
+/** Experiments may have shown that the failure does not need the stalls. */
+const needsNoStalls = ({ proof }: ShownCause["failure"]) =>
+  ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");
+
+export function stallRemarks({ failure }: ShownCause): readonly string[] {
+  return needsNoStalls(failure) ? [] : lastStallTexts(failure);
+}
+
 /** Returns a sentence, if there is one, and the command of the control run that it mentions. */
 export function simulationRemark({ count, tests, shortest }: Cause, { failure }: ShownCause) {
   const { control } = shortest;
@@ -21,9 +30,7 @@ export function simulationRemark({ count, tests, shortest }: Cause, { failure }:
     const sentence = controlTexts[control.outcome];
     return sentence === undefined ? undefined : { sentence, command: control.command };
   }
-  // Experiments may have shown that the failure does not need the stalls.
-  const isRefuted = ["noPreemption", "inTurn", "timeOfDay"].includes(failure.proof?.type ?? "");
-  if (stalledRuns(tests) < count || isRefuted) return undefined;
+  if (stalledRuns(tests) < count || needsNoStalls(failure)) return undefined;
   const runs = count === 1 ? "The failed run" : `All ${count} failed runs`;
   return { sentence: `${runs} had injected stalls, as on a busy machine.`, command: undefined };
 }

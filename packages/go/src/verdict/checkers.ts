@@ -14,7 +14,7 @@ import { withoutServerStacks } from "./processes.ts";
 import { crashVerdict, stuckVerdict } from "./server-outcome.ts";
 import { waitSites } from "./sites.ts";
 import { checkLimits, failureBeforeStop } from "./stopped.ts";
-import { lastGoroutines, locateTest, testGoroutine } from "./test-goroutine.ts";
+import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
 import { deadlockOf, lockDeadlock } from "./waits.ts";
 
 /** The checkers for a run that raft-stress stopped, in order of precedence. */
@@ -103,5 +103,6 @@ function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string):
       waitedSinceMs: Math.max(0, Math.round(run.virtualMs - waitedMs)),
     };
   const id = idAt("timeout/virtual", position);
-  return verdict("timeout", { id, cause: sentence, sites, ...since });
+  const hang = locateHang(all, test, run.virtualMs);
+  return verdict("timeout", { id, cause: sentence, sites: hang.sites, ...since });
 }

@@ -13,7 +13,7 @@ import { failingCall } from "./failing-call.ts";
 import { goPanicOffset, raceReport, timeoutPanic } from "./failure.ts";
 import { goTestFailure } from "./messages.ts";
 import type { SubtestSelection } from "./passed.ts";
-import { lastGoroutines, locateTest, testGoroutine } from "./test-goroutine.ts";
+import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
 
 /** The test whose output is judged, and what is needed to judge it. */
 export interface VerdictContext extends SubtestSelection {
@@ -45,7 +45,7 @@ export function stillRunning(
   { test, limit }: VerdictContext,
   detail: string,
 ): Verdict {
-  const { where, position, sites } = locateTest(testGoroutine(lastGoroutines(output), test));
+  const { where, position, sites } = locateHang(lastGoroutines(output), test);
   const cause = `still running after ${limit} (--timeout)${where}`;
   const id = idAt("timeout", position);
   return verdict("timeout", { id, cause, reason: `${cause}; ${detail}`, sites });

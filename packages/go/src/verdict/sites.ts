@@ -4,7 +4,7 @@ import type { Site } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import type { GoFrame } from "./frames.ts";
 import { moduleFrames } from "./frames.ts";
-import type { Goroutine } from "./goroutines.ts";
+import { type Goroutine, hasFrame } from "./goroutines.ts";
 
 /** Returns the lines of a frame's file; none if it cannot be read. */
 export function sourceLines({ file }: Pick<GoFrame, "file">): readonly string[] {
@@ -23,13 +23,14 @@ export function siteOf(role: string, frame: Pick<GoFrame, "file" | "line">): Sit
   return { role, place: `${shownPath(file)}:${frame.line}`, ...(source && { source }) };
 }
 
+/** Frames of the lab's network, which calls every handler, are not informative. */
+export const isNetwork = ({ file }: GoFrame) => /\/(?:labrpc|sockrpc|demux)\//.test(file);
+
 /**
  * Returns the innermost line of a stack in the user's module, its caller, and the line of the test
  * that led there, because a helper such as `wait()` does not show where it was called from.
  */
 export function stackSites(frames: readonly GoFrame[], role = "at"): readonly Site[] {
-  // Frames of the lab's network, which calls every handler, are not informative.
-  const isNetwork = ({ file }: GoFrame) => /\/(?:labrpc|sockrpc|demux)\//.test(file);
   const [first, second, ...others] = moduleFrames(frames).filter(
     (each, i) => i === 0 || !isNetwork(each),
   );
@@ -48,4 +49,35 @@ export function waitSites(all: readonly Goroutine[]): readonly Site[] {
     .flatMap(({ frames }) => moduleFrames(frames).slice(0, 1));
   const distinct = new Map(frames.map((frame) => [`${frame.file}:${frame.line}`, frame]));
   return [...distinct.values()].slice(0, maxWaitSites).map((frame) => siteOf("waits", frame));
+}
+
+/** A goroutine without work waits in one of these ways, often since the program began. */
+const isIdle = ({ state }: Goroutine) => /^(?:chan receive|select|IO wait|sync\.Cond)/.test(state);
+
+/** A run in real time has only Go's whole minutes. */
+const blockedMs = ({ state, waitedMs, minutes }: Goroutine) =>
+  state.startsWith("sleep") ? 0 : waitedMs || minutes * 60_000;
+
+/**
+ * Returns the lines at which goroutines other than tests have been blocked for over a tenth of a
+ * run. The longest waits come first, but all that may be idle come last.
+ */
+export function longWaitSites(all: readonly Goroutine[], runMs = 0): readonly Site[] {
+  const blocked = all
+    .filter((each) => blockedMs(each) > runMs / 10 && !hasFrame(each, "testing.tRunner"))
+    .toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)) || blockedMs(b) - blockedMs(a));
+  const byLine = new Map<string, { frame: GoFrame; longest: Goroutine; count: number }>();
+  for (const goroutine of blocked) {
+    const [frame] = moduleFrames(goroutine.frames);
+    if (frame === undefined) continue;
+    const key = `${frame.file}:${frame.line}`;
+    const group = byLine.get(key) ?? { frame, longest: goroutine, count: 0 };
+    group.count++;
+    byLine.set(key, group);
+  }
+  return [...byLine.values()].slice(0, maxWaitSites).map(({ frame, longest, count }) => {
+    const others = count > 1 ? `, the longest of ${count} goroutines` : "";
+    const wait = `${longest.state} for ${(blockedMs(longest) / 1000).toFixed(1)} s${others}`;
+    return { ...siteOf("waits", frame), wait };
+  });
 }

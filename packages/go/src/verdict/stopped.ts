@@ -19,7 +19,7 @@ import { type Goroutine, parseGoroutines } from "./goroutines.ts";
 import { processStacks } from "./processes.ts";
 import { crashVerdict, stuckVerdict, withServerName } from "./server-outcome.ts";
 import { stackSites } from "./sites.ts";
-import { lastGoroutines, locateTest, testGoroutine } from "./test-goroutine.ts";
+import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
 
 /** The reasons to stop a run that are not failures in themselves. */
 const harmlessStops: Partial<Record<StopReason, string>> = {
@@ -60,7 +60,7 @@ export function checkLimits({ run, output, context: { test } }: FinishedRun): Ve
   const check = `limit/${run.stopped}`;
   const loopSentence = loopSentences[run.stopped];
   if (loopSentence !== undefined) return spinningVerdict(check, loopSentence, output);
-  const { where, position } = locateTest(testGoroutine(lastGoroutines(output), test));
+  const { where, position, sites } = locateHang(lastGoroutines(output), test, run.virtualMs);
   const id = idAt(check, position);
   switch (run.stopped) {
     case "memory": {
@@ -70,17 +70,19 @@ export function checkLimits({ run, output, context: { test } }: FinishedRun): Ve
     }
     case "overdue": {
       const sentence = `spinning: 5 minutes of processor time${where}`;
-      return stuckVerdict(output) ?? verdict("spinning", { id, cause: sentence });
+      return stuckVerdict(output) ?? verdict("spinning", { id, cause: sentence, sites });
     }
     case "busy": {
       const sentence = `still running after 20 s of processor time with the race detector${where}`;
-      return stuckVerdict(output) ?? verdict("timeout", { id, cause: sentence });
+      return stuckVerdict(output) ?? verdict("timeout", { id, cause: sentence, sites });
     }
     case "late": {
       const waited = `${where} for ${minutesWaited(test, output)}m`;
       const sentence = `still running at the end of --for${waited}`;
       return (
-        crashVerdict(output) ?? stuckVerdict(output) ?? verdict("timeout", { id, cause: sentence })
+        crashVerdict(output) ??
+        stuckVerdict(output) ??
+        verdict("timeout", { id, cause: sentence, sites })
       );
     }
     case "unreadable":

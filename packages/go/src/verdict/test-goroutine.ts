@@ -4,7 +4,7 @@ import { type CodePosition, positionText, type Site } from "@raft-stress/harness
 import type { GoFrame } from "./frames.ts";
 import { innermost, isGoFrame } from "./frames.ts";
 import { type Goroutine, hasFrame, parseGoroutines } from "./goroutines.ts";
-import { stackSites } from "./sites.ts";
+import { longWaitSites, stackSites } from "./sites.ts";
 
 /** Returns the goroutines at the end of a run, without stacks that the test has printed itself. */
 export function lastGoroutines(output: string): readonly Goroutine[] {
@@ -50,4 +50,12 @@ export function locateTest(goroutine: Goroutine | undefined): TestLocation {
   const verb = state.startsWith("run") ? "is" : `waits (${state})`;
   const where = position ? `, the test ${verb} in ${positionText(position)}` : "";
   return { where, position, sites: stackSites(frames) };
+}
+
+/** Like `locateTest` for a test that hangs. The sites also say where others are blocked. */
+export function locateHang(all: readonly Goroutine[], test: string, runMs?: number): TestLocation {
+  const own = testGoroutine(all, test);
+  const location = locateTest(own);
+  const others = all.filter((each) => each !== own);
+  return { ...location, sites: [...location.sites, ...longWaitSites(others, runMs)] };
 }

@@ -25,6 +25,6 @@ export {
 export { isRunnerSummary, lastError, lastErrorLine } from "./last-error.ts";
 export { currentCheckouts, normalised, remasked, setCheckouts } from "./mask.ts";
 export type { Proof } from "./proof.ts";
-export type { FailureKind, NewFailure, RunFailure, Site } from "./run-failure.ts";
+export type { FailureKind, InjectedStall, NewFailure, RunFailure, Site } from "./run-failure.ts";
 export { checkedFields } from "./symptom.ts";
 export { type TimedVerdict, type Verdict, verdict } from "./verdict.ts";

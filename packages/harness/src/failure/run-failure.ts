@@ -47,6 +47,19 @@ export interface Site {
   readonly place: string;
   /** The text of that line at the time of the run; absent if the file cannot be read. */
   readonly source?: string;
+  /** For a line at which goroutines hang: how many, on what, and for how long. */
+  readonly wait?: string;
+}
+
+/** A pause that the schedule has imposed on a goroutine. */
+export interface InjectedStall {
+  readonly atMs: number;
+  readonly delayMs: number;
+  /** `before` or `after` the line, or the `start` of the goroutine that the line creates. */
+  readonly phase: string;
+  readonly place: string;
+  /** The innermost first. */
+  readonly callers: readonly string[];
 }
 
 /** What a failed check observed. It decides which question about the run a report suggests. */
@@ -125,6 +138,8 @@ export interface RunFailure {
   readonly explanation?: Explanation;
   /** The source lines that are relevant to the failure, the innermost first. */
   readonly sites?: readonly Site[];
+  /** The stalls of a Go run up to its failure, oldest first. */
+  readonly stalls?: readonly InjectedStall[];
   /** The next few lines of a multi-line message. */
   readonly excerpt?: readonly string[];
   /** The subtests that failed in this way, such as `TestSave/memory`. */

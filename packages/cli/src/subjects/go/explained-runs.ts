@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { otherFailureNote } from "@raft-stress/go/cluster-verdict";
+import { injectedStall } from "@raft-stress/go/diagnose";
 import { explainInThread } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
@@ -66,7 +67,27 @@ export class ExplainedRuns {
     const isRace = first.result.failure?.kind === "race";
     const shouldRepeat = this.#checksDeterminism || (!isRace && this.#isWorthRepeating(first));
     const result = await (shouldRepeat ? this.#repeat(first) : this.#explain(first, first));
-    return this.#closing.signal.aborted ? undefined : result;
+    const complete = result && shouldRepeat ? await this.#withStalls(first, result) : result;
+    return this.#closing.signal.aborted ? undefined : complete;
+  }
+
+  /** Repeats a failed run to list its stalls. A run with a plan is described by that plan. */
+  async #withStalls({ run }: JudgedRun, result: RunResult): Promise<RunResult> {
+    const { job, failure, schedule, plan } = result;
+    const isRepeatable = run.stopped === undefined && result.outcome !== "nondeterministic";
+    if (!failure || schedule !== "stalls" || plan !== undefined || !isRepeatable) return result;
+    const options = {
+      machine: result.onFastMachine ? "fast" : undefined,
+      violationAt: run.violationAt,
+      variation: { probe: { isListed: true } },
+    } as const;
+    const listed = await this.#runs.runAndDiscard(job, options, (judged) => judged.run);
+    if (listed.traceHash !== run.traceHash) {
+      const note = "the stalls of this run are not listed, because it could not be repeated";
+      return { ...result, failure: { ...failure, notes: [...(failure.notes ?? []), note] } };
+    }
+    const stalls = listed.switches?.stalls?.map(injectedStall) ?? [];
+    return stalls.length > 0 ? { ...result, failure: { ...failure, stalls } } : result;
   }
 
   /**

@@ -9,6 +9,7 @@ import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { CommandFact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
+import { stallText } from "../../results/stalls.ts";
 import { filesOf, type Scratch } from "../../running/run-directory.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../process/lab-line.ts";
@@ -240,6 +241,8 @@ export class VirtualRuns {
     try {
       const explanation = result.failure?.explanation;
       const why = explanation === undefined ? [] : ["", ...explanationLines(explanation), ""];
+      const stalls = result.failure?.stalls?.map(stallText);
+      if (stalls) why.push("", "Injected stalls:", ...stalls, "");
       writeFileSync(outputFile, Buffer.concat([run.output, Buffer.from(why.join("\n"))]), {
         flag: "a",
       });

@@ -63,7 +63,7 @@ func (own *raftStressGoroutine) delayNs(at raftStressPosition, phase raftStressP
 		isCandidate = isPoint && isHarmless
 	case raftStressStalls:
 		if isHarmless {
-			return own.stallNs(phase)
+			return own.stallNs(at, phase)
 		}
 	case raftStressOneLine:
 		line := &raftStressLines.all[at.line]
@@ -90,7 +90,7 @@ func (own *raftStressGoroutine) delayNs(at raftStressPosition, phase raftStressP
 // stallNs makes a stall less likely at each operation. So a run has a few of them, whether it has
 // ten operations or a million. An operation with a new stack counts only among those, so that a
 // loop over a busy line does not make a later call of it from elsewhere safe.
-func (own *raftStressGoroutine) stallNs(phase raftStressPhase) int64 {
+func (own *raftStressGoroutine) stallNs(at raftStressPosition, phase raftStressPhase) int64 {
 	state, kind := &raftStressDelays, raftStressBit(phase == raftStressAtStart)
 	state.operations[kind]++
 	rarity := 2 * state.operations[kind]
@@ -101,6 +101,9 @@ func (own *raftStressGoroutine) stallNs(phase raftStressPhase) int64 {
 	word := own.draw()
 	if word%rarity != 0 {
 		return raftStressNoDelay
+	}
+	if raftStressSchedule.isListed != 0 {
+		raftStressTellStall(at)
 	}
 	return int64(1+word>>32%raftStressSchedule.maxUnits) * 1e6
 }

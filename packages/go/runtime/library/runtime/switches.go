@@ -17,6 +17,9 @@ const (
 	// Another goroutine has reached a line during the last switch, or has taken the same lock there.
 	raftStressMeanwhile  = 'm'
 	raftStressSharedLock = 'k'
+	// A stall is chosen, and then each line of its stack. Its switch follows if it takes place.
+	raftStressStallChosen = 'p'
+	raftStressStallFrame  = 'f'
 	// A line from which a visit of a slow line was reached.
 	raftStressCalledFrom  = 'c'
 	raftStressMostInGap   = 200
@@ -114,6 +117,22 @@ func raftStressTellCallers(gp *g, visit raftStressPosition) {
 			raftStressTell(raftStressCalledFrom, gp, raftStressPosition{caller, visit.visit}, 0)
 		}
 		isCaller = isCaller || file == line.file() && int(number) == line.number
+	}
+}
+
+// raftStressTellStall sends the stack without the standard library. For a go statement it is that
+// of the parent, which the new goroutine will not know.
+//
+//go:noinline
+func raftStressTellStall(at raftStressPosition) {
+	var pcs [2 * raftStressDepth]uintptr
+	raftStressTell(raftStressStallChosen, getg(), at, 0)
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		file, number := funcline1(findfunc(pc-1), pc-1, false)
+		if !raftStressIsInLibrary(file, "") {
+			line := raftStressAddLine(file, int(number), raftStressBefore)
+			raftStressTell(raftStressStallFrame, getg(), raftStressPosition{line: line}, 0)
+		}
 	}
 }
 

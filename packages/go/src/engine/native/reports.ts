@@ -142,6 +142,7 @@ export class ReportStream {
       else if (kind === kinds.text) {
         const report = text();
         if (this.#reader.isVolatile?.(report)) excludeFromHash(end);
+        this.switches.onTextReport(report);
         this.#take(report, virtualMs, this.event);
       } else {
         // The other kinds contain CPU times, paths and execution records, which can differ between
@@ -151,7 +152,7 @@ export class ReportStream {
         else if (kind === kinds.question) this.#ask(text(), virtualMs);
         else if (kind === kinds.note) this.#reader.note?.(bytes(), virtualMs, this.event);
         else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes()));
-        else if (kind === kinds.switch) this.switches.add(text());
+        else if (kind === kinds.switch) this.switches.add(text(), virtualMs);
         else if (kind === kinds.refusal) this.limitErrno = words[start >> 2];
         else if (kind === kinds.loop) this.#loop(bytes());
         else this.whyRealTime = text();

@@ -30,6 +30,13 @@ export interface GapLine extends Line {
   readonly isSameLock: boolean;
 }
 
+export interface Stall extends Line {
+  readonly atMs: number;
+  readonly delayMs: number;
+  /** Without the standard library, innermost first. */
+  readonly stack: readonly Line[];
+}
+
 export interface Switches {
   /** The number of the last switch. This and `lines` are known only if the probe `isListed`. */
   readonly count: number;
@@ -42,9 +49,19 @@ export interface Switches {
   readonly meanwhile: readonly GapLine[];
   /** The call stack of the last switch, innermost first. */
   readonly callers: readonly Line[];
+  /** The listed stalls before the test failed, oldest first. */
+  readonly stalls?: readonly Stall[];
 }
 
-const kinds = { switched: "s", slowed: "l", meanwhile: "m", sharedLock: "k", caller: "c" } as const;
+const kinds = {
+  switched: "s",
+  slowed: "l",
+  meanwhile: "m",
+  sharedLock: "k",
+  caller: "c",
+  stallChosen: "p",
+  stallFrame: "f",
+} as const;
 
 export class SwitchCollector {
   #count = 0;
@@ -54,11 +71,25 @@ export class SwitchCollector {
   readonly #meanwhile: GapLine[] = [];
   /** The call stack for each execution of the slow line, keyed by its visit number. */
   readonly #callers = new Map<number, Line[]>();
+  /** By line and visit, because a new goroutine stalls some time after its go statement. */
+  readonly #stallStacks = new Map<string, Line[]>();
+  #latestStack: Line[] = [];
+  readonly #stalls: Stall[] = [];
+  #hasFailed = false;
 
-  add(report: string): void {
+  onTextReport(report: string): void {
+    this.#hasFailed ||= report === '["failed"]';
+  }
+
+  add(report: string, atMs: number): void {
     const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
     const position = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
-    if (kind === kinds.slowed) this.#slowed.push(position);
+    const key = `${phase},${line},${position.file}`;
+    if (kind === kinds.stallChosen) {
+      this.#latestStack = [];
+      this.#stallStacks.set(`${visit},${key}`, this.#latestStack);
+    } else if (kind === kinds.stallFrame) this.#latestStack.push(position);
+    else if (kind === kinds.slowed) this.#slowed.push(position);
     else if (kind === kinds.caller)
       this.#callers.set(Number(visit), [...(this.#callers.get(Number(visit)) ?? []), position]);
     else if (kind !== kinds.switched)
@@ -70,10 +101,11 @@ export class SwitchCollector {
     else this.#count = Number(number);
     // A goroutine with no user code on its stack has no line.
     if (kind !== kinds.switched || position.line === 0) return;
-    const key = `${phase},${line},${position.file}`;
     const delayMs = Number(ns) / 1e6;
     if (delayMs > 0) this.#delays.count++;
     this.#delays.totalMs += delayMs;
+    const stack = delayMs > 0 ? this.#stallStacks.get(`${visit},${key}`) : undefined;
+    if (stack && !this.#hasFailed) this.#stalls.push({ ...position, atMs, delayMs, stack });
     this.#lines.set(key, {
       ...position,
       lastSwitch: this.#count,
@@ -93,6 +125,7 @@ export class SwitchCollector {
       count: this.#count,
       delays: this.#delays,
       lines,
+      stalls: this.#stalls,
       slowed: this.#slowed,
       meanwhile: this.#meanwhile,
       callers: this.#callers.get(lines[0]?.visit ?? 0) ?? [],

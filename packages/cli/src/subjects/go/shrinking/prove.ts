@@ -207,7 +207,13 @@ async function recordRun(
       reduction = { type: "notRepeated" };
       return;
     }
-    const failure = { ...rerun.failure!, ...(isNew && same), ...(proof && { proof }) };
+    const stalls = isNew ? undefined : run.failure?.stalls;
+    const failure = {
+      ...rerun.failure!,
+      ...(stalls && { stalls }),
+      ...(isNew && same),
+      ...(proof && { proof }),
+    };
     const result = { ...rerun, failure, ...(variation && { variation }) };
     reduction = { type: "recorded", run: result, log: isNew ? saveLog(result) : run.log };
   };

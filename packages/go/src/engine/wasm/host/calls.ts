@@ -84,7 +84,7 @@ export class HostCalls {
       case "wantedNotes":
         return this.#observer.wantedNotes(this.#eventOf(process));
       case "switch":
-        return void this.#switches.add(bytes.toString());
+        return void this.#switches.add(bytes.toString(), clock.elapsedMs);
       case "realTime":
         throw new StopRun("unsimulated", this.#whyNotStarted + bytes.toString());
       case "heading":
@@ -134,6 +134,7 @@ export class HostCalls {
 
   #report(process: GoProcess, report: Report): void {
     this.events++;
+    if (typeof report === "string") this.#switches.onTextReport(report);
     const { elapsedMs } = this.#machine.clock;
     if (!this.#observer.report(report, elapsedMs, this.#eventOf(process))) return;
     this.isViolated = true;
