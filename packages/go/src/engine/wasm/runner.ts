@@ -113,7 +113,7 @@ export class WasmRunner extends BaseRunner {
         });
       const output = end
         ? Buffer.from(end.output)
-        : withRealPaths(takeOutput(outputFile, false), task.sources);
+        : withRealPaths(outputOfStopped(outputFile), task.sources);
       return {
         // A stopped run does not report its time.
         cpuMs: performance.now() - beganMs,
@@ -144,6 +144,16 @@ export class WasmRunner extends BaseRunner {
   async close(): Promise<void> {
     for (const abort of this.#active.keys()) abort.abort("closed");
     await this.#threads.destroy();
+  }
+}
+
+/** A run may end just as it is stopped. Its thread has then taken the output and its file. */
+function outputOfStopped(file: string): Buffer {
+  try {
+    return takeOutput(file, false);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+    return Buffer.alloc(0);
   }
 }
 
