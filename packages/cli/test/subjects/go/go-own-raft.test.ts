@@ -2,9 +2,12 @@
 // cases of the recognition and of each check.
 import { appendFileSync, cpSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
-import { has } from "../../../../../scripts/programs.mjs";
+import { pathToFileURL } from "node:url";
+import { chromium } from "playwright-core";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { has, pathOf } from "../../../../../scripts/programs.mjs";
 import { repetition } from "../../../../../scripts/tiers.mjs";
+import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
 import { serverMutants, writeServerMutant } from "../../../../go/test/support/server-mutants.ts";
 import { newDirectory, start } from "../../support/command.ts";
 import { fileOf } from "../../support/rafts.ts";
@@ -87,6 +90,24 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
       start(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
     expect((await ask("--state", "end")).stdout).toMatch(/commitIndex\W+499/);
     expect((await ask("--field", "role")).stdout).toMatch(/role = Leader.*election\.go:\d+/);
+  });
+
+  it.runIf(has("linux", "go", "chromium"))("shows them in report.html", async () => {
+    const directory = copyOfExample("election.go", "r.isMajority(len(votes))", "true");
+    const { cwd } = await run(directory, ["TestCluster", "-n", "20", "--bail", "--report"]);
+    const browser = await chromium.launch({
+      executablePath: pathOf("chromium")!,
+      timeout: waitLimitMs,
+    });
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(waitLimitMs);
+    await page.goto(pathToFileURL(join(cwd, "logs", "report.html")).href);
+    await page.locator(".diagram").waitFor();
+    expect(await page.locator("tr.leader").first().textContent()).toMatch(/^S\dleader/);
+    const text = await page.locator("article").textContent();
+    expect(text).toContain("votedFor");
+    expect(text).toContain("r.role = Leader");
   });
 
   it("with unusual names gets the invariants through the printed option", async () => {
