@@ -101,7 +101,7 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
   it("is found with the option that the warning prints", async () => {
     const guessed = await hooked(unusual);
     expect(guessed.text).not.toContain("raftStressState");
-    const option = readingLines(undefined, [{ stateLayout: guessed.state }])
+    const option = readingLines(undefined, [{ stateLayout: guessed.state }], undefined)
       .at(-1)!
       .split(" ")
       .at(-1);
