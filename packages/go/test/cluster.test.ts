@@ -236,4 +236,21 @@ describe("the lead for a stall", () => {
     const sentence = `20 goroutines of S${server} have piled up in main.ask (main.go:9)`;
     expect(reason.includes(sentence)).toBe(isNamed);
   });
+
+  it.each([
+    { name: "stalled the trial", trial: stall, piledUp: 20, isNamed: true },
+    { name: "leaked in a healthy trial", trial, piledUp: 20, isNamed: false },
+    { name: "holds up nobody", trial: stall, piledUp: 1, isNamed: false },
+  ])("names a blocked send that $name: $isNamed", ({ trial, piledUp, isNamed }) => {
+    const sender =
+      "goroutine 2 [chan send]:\nmain.stop()\n\t/app/main.go:3 +0x1\nwaited: 2900 ms\n";
+    const place = "main.stop (main.go:3)";
+    const run = {
+      record: stall,
+      output: stacks(1, piledUp) + sender,
+      routine: routineOf(trial, ""),
+      usualWaits: new Set([place]),
+    };
+    expect(judge(clusterCheckers, run).failure!.reason.includes(place)).toBe(isNamed);
+  });
 });

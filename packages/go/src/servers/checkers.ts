@@ -12,7 +12,7 @@ import { historyFailure } from "./history.ts";
 import { patternOf, repeatedLine, shownLine } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
 import { expectedLineTest, isCutOff, pileUps, type Routine } from "./routine.ts";
-import { waitsIn } from "./waits.ts";
+import { type Wait, waitsIn } from "./waits.ts";
 import {
   hungWorkloadFailure,
   stalledWorkloadFailure,
@@ -122,18 +122,25 @@ function headlineOf(kind: string, isTrial = false): string {
 /** The evidence that says nothing about a stall. */
 interface Ignored {
   line(line: LogLine): boolean;
-  waitsOf(server: number): boolean;
+  wait(wait: Wait): boolean;
 }
 
 function livenessFailure(run: ClusterRun): ClusterFailure {
-  const { record, output, routine } = run;
+  const { record, output, routine, usualWaits } = run;
+  const piles = pileUps(record, output, routine);
+  const isInTrial = ({ place }: Wait) => usualWaits.has(place);
+  // The trial may have had the same deadlock. An idle goroutine waits to receive, not to send.
+  const mayBlockOthers = ({ isSend, server }: Wait) =>
+    isSend &&
+    routine?.hasStalled === true &&
+    piles.some((it) => it.isBlocked && it.server === server);
+  const isRoutine = (wait: Wait) => isInTrial(wait) && !mayBlockOthers(wait);
   const failure = stallWithClue(run, {
     line: expectedLineTest(record, routine),
-    waitsOf: (server) => isCutOff(record, server),
+    wait: (wait) => isCutOff(record, wait.server) || isRoutine(wait),
   });
-  // Releases up to 1.7.0 ignored nothing.
-  const { cause, id } = stallWithClue(run, { line: () => false, waitsOf: () => false });
-  const piles = pileUps(record, output, routine);
+  // Releases up to 1.7.0 ignored only the waits of the trial run.
+  const { cause, id } = stallWithClue(run, { line: () => false, wait: isInTrial });
   const sentences = piles.map(
     ({ count, server, place }) => `${count} goroutines of S${server} have piled up in ${place}`,
   );
@@ -217,19 +224,13 @@ const noAnswer = "no answer in time";
  * Returns up to two unusual waits, preferring those of the failing server and those outside a
  * `select`.
  */
-function unusualWaits(
-  { record, output, usualWaits }: ClusterRun,
-  suspectsPeers: boolean,
-  ignored: Ignored,
-) {
+function unusualWaits({ record, output }: ClusterRun, suspectsPeers: boolean, ignored: Ignored) {
   const { server, atMs } = record.end!;
   const rank = (wait: { server: number; isSelect: boolean }) =>
     2 * Number(wait.server !== server) + Number(wait.isSelect);
   return waitsIn(record, output)
-    .filter((wait) => !ignored.waitsOf(wait.server))
-    .filter(
-      ({ place, sinceMs }) => !usualWaits.has(place) && sinceMs < (record.checkStartMs + atMs) / 2,
-    )
+    .filter((wait) => !ignored.wait(wait))
+    .filter(({ sinceMs }) => sinceMs < (record.checkStartMs + atMs) / 2)
     .filter((wait) => suspectsPeers || wait.server === server || !wait.isSelect)
     .sort((a, b) => rank(a) - rank(b))
     .filter(({ place }, at, all) => all.findIndex((other) => other.place === place) === at)

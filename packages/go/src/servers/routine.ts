@@ -10,6 +10,8 @@ export interface Routine {
   readonly lines: ReadonlySet<string>;
   /** By place, the most goroutines that one server had there. */
   readonly goroutines: ReadonlyMap<string, number>;
+  /** A trial may itself end in a stall, which it leaves for the tests to report. */
+  readonly hasStalled: boolean;
 }
 
 export function routineOf(trial: ClusterRecord, output: string): Routine {
@@ -22,12 +24,12 @@ export function routineOf(trial: ClusterRecord, output: string): Routine {
     if (seen.has(pattern)) lines.add(pattern);
     seen.add(pattern);
   }
-  // A trial may itself end in a stall, which it leaves for the tests to report.
-  const healthyUntilMs = end!.kind === "none" ? Infinity : checkStartMs;
+  const hasStalled = end!.kind !== "none";
+  const healthyUntilMs = hasStalled ? checkStartMs : Infinity;
   const goroutines = new Map<string, number>();
   for (const { place, count } of groupedWaits(trial, output, (ms) => ms < healthyUntilMs))
     goroutines.set(place, Math.max(count, goroutines.get(place) ?? 0));
-  return { lines, goroutines };
+  return { lines, goroutines, hasStalled };
 }
 
 /** Reports whether a run ended while a server had no link to any other. */

@@ -31,12 +31,15 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
           place: callText(frame),
           sinceMs: end!.atMs - Math.max(waiter.waitedMs, holder?.waitedMs ?? 0),
           isSelect: waiter.state === "select",
+          isSend: waiter.state.startsWith("chan send"),
           heldLock: holder && holderOf(links.at(-1)!).line,
         };
       }),
     )
     .sort((a, b) => a.sinceMs - b.sinceMs);
 }
+
+export type Wait = ReturnType<typeof waitsIn>[number];
 
 /** The goroutines of one server that wait at one place. */
 export interface WaitGroup {
