@@ -118,9 +118,10 @@ export async function openVirtual(
         throw error;
       });
     const recognised = await runner.recogniseMessages(declared, join(scratch.path, "names"));
-    if (tests.isLab) for (const line of recognised.warnings) notify(line);
-    if (recognised.inferred) announce(recognised.inferred);
     const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
+    // The names of real servers get their warnings after the trial run.
+    if (tests.isLab || file === undefined) for (const line of recognised.warnings) notify(line);
+    if (recognised.inferred) announce(recognised.inferred);
     // Build tags may have excluded the file from the binary.
     const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
     const saveTrial = trialSaver(opened, tested.go, originOf(options, tested.go, tests));
@@ -140,7 +141,9 @@ export async function openVirtual(
       const printed = first ? `, and prints "${first.slice(0, 200)}"` : "";
       const listsNone = `on the virtual clock its test binary lists no tests${printed}`;
       // The tests of real servers exist only on the native engine.
-      const why = (clusterFileIn(directory) && tests.whyNotNative) || listsNone;
+      const whyNotNative =
+        options.engine === "wasm" ? "--engine wasm was given; leave it out" : tests.whyNotNative;
+      const why = (clusterFileIn(directory) && whyNotNative) || listsNone;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
     const planOf: GoRuns["planOf"] = async (job) => {
