@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { Members, RaftView } from "@raft-stress/raft/api";
-import type { Detail, TermRuns } from "../timeline/detail.ts";
+import type { Detail, StateDetail, TermRuns } from "../timeline/detail.ts";
 import type { Content, TraceEntry, TraceWrite } from "../timeline/timeline.ts";
 import { textOf } from "../timeline/wording.ts";
 import { machineName } from "./sim-event.ts";
@@ -107,7 +107,7 @@ export class Trace {
   }
 
   /** Adds a server's result of inspect(), at level `trace`. */
-  state(server: number, view: RaftView): void {
+  state(server: number, view: RaftView, unread?: StateDetail["unread"]): void {
     if (!this.traceOn) return;
     const { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex } = view;
     const lastTerm = termOrUnknown(view, lastIndex);
@@ -121,7 +121,15 @@ export class Trace {
         committed: view.serviceIndex(commitIndex),
       },
     };
-    const detail = { kind: "state", ...state, ...copy, ...commands, lastTerm, terms } as const;
+    const detail = {
+      kind: "state",
+      ...state,
+      ...copy,
+      ...commands,
+      lastTerm,
+      terms,
+      ...(unread && { unread }),
+    } as const;
     this.#push("STAT", server, detail, detail);
   }
 

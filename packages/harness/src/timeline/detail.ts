@@ -61,6 +61,8 @@ export interface StateDetail extends Omit<RaftView, "termAt" | "serviceIndex"> {
   readonly lastTerm: number;
   /** The entry terms of the log and its snapshot. For a long log, only the most recent ones. */
   readonly terms?: TermRuns;
+  /** The parts of a real server's state that cannot be read. Their fields are placeholders. */
+  readonly unread?: readonly ("vote" | "log")[];
 }
 
 /** A server called persister.save(), or changed a file. */

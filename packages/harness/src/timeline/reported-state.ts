@@ -15,7 +15,7 @@ export function withReportedState(
   keepsText = false,
 ): TimelineEntry[] {
   const latest = new Map<number, Parts>();
-  const omitted = ["kind", "terms", "commands", ...hidden];
+  const omitted = ["kind", "terms", "commands", "unread", ...hidden];
   return entries.flatMap((entry): TimelineEntry | TimelineEntry[] => {
     const { detail, server, event, atMs } = entry;
     if (detail?.kind === "crash") {

@@ -136,11 +136,15 @@ const voteText = (term: number, votedFor: number | undefined) =>
 
 function stateText(state: StateDetail): string {
   const { role, currentTerm, votedFor, commitIndex, firstIndex, lastIndex, lastTerm } = state;
+  const term = state.unread?.includes("vote")
+    ? `term ${currentTerm}`
+    : voteText(currentTerm, votedFor);
+  if (state.unread?.includes("log")) return `${role} in ${term}`;
   const log =
     lastIndex < firstIndex
       ? `log empty after ${lastIndex}`
       : `log ${firstIndex}..${lastIndex} (last term ${lastTerm})`;
-  return `${role} in ${voteText(currentTerm, votedFor)}, ${log}, committed ${commitIndex}`;
+  return `${role} in ${term}, ${log}, committed ${commitIndex}`;
 }
 
 function writeText(write: Write, changes: readonly Change[]): string {

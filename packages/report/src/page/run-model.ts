@@ -163,6 +163,13 @@ const changes: Readonly<Record<string, Partial<LaneState>>> = {
   resume: { isPaused: false },
 };
 
+/** Omits the placeholders for a log that cannot be read, which would be drawn as an empty log. */
+function readPartsOf(state: StateDetail): ShownState {
+  if (!state.unread?.includes("log")) return state;
+  const { role, currentTerm, votedFor } = state;
+  return { role, currentTerm, votedFor };
+}
+
 function lanesOf(entries: readonly TimelineEntry[], servers: number, isImplied: boolean) {
   // The inference needs only the details of a trace.
   const trace = entries.map(({ event, atMs, server, topic, detail }) => {
@@ -176,7 +183,7 @@ function lanesOf(entries: readonly TimelineEntry[], servers: number, isImplied: 
     const change = (each: number, changed: Partial<LaneState> | undefined) =>
       lanes[each]?.push({ ...(lanes[each].at(-1) ?? down), ...changed, event, atMs });
     implied?.read(entry);
-    if (detail?.kind === "state") change(server, { shown: detail });
+    if (detail?.kind === "state") change(server, { shown: readPartsOf(detail) });
     else if (entry.topic === "SKIP") change(server, { shown: undefined });
     else if (detail?.kind === "leads" && isImplied)
       for (const each of lanes.keys())

@@ -106,12 +106,8 @@ export class CheckPass {
       commitIndex: 0,
     };
     const { members: _, ...fields } = view;
-    trace.state(server, {
-      ...fields,
-      ...unknownLog,
-      role,
-      votedFor,
-      termAt: (i) => view.termAt(i),
-    });
+    const termAt = (index: number) => view.termAt(index);
+    const unread = (["vote", "log"] as const).filter((part) => this.gaps[part] !== undefined);
+    trace.state(server, { ...fields, ...unknownLog, role, votedFor, termAt }, unread);
   }
 }
