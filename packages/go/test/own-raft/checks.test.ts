@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { stateInvariants } from "../../src/raft/state-invariants.ts";
 import { stallLines } from "../../src/servers/own-raft/stall.ts";
 import { ClusterRecorder } from "../../src/servers/record.ts";
-import { formed, type WrittenStates } from "../support/written-states.ts";
+import { formed, WrittenStates } from "../support/written-states.ts";
 
 type Act = (run: WrittenStates) => WrittenStates;
 
@@ -171,6 +171,10 @@ describe("a correct Raft", () => {
     expect({ reason: failure?.reason, gaps }).toEqual({ reason: undefined, gaps: {} });
   });
 
+  it("loses the checks of logs if its leader seems to commit beyond its log", () => {
+    expect(Object.keys(formed().update(0, { commit: 9 }).check(reading).gaps)).toEqual(["log"]);
+  });
+
   it("loses the checks of quorums when its peers change", () => {
     const run = formed().update(0, { members: 0, log: [1, 1], commit: 2 });
     const { failure, gaps } = run.check(reading);
@@ -225,6 +229,35 @@ describe("the trial run", () => {
     const run = formed();
     for (const report of run.reports.all) Object.assign(report, misread);
     expect(Object.keys(run.reading().gaps)).toEqual([gap]);
+  });
+
+  it("does not take an entry of term 0 for a dummy", () => {
+    const log = [1, 2].map((index) => ({ term: 0, index }));
+    const run = new WrittenStates({}, indexed)
+      .update(0, { role: "leader" })
+      .update(0, { log })
+      .update(1, { log })
+      .update(2, { log })
+      .update(0, { commit: 2 })
+      .elect(1, 1, 0);
+    expect(run.reading().log).toMatchObject({ dummies: 0, commitShift: 0, initialCommit: 0 });
+    const pass = run.check(run.reading());
+    expect(pass.failure).toBeUndefined();
+    expect(pass.finalStates().map(({ lastIndex }) => lastIndex)).toEqual([2, 2, 2]);
+  });
+
+  it("rejects a term that changes like an index", () => {
+    const run = formed();
+    for (const term of [2, 3, 4]) run.update(0, { term });
+    expect(run.reading().gaps.role).toContain("did not behave like a term");
+  });
+
+  it("rejects swapped roles", () => {
+    const run = formed();
+    const swapped = { leader: "candidate", candidate: "leader", follower: "follower" };
+    for (const report of run.reports.all)
+      if (report.kind === "write") Object.assign(report, { role: swapped[report.role] });
+    expect(run.reading().gaps.role).toContain("from leader to candidate");
   });
 
   it("confirms a vote that the winner resets", () => {

@@ -114,7 +114,7 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
   it("warns of a name that does not exist", async () => {
     const { state } = await hooked(unusual, "CurrentTerm=epoc");
     expect(unusedNameLines([{ stateLayout: state }], "CurrentTerm=epoc")).toEqual([
-      expect.stringMatching(/no effect: Replica has no such epoc; expected an integer/),
+      expect.stringMatching(/matches nothing: Replica has no such epoc; expected an integer/),
     ]);
   });
 

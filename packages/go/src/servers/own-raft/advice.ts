@@ -96,6 +96,6 @@ export function unusedNameLines(binaries: readonly OwnRaftFacts[], names: string
   };
   return (names?.split(",") ?? []).flatMap((text) => {
     const why = whyUnused(text);
-    return why === undefined ? [] : `--go-names ${text.trim()} has no effect: ${why}`;
+    return why === undefined ? [] : `--go-names ${text.trim()} matches nothing: ${why}`;
   });
 }

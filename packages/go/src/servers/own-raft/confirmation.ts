@@ -21,6 +21,8 @@ export interface StateReading {
 interface Sample extends Write {
   /** Undefined once the log has been cut, after which a position may mean another index. */
   readonly elements: readonly Element[] | undefined;
+  /** The same server's sample before this one. */
+  readonly previous: Sample | undefined;
   readonly hasVoted: boolean;
   readonly hasCommitted: boolean;
 }
@@ -71,6 +73,7 @@ function samplesOf({ all }: StateReports): readonly Sample[] {
     samples.push({
       ...latest!,
       elements: cutLogs.has(report.server) ? undefined : [...elements],
+      previous: samples.findLast(({ server }) => server === report.server),
       hasVoted: update.hasVoted,
       hasCommitted: update.parts.has("commitIndex"),
     });
@@ -81,13 +84,21 @@ function samplesOf({ all }: StateReports): readonly Sample[] {
 
 /** Returns the first state of each leader in each of its terms. */
 function electionsIn(samples: readonly Sample[]): readonly Sample[] {
-  const roles = new Map<number, string>();
-  const elections: Sample[] = [];
-  for (const sample of samples) {
-    if (sample.role === "leader" && roles.get(sample.server) !== "leader") elections.push(sample);
-    roles.set(sample.server, sample.role);
+  return samples.filter(({ role, previous }) => role === "leader" && previous?.role !== "leader");
+}
+
+/**
+ * Returns the state of the first server that leaves the role of a follower. By then it has
+ * initialised all of its fields, but has not made an entry.
+ */
+function initialStateIn({ all }: StateReports): Write {
+  const writes = all.filter((report) => report.kind === "write");
+  const followers = new Set<number>();
+  for (const write of writes) {
+    if (write.role === "follower") followers.add(write.server);
+    else if (followers.has(write.server) || write.term > 0) return write;
   }
-  return elections;
+  return writes[0]!;
 }
 
 function hasVoter(samples: readonly Sample[], { server, term, vote }: Sample): boolean {
@@ -100,6 +111,8 @@ function hasVoter(samples: readonly Sample[], { server, term, vote }: Sample): b
 /** Returns the servers that began as clusters of their own. */
 function foundersIn(samples: readonly Sample[]): ReadonlySet<number> {
   const isAlone = (election: Sample) => {
+    // Term 0 has no election, although every new server is a follower in it.
+    if (election.term === 0) return true;
     const earlier = samples.slice(0, samples.indexOf(election));
     const hasFollower = earlier.some(
       ({ server, term, role }) =>
@@ -129,8 +142,18 @@ function roleProblem(
     samples.some((it) => it.server !== server && it.term === term && it.role === "follower");
   const isPlausible = (election: Sample) =>
     election.term > 0 && (servers === 1 || isFollowed(election));
-  if (!elections.some(isPlausible))
+  const ofLeaders = samples.filter(({ previous }) => previous?.role === "leader");
+  // A term changes about once for each election, whereas an index changes with every entry.
+  const changesWhileLeading = ofLeaders.filter(
+    (it) => it.role === "leader" && it.term !== it.previous!.term,
+  );
+  if (!elections.some(isPlausible) || changesWhileLeading.length > 2 * elections.length)
     return `${fields.CurrentTerm} did not behave like a term in the trial run`;
+  const isReversed = ofLeaders.some(
+    (it) => it.role === "candidate" && it.term === it.previous!.term,
+  );
+  if (isReversed && elections.every(({ previous }) => previous?.role !== "candidate"))
+    return `in the trial run, ${fields.Role} went from leader to candidate, and never back`;
   if (founders.size > 1) return "several servers begin as leaders of their own clusters";
   return undefined;
 }
@@ -158,7 +181,9 @@ function logConventions(
   if (fields.CommitIndex === undefined) return "no field for the commit index was found";
   const unconfirmed = `${fields.Log} and ${fields.CommitIndex} did not agree in the trial run`;
   const logs = samples.flatMap(({ elements }) => (elements?.length ? [elements] : []));
-  const dummies = logs.some(([first]) => first!.term <= 0) ? 1 : 0;
+  const initial = initialStateIn(reports);
+  const hasInitialElement = initial.from + initial.entries.length > 0;
+  const dummies = hasInitialElement && logs.some(([first]) => first!.term <= 0) ? 1 : 0;
   const commits = samples.filter(
     ({ role, hasCommitted, elements, term }) =>
       role === "leader" && hasCommitted && elements?.at(-1)?.term === term,
@@ -171,10 +196,6 @@ function logConventions(
   const servers = [...new Set(samples.map(({ server }) => server))];
   // A queue that only the leader fills is not the log.
   if (servers.some((server) => lengthsOf(server).every((it) => it <= dummies))) return unconfirmed;
-  // A server has initialised all of its fields by the time that it is a candidate.
-  const initial = reports.all.find(
-    (it): it is Write => it.kind === "write" && it.role !== "follower" && it.term > 0,
-  )!;
   return {
     dummies,
     indexShift: fields.EntryIndex === undefined ? undefined : indexShiftOf(logs, dummies),

@@ -27,7 +27,7 @@ export function failureOf(
 ): ClusterFailure {
   const reason = message.slice(`${details.property}: `.length);
   const last = details.evidence.at(-1)!;
-  const culprit = writeBehind(last, history);
+  const culprit = writeBehind(last, history)!;
   const isRestart = history.updateAt(last.server!, last.event).some(({ isStart }) => isStart);
   const lost = details.symptom?.lost;
   // The code that loads a state is rarely the code that has failed to save it. The id has no line
@@ -54,7 +54,7 @@ export function failureOf(
     atMs: last.atMs,
     explanation: { sentence: reason, facts, steps: steps.sort((a, b) => a.event - b.event) },
     observed: { field: name && reading.fields[name] },
-    sites: culprit.isStart ? [] : stackSites(culprit.write.stack),
+    sites: isRestart ? [] : stackSites(culprit.write.stack),
     suspectDisks: isRestart || lost !== undefined ? [{ server: details.server!, sinceMs: 0 }] : [],
   };
 }
@@ -64,21 +64,24 @@ function partOf({ action }: Evidence) {
 }
 
 /** The checks date a state at the end of its update. This finds the statement within that. */
-function writeBehind(step: Evidence, history: WriteHistory): NumberedWrite {
+function writeBehind(step: Evidence, history: WriteHistory): NumberedWrite | undefined {
   const part = partOf(step);
   const update = history.updateAt(step.server!, step.event);
   const isRestart = update.some(({ isStart }) => isStart);
   const writes = update.filter(({ parts }) => part !== undefined && parts.includes(part));
+  // Only at its last write does a restart show all that was loaded.
+  if (isRestart) return update[0];
   // A log is cut before it is extended, and extended before it is compacted.
-  const found = part === "log" && !isRestart ? writes.at(-1) : writes[0];
-  return found ?? update[0]!;
+  const found = part === "log" ? writes.at(-1) : writes[0];
+  return found ?? update[0];
 }
 
 function callsOf({ write }: NumberedWrite): readonly string[] {
   return [...new Set(write.stack.map(functionOf))];
 }
 
-function shownStep(step: Evidence, writer: NumberedWrite): ShownEvent {
+function shownStep(step: Evidence, writer: NumberedWrite | undefined): ShownEvent {
+  if (writer === undefined) return step;
   const [frame, caller] = writer.write.stack;
   if (frame === undefined) return step;
   const calls = callsOf(writer).slice(0, maxShownCalls).join(" from ");

@@ -117,9 +117,20 @@ export class LogNumbering {
       this.#conventions.indexShift === undefined
         ? this.#firstByPosition(image, covered, before)
         : this.#firstByIndex(image, covered, before);
-    const beginsWithDummy = elements[0] !== undefined && elements[0].term <= 0;
+    const beginsWithDummy = this.#beginsWithBlank(elements);
     const baseIndex = Math.max(covered, beginsWithDummy ? first : first - 1);
     return { first, baseIndex, lastIndex: Math.max(baseIndex, first + elements.length - 1) };
+  }
+
+  /** Reports whether the first element is a dummy without a term. Real entries may have term 0. */
+  #beginsWithBlank([first]: readonly Element[]): boolean {
+    return this.#conventions.dummies > 0 && first !== undefined && first.term <= 0;
+  }
+
+  /** Throws UncertainLog if a leader has committed more than its log seems to have. */
+  confirmCommit(write: Write): void {
+    if (this.commitIndexOf(write) > this.#ranges.get(write.server)!.lastIndex)
+      throw new UncertainLog("a leader raised its commit index beyond the end of its log");
   }
 
   /** Returns the number of entries that a value of the snapshot's field stands for. */
@@ -136,7 +147,8 @@ export class LogNumbering {
     const { elements, latest } = image;
     const { indexShift, initialSnapshot } = this.#conventions;
     const last = elements.at(-1);
-    if (last !== undefined && last.term > 0) return last.index + indexShift! - elements.length + 1;
+    const isOnlyDummy = elements.length === 1 && this.#beginsWithBlank(elements);
+    if (last !== undefined && !isOnlyDummy) return last.index + indexShift! - elements.length + 1;
     let baseIndex = Math.max(covered, before?.baseIndex ?? 0);
     // A log may be compacted before its snapshot's field is set.
     if (before !== undefined && before.lastIndex <= this.commitIndexOf(latest!))

@@ -47,7 +47,10 @@ export class StateRunChecks implements RaftRunChecks {
       this.#advance();
     }
     const common = { startedMs: [], snapshotAdvice: "lower the servers' threshold for snapshots" };
-    if (this.#internalError !== undefined) return { ...common, internalError: this.#internalError };
+    if (this.#internalError !== undefined) {
+      const ownRaft = { isRead: true, gaps: [], notes: [] };
+      return { ...common, ownRaft, internalError: this.#internalError };
+    }
     const { gaps, checks, history, failure } = this.#pass;
     if (this.#reports.isFull) gaps.role ??= "a run has too many events";
     const isComplete = gaps.role === undefined;

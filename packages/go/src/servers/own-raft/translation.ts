@@ -116,7 +116,7 @@ export class StateTranslation {
     if (this.#closed.has(image)) return;
     const write = image.latest!;
     const { hasVoted, parts } = image.update;
-    const log = parts.has("log") ? this.#logChangeOf(image, isFirst) : undefined;
+    const log = this.#logChangeOf(image, isFirst);
     const state: SettledState = {
       type: "settled",
       server: write.server,
@@ -136,7 +136,11 @@ export class StateTranslation {
   #logChangeOf(image: StateImage, isFirst: boolean) {
     if (this.gaps.log !== undefined) return undefined;
     try {
-      return this.numbering!.changeOf(image, isFirst);
+      const { parts } = image.update;
+      const change = parts.has("log") ? this.numbering!.changeOf(image, isFirst) : undefined;
+      if (parts.has("commitIndex") && image.latest!.role === "leader")
+        this.numbering!.confirmCommit(image.latest!);
+      return change;
     } catch (error) {
       if (!(error instanceof UncertainLog)) throw error;
       this.gaps.log = error.message;
