@@ -34,10 +34,9 @@ const portable = [
   [fixture("logging"), "TestWorkers", "TestLeavesHarmlessGoroutines"],
   [fixture("outcomes"), "TestSleepsAnHour"],
 ];
-const withProcesses = [
-  [fixture("processes"), "TestOkEnds"],
-  [fixture("cluster"), "TestClusterPartitions"],
-];
+const withProcesses = [[fixture("processes"), "TestOkEnds"]];
+/** The field with this server's role has an unusual name. */
+const withOwnRaft = [fixture("cluster"), "TestClusterPartitions"];
 const onlyWithoutRace = [
   ["examples/go-lab/processes", "TestElections3A"],
   ["examples/hashicorp-raft", "TestClusterPartitions"],
@@ -54,6 +53,14 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
     it.for(subjects)("has a clean run: %s", async (subject) => {
       expect(await run([...argsOf(subject), ...mode])).toEqual(clean);
     });
+  });
+
+  it.for([[], ["-r"]])("with its own Raft is only asked for its role: %#", async (mode) => {
+    const lines = [
+      "raft-stress: not checking Raft's invariants, because no role was found in Server",
+      expect.stringMatching(/ --go-names \S*,Role=leads,/),
+    ];
+    expect(await run([...argsOf(withOwnRaft), ...mode])).toEqual({ ...clean, lines });
   });
 
   it.for(portable)("lacks only the race detector as WebAssembly with -r: %s", async (subject) => {
