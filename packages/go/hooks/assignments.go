@@ -60,6 +60,29 @@ func (set typeSet) add(t types.Type, in *types.Package) {
 	}
 }
 
+// labWrites notes the assignments of a lab, which explain a failure, unless it isQuiet.
+type labWrites struct {
+	raft    typeSet
+	isQuiet bool
+}
+
+func (w labWrites) hasNote(f *File, target ast.Expr) bool {
+	return !w.isQuiet && ownerOf(f, target, w.raft) != ""
+}
+
+func (w labWrites) hooksAfter(f *File, statement ast.Stmt) string {
+	if w.isQuiet {
+		return ""
+	}
+	return assignmentNotes(f, statement, w.raft)
+}
+
+func (w labWrites) noteBefore(f *File, node ast.Node) {
+	if call, ok := node.(*ast.CallExpr); ok && !w.isQuiet {
+		noteDecode(f, call, w.raft)
+	}
+}
+
 // assignmentNotes returns the hooks for the fields that a statement assigns or deletes.
 func assignmentNotes(f *File, statement ast.Stmt, raft typeSet) (hooks string) {
 	how, targets := "set", targetsOf(statement)

@@ -27,7 +27,11 @@ type File struct {
 	// The RPCs of the Rafts whose GetState it declares.
 	handlers []Handler
 	// Only if it declares the struct that has the state of a hand-written Raft.
-	state *StateLayout
+	state, nodes *StateLayout
+	// By the first statement of an if or a switch, the hooks of its writes; see noteHeader.
+	afterInit map[ast.Stmt]string
+	// Whether a build constraint leaves it out. Only the recorder knows that.
+	isExcluded bool
 	// Declarations that follow the last line.
 	appendix string
 	// The results of names, which several placers may ask for.
@@ -46,6 +50,8 @@ type edit struct {
 func (f *File) placed(name string, at ast.Node) {
 	f.hooks = append(f.hooks, Hook{f.pkg.helper, name, f.pkg.positions.Position(at.Pos()).Line})
 }
+
+func (f *File) contains(at token.Pos) bool { return f.tree.Pos() <= at && at < f.tree.End() }
 
 // replace replaces a token of this length. The new text must have no line break.
 func (f *File) replace(at token.Pos, length int, text string) {

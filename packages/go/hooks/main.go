@@ -39,6 +39,8 @@ type ChangedFile struct {
 	Handlers []Handler `json:"handlers,omitempty"`
 	// Only of the file that declares the struct with the state of a hand-written Raft.
 	State *StateLayout `json:"state,omitempty"`
+	// The same for the recorder, which needs a term and a role.
+	Nodes *StateLayout `json:"nodes,omitempty"`
 }
 
 // Request is the input of the program.
@@ -48,6 +50,8 @@ type Request struct {
 	PlanTests map[string][]string
 	// Only for a real server.
 	State *StateRequest
+	// Only to record a plain test or a real server.
+	Recorder *RecorderRequest
 }
 
 func main() {
@@ -77,9 +81,14 @@ func instrument(request Request) []ChangedFile {
 			p.helper = helper
 			placers[helper].place(p)
 		}
+	}
+	if request.Recorder != nil {
+		placeRecorder(packages, request.Recorder)
+	}
+	for _, p := range packages {
 		for _, f := range p.files {
 			if len(f.hooks) > 0 {
-				file := ChangedFile{f.Path, p.name, f.edited(), f.hooks, nil, f.handlers, f.state}
+				file := ChangedFile{f.Path, p.name, f.edited(), f.hooks, nil, f.handlers, f.state, f.nodes}
 				changed = append(changed, file)
 			}
 		}

@@ -28,17 +28,18 @@ func placeNotes(p *Package) {
 			labelConstructor(f, function, signature)
 		}
 	})
-	known := newVariables(p, raft)
+	known := newVariables(p, labWrites{raft: raft})
 	noteDeclaration := func(f *File, declaration ast.Decl, isTrifle bool) {
 		ast.Inspect(declaration, func(node ast.Node) bool {
 			notePath(f, node)
 			noteStatements(f, node)
 			noteElements(f, node, tables)
-			noteForTimeline(f, node)
+			noteSends(f, node, isApplied)
+			noteEncoded(f, node)
 			labelTimer(f, node)
 			return !isTrifle
 		})
-		noteWrites(f, declaration, raft, isTrifle)
+		noteWrites(f, declaration, labWrites{raft, isTrifle})
 		noteSteps(f, declaration, known, isTrifle)
 	}
 	p.functions(func(f *File, function *ast.FuncDecl) {

@@ -47,6 +47,8 @@ type Package struct {
 	testerNames map[string]bool
 	// The types of the objects that this package's constructors of servers make.
 	servers []types.Type
+	// Imports the standard library and the dependencies. Only the recorder has it.
+	compiled types.Importer
 }
 
 func parse(folders []Folder) (packages []*Package) {
@@ -72,7 +74,9 @@ func parse(folders []Folder) (packages []*Package) {
 			})
 			for _, p := range []*Package{own, external} {
 				if tree.Name.Name == p.name {
-					p.files = append(p.files, &File{Source: source, pkg: p, tree: tree})
+					p.files = append(p.files, &File{
+						Source: source, pkg: p, tree: tree, afterInit: map[ast.Stmt]string{},
+					})
 				}
 			}
 		}
@@ -80,8 +84,8 @@ func parse(folders []Folder) (packages []*Package) {
 	return packages
 }
 
-// check finds the types of the package's expressions. Only the given packages can be imported:
-// loading Go's library would take seconds. What depends on other packages has no valid type.
+// check finds the types of the package's expressions. Without p.compiled, only the given packages
+// can be imported, and what depends on others has no valid type.
 func (p *Package) check(all []*Package) {
 	if p.info != nil {
 		return
@@ -95,7 +99,9 @@ func (p *Package) check(all []*Package) {
 	}
 	var trees []*ast.File
 	for _, f := range p.files {
-		trees = append(trees, f.tree)
+		if !f.isExcluded {
+			trees = append(trees, f.tree)
+		}
 	}
 	config := types.Config{Importer: importer{p, all}, Error: func(error) {}}
 	p.types, _ = config.Check(p.ImportPath, p.positions, trees, p.info)
@@ -121,6 +127,9 @@ func (i importer) Import(path string) (*types.Package, error) {
 			}
 			break
 		}
+	}
+	if i.from.compiled != nil {
+		return i.from.compiled.Import(path)
 	}
 	return nil, errors.New("not loaded")
 }

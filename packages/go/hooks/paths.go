@@ -119,6 +119,7 @@ func (s stepper) noteCondition(condition ast.Expr, lastLine int, explains bool) 
 		hook, convert := s.comparison(part)
 		if c, _ := part.(*ast.BinaryExpr); hook != "" {
 			described.Operator = c.Op.String()
+			described.IsDuration = convert != "" && fmt.Sprint(s.info.TypeOf(c.X)) == "time.Duration"
 			s.insert(c.X.End(), ")")
 			s.replace(c.OpPos, len(c.Op.String()), ", "+convert+"(")
 		} else {
@@ -140,6 +141,10 @@ func (s stepper) comparison(condition ast.Expr) (hook, convert string) {
 	x, y := s.info.TypeOf(c.X), s.info.TypeOf(c.Y)
 	both := func(info types.BasicInfo) bool { return basicInfo(x)&basicInfo(y)&info != 0 }
 	isOrder, bits := c.Op != token.EQL && c.Op != token.NEQ, accepted[c.Op]
+	// A conversion would lose the names of the values.
+	if s.hasObjects && !isOrder && isNamedConstant(s.File, c.Y) {
+		return fmt.Sprintf("raftStressEqual(%t, ", c.Op == token.EQL), ""
+	}
 	// Both sides of < have one type, so it is enough to know one of them.
 	switch isInteger := s.fits(c.X) && s.fits(c.Y) ||
 		isOrder && (s.fits(c.X) && !isKnown(y) || s.fits(c.Y) && !isKnown(x)); {

@@ -140,7 +140,7 @@ func (m *module) pathsFrom(root types.Type) (paths []fieldPath) {
 // implementations compares only the names of methods, because their signatures may be unknown.
 func (m *module) implementations(t types.Type) (found []*types.Named) {
 	wanted, ok := t.Underlying().(*types.Interface)
-	if !ok || wanted.NumMethods() == 0 {
+	if !ok || wanted.NumMethods() == 0 || named(t, "error") != nil {
 		return nil
 	}
 	for _, each := range m.structs {

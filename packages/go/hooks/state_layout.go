@@ -42,14 +42,14 @@ type stateSearch struct {
 var figure2Parts = []statePart{termPart, rolePart, votePart, commitPart, logPart}
 
 // findState returns nil if no struct resembles a Raft.
-func findState(m *module, request *StateRequest) (best *stateSearch) {
+func findState(m *module, request *StateRequest, score func(*stateSearch) int) (best *stateSearch) {
 	for _, root := range m.structs {
 		if root.NumMethods() == 0 {
 			continue
 		}
 		s := &stateSearch{module: m, StateRequest: request, root: root, paths: m.pathsFrom(root)}
 		s.search()
-		if s.resemblesRaft() && (best == nil || s.score() > best.score()) {
+		if s.resemblesRaft() && (best == nil || score(s) > score(best)) {
 			best = s
 		}
 	}

@@ -106,7 +106,7 @@ type stateHooks struct {
 
 func placeState(packages []*Package, request *StateRequest) {
 	m := newModule(packages)
-	search := findState(m, request)
+	search := findState(m, request, (*stateSearch).score)
 	if search == nil {
 		return
 	}
@@ -123,7 +123,7 @@ func placeState(packages []*Package, request *StateRequest) {
 		if len(f.hooks) > before {
 			f.insert(f.tree.Name.End(), "; import raftStressState %q", request.Observer)
 		}
-		if f.tree.Pos() <= hooks.root.Pos() && hooks.root.Pos() < f.tree.End() {
+		if f.contains(hooks.root.Pos()) {
 			f.placed("layout", f.tree)
 			f.state = &search.layout
 		}

@@ -23,6 +23,8 @@ type step struct {
 	Sources  []string   `json:"sources,omitempty"`
 	Operator string     `json:"operator,omitempty"`
 	Reads    [][]string `json:"reads,omitempty"`
+	// Whether the sides of a comparison are nanoseconds.
+	IsDuration bool `json:"isDuration,omitempty"`
 	// Keeps the linker from giving one address to equal steps of two files.
 	At token.Pos `json:"at"`
 }
@@ -31,6 +33,8 @@ type stepFunction struct {
 	Name     string `json:"name"`
 	Line     int    `json:"line"`
 	LastLine int    `json:"lastLine"`
+	// Whether the goroutine's current object is the function's receiver.
+	HasObject bool `json:"hasObject,omitempty"`
 }
 
 // A stepper places the hooks in one function, without those of its function literals.
@@ -49,6 +53,7 @@ func noteSteps(f *File, declaration ast.Decl, known *variables, isQuiet bool) {
 		s := stepper{File: f, variables: known, isQuiet: isQuiet}
 		switch n := node.(type) {
 		case *ast.FuncDecl:
+			s.function.HasObject = known.hasObjects && objectReceiver(f, n) != nil
 			s.noteFunction(n.Name.Name, n.Type, n.Body)
 		case *ast.FuncLit:
 			s.noteFunction("", n.Type, n.Body)
@@ -87,7 +92,9 @@ func (s stepper) assigned(at token.Pos, values []string) string {
 }
 
 func (s stepper) noteFunction(name string, signature *ast.FuncType, body *ast.BlockStmt) {
-	s.function = stepFunction{name, s.lineOf(signature.Pos()), s.lineOf(body.Rbrace)}
+	s.function.Name = name
+	s.function.Line = s.lineOf(signature.Pos())
+	s.function.LastLine = s.lineOf(body.Rbrace)
 	s.returnsBool = signature.Results.NumFields() == 1 &&
 		s.info.TypeOf(signature.Results.List[0].Type) == types.Typ[types.Bool]
 	var args []string
@@ -198,7 +205,7 @@ func (s stepper) noteHeader(statement ast.Stmt) {
 			tag = n.Tag
 		}
 	}
-	hook := s.assigned(statement.Pos(), s.shown(changedBy(init)...))
+	hook := s.afterInit[init] + s.assigned(statement.Pos(), s.shown(changedBy(init)...))
 	if hook == "" && tag == nil {
 		return
 	}

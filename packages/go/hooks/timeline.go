@@ -40,29 +40,25 @@ func watchServer(f *File, function *ast.FuncDecl) {
 	}
 }
 
-// noteForTimeline notes sends and encoded values.
-func noteForTimeline(f *File, node ast.Node) {
+// noteSends notes the sends in a node, unless they have another note.
+func noteSends(f *File, node ast.Node, hasNote func(*File, *ast.SendStmt) bool) {
 	if n, ok := node.(*ast.CommClause); ok {
-		if send, ok := n.Comm.(*ast.SendStmt); ok && !isApplied(f, send) {
+		if send, ok := n.Comm.(*ast.SendStmt); ok && !hasNote(f, send) {
 			f.begin("noteSend", &ast.BlockStmt{Lbrace: n.Colon}, `raftStressNote("+send", %q)`,
 				types.ExprString(send.Chan))
 		}
 	}
 	for _, statement := range statementsIn(node) {
+		if send, ok := statement.(*ast.SendStmt); ok && canPrecede(node, send) && !hasNote(f, send) {
+			noteValue(f, send, "+send", send.Chan, send.Value)
+		}
+	}
+}
+
+func noteEncoded(f *File, node ast.Node) {
+	for _, statement := range statementsIn(node) {
 		if !canPrecede(node, statement) {
 			continue
-		}
-		// The value is evaluated twice, so it is left out unless that has no effect.
-		note := func(kind string, subject, value ast.Expr) {
-			text := "raftStressNote(" + kind + ", " + strconv.Quote(types.ExprString(subject))
-			if isPure(f, value) && f.pkg.info.Types[value].Value == nil {
-				text += ", " + types.ExprString(value)
-			}
-			f.placed("noteValue", statement)
-			f.insertFirst(statement.Pos(), text+"); ")
-		}
-		if send, ok := statement.(*ast.SendStmt); ok && !isApplied(f, send) {
-			note(`"+send"`, send.Chan, send.Value)
 		}
 		inspectOwn(statement, func(part ast.Node) {
 			call, ok := part.(*ast.CallExpr)
@@ -70,13 +66,24 @@ func noteForTimeline(f *File, node ast.Node) {
 				root, _ := rootOf(withoutAddress(call.Args[0]))
 				if variable := f.pkg.info.Uses[root]; variable != nil && variable.Pos() < statement.Pos() &&
 					isShallow(withoutAddress(call.Args[0])) {
-					note(`"+encode"`, call.Args[0], withoutAddress(call.Args[0]))
+					noteValue(f, statement, "+encode", call.Args[0], withoutAddress(call.Args[0]))
 				} else {
-					note(`"+encode"`, call.Args[0], call)
+					noteValue(f, statement, "+encode", call.Args[0], call)
 				}
 			}
 		})
 	}
+}
+
+// noteValue evaluates the value a second time, so it leaves it out unless that has no effect.
+func noteValue(f *File, statement ast.Stmt, kind string, subject, value ast.Expr) {
+	text := "raftStressNote(" + strconv.Quote(kind) + ", " + strconv.Quote(types.ExprString(subject))
+	known := f.pkg.info.Types[value]
+	if isPure(f, value) && known.Value == nil && isSmall(known.Type) {
+		text += ", " + types.ExprString(value)
+	}
+	f.placed("noteValue", statement)
+	f.insertFirst(statement.Pos(), text+"); ")
 }
 
 // noteTesterWrites lets the runtime see the changes of a state machine that a test gives to a
@@ -87,7 +94,7 @@ func noteTesterWrites(f *File, function *ast.FuncDecl) {
 		isBesideLab = isBesideLab || !source.IsTester
 	}
 	if isBesideLab && !strings.HasPrefix(fullName(function), "Persister.") {
-		noteWrites(f, function, nil, true)
+		noteWrites(f, function, labWrites{isQuiet: true})
 	}
 }
 

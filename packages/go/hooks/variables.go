@@ -11,18 +11,21 @@ import (
 
 // variables knows the variables and the servers of a package.
 type variables struct {
-	info *types.Info
-	raft typeSet
+	info   *types.Info
+	writes writeNotes
 	// By their positions, the variables that are used. A hook must not make an unused one compile.
 	used map[token.Pos]bool
 	// The fields that lead from a server to each type. It is empty if there are several ways.
 	paths     map[types.Type][]string
 	receivers map[types.Object]bool
+	// Whether paths begin at the receiver of a method, as they do outside a lab.
+	hasObjects bool
 }
 
-func newVariables(p *Package, raft typeSet) *variables {
+func newVariables(p *Package, writes writeNotes) *variables {
 	v := &variables{
-		p.info, raft, map[token.Pos]bool{}, map[types.Type][]string{}, map[types.Object]bool{},
+		info: p.info, writes: writes, used: map[token.Pos]bool{},
+		paths: map[types.Type][]string{}, receivers: map[types.Object]bool{},
 	}
 	targets := map[ast.Node]bool{}
 	p.nodes(func(_ *File, node ast.Node) {
@@ -84,6 +87,9 @@ func (v *variables) pathOf(expression ast.Expr) []string {
 	case *ast.StarExpr:
 		return v.pathOf(e.X)
 	case *ast.Ident:
+		if v.hasObjects {
+			return v.receiverPath(v.info.Uses[e])
+		}
 		// Only a pointer or a receiver refers to the server's fields. Any other variable is a copy.
 		variable, ok := v.info.Uses[e].(*types.Var)
 		if ok && !variable.IsField() && (is[*types.Pointer](variable.Type()) || v.receivers[variable]) {
@@ -102,6 +108,13 @@ func (v *variables) pathOf(expression ast.Expr) []string {
 		return path
 	}
 	return nil
+}
+
+func (v *variables) receiverPath(variable types.Object) []string {
+	if variable == nil || !v.receivers[variable] || !pointsToStruct(variable.Type()) {
+		return nil
+	}
+	return []string{structName(variable.Type())}
 }
 
 // readsOf returns the fields that a node reads, except in its blocks and its condition.
@@ -165,12 +178,13 @@ var filler = wholeName(`copy|Decode|Ints|Sort|Slice`)
 func (s stepper) shown(targets ...ast.Expr) (texts []string) {
 	seen := keySet{}
 	for _, target := range targets {
-		root, _ := rootOf(target)
+		root, isField := rootOf(target)
 		if root == nil || !s.isShown(s.info.ObjectOf(root)) {
 			continue
 		}
+		hasNote := isField && s.writes.hasNote(s.File, target)
 		isReadable := root == target ||
-			s.isPart(target) && !dependsOnAnother(target, targets) && ownerOf(s.File, target, s.raft) == ""
+			s.isPart(target) && !dependsOnAnother(target, targets) && !hasNote
 		if text := types.ExprString(target); isReadable && !seen[text] {
 			texts, seen[text] = append(texts, text), true
 		}
@@ -200,7 +214,7 @@ func (v *variables) isShown(variable types.Object) bool {
 }
 
 // isSmall reports whether a value is passed to a hook without an allocation: Go copies up to 1 KB
-// to the stack. The types of the standard library are not known, and count as small.
+// to the stack. A type that is not known counts as small.
 func isSmall(t types.Type) bool { return maxBytes(t) <= 1024 }
 
 func maxBytes(t types.Type) (bytes int64) {

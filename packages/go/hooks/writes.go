@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"regexp"
+	"strings"
 )
 
 // The runtime compares the server's fields here, and so learns which line has changed them.
@@ -31,19 +32,37 @@ func callsWriter(f *File, node ast.Node) (found bool) {
 	return found
 }
 
+// writeNotes makes the notes that name what a statement writes.
+type writeNotes interface {
+	hasNote(f *File, target ast.Expr) bool
+	// hooksAfter returns calls of raftStressNote or raftStressNoteWhole, each after a semicolon.
+	hooksAfter(f *File, statement ast.Stmt) string
+	// noteBefore is called for each node, and places the hooks that precede a write.
+	noteBefore(f *File, node ast.Node)
+}
+
 // writeNoter visits the nodes of one declaration in the order of the source.
 type writeNoter struct {
-	f    *File
-	raft typeSet
-	// Whether to leave out the notes of assignments, which explain a failure.
-	isQuiet bool
+	f     *File
+	notes writeNotes
+	// By their statements, the labels that a break or a continue names.
+	labels  map[ast.Stmt]*ast.LabeledStmt
+	hasGoto bool
 	// The local variables that share their memory with nothing. Loops fill them element by element,
 	// and to compare the fields each time would be slow.
 	unshared map[types.Object]bool
 }
 
-func noteWrites(f *File, declaration ast.Decl, raft typeSet, isQuiet bool) {
-	w := writeNoter{f, raft, isQuiet, map[types.Object]bool{}}
+func noteWrites(f *File, declaration ast.Decl, notes writeNotes) {
+	w := writeNoter{
+		f: f, notes: notes, labels: map[ast.Stmt]*ast.LabeledStmt{}, unshared: map[types.Object]bool{},
+	}
+	ast.Inspect(declaration, func(node ast.Node) bool {
+		if branch, ok := node.(*ast.BranchStmt); ok && branch.Tok == token.GOTO {
+			w.hasGoto = true
+		}
+		return true
+	})
 	listed := map[ast.Node]bool{}
 	ast.Inspect(declaration, func(node ast.Node) bool {
 		for _, statement := range statementsIn(node) {
@@ -53,6 +72,7 @@ func noteWrites(f *File, declaration ast.Decl, raft typeSet, isQuiet bool) {
 			w.noteStatement(node.(ast.Stmt))
 		}
 		w.noteParts(node)
+		notes.noteBefore(f, node)
 		return true
 	})
 }
@@ -87,9 +107,12 @@ func (w writeNoter) noteParts(node ast.Node) {
 	case *ast.TypeSwitchStmt:
 		w.noteHeader(n.Init)
 	case *ast.ForStmt:
-		w.noteHeader(n.Init)
-		w.noteHeader(n.Post)
 		w.noteInCondition(nil, n.Cond)
+		w.noteLoopHeader(n)
+	case *ast.LabeledStmt:
+		if isLeftByLabel(n) {
+			w.labels[n.Stmt] = n
+		}
 	case *ast.RangeStmt:
 		targets := []ast.Expr{n.Key, n.Value}
 		if n.Value == nil {
@@ -104,21 +127,52 @@ func (w writeNoter) noteParts(node ast.Node) {
 		for _, name := range n.Names {
 			w.unshared[w.f.pkg.info.Defs[name]] = n.Values == nil
 		}
-	case *ast.CallExpr:
-		if !w.isQuiet {
-			noteDecode(w.f, n, w.raft)
-		}
 	}
 }
 
-func (w writeNoter) noteHeader(statement ast.Stmt) {
-	assignment, _ := statement.(*ast.AssignStmt)
-	if hooks := w.hooksAfter(statement); hooks != "" &&
-		(assignment == nil || assignment.Tok != token.DEFINE) {
-		w.f.placed("noteWrite", statement)
-		w.f.insertFirst(statement.Pos(), "func() { ")
-		w.f.insertLast(statement.End(), hooks+" }()")
+// hooksInHeader returns no hooks for a declaration, which writes only new variables.
+func (w writeNoter) hooksInHeader(statement ast.Stmt) string {
+	hooks := w.hooksAfter(statement)
+	if assignment, ok := statement.(*ast.AssignStmt); ok && assignment.Tok == token.DEFINE {
+		return ""
 	}
+	return hooks
+}
+
+// noteHeader leaves its hooks to steps.go, which moves the statement out of its header. A function
+// literal around both would renumber the user's own in stacks.
+func (w writeNoter) noteHeader(statement ast.Stmt) {
+	w.f.afterInit[statement] = w.hooksInHeader(statement)
+}
+
+// noteLoopHeader puts the hooks of a loop's first and last clause before its condition.
+func (w writeNoter) noteLoopHeader(loop *ast.ForStmt) {
+	first := w.hooksInHeader(loop.Init)
+	later := w.hooksInHeader(loop.Post)
+	start := loop.Pos()
+	if label := w.labels[loop]; label != nil {
+		// No goto may lead into the new block.
+		if w.hasGoto {
+			return
+		}
+		start = label.Pos()
+	}
+	if first+later == "" {
+		return
+	}
+	operands := strings.NewReplacer("; raftStressNote", " || raftStressNote")
+	notes := "!raftStressIsLater && (false" + operands.Replace(first) + ") || " +
+		"raftStressIsLater && (false" + operands.Replace(later) + ")"
+	w.f.placed("noteWrite", loop)
+	w.f.insertLast(start, "{ raftStressIsLater := false; ")
+	w.f.insert(loop.End(), " }")
+	if loop.Cond == nil {
+		w.f.insert(loop.Body.Lbrace+1, " _ = %s;", notes)
+	} else {
+		w.f.insertFirst(loop.Cond.Pos(), notes+" || bool(")
+		w.f.insertLast(loop.Cond.End(), ")")
+	}
+	w.f.insert(loop.Body.Lbrace+1, " raftStressIsLater = true;")
 }
 
 func (w writeNoter) noteInBody(opening token.Pos, statement ast.Stmt) {
@@ -140,14 +194,12 @@ func (w writeNoter) noteInCondition(init ast.Stmt, condition ast.Expr) {
 
 // hooksAfter returns the hooks for what a statement assigns, each after a semicolon.
 func (w writeNoter) hooksAfter(statement ast.Stmt) (hooks string) {
-	if !w.isQuiet {
-		hooks = assignmentNotes(w.f, statement, w.raft)
-	}
+	hooks = w.notes.hooksAfter(w.f, statement)
 	// To append to a part of a list overwrites the rest of it.
 	call, info := callIn(statement), w.f.pkg.info
 	isHidden := hooks == "" && call != nil && isBuiltIn(w.f, call, "append") && w.isShared(call)
 	for _, target := range targetsOf(statement) {
-		isNoted := !w.isQuiet && ownerOf(w.f, target, w.raft) != ""
+		isNoted := w.notes.hasNote(w.f, target)
 		root, _ := rootOf(target)
 		isHidden = isHidden || !isNoted && root != target && (root == nil || w.isShared(root))
 	}

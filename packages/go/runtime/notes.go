@@ -1,4 +1,4 @@
-// Functions with which the labs note what they do; see notes.go in library/runtime.
+// Functions with which the user's code notes what it does; see notes.go in library/runtime.
 
 package PACKAGE
 
@@ -6,12 +6,15 @@ import "runtime"
 
 func raftStressHasNotes() bool { return runtime.RaftStressHasNotes() }
 
-func raftStressNote(kind string, values ...interface{}) {
+// The next two return false, so that they can also precede the condition of a loop.
+func raftStressNote(kind string, values ...interface{}) bool {
 	runtime.RaftStressNote(kind, false, values)
+	return false
 }
 
-func raftStressNoteWhole(kind string, values ...interface{}) {
+func raftStressNoteWhole(kind string, values ...interface{}) bool {
 	runtime.RaftStressNote(kind, true, values)
+	return false
 }
 
 func raftStressUnwinding() int { return runtime.RaftStressUnwinding() }

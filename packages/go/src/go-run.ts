@@ -6,6 +6,7 @@ import type { CodeBlock } from "./engine/build/target.ts";
 import type { EngineJob, EngineOptions, EngineRun } from "./engine/run/runner.ts";
 import type { AssertionMode } from "./kind/assertions.ts";
 import type { LabFindings } from "./lab/reader.ts";
+import type { EventNumbering } from "./recorder/event-numbering.ts";
 import type { ServerFindings } from "./servers/reader.ts";
 
 export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
@@ -20,6 +21,8 @@ export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
   readonly names?: string | undefined;
   /** Whether the user's -run pattern selects subtests. */
   readonly selectsSubtests?: boolean;
+  /** Called before the tests are compiled again, to record their code. */
+  readonly onCompileHooks?: () => void;
   /** Formats a time limit for a verdict, as the user would write it. */
   readonly formatLimit?: (ms: number) => string;
 }
@@ -29,6 +32,8 @@ export interface GoJob extends EngineJob {
   readonly isTraced?: boolean;
   /** With `hasTimeline`, how much of it to record. */
   readonly scope?: Scope;
+  /** For the timeline of real servers, that of an earlier execution of the same run. */
+  readonly numbering?: EventNumbering | undefined;
   /** Whether to return the calls between a lab's servers. */
   readonly listsCalls?: boolean;
   /** Overrides the runner's `skippedInvariants`. */

@@ -2,14 +2,14 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { currentCheckouts } from "@raft-stress/harness/failure";
 import { compileTests } from "./compile.ts";
 import { selectedLevel, testNames } from "./engine/arguments.ts";
-import { NeedsRealTime } from "./engine/build/go-tool.ts";
+import { NeedsRealTime, NotSupported } from "./engine/build/go-tool.ts";
 import { NativeRunner } from "./engine/native/runner.ts";
 import type { BaseRunner } from "./engine/run/base-runner.ts";
 import { wholeOutput } from "./engine/run/output.ts";
 import type { RunSetup } from "./engine/run/runner.ts";
 import { WasmRunner } from "./engine/wasm/runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
-import type { KindFindings, TestKind } from "./kind/test-kind.ts";
+import type { KindFindings, RecordedBinaries, TestKind } from "./kind/test-kind.ts";
 import {
   createReader,
   instrumentWith,
@@ -32,6 +32,9 @@ const maxDetectorSlowdown = 40;
  */
 const quickFraction = 1 / 4;
 
+/** The runtime of an older Go writes no records. */
+const minRecordedGo = 23;
+
 /** Runs and judges compiled tests. Each run has its own virtual clock. */
 export class GoRunner {
   /** The virtual milliseconds that a run may take. */
@@ -42,13 +45,14 @@ export class GoRunner {
   readonly binaries: object[];
   readonly #options: GoRunnerOptions;
   readonly #engine: BaseRunner;
+  /** Those without the race detector, and those with code hooks. They are built on demand. */
+  readonly #otherEngines = new Map<string, Promise<BaseRunner>>();
   /** By test, the minimum CPU time of a run with the race detector that passed or found a race. */
   readonly #minCpuMs = new Map<string, number>();
   #known: PackageFacts;
   #recognition: Recognition;
   /** Where the fields of a lab's messages are. It has inferences only once they are confirmed. */
   #layout: string;
-  #withoutDetector: Promise<BaseRunner> | undefined;
 
   constructor(options: GoRunnerOptions) {
     this.#options = options;
@@ -126,7 +130,9 @@ export class GoRunner {
   async #run(job: GoJob): Promise<GoRun> {
     const { test, outputFile } = job;
     if (this.undetected.has(test)) return this.#runWithoutDetector(job);
-    const run = await this.#runWith(this.#engine, job);
+    const run = await this.#runWith(await this.#engineFor(job, this.hasRaceDetector), job);
+    // Hooks and records slow a run down, which says nothing about the test or the detector.
+    if (job.variation?.codeHooks) return run;
     const minCpuMs = this.#minCpuMs.get(test) ?? Infinity;
     if (run.stopped === undefined && (run.exitCode === 0 || run.output.includes("DATA RACE")))
       this.#minCpuMs.set(test, Math.min(minCpuMs, run.cpuMs));
@@ -151,19 +157,38 @@ export class GoRunner {
   }
 
   async #runWithoutDetector(job: GoJob): Promise<GoRun> {
-    const { directory, tags, names } = this.#options;
-    const { coverage, hasDebugInformation: debug } = this.#options.tests;
-    const { observesAssertions = false } = this.#options.tests;
-    const request = { directory, tags, debug, cover: coverage !== undefined, observesAssertions };
-    const instrument = instrumentWith(observesAssertions, names);
-    this.#withoutDetector ??= compileTests({ ...request, names }).then(async (tests) => {
-      const runner = new NativeRunner({ ...this.#options, tests, instrument });
-      // The watchdog needs an earlier run to recognise a loop that occupies the processor.
-      await runner.list(this.#setupOf({ test: "" }));
-      return runner;
-    });
-    const run = await this.#runWith(await this.#withoutDetector, job);
+    const run = await this.#runWith(await this.#engineFor(job, false), job);
     return { ...run, ranWithoutRaceDetector: true };
+  }
+
+  /** Throws CannotCompile. */
+  async #engineFor({ test, variation }: GoJob, race: boolean): Promise<BaseRunner> {
+    const { directory } = this.#options;
+    const hooked = variation?.codeHooks ? this.kindOf(test).recordedBinaries(directory) : "none";
+    if (hooked === "none" && race === this.hasRaceDetector) return this.#engine;
+    const key = `${hooked} ${race}`;
+    if (!this.#otherEngines.has(key)) this.#otherEngines.set(key, this.#newEngine(hooked, race));
+    return this.#otherEngines.get(key)!;
+  }
+
+  async #newEngine(hooked: RecordedBinaries, race: boolean): Promise<BaseRunner> {
+    const { directory, tags, names, onCompileHooks } = this.#options;
+    const { engine, coverage, hasDebugInformation: debug, goMinorVersion } = this.#options.tests;
+    const { observesAssertions = false } = this.#options.tests;
+    if (hooked !== "none" && goMinorVersion < minRecordedGo)
+      throw new NotSupported(`that needs Go 1.${minRecordedGo} or newer`);
+    const cover = coverage !== undefined;
+    const request = { directory, tags, names, engine, race, debug, cover, observesAssertions };
+    const hooks = hooked === "all" && { codeHooks: true, onCompile: () => onCompileHooks?.() };
+    const isSameBinary = !hooks && race === this.hasRaceDetector;
+    const tests = isSameBinary ? this.#options.tests : await compileTests({ ...request, ...hooks });
+    if (hooks) this.learn({ nodeLayout: tests.nodeLayout });
+    const instrument = instrumentWith(observesAssertions, names, hooked !== "none");
+    const Runner = engine === "wasm" ? WasmRunner : NativeRunner;
+    const runner = new Runner({ ...this.#options, tests, instrument });
+    // The watchdog needs an earlier run to recognise a loop that occupies the processor.
+    await runner.list(this.#setupOf({ test: "" }));
+    return runner;
   }
 
   async #runWith(engine: BaseRunner, job: GoJob): Promise<GoRun> {
@@ -192,6 +217,8 @@ export class GoRunner {
       plan,
       isRecorded: !!(job.isRecorded || job.isTraced),
       scope: job.scope,
+      numbering: job.numbering,
+      codeHooks: variation.codeHooks,
       listsCalls: job.listsCalls,
       assertionMode: this.#options.assertions ?? "auto",
       skippedInvariants: job.skippedInvariants ?? this.skippedInvariants,
@@ -214,12 +241,16 @@ export class GoRunner {
   /** Makes all current runs print their stacks and exit, because the deadline has passed. */
   stopLate(): void {
     this.#engine.stopLate();
-    void this.#withoutDetector?.then((runner) => runner.stopLate());
+    void this.#forOtherEngines((runner) => runner.stopLate());
   }
 
   /** Stops all runs. */
   async close(): Promise<void> {
-    const other = this.#withoutDetector?.then((runner) => runner.close());
-    await Promise.all([this.#engine.close(), other]);
+    await Promise.all([this.#engine.close(), this.#forOtherEngines((runner) => runner.close())]);
+  }
+
+  /** Skips an engine that could not be built. The run that needed it has thrown that error. */
+  async #forOtherEngines(use: (runner: BaseRunner) => unknown): Promise<void> {
+    await Promise.all([...this.#otherEngines.values()].map((built) => built.then(use, () => {})));
   }
 }

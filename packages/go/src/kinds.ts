@@ -9,6 +9,7 @@ import { plainKind, scheduleHooks } from "./kind/plain.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./kind/test-kind.ts";
 import type { LabFacts } from "./lab/instrumentation.ts";
 import { labKind } from "./lab/kind.ts";
+import { type RecorderFacts, withCodeHooks } from "./recorder/instrumentation.ts";
 import { serversKind } from "./servers/kind.ts";
 import type { ServerFacts } from "./servers/reader.ts";
 import { anyCause } from "./verdict/any-cause.ts";
@@ -16,7 +17,7 @@ import { logCallsIn } from "./verdict/log-calls.ts";
 import type { VerdictContext } from "./verdict/outcome.ts";
 
 /** What the kinds have learned about a package. */
-export type PackageFacts = LabFacts & ServerFacts & AssertionFacts;
+export type PackageFacts = LabFacts & ServerFacts & AssertionFacts & RecorderFacts;
 
 /** From the most general to the most specific. */
 export const kinds: readonly TestKind<PackageFacts>[] = [plainKind, labKind, serversKind];
@@ -28,7 +29,11 @@ export function kindOf(test: string, known: PackageFacts): TestKind<PackageFacts
 /**
  * Without `observesAssertions`, assertions are hooked only for kinds that judge them by default.
  */
-export function instrumentWith(observesAssertions = false, names?: string): Instrument {
+export function instrumentWith(
+  observesAssertions = false,
+  names?: string,
+  codeHooks = false,
+): Instrument {
   return (unnamed) => {
     const build = { ...unnamed, names };
     const { tested } = build;
@@ -36,7 +41,8 @@ export function instrumentWith(observesAssertions = false, names?: string): Inst
     const isDefault =
       tested !== undefined &&
       kinds.some((kind) => kind.judgesAssertions && kind.addedTests(tested).length > 0);
-    return observesAssertions || isDefault ? withAssertionHooks(build, all) : all;
+    const judged = observesAssertions || isDefault ? withAssertionHooks(build, all) : all;
+    return codeHooks ? withCodeHooks(build, judged) : judged;
   };
 }
 

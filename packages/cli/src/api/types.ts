@@ -38,6 +38,7 @@ export interface CommandOptions {
   slowLines: List;
   maxStall: Duration;
   startTime: string;
+  codeHooks: boolean;
   coverprofile: string;
 
   exec: string;

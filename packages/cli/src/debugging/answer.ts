@@ -1,20 +1,15 @@
 // Answers the questions of `raft-stress logs` from a timeline.
 
-import { formatSeconds, jsonLine } from "@raft-stress/harness/results";
+import { jsonLine } from "@raft-stress/harness/results";
 import {
   bareKey,
   containsKeys,
-  endOfEvent,
   fieldNames,
-  firstClient,
-  formatPath,
   isChosen,
   isUnread,
   keysOf,
   nameResolver,
-  plainValue,
   type Query,
-  type ServerState,
   select,
   stateAt,
   type Timeline,
@@ -23,10 +18,9 @@ import { UserError } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { entryJson, entryLines } from "./entry-lines.ts";
 import { fold } from "./folding.ts";
-import { waitLines, waitsJson } from "./goroutines.ts";
 import type { LoggedTimeline } from "./of-log.ts";
 import { eventOf, lastEventOf, type Question } from "./question.ts";
-import { firstLines, lastRequests, matchingRows, stateTable } from "./state-table.ts";
+import { stateLines } from "./state-answer.ts";
 
 export interface Format {
   readonly isJson: boolean;
@@ -41,7 +35,7 @@ export interface Format {
 /** A TypeScript Raft may have others, which it passes to `env.log`. */
 const usualTopics = (
   "SETS COND CHAN LINE SEND RECV ANSW REPL DROP CALL RETN PROP APPL CMIT SAVE PERS DISK SNAP " +
-  "STAT TEST BOOT KILL FALT HEAL LOGS INFO WARN ERRO FAIL"
+  "STAT TEST BOOT KILL FALT HEAL SLOW LOGS INFO WARN ERRO FAIL"
 ).split(" ");
 
 /** Returns the lines of the answer. Throws UserError if there is none. */
@@ -57,7 +51,11 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
       `logs: --servers names a server that this run lacks; it has ${names.join(", ")}`,
     );
   }
-  if (state !== undefined) return stateLines(timeline, event!, question, format);
+  if (state !== undefined) {
+    const lines = stateLines(timeline, event!, question, format);
+    if (lines === undefined) throw noMatch(timeline, { field: query.field });
+    return lines;
+  }
   const entries = select(timeline, { ...query, around: event });
   if (entries.length === 0) throw noMatch(timeline, query);
   if (format.isJson) return entries.map((entry) => jsonLine(entryJson(timeline, entry)));
@@ -90,6 +88,8 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
     isEdited &&
       "the code has changed since the log was written: the events are the same, but lines and " +
         "values are those of the current code",
+    timeline.whyNoCode !== undefined &&
+      `${timeline.whyNoCode}, so this answer lacks what only they see`,
     (field ?? state) !== undefined && fieldsNote,
     field !== undefined &&
       state === undefined &&
@@ -108,7 +108,9 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
       "only lines that decide, write a field, send, save or print match; --code shows the others",
     cutAt !== undefined &&
       `the answer is so long that it ends at event ${cutAt}; a narrower question gets all of it`,
-    (entries[0]?.atMs ?? 0) > 1000 && `the recording begins at event ${entries[0]!.event}`,
+    !timeline.hasObjects &&
+      (entries[0]?.atMs ?? 0) > 1000 &&
+      `the recording begins at event ${entries[0]!.event}`,
   ].filter((line) => typeof line === "string");
 }
 
@@ -124,46 +126,5 @@ export function noMatch(timeline: Timeline, { field }: Query): UserError {
   return new UserError(
     `logs: no field '${field}' was observed. Local variables and the objects of libraries are not` +
       (lists && `; these fields are:${lists}`),
-  );
-}
-
-function stateLines(timeline: Timeline, event: number, question: Question, format: Format) {
-  const [{ servers, field, grep }, { isJson, width }] = [question, format];
-  const hasWaits = question.state === "end" && (field ?? grep) === undefined && !!timeline.waits;
-  const position = endOfEvent(timeline, event);
-  const all = stateAt(timeline, position).filter((state) => isChosen(servers, state));
-  if (all.length === 0) throw new UserError(`logs: no server has started at event ${event}`);
-  // Clients have other fields than servers, and each group gets a table too.
-  const kindOf = ({ group, server }: ServerState) =>
-    `${timeline.hasGroups && group} ${server < 0} ${server < firstClient}`;
-  const isWhole = format.isWhole || (field ?? grep) !== undefined;
-  const tables = [...new Set(all.map(kindOf))]
-    .map((kind) => all.filter((state) => kindOf(state) === kind))
-    .map((states) => ({ states, rows: matchingRows(timeline, states, { field, grep }) }))
-    .filter(({ rows }) => rows.length > 0 || !isWhole);
-  if (tables.length === 0) throw noMatch(timeline, { field });
-  // The output of real servers has the number of the event before it, and a later time.
-  const { atMs } = timeline.entries.find((it) => it.event === event) ?? timeline.entries[position]!;
-  if (!isJson) {
-    const size = isWhole ? "whole" : format.sharesScreen ? "brief" : "usual";
-    const activityOf = (states: readonly ServerState[]) =>
-      format.sharesScreen ? lastRequests(timeline, states, position) : [];
-    const lines = tables.flatMap(({ states, rows }) => [
-      "",
-      ...stateTable(states, rows, width, size, activityOf(states)),
-    ]);
-    const head = `After event ${event}, at ${formatSeconds(atMs)}`;
-    const waits = hasWaits ? waitLines(timeline, all, event, size === "brief") : [];
-    return [head, ...(size === "brief" ? firstLines(lines) : lines), ...waits];
-  }
-  return tables.flatMap(({ states, rows }) =>
-    states.map(({ name, isDown }, i) => {
-      const own = rows.filter(({ values }) => values[i] !== undefined);
-      const fields = Object.fromEntries(
-        own.map((it) => [formatPath(it.path), plainValue(it.values[i]!)]),
-      );
-      const waiting = hasWaits && { waiting: waitsJson(timeline, states[i]!, event) };
-      return jsonLine({ event, atMs, server: name, down: isDown, fields, ...waiting });
-    }),
   );
 }

@@ -10,7 +10,7 @@ import type { Output } from "../terminal/output.ts";
 import { answer, caveats, type Format } from "./answer.ts";
 import { codeAnswer, codeTimeline } from "./code-question.ts";
 import { type LoggedRun, type LoggedTimeline, loggedRun } from "./of-log.ts";
-import { type Question, timelineFor } from "./question.ts";
+import { asksAboutCode, namesEvent, type Question, timelineFor } from "./question.ts";
 
 interface Log {
   readonly file: string;
@@ -32,7 +32,7 @@ export async function ask(
   const warn = (text: string) => said.has(text) || (said.add(text) && notify(text));
   const header = readHeader(log.file);
   let run: LoggedRun | undefined;
-  const record = async (scope: Scope) => {
+  const open = async () => {
     if (run === undefined) {
       const request = await logRequest(header, log.chosen, log.file);
       run = await loggedRun(
@@ -41,8 +41,9 @@ export async function ask(
         signal,
       );
     }
-    return run.record(scope);
+    return run;
   };
+  const record = async (scope: Scope) => (await open()).record(scope);
   const parts = partsOf(question);
   const sharesScreen = parts.length > 1 && (question.around ?? question.code) !== undefined;
   const answerPart = async (part: Question): Promise<readonly string[]> => {
@@ -64,11 +65,30 @@ export async function ask(
     warn(`${shown}; these are the entries around it`);
     return answerPart({ ...part, code: undefined, around: part.code[0] });
   };
-  try {
+  const answerAll = async () => {
     const answers: (readonly string[])[] = [];
     for (const part of parts)
       answers.push(answers[0] && !format.isJson ? [""] : [], await answerPart(part));
     return answers.flat();
+  };
+  const askOther = (file: string, why: string) => {
+    notify(`${why}, so this answer is about another run with the same failure: ${file}`);
+    return ask({ ...log, file }, question, format, output, signal);
+  };
+  try {
+    // The lines of a TypeScript log may answer even if its run cannot be opened.
+    const opened = header.options.go === undefined ? undefined : await open();
+    const other = await opened?.substitute?.(log.file, asksAboutCode(question));
+    if (other === undefined) return await answerAll();
+    if (other.log === undefined) {
+      warn("the failure was not found again with the hooks that record your code");
+      return await answerAll();
+    }
+    const mayChangeRun = !other.hasOwnEvents || !namesEvent(question);
+    const needsOther = !other.hasOwnEvents || question.code !== undefined;
+    if (mayChangeRun && needsOther) return await askOther(other.log, other.why);
+    warn(`${other.log} has the same failure with all of your code, but other events`);
+    return await answerAll();
   } finally {
     await run?.close?.();
   }

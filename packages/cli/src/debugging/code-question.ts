@@ -63,7 +63,9 @@ export async function codeTimeline<Recorded extends Timeline>(
 
 /** Returns the last events up to `end` that match, and prefers those in which something changed. */
 function lastMatches(timeline: Timeline, query: Query, end: number): number[] {
-  const found = select(timeline, query).filter(({ event, server }) => event <= end && server >= 0);
+  const found = select(timeline, query).filter(
+    ({ event, server }) => event <= end && (server >= 0 || timeline.hasObjects),
+  );
   if (found.length === 0) throw noMatch(timeline, query);
   const changing = found.filter(({ changes }) => changes !== undefined);
   const events = (changing.length > 0 ? changing : found).map(({ event }) => event);
@@ -83,8 +85,7 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const isKept = (it: TimelineEntry) => it.topic !== "CODE" || isChosen(servers, it);
   const entries = servers ? timeline.entries.filter(isKept) : timeline.entries;
   const view = codeView({ ...timeline, entries }, asked, { room, isWanted });
-  if (timeline.unobservedTopics?.includes("COND"))
-    return "the code as it ran is available only for TypeScript and for Go labs";
+  if (timeline.whyNoCode !== undefined) return `the code of event ${asked[0]} is not recorded`;
   if (view.calls.length === 0) return `no line of your code was seen to run in event ${asked[0]}`;
   const sources = readSources();
   const why = whyNoSource(view, sources);

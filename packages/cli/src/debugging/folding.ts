@@ -6,6 +6,7 @@ import {
   type Query,
   type Timeline,
   type TimelineEntry,
+  typeOfObject,
 } from "@raft-stress/harness/timeline";
 import { pluralise } from "../terminal/text.ts";
 
@@ -44,7 +45,8 @@ export function fold(
   if (around !== undefined && topics === undefined) {
     const isCrowded = () => shown.length > room && (field ?? grep) === undefined;
     if (isCrowded()) leaveOut(initialValue);
-    if (isCrowded() && focus) leaveOut(belowService(timeline, found, focus));
+    if (isCrowded() && focus && !timeline.hasObjects)
+      leaveOut(belowService(timeline, found, focus));
     if (isCrowded()) leaveOut(repeats(shown, around));
     const next = 1 + shown.findLastIndex(({ event }) => event <= around);
     const end = Math.min(Math.max(next + screen.later, room), shown.length);
@@ -63,10 +65,12 @@ export function fold(
 /** What is rarely wanted, except in the goroutine or the event that the question is about. */
 function routine(timeline: Timeline, focus: TimelineEntry | undefined): Reason {
   const resolve = nameResolver(timeline);
-  const objects = new Set(timeline.entries.map(({ changes }) => changes?.[0]?.path[0]));
+  const objects = new Set(
+    timeline.entries.map(({ changes }) => typeOfObject(changes?.[0]?.path[0] ?? "")),
+  );
   // A write to a reply changes no field either, but is news.
   const isField = (target: string) =>
-    /^(?:this\.|[\w$]+$)/.test(target) || objects.has(resolve(target)[0]);
+    /^(?:this\.|[\w$]+$)/.test(target) || objects.has(resolve(target)[0]!);
   // If a server fails while it starts, its fields have never been read, so no write has changes.
   const failed = timeline.entries.findLast(({ topic }) => topic === "FAIL")?.event;
   const isFailedStart = timeline.entries.some((it) => it.topic === "BOOT" && it.event === failed);
@@ -78,7 +82,11 @@ function routine(timeline: Timeline, focus: TimelineEntry | undefined): Reason {
     if (content.kind === "condition") return content.isResult ? "helper condition" : undefined;
     // The fields of a killed server are not read.
     const isUnchanged =
-      content.kind === "write" && !changes && !isKilled && isField(content.target ?? "");
+      content.kind === "write" &&
+      !changes &&
+      !isKilled &&
+      !content.mayHaveChanged &&
+      isField(content.target ?? "");
     return isUnchanged ? "unchanged write" : undefined;
   };
 }

@@ -1,4 +1,4 @@
-// Says where the goroutines of a lab's servers wait.
+// Says where goroutines wait.
 import { formatSeconds } from "@raft-stress/harness/results";
 import {
   type GoroutineWait,
@@ -6,6 +6,10 @@ import {
   type ServerState,
   type Timeline,
 } from "@raft-stress/harness/timeline";
+
+/** Outside a lab, goroutines often wait in a helper, such as the method of a future. */
+const callerOf = ({ hasObjects }: Timeline, { callers = [] }: GoroutineWait) =>
+  hasObjects ? callers[0] : undefined;
 
 /** Returns the waits after an event, the longest first. Those of a group differ only in time. */
 function groupsOf(timeline: Timeline, states: readonly ServerState[], event: number) {
@@ -15,7 +19,7 @@ function groupsOf(timeline: Timeline, states: readonly ServerState[], event: num
     .sort((a, b) => a.sinceMs - b.sinceMs);
   const groups = new Map<string, GoroutineWait[]>();
   for (const wait of waits) {
-    const key = [wait.reason, wait.place, ...wait.locks].join();
+    const key = [wait.reason, wait.place, callerOf(timeline, wait), ...wait.locks].join();
     groups.set(key, groups.get(key) ?? []);
     groups.get(key)!.push(wait);
   }
@@ -34,9 +38,9 @@ export function waitsJson(timeline: Timeline, state: ServerState, event: number)
 /** A brief list joins the servers, and has so many lines. */
 const maxBriefLines = 5;
 
-/** An applier waits long in every run, but a lock should soon be free. */
-const hasLock = ([wait]: readonly GoroutineWait[]) =>
-  Number(wait!.locks.length > 0 || wait!.reason.includes("Lock"));
+/** An applier waits long in every run, but a lock should soon be free, and a delay over. */
+const isUnusual = ([wait]: readonly GoroutineWait[]) =>
+  Number(wait!.locks.length > 0 || /Lock|delayed|ready/.test(wait!.reason));
 
 export function waitLines(
   timeline: Timeline,
@@ -45,17 +49,18 @@ export function waitLines(
   isBrief: boolean,
 ): readonly string[] {
   const all = isBrief
-    ? groupsOf(timeline, states, event).sort((a, b) => hasLock(b) - hasLock(a))
+    ? groupsOf(timeline, states, event).sort((a, b) => isUnusual(b) - isUnusual(a))
     : states.flatMap((state) => groupsOf(timeline, [state], event));
   const rows = all.slice(0, isBrief ? maxBriefLines : undefined).map((group) => {
-    const { goroutine, reason, function: name, place, locks } = group[0]!;
+    const { goroutine, reason, function: name, place, locks, sinceEvent } = group[0]!;
+    const caller = callerOf(timeline, group[0]!);
     const times = new Set([group[0]!, group.at(-1)!].map(({ sinceMs }) => formatSeconds(sinceMs)));
     return [
       [...new Set(group.map((wait) => nameOf(timeline, wait)))].sort().join(" "),
       group.length === 1 ? `g${goroutine}` : `${group.length} goroutines`,
-      `since ${[...times].join(" to ")}`,
+      `since ${[...times].join(" to ")}${sinceEvent === undefined ? "" : ` (#${sinceEvent})`}`,
       reason,
-      `${name} at ${place}${locks.map((lock) => `, holding the lock of ${lock}`).join("")}`,
+      `${name} at ${place}${caller ? `, from ${caller}` : ""}${locks.map((lock) => `, holding the lock of ${lock}`).join("")}`,
     ];
   });
   if (rows.length === 0) return [];

@@ -12,7 +12,7 @@ import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { readCached, writeCached } from "./cache.ts";
 
 /** The run in a log. */
-export interface LoggedRun {
+export interface LoggedRun extends Pick<Recorder, "substitute"> {
   /** Throws UserError unless a replay is the same run as that in the log. */
   record(scope: Scope): Promise<LoggedTimeline>;
   close?(): Promise<void>;
@@ -49,8 +49,9 @@ export async function loggedRun(
   const build = statSync(builtFile("cli", "command.cjs")).mtimeMs;
   const key = [header, recorder.inputs(), process.cwd(), build];
   let whole = readCached(key);
+  if (whole === undefined && (await recorder.fitsCache?.()) === false) return subject;
   return {
-    ...subject,
+    close: async () => subject.close?.(),
     async record(scope) {
       // The steps of a whole run would be too many.
       if (scope.code !== undefined) return subject.record(scope);
@@ -73,14 +74,12 @@ export async function loggedRun(
 function checkedRun(header: LogHeader, recorder: Recorder): LoggedRun {
   return {
     close: async () => recorder.close?.(),
+    substitute: async (...asked) => recorder.substitute?.(...asked),
     async record(scope) {
       const { result, origin, timeline } = await recorder.record(scope);
       const isEdited = compare(header, result, origin);
       if (timeline === undefined)
-        throw new UserError(
-          `logs: ${header.test} has no servers to show, which only labs and RaftStressCluster ` +
-            "have; the log itself has its output",
-        );
+        throw new UserError(`logs: ${header.test} could not be recorded; the log has its output`);
       return { ...timeline, isEdited };
     },
   };

@@ -25,6 +25,16 @@ export type Moment = number | "end";
 /** The events that are recorded on each side of a moment, at first. Most have few entries. */
 const firstMargin = 400;
 
+const codeTopics = ["SETS", "COND", "CHAN", "LINE", "SLOW"];
+
+export function asksAboutCode({ code, field, grep, topics = [] }: Question): boolean {
+  return (code ?? field ?? grep) !== undefined || topics.some((it) => codeTopics.includes(it));
+}
+
+export function namesEvent({ state, around, code = [] }: Question): boolean {
+  return [state, around, ...code].some((moment) => typeof moment === "number");
+}
+
 /** `events` is the length of the run according to its log, and only a guess at its `end`. */
 export async function timelineFor<Recorded extends Timeline>(
   { state, around, code: _, ...query }: Question,
@@ -33,15 +43,17 @@ export async function timelineFor<Recorded extends Timeline>(
 ): Promise<Recorded> {
   const moment = state ?? around;
   const isSearch = state === undefined && (query.field ?? query.grep ?? query.topics) !== undefined;
-  if (isSearch || (moment === undefined && query.servers)) return record({ windows: [], query });
-  if (moment === undefined) return record(wholeRun);
+  const isOutline = !asksAboutCode(query);
+  if (isSearch || (moment === undefined && query.servers))
+    return record({ windows: [], query, isOutline });
+  if (moment === undefined) return record({ ...wholeRun, isOutline });
   // Beside events, a state says when each server last sent a request, which may be long ago.
   const outside = state !== undefined && around !== undefined ? { topics: ["SEND"] } : undefined;
   let centre = moment === "end" ? events : moment;
   for (let margin = firstMargin; ; margin *= 16) {
     const first = Math.max(centre - margin, 0);
     const last = moment === "end" ? endless : Math.min(centre + margin, endless);
-    const waits = state === "end";
+    const waits = state !== undefined;
     const timeline = await record({ windows: [[first, last]], query: outside, waits });
     centre = eventOf(timeline, moment);
     const isEnough = state === undefined ? hasEventsAround : hasStateAt;
@@ -50,7 +62,8 @@ export async function timelineFor<Recorded extends Timeline>(
 }
 
 const windowOf = ({ scope = wholeRun }: Timeline) => scope.windows[0]!;
-export const lastEventOf = ({ entries, cutAt }: Timeline) => cutAt ?? entries.at(-1)?.event ?? 0;
+export const lastEventOf = ({ entries, cutAt, lastEvent }: Timeline) =>
+  cutAt ?? lastEvent ?? entries.at(-1)?.event ?? 0;
 
 /** The fields of a server are unknown until it has done something in the window. */
 function hasStateAt(timeline: Timeline, event: number): boolean {

@@ -63,7 +63,10 @@ export function lastRequests(timeline: Timeline, states: readonly ServerState[],
 export function firstLines(lines: readonly string[]): readonly string[] {
   const more = lines.length - maxBriefLines;
   if (more <= 1) return lines;
-  return [...lines.slice(0, maxBriefLines), `Left out: ${more} lines. To see them, omit --around`];
+  return [
+    ...lines.slice(0, maxBriefLines),
+    `Left out: ${more} lines. To see them, ask for --state alone`,
+  ];
 }
 
 /** A `whole` table has all elements and values in full, and a `brief` one no elements. */

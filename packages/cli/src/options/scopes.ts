@@ -110,6 +110,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   slowLines: scope("run", ["go"], general, refusedCheck),
   maxStall: scope("run", ["go"], general, refusedCheck),
   startTime: scope("run", ["go"], general, refusedCheck),
+  codeHooks: scope("run", ["go"], general),
   coverprofile: scope("command", anyGo, oneSubject, { refusedBy: [...subjects, "suite"] }),
 
   exec: scope("code", ["exec"], [...general, "worker"]),

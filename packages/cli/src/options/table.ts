@@ -212,6 +212,10 @@ const go = {
     parse: (text) => (parseTimeOfDay(text) === undefined ? undefined : text),
     description: "The time of day in UTC at which each run starts.",
   }),
+  codeHooks: toggle(
+    "Run plain Go tests and real servers with the hooks that record their code. You do not need " +
+      "it: raft-stress sets it in the log of a failure that it had to find again for `logs`.",
+  ),
   coverprofile: text(
     "FILE",
     "Like --coverage, and also write a profile for `go tool cover`. Its counts are numbers of " +
@@ -471,6 +475,6 @@ export function isExternal({ exec, go }: Partial<Options>): boolean {
 
 /** Returns the options that affect which run a Go test's seed produces. */
 export function variationOf(given: Variation) {
-  const { plan, workloads, schedules, slowLines, startTime, maxStall } = given;
-  return { plan, workloads, schedules, slowLines, startTime, maxStall };
+  const { plan, workloads, schedules, slowLines, startTime, maxStall, codeHooks = false } = given;
+  return { plan, workloads, schedules, slowLines, startTime, maxStall, codeHooks };
 }

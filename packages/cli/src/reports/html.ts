@@ -9,7 +9,7 @@ import { writeOrRemove } from "../results/log-store.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
 import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
-import type { Investigations } from "../running/reduction.ts";
+import type { Investigation, Investigations } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { notesOf, otherRunTexts, sameFailureTexts, sizeText } from "./cause-block.ts";
@@ -65,9 +65,20 @@ const whyNoRun =
   "There is no diagram, because this run was not recorded: it ran into a time limit, the command " +
   "had no time left, or other causes were more frequent.";
 
+/** All that the page says about a cause is about the run that was recorded. */
+function asInPage(found: Investigation): Investigation {
+  if (found.page === undefined) return found;
+  const { run, otherLog = found.log } = found.page;
+  const { proof } = found.run.failure!;
+  const failure = { ...run.failure!, ...(proof && { proof }) };
+  return { ...found, run: { ...run, failure }, log: otherLog };
+}
+
 function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][number] {
-  const investigation = parts.investigations.get(cause.key);
-  const shown = shownCause(cause, { explained: parts.investigations });
+  const found = parts.investigations.get(cause.key);
+  const investigation = found && asInPage(found);
+  const explained = new Map(investigation && [[cause.key, investigation]]);
+  const shown = shownCause(cause, { explained });
   const { failure, run, headline, sentences, steps, place } = shown;
   const { proof, plan, excerpt, timeline, property } = failure;
   const { job, log: path, sources = {} } = run;
@@ -122,7 +133,10 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
         ? landmarkEvents(recorded, failure.observed?.value)
         : steps.map((step) => (step.isCause ? withSource(step) : step)),
     commands: [
-      { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
+      {
+        label: "replay",
+        line: proof?.command ?? parts.replayCommand(job.test, found?.run.job.seed ?? job.seed),
+      },
       ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
       ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       ...log,

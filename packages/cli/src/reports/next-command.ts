@@ -9,10 +9,11 @@ import type { FailedRun } from "../results/tally.ts";
 const nearEvents = 5;
 const maxEvents = 6;
 
-/** Returns undefined for a run that has no timeline, such as a stopped one or a plain test's. */
+/** Returns undefined for a run that has no timeline, such as a stopped one. */
 export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
+  if (failure.observed?.isPlainTest) return `${logsCommand(log)} ${plainQuestion(failure, steps)}`;
   const numbered = steps.filter(({ event }) => event > 0);
   const step = numbered.find(({ isCause }) => isCause) ?? numbered.at(-1);
   const { observed, plan, aspect, explanation } = failure;
@@ -59,6 +60,17 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const isNear = ({ server, event }: ShownEvent) =>
     server !== undefined && Math.abs(event - step.event) <= nearEvents;
   return command("", numbered.filter(isNear).map(serverOf));
+}
+
+/** A plain Go test has no explanation, so its question is about the moment of the failure. */
+function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEvent[]): string {
+  const write = sites.find(({ role }) => role === "write");
+  if (kind === "race" && write !== undefined) return `--code end --grep ${shellWord(write.place)}`;
+  // The events are known only if the run was recorded for report.html.
+  const events = steps.filter(({ place }) => place !== undefined).map(({ event }) => event);
+  const latest = [...new Set(events.reverse())].slice(0, 2).join();
+  const code = latest || (kind === "failed" || kind === "panic" ? "end" : undefined);
+  return code === undefined ? "--state end" : `--code ${shellWord(code)} --state end`;
 }
 
 /** Returns the steps of a wrong result at its last line, latest first, if there are several. */

@@ -8,7 +8,7 @@ import type { RunFailure, Site } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
-import type { Investigations } from "../running/reduction.ts";
+import type { Investigation, Investigations } from "../running/reduction.ts";
 import { rewordCause } from "./cause-wording.ts";
 import { nextCommand } from "./next-command.ts";
 
@@ -47,7 +47,9 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const investigation = explained?.get(cause.key);
   const recorded = investigation?.run;
   const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
-  const failure = failureOf(run, cause.text);
+  const page = investigation?.page;
+  const own = failureOf(run, cause.text);
+  const failure = page?.note ? { ...own, notes: [...(own.notes ?? []), page.note] } : own;
   const { explanation, evidence = [], sites = [], source } = failure;
   const counts = cause.tests.map(({ found }) => found).reduce(mergeCauseCounts).subtests ?? {};
   const subtests = Object.entries(counts).toSorted(([, a], [, b]) => b - a);
@@ -77,8 +79,20 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     sites: sites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
     subtests: subtests.length > 1 ? subtests : [],
     resume: needsSearch(cause, failure) ? failure.proof?.goOn : undefined,
-    next: clock === "real" ? undefined : nextCommand(run, failure, steps),
+    next: clock === "real" ? undefined : nextFor(page, cause, { run, failure, steps }),
   };
+}
+
+/** The events of `next:` must be those of the run whose code is recorded. */
+function nextFor(
+  page: Investigation["page"],
+  { text }: Cause,
+  shown: Pick<ShownCause, "run" | "failure" | "steps">,
+): string | undefined {
+  if (page === undefined) return nextCommand(shown.run, shown.failure, shown.steps);
+  const run = failedRun(page.run, page.otherLog ?? shown.run.log);
+  const failure = failureOf(run, text);
+  return nextCommand(run, failure, failure.explanation?.steps ?? failure.evidence ?? []);
 }
 
 /**

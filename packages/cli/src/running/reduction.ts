@@ -37,6 +37,16 @@ export interface Investigation {
   /** By key event, the lines that ran in it. */
   readonly code?: Readonly<Record<number, readonly CodeRow[]>>;
   readonly whyNoTimeline?: string;
+  /** For Go outside a lab, the run that report.html and `next:` show. */
+  readonly page?:
+    | {
+        readonly run: RunResult;
+        /** Its log, if it is another run with the same failure. */
+        readonly otherLog?: string;
+        /** Says why it is another run, or why its code is not recorded. */
+        readonly note?: string;
+      }
+    | undefined;
   /**
    * For a safety failure, the remaining steps of the shortest run. `isMinimal`: whether the failure
    * needs each of them.

@@ -49,7 +49,7 @@ export interface Suggestion {
 }
 
 export interface Recorder {
-  /** Repeats the run. The timeline is undefined if the test has no servers. */
+  /** Repeats the run. The timeline is undefined if the run was lost. */
   record(scope: Scope): Promise<{
     readonly result: RunResult;
     readonly origin: Omit<LogOrigin, "options">;
@@ -57,7 +57,20 @@ export interface Recorder {
   }>;
   /** Returns all that a recording depends on besides its log. Absent if none may be cached. */
   inputs?(): unknown;
+  /** Whether a whole recording is small enough to be cached. */
+  fitsCache?(): Promise<boolean>;
+  /** Returns undefined unless the question would be better answered by another run. */
+  substitute?(log: string, needsCode: boolean): Promise<Substitute | undefined>;
   close?(): Promise<void>;
+}
+
+/** A run with the same failure as one whose code cannot be recorded. */
+export interface Substitute {
+  readonly why: string;
+  /** Undefined if none was found. */
+  readonly log: string | undefined;
+  /** Whether the original has messages and states anyway, whose events its report has named. */
+  readonly hasOwnEvents: boolean;
 }
 
 export interface Debugging extends DebugOptions {

@@ -10,7 +10,7 @@ import type { CauseCount, Tally } from "../results/tally.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { Executor } from "./executor.ts";
 import type { CommandGoal } from "./goal.ts";
-import type { ReduceRequest, Reduction } from "./reduction.ts";
+import type { Investigation, ReduceRequest, Reduction } from "./reduction.ts";
 import type { OpenRequest, Session } from "./request.ts";
 import type { Subject } from "./subject.ts";
 
@@ -46,6 +46,8 @@ export interface Backend {
   readonly executor: Executor;
   /** Shrinks a failure, and records the run to show. Absent if runs are not reproducible. */
   reduce?(request: ReduceRequest): Promise<Reduction>;
+  /** Builds what a recording needs. If that changes the run, it finds the failure again. */
+  prepareRecording?(shown: Investigation, signal: AbortSignal): Promise<Investigation["page"]>;
   /** Repeats a run with the user's fields and source lines. Absent if those cannot be observed. */
   recordTimeline?(
     run: RunResult,

@@ -2,6 +2,7 @@ import { setMaxListeners } from "node:events";
 import { withTimeline } from "../reports/page-runs.ts";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
+import type { RunResult } from "../results/run-result.ts";
 import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
   type Cause,
@@ -19,7 +20,7 @@ import {
   type Refine,
 } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
-import type { Command } from "../running/suite.ts";
+import type { Backend, Command } from "../running/suite.ts";
 
 /** A cause that is not explained in full is shrunk only if --for leaves at least this much time. */
 const minOtherShareMs = 5000;
@@ -91,20 +92,38 @@ export async function explain(
   const limit = AbortSignal.timeout(
     options.for === undefined ? timelinesMs.usual : timelinesMs.withFor,
   );
+  const signal = AbortSignal.any([cancelSignal, limit]);
   const line = "raft-stress: recording the servers' fields for report.html (Ctrl-C skips it) ...";
   const notice = setTimeout(() => process.stderr.isTTY && output.notify(line), 2000);
   for (const [key, investigation] of found)
-    found.set(
-      key,
-      await withTimeline(
-        investigation,
-        backend,
-        found.size,
-        AbortSignal.any([cancelSignal, limit]),
-      ),
-    );
+    found.set(key, await recorded(investigation, backend, found.size, signal));
   clearTimeout(notice);
   return found;
+}
+
+/** Adds the timeline for report.html. `causes` is how many share the page. */
+async function recorded(
+  found: Investigation,
+  backend: Backend,
+  causes: number,
+  signal: AbortSignal,
+): Promise<Investigation> {
+  const { test: fullName } = found.run.job;
+  const { backend: owner = backend, test = fullName } = backend.partOf?.(fullName) ?? {};
+  const named = (run: RunResult, name: string) => ({ ...run, job: { ...run.job, test: name } });
+  let page: Investigation["page"];
+  try {
+    signal.throwIfAborted();
+    page = await owner.prepareRecording?.({ ...found, run: named(found.run, test) }, signal);
+  } catch (error) {
+    // The verdict is valid without a recording, so the error is only noted.
+    const note = `raft-stress could not record this run; please report this: ${error}`;
+    if (!signal.aborted) return { ...found, page: { run: found.run, note } };
+  }
+  if (page === undefined) return withTimeline(found, backend, causes, signal);
+  const run = named(page.run, fullName);
+  const withRecords = await withTimeline({ ...found, run }, backend, causes, signal);
+  return { ...withRecords, run: found.run, page: { ...page, run } };
 }
 
 /** Returns the number of ordinary runs that `fixed:` demands besides the replay command. */

@@ -16,7 +16,7 @@ import { repetition } from "../../../../scripts/tiers.mjs";
 import {
   type GeneratedWrite,
   generatedFile,
-  writeGeneratedLab,
+  writeGeneratedModule,
 } from "../../../go/test/support/generated-programs.ts";
 import { logsIn, newDirectory, start } from "../support/command.ts";
 
@@ -92,22 +92,24 @@ function factsIn(steps: readonly unknown[][]): Set<string> {
 }
 
 /** Runs TestSteps, and expects that its steps change neither the run nor any other entry. */
-async function recordSteps(lab: string, engine: "native" | "wasm") {
+async function recordSteps(lab: string, engine: "native" | "wasm", kind: "lab" | "plain") {
   const directory = join(lab, "raft");
   const tests = await compileTests({ directory, tags: undefined, engine });
   const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
   onTestFinished(() => runner.close());
   const [outputFile, seed] = [join(lab, "output"), "0000000000000001"];
+  const variation = { codeHooks: kind === "plain" };
   const run = (test: string, scope?: Scope) => {
     const recording = scope && { isRecorded: true, hasTimeline: true, scope };
-    return runner.run({ test, seed, isHarsh: false, variation: {}, outputFile, ...recording });
+    return runner.run({ test, seed, isHarsh: false, variation, outputFile, ...recording });
   };
   const others = ({ timeline }: GoRun) =>
     timeline!.entries
       .filter(({ topic }) => topic !== "CODE")
       .map((it) => ({ ...it, record: 0, stack: placesOf(timeline!, it) }));
   let last!: GoRun;
-  for (const test of ["TestGenerated", "TestReElection2A", "TestSteps"]) {
+  const ofLab = kind === "lab" ? ["TestReElection2A"] : [];
+  for (const test of ["TestGenerated", ...ofLab, "TestSteps"]) {
     const [plain, whole] = [await run(test), await run(test, wholeRun)];
     const stepped = await run(test, { ...wholeRun, code: wholeRun.windows, waits: true });
     expect([stepped.exitCode, stepped.traceHash]).toEqual([0, plain.traceHash]);
@@ -115,7 +117,8 @@ async function recordSteps(lab: string, engine: "native" | "wasm") {
     last = stepped;
   }
   const lines = `${last.output}`.matchAll(/^step (.*)/gm);
-  const entries = last.timeline!.entries.filter(({ server }) => server < 0);
+  const ofTest = last.timeline!.entries.filter(({ server }) => server < 0);
+  const entries = ofTest.slice(ofTest.findIndex(({ content }) => isProgram(content as CodeStep)));
   return {
     starts: entries.filter(({ content }) => isProgram(content as CodeStep)).map((it) => it.event),
     printedSteps: Array.from(lines, ([, json]): unknown[] => JSON.parse(json!)),
@@ -133,10 +136,15 @@ const batches = [
   }),
 ] as { engine: "native" | "wasm"; from: number; to: number }[];
 
-describe.runIf(has("linux", "go")).each(batches)(
-  "the timeline of the Go programs $from to $to on the engine $engine",
+const kinds = ["lab", "plain"] as const;
+const cases = batches.flatMap((batch) => kinds.map((kind) => ({ ...batch, kind })));
+
+describe.runIf(has("linux", "go")).each(cases)(
+  "the timeline of the Go programs $from to $to as a $kind test on the engine $engine",
   { tags: "ci" },
-  ({ engine, from, to }) => {
+  ({ engine, from, to, kind }) => {
+    // Only a failure is found again if the hooks change its run, and these tests pass.
+    const options = `--engine ${engine}${kind === "plain" ? " --code-hooks" : ""}`;
     let cwd: string;
     let writes: readonly GeneratedWrite[];
     let printed: readonly Printed[];
@@ -148,8 +156,8 @@ describe.runIf(has("linux", "go")).each(batches)(
 
     beforeAll(async () => {
       cwd = newDirectory();
-      writes = writeGeneratedLab(cwd, range(from, to));
-      const command = `--go raft TestGenerated -n 1 -p 1 -a -o logs --engine ${engine}`;
+      writes = writeGeneratedModule(cwd, range(from, to), kind);
+      const command = `--go raft TestGenerated -n 1 -p 1 -a -o logs ${options}`;
       const run = await start(command.split(" "), { cwd });
       expect(run.exitCode, run.stdout + run.stderr).toBe(0);
       const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
@@ -163,10 +171,15 @@ describe.runIf(has("linux", "go")).each(batches)(
       all = await ask();
     });
 
-    it("has each write with its line and its values, and no other", () => {
+    it("has each write with its line and its values, and no other", async () => {
       expect(printed.length).toBeGreaterThan(500);
       expect(all.filter(isPrint)).toHaveLength(printed.length);
       const [faults, fields] = [new Map<string, string>(), {} as Fields];
+      if (kind === "plain") {
+        const { event } = all.find(({ topic, server }) => topic === "BOOT" && server === "S1")!;
+        const [start] = await ask("--state", `${event}`, "--servers", "1");
+        for (const [field, value] of Object.entries(start.fields)) apply(fields, { field, value });
+      }
       let [since, next] = [[] as Entry[], 0];
       for (const entry of all) {
         const changes = entry.changes.filter(({ field }) => isGenerated(field));
@@ -191,7 +204,7 @@ describe.runIf(has("linux", "go")).each(batches)(
     });
 
     it("has the steps that the programs print, and is the same run with them", async () => {
-      const { steps, printedSteps, starts } = await recordSteps(cwd, engine);
+      const { steps, printedSteps, starts } = await recordSteps(cwd, engine, kind);
       expect(printedSteps.length).toBeGreaterThan(500);
       const search = steps.findIndex((it) => it.step === "enter" && it.function.name === "search");
       expect(steps.slice(0, search).map(asPrinted)).toEqual(printedSteps);
@@ -209,7 +222,7 @@ describe.runIf(has("linux", "go")).each(batches)(
         { step: "leave", results: [1000] },
       ]);
 
-      const command = `--go raft TestSteps -n 1 --seed 1 -a -o steps --engine ${engine}`;
+      const command = `--go raft TestSteps -n 1 --seed 1 -a -o steps ${options}`;
       await start(command.split(" "), { cwd });
       const log = join("steps", logsIn(join(cwd, "steps"))[0]!);
       const answer = await start(["logs", log, "--code", `${starts[0]}`, "--json", "-"], { cwd });
@@ -255,7 +268,8 @@ describe.runIf(has("linux", "go")).each(batches)(
     it.each(["list", "table", "hits"])("has the same entries in --field %s", async (name) => {
       const changesField = ({ changes }: Entry) =>
         changes.some((it) => keysOf(it.field)[0] === name);
-      const answer: Entry[] = await ask("--field", name);
+      const found: Entry[] = await ask("--field", name);
+      const answer = found.filter(({ text }) => !text.endsWith("when it is first used"));
       expect(answer.filter(changesField)).toEqual(all.filter(changesField));
       const namesField = ({ topic, text, changes }: Entry) =>
         topic === "SETS" && changes.length === 0 && text.includes(`rf.${name}`);

@@ -4,10 +4,13 @@ import {
   type Instrument,
   withHelpers,
 } from "../engine/build/instrumentation.ts";
+import type { RunReader } from "../engine/run/reader.ts";
 import type { ScheduleProfile } from "../engine/run/schedule.ts";
+import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import { judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
-import type { TestKind } from "./test-kind.ts";
+import { PlainTimeline } from "./plain-timeline.ts";
+import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
 
 export const plainProfile: ScheduleProfile = {
   defaultMix: ({ plain, locks, starts, points, stalls, lateStarts }, hasLongDelays) => [
@@ -37,20 +40,40 @@ export const scheduleHooks: Instrument = ({ packages }) => {
   };
 };
 
+function plainReader(
+  { context, scope }: ReadRequest,
+  { nodeLayout }: RecorderFacts,
+): RunReader<KindFindings> {
+  const timeline = scope && new PlainTimeline(scope, nodeLayout);
+  return {
+    take: () => false,
+    note: (part, virtualMs, event = 0) => timeline?.add(part, virtualMs, event),
+    wantedNotes: (event) => timeline?.wantedAt(event),
+    finish(run, output) {
+      const verdict = judge([...stopCheckers, ...endCheckers], { run, output, context });
+      const { failure } = verdict;
+      const isRepeatable = run.stopped === undefined && run.traceHash !== undefined;
+      const observed = { hasCode: true, isPlainTest: true };
+      return {
+        verdict:
+          failure && isRepeatable ? { ...verdict, failure: { ...failure, observed } } : verdict,
+        ...(run.lastEvent !== undefined && { events: run.lastEvent }),
+        timeline: timeline?.finish(run, output, failure),
+      };
+    },
+  };
+}
+
 /** Any Go test. It is judged by its output and its exit status alone. */
-export const plainKind: TestKind = {
+export const plainKind: TestKind<RecorderFacts> = {
   addedTests: () => [],
   instrument: (_, inner) => inner,
+  recordedBinaries: () => "all",
   owns: () => true,
   planOf: () => undefined,
   // Real servers share the profile, but file points would change the runs of their seeds.
   profile: () => ({ ...plainProfile, hasFilePoints: true }),
-  reader: ({ context }) => ({
-    take: () => false,
-    finish: (run, output) => ({
-      verdict: judge([...stopCheckers, ...endCheckers], { run, output, context }),
-    }),
-  }),
+  reader: plainReader,
   explainBudgetMs: 20_000,
   breakAt: "failure",
 };

@@ -1,6 +1,6 @@
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { Verdict } from "@raft-stress/harness/failure";
-import type { Scope } from "@raft-stress/harness/timeline";
+import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
 import type { Build, Instrumentation } from "../engine/build/instrumentation.ts";
 import type { RunReader } from "../engine/run/reader.ts";
@@ -10,6 +10,7 @@ import type { Variation } from "../engine/run/variation.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import type { Gap } from "../raft/calls.ts";
 import type { FoundViolation } from "../raft/violation.ts";
+import type { EventNumbering } from "../recorder/event-numbering.ts";
 import type { VerdictContext } from "../verdict/outcome.ts";
 
 /**
@@ -22,6 +23,10 @@ export interface TestKind<Known = unknown> {
   addedTests(directory: string): readonly string[];
   /** Extends or replaces the instrumentation of a build, or returns `inner` unchanged. */
   instrument(build: Build, inner: Instrumentation): Instrumentation;
+  /** The binaries that are built again to record the code of a test in a directory. */
+  recordedBinaries(directory: string): RecordedBinaries;
+  /** Whether a timeline needs the `numbering` of an earlier execution. */
+  readonly numbersEventsLater?: boolean;
   /** Whether a test of the compiled package is of this kind. */
   owns(test: string, known: Known): boolean;
   /** The faults that a seed injects, or undefined if the test has no plan. */
@@ -42,13 +47,19 @@ export interface TestKind<Known = unknown> {
   readonly breakAt: "failure" | "end";
 }
 
+/** A lab always has its hooks. The driver of real servers needs none. */
+export type RecordedBinaries = "none" | "programs" | "all";
+
 export interface ReadRequest {
   readonly context: VerdictContext;
   readonly plan: string | undefined;
   /** Whether to record the trace of the servers. */
   readonly isRecorded: boolean;
-  /** If it is given, a lab's records become a timeline instead of an explanation. */
+  /** If it is given, the records become a timeline instead of an explanation. */
   readonly scope?: Scope | undefined;
+  readonly numbering?: EventNumbering | undefined;
+  /** See `Variation`. */
+  readonly codeHooks?: boolean | undefined;
   /** Whether to return the calls between a lab's servers. */
   readonly listsCalls?: boolean | undefined;
   readonly skippedInvariants: readonly string[];
@@ -74,4 +85,8 @@ export interface KindFindings {
   readonly assertions?: readonly SeenAssertion[];
   /** The trace of the servers; empty if it was not recorded. */
   readonly entries?: readonly TraceEntry[];
+  /** Only if the job has a scope. */
+  readonly timeline?: Timeline | undefined;
+  /** Only with the trace of real servers. */
+  readonly numbering?: EventNumbering | undefined;
 }

@@ -19,6 +19,7 @@ function planDurationMs(plan = ""): number {
 export const labKind: TestKind<LabFacts> = {
   addedTests: planTestsIn,
   instrument: (build, inner) => labHooks(build) ?? inner,
+  recordedBinaries: () => "none",
   owns: (_, { isLab }) => isLab,
   planOf: (test, seed, { plans }) => planOf(test, seed, plans),
   profile: labProfile,

@@ -1,7 +1,6 @@
 // Reads the reports of one run of a lab, and judges it.
 
 import type { Verdict } from "@raft-stress/harness/failure";
-import type { Timeline } from "@raft-stress/harness/timeline";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { describePlan } from "../plans/describe.ts";
@@ -26,8 +25,6 @@ export interface LabFindings extends KindFindings {
    * if they were too large.
    */
   readonly notes?: Uint8Array;
-  /** Only if the job has a scope. */
-  readonly timeline?: Timeline | undefined;
   /** Only if the job asks for them. */
   readonly calls?: readonly ListedCall[] | undefined;
 }

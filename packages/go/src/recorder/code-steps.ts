@@ -1,11 +1,19 @@
 // Turns the records of the user's code, as it ran, into the steps of a timeline.
 import { shownPath } from "@raft-stress/harness/results";
-import { type CodeStep, isUnread, type SourceFunction } from "@raft-stress/harness/timeline";
+import {
+  type CodeStep,
+  isUnread,
+  type Path,
+  type SourceFunction,
+} from "@raft-stress/harness/timeline";
 import { moduleFrames } from "../verdict/frames.ts";
-import type { ExecutionRecord, StepSite } from "./records.ts";
+import type { ExecutionRecord, ObjectName, StepSite } from "./records.ts";
 import { shortValue } from "./values.ts";
 
 type Site = StepSite & { readonly function: SourceFunction };
+
+/** Translates a path that begins at a method's receiver into one that begins at its object. */
+export type PathIn = (process: number, object: ObjectName, path: Path) => Path | undefined;
 
 /** A call that has been recorded and has not ended. */
 interface OpenCall {
@@ -14,6 +22,7 @@ interface OpenCall {
   readonly caller: OpenCall | undefined;
   /** The test's goroutine does not have the label of the server that it kills. */
   readonly isInKill: boolean;
+  readonly receiver: ObjectName | null;
   /** The line of its latest step. */
   line: number;
 }
@@ -24,6 +33,11 @@ const idOf = (process: number, number: number) => process * 2 ** 32 + number;
 export class CodeSteps {
   readonly #sites = new Map<number, Site>();
   readonly #calls = new Map<number, OpenCall>();
+  readonly #pathIn: PathIn | undefined;
+
+  constructor(pathIn?: PathIn) {
+    this.#pathIn = pathIn;
+  }
 
   take(record: ExecutionRecord<"+step">): { steps: readonly CodeStep[]; isInKill: boolean } {
     const [id, steps] = [idOf(record.process, record.frame), [] as CodeStep[]];
@@ -37,7 +51,9 @@ export class CodeSteps {
     const site = this.#siteOf(record, open);
     if (open === undefined) {
       const isInKill = site.function.name === "Kill" || caller?.isInKill === true;
-      open = { call: id, function: site.function, caller, isInKill, line: site.line };
+      const { receiver } = record;
+      const name = site.function.hasObject ? receiver?.["#object"] : undefined;
+      open = { call: id, function: site.function, caller, isInKill, receiver, line: site.line };
       this.#calls.set(id, open);
       steps.push({
         kind: "code",
@@ -45,6 +61,7 @@ export class CodeSteps {
         line: site.function.line,
         step: "enter",
         function: site.function,
+        object: name?.includes("#") ? name : undefined,
         caller: caller?.call,
         args: site.step === "enter" ? operandsOf(site, record) : undefined,
       });
@@ -52,10 +69,18 @@ export class CodeSteps {
     // An iterator calls the body of a loop over it.
     while (open.caller && !isSameFunction(open.function, site.function)) open = open.caller;
     open.line = site.line;
-    const step = stepOf(open.call, site, record);
+    const step = stepOf(open.call, this.#withObjectPaths(site, open, record.process), record);
     if (step !== undefined) steps.push(step);
     if (site.step === "leave") this.#calls.delete(id);
     return { steps, isInKill: open.isInKill };
+  }
+
+  #withObjectPaths(site: Site, { receiver }: OpenCall, process: number): Site {
+    const pathIn = this.#pathIn;
+    if (pathIn === undefined || site.reads === undefined) return site;
+    const paths =
+      receiver === null ? [] : site.reads.map((path) => pathIn(process, receiver, path));
+    return { ...site, reads: paths.filter((path) => path !== undefined) };
   }
 
   #siteOf({ process, address, site, callers }: ExecutionRecord<"+step">, open?: OpenCall): Site {
@@ -91,7 +116,8 @@ function stepOf(call: number, site: Site, record: ExecutionRecord<"+step">): Cod
       return values.length === 0 ? undefined : { kind, call, line, step, values };
     }
     case "condition": {
-      const [result, ...operands] = record.values.map(shortValue);
+      const [result, ...sides] = record.values;
+      const operands = sides.map((side) => shortValue(site.isDuration ? { "#ns": side } : side));
       const [source, isTrue] = [site.sources![0]!, result === true];
       return { kind, call, line, reads, step, source, isTrue, operator, operands };
     }

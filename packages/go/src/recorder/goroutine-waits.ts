@@ -1,7 +1,8 @@
-// Follows where the goroutines of a lab's servers wait.
+// Follows where goroutines wait.
 import { shownPath } from "@raft-stress/harness/results";
 import { endless, type GoroutineWait, type Origin } from "@raft-stress/harness/timeline";
-import { type GoFrame, ownFrames } from "../verdict/frames.ts";
+import type { GoFrame } from "../verdict/frames.ts";
+import type { UserFrames } from "./origins.ts";
 import type { ExecutionRecord } from "./records.ts";
 
 const placeOf = ({ file, line }: GoFrame) => `${shownPath(file)}:${line}`;
@@ -10,27 +11,34 @@ export class GoroutineWaits {
   readonly all: GoroutineWait[] = [];
   /** By process and goroutine. */
   readonly #open = new Map<string, GoroutineWait & { until: number }>();
+  readonly #userFrames: UserFrames;
+
+  constructor(userFrames: UserFrames) {
+    this.#userFrames = userFrames;
+  }
 
   take(record: ExecutionRecord<"+wait" | "+woken">, origin: Origin): void {
     const { event, atMs, server, group, goroutine, isKilled } = origin;
     const key = `${record.process} ${goroutine}`;
     this.#end(key, event);
-    const [own] = ownFrames(record.callers);
+    const [own, ...callers] = this.#userFrames(record.callers);
     if (record.kind === "+woken" || isKilled || own === undefined) return;
     const isRpc = record.callers.some(({ name }) => name.endsWith(".(*ClientEnd).Call"));
     const wait = {
       ...{ server, group, goroutine, from: event, until: endless },
       function: own.name.replace(/^.*\/[^.]*\.|^\w+\./, "").replace(/^\(.*?\)\./, ""),
       place: placeOf(own),
+      callers: callers.map(placeOf).filter((place) => place !== placeOf(own)),
       reason: isRpc ? "RPC" : record.reason,
       sinceMs: Math.max(Math.round(atMs * 1e3 - record.waitedNs / 1e3) / 1e3, 0),
-      locks: ownFrames(record.locks).map(placeOf),
+      sinceEvent: record.sinceEvent || undefined,
+      locks: this.#userFrames(record.locks).map(placeOf),
     };
     this.all.push(wait);
     this.#open.set(key, wait);
   }
 
-  /** The goroutines that are left when a server starts again are not those of the new one. */
+  /** Ends all waits of a server. */
   forget({ event, server, group }: Origin): void {
     for (const [key, wait] of this.#open)
       if (wait.server === server && wait.group === group) this.#end(key, event);

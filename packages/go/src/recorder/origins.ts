@@ -1,45 +1,51 @@
 // Finds the server and the lines to which a timeline attributes a record.
-import { testerEntry } from "@raft-stress/harness/explain";
 import { shownPath } from "@raft-stress/harness/results";
-import type { Origin, TimelineBuilder } from "@raft-stress/harness/timeline";
-import { moduleFrames, ownFrames } from "../verdict/frames.ts";
-import type { ExecutionRecord, GoFrame, ServerLabel } from "./records.ts";
+import type { Actor, Origin, TimelineBuilder } from "@raft-stress/harness/timeline";
+import { moduleFrames } from "../verdict/frames.ts";
+import type { ExecutionRecord, GoFrame } from "./records.ts";
 
-const logger = /(?:print|debug|\.d?log|\.info|\.warn|\.trace)(?:f|ln)?$/i;
+/** Selects the frames that a timeline shows. */
+export type UserFrames = (frames: readonly GoFrame[]) => readonly GoFrame[];
+
+export interface Attribution {
+  readonly userFrames: UserFrames;
+  /** A step has no stack, so `isInKill` says whether a method named Kill has led to it. */
+  actorOf(record: ExecutionRecord, isInKill: boolean): Actor & Pick<Origin, "isKilled">;
+}
+
+const logger = /(?:print|debug|\.d?log|\.info|\.warn|\.trace)(?:f|ln)?$|\)\.Write$/i;
 
 export class Origins {
   readonly #builder: TimelineBuilder;
-  /** By goroutine, the server on which it has last called `Kill`. */
-  readonly #killed = new Map<number, ExecutionRecord["server"]>();
+  readonly #attribution: Attribution;
   readonly #stacks = new Map<readonly GoFrame[], number | undefined>();
 
-  constructor(builder: TimelineBuilder) {
+  constructor(builder: TimelineBuilder, attribution: Attribution) {
     this.#builder = builder;
+    this.#attribution = attribution;
   }
 
   of(record: ExecutionRecord): Origin {
-    return originOf(record, this.#serverOf(record), this.#stackOf(record));
+    return this.#originOf(record, false, this.#stackOf(record));
   }
 
-  /** A step has no stack that would show whether it is within `Kill`. */
-  ofStep(record: ExecutionRecord<"+step">, isInKill: boolean): Origin {
-    const killed = isInKill ? this.#killed.get(record.goroutine) : undefined;
-    return originOf(record, record.server ?? killed ?? null);
+  withoutStack(record: ExecutionRecord, isInKill = false): Origin {
+    return this.#originOf(record, isInKill, undefined);
   }
 
-  /** The test's goroutine keeps its label within `Kill`, so that a deadlock there is reported. */
-  #serverOf({ kind, server, goroutine, callers }: ExecutionRecord): ExecutionRecord["server"] {
-    if (kind === "+kill" && server) this.#killed.set(goroutine, { ...server, isKilled: true });
-    const killed = !server && this.#killed.get(goroutine);
-    return killed && callers.some(({ name }) => name.endsWith(".Kill")) ? killed : server;
+  #originOf(record: ExecutionRecord, isInKill: boolean, stack: number | undefined): Origin {
+    const { event, atMs, goroutine, position } = record;
+    const { server, group, isKilled } = this.#attribution.actorOf(record, isInKill);
+    return { event, atMs, server, group, goroutine, stack, record: position + 1, isKilled };
   }
 
   #stackOf({ kind, callers }: ExecutionRecord): number | undefined {
     if (!this.#stacks.has(callers)) {
-      const own = ownFrames(callers);
-      const frames = own.length > 0 || kind !== "+output" ? own : moduleFrames(callers);
+      const isPrint = kind === "+output" || kind === "+log";
+      const own = this.#attribution.userFrames(callers);
+      const frames = own.length > 0 || !isPrint ? own : moduleFrames(callers);
       // The caller of a function such as DPrintf is the line that matters.
-      const first = kind === "+output" ? frames.findIndex(({ name }) => !logger.test(name)) : 0;
+      const first = isPrint ? frames.findIndex(({ name }) => !logger.test(name)) : 0;
       const places = frames
         .slice(Math.max(first, 0))
         .map((it) => `${shownPath(it.file)}:${it.line}`);
@@ -47,22 +53,4 @@ export class Origins {
     }
     return this.#stacks.get(callers);
   }
-}
-
-export function originOf(
-  record: ExecutionRecord,
-  server: ServerLabel | null,
-  stack?: number,
-): Origin {
-  const { event, atMs, goroutine, position } = record;
-  return {
-    event,
-    atMs,
-    server: server?.me ?? testerEntry,
-    group: server ? String(server.group || server.kind) : undefined,
-    goroutine,
-    stack,
-    record: position + 1,
-    isKilled: server?.isKilled || undefined,
-  };
 }

@@ -6,11 +6,18 @@ import {
   type TimelineEntry,
   type Write,
 } from "@raft-stress/harness/timeline";
-import { ownFrames } from "../verdict/frames.ts";
-import type { ExecutionRecord, Struct } from "./records.ts";
+import type { UserFrames } from "./origins.ts";
+import type { ExecutionRecord, Struct, Value } from "./records.ts";
 import { shortValue, wholeValue } from "./values.ts";
 
 type Content = TimelineEntry["content"];
+
+/** Puts the values of its indices into a target such as `rf.nextIndex[]`. */
+export function withIndices(target: string, indices: readonly Value[]): string {
+  let next = 0;
+  const withIndex = () => `[${formatValue(shortValue(indices[next++] ?? null))}]`;
+  return indices.length === 0 ? target : target.replaceAll("[]", withIndex);
+}
 
 export function writeOf({
   operation,
@@ -18,9 +25,7 @@ export function writeOf({
   indices,
   value,
 }: ExecutionRecord<"set">): Write {
-  let next = 0;
-  const withIndex = () => `[${formatValue(shortValue(indices[next++] ?? null))}]`;
-  const target = indices.length === 0 ? text : text.replaceAll("[]", withIndex);
+  const target = withIndices(text, indices);
   const isKnown = operation === "set" && value !== null;
   return { target, operation, value: isKnown ? shortValue(value) : undefined };
 }
@@ -37,6 +42,11 @@ export class RecordContents {
   readonly #pending = new Map<string, Pending>();
   readonly #sources = new Map<string, readonly string[]>();
   readonly #statements = new Map<ExecutionRecord["callers"], string>();
+  readonly #userFrames: UserFrames;
+
+  constructor(userFrames: UserFrames) {
+    this.#userFrames = userFrames;
+  }
 
   /** Returns undefined for a record that is not shown by itself. */
   of(record: ExecutionRecord): readonly [topic: string, Content] | undefined {
@@ -84,8 +94,10 @@ export class RecordContents {
         const isPart = record.callers.some(({ name }) => name.startsWith("runtime.print"));
         const text = pending.output + record.text;
         pending.output = isPart && !text.endsWith("\n") ? text : "";
-        return pending.output ? undefined : ["LOGS", text.trimEnd().replaceAll(/\r?\n/g, " | ")];
+        return pending.output ? undefined : ["LOGS", oneLine(text)];
       }
+      case "+log":
+        return ["LOGS", oneLine(record.text)];
       case "go":
       case "leave":
       case "wait":
@@ -117,7 +129,7 @@ export class RecordContents {
   #sourceOf({ callers }: ExecutionRecord): string {
     const known = this.#statements.get(callers);
     if (known !== undefined) return known;
-    const { file = "", line = 0 } = ownFrames(callers)[0] ?? {};
+    const { file = "", line = 0 } = this.#userFrames(callers)[0] ?? {};
     if (!this.#sources.has(file))
       this.#sources.set(file, existsSync(file) ? readFileSync(file, "utf8").split("\n") : []);
     const source = this.#sources.get(file)![line - 1]?.trim() ?? "";
@@ -125,6 +137,8 @@ export class RecordContents {
     return source;
   }
 }
+
+const oneLine = (text: string) => text.trimEnd().replaceAll(/\r?\n/g, " | ");
 
 const operationOf = ({ method, args }: ExecutionRecord<"begin">) =>
   ({ kind: "operation", method, args: args.map(wholeValue) }) as const;

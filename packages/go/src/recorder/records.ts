@@ -35,10 +35,25 @@ export type Patch = readonly [
 
 /** The type `step` of hooks/steps.go. */
 export interface StepSite extends Pick<CodeStep, "step" | "line" | "reads"> {
-  readonly function: Omit<SourceFunction, "file">;
+  readonly function: Omit<SourceFunction, "file"> & { readonly hasObject?: boolean };
   readonly lastLine: number;
   readonly sources?: readonly string[];
   readonly operator?: string;
+  readonly isDuration?: boolean;
+}
+
+/** The type `writeSite` of hooks/object_writes.go. */
+interface WriteSite {
+  readonly target: string;
+  readonly operation?: "set" | "delete";
+  readonly hasValue?: boolean;
+  readonly constant?: string;
+}
+
+/** See objects.go. A Raft has no number in its name. In the test's process, it is a `#node`. */
+export interface ObjectName {
+  readonly "#object": string;
+  readonly "#node"?: number;
 }
 
 /** The fields of each kind of record. */
@@ -121,7 +136,7 @@ interface Fields {
   "+send": { text: string; value?: Value };
   "+encode": { text: string; value?: Value };
   /** A goroutine waits, or did so when a window began. `locks` says where it took its locks. */
-  "+wait": { reason: string; waitedNs: number; locks: readonly GoFrame[] };
+  "+wait": { reason: string; waitedNs: number; sinceEvent: number; locks: readonly GoFrame[] };
   "+woken": unknown;
   /**
    * A step of the user's code, in the call with the number `frame`; see steps.go. It has callers
@@ -131,9 +146,31 @@ interface Fields {
     frame: number;
     outerFrame: number;
     address: number;
+    receiver: ObjectName | null;
     site: StepSite | null;
     values: readonly Value[];
   };
+  // The others are written only outside a lab; see object_notes.go.
+  /**
+   * An object has been read: for the `first` time, after events whose writes were `skipped`, after
+   * the statement whose record follows has `written` it or a struct in it (`alias`), or at another
+   * moment, so that it has changed `earlier`.
+   */
+  "+object": {
+    object: ObjectName;
+    cause: "first" | "skipped" | "written" | "alias" | "earlier";
+    patch: Patch;
+  };
+  "+set": { object: ObjectName | null; site: WriteSite; values: readonly Value[] };
+  /** The further writes to an object in this event are left out. */
+  "+cut": unknown;
+  /** A node of a Raft is used for the first time. */
+  "+node": { object: ObjectName };
+  /** A test logs a message, or fails. */
+  "+log": { text: string };
+  "+fail": { test: string };
+  /** A stall or a slow line begins. */
+  "+delay": { delayNs: number };
 }
 
 export type Kind = keyof Fields;
@@ -172,9 +209,16 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   "+output": ["text"],
   "+send": ["text", "value"],
   "+encode": ["text", "value"],
-  "+wait": ["reason", "waitedNs", "...locks"],
+  "+wait": ["reason", "waitedNs", "sinceEvent", "...locks"],
   "+woken": [],
-  "+step": ["frame", "outerFrame", "address", "site", "...values"],
+  "+step": ["frame", "outerFrame", "address", "receiver", "site", "...values"],
+  "+object": ["object", "cause", "patch"],
+  "+set": ["object", "site", "...values"],
+  "+cut": [],
+  "+node": ["object"],
+  "+log": ["text"],
+  "+fail": ["test"],
+  "+delay": ["delayNs"],
 };
 
 export type ExecutionRecord<Kinds extends Kind = Kind> = {

@@ -11,18 +11,38 @@ import {
 } from "@raft-stress/harness/timeline";
 import type { RunEnd } from "../engine/run/runner.ts";
 import { crashIn } from "../verdict/processes.ts";
-import { CodeSteps } from "./code-steps.ts";
-import { FieldWrites } from "./field-writes.ts";
+import { CodeSteps, type PathIn } from "./code-steps.ts";
 import { GoroutineWaits } from "./goroutine-waits.ts";
-import { Origins, originOf } from "./origins.ts";
+import { type Attribution, Origins } from "./origins.ts";
 import { type ExecutionRecord, recordParser } from "./records.ts";
-import { type WantedRecords, wantedRecords } from "./wanted-records.ts";
+import { noRecords, type WantedRecords, wantedRecords } from "./wanted-records.ts";
 
 /** Entries are completed by later records, such as a request by its arrival. */
 export type Mutable<Fields> = { -readonly [Key in keyof Fields]: Fields[Key] };
 export type Entry = Mutable<TimelineEntry>;
 
-/** The timeline ends at the failure, as the explanation does, although the run goes on. */
+/** Turns the records of assignments and of changed fields into entries. */
+interface Writes {
+  /** Gets every record but those of steps and waits. */
+  take(record: ExecutionRecord, origin: Origin): void;
+  /** Adds the entries of the latest statement. It is called before any other entry is added. */
+  flush(): void;
+  /** Without it, the paths that steps read need no translation. */
+  pathIn?: PathIn;
+}
+
+/** What differs between the kinds of tests. */
+interface RecordedKind extends Attribution {
+  writes(builder: TimelineBuilder): Writes;
+}
+
+/** A record, and the number of entries before it. */
+export interface Mark {
+  readonly origin: Origin;
+  readonly position: number;
+}
+
+/** A lab's timeline ends at the failure, as its explanation does, although the run goes on. */
 type State =
   | { readonly name: "recording"; event: number }
   | { readonly name: "failed"; readonly event: number; readonly atMs: number };
@@ -34,11 +54,11 @@ type State =
 export class TimelineRecorder {
   readonly #builder: TimelineBuilder;
   readonly #origins: Origins;
-  readonly #writes: FieldWrites;
-  readonly #code = new CodeSteps();
-  readonly #waits = new GoroutineWaits();
-  /** By process, the latest panic, and the number of entries before it. */
-  readonly #panics = new Map<number, { readonly origin: Origin; readonly position: number }>();
+  readonly #writes: Writes;
+  readonly #code: CodeSteps;
+  readonly #waits: GoroutineWaits;
+  /** By process, the latest panic. */
+  readonly #panics = new Map<number, Mark>();
   readonly #parse = recordParser();
   readonly #decoder = new StringDecoder();
   #line = "";
@@ -46,10 +66,12 @@ export class TimelineRecorder {
   #wanted: WantedRecords = { classes: 0, until: 0 };
   #state: State = { name: "recording", event: 0 };
 
-  constructor(scope: Scope) {
+  constructor(scope: Scope, kind: RecordedKind) {
     this.#builder = new TimelineBuilder(scope);
-    this.#origins = new Origins(this.#builder);
-    this.#writes = new FieldWrites(this.#builder);
+    this.#origins = new Origins(this.#builder, kind);
+    this.#writes = kind.writes(this.#builder);
+    this.#code = new CodeSteps(this.#writes.pathIn?.bind(this.#writes));
+    this.#waits = new GoroutineWaits(kind.userFrames);
   }
 
   get scope(): Scope {
@@ -58,10 +80,6 @@ export class TimelineRecorder {
 
   get isRecording(): boolean {
     return this.#state.name === "recording";
-  }
-
-  get hasFields(): boolean {
-    return this.#writes.hasFields;
   }
 
   showGroups(): void {
@@ -78,7 +96,7 @@ export class TimelineRecorder {
   }
 
   wantedAt(event: number): WantedRecords {
-    if (!this.isRecording) return wantedRecords({ windows: [] }, event);
+    if (!this.isRecording) return noRecords;
     if (this.#wanted.until <= event) this.#wanted = wantedRecords(this.scope, event);
     return this.#wanted;
   }
@@ -97,20 +115,18 @@ export class TimelineRecorder {
   take(record: ExecutionRecord): Origin | undefined {
     if (record.kind === "+step") {
       const { steps, isInKill } = this.#code.take(record);
-      const origin = this.#origins.ofStep(record, isInKill);
+      const origin = this.#origins.withoutStack(record, isInKill);
       this.#writes.flush();
       for (const step of steps) this.#builder.add(entryAt(origin, "CODE", step));
       return undefined;
     }
     if (record.kind === "+wait" || record.kind === "+woken") {
-      this.#waits.take(record, originOf(record, record.server));
+      this.#waits.take(record, this.#origins.withoutStack(record));
       return undefined;
     }
     const origin = this.#origins.of(record);
     this.#writes.take(record, origin);
-    if (record.kind === "boot" && record.server) this.#waits.forget(origin);
-    if (record.kind === "panic")
-      this.#panics.set(record.process, { origin, position: this.#builder.entries.length });
+    if (record.kind === "panic") this.#panics.set(record.process, this.mark(origin));
     return origin;
   }
 
@@ -125,12 +141,35 @@ export class TimelineRecorder {
     this.#builder.addIncomplete(entry);
   }
 
-  finish(run: RunEnd, output: string, failure: RunFailure | undefined): Timeline {
+  /** The goroutines that are left when a server starts again are not those of the new one. */
+  restart(origin: Origin): void {
+    this.#waits.forget(origin);
+  }
+
+  mark(origin: Origin): Mark {
+    this.#writes.flush();
+    return { origin, position: this.#builder.entries.length };
+  }
+
+  /** Returns the panic that has ended a run. Other processes may panic later. */
+  panicOf(output: string, failure: RunFailure | undefined): Mark | undefined {
+    if (failure?.kind !== "panic") return undefined;
+    return this.#panics.get(crashIn(output, true)?.[0] ?? 0);
+  }
+
+  /** Adds the verdict. `call` is the one that has failed the test, if the recording went on. */
+  addEnd(run: RunEnd, output: string, failure: RunFailure | undefined, call?: Mark): void {
     this.#writes.flush();
     const { entries } = this.#builder;
-    // The deferred calls of a test that panics stop its servers. Other processes may panic later.
-    const panic =
-      failure?.kind === "panic" ? this.#panics.get(crashIn(output, true)?.[0] ?? 0) : undefined;
+    if (call !== undefined) {
+      const later = entries.splice(call.position);
+      this.#builder.add(entryAt(call.origin, "FAIL", failure!.reason.split("\n")[0]!));
+      // Deferred calls would change the state within the event of a panic.
+      if (failure!.kind !== "panic") for (const entry of later) entries.push(entry);
+      return;
+    }
+    // The deferred calls of a test that panics stop its servers.
+    const panic = this.panicOf(output, failure);
     if (panic !== undefined) entries.length = panic.position;
     const state = this.#state;
     const end =
@@ -138,6 +177,10 @@ export class TimelineRecorder {
         ? { event: run.lastEvent ?? state.event, atMs: run.virtualMs ?? 0 }
         : { event: state.event, atMs: state.atMs };
     this.#builder.addEnd(panic?.origin ?? end, failure?.reason);
+  }
+
+  result(): Timeline {
+    this.#writes.flush();
     const waits = this.#waits.all.length > 0 ? this.#waits.all : undefined;
     return { ...this.#builder.result(), waits };
   }

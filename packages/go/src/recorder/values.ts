@@ -23,12 +23,22 @@ function convert(value: GoValue, isWhole: boolean): Value {
   const parts = value as Struct;
   const type = parts["#type"];
   if (type === "Time" && "wall" in parts) return described("<a time>");
+  // The types of sync/atomic have no other fields.
+  if ("_" in parts && "v" in parts) return convert(parts.v!, isWhole);
+  const message = errorMessageOf(parts);
+  if (message !== undefined) return described(`error(${formatValue(convert(message, isWhole))})`);
   if (type !== undefined) {
     const fields: Record<string, Value> = {};
     for (const key in parts) if (key !== "#type") fields[key] = convert(parts[key]!, isWhole);
     // The requests of lab 4A differ only in their types.
-    return type && Object.keys(fields).length === 0 ? described(`${type}{}`) : fields;
+    return type && Object.keys(fields).length === 0
+      ? described(`${type}{}`)
+      : withoutInternals(fields);
   }
+  if ("#constant" in parts) return described(String(parts["#constant"]));
+  if ("#ns" in parts) return described(durationText(numberOf(parts["#ns"]!)));
+  if ("#node" in parts) return described(`<${parts["#object"]} of S${parts["#node"]}>`);
+  if ("#object" in parts) return described(`<${parts["#object"]}>`);
   const { "#int": digits, "#length": length, "#bytes": bytes, "#end": end, "#ms": ms } = parts;
   if ("#float" in parts) return floatOf(parts["#float"]!);
   if (digits !== undefined) return described(String(digits));
@@ -40,6 +50,30 @@ function convert(value: GoValue, isWhole: boolean): Value {
   if ("#unread" in parts) return unread(String(parts["#unread"]));
   const pairs = parts["#map"] as readonly [GoValue, GoValue][];
   return Object.fromEntries(pairs.map(([key, it]) => [keyOf(key), convert(it, isWhole)]));
+}
+
+/** Knows the results of errors.New and fmt.Errorf. */
+function errorMessageOf(parts: Struct): GoValue | undefined {
+  if (parts["#type"] === "errorString") return parts.s;
+  return parts["#type"] === "wrapError" ? parts.msg : undefined;
+}
+
+const isProtobufInternal = (name: string) => /^(?:state|sizeCache|unknownFields)$/.test(name);
+
+function withoutInternals(fields: Parts): Parts {
+  if (!("sizeCache" in fields && "unknownFields" in fields)) return fields;
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !isProtobufInternal(name)));
+}
+
+const numberOf = (value: GoValue) =>
+  typeof value === "number" ? value : Number((value as Struct)["#int"]);
+
+const durationUnits = { s: 1e9, ms: 1e6, µs: 1e3, ns: 1 };
+
+export function durationText(ns: number): string {
+  const units = Object.entries(durationUnits);
+  const [unit, size] = units.find(([, each]) => Math.abs(ns) >= each) ?? units[0]!;
+  return `${ns / size}${unit}`;
 }
 
 function floatOf(bits: GoValue): Value {
@@ -69,7 +103,10 @@ export function patched(old: Value | undefined, patch: Patch | GoValue): Value {
   );
   // Go's order of a map is random, but two recordings of a run should be equal.
   if (kind === "map") named.sort(([a], [b]) => (a < b ? -1 : 1));
-  for (const [name, part] of named) parts[name] = patched(parts[name], part);
+  // A known struct has all of its fields, except the internal ones that were dropped.
+  const isDropped = (name: string) => isKnown && kind === "struct" && !Object.hasOwn(parts, name);
+  for (const [name, part] of named) if (!isDropped(name)) parts[name] = patched(parts[name], part);
+  if (kind === "struct") return withoutInternals(parts);
   const kept = keys && new Set(keys.map(keyOf));
   return kept ? Object.fromEntries(Object.entries(parts).filter(([key]) => kept.has(key))) : parts;
 }

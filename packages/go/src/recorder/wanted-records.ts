@@ -8,9 +8,11 @@ export interface WantedRecords {
   readonly until: number;
 }
 
+export const noRecords: WantedRecords = { classes: 0, until: endless };
+
 /** The topics of each class, from the lowest bit up. */
 const classTopics = [
-  ["SETS"],
+  ["SETS", "STAT"],
   ["COND", "LINE"],
   ["ANSW", "REPL", "DROP"],
   ["PROP", "APPL", "CHAN", "SAVE", "SNAP"],

@@ -9,6 +9,7 @@ import type { ExecutedStep } from "../plans/executed.ts";
 import type { RaftEvent } from "../raft/event.ts";
 import type { LibraryTraits } from "../raft/library-invariants.ts";
 import { Recording } from "../raft/recording.ts";
+import type { Moment } from "../recorder/event-numbering.ts";
 import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
 import { clusterLanguage } from "./steps.ts";
@@ -29,6 +30,8 @@ export class EventSequence {
   /** The driver's entries that are not yet in the sequence, the earliest last. */
   readonly #pending: Entry[];
   #events = 0;
+  /** When each event began, if the run is recorded. */
+  readonly moments: Moment[] = [];
 
   constructor(run: DriverRun, isRecorded: boolean) {
     this.#run = run;
@@ -40,16 +43,16 @@ export class EventSequence {
   }
 
   /** Begins an event within a server, after all that came before it. Returns its number. */
-  begin(atMs: number): number {
+  begin({ atMs, engineEvent }: Moment): number {
     this.#advanceTo(atMs);
-    this.#events++;
+    this.#count({ atMs, engineEvent });
     this.recording?.begin(this.#events, atMs);
     return this.#events;
   }
 
   /** Adds an event of a Raft library, and returns its number. */
-  add(event: RaftEvent, atMs: number, { doesIo }: LibraryTraits): number {
-    const number = this.begin(atMs);
+  add(event: RaftEvent, moment: Moment, { doesIo }: LibraryTraits): number {
+    const number = this.begin(moment);
     // The log of a library without I/O is only in memory.
     if (event.type !== "log" || doesIo) this.recording?.take(event);
     return number;
@@ -73,11 +76,16 @@ export class EventSequence {
     });
   }
 
+  #count(moment: Moment): void {
+    this.#events++;
+    if (this.recording !== undefined) this.moments.push(moment);
+  }
+
   #advanceTo(nowMs: number): void {
     while (this.#pending.length > 0 && this.#pending.at(-1)!.atMs <= nowMs) {
       const { atMs, topic, server, content, detail } = this.#pending.pop()!;
       // Output is no event, so that a new print statement changes no number.
-      if (topic !== "LOGS") this.#events++;
+      if (topic !== "LOGS") this.#count({ atMs });
       this.recording?.begin(this.#events, atMs);
       const isOutput = topic === "LOGS" && typeof content === "string";
       this.recording?.trace.line(topic, server, isOutput ? shownLine(content) : content, detail);

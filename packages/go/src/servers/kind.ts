@@ -48,6 +48,8 @@ export const serversKind: TestKind<ServerFacts> = {
     const isOnlyDriver = build.tested !== undefined && !mayStartItself(build.tested);
     return usesLibrary(build) || isOnlyDriver ? hooked : withStateHooks(build, hooked);
   },
+  recordedBinaries: (directory) => (mayStartItself(directory) ? "all" : "programs"),
+  numbersEventsLater: true,
   owns: (test, { clusterTests }) => clusterTests?.includes(test) ?? false,
   planOf: (test, seed, { system = placeholderSystem }) => clusterPlanOf(test, seed, system),
   profile: () => plainProfile,

@@ -8,6 +8,7 @@ import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { PlanCollector, type PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
 import { uncheckedFor } from "../raft/library-invariants.ts";
+import { eventNumbering, type Moment } from "../recorder/event-numbering.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { checkRace, endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { type ClusterRun, clusterCheckers, isTestFileError } from "./checkers.ts";
@@ -23,6 +24,7 @@ import { StateRunChecks } from "./own-raft/run-checks.ts";
 import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import type { Routine } from "./routine.ts";
+import { ServerTimeline } from "./server-timeline.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
 
 /** What the build and the fault-free trial have found out about the user's servers. */
@@ -90,9 +92,10 @@ const checkers: readonly Checker<Results>[] = [
 ];
 
 export function serversReader(
-  { context, plan, isRecorded, skippedInvariants, assertions }: ReadRequest,
+  request: ReadRequest,
   { usualWaits = new Set(), routine, system, stateReading }: ServerFacts,
 ): RunReader<ServerFindings> {
+  const { context, plan, isRecorded, skippedInvariants, assertions, scope } = request;
   const [steps, recorder] = [new PlanCollector(), new ClusterRecorder()];
   const reports = new LibraryReports();
   const states = new StateReports((server, site) => reports.stackOf(server, site));
@@ -105,14 +108,26 @@ export function serversReader(
         })
       : new LibraryRunChecks(reports, skippedInvariants);
   const isUpgrade = plan?.includes("oldVersion") === true;
+  const timeline = scope && request.numbering && new ServerTimeline(scope, request.numbering);
+  const reported: Required<Moment>[] = [];
+  const recordingOf = (sequence: EventSequence, failure: RunFailure | undefined) => {
+    const entries = sequence.finish(failure) ?? [];
+    if (timeline) return { timeline: timeline.finish(entries, request.codeHooks === true) };
+    if (!isRecorded) return { entries };
+    const numbering = eventNumbering(sequence.moments, reported, recorder.record.processes);
+    return { entries, numbering };
+  };
   return {
     isDecided: () => invariants.isViolated(),
-    take(text, virtualMs) {
-      if (reports.take(text, virtualMs) || typeof text !== "string") return false;
+    note: (part, virtualMs, event = 0) => timeline?.add(part, virtualMs, event),
+    wantedNotes: (event) => timeline?.wantedAt(event),
+    take(text, virtualMs, engineEvent) {
+      if (isRecorded) reported.push({ atMs: virtualMs, engineEvent });
+      if (reports.take(text, virtualMs, engineEvent) || typeof text !== "string") return false;
       const report = JSON.parse(text);
       if (report[0] === "plan") steps.take(report, virtualMs);
       if (report[0] === "raft" && recorder.record.end === undefined)
-        states.take(report[1], virtualMs);
+        states.take(report[1], virtualMs, engineEvent);
       if (report[0] !== "cluster") return false;
       recorder.take(report, virtualMs);
       if (report[1] === "damaged") {
@@ -134,9 +149,9 @@ export function serversReader(
         const verdict = judge(trialCheckers, { ...evidence, isTrial: true });
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
-        const entries = new EventSequence(driven, isRecorded).finish(verdict.failure) ?? [];
+        const recorded = recordingOf(new EventSequence(driven, isRecorded), verdict.failure);
         const stateReading = record.system && confirmReading(states, record.system);
-        return { verdict, planRun, cluster: record, entries, stateReading };
+        return { verdict, planRun, cluster: record, ...recorded, stateReading };
       }
       const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
@@ -179,7 +194,7 @@ export function serversReader(
         checkCounts: raftRun?.checkCounts ?? [],
         events: sequence.driverEvents + (raftRun?.events ?? 0),
         fault: raftRun?.internalError,
-        entries: sequence.finish(found.failure) ?? [],
+        ...recordingOf(sequence, found.failure),
       };
     },
   };

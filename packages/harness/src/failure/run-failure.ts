@@ -74,6 +74,8 @@ export interface Observation {
   readonly isWrongResult?: boolean | undefined;
   /** Whether the steps of the user's code can be recorded. */
   readonly hasCode?: boolean | undefined;
+  /** Whether it is a Go test outside a lab, whose report has no events. */
+  readonly isPlainTest?: boolean | undefined;
 }
 
 /** Why a run did not pass, for every kind of test. Plain data, which runs.json stores. */

@@ -28,7 +28,7 @@ const maxPlaces = 8;
 
 /** The topics that are recorded in every scope. */
 export const landmarks: ReadonlySet<string> = new Set(
-  "TEST FAIL BOOT KILL FALT HEAL SKIP STAT".split(" "),
+  "TEST FAIL BOOT KILL FALT HEAL SLOW SKIP STAT".split(" "),
 );
 
 export class TimelineBuilder {
@@ -101,13 +101,13 @@ export class TimelineBuilder {
         const isNamed = ({ target }: Write) => changes.some(({ path }) => isTargetOf(target, path));
         const write = writes.find((each) => mayHaveMade(each, changes));
         if (write === undefined) this.#addChanges(origin, changes, old === undefined);
-        else this.#addWrite(origin, write, changes);
+        else this.addWrite(origin, write, changes);
         silent = silent.filter((each) => each !== write && !isNamed(each));
       }
-    for (const write of silent) if (write.operation !== undefined) this.#addWrite(origin, write);
+    for (const write of silent) if (write.operation !== undefined) this.addWrite(origin, write);
   }
 
-  #addWrite(origin: Origin, write: Write, changes?: readonly Change[]): void {
+  addWrite(origin: Origin, write: Write, changes?: readonly Change[]): void {
     // The first writes of each statement tell which names a question may use.
     const statement = 2 * (origin.stack ?? -1) + Number(changes !== undefined);
     const entry = entryAt(origin, "SETS", { kind: "write", ...write }, changes);

@@ -30,6 +30,8 @@ export type CodeStep = {
       /** The first step of every call. */
       readonly step: "enter";
       readonly function: SourceFunction;
+      /** The receiver of a method, if it is a numbered object such as `peer#2`. */
+      readonly object?: string | undefined;
       /** The innermost recorded call on the stack. The first call of a goroutine has none. */
       readonly caller: number | undefined;
       /** Undefined if the call began in an event whose steps are not recorded. */

@@ -2,6 +2,7 @@ export * from "./builder.ts";
 export { type Note, notesText } from "./code-notes.ts";
 export * from "./code-step.ts";
 export * from "./code-view.ts";
+export type { StateDetail } from "./detail.ts";
 export * from "./excerpt.ts";
 export { firstClient } from "./names.ts";
 export * from "./of-trace.ts";

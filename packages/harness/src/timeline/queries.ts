@@ -1,7 +1,16 @@
 // Selects entries of a timeline.
 import type { Query, ServerChoice } from "./scope.ts";
 import { nameOf, splitPlace, type Timeline, type TimelineEntry, targetOf } from "./timeline.ts";
-import { bareKey, type Change, formatPath, keysOf, type Path, partsOf, valueAt } from "./values.ts";
+import {
+  bareKey,
+  type Change,
+  formatPath,
+  keysOf,
+  type Path,
+  partsOf,
+  typeOfObject,
+  valueAt,
+} from "./values.ts";
 import { textOf } from "./wording.ts";
 
 /** Number of events shown before and after `around`. */
@@ -26,7 +35,10 @@ export function matcher(timeline: Timeline, { field, grep, servers, topics }: Qu
   return (entry) =>
     (topics?.includes(entry.topic) ?? (entry.topic !== "SKIP" && entry.topic !== "CODE")) &&
     // What the test does explains what the servers do.
-    (isChosen(servers, entry) || entry.topic === "TEST" || entry.topic === "FAIL") &&
+    (isChosen(servers, entry) ||
+      writesTo(servers, entry) ||
+      entry.topic === "TEST" ||
+      entry.topic === "FAIL") &&
     (isWrite?.(entry) ?? true) &&
     (isMention?.(entry) ?? true);
 }
@@ -36,6 +48,11 @@ export function isChosen(choices: Query["servers"], { group, server }: ServerCho
     (it.group ?? group) === group && (it.server ?? server) === server;
   return choices?.some(matches) ?? true;
 }
+
+const writesTo = (choices: Query["servers"], { group, changes = [] }: TimelineEntry) =>
+  changes.some(
+    ({ holder }) => holder !== undefined && isChosen(choices, { group, server: holder }),
+  );
 
 export const sourceLines = /^(.+\.(?:go|[cm]?[jt]sx?))(?::(\d+)(?:-(\d+))?)?$/i;
 
@@ -74,7 +91,7 @@ export function nameResolver({ entries }: Timeline): (name: string) => Path {
     const [type, field] = entry.changes?.[0]?.path ?? [];
     const dot = target?.indexOf(".") ?? -1;
     if (dot > 0 && field && target!.startsWith(field, dot + 1))
-      types.set(target!.slice(0, dot), type!);
+      types.set(target!.slice(0, dot), typeOfObject(type!));
   }
   return (name) => {
     const [first = "", ...rest] = keysOf(name);
@@ -83,8 +100,12 @@ export function nameResolver({ entries }: Timeline): (name: string) => Path {
   };
 }
 
+/** The name of a type matches all of its objects. */
+const isKey = (key: string | undefined, wanted: string) =>
+  key === wanted || (key?.[wanted.length] === "#" && typeOfObject(key) === wanted);
+
 export const containsKeys = (keys: Path, wanted: Path): boolean =>
-  keys.some((_, start) => wanted.every((key, i) => keys[start + i] === key));
+  keys.some((_, start) => wanted.every((key, i) => isKey(keys[start + i], key)));
 
 function writesField(timeline: Timeline, name: string): Test {
   const resolve = nameResolver(timeline);
@@ -101,7 +122,15 @@ function writesField(timeline: Timeline, name: string): Test {
   };
   const isNamed = (target = "") =>
     target.includes(wanted.at(-1)!) && containsKeys(resolve(target), wanted);
-  return (entry) => entry.changes?.some(affects) || isNamed(targetOf(entry));
+  return (entry) =>
+    entry.changes?.some(affects) || isNamed(targetOf(entry)) || isNamed(targetInObject(entry));
+}
+
+/** Returns `peer#2.next` for a write to `p.next` in that object. */
+function targetInObject({ content }: TimelineEntry): string | undefined {
+  if (typeof content === "string" || content.kind !== "write") return undefined;
+  const { target, object } = content;
+  return object?.includes("#") ? target?.replace(/^\w+/, object) : undefined;
 }
 
 /** Returns the names of all fields, such as `Raft.votedFor` and `reply.Term`. */
@@ -113,7 +142,8 @@ export function fieldNames(timeline: Timeline): readonly string[] {
     if (target !== undefined) targets.add(target.split("[")[0]!);
     for (const { path, value } of changes.filter((change) => change.path.length === 2))
       for (const [key] of [[""], ...partsOf(value)])
-        if (!key.startsWith("[")) names.add(formatPath(key ? [...path, key] : path));
+        if (!key.startsWith("["))
+          names.add(formatPath([typeOfObject(path[0]!), path[1]!, ...(key ? [key] : [])]));
   }
   const resolve = nameResolver(timeline);
   for (const keys of [...targets].map(resolve)) if (keys.length > 1) names.add(keys.join("."));

@@ -34,6 +34,8 @@ export interface Scope {
   readonly code?: readonly EventWindow[] | undefined;
   /** Whether to record in `windows` where goroutines wait. */
   readonly waits?: boolean | undefined;
+  /** Whether real servers need only their messages, states and faults, as for a whole run. */
+  readonly isOutline?: boolean | undefined;
   /** What else is recorded. Its `around` is ignored. */
   readonly query?: Query | undefined;
 }

@@ -1,4 +1,5 @@
 // The fields of the servers at a position of a timeline.
+import { TESTER } from "./names.ts";
 import { reportedName } from "./reported-state.ts";
 import { wholeRun, windowAt } from "./scope.ts";
 import { type Actor, nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
@@ -44,14 +45,17 @@ export function replayChanges(timeline: Timeline, position: number): readonly Se
     if (detail?.kind === "crash" || detail?.kind === "start")
       for (const each of detail.servers) stateOf(each, group).isDown = detail.kind === "crash";
     for (const change of changes ?? []) {
-      const state = stateOf(server, group);
+      const state = stateOf(change.holder ?? server, group);
       const [name] = change.path;
       if (name === undefined)
         Object.assign(state, { fields: {}, isDown: change.value === undefined });
       // A server that is being stopped may still write to the fields that it has lost.
       else if (state.isDown && Object.keys(state.fields).length === 0) continue;
       // Outside of the windows, only some of the writes are recorded.
-      else if (name === reportedName || windowAt(timeline.scope ?? wholeRun, event))
+      else if (
+        (name === reportedName && change.holder === undefined) ||
+        windowAt(timeline.scope ?? wholeRun, event)
+      )
         applyChange(state.fields, change);
     }
   }
@@ -81,9 +85,11 @@ export const isUnreadRow = ({ values }: StateRow): boolean =>
 
 /** Reports whether an entry changes a server's value at a path, or a part of it. */
 export function changesValue(entry: TimelineEntry, state: Actor, wanted: Path): boolean {
-  if (entry.server !== state.server || entry.group !== state.group) return false;
+  if (entry.group !== state.group) return false;
   return (entry.changes ?? []).some(
-    ({ path, length }) =>
+    ({ path, length, holder }) =>
+      // The objects that the test holds have the same names for all of its nodes.
+      (holder === TESTER || (holder ?? entry.server) === state.server) &&
       path.every((key, i) => key === (wanted[i] ?? key)) &&
       (length === undefined || !(Number(wanted[path.length]?.slice(1, -1)) < length)),
   );

@@ -49,6 +49,10 @@ export interface Write {
   readonly value?: Value | undefined;
   /** The name of the constant that is assigned. */
   readonly constant?: string | undefined;
+  /** What has the target, such as `peer#2`, unless that is the entry's server. */
+  readonly object?: string | undefined;
+  /** Whether the target is not observed, so that an entry without changes says nothing. */
+  readonly mayHaveChanged?: boolean | undefined;
 }
 
 export interface Message {
@@ -76,8 +80,12 @@ export const messageTopics = {
 export type Content =
   | ({ readonly kind: "write" } & Write)
   // Changes without a statement: the first values, those of a line that has no hook, those of the
-  // events before a window of the scope, and those of a reported state.
-  | { readonly kind: "change"; readonly cause: "start" | "unknown" | "skipped" | "reported" }
+  // events before a window of the scope, and those of a reported state. An object outside a lab is
+  // read only when it is used: for the `first` time, or after it has changed `earlier`.
+  | {
+      readonly kind: "change";
+      readonly cause: "start" | "unknown" | "skipped" | "reported" | "first" | "earlier";
+    }
   | {
       readonly kind: "condition";
       readonly source: string;
@@ -165,11 +173,14 @@ export interface GoroutineWait extends Actor {
   readonly from: number;
   readonly until: number;
   readonly sinceMs: number;
+  /** The event in which it began to wait, which may be before `from`. */
+  readonly sinceEvent?: number | undefined;
   /** As Go names it, such as `chan send`, or `RPC`. */
   readonly reason: string;
   readonly function: string;
   /** The innermost line of the user's code. */
   readonly place: string;
+  readonly callers?: readonly string[];
   /** The places at which it took the locks that it holds. */
   readonly locks: readonly string[];
 }
@@ -181,14 +192,20 @@ export interface Timeline {
   readonly scope?: Scope | undefined;
   /** Each is a line of the user's code, such as `raft.go:12`, followed by its callers. */
   readonly stacks: readonly (readonly string[])[];
-  /** In a Go lab, if the scope asks for them. */
+  /** In Go, if the scope asks for them. */
   readonly waits?: readonly GoroutineWait[] | undefined;
   /** Whether the run has several Raft groups. */
   readonly hasGroups: boolean;
+  /** Whether it has numbered objects, which any goroutine may use. */
+  readonly hasObjects?: boolean | undefined;
+  /** Why a Go run was recorded without the hooks in its code. */
+  readonly whyNoCode?: string | undefined;
   /** Says which fields could not be observed. */
   readonly fieldsNote?: string | undefined;
   /** The topics that cannot be observed in this kind of subject. */
   readonly unobservedTopics?: readonly string[] | undefined;
+  /** Only if the run goes on after its verdict, which is otherwise the last entry. */
+  readonly lastEvent?: number | undefined;
   /** The last complete event, if the scope asks for more entries than the memory should hold. */
   readonly cutAt?: number | undefined;
 }

@@ -22,7 +22,12 @@ export interface Change {
   readonly oldLength?: number;
   /** Whether it repeats another change, for a further path to the same object. */
   readonly isAlias?: boolean;
+  /** The server that has the object. Without it, that of the entry. */
+  readonly holder?: number;
 }
+
+/** Returns `peer` for the object `peer#2`. */
+export const typeOfObject = (name: string): string => name.replace(/(?<=.)#\d+$/, "");
 
 export const described = (text: string): Value => ({ "#": text });
 

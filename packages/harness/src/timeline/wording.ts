@@ -28,6 +28,8 @@ const causes = {
   start: ", after its start",
   unknown: ", by a line that is not recorded",
   reported: "",
+  first: ", when it is first used",
+  earlier: ", changed earlier by a line that is not recorded",
 };
 
 const serverChanges = {
@@ -165,7 +167,9 @@ function writeText(write: Write, changes: readonly Change[]): string {
       : isImplied
         ? changed
         : `${statement}: ${changed}`;
-  return constant ? `${text} // ${constant}` : text;
+  const named =
+    write.object && !text.includes(`${write.object}.`) ? `${text} in ${write.object}` : text;
+  return constant ? `${named} // ${constant}` : named;
 }
 
 /** `receiver` is what the source calls the server's object, such as `rf`. */

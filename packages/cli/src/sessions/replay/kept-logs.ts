@@ -203,7 +203,7 @@ class KeptSuite implements Suite {
     const own = generated ? await open(log, { ...slowLines, plan: generated }) : first;
     if (!(header.options.slowLines ?? header.options.plan) || !canHavePlan) return [own];
     // Ordinary runs drop the options that force the failure: a partial fix may prevent only that.
-    const forcing = (["slowLines", "plan", "schedules"] as const).filter(
+    const forcing = (["slowLines", "plan", "schedules", "codeHooks"] as const).filter(
       (name) => name !== "schedules" || !this.#given.includes(name),
     );
     const ordinary = { ...log, name: `${log.name} (ordinary runs)`, isOrdinary: true };

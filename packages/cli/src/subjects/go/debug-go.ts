@@ -3,6 +3,7 @@
 import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
+import type { Variation } from "@raft-stress/go/variation";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeconds, shownPath } from "@raft-stress/harness/results";
 import { endless, placesOf } from "@raft-stress/harness/timeline";
@@ -10,13 +11,15 @@ import { execa } from "execa";
 import { parseBreakAt, sourceLines } from "../../options/break-at.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { openRequest } from "../../running/open-session.ts";
+import type { OpenRequest } from "../../running/request.ts";
 import type { Debugging } from "../../running/subject.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { untilInterrupted } from "../../terminal/interrupt.ts";
 import { Delve, type DelveFrame } from "./delve.ts";
 import { openGo } from "./go-suite.ts";
-import type { GoSuite } from "./record-timeline.ts";
+import type { GoRuns, GoSuite } from "./record-timeline.ts";
 import { type Repeat, recording, repeater, timelineOf } from "./record-timeline.ts";
+import { RecordedRun } from "./recording/recorded-run.ts";
 
 const needsNative =
   "replay: --break-at needs one Go test that runs as a native program on the virtual clock, " +
@@ -77,7 +80,9 @@ async function stopInDelve(
   const { runner, tests, scratch } = goRuns;
   const { job, failure, traceHash } = result;
   const { notify } = opened.output;
-  const run = await repeater(goRuns, opened.options, result);
+  // A run that knows its violation would panic there, instead of waiting for the debugger.
+  const { violationAt: _, ...debugged } = result;
+  const run = await repeater(goRuns, opened.options, debugged);
   if (traceHash === undefined || (await run({})).traceHash !== traceHash)
     notify("raft-stress: this run is not deterministic, so Delve may see a different run");
   let delve: Delve | undefined;
@@ -89,7 +94,8 @@ async function stopInDelve(
   const delivery = event === undefined ? failure?.delivery : undefined;
   const ended = run({
     breakAt: delivery?.event ?? (isReported ? runner.kindOf(job.test).breakAt : "end"),
-    ...(event !== undefined && (await stopIn(event, run, failure))),
+    ...(event !== undefined &&
+      (await stopIn(event, run, failure, await hooksFor(goRuns, opened, result, run)))),
     async onBreak(point) {
       delve = await Delve.attach(point.pid);
       onAttached(point);
@@ -116,6 +122,17 @@ async function stopInDelve(
   }
 }
 
+/** The events of a plain test have statements only with code hooks. */
+async function hooksFor(goRuns: GoRuns, opened: OpenRequest, result: RunResult, repeat: Repeat) {
+  const { job, traceHash } = result;
+  const hasCodeHooks = opened.options.codeHooks;
+  const recorded = new RecordedRun(goRuns, { test: job.test, traceHash, hasCodeHooks, repeat });
+  if (!recorded.isPlainTest) return undefined;
+  const noCode = await recorded.whyNoCode();
+  if (noCode !== undefined) opened.output.notify(`raft-stress: ${noCode.why}`);
+  return { codeHooks: noCode === undefined };
+}
+
 /**
  * Chooses where in an event to stop: at the statement that the report shows, or else at the first
  * that changes a field, or else at the first that was recorded.
@@ -124,14 +141,19 @@ async function stopIn(
   event: number,
   run: Repeat,
   failure: RunFailure | undefined,
+  variation: Variation | undefined,
 ): Promise<Partial<GoJob>> {
   // The window starts well before the event, because a handler may answer long after it began.
-  const recordsWindow = recording({
-    windows: [[Math.max(event - 5000, 0), Math.min(event + 500, endless)]],
-  });
+  const recordsWindow = {
+    ...recording({ windows: [[Math.max(event - 5000, 0), Math.min(event + 500, endless)]] }),
+    ...(variation && { variation }),
+  };
   const recorded = await run(recordsWindow);
   const timeline = timelineOf(recorded);
   if (timeline === undefined) return { breakAt: event };
+  const isIdle = !timeline.entries.some((entry) => entry.event === event);
+  // A plain test then stops at its next report, which is its failure.
+  if (isIdle && timeline.hasObjects) return { breakAt: event };
   const next = timeline.entries.find((entry) => entry.event >= event);
   if (next === undefined) throw new UserError(`replay: the run ended before event ${event}`);
   if (recorded.cluster) return { breakAt: { atMs: next.atMs } };

@@ -5,27 +5,33 @@ import type { CompiledTests, GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import { type Scope, type Timeline, timelineOfTrace } from "@raft-stress/harness/timeline";
 import { type Options, variationOf } from "../../options/table.ts";
+import type { LogOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
-import { timeoutOf } from "./virtual-runs.ts";
+import { timeoutOf, type VirtualRuns } from "./virtual-runs.ts";
 
 /** The components that run one package on the virtual clock. */
 export interface GoRuns {
   readonly runner: GoRunner;
   readonly tests: CompiledTests;
   readonly scratch: Scratch;
+  readonly origin: LogOrigin;
+  newRuns(): VirtualRuns;
   planOf(job: Job): Promise<string | undefined>;
 }
 
 export type GoSuite = Suite & { readonly goRuns?: GoRuns };
 export type Repeat = (overrides?: Partial<GoJob>) => Promise<GoRun>;
 
-/** Returns a function that executes a run again. */
+type RepeatedRun = Pick<RunResult, "job" | "variation" | "onFastMachine" | "violationAt">;
+
+/** Returns a function that executes a run again. Its variation is added to that of the run. */
 export async function repeater(
   { runner, scratch, planOf }: GoRuns,
   options: Options,
-  { job, variation, onFastMachine }: Pick<RunResult, "job" | "variation" | "onFastMachine">,
+  { job, variation, onFastMachine, violationAt }: RepeatedRun,
+  signal?: AbortSignal,
 ): Promise<Repeat> {
   const seedPlan = await planOf(job);
   const plan = seedPlan && (options.plan ?? seedPlan);
@@ -34,11 +40,13 @@ export async function repeater(
     const run = await runner.run({
       ...job,
       isHarsh: options.race,
-      variation: { ...variationOf(options), plan, ...variation },
+      violationAt,
+      signal,
       machine: onFastMachine ? "fast" : undefined,
       outputFile,
       timeoutMs: timeoutOf(runner, job.test, options),
       ...overrides,
+      variation: { ...variationOf(options), plan, ...variation, ...overrides?.variation },
     });
     rmSync(outputFile, { force: true });
     return run;
@@ -50,33 +58,32 @@ export function recording(scope: Scope): Partial<GoJob> {
   return { isRecorded: true, hasTimeline: true, scope };
 }
 
-const codeTopics = "SETS COND CHAN LINE PROP APPL PERS".split(" ");
+const codeTopics = "SETS COND CHAN LINE".split(" ");
+const labTopics = "PROP APPL PERS".split(" ");
 const libraryTopics = "SEND RECV ANSW REPL DROP STAT CMIT SAVE SNAP CONF".split(" ");
 
-/** Returns undefined for a test that is neither part of a lab nor one of real servers. */
-export function timelineOf({
-  timeline,
-  cluster,
-  entries = [],
-  hooks,
-  ownRaft,
-}: GoRun): Timeline | undefined {
-  if (cluster === undefined) return timeline;
-  if (ownRaft?.isRead) {
-    const unobservedTopics = [...codeTopics, ...libraryTopics].filter(
-      (topic) => topic !== "SETS" && topic !== "STAT",
-    );
-    return { ...timelineOfTrace(entries), unobservedTopics };
-  }
-  const fieldsNote = hooks
-    ? `the fields of real servers are not observed; this is what ${hooks.library} has reported` +
-      (hooks.whyIncomplete ? `, which is incomplete: ${hooks.whyIncomplete}` : "")
-    : "the fields of real servers are not observed, and these have no Raft with hooks";
-  const unobservedTopics = [
-    ...codeTopics,
-    ...(hooks ? [] : libraryTopics),
-    // With etcd-io/raft the application persists the state, so the hooks see no saves.
-    ...(hooks?.library === "etcd-io/raft" ? ["SAVE"] : []),
-  ];
-  return { ...timelineOfTrace(entries), fieldsNote, unobservedTopics };
+/** For real servers, adds what their timeline lacks, and makes one from their trace if necessary. */
+export function timelineOf(run: GoRun): Timeline | undefined {
+  const { cluster, entries = [], hooks, ownRaft } = run;
+  if (cluster === undefined) return run.timeline;
+  const timeline = run.timeline ?? timelineOfTrace(entries);
+  const observed = new Set([
+    ...(timeline.hasObjects ? codeTopics : []),
+    ...(hooks ? libraryTopics : []),
+    ...(ownRaft?.isRead ? ["SETS", "STAT"] : []),
+  ]);
+  // With etcd-io/raft the application persists the state, so the hooks see no saves.
+  if (hooks?.library === "etcd-io/raft") observed.delete("SAVE");
+  const all = [...codeTopics, ...labTopics, ...libraryTopics];
+  const unobservedTopics = all.filter((topic) => !observed.has(topic));
+  return { ...timeline, unobservedTopics, fieldsNote: fieldsNoteOf(timeline, run) };
+}
+
+function fieldsNoteOf({ hasObjects, fieldsNote }: Timeline, { hooks, ownRaft }: GoRun) {
+  if (hooks?.whyIncomplete)
+    return `what ${hooks.library} has reported is incomplete: ${hooks.whyIncomplete}`;
+  if (hasObjects || ownRaft?.isRead) return fieldsNote;
+  return hooks
+    ? `the servers' own fields are not recorded; this is what ${hooks.library} has reported`
+    : "the servers' own fields are not recorded, and they have no Raft with hooks";
 }

@@ -16,7 +16,7 @@ export const goSubject: Subject = {
   open: (opened) => openGo(opened, opened.options.go!),
   list,
   suggest,
-  recorder: async (...logged) => (await import("./recorder.ts")).recorder(...logged),
+  recorder: async (...logged) => (await import("./recording/log-recorder.ts")).recorder(...logged),
   debug: async (debugging) => (await import("./debug-go.ts")).debugGo(debugging),
   checkout: {
     describe: describePackages,

@@ -1,6 +1,13 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type GoJob, type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
+import {
+  CannotCompile,
+  type GoJob,
+  type GoRun,
+  type GoRunner,
+  wholeOutput,
+  whyNotCompiled,
+} from "@raft-stress/go";
 import { hasOtherFailure, unreadableReports, wasOverloaded } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
@@ -11,6 +18,7 @@ import type { CommandFact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { stallText } from "../../results/stalls.ts";
 import { filesOf, type Scratch } from "../../running/run-directory.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../process/lab-line.ts";
 import { RunLog } from "../process/run-log.ts";
@@ -96,15 +104,17 @@ export class VirtualRuns {
     };
     // With --race, schedules have more and longer delays.
     const isHarsh = this.#options.race;
-    const run = await this.#runner.run({
-      seed,
-      test,
-      isHarsh,
-      timeoutMs: timeoutOf(this.#runner, test, this.#options),
-      ...options,
-      variation,
-      outputFile,
-    });
+    const run = await this.#runner
+      .run({
+        seed,
+        test,
+        isHarsh,
+        timeoutMs: timeoutOf(this.#runner, test, this.#options),
+        ...options,
+        variation,
+        outputFile,
+      })
+      .catch(refuseHooks);
     await awaitInterrupt(run.signal);
     if (run.stopped === "unreadable") this.#pending.push(unreadableFact(job, run));
     const plainResult = {
@@ -258,6 +268,15 @@ export class VirtualRuns {
       this.#scratch.removeDirectory(files);
     }
   }
+}
+
+/** The tests are compiled again when the first run needs code hooks, or no race detector. */
+function refuseHooks(error: unknown): never {
+  if (!(error instanceof CannotCompile)) throw error;
+  throw new UserError(
+    `the tests cannot be compiled a second time: ${whyNotCompiled(error)}; if the command or ` +
+      "its log has --code-hooks, pass --no-code-hooks",
+  );
 }
 
 /** The user can judge better than an experiment whether a failure is only a matter of speed. */

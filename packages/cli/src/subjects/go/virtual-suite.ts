@@ -30,9 +30,11 @@ import { trialSaver } from "./cluster/trial-log.ts";
 import { rebuiltLine, withProgress } from "./go-package.ts";
 import { selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
-import { type GoRuns, type GoSuite, recording, timelineOf } from "./record-timeline.ts";
+import type { GoRuns, GoSuite } from "./record-timeline.ts";
+import { PageRecorder } from "./recording/page-recorder.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
 import { VirtualExecutor, type VirtualExecutorDependencies } from "./virtual-executor.ts";
+import { VirtualRuns } from "./virtual-runs.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
 interface VirtualPackage {
@@ -102,6 +104,7 @@ export async function openVirtual(
         onCompile(name);
         void withProgress(built, name, announce);
       },
+      onCompileHooks: () => announce("compiling again, with the hooks that record your code ..."),
       assertions: options.assertions,
       onReplace,
       names: options.goNames,
@@ -124,7 +127,8 @@ export async function openVirtual(
     if (recognised.inferred) announce(recognised.inferred);
     // Build tags may have excluded the file from the binary.
     const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
-    const saveTrial = trialSaver(opened, tested.go, originOf(options, tested.go, tests));
+    const origin = originOf(options, tested.go, tests);
+    const saveTrial = trialSaver(opened, tested.go, origin);
     const cluster =
       file && isBuilt ? new ClusterRuns(file, runner, scratch, options, saveTrial) : undefined;
     const { missingTests = new Map<string, string>(), addedTests = [] } = tests.differences ?? {};
@@ -150,11 +154,14 @@ export async function openVirtual(
       if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
       return runner.planOf(job);
     };
+    // These runs are not counted, so what they find out is dropped.
+    const newRuns = () => new VirtualRuns({ runner, scratch, options, cluster, pending: [] });
+    const goRuns = { runner, tests, scratch, origin, planOf, newRuns };
     return {
       opened,
       subject: `--go ${basename(directory)}${tags === undefined ? "" : `, tags ${tags}`}`,
       findings: tests.findings,
-      goRuns: { runner, tests, scratch, planOf },
+      goRuns,
       planOf,
       codeBlocks: tests.coverage?.blocks,
       select: () => selectWithPlans(opened, tested, names, tests, cluster),
@@ -168,7 +175,7 @@ export async function openVirtual(
           realTime.add(test, `is in ${name}, which is not compiled for WebAssembly`);
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
-        return backend(session, tested, tests, { runner, realTime, scratch, pending, cluster });
+        return backend(session, tested, goRuns, { runner, realTime, scratch, pending, cluster });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -203,13 +210,14 @@ function originOf(options: Options, go: string, tests: CompiledTests): LogOrigin
 
 function backend(
   session: Session,
-  { go, sources }: VirtualPackage,
-  tests: CompiledTests,
+  { sources }: VirtualPackage,
+  goRuns: GoRuns,
   parts: Omit<VirtualExecutorDependencies, "options" | "loggedHash">,
 ): Backend {
   const { options } = session;
   const { runner, realTime } = parts;
-  const origin = originOf(options, go, tests);
+  const { tests, origin } = goRuns;
+  const pages = new PageRecorder(goRuns, session);
   const { loggedHash } = session.request;
   const executor = new VirtualExecutor({ ...parts, options, loggedHash });
   const experiments: Experiments = {
@@ -239,20 +247,8 @@ function backend(
     reduce: async (request) =>
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
     origin,
-    ...(tests.isLab && {
-      recordTimeline({ job, variation = {}, violationAt, onFastMachine }, scope, signal) {
-        const same = {
-          variation,
-          violationAt,
-          machine: onFastMachine ? "fast" : undefined,
-        } as const;
-        return executor.runs.runAndDiscard(
-          job,
-          { ...same, ...recording(scope), signal },
-          ({ run }) => ({ ...run, timeline: timelineOf(run) }),
-        );
-      },
-    }),
+    ...(!tests.isLab && { prepareRecording: (...shown) => pages.prepare(...shown) }),
+    recordTimeline: (...recorded) => pages.record(...recorded),
     replayCommand: replayCommandFor(origin.options),
     saved: (...saved) => realTime.saved(...saved),
   };

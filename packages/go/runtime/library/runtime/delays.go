@@ -151,6 +151,8 @@ func raftStressDelay(gp *g, ns int64) {
 	if raftStressMayDelay() && isInShare && raftStressAllows(gp, ns) {
 		if s.delayAt != raftStressStalls {
 			state.usedUntil += int64(s.share) * ns
+		} else {
+			RaftStressNoteOutsideLab("+delay", ns)
 		}
 		raftStressSleep(gp, ns)
 	}

@@ -197,6 +197,15 @@ func (v raftStressValue) putLeaf(shape raftStressShape) {
 	case shape == raftStressOpaque:
 		raftStressPut(`{"#unread":`)
 		raftStressPutQuoted(toRType(v.t).string())
+	case shape == raftStressReference:
+		raftStressPutReference(v.t, *(*uintptr)(v.at))
+		return
+	case shape == raftStressLength:
+		raftStressPutLength(v.length())
+		return
+	case shape == raftStressBytes && raftStressShortBytes((*slice)(v.at)) != "":
+		raftStressPutQuoted(raftStressShortBytes((*slice)(v.at)))
+		return
 	case shape == raftStressBytes:
 		raftStressPut(`{"#bytes":`)
 		raftStressPutInt(int64((*slice)(v.at).len))

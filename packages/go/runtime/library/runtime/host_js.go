@@ -13,6 +13,7 @@ const (
 	raftStressCallJoin
 	raftStressCallNote
 	raftStressCallWantedNotes
+	raftStressCallEvent
 	raftStressCallSwitch
 	raftStressCallRealTime
 	raftStressCallHeading

@@ -1,6 +1,6 @@
 //go:build go1.23
 
-// Notes say what the servers of a lab do; recorder/records.ts reads them. They are only written
+// Notes say what the user's code does; recorder/records.ts reads them. They are only written
 // when a failed run is repeated, and must not change that run. So they are written on the stack of
 // the thread, allocate nothing, take no virtual time and no random numbers, and are not hashed.
 
@@ -21,6 +21,12 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 	note := raftStressNote{kind, isWhole, values, getfp()}
 	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
 	systemstack(func() {
+		if !raftStressIsLab() {
+			if raftStressHasTimeline() {
+				hidden.writeOutsideLab()
+			}
+			return
+		}
 		if hidden.isRepeated() {
 			return
 		}
@@ -71,6 +77,19 @@ func raftStressNotePanic() {
 	}
 }
 
+// RaftStressNoteOutsideLab notes a message or a failure of a test, or a delay of the schedule. A
+// lab's tester reports what it does itself.
+//
+//go:nosplit
+func RaftStressNoteOutsideLab(kind string, value any) {
+	if !raftStressIsLab() {
+		RaftStressNote(kind, true, []any{value})
+	}
+}
+
+//go:nosplit
+func raftStressIsLab() bool { return raftStressTesterFiles != "" }
+
 // RaftStressNextGoroutine returns the number that the next go statement gives to its goroutine.
 func RaftStressNextGoroutine() int64 {
 	if pp := getg().m.p.ptr(); pp.goidcache != pp.goidcacheend {
@@ -109,10 +128,12 @@ func (note *raftStressNote) isOfClass(wanted int32) bool {
 		return wanted&raftStressPathNotes != 0
 	case "answer", "return":
 		return wanted&raftStressMessageNotes != 0
-	case "+output":
+	case "+output", "+log":
 		return wanted&raftStressOutputNotes != 0
 	case "boot", "+kill", "panic", "code", "call", "handle", "begin", "end":
 		// Later notes refer to these.
+		return true
+	case "+fail", "+delay":
 		return true
 	case "pick", "history":
 		return false
@@ -157,9 +178,12 @@ func (note *raftStressNote) isRepeated() bool {
 func (note *raftStressNote) write() {
 	mp := acquirem()
 	callers := 10
-	if note.kind == "wait" {
+	switch note.kind {
+	case "wait":
 		// The frames of the scheduler and of package sync come first.
 		callers = 16
+	case "+log", "+fail", "+delay":
+		callers = 20
 	}
 	note.writeHead(callers)
 	for i := range note.values {
@@ -190,7 +214,10 @@ func (note *raftStressNote) writeHeadOf(gp *g, callers int) {
 	raftStressWriteServer(gp)
 	raftStressPut(",[")
 	var pcs [20]uintptr
-	if note.kind == "+wait" {
+	if gp.raftStress.isStarting && callers > 0 {
+		// It has no frames of its own yet, so its go statement stands for them.
+		pcs[0], callers = gp.gopc, 1
+	} else if note.kind == "+wait" {
 		callers = gcallers(gp, 0, pcs[:callers])
 	} else if callers > 0 {
 		callers = raftStressCallersOfNote(note, pcs[:callers])

@@ -43,6 +43,12 @@ var raftStressQuestions int32
 
 func raftStressEventMark() int32 { return raftStressQuestions }
 
+// raftStressEvent asks the host, which alone counts the events of all processes.
+func raftStressEvent() int32 {
+	wasmWrite(raftStressCallEvent, nil, 0)
+	return raftStressState.result
+}
+
 func raftStressWantedNotes() int32 {
 	if raftStressWish < 0 {
 		raftStressQuestions++

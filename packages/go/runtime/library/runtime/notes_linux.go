@@ -45,6 +45,8 @@ func raftStressKnownWish() int32 {
 // raftStressEventMark returns another number in each event.
 func raftStressEventMark() int32 { return raftStressShared.events + raftStressShared.turns }
 
+func raftStressEvent() int32 { return raftStressEventMark() }
+
 // raftStressWantedNotes asks the host, whose answer holds up to an event.
 func raftStressWantedNotes() int32 {
 	shared := raftStressShared

@@ -13,6 +13,7 @@ func RaftStressCompare(int, string, string, int, int64, int64) {}
 func RaftStressCondition(string, string, int, bool, any, any)  {}
 
 func RaftStressNote(string, bool, []any)                   {}
+func RaftStressNoteOutsideLab(string, any)                 {}
 func RaftStressHasNotes() bool                             { return false }
 func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
 func RaftStressNextGoroutine() int64                       { return 0 }

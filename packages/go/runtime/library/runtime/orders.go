@@ -55,10 +55,14 @@ type raftStressGoroutine struct {
 	isLate, isLocking bool
 	// Whether it waits for the simulated disk.
 	isSyncing bool
+	// Whether it is in the delay before its function.
+	isStarting bool
 
 	priority uint32
 	// Whether it has yielded at a point. Its next turn then takes no virtual time.
 	hasYielded bool
+	// The object whose method it is in; see objects.go.
+	receiver int32
 	// Since when it has been ready to run.
 	readySince int64
 	// Its function, if it begins with a delay, and the length of that.
@@ -79,6 +83,8 @@ type raftStressGoroutine struct {
 	server, made int32
 	// The number of its innermost call, and in the upper half that of the caller; see steps.go.
 	calls uint64
+	// For a timeline, the event in which it began to wait.
+	waitEvent int32
 }
 
 func init() {
@@ -277,8 +283,10 @@ func raftStressStartLate() {
 	gp := getg()
 	entry := *(*func())(unsafe.Pointer(&gp.raftStress.entry))
 	gp.raftStress.entry = nil
+	gp.raftStress.isStarting = true
 	raftStressBeSlow(gp)
 	raftStressDelay(gp, gp.raftStress.startDelayNs)
+	gp.raftStress.isStarting = false
 	entry()
 }
 

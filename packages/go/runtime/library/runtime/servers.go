@@ -136,7 +136,7 @@ func raftStressWriteLabel(label int32) {
 
 // raftStressShowServer prints the server of a goroutine below its stack.
 func raftStressShowServer(gp *g) {
-	if raftStressLabelOf(gp) != 0 {
+	if raftStressIsLab() && raftStressLabelOf(gp) != 0 {
 		out := &raftStressOut
 		out.used = 0
 		raftStressWriteServer(gp)

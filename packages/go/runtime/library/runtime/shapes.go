@@ -22,6 +22,9 @@ const (
 	raftStressNil raftStressShape = iota
 	raftStressOpaque
 	raftStressBytes
+	// Outside a lab: a pointer that is not followed, and a collection that is too large to be read.
+	raftStressReference
+	raftStressLength
 	// A pointer, an interface, or a type of sync/atomic, which stands for another value.
 	raftStressIndirect
 	// The shapes from here to raftStressFlat cannot change unless their own memory does.
@@ -54,16 +57,23 @@ func raftStressIsFlat(t *abi.Type) bool {
 
 // raftStressIsOpaque reports whether a struct is no state of a server, or leads to the whole test.
 func raftStressIsOpaque(t *abi.Type) bool {
+	if !raftStressIsLab() && raftStressIsError(t) {
+		return false
+	}
 	// The standard library is recognised by path, because a lab may have its own rpc or log.
 	switch toRType(t).pkgpath() {
 	case "sync", "time", "log", "log/slog", "os", "math/rand", "math/rand/v2", "context", "testing",
-		"bufio", "bytes", "net", "net/rpc", "reflect", "encoding/gob", "container/list":
+		"bufio", "bytes", "net", "net/rpc", "reflect", "encoding/gob", "container/list",
+		"net/http", "crypto/tls", "google.golang.org/protobuf/internal/impl":
 		return true
 	}
 	for _, prefix := range &raftStressOpaquePackages {
 		if raftStressHasPrefix(toRType(t).string(), prefix) {
 			return true
 		}
+	}
+	if !raftStressIsLab() {
+		return false
 	}
 	switch toRType(t).name() {
 	case "Persister", "ClientEnd":
@@ -118,6 +128,9 @@ func (v raftStressValue) resolve() (raftStressValue, raftStressShape) {
 			return v, raftStressOpaque
 		}
 		if path[v.depth] = 0; shape != raftStressIndirect {
+			if raftStressObjects != nil {
+				shape = v.limited(shape)
+			}
 			return v, shape
 		}
 		if v.t.Kind() == abi.Struct {
@@ -142,6 +155,9 @@ func (v raftStressValue) resolve() (raftStressValue, raftStressShape) {
 				v.at = *(*unsafe.Pointer)(v.at)
 			}
 			continue
+		}
+		if raftStressObjects != nil && (v.isTooFar() || raftStressStopsAt(v.t.Elem(), word)) {
+			return v, raftStressReference
 		}
 		isSeen := raftStressIsRoot(v.t, word)
 		for _, outer := range path[:v.depth] {
@@ -199,7 +215,13 @@ func (v raftStressValue) hash() uint64 {
 	switch shape {
 	case raftStressNil, raftStressOpaque:
 	case raftStressBytes:
+		text := raftStressShortBytes((*slice)(v.at))
+		sum += uint64(v.length())<<32 + uint64(strhash(noescape(unsafe.Pointer(&text)), 0))
+	case raftStressLength:
 		sum += uint64(v.length()) << 32
+	case raftStressReference:
+		address := *(*uintptr)(v.at)
+		sum += raftStressMix(uint64(address)) + uint64(raftStressObjects.find(v.t.Elem(), address))
 	case raftStressNested:
 		if v.t.Kind() == abi.Slice || v.t.Kind() == abi.Map {
 			raftStressFields.references++
@@ -228,7 +250,8 @@ func raftStressHasReferences(t *abi.Type) *bool {
 // isPlainList reports whether a slice is long, and cannot change unless its own memory does. To
 // walk a log after every write would take far longer than the run.
 func (v raftStressValue) isPlainList(length int) bool {
-	return v.t.Kind() == abi.Slice && length > 8 && !*raftStressHasReferences(v.t)
+	isTooLong := raftStressObjects != nil && length > raftStressWalkedElements
+	return v.t.Kind() == abi.Slice && length > 8 && (isTooLong || !*raftStressHasReferences(v.t))
 }
 
 func (v raftStressValue) hashOfFirst(length int) uint64 {

@@ -96,9 +96,9 @@ func RaftStressCondition(site, text string, lastLine int, result bool, a, b any)
 }
 
 // RaftStressStep writes a note without callers: the numbers of the call and of its caller, the
-// address of the site, and the values. hooks/steps.go describes the site in its text, which is
-// written the first time, with the callers that lead to its file. The address 0 stands for steps
-// that are left out.
+// address of the site, the receiver, and the values. hooks/steps.go describes the site in its text,
+// which is written the first time, with the callers that lead to its file. The address 0 stands for
+// steps that are left out.
 //
 //go:nosplit
 //go:noinline
@@ -134,6 +134,8 @@ func (note *raftStressNote) writeStep() {
 		raftStressPut(",")
 		raftStressPutDigits(false, number)
 	}
+	raftStressPut(",")
+	raftStressPutObject(mp.curg.raftStress.receiver)
 	if callers == 0 {
 		site = "null"
 	}
@@ -187,6 +189,9 @@ func raftStressPutLocal(local *any) {
 		raftStressPut("}")
 	case shape < raftStressFlat && shape != raftStressScalar:
 		v.putLeaf(shape)
+	case raftStressObjects != nil && raftStressIsError(v.t):
+		// Its message may be in an error that it wraps.
+		raftStressPutValue(v.t, v.at, false, depth-3)
 	default:
 		isShort := (kind == abi.Slice || kind == abi.Array) && v.length() <= elements &&
 			raftStressShapeOf(v.t.Elem()) == raftStressScalar && v.t.Elem().Kind() != abi.String

@@ -94,6 +94,7 @@ func raftStressBeSlow(gp *g) {
 		gap.goid, gap.server, gap.lock = gp.goid, own.server, own.lock
 		raftStressTellCallers(gp, own.at)
 	}
+	RaftStressNoteOutsideLab("+delay", ns)
 	if ns != 0 && !raftStressIsInBubble(gp) {
 		raftStressSleep(gp, ns)
 	} else if line.hasDelay {

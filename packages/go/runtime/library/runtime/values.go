@@ -115,6 +115,11 @@ func raftStressPutValue(t *abi.Type, at unsafe.Pointer, isWhole bool, depth int)
 	if depth++; depth > raftStressDeepest || at == nil {
 		kind = abi.Invalid
 	}
+	if raftStressObjects != nil && kind != abi.Invalid {
+		if raftStressPutCommonValue(t, at, depth) {
+			return
+		}
+	}
 	switch {
 	case kind == abi.Bool:
 		raftStressPutBool(*(*bool)(at))

@@ -1,7 +1,6 @@
 //go:build go1.23
 
-// Notes where the goroutines of a lab's servers wait, for the state in a timeline. The rules of
-// notes.go apply.
+// Notes where goroutines wait, for the state in a timeline. The rules of notes.go apply.
 
 package runtime
 
@@ -14,7 +13,8 @@ func raftStressListWaits(wanted int32) {
 		window != raftStressListedWindow {
 		raftStressListedWindow = window
 		for _, gp := range allgs {
-			if readgstatus(gp) == _Gwaiting {
+			if status := readgstatus(gp); status == _Gwaiting ||
+				status == _Grunnable && !raftStressIsLab() {
 				raftStressWriteWait(gp)
 			}
 		}
@@ -25,16 +25,22 @@ func raftStressListWaits(wanted int32) {
 func raftStressBeginWait(gp *g) {
 	gp.waitsince = raftStressNow()
 	if raftStressHasTimeline() && !raftStressGarbage.isCollected {
-		if wanted := raftStressWantedNotes(); wanted&raftStressWaitNotes != 0 {
+		gp.raftStress.waitEvent = raftStressEvent()
+		wanted := raftStressWantedNotes()
+		raftStressCatchUp(wanted, true)
+		if wanted&raftStressWaitNotes != 0 {
 			raftStressListWaits(wanted)
 			raftStressWriteWait(gp)
 		}
 	}
 }
 
+//go:nosplit
+func raftStressIsOfTester(gp *g) bool { return raftStressIsLab() && raftStressLabelOf(gp) == 0 }
+
 // raftStressEndWait is called when a goroutine runs again.
 func raftStressEndWait() {
-	if !raftStressHasTimeline() || raftStressLabelOf(getg()) == 0 {
+	if !raftStressHasTimeline() || raftStressIsOfTester(getg()) {
 		return
 	}
 	systemstack(func() {
@@ -46,21 +52,28 @@ func raftStressEndWait() {
 	})
 }
 
-// raftStressWriteWait writes why a goroutine waits, for how many nanoseconds it has done so, and
-// the place at which it took each lock that it holds.
+// raftStressWriteWait writes why a goroutine waits, for how many nanoseconds and since which event,
+// and the place at which it took each lock that it holds.
 func raftStressWriteWait(gp *g) {
-	if raftStressLabelOf(gp) == 0 {
+	if raftStressIsOfTester(gp) {
 		return
 	}
 	mp, note, reason := acquirem(), raftStressNote{kind: "+wait"}, gp.waitreason.String()
 	if gp.raftStress.isLate {
 		reason = "delayed by the schedule"
 	}
+	waitedNs := raftStressNow() - gp.waitsince
+	event := gp.raftStress.waitEvent
+	if readgstatus(gp) == _Grunnable {
+		reason, waitedNs, event = "ready to run", 0, 0
+	}
 	note.writeHeadOf(gp, 20)
 	raftStressPut(",")
 	raftStressPutQuoted(reason)
 	raftStressPut(",")
-	raftStressPutInt(raftStressNow() - gp.waitsince)
+	raftStressPutInt(waitedNs)
+	raftStressPut(",")
+	raftStressPutInt(int64(event))
 	for i := range raftStressHolds {
 		for j := range raftStressHolds[i] {
 			if hold := &raftStressHolds[i][j]; hold.lock != 0 && hold.goid == gp.goid && hold.pc != 0 {

@@ -26,6 +26,7 @@ func raftStressFail(c *common) {
 		raftStressFailed = c
 		runtime.RaftStressSendStacks()
 	}
+	runtime.RaftStressNoteOutsideLab("+fail", c.name)
 	runtime.RaftStressReport(`["failed"]`)
 	// Tests of assertions call Fail on a T of their own, which has no name.
 	if !raftStressHasShownCall && c.name != "" {

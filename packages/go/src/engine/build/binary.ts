@@ -4,6 +4,7 @@ import { vetArguments } from "../arguments.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
 import { type PackagePatch, patchPackage } from "./dependencies.ts";
+import { exportDataFor } from "./export-data.ts";
 import { CannotCompile, go, HooksDoNotCompile, whyNotCompiled } from "./go-tool.ts";
 import { hookSources, placeHooks } from "./hooks.ts";
 import type { Instrument, Instrumented, PlaceHooks } from "./instrumentation.ts";
@@ -46,7 +47,13 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     const isFirst = !hasLibrary(target);
     binary.onCompile?.(isFirst);
     const library = new Map([...target.settings.overlay, ...(await target.library())]);
-    const place: PlaceHooks = (request) => placeHooks(request, target.settings);
+    const place: PlaceHooks = async (request) => {
+      if (request.recorder === undefined) return placeHooks(request, target.settings);
+      const overlayFile = writeOverlay(library, join(workDirectory, "types"));
+      const types = await exportDataFor(binary, request.folders, overlayFile);
+      const recorder = { ...request.recorder, ...types };
+      return placeHooks({ ...request, recorder }, target.settings);
+    };
     const patch = (change: PackagePatch, overlay: Overlay) =>
       patchPackage(target, binary.directory, change, overlay);
     const build = async ({ overlay, placed }: Instrumented) => ({

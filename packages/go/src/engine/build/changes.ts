@@ -151,6 +151,8 @@ export const commonChanges: Changes = {
 
     "(*Frames) Next": { from: "= file, int(line)", to: "= raftStressOwnPath(file), int(line)" },
 
+    gcSweep: { begin: "raftStressForgetGarbage()", since: 23 },
+
     // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.
     "park_m(gp)": { begin: "raftStressBeginWait(gp)" },
     "traceback1(pc, sp, lr, gp, flags)": after("printcreatedby(gp)", "raftStressShowWait(gp)"),
@@ -183,6 +185,7 @@ export const commonChanges: Changes = {
     // Change the default of -test.parallel, because Ginkgo refuses to start if the flag is given.
     Init: { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },
     AllocsPerRun: { begin: "runtime.RaftStressMeasure(1); defer runtime.RaftStressMeasure(-1)" },
+    "(c *common) log(s)": { begin: 'runtime.RaftStressNoteOutsideLab("+log", s)' },
     "(c *common) Fail": { begin: "raftStressFail(c)" },
     "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
     "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressShowFailure()"),

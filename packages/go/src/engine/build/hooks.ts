@@ -41,6 +41,8 @@ export function hookSources(): readonly string[] {
 export interface HookRequest {
   /** The name of this field is part of the protocol with hooks/main.go. */
   readonly folders: readonly HookedPackage[];
+  /** The request for hooks/recorder.go, to which the build adds its export data. */
+  readonly recorder?: object;
 }
 
 /** Inserts the hooks and returns the changed files. Files with syntax errors are skipped. */

@@ -28,6 +28,18 @@ export interface GoPackage {
   readonly otherHashes: readonly string[];
 }
 
+/** The package of `go run main.go`. The go tool does not name its module. */
+export const isBuiltFromFiles = ({ importPath }: GoPackage): boolean =>
+  importPath === "command-line-arguments";
+
+/** A server's Raft may be in another module of its repository, to which go.mod points. */
+export function isOtherLocalCode(goPackage: GoPackage): boolean {
+  if (goPackage.isOwn) return false;
+  const directory = goPackage.module?.directory ?? "";
+  const isDownloaded = /@v\d[^/]*$/.test(directory);
+  return isBuiltFromFiles(goPackage) || (directory !== "" && !isDownloaded);
+}
+
 const otherFiles = ["C", "CXX", "H", "S", "Syso", "Embed", "TestEmbed", "XTestEmbed"]
   .map((kind) => `{{range .${kind}Files}}\t{{.}}{{end}}`)
   .join("");

@@ -19,6 +19,8 @@ export interface Variation {
   readonly startTime?: string | undefined;
   /** The longest stall, such as `200ms`. */
   readonly maxStall?: string | undefined;
+  /** Whether a plain test or a real server runs with the hooks that record its code. */
+  readonly codeHooks?: boolean;
   /** Only for experiments. It replaces `startTime` and the schedule `times`. */
   readonly starts?: StartWindow | "usual";
   /** Only for plan shrinking: ends the run early if real servers are in a livelock. */

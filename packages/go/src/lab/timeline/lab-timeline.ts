@@ -15,7 +15,10 @@ import type { ExecutionRecord } from "../../recorder/records.ts";
 import { type Entry, TimelineRecorder } from "../../recorder/timeline-recorder.ts";
 import { wholeValue } from "../../recorder/values.ts";
 import type { WantedRecords } from "../../recorder/wanted-records.ts";
+import { ownFrames } from "../../verdict/frames.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
+import { labAttribution } from "./attribution.ts";
+import { FieldWrites } from "./field-writes.ts";
 import { JoinedEntries } from "./joined-entries.ts";
 import { RpcMessages } from "./rpc-messages.ts";
 
@@ -34,7 +37,7 @@ export class LabTimeline {
   readonly #groups: RaftGroups;
   /** Whether messages are needed outside of the windows. */
   readonly #hasMessages: boolean;
-  readonly #contents = new RecordContents();
+  readonly #contents = new RecordContents(ownFrames);
   readonly #messages = new RpcMessages();
   /** A group's name is known only when its first server has been made. */
   readonly #known = new Map<RaftGroup, { name?: string; unnamed: Entry[]; links: string }>();
@@ -42,10 +45,14 @@ export class LabTimeline {
   /** The record of a boot, which names the group, precedes the report that the server is made. */
   #bootedGroup: string | undefined;
   #network: Network = { name: "settled" };
+  #hasFields = false;
 
   constructor(groups: RaftGroups, scope: Scope) {
     this.#groups = groups;
-    this.#recorder = new TimelineRecorder(scope);
+    this.#recorder = new TimelineRecorder(scope, {
+      ...labAttribution(),
+      writes: (builder) => new FieldWrites(builder),
+    });
     this.#entries = new JoinedEntries(this.#recorder);
     this.#hasMessages = Object.values(messageTopics).some((topic) => needsTopic(scope, topic));
   }
@@ -99,11 +106,12 @@ export class LabTimeline {
     steps: readonly string[],
   ): Timeline {
     for (const [position, entry] of this.#steps) entry.content = steps[position] ?? "";
-    const fieldsNote = this.#recorder.hasFields
+    const fieldsNote = this.#hasFields
       ? undefined
       : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
         "and a constructor that gets the peers and returns a pointer to a struct";
-    return { ...this.#recorder.finish(run, output, failure), fieldsNote, unobservedTopics };
+    this.#recorder.addEnd(run, output, failure);
+    return { ...this.#recorder.result(), fieldsNote, unobservedTopics };
   }
 
   #addTraced(group: RaftGroup, traced: TraceEntry): void {
@@ -136,7 +144,9 @@ export class LabTimeline {
   }
 
   #addRecord(record: ExecutionRecord, origin: Origin): void {
+    if (record.kind === "+fields") this.#hasFields = true;
     if (record.kind === "boot" && record.server) {
+      this.#recorder.restart(origin);
       if ((this.#bootedGroup ?? origin.group) !== origin.group) this.#recorder.showGroups();
       this.#bootedGroup = origin.group;
       const { mu: _, ...saved } = record.persister ?? { "#type": "" };

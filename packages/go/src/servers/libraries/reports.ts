@@ -39,6 +39,7 @@ export interface LibraryReport {
   readonly kind: number;
   readonly server: number;
   readonly atMs: number;
+  readonly engineEvent?: number | undefined;
   readonly values: readonly number[];
   /** The innermost call first. */
   readonly stack: readonly GoFrame[];
@@ -66,11 +67,12 @@ export class LibraryReports {
   }
 
   /** Returns false if the report is not from a library. */
-  take(report: Report, atMs: number): boolean {
+  take(report: Report, atMs: number, engineEvent?: number): boolean {
     if (typeof report !== "string") {
       const [kind = 0, server = 0, site = 0, ...values] = report;
       const stack = this.stackOf(server, site);
-      if (!this.isFull && !this.isClosed) this.all.push({ kind, server, atMs, values, stack });
+      if (!this.isFull && !this.isClosed)
+        this.all.push({ kind, server, atMs, engineEvent, values, stack });
       return true;
     }
     if (!isFrameReport(report)) return false;

@@ -45,8 +45,7 @@ class CheckPass {
     for (const reported of this.translation.events.slice(this.#byNumber.size)) {
       if (this.failure !== undefined) return;
       const { event, report } = reported;
-      checks.events =
-        this.#sequence?.add(event, report.atMs, this.#library.traits) ?? checks.events + 1;
+      checks.events = this.#sequence?.add(event, report, this.#library.traits) ?? checks.events + 1;
       checks.nowUs = report.atMs * 1000;
       this.#byNumber.set(checks.events, reported);
       checks.take(event);

@@ -73,7 +73,7 @@ export class CheckPass {
     // The timeline ends with the state that violates an invariant.
     if (this.failure !== undefined) return;
     const image = this.#translation.images.get(write.server)!;
-    const event = this.#sequence?.begin(write.atMs) ?? this.history.all.length + 1;
+    const event = this.#sequence?.begin(write) ?? this.history.all.length + 1;
     const isStart = image.latest === undefined;
     const beginsUpdate = image.update.parts.size === 0;
     this.#events.set(write, event);

@@ -53,7 +53,7 @@ export function failureOf(
     event: last.event,
     atMs: last.atMs,
     explanation: { sentence: reason, facts, steps: steps.sort((a, b) => a.event - b.event) },
-    observed: { field: name && reading.fields[name] },
+    observed: { field: name && reading.fields[name], hasCode: true },
     sites: isRestart ? [] : stackSites(culprit.write.stack),
     suspectDisks: isRestart || lost !== undefined ? [{ server: details.server!, sinceMs: 0 }] : [],
   };

@@ -8,9 +8,15 @@ import {
   hookedPackage,
   type Instrumentation,
 } from "../../engine/build/instrumentation.ts";
-import type { GoModule, GoPackage } from "../../engine/build/packages.ts";
+import {
+  type GoModule,
+  type GoPackage,
+  isBuiltFromFiles,
+  isOtherLocalCode,
+} from "../../engine/build/packages.ts";
+import type { StateLayout } from "../../raft/state-layout.ts";
 import { statePairsIn } from "../../raft/state-names.ts";
-import { layoutSource, type StateLayout } from "./layout.ts";
+import { layoutSource } from "./layout.ts";
 
 /** What the build of a binary has shown about its own Raft. */
 export interface OwnRaftFacts {
@@ -57,17 +63,6 @@ export function withStateHooks(
       return { overlay, placed: { ...placed, whyUnobserved: why } satisfies OwnRaftFacts };
     },
   };
-}
-
-/** The package of `go run main.go`. The go tool does not name its module. */
-const isBuiltFromFiles = ({ importPath }: GoPackage) => importPath === "command-line-arguments";
-
-/** A server's Raft may be in another module of its repository, to which go.mod points. */
-function isOtherLocalCode(goPackage: GoPackage): boolean {
-  if (goPackage.isOwn) return false;
-  const directory = goPackage.module?.directory ?? "";
-  const isDownloaded = /@v\d[^/]*$/.test(directory);
-  return isBuiltFromFiles(goPackage) || (directory !== "" && !isDownloaded);
 }
 
 function mainModuleOf(packages: readonly GoPackage[]): Omit<GoModule, "version"> | undefined {

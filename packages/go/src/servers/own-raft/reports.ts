@@ -35,6 +35,7 @@ interface WrittenState {
 
 export interface Write extends WrittenState {
   readonly atMs: number;
+  readonly engineEvent?: number | undefined;
   /** The statement and its callers. Empty if no hook has seen the statement. */
   readonly stack: readonly GoFrame[];
 }
@@ -83,14 +84,14 @@ export class StateReports {
     return this.all.length >= maxReports;
   }
 
-  take(report: SentReport, atMs: number): void {
+  take(report: SentReport, atMs: number, engineEvent?: number): void {
     if (this.isFull) return;
     if (report.kind === "field") {
       this.root = report.root;
       this.fields[report.part] ??= report.path;
     } else if (report.kind === "write") {
       const stack = this.#stackOf(this.#framesOf(report.server, report.site), report.line);
-      this.all.push(Object.assign(report, { atMs, stack }));
+      this.all.push(Object.assign(report, { atMs, engineEvent, stack }));
     } else this.all.push(report);
   }
 

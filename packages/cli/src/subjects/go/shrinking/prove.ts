@@ -33,6 +33,8 @@ export interface ProveOptions extends Pick<TrialsOptions, "budgetMs"> {
 export const minBudgetMs = 100;
 /** How many failed runs of a finding are explained before it is attributed to a different bug. */
 const maxShownRuns = 3;
+/** The page of a plain test shows where it hangs, unless its timers have ticked for too long. */
+const maxHangEvents = 100_000;
 /** The real time allowed after Ctrl-C for recording the best run found so far. */
 const afterCancelMs = 400;
 
@@ -64,7 +66,7 @@ class Prover {
   }
 
   reduce(): Promise<Reduction> {
-    const { job, failure, variation, violationAt, outcome } = this.#request.run;
+    const { job, failure, variation, violationAt, outcome, length } = this.#request.run;
     const { seed } = job;
     return this.#stage(this.#options.budgetMs, async (record) => {
       // A run with a variation was shrunk by an earlier command (--resume), so it is only recorded.
@@ -84,7 +86,8 @@ class Prover {
       }
       const proof = finding ? this.#proofFor(finding, seed, {}) : failure!.proof;
       // Recording a run up to its time limit would take long and show little.
-      if (outcome === "timeout") return { type: "unrecorded", proof };
+      const isShortHang = failure!.observed?.isPlainTest && length <= maxHangEvents;
+      if (outcome === "timeout" && !isShortHang) return { type: "unrecorded", proof };
       return record({ seed, violationAt, proof });
     });
   }

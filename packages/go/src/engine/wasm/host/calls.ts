@@ -83,6 +83,8 @@ export class HostCalls {
         );
       case "wantedNotes":
         return this.#observer.wantedNotes(this.#eventOf(process));
+      case "event":
+        return this.#eventOf(process);
       case "switch":
         return void this.#switches.add(bytes.toString(), clock.elapsedMs);
       case "realTime":

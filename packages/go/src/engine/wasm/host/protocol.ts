@@ -2,7 +2,8 @@
 
 /** A process makes a call by writing to the file descriptor of its kind. */
 const callNames = [
-  ...["text", "numbers", "encoded", "spend", "join", "note", "wantedNotes", "switch", "realTime"],
+  ...["text", "numbers", "encoded", "spend", "join", "note", "wantedNotes", "event"],
+  ...["switch", "realTime"],
   ...["heading", "beginStacks", "endStacks", "nextReady", "numberOf", "setName"],
   ...["start", "wait", "kill", "listen", "dial", "accept", "read", "write", "close", "sources"],
 ] as const;

@@ -1,16 +1,15 @@
 // Matches the changes of a lab's fields with the statements that made them.
 import type { Origin, Reading, TimelineBuilder, Value, Write } from "@raft-stress/harness/timeline";
-import { ownFrames } from "../verdict/frames.ts";
-import { Code } from "./code.ts";
-import { writeOf } from "./record-contents.ts";
-import type { ExecutionRecord } from "./records.ts";
-import { patched } from "./values.ts";
+import { Code } from "../../recorder/code.ts";
+import { writeOf } from "../../recorder/record-contents.ts";
+import type { ExecutionRecord } from "../../recorder/records.ts";
+import { patched } from "../../recorder/values.ts";
+import { ownFrames } from "../../verdict/frames.ts";
 
 const idOf = ({ group, server }: Origin) => `${group}/${server}`;
 const isSameServer = (a: Origin, b: Origin) => a.server === b.server && a.group === b.group;
 
 export class FieldWrites {
-  hasFields = false;
   readonly #builder: TimelineBuilder;
   readonly #code = new Code([]);
   /** By the stack of a statement and its target. */
@@ -34,7 +33,6 @@ export class FieldWrites {
       const [{ name, patch }, fields] = [record, this.#fields.get(idOf(origin))!];
       const reading = { name, old: fields[name], value: patched(fields[name], patch) };
       fields[name] = reading.value;
-      this.hasFields = true;
       if (record.isAfterGap) {
         this.flush();
         this.#builder.addState(origin, { [name]: reading.value });

@@ -1,0 +1,121 @@
+// Finds a failure again in the binary with code hooks, and saves that run beside the original log.
+import { accessSync, constants, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
+import { replayCommandFor } from "../../../options/invocation.ts";
+import { isSameMessage } from "../../../results/fingerprint/earlier-releases.ts";
+import { formatLogHeader, parseLogHeader } from "../../../results/log-file.ts";
+import { LogStore } from "../../../results/log-store.ts";
+import type { RunResult } from "../../../results/run-result.ts";
+import type { OpenRequest } from "../../../running/request.ts";
+import { readText } from "../../../terminal/text-file.ts";
+import type { GoRuns } from "../record-timeline.ts";
+import { discard, hasNoVerdict, type JudgedRun, type VirtualRuns } from "../virtual-runs.ts";
+
+export interface SoughtFailure extends Pick<RunResult, "job" | "variation" | "runsToShowFix"> {
+  readonly cause: string;
+  /** The path of the original's log. */
+  readonly log: string;
+}
+
+export type LoggedCommand = Pick<OpenRequest, "options" | "settings" | "request">;
+
+interface OtherRun {
+  readonly run: RunResult;
+  readonly log: string;
+}
+
+/** A search ends after either. The first seeds are tried however long they take. */
+const limits = { runs: 1000, ms: 30_000, certainRuns: 5 };
+
+const nameBeside = (log: string) => `${basename(log, ".log")}_recorded`;
+
+/** Go names a function literal after the functions into which it is inlined, but not with hooks. */
+const withoutLiterals = (cause: string) => cause.replaceAll(/\S+\.(?:func|gowrap)\d\S*/g, "func");
+const linesIn = (cause: string) => cause.match(/\.go:\d+/g)?.join();
+
+/** The same message at another line is another failure. */
+export function isSameCause(sought: string, found: string): boolean {
+  const isSameText = isSameMessage(withoutLiterals(sought), withoutLiterals(found));
+  return (isSameText && linesIn(sought) === linesIn(found)) || sought.startsWith(found);
+}
+
+/** Returns the log of an earlier search, if the code and the simulation are still the same. */
+export function foundEarlier({ tests }: GoRuns, { log, job, cause }: SoughtFailure) {
+  const path = join(dirname(log), `${nameBeside(log)}.log`);
+  const header = existsSync(path) ? parseLogHeader(readText(path, 1024 ** 2)) : undefined;
+  const isCurrent =
+    header?.test === job.test &&
+    isSameCause(cause, header.cause ?? "none") &&
+    header.sourceHash === tests.sourceHash &&
+    header.simulation?.version === tests.simulation.version &&
+    header.simulation.go === tests.simulation.go;
+  return isCurrent ? path : undefined;
+}
+
+/** Tries the original's seed, and then others with its plan, slow lines and kind of schedule. */
+export async function findAgain(
+  goRuns: GoRuns,
+  opened: LoggedCommand,
+  sought: SoughtFailure,
+  signal: AbortSignal,
+): Promise<OtherRun | undefined> {
+  const { job, cause } = sought;
+  const runs = goRuns.newRuns();
+  const plan = runs.planOf(job);
+  const variation = { ...(plan && { plan }), ...sought.variation, codeHooks: true };
+  const endMs = performance.now() + limits.ms;
+  for (let i = 0; i < limits.runs && !signal.aborted; i++) {
+    if (i >= limits.certainRuns && performance.now() > endMs) break;
+    // The last byte of a seed chooses the kind of delays and the order of goroutines.
+    const fresh = formatSeed(runSeed(parseSeed(job.seed)!, job.test, i)).slice(0, -2);
+    const seed = i === 0 ? job.seed : fresh + job.seed.slice(-2);
+    const judged = await runs.runOnce({ ...job, seed }, { variation, signal, isTraced: true });
+    try {
+      const { failure, traceHash } = judged.result;
+      if (hasNoVerdict(judged) || failure === undefined || traceHash === undefined) continue;
+      const causes = [failure, ...(failure.further ?? [])].map((each) => each.cause);
+      if (!causes.some((each) => isSameCause(cause, each))) continue;
+      const { entries = [] } = judged.run;
+      const run = { ...judged.result, variation, entries, runsToShowFix: sought.runsToShowFix };
+      const log = saveBeside(sought.log, { ...judged, result: run }, runs, goRuns, opened);
+      return log === undefined ? undefined : { run, log };
+    } finally {
+      discard(judged);
+    }
+  }
+  return undefined;
+}
+
+function saveBeside(
+  original: string,
+  judged: JudgedRun,
+  runs: VirtualRuns,
+  { origin }: GoRuns,
+  { settings, request }: LoggedCommand,
+): string | undefined {
+  const logs = new LogStore(writableDirectory(dirname(original)));
+  logs.isCreated = true;
+  const name = nameBeside(original);
+  // One from other code can no longer be replayed.
+  rmSync(join(logs.directory, `${name}.log`), { force: true });
+  let path: string | undefined;
+  runs.withFiles(judged, judged.result, (result) => {
+    const { job, variation, files } = result;
+    const replay = replayCommandFor({ ...origin.options, ...variation })(job.test, job.seed);
+    const text = formatLogHeader(result, { ...request, settings }, origin, replay);
+    path = logs.save(name, { text, ...files });
+  });
+  return path;
+}
+
+/** The logs of a nightly run may be mounted read-only. */
+function writableDirectory(wanted: string): string {
+  try {
+    accessSync(wanted, constants.W_OK);
+    return wanted;
+  } catch {
+    return mkdtempSync(join(tmpdir(), "raft-stress-logs-"));
+  }
+}

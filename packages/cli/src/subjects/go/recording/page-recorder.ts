@@ -1,0 +1,132 @@
+// Records the run that a report shows, for report.html.
+import type { ShownEvent } from "@raft-stress/harness";
+import {
+  endless,
+  placesOf,
+  type Scope,
+  type Timeline,
+  textOf,
+} from "@raft-stress/harness/timeline";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import type { RunResult } from "../../../results/run-result.ts";
+import type { Investigation } from "../../../running/reduction.ts";
+import { type GoRuns, repeater } from "../record-timeline.ts";
+import { findAgain, type LoggedCommand } from "./find-again.ts";
+import { RecordedRun } from "./recorded-run.ts";
+
+/** Of the delays before a failure, the page opens on the last so many. */
+const shownDelays = 3;
+const shownWaits = 2;
+/** Enough to include the panic that ends a hang. */
+const lastEvents = 50;
+
+export class PageRecorder {
+  readonly #goRuns: GoRuns;
+  readonly #opened: LoggedCommand;
+  readonly #byHash = new Map<string, RecordedRun>();
+
+  constructor(goRuns: GoRuns, opened: LoggedCommand) {
+    this.#goRuns = goRuns;
+    this.#opened = opened;
+  }
+
+  /** See `Backend.prepareRecording`. */
+  async prepare({ run, log }: Investigation, signal: AbortSignal): Promise<Investigation["page"]> {
+    const { job, variation = {}, failure, traceHash } = run;
+    if (failure === undefined || traceHash === undefined) return undefined;
+    const noCode = await (await this.#recordedRun(run, signal)).whyNoCode();
+    if (noCode === undefined) return { run: await this.#withOutline(run, signal) };
+    const sought = log !== undefined && { job, variation, cause: failure.cause, log };
+    const maySearch = sought && noCode.hasOtherRuns;
+    const other = maySearch
+      ? await findAgain(this.#goRuns, this.#opened, sought, signal)
+      : undefined;
+    signal.throwIfAborted();
+    if (other !== undefined) {
+      const note = `${noCode.why}, so next: and report.html show another run with the same failure`;
+      return { run: await this.#withOutline(other.run, signal), otherLog: other.log, note };
+    }
+    const lost = maySearch ? ", and the failure was not found again with them" : "";
+    const note = `${noCode.why}${lost}; logs shows only what needs no hooks`;
+    return { run: await this.#withOutline(run, signal), note };
+  }
+
+  async record(run: RunResult, scope: Scope, signal: AbortSignal) {
+    const recorded = await this.#recordedRun(run, signal);
+    // The roles in the diagram of a plain test come from the writes of its nodes.
+    const hasNodes = recorded.isPlainTest && (run.servers ?? 0) > 0;
+    return recorded.record(hasNodes ? { ...scope, query: { topics: ["STAT"] } } : scope);
+  }
+
+  async #recordedRun(run: RunResult, signal: AbortSignal): Promise<RecordedRun> {
+    const { options } = this.#opened;
+    const { job, traceHash, variation } = run;
+    const key = JSON.stringify([job, traceHash]);
+    if (!this.#byHash.has(key)) {
+      const repeat = await repeater(this.#goRuns, options, run, signal);
+      const hasCodeHooks = variation?.codeHooks ?? options.codeHooks;
+      const original = { test: job.test, traceHash, hasCodeHooks, repeat };
+      this.#byHash.set(key, new RecordedRun(this.#goRuns, original));
+    }
+    return this.#byHash.get(key)!;
+  }
+
+  /** A plain test has no trace and no key events, by which the page chooses what to record. */
+  async #withOutline(run: RunResult, signal: AbortSignal): Promise<RunResult> {
+    const recorded = await this.#recordedRun(run, signal);
+    if (!recorded.isPlainTest) return { ...run, servers: serversIn(run.entries ?? []) };
+    const { timeline, traceHash } = await recorded.record(outlineOf(run));
+    if (timeline === undefined || traceHash !== run.traceHash) return run;
+    const entries = timeline.entries.map((entry) => {
+      const { event, atMs, server, topic } = entry;
+      return { event, atMs, server, topic, text: textOf(entry) };
+    });
+    const evidence = [...lastWaitsOf(timeline, run.failure!), ...keyEventsOf(timeline)].toSorted(
+      (a, b) => a.event - b.event,
+    );
+    const { explanation } = run.failure!;
+    // The steps that were read from the stacks of a hang have no events.
+    const numbered = explanation && { explanation: { ...explanation, steps: evidence } };
+    const failure = { ...run.failure!, evidence, ...numbered };
+    return { ...run, failure, entries, servers: serversIn(entries) };
+  }
+}
+
+const serversIn = (entries: readonly { readonly server: number }[]) =>
+  1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
+
+/** If no statement has failed the test, it matters where its goroutines wait. */
+function outlineOf({ failure, events = 0 }: RunResult): Scope {
+  if (failure?.kind !== "deadlock" && failure?.kind !== "timeout") return { windows: [] };
+  return { windows: [[Math.max(events - lastEvents, 0), endless]], waits: true };
+}
+
+/** Returns the waits that never end at the lines of the report. Idle goroutines wait too. */
+function lastWaitsOf({ waits = [] }: Timeline, failure: RunFailure): readonly ShownEvent[] {
+  const named = [...(failure.sites ?? []), ...(failure.explanation?.steps ?? [])];
+  return waits
+    .filter(({ until, sinceEvent }) => until === endless && sinceEvent !== undefined)
+    .filter(({ place }) => named.some((each) => each.place === place))
+    .map(({ sinceEvent, sinceMs, server, goroutine, reason, place }) => {
+      const text = `g${goroutine} begins to wait (${reason})`;
+      return { event: sinceEvent!, atMs: sinceMs, text, place, ...(server >= 0 && { server }) };
+    })
+    .toSorted((a, b) => a.event - b.event)
+    .slice(0, shownWaits);
+}
+
+function keyEventsOf(timeline: Timeline): readonly ShownEvent[] {
+  const end = timeline.entries.findIndex(({ topic }) => topic === "FAIL");
+  const delays = timeline.entries.slice(0, end).filter(({ topic }) => topic === "SLOW");
+  return [...delays.slice(-shownDelays), ...timeline.entries.slice(end, end + 1)].map((entry) => {
+    const { event, atMs, server } = entry;
+    const [place] = placesOf(timeline, entry);
+    return {
+      event,
+      atMs,
+      text: textOf(entry),
+      ...(server >= 0 && { server }),
+      ...(place && { place }),
+    };
+  });
+}

@@ -1,0 +1,88 @@
+// The timeline of a plain Go test.
+import { testerEntry } from "@raft-stress/harness/explain";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import {
+  entryAt,
+  type Origin,
+  type Scope,
+  type Timeline,
+  type Value,
+  windowAt,
+} from "@raft-stress/harness/timeline";
+import type { RunEnd } from "../engine/run/runner.ts";
+import type { StateLayout } from "../raft/state-layout.ts";
+import { CodeTimeline } from "../recorder/code-timeline.ts";
+import { stateOfNode } from "../recorder/node-states.ts";
+import type { Mark } from "../recorder/timeline-recorder.ts";
+import type { WantedRecords } from "../recorder/wanted-records.ts";
+
+const unobservedTopics =
+  "SEND RECV ANSW REPL DROP CALL RETN PROP APPL CMIT SAVE PERS DISK SNAP KILL FALT HEAL".split(" ");
+
+/**
+ * Adds the nodes of a Raft, and the call that has failed the test. The timeline goes on after that
+ * call, because what a flaky test has missed often happens a moment later.
+ */
+export class PlainTimeline {
+  readonly #code: CodeTimeline;
+  readonly #layout: StateLayout | undefined;
+  /** By node, its latest role and term. */
+  readonly #states = new Map<number, string>();
+  #firstFailure: Mark | undefined;
+
+  constructor(scope: Scope, layout: StateLayout | undefined) {
+    this.#layout = layout;
+    this.#code = new CodeTimeline(scope, {
+      actorOf: ({ server, process }) => ({
+        server: server?.me ?? testerEntry,
+        group: process === 0 ? undefined : `P${process}`,
+      }),
+      holderOf: (_, object) => object["#node"] ?? testerEntry,
+      onNode: (origin, node, fields) => this.#addState(origin, node, fields),
+    });
+  }
+
+  /** Adds all or part of a record. */
+  add(part: Buffer, atMs: number, event: number): void {
+    const { recorder } = this.#code;
+    const record = recorder.parse(part, atMs, event);
+    if (record === undefined) return;
+    if (record.process !== 0) recorder.showGroups();
+    const origin = this.#code.take(record);
+    if (origin === undefined) return;
+    // Tests of assertions fail a T of their own, which has no name.
+    if (record.kind === "+fail" && record.test !== "" && record.process === 0)
+      this.#firstFailure ??= recorder.mark(origin);
+    if (record.kind === "+node") {
+      const server = record.object["#node"]!;
+      const text = `a new ${record.object["#object"]} is used for the first time`;
+      const entry = entryAt({ ...origin, server }, "BOOT", text);
+      recorder.add({ ...entry, detail: { kind: "start", servers: [server] } });
+    }
+  }
+
+  wantedAt(event: number): WantedRecords {
+    return this.#code.recorder.wantedAt(event);
+  }
+
+  finish(run: RunEnd, output: string, failure: RunFailure | undefined): Timeline {
+    const { recorder } = this.#code;
+    const call = failure?.kind === "failed" ? this.#firstFailure : undefined;
+    recorder.addEnd(run, output, failure, call ?? recorder.panicOf(output, failure));
+    return { ...this.#code.result(), unobservedTopics, lastEvent: call && run.lastEvent };
+  }
+
+  #addState({ event, atMs }: Origin, server: number, fields: Value): void {
+    const state = this.#layout && stateOfNode(this.#layout, fields);
+    if (state === undefined) return;
+    const { recorder } = this.#code;
+    const key = `${state.role} ${state.currentTerm}`;
+    const isFirst = !this.#states.has(server);
+    if (this.#states.get(server) === key) return;
+    this.#states.set(server, key);
+    // A window begins with a reading of each node, which is no change of its state.
+    const [start = 0] = windowAt(recorder.scope, event) ?? [];
+    if (isFirst && start > 0 && recorder.scope.query === undefined) return;
+    recorder.add({ event, atMs, server, topic: "STAT", content: state, detail: state });
+  }
+}

@@ -1,0 +1,68 @@
+// The part of a timeline that plain tests and real servers share.
+import {
+  type Actor,
+  entryAt,
+  type Origin,
+  type Scope,
+  type Timeline,
+} from "@raft-stress/harness/timeline";
+import { handWrittenFrames } from "./generated-files.ts";
+import { type ObjectOwners, ObjectWrites } from "./object-writes.ts";
+import { RecordContents } from "./record-contents.ts";
+import type { ExecutionRecord } from "./records.ts";
+import { TimelineRecorder } from "./timeline-recorder.ts";
+import { durationText } from "./values.ts";
+
+export interface Actors extends ObjectOwners {
+  actorOf(record: ExecutionRecord): Actor;
+}
+
+/** Records writes, conditions, sends, prints and delays. Its owner says who has made them. */
+export class CodeTimeline {
+  readonly recorder: TimelineRecorder;
+  readonly #contents = new RecordContents(handWrittenFrames);
+  /** The stacks of the statements that have written too often for all writes to be recorded. */
+  readonly #cutStacks = new Set<number>();
+
+  constructor(scope: Scope, actors: Actors) {
+    this.recorder = new TimelineRecorder(scope, {
+      userFrames: handWrittenFrames,
+      actorOf: (record) => actors.actorOf(record),
+      writes: (builder) => new ObjectWrites(builder, actors),
+    });
+  }
+
+  /** Returns the origin of a record, unless it is a step or a wait. */
+  take(record: ExecutionRecord): Origin | undefined {
+    const origin = this.recorder.take(record);
+    if (origin === undefined) return undefined;
+    if (record.kind === "+cut" && origin.stack !== undefined) this.#cutStacks.add(origin.stack);
+    if (record.kind === "+delay") {
+      const how =
+        record.delayNs > 0 ? `by ${durationText(record.delayNs)}` : "until the others wait";
+      this.recorder.add(entryAt(origin, "SLOW", `raft-stress delays this goroutine ${how}`));
+    }
+    const found = isFromTesting(record) ? undefined : this.#contents.of(record);
+    if (found !== undefined) this.recorder.add(entryAt(origin, ...found));
+    return origin;
+  }
+
+  result(): Timeline {
+    const timeline = this.recorder.result();
+    const places = new Set([...this.#cutStacks].map((stack) => timeline.stacks[stack]![0]));
+    const fieldsNote =
+      places.size === 0
+        ? undefined
+        : "only 200 writes to one object are shown in an event, so some are missing from " +
+          `${[...places].slice(0, 3).join(", ")}`;
+    return { ...timeline, waits: timeline.waits ?? [], hasObjects: true, fieldsNote };
+  }
+}
+
+/** Package testing prints the messages of a test again, long after they were recorded. */
+function isFromTesting({ kind, callers }: ExecutionRecord): boolean {
+  if (kind !== "+output") return false;
+  const [own] = handWrittenFrames(callers);
+  const inner = own === undefined ? callers : callers.slice(0, callers.indexOf(own));
+  return inner.some(({ name }) => name.startsWith("testing."));
+}

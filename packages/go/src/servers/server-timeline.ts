@@ -1,0 +1,89 @@
+// Joins the trace of real servers with the records of their own code.
+import type { TraceEntry } from "@raft-stress/harness/explain";
+import {
+  endless,
+  type Scope,
+  type Timeline,
+  type TimelineEntry,
+  timelineOfTrace,
+} from "@raft-stress/harness/timeline";
+import { CodeTimeline } from "../recorder/code-timeline.ts";
+import { type EventNumbering, eventAt } from "../recorder/event-numbering.ts";
+import { noRecords, type WantedRecords } from "../recorder/wanted-records.ts";
+
+/**
+ * Reports and logs number only the events of the trace, and those numbers are known only after a
+ * run. So the `numbering` is from an earlier execution of the same binary and seed. What a server
+ * does between two events has the number of the first, as its output does.
+ */
+export class ServerTimeline {
+  readonly #code: CodeTimeline;
+  readonly #numbering: EventNumbering;
+  /** By server, its latest process. */
+  readonly #processes = new Map<number, number>();
+
+  constructor(scope: Scope, numbering: EventNumbering) {
+    this.#numbering = numbering;
+    const serverOf = (process: number) => numbering.servers.get(process)!;
+    this.#code = new CodeTimeline(scope, {
+      actorOf: ({ process }) => ({ server: serverOf(process) }),
+      holderOf: serverOf,
+      onNode: () => {},
+    });
+  }
+
+  /** Adds all or part of a record. */
+  add(part: Buffer, atMs: number, engineEvent: number): void {
+    const { recorder } = this.#code;
+    const record = recorder.parse(part, atMs, eventAt(this.#numbering, engineEvent));
+    // The trace has the servers' output, including that of a crash.
+    if (record === undefined || record.kind === "+output") return;
+    const server = this.#numbering.servers.get(record.process);
+    if (server === undefined || atMs > this.#numbering.endMs) return;
+    if (this.#processes.get(server) !== record.process) {
+      this.#processes.set(server, record.process);
+      recorder.restart({ event: record.event, atMs, server });
+    }
+    const isWait = record.kind === "+wait";
+    this.#code.take(
+      isWait ? { ...record, sinceEvent: eventAt(this.#numbering, record.sinceEvent) } : record,
+    );
+  }
+
+  wantedAt(engineEvent: number): WantedRecords {
+    const { starts, end } = this.#numbering;
+    if (engineEvent >= end) return noRecords;
+    const { classes, until } = this.#code.recorder.wantedAt(eventAt(this.#numbering, engineEvent));
+    return { classes, until: Math.min(starts[until] ?? endless, end) };
+  }
+
+  finish(trace: readonly TraceEntry[], hasCodeHooks: boolean): Timeline {
+    const code = this.#code.result();
+    if (!hasCodeHooks) return { ...timelineOfTrace(trace), waits: code.waits };
+    // The records have these writes too, with their goroutines and all other fields.
+    const traced = timelineOfTrace(trace).entries.filter(({ topic }) => topic !== "SETS");
+
+    return { ...code, entries: merged(traced.map(withLostObjects), code.entries) };
+  }
+}
+
+/** The objects of a new process have the names of the old ones. */
+function withLostObjects(entry: TimelineEntry): TimelineEntry {
+  return entry.detail?.kind === "crash" ? { ...entry, changes: [{ path: [] }] } : entry;
+}
+
+/** The entry that begins an event comes first, and a failure last. */
+function merged(traced: readonly TimelineEntry[], recorded: readonly TimelineEntry[]) {
+  const entries: TimelineEntry[] = [];
+  let next = 0;
+  for (const entry of traced) {
+    const isAfter = ({ event, atMs }: TimelineEntry) => {
+      if (event !== entry.event) return event < entry.event;
+      return entry.topic === "FAIL" || (entry.topic === "LOGS" && atMs <= entry.atMs);
+    };
+    for (; next < recorded.length && isAfter(recorded[next]!); next++)
+      entries.push(recorded[next]!);
+    entries.push(entry);
+  }
+  return entries.concat(recorded.slice(next));
+}
