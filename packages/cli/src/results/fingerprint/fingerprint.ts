@@ -4,6 +4,7 @@ import { type FailureId, type FormerIdentity, locationsOf } from "@raft-stress/h
 import { type FailingCode, isAtAnchor } from "./anchor.ts";
 import { comparable, formerIdentities, isSameMasked, isSameMessage } from "./earlier-releases.ts";
 import { exitStatusSuffix, linesIn, messageOf } from "./message.ts";
+import { matchesPattern } from "./pattern.ts";
 
 /** The stored description of a failure. An absent field matches anything. */
 export interface Fingerprint {
@@ -100,23 +101,6 @@ function compareMessages(stored: Fingerprint, found: Occurrence) {
 
 function hasText({ cause = "", pattern }: Fingerprint, text: string): boolean {
   return pattern ? matchesPattern(pattern, text) : isSameMessage(cause, text);
-}
-
-/** Reports whether a pattern matches a whole message. `*` stands for any text. */
-export function matchesPattern(pattern: string, cause: string): boolean {
-  // Masking would trim the spaces next to a `*`.
-  const comparablePart = (part: string) => messageOf(part).replace(/\S(?:.*\S)?/s, comparable);
-  const message = comparablePart(cause);
-  const [first = "", ...parts] = pattern.split("*").map(comparablePart);
-  const last = parts.pop();
-  if (last === undefined) return message === first;
-  let offset = first.length;
-  for (const part of parts) {
-    const found = message.indexOf(part, offset);
-    if (found === -1) return false;
-    offset = found + part.length;
-  }
-  return message.startsWith(first) && message.slice(offset).endsWith(last);
 }
 
 /**

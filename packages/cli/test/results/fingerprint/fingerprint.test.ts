@@ -9,9 +9,9 @@ import {
   differences,
   fingerprintOf,
   matchesBroadly,
-  matchesPattern,
 } from "../../../src/results/fingerprint/fingerprint.ts";
 import { messageOf } from "../../../src/results/fingerprint/message.ts";
+import { matchesPattern } from "../../../src/results/fingerprint/pattern.ts";
 import { newDirectory } from "../../support/command.ts";
 
 const seeded = { seed: 1, numRuns: 200 };

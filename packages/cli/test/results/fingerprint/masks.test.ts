@@ -98,3 +98,30 @@ describe.each(Object.entries(released))("what 1.4.0 stored for %s", (suite, mask
     fc.assert(property, { seed: 1, numRuns: 50 });
   });
 });
+
+it.each([
+  "leader vm2 failed",
+  'node-a and nodeB follow leader "c"',
+  "node added to conn1 by node1.Start",
+  "got [{node1 up} {node2 up} {node3 up}]",
+  "[peer {n1} peer {n2}]",
+  "node1.5 left",
+])("a pattern matches '%s' wherever its * is", (message) => {
+  const found = causeOf(message);
+  for (let i = 0; i < message.length; i++) {
+    const start = message.slice(0, i);
+    const end = message.slice(i);
+    for (const pattern of [`${start}*`, `*${end}`, `${start}*${end}`])
+      expect(differences({ pattern }, found), pattern).toEqual([]);
+  }
+});
+
+it.each([
+  ["*db2 failed", "leader vm2 failed"],
+  ["*vmx failed", "leader vm2 failed"],
+  ["*http2 failed", "http3 failed"],
+  ["*a failed", "term 3 failed"],
+  ["*{term #} {*", "got {term 3}"],
+])("the pattern '%s' does not match '%s'", (pattern, message) => {
+  expect(differences({ pattern }, causeOf(message))).toEqual(["message"]);
+});
