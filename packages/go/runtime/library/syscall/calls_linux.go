@@ -21,6 +21,9 @@ const (
 // What a call can act on.
 const raftStressOnSocket, raftStressOnFile, raftStressOnDisk, raftStressOnClock = 1, 2, 4, 8
 
+// The call may need a private copy of what its path names; see copies_linux.go.
+const raftStressOnPath = 16
+
 // raftStressCalls says by its number what a call can act on, and has a bit for each argument that
 // is an address, the lowest for the first.
 var raftStressCalls = [...]struct{ on, addresses uint8 }{
@@ -49,22 +52,28 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	SYS_STATFS:  {raftStressOnDisk, 0b11},
 	SYS_FSTATFS: {raftStressOnDisk, 0b10},
 
+	SYS_CHDIR:             {raftStressOnPath, 0b1},
+	SYS_FCHMODAT:          {raftStressOnPath, 0b10},
+	SYS_FCHOWNAT:          {raftStressOnPath, 0b10},
+	SYS_UTIMENSAT:         {raftStressOnPath, 0b110},
+	SYS_INOTIFY_ADD_WATCH: {raftStressOnPath, 0b10},
+
 	SYS_PWRITE64:        {raftStressOnFile, 0b10},
 	SYS_PWRITEV:         {raftStressOnFile, 0b10},
 	raftStressPwritev2:  {raftStressOnFile, 0b10},
 	raftStressCopyRange: {raftStressOnFile, 0b1010},
 	SYS_FTRUNCATE:       {raftStressOnFile, 0},
-	SYS_TRUNCATE:        {raftStressOnFile, 0b1},
+	SYS_TRUNCATE:        {raftStressOnFile | raftStressOnPath, 0b1},
 	SYS_FALLOCATE:       {raftStressOnFile, 0},
 	SYS_MMAP:            {raftStressOnFile, 0},
-	SYS_OPENAT:          {raftStressOnFile, 0b10},
-	SYS_MKDIRAT:         {raftStressOnFile, 0b10},
-	SYS_MKNODAT:         {raftStressOnFile, 0b10},
-	SYS_LINKAT:          {raftStressOnFile, 0b1010},
-	SYS_SYMLINKAT:       {raftStressOnFile, 0b101},
-	SYS_UNLINKAT:        {raftStressOnFile, 0b10},
-	SYS_RENAMEAT:        {raftStressOnFile, 0b1010},
-	raftStressRenameat2: {raftStressOnFile, 0b1010},
+	SYS_OPENAT:          {raftStressOnFile | raftStressOnPath, 0b10},
+	SYS_MKDIRAT:         {raftStressOnFile | raftStressOnPath, 0b10},
+	SYS_MKNODAT:         {raftStressOnFile | raftStressOnPath, 0b10},
+	SYS_LINKAT:          {raftStressOnFile | raftStressOnPath, 0b1010},
+	SYS_SYMLINKAT:       {raftStressOnFile | raftStressOnPath, 0b101},
+	SYS_UNLINKAT:        {raftStressOnFile | raftStressOnPath, 0b10},
+	SYS_RENAMEAT:        {raftStressOnFile | raftStressOnPath, 0b1010},
+	raftStressRenameat2: {raftStressOnFile | raftStressOnPath, 0b1010},
 	SYS_FSYNC:           {raftStressOnFile, 0},
 	SYS_FDATASYNC:       {raftStressOnFile, 0},
 	SYS_MSYNC:           {raftStressOnFile, 0},
@@ -123,6 +132,8 @@ func (c *raftStressCall) findAddresses() {
 
 func (c *raftStressCall) simulate() (r1, r2 uintptr, err Errno) {
 	switch on := raftStressCalls[c.trap].on; {
+	case on&raftStressOnPath != 0:
+		r1, err = c.onPath()
 	case on == raftStressOnClock:
 		r1, err = c.onClock()
 	case on == raftStressOnDisk:
@@ -136,6 +147,16 @@ func (c *raftStressCall) simulate() (r1, r2 uintptr, err Errno) {
 		r1 = ^uintptr(0)
 	}
 	return r1, 0, err
+}
+
+//go:norace
+func (c *raftStressCall) onPath() (uintptr, Errno) {
+	c.preparePaths()
+	hasJournal := raftStressOwnMachine != 0 && !raftStressJournal.isBusy
+	if hasJournal && raftStressCalls[c.trap].on&raftStressOnFile != 0 {
+		return c.onFile()
+	}
+	return c.perform()
 }
 
 // perform hands the call to the kernel.

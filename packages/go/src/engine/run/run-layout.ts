@@ -1,5 +1,6 @@
 import {
   chmodSync,
+  copyFileSync,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -9,6 +10,7 @@ import {
   realpathSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
@@ -82,7 +84,8 @@ function namesBetween(outer: string, inner: string): readonly string[] {
 
 /**
  * Returns `path` and the directories below it, unless there is a file among them. Such a tree is
- * typically scratch space that `go test` left behind, so each run needs its own.
+ * typically scratch space that `go test` left behind. Unlike copy-on-write.ts, this also isolates
+ * what C code and other programs write there.
  */
 function emptyTree(base: string, path: string): string[] | undefined {
   const tree = [path];
@@ -99,6 +102,9 @@ function emptyTree(base: string, path: string): string[] | undefined {
   return tree;
 }
 
+/** Before its target, this makes a link look like that to the program; see files_linux.go. */
+export const linkMark = sep === "/" ? "/." : "";
+
 /** Returns the layout of a run's directory for a package. */
 export function runLayoutOf(
   { root, top: source }: Pick<TestBinary, "root" | "top">,
@@ -113,8 +119,7 @@ export function runLayoutOf(
   for (const next of [...namesBetween(source, directory), undefined]) {
     for (const entry of readdirSync(from, { withFileTypes: true })) {
       const { name } = entry;
-      // This marker makes a symlink look like its target to the program; see files_linux.go.
-      const mark = sep === "/" && !entry.isSymbolicLink() ? "/." : "";
+      const mark = entry.isSymbolicLink() ? "" : linkMark;
       const empty = next === undefined && entry.isDirectory() && emptyTree(from, name);
       if (empty) subdirectories.push(...empty.map((path) => `${to}/${path}`));
       else if (name !== next) links.push([`${to}/${name}`, mark + join(from, name)]);
@@ -131,7 +136,14 @@ export function runLayoutOf(
 export function createLayout(path: string, { subdirectories, links }: RunLayout): void {
   mkdirSync(path);
   for (const subdirectory of subdirectories) mkdirSync(`${path}/${subdirectory}`);
-  for (const [link, target] of links) symlinkSync(target, `${path}/${link}`);
+  for (const [link, target] of links) createLink(target, join(path, link));
+}
+
+/** On Windows this copies a file, as not all users may create links to files. */
+export function createLink(target: string, path: string): void {
+  if (process.platform !== "win32") symlinkSync(target, path);
+  else if (statSync(target).isDirectory()) symlinkSync(target, path, "junction");
+  else copyFileSync(target, path);
 }
 
 /** Removes the directory of a run, even if the test has removed permissions. */

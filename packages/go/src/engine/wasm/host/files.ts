@@ -10,6 +10,8 @@ export const userId = process.getuid?.() === 0 ? 0 : 1000;
 /** Windows lacks this flag, without which Go cannot list a directory. The host implements it. */
 const directoryFlag = 2 ** 30;
 
+const writeFlags = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC;
+
 interface OpenFile {
   readonly descriptor: number;
   readonly path: string;
@@ -68,6 +70,7 @@ export class WasmFiles {
       if (!stats.isFile() && !stats.isDirectory() && real !== devNull)
         throw new Unsimulated(`opens the special file ${path}`);
     }
+    if (flags & writeFlags) this.#tree.prepare("content", entry);
     const descriptor = fs.openSync(real, flags & ~directoryFlag, mode);
     if (stats === undefined) this.#created(entry, mode);
     const file = this.#add(descriptor, entry.path, (flags & constants.O_APPEND) !== 0);
@@ -137,6 +140,7 @@ export class WasmFiles {
 
   mkdir(path: string, mode: number): void {
     const entry = this.#tree.find(this.directory, path.replace(/(?<=[^/])\/+$/, ""), false);
+    this.#tree.prepare("name", entry);
     fs.mkdirSync(entry.real, mode);
     this.#created(entry, mode);
   }
@@ -159,6 +163,8 @@ export class WasmFiles {
 
   link(from: string, to: string): void {
     const [source, entry] = [this.#existing(from, false), this.#missing(to)];
+    this.#tree.prepare("content", source);
+    this.#tree.prepare("name", entry);
     fs.linkSync(
       source.stats.isSymbolicLink() ? source.real : fs.realpathSync(source.real),
       entry.real,
@@ -170,6 +176,8 @@ export class WasmFiles {
   rename(from: string, to: string): void {
     const [source, entry] = [this.#removable(from), this.#tree.find(this.directory, to, false)];
     if (to.endsWith("/") && !source.stats.isDirectory()) throw systemError("ENOTDIR");
+    this.#tree.prepare("name", source);
+    this.#tree.prepare("name", entry);
     fs.renameSync(source.real, entry.real);
     this.#changed(source.stats);
     for (const each of [source, entry]) this.#modifiedParent(each);
@@ -180,18 +188,20 @@ export class WasmFiles {
 
   unlink(path: string): void {
     const entry = this.#removable(path);
+    this.#tree.prepare("name", entry);
     fs.unlinkSync(entry.real);
     this.#modifiedParent(entry);
   }
 
   rmdir(path: string): void {
     const entry = this.#removable(path);
+    this.#tree.prepare("name", entry);
     fs.rmdirSync(entry.real);
     this.#modifiedParent(entry);
   }
 
   truncate(path: string, length: number): void {
-    const { real, stats } = this.#existing(path, true);
+    const { real, stats } = this.#writable(path);
     fs.truncateSync(real, length < 0 ? fail("EINVAL") : length);
     this.#modified(this.#tree.inodeOf(stats));
   }
@@ -203,7 +213,7 @@ export class WasmFiles {
   }
 
   chmod(path: string, mode: number): void {
-    const { real, stats } = this.#existing(path, true);
+    const { real, stats } = this.#writable(path);
     fs.chmodSync(real, mode);
     this.#changed(stats);
   }
@@ -248,6 +258,12 @@ export class WasmFiles {
     return entry.stats === undefined ? fail("ENOENT") : { ...entry, stats: entry.stats };
   }
 
+  #writable(path: string): ExistingEntry {
+    const entry = this.#existing(path, true);
+    this.#tree.prepare("content", entry);
+    return entry;
+  }
+
   #missing(path: string): Entry {
     const entry = this.#tree.find(this.directory, path, false);
     if (entry.stats !== undefined) throw systemError("EEXIST");
@@ -264,6 +280,7 @@ export class WasmFiles {
 
   #createSpecial(path: string, content: string): Inode {
     const entry = this.#missing(path);
+    this.#tree.prepare("name", entry);
     if (!this.#tree.isPrivate(entry))
       throw new Unsimulated("creates a link or socket in a directory that other runs share");
     fs.writeFileSync(entry.real, content, { flag: "wx" });

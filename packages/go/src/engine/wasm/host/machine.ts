@@ -142,6 +142,7 @@ export class WasmMachine implements ProcessHost {
       ...{ exitCode, stopped: stop?.reason, whyRealTime: stop?.whyRealTime },
       ...{ virtualMs: elapsedMs, lastWaitMs, idleMs, wakeUps: this.#wakeUps, memoryLimitBytes },
       ...this.#calls.result(),
+      sharedFile: this.tree.copies.sharedFile,
       readVariables: [...this.readVariables],
       traceHash: this.#hash.digest("hex").slice(0, 16),
     };

@@ -3,6 +3,7 @@ import fs, { type BigIntStats } from "node:fs";
 import { devNull } from "node:os";
 import { dirname, join } from "node:path";
 import { isBelow } from "../../programs/paths.ts";
+import { CopyOnWrite, type FileUse } from "../../run/copy-on-write.ts";
 
 /** The directory of a run as its program sees it. It is the same for all runs. */
 export const virtualRunDirectory = "/raft-stress-run";
@@ -50,6 +51,7 @@ const options = { bigint: true, throwIfNoEntry: false } as const;
 
 /** The files that all processes of a run see: those of the host, plus a private directory. */
 export class FileTree {
+  readonly copies: CopyOnWrite;
   /** The real path of `virtualRunDirectory`. */
   readonly #runDirectory: string;
   /** The real path of `virtualBinary`. */
@@ -62,6 +64,20 @@ export class FileTree {
     this.#runDirectory = runDirectory;
     this.#binary = binary;
     this.#beforeStartNs = BigInt(startMs - 1000) * 1_000_000n;
+    // To the program, a copy is still the same file.
+    this.copies = new CopyOnWrite(runDirectory, (original, copy) => {
+      const inode = this.inodeOf(fs.lstatSync(original, { bigint: true }));
+      this.#inodes.set(keyOf(fs.lstatSync(copy, { bigint: true })), inode);
+    });
+  }
+
+  /** Must precede a change. Afterwards `entry.real` is the run's own, if that is possible. */
+  prepare(use: FileUse, { path, real }: Entry): void {
+    const prefix = `${virtualRunDirectory}/`;
+    // Most writes go there, and it starts empty.
+    if (path.startsWith(`${prefix}tmp/`)) return;
+    if (path.startsWith(prefix)) this.copies.prepare(use, path.slice(prefix.length));
+    else if (use === "content" && real !== devNull) this.copies.noteIfShared(real);
   }
 
   /** A file that the run has not changed is a second older than the run. */
