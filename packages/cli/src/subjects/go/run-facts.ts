@@ -26,6 +26,12 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
     const key = "a bug in raft-stress prevented invariant checks in some runs";
     facts.push({ kind: "omission", key, needsReplay: true, text: `${key}: ${error} ${place}` });
   }
+  if (run.sharedFile !== undefined && run.verdict.outcome !== "pass") {
+    const text =
+      `A failed run wrote to ${run.sharedFile}, which all runs share, so another run may have ` +
+      "caused the failure: use t.TempDir()";
+    facts.push({ kind: "note", key: "shared file", text });
+  }
   if (isBusy(run)) {
     const [cpu, virtual] = [run.cpuMs, run.virtualMs!].map((ms) => (ms / 1000).toFixed(1));
     const text = `${cpu} s of CPU time for ${virtual} s of virtual time`;

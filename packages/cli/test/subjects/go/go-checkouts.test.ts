@@ -1,5 +1,5 @@
 // Go workspaces, checkouts of other users, and runs that are ended early or repeated.
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
@@ -96,15 +96,77 @@ func TestCache(t *testing.T) {
 	os.RemoveAll("cache")
 	os.MkdirAll("cache/keys", 0700)
 }
+
+func check(errors ...error) {
+	for _, err := range errors {
+		if err != nil { panic(err) }
+	}
+}
+
+func expect(path, want string) {
+	if got, _ := os.ReadFile(path); string(got) != want { panic(path + " has " + string(got)) }
+}
+
+func TestCreate(t *testing.T) {
+	expect("data/keys/new", "")
+	check(os.WriteFile("data/keys/new", []byte("new"), 0600), os.Mkdir("data/more", 0700))
+	expect("data/keys/old", "old")
+}
+
+func TestAppend(t *testing.T) {
+	directory, _ := os.Getwd()
+	for _, path := range []string{"state", directory + "/data/keys/old"} {
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+		file.WriteString("er")
+		check(err, file.Close())
+		expect(path, "older")
+	}
+}
+
+func TestRemove(t *testing.T) {
+	expect("data/keys/old", "old")
+	if os.Remove("data") == nil { t.Fatal("removed a directory that has files") }
+	check(os.RemoveAll("data/keys"), os.Remove("data"))
+}
+
+func TestRename(t *testing.T) {
+	check(os.Chdir("data"), os.Rename("keys/old", "moved"), os.Truncate("moved", 1))
+	expect("../data/moved", "o")
+}
+
+func TestShared(t *testing.T) { check(create(os.Getenv("SHARED"))) }
+
+func create(path string) error {
+	_, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL, 0600)
+	return err
+}
 `;
 
-it.runIf(has("go")).each(["native", "wasm"])(
-  "%s: an empty scratch directory is private to each run",
-  async (engine) => {
-    const cwd = project({ "go.mod": "module a\ngo 1.21\n", "a_test.go": usesCache });
+describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
+  const cwd = project({
+    "go.mod": "module a\ngo 1.21\n",
+    "a_test.go": usesCache,
+    "data/keys/old": "old",
+    state: "old",
+  });
+  const args = ["--go", ".", "-n", "3", "--engine", engine, "-o", newDirectory()];
+
+  it("what a run changes in the package is private to it", async () => {
     mkdirSync(join(cwd, "cache/keys"), { recursive: true });
-    const { stdout } = await start(["--go", ".", "-n", "3", "--engine", engine], { cwd });
-    expect(stdout).toContain("3 passed, 0 failed");
+    const tests = ["TestCache", "TestCreate", "TestAppend", "TestRemove", "TestRename"];
+    const { stdout } = await start([...args, ...tests, "--strict"], { cwd });
+    expect(stdout).toMatch(/\n15 passed, 0 failed$/);
     expect(readdirSync(join(cwd, "cache/keys"))).toEqual([]);
-  },
-);
+    expect(readdirSync(join(cwd, "data"), { recursive: true })).toHaveLength(2);
+    for (const file of ["state", "data/keys/old"])
+      expect(readFileSync(join(cwd, file), "utf8")).toBe("old");
+  });
+
+  it.runIf(has("symlinks")).each(["path", "link"])("a shared %s is reported", async (kind) => {
+    const outside = newDirectory();
+    if (kind === "link") symlinkSync(outside, join(cwd, "link"));
+    const env = { SHARED: join(kind === "link" ? "link" : outside, "lock") };
+    const { stdout } = await start([...args, "TestShared"], { cwd, env });
+    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/failed run wrote to \S+lock, which all runs/);
+  });
+});

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
 import type { LaunchOptions } from "../run/base-runner.ts";
+import { CopyOnWrite, type FileUse } from "../run/copy-on-write.ts";
 import {
   hashOfOutput,
   type SourcePaths,
@@ -60,6 +61,8 @@ const debuggerQuery = "\x03";
 const notesQuery = "\x05";
 /** The query that asks whether the verdict is already decided; see runtime/cluster/verdict.go. */
 const verdictQuery = "\x04";
+/** The first byte of a query that precedes the change of a file; see copies_linux.go. */
+const pathQuery = "\x06";
 
 /** The exit status of a program in which Go has found a data race. */
 const raceStatus = 66;
@@ -118,6 +121,7 @@ class Program {
   /** The report of the first violation, even if the run continues after it. */
   #firstViolationAt = 0;
   readonly #readVariables = new Set<string>();
+  #copies: CopyOnWrite | undefined;
   #launcher: Launcher | undefined;
   /** Whether the run is waiting for the answer to a query. */
   #isWaiting = false;
@@ -173,6 +177,11 @@ class Program {
     } else if (query.startsWith(variablesQuery)) {
       this.#readVariables.add(query.slice(1));
       this.#answer(0);
+    } else if (query.startsWith(pathQuery)) {
+      const [use, base, path] = query.slice(1).split("\0");
+      this.#copies ??= new CopyOnWrite(this.#task.path);
+      this.#copies.prepare(use as FileUse, path!, base);
+      this.#answer(Number(this.#copies.sharedFile !== undefined));
     } else if (query === verdictQuery) {
       // With the race detector the run continues, because a later data race takes precedence.
       this.#answer(Number(!this.#task.isRace && this.#reader.isDecided?.() === true));
@@ -309,6 +318,7 @@ class Program {
       memoryLimitBytes,
       ...(this.#firstViolationAt > 0 && { violationAt: this.#firstViolationAt }),
       output: withRealPaths(output, sources),
+      sharedFile: this.#copies?.sharedFile,
       readVariables: [...this.#readVariables],
       cpuMs: end?.cpuMs ?? cpuMs,
       ...(end && {

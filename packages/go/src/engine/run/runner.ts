@@ -160,6 +160,8 @@ export interface EngineRun {
   readonly variableHashes?: VariableHashes;
   /** With coverage, the indices of the blocks that the run executed. */
   readonly reached?: readonly number[];
+  /** The first file that the run changed although other runs see it. */
+  readonly sharedFile?: string | undefined;
   /** The files that a failed run has left, by path. */
   readonly written?: ReadonlyMap<string, Uint8Array>;
   /** The number of the report that revealed a violation. Only native runs have it. */

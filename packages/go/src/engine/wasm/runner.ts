@@ -1,17 +1,12 @@
-import { copyFileSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { join, sep } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
 import { BaseRunner, type LaunchOptions } from "../run/base-runner.ts";
 import { limitOutput } from "../run/log-limit.ts";
 import { takeOutput, withRealPaths } from "../run/output.ts";
-import {
-  createLayout,
-  filesLeftIn,
-  type RunLayout,
-  removeRunDirectory,
-} from "../run/run-layout.ts";
+import { createLayout, filesLeftIn, removeRunDirectory } from "../run/run-layout.ts";
 import {
   type EngineJob,
   type EngineOptions,
@@ -102,7 +97,7 @@ export class WasmRunner extends BaseRunner {
     job.signal?.addEventListener("abort", close);
     if (job.signal?.aborted) close();
     this.#active.set(abort, task.isLate);
-    makeRunDirectory(runDirectory, this.layout);
+    createLayout(runDirectory, this.layout);
     writeFileSync(outputFile, "");
     try {
       const end: RunEnd | undefined = await this.#threads
@@ -155,16 +150,4 @@ function outputOfStopped(file: string): Buffer {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
     return Buffer.alloc(0);
   }
-}
-
-/**
- * Creates the directory of a run. On Windows it copies files, as not all users may create links to
- * them.
- */
-function makeRunDirectory(path: string, layout: RunLayout): void {
-  const isWindows = process.platform === "win32";
-  createLayout(path, isWindows ? { ...layout, links: [] } : layout);
-  for (const [link, target] of isWindows ? layout.links : [])
-    if (statSync(target).isDirectory()) symlinkSync(target, join(path, link), "junction");
-    else copyFileSync(target, join(path, link));
 }
