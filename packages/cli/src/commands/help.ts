@@ -7,21 +7,34 @@ import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { findPage, manualPages } from "../terminal/manual.ts";
 import { showInPager } from "../terminal/pager.ts";
 import { wrap } from "../terminal/text.ts";
+import { searchHelp } from "./help-search.ts";
 import { commands, nameOf } from "./table.ts";
 
 /** Shows a page of the manual. main.ts handles the names of commands. Throws UserError. */
 export async function run([topic = "index"]: readonly string[]): Promise<number> {
   const file = findPage(topic);
-  if (file === undefined) {
-    const nearest = nearestNames(topic, [...manualPages().keys()]).join(", ");
-    throw new UserError(
-      `help: '${topic}' is neither a command nor a page; nearest pages: ${nearest}; ` +
-        "raft-stress help lists them",
-    );
-  }
+  if (file === undefined) return showMatches(topic);
   const text = readFileSync(file, "utf8");
   if (!(await showInPager(text))) process.stdout.write(text);
   process.stderr.write(`raft-stress: this is ${file}\n`);
+  return exitCodes.passed;
+}
+
+function showMatches(word: string): number {
+  const matches = searchHelp(word);
+  if (matches.length === 0) {
+    const nearest = nearestNames(word, [...manualPages().keys()]).join(", ");
+    throw new UserError(
+      `help: '${word}' is in no command, option or heading; nearest pages: ${nearest}; ` +
+        "raft-stress help lists them",
+    );
+  }
+  for (const topic of new Set(matches.map((match) => match.topic))) {
+    const lines = matches
+      .filter((match) => match.topic === topic)
+      .flatMap(({ title }) => wrap(`  ${title}`, 80));
+    process.stdout.write(`raft-stress help ${topic}\n${lines.join("\n")}\n`);
+  }
   return exitCodes.passed;
 }
 

@@ -156,9 +156,9 @@ export const commands: readonly CommandSpec[] = [
     },
   },
   {
-    syntax: "help [COMMAND|OPTION|PAGE]",
+    syntax: "help [COMMAND|OPTION|PAGE|WORD]",
     description:
-      "Describe a command or an option, or show a page of the manual (default: its index).",
+      "Show a command, option or page (default: the index), or search headings and options.",
     isHelp: true,
   },
   {

@@ -5,6 +5,7 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { commandsDocument } from "../../src/commands/document.ts";
+import { searchHelp } from "../../src/commands/help-search.ts";
 import { commandModules } from "../../src/commands/modules.ts";
 import { commands, nameOf } from "../../src/commands/table.ts";
 import { completeOptions } from "../../src/options/complete.ts";
@@ -31,6 +32,24 @@ describe("help", () => {
       exitCode: 2,
       stderr: expect.stringContaining("nearest pages: glossary"),
     });
+  });
+
+  it("searches for any other word", { tags: "ci" }, async () => {
+    expect(await start(["help", "flaky"])).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining("raft-stress help go-slow-lines\n  Debugging a flaky Go"),
+    });
+  });
+
+  it.each([
+    ["JUnit", "--junit"],
+    ["install", "readme"],
+    ["exit", "options"],
+    ["stress", "writing-tests"],
+    ["around", "--around"],
+    ["regression", "replay.md"],
+  ])("finds %s in %s", (word, topic) => {
+    expect(searchHelp(word).map((match) => match.topic)).toContain(topic);
   });
 
   it("describes an option, and lists for a command the options that it uses", async () => {
