@@ -21,6 +21,7 @@ const commits = [
   "fe9b20ff",
   "2530cc26",
   "fc176a85",
+  "6976404a",
 ];
 
 /** The earlier runs determine the seed. */
@@ -237,7 +238,7 @@ describe("fe9b20ff", () => {
   });
 });
 
-describe.each(["2530cc26", "fc176a85"])("%s", (commit) => {
+describe.each(["2530cc26", "fc176a85", "6976404a"])("%s", (commit) => {
   const options = { cwd: copyOf(commit), env };
   const run = (...args: string[]) => start(args, options);
   const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
@@ -276,6 +277,37 @@ describe.each(["2530cc26", "fc176a85"])("%s", (commit) => {
     );
     const { stdout } = await run("replay", "late", "-n", "5");
     expect(unwrapped(stdout)).toContain("of 5 runs of its slow lines, failed 5 as in the log");
+  });
+});
+
+describe.runIf(has("linux", "go"))("failures of 6976404a that name nodes", () => {
+  const options = { cwd: copyOf("6976404a"), env };
+  const run = (...args: string[]) => start(["--go", "nodes", "-n", "2", ...args], options);
+
+  it.each(["accepted-nodes.json", "patterns.json"])("are still accepted by %s", async (file) => {
+    const { stdout, exitCode } = await run("--accepted", file);
+    expect(stdout).toContain("All failures are accepted");
+    expect(exitCode).toBe(0);
+  });
+
+  it("are known to the history", async () => {
+    expect((await run("--history", "history-nodes.jsonl")).stdout).toContain("No new cause");
+  });
+
+  it("are the failures of their kept logs", async () => {
+    const { stdout } = await start(["replay", "named", "-n", "2"], options);
+    expect(stdout.match(/failed\s+2\s+as\s+in\s+the\s+log/g), stdout).toHaveLength(2);
+  });
+
+  // A stored cause keeps its text, so it is listed beside the masked one of the new runs.
+  it("are accepted together with resumed runs", async () => {
+    const args = ["--go", "nodes", "-n", "2", "--resume", "named"];
+    const { stdout, exitCode } = await start([...args, "--accepted", "accepted-nodes.json"], {
+      cwd: copyOf("6976404a"),
+      env,
+    });
+    expect(stdout).toMatch(/All failures are accepted(.*\n)+2 runs in .* after 2 earlier/);
+    expect(exitCode).toBe(0);
   });
 });
 
