@@ -53,6 +53,8 @@ export interface RunResult
   extends Pick<IterationResult, CommonFields>,
     Partial<Omit<IterationResult, CommonFields | "failure">> {
   readonly failure?: RunFailure;
+  /** What `Batch.scope` asks for. Text passes between threads much faster than objects. */
+  readonly timelineJson?: string;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
   /** Whether it is skipped because the test has no subtest of this name. */

@@ -1,4 +1,5 @@
 import type { Job, OptionalMethod, RunSettings } from "@raft-stress/harness";
+import type { Scope } from "@raft-stress/harness/timeline";
 import type { TestInfo } from "../jobs/select.ts";
 import type { CommandFact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
@@ -12,6 +13,8 @@ export interface Batch {
   /** For each test, how many more failures are allowed before its remaining runs are skipped. */
   readonly failuresLeft?: Readonly<Record<string, number>>;
   readonly settings?: Partial<RunSettings>;
+  /** Records this part of the timelines. Only the executors of TypeScript support this. */
+  readonly scope?: Scope;
   /**
    * Whether the batch runs on a dedicated thread, so that a crash of that thread can be attributed
    * to it.
