@@ -134,9 +134,8 @@ function backend(
     ...(settings.clock === "virtual" && { reduce }),
     ...((setup.raft ?? setup.kv) && {
       async recordTimeline({ job }, scope, signal) {
-        const { runDebugged } = await import("./workers/debugged-run.ts");
-        const { result, timeline } = await runDebugged({ setup, job, scope, signal });
-        return { timeline, traceHash: result.traceHash };
+        const { recordInPool } = await import("./workers/record-in-pool.ts");
+        return recordInPool(executor, { setup, job, scope, signal });
       },
     }),
     origin: {

@@ -4,7 +4,6 @@ import type { RunSettings } from "@raft-stress/harness";
 import { testMistakeCheck } from "@raft-stress/harness/failure";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import type { RunResult } from "../../../results/run-result.ts";
-import type { BatchEnd, Executor } from "../../../running/executor.ts";
 import { leaveOut, type Reduced } from "../../../running/leave-out.ts";
 import {
   failureFor,
@@ -12,6 +11,7 @@ import {
   type ReduceRequest,
   type Reduction,
 } from "../../../running/reduction.ts";
+import { type RunExecutor, untilCancelled } from "../workers/until-cancelled.ts";
 import { describeSteps, type SeedStep, stepsOf, withSteps } from "./steps.ts";
 
 type Job = RunResult["job"];
@@ -45,8 +45,6 @@ interface InvestigatedRun {
   readonly isSafety: boolean;
 }
 
-type RunExecutor = Pick<Executor, "capacity" | "run">;
-
 export async function reduceBuiltIn(
   executor: RunExecutor,
   { run, cause, cancelSignal, saveLog }: ReduceRequest,
@@ -63,18 +61,6 @@ export async function reduceBuiltIn(
   if (found === undefined || cancelSignal.aborted) return { type: "unrecorded" };
   if (failureFor(found.run, cause) === undefined) return { type: "notRepeated" };
   return { type: "recorded", ...found, log: found.isShrunk ? saveLog(found.run) : run.log };
-}
-
-/** Returns an executor whose runs end without a result when the signal is aborted. */
-function untilCancelled(executor: RunExecutor, signal: AbortSignal): RunExecutor {
-  const cancelled = new Promise<BatchEnd>((resolve) => {
-    signal.addEventListener("abort", () => resolve({ type: "done" }));
-  });
-  return {
-    capacity: executor.capacity,
-    run: (batch, onResults) =>
-      signal.aborted ? cancelled : Promise.race([cancelled, executor.run(batch, onResults)]),
-  };
 }
 
 /**

@@ -50,18 +50,13 @@ async function debug(setup: WorkerSetup, job: Job, event: number | undefined): P
 }
 
 async function record(setup: WorkerSetup, job: Job, scope: Scope): Promise<void> {
-  const { instrumented, recorder } = loadRecording().prepareRecording(setup, scope);
-  const subject = await loadSubject(instrumented);
-  checkService([job.test], subject);
-  const { entries: _, ...result } = await subject.run(job, {
-    ...setup.settings,
-    record: true,
-    confirmFailures: false,
-    checkDeterminism: false,
-    beforePass: (simulation) => recorder.beforePass(simulation),
-    beforeEvent: (...event) => recorder.beforeEvent(...event),
-  });
-  send({ type: "ended", result, timeline: recorder.finish(result.failure, result.excused) });
+  const load = async (instrumented: WorkerSetup) => {
+    const subject = await loadSubject(instrumented);
+    checkService([job.test], subject);
+    return subject;
+  };
+  const request = { setup, job, settings: setup.settings, scope, load };
+  send({ type: "ended", ...(await loadRecording().recordRun(request)) });
 }
 
 function stopBefore(wanted: number, setup: WorkerSetup): Partial<RunSettings> {

@@ -11,7 +11,7 @@ import {
   type TraceLevel,
   type WriteSite,
 } from "@raft-stress/harness";
-import { type Scope, windowAt } from "@raft-stress/harness/timeline";
+import { type Scope, type Timeline, windowAt } from "@raft-stress/harness/timeline";
 import { Instrumenter } from "../loading/instrument.ts";
 import { SourceEdits } from "../loading/source-edits.ts";
 import { recorderName } from "../loading/step-hooks.ts";
@@ -21,14 +21,19 @@ interface Subject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;
 }
 
+interface RecordRequest {
+  readonly setup: WorkerSetup;
+  readonly job: Job;
+  readonly settings: RunSettings;
+  readonly scope: Scope;
+  load(instrumented: WorkerSetup): Promise<Subject>;
+}
+
 // The recorder is a `let`, because the sandbox would attribute a global property to a server.
 const setRecorder = runInThisContext(`let ${recorderName}; (it) => { ${recorderName} = it; }`);
 
-/**
- * Returns the instrumented code, and the recorder that it calls. `lines` grows with the recording.
- * Throws SyntaxError for what only V8 can parse.
- */
-export function prepareRecording(setup: WorkerSetup, scope: Scope, isForExplanation = false) {
+/** Throws SyntaxError for what only V8 can parse. */
+function instrument(setup: WorkerSetup) {
   const sites: WriteSite[] = [];
   const stepSites: StepSite[] = [];
   const scripts = new Map(bundlesOf(setup).map((it) => [it.scriptName, new SourceEdits(it)]));
@@ -36,6 +41,16 @@ export function prepareRecording(setup: WorkerSetup, scope: Scope, isForExplanat
     const edits = it && scripts.get(it.scriptName)!;
     return edits && { ...it, code: new Instrumenter(edits, sites, stepSites).instrument() };
   });
+  return { sites, stepSites, scripts, instrumented: { ...setup, raft, kv } };
+}
+
+/** A thread records each cause twice: for its explanation, and for report.html. */
+const instrumentedCode = new WeakMap<WorkerSetup, ReturnType<typeof instrument>>();
+
+/** Returns the instrumented code and the recorder that it calls. `lines` grows as it records. */
+function prepareRecording(setup: WorkerSetup, scope: Scope, isForExplanation = false) {
+  if (!instrumentedCode.has(setup)) instrumentedCode.set(setup, instrument(setup));
+  const { sites, stepSites, scripts, instrumented } = instrumentedCode.get(setup)!;
   const lines = new Map<string, SourceLine>();
   const placeOf = (frame: NodeJS.CallSite) => {
     const script = scripts.get(frame.getFileName()!);
@@ -55,22 +70,35 @@ export function prepareRecording(setup: WorkerSetup, scope: Scope, isForExplanat
     isForExplanation,
   });
   setRecorder(recorder);
-  return { instrumented: { ...setup, raft, kv }, recorder, lines };
+  return { instrumented, recorder, lines };
+}
+
+/** Records a run to its end, so that its trace hash can be compared with that of the original. */
+export async function recordRun(
+  request: RecordRequest,
+): Promise<{ result: IterationResult; timeline: Timeline }> {
+  const { setup, job, settings, scope, load } = request;
+  const { instrumented, recorder } = prepareRecording(setup, scope);
+  const subject = await load(instrumented);
+  const { entries: _, ...result } = await subject.run(job, {
+    ...settings,
+    record: true,
+    confirmFailures: false,
+    checkDeterminism: false,
+    beforePass: (simulation) => recorder.beforePass(simulation),
+    beforeEvent: (event, timeUs, owner) => recorder.beforeEvent(event, timeUs, owner),
+  });
+  return { result, timeline: recorder.finish(result.failure, result.excused) };
 }
 
 /** Records only the windows of a scope, for an explanation. The rest of the run is not traced. */
-export async function recordWindows(
-  setup: WorkerSetup,
-  job: Job,
-  scope: Scope,
-  load: (setup: WorkerSetup) => Promise<Subject>,
-) {
+export async function recordWindows({ setup, job, settings, scope, load }: RecordRequest) {
   const { instrumented, recorder, lines } = prepareRecording(setup, scope, true);
   const subject = await load(instrumented);
   let setLevel: (level: TraceLevel) => void;
   const lastEvent = scope.windows.at(-1)![1];
   const { events, failure } = await subject.run(job, {
-    ...setup.settings,
+    ...settings,
     record: false,
     archive: false,
     traceLevel: "none",

@@ -4,6 +4,7 @@ import type { Scope } from "@raft-stress/harness/timeline";
 import { loadEngine } from "../../../bundles.ts";
 import { describeUserTest } from "../../../jobs/describe-tests.ts";
 import type { TestInfo } from "../../../jobs/select.ts";
+import type { RunResult } from "../../../results/run-result.ts";
 import type { Implementation } from "../loading/load.ts";
 import type { WorkerSetup } from "./task.ts";
 import { tuneEngine } from "./thread-settings.ts";
@@ -11,6 +12,8 @@ import { tuneEngine } from "./thread-settings.ts";
 /** The code that the runs of this thread test, and the function that executes a run. */
 export interface LoadedSubject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;
+  /** Executes a run with instrumented code. Its result has `timelineJson`. */
+  record(job: Job, settings: RunSettings, scope: Scope): Promise<RunResult>;
   readonly raft: Implementation;
   /** The tests of --tests. */
   readonly userTests: readonly TestInfo[];
@@ -53,7 +56,7 @@ export async function loadSubject(
   return {
     run(job, plain) {
       const recordTimeline = (scope: Scope) =>
-        loadRecording().recordWindows({ ...setup, settings: plain }, job, scope, load);
+        loadRecording().recordWindows({ setup, job, settings: plain, scope, load });
       const given = isUsers && plain.record ? { ...plain, recordTimeline } : plain;
       const userTest = userTests.find(({ name }) => name === job.test);
       const result =
@@ -61,6 +64,11 @@ export async function loadSubject(
           ? runIteration(job, implementation.makeRaft, given, services)
           : runTest(userTest, job, implementation.makeRaft, { ...given, synchronous: false });
       return isUsers ? result.then(withCode) : result;
+    },
+    async record(job, settings, scope) {
+      const request = { setup, job, settings, scope, load };
+      const { result, timeline } = await loadRecording().recordRun(request);
+      return { ...result, timelineJson: JSON.stringify(timeline) };
     },
     raft: implementation,
     userTests: userTests.map(describeUserTest),

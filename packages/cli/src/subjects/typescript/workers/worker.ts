@@ -70,7 +70,9 @@ async function runBatch(
     if ((failuresLeft[job.test] ?? 1) <= 0) continue;
     progress.fill(0);
     Atomics.store(progress, progressCells.job, position + 1);
-    const result = await subject.run(job, settings);
+    const result = batch.scope
+      ? await subject.record(job, settings, batch.scope)
+      : await subject.run(job, settings);
     if (result.outcome !== "pass" && failuresLeft[job.test] !== undefined)
       failuresLeft[job.test]! -= 1;
     results.push([position, result]);

@@ -1,0 +1,23 @@
+import type { Scope, Timeline } from "@raft-stress/harness/timeline";
+import type { RunResult } from "../../../results/run-result.ts";
+import { type DebuggedRun, runDebugged } from "./debugged-run.ts";
+import { type RunExecutor, untilCancelled } from "./until-cancelled.ts";
+
+/** Records a timeline in a worker thread, where V8 has already optimised the simulator. */
+export async function recordInPool(
+  executor: RunExecutor,
+  run: DebuggedRun & { readonly scope: Scope; readonly signal: AbortSignal },
+): Promise<{ timeline: Timeline | undefined; traceHash: string }> {
+  const { job, scope, signal } = run;
+  let recorded: RunResult | undefined;
+  await untilCancelled(executor, signal).run({ jobs: [job], scope }, (results) => {
+    for (const [, result] of results) recorded = result;
+  });
+  signal.throwIfAborted();
+  if (recorded?.timelineJson !== undefined)
+    return { timeline: JSON.parse(recorded.timelineJson), traceHash: recorded.traceHash! };
+  // A recording may exceed the pool's limits on time and memory, which are meant for plain runs. A
+  // process of its own has none, and says why if the code cannot be recorded at all.
+  const { result, timeline } = await runDebugged(run);
+  return { timeline, traceHash: result.traceHash };
+}
