@@ -43,6 +43,20 @@ class Busy { tasks = 2; }
 export class Owner {
   constructor(cell) { this.twin = this.ballot = cell; this.mood = new Idle(); }
   work() { this.ballot.value = 3; this.mood = new Busy(); }
+}
+export class Walker {
+  paces = 0;
+  pace() { return ++this.paces; }
+  async paceLater() { await 0; this.pace(); }
+  async walk() {
+    do
+      this.pace();
+    while (this.pace() < 4);
+    Math.max(this.pace(),
+      this.pace());
+    await this.paceLater();
+    await this.paceLater();
+  }
 }`;
 
 /** The output of tsc without a source map, with its helper shortened. */
@@ -73,7 +87,7 @@ const projectWith = (directory: string) =>
     "raft.mjs": `import { merge } from "merge";
       import { makeRaft as make } from "./adapter.ts";
       import { Classic as Old, constant, counters, Settings, Tally } from "./parts.mjs";
-      import { Cell, Owner } from "./parts.mjs";
+      import { Cell, Owner, Walker } from "./parts.mjs";
       import { Vault } from "./vault.mjs";
       export function makeRaft(env) {
         const [tally, classic, vault] = [new Tally(), new Old(), new Vault()];
@@ -85,6 +99,8 @@ const projectWith = (directory: string) =>
         setTimeout(() => owner.work(), 50);
         setTimeout(() => (tally.count(false), classic.step(), vault.hide(), count[1]()), 50);
         setTimeout(() => merge(classic, { merged: 1 }), 60);
+        const walker = new Walker();
+        setTimeout(() => void walker.walk(), 50);
         return make(env);
       }`,
   });
@@ -120,6 +136,14 @@ describe("a Raft of the user", { tags: "ci" }, () => {
     ],
   ])("shows the writes of %s", async (field, expected) => {
     expect((await firstLines(field)).slice(-expected.length)).toEqual(expected);
+  });
+
+  it("tells apart the callers of one write, in a loop, a statement and after awaits", async () => {
+    const writes = await asked.json("--field", "paces", "--servers", "0");
+    const callers = writes
+      .filter(({ atMs, stack }) => atMs <= 60 && stack[0] === "parts.mjs:41")
+      .map(({ stack }) => stack.findLast((place) => place.startsWith("parts.mjs")));
+    expect(callers).toEqual([45, 46, 45, 46, 47, 48, 49, 50].map((line) => `parts.mjs:${line}`));
   });
 
   it("shows the caller of a stub", async () => {

@@ -2,7 +2,7 @@
 // to it; cli/src/subjects/typescript/loading/step-hooks.ts has inserted those calls.
 import { types } from "node:util";
 import type { CodeStep, Operand, SourceFunction } from "../timeline/code-step.ts";
-import type { Content } from "../timeline/timeline.ts";
+import { type Content, splitPlace } from "../timeline/timeline.ts";
 import { formatValue, type Path, type Value } from "../timeline/values.ts";
 
 /** What is known about a hook without running it. */
@@ -16,6 +16,8 @@ export interface StepSite {
   readonly function?: SourceFunction;
   /** Whether the assignment has the hooks of a write too. */
   readonly isWrite?: boolean;
+  /** Whether the statement calls a function twice, so that it does not tell the line of a call. */
+  readonly isAmbiguous?: boolean;
 }
 
 /** Where the frames of a run record their steps. */
@@ -23,6 +25,8 @@ export interface StepSink {
   /** `isOn` is false while nothing is to be recorded, and `hasSteps` while only conditions are. */
   readonly isOn: boolean;
   readonly hasSteps: boolean;
+  /** Whether the harness is reading a server's state. */
+  readonly isInspecting: boolean;
   addStep(step: CodeStep): void;
   addBranch(topic: "COND" | "LINE", content: Content, places: () => readonly string[]): void;
   /** Returns the path of a field, if it belongs to the running server. */
@@ -32,6 +36,9 @@ export interface StepSink {
 
 /** In one event, a loop or a callback may run once for each entry of a long log. */
 const maxRepeats = 200;
+
+/** A longer chain of calls is a recursion, whose paths rarely repeat. */
+const maxPathLength = 24;
 
 /** The harness calls these to observe a server. */
 const observers = new Set(["inspect", "state", "toRaftMessage"]);
@@ -56,8 +63,8 @@ export class CallStack {
     if (this.#repeats.size > 0) this.#repeats.clear();
   }
 
-  enter(site: number, args: readonly unknown[]): Frame {
-    return new Frame(this, site, args);
+  enter(site: number, args: readonly unknown[]): Hooks {
+    return this.sink.isInspecting ? idleFrame : new Frame(this, site, args);
   }
 
   /** Counts an execution of a site, and reports whether it is one too many to record. */
@@ -70,12 +77,34 @@ export class CallStack {
 
 type Fields<Step> = Step extends CodeStep ? Omit<Step, "kind" | "call"> : never;
 
+type Hooks = Omit<Frame, "path" | "hasPlace">;
+
+/** Records nothing. The harness may call `termAt` for each entry of a log, after each event. */
+const idleFrame: Hooks = {
+  statement() {},
+  round() {},
+  leave() {},
+  operand: (value) => value,
+  condition: (_, result) => result,
+  assigned: (_, result) => result,
+  field: (owner) => owner,
+  element: (key) => key,
+  returns: (_, result) => result,
+  suspends: (awaited) => awaited,
+  resumes: (result) => result,
+  throws: (thrown) => thrown,
+};
+
 /** One call of one of the user's functions. */
 class Frame {
   readonly #stack: CallStack;
   readonly #function: SourceFunction;
   /** The frame that runs when this one returns or awaits. */
   #below: Frame | undefined;
+  /** The frame that made this call, and that may be awaiting it. */
+  readonly #caller: Frame | undefined;
+  /** The site of the latest statement. */
+  #site: number;
   #isSuspended = false;
   /** While the current line is in this range, nothing is recorded. */
   #muted: { readonly line: number; readonly lastLine?: number } | undefined;
@@ -93,7 +122,9 @@ class Frame {
     this.#stack = stack;
     this.#function = source.function!;
     this.#line = source.line;
+    this.#site = site;
     this.#below = caller;
+    this.#caller = caller;
     stack.current = this;
     if (!stack.sink.isOn) return;
     const isCallerMuted = caller !== undefined && caller.#muted !== undefined;
@@ -221,6 +252,29 @@ class Frame {
     this.#stack.current = this.#below;
   }
 
+  /**
+   * Identifies the statements that this call and its callers are at. Returns undefined if those do
+   * not determine the stack.
+   */
+  path(): string | undefined {
+    let path = "";
+    let length = 0;
+    for (let it: Frame | undefined = this; it; it = it.#below ?? it.#caller) {
+      length += 1;
+      if (length > maxPathLength || this.#stack.sites[it.#site]!.isAmbiguous) return undefined;
+      path += `${it.#site}${it.#isSuspended ? "s" : ""}${it.#below ? "<" : "|"}`;
+    }
+    return path;
+  }
+
+  /** Reports whether a line is in the function of this call or in that of a caller. */
+  hasPlace(place: string): boolean {
+    const { file, line } = splitPlace(place);
+    const own = this.#function;
+    if (own.file === file && own.line <= line && line <= own.lastLine) return true;
+    return (this.#below ?? this.#caller)?.hasPlace(place) ?? false;
+  }
+
   #run(): void {
     if (this.#isSuspended) this.#below = this.#stack.current;
     this.#isSuspended = false;
@@ -230,8 +284,10 @@ class Frame {
   #at(site: number): StepSite {
     const source = this.#stack.sites[site]!;
     this.#run();
+    this.#site = site;
     this.#line = source.line;
-    const { line = 0, lastLine = Infinity } = this.#muted ?? {};
+    if (this.#muted === undefined) return source;
+    const { line, lastLine = Infinity } = this.#muted;
     if (source.line < line || source.line > lastLine) this.#muted = undefined;
     return source;
   }

@@ -93,6 +93,7 @@ export class TimelineRecorder implements StepSink {
   readonly #isAsked: boolean[] = [];
   /** The sites that have an entry with changes. */
   readonly #knownSites = new Set<number>();
+  readonly #knownStacks = new Map<string, number | undefined>();
   #firstMirror: Mirror | undefined;
   #builder: TimelineBuilder;
   #simulation: Simulation | undefined;
@@ -110,6 +111,7 @@ export class TimelineRecorder implements StepSink {
   beforePass(simulation: Simulation): void {
     this.#active.clear();
     this.#knownSites.clear();
+    this.#knownStacks.clear();
     this.#simulation = simulation;
     this.#builder = new TimelineBuilder(this.#setup.scope);
     this.#moveTo(0, 0);
@@ -148,15 +150,29 @@ export class TimelineRecorder implements StepSink {
     if (kind === "state") this.#incarnationOf(this.#simulation!.hosts[line.server]);
     const hasNoCaller = kind === "state" || kind === "arrival" || kind === "reply";
     if (hasNoCaller) this.#builder.add(entryOfLine(line));
-    else this.#add(entryOfLine(line));
+    else this.#add(entryOfLine(line), () => this.#stackAt(line.topic));
   }
 
-  /** A stack costs more than all the rest of an entry, so it is captured last. */
-  #add(entry: TimelineEntry, isKept = false, places = () => this.#places()): void {
+  /** A stack costs more than all the rest of an entry, so it is found last. */
+  #add(entry: TimelineEntry, findStack: () => number | undefined, isKept = false): void {
     if (!isKept && !this.#builder.mayWant(entry)) return;
-    Object.assign(entry, { stack: this.#builder.stackOf(places()) });
+    Object.assign(entry, { stack: findStack() });
     if (isKept) this.#builder.addIncomplete(entry);
     else this.#builder.add(entry);
+  }
+
+  /** Asks V8 only once for each path of calls to a hook, which is a write's site or a topic. */
+  #stackAt(hook: number | string): number | undefined {
+    const frame = this.calls.current;
+    const path = frame?.path();
+    if (frame === undefined || path === undefined) return this.#builder.stackOf(this.#places());
+    const key = path + hook;
+    if (this.#knownStacks.has(key)) return this.#knownStacks.get(key);
+    const places = this.#places();
+    const stack = this.#builder.stackOf(places);
+    // A path says nothing about code without frames, such as a test or the initialiser of a field.
+    if (places.every((place) => frame.hasPlace(place))) this.#knownStacks.set(key, stack);
+    return stack;
   }
 
   #places(): readonly string[] {
@@ -227,8 +243,12 @@ export class TimelineRecorder implements StepSink {
     return result;
   }
 
+  get isInspecting(): boolean {
+    return this.#simulation?.isInspecting ?? false;
+  }
+
   get isOn(): boolean {
-    return this.#needsBranches && !this.#simulation!.isInspecting && this.#current() !== undefined;
+    return this.#needsBranches && !this.isInspecting && this.#current() !== undefined;
   }
 
   addStep(step: CodeStep): void {
@@ -237,7 +257,8 @@ export class TimelineRecorder implements StepSink {
 
   addBranch(topic: string, content: Content, places: () => readonly string[]): void {
     const entry = entryAt(this.#originOf(this.#current()!.host), topic, content);
-    this.#add(entry, false, this.#setup.isForExplanation ? undefined : places);
+    const { isForExplanation } = this.#setup;
+    this.#add(entry, () => this.#builder.stackOf(isForExplanation ? this.#places() : places()));
   }
 
   pathOf(owner: unknown, key: unknown): Path | undefined {
@@ -271,8 +292,8 @@ export class TimelineRecorder implements StepSink {
     // The first changes of each site tell which names a question may use.
     const isFirst = changes.length > 0 && !this.#knownSites.has(site);
     if (isFirst) this.#knownSites.add(site);
-    const origin = this.#originOf(host);
-    this.#add(entryAt(origin, "SETS", content, changes[0] && changes), isFirst);
+    const entry = entryAt(this.#originOf(host), "SETS", content, changes[0] && changes);
+    this.#add(entry, () => this.#stackAt(site), isFirst);
   }
 
   /** Writes to temporary objects, as in an encoder, would crowd out all else unless asked for. */

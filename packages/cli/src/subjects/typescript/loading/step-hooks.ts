@@ -129,8 +129,16 @@ export class StepHooks {
     const site = this.#site(node, {
       lastLine: this.#lastLineOf(node, header.at(-1)),
       names: captured.map((name) => originalNames.get(name) ?? name),
+      isAmbiguous: this.#isAmbiguous(node),
     });
     return `${frame}.statement(${site}${closures});`;
+  }
+
+  /** The headers of the loops around a statement count, because they run again without a hook. */
+  #isAmbiguous(statement: AnyNode): boolean {
+    const callees = [statement, ...this.#ancestors.filter(isLoop)].flatMap(calleesIn);
+    const names = callees.map((it) => (it.type === "MemberExpression" ? it.property : it));
+    return new Set(names.map((it) => this.#edits.textOf(it))).size < names.length;
   }
 
   #assignedHook(node: AnyNode, declared: readonly Identifier[]): string {
@@ -241,6 +249,14 @@ const inOrder = (node: AnyNode) => childrenOf(node).sort((a, b) => a.start - b.s
 function lastNodeOf(node: AnyNode): AnyNode {
   const last = inOrder(node).at(-1);
   return last ? lastNodeOf(last) : node;
+}
+
+/** Returns what a node calls outside of the statements and functions within it. */
+function calleesIn(node: AnyNode): readonly AnyNode[] {
+  const isOwn = (it: AnyNode) =>
+    it.type === "VariableDeclaration" ? isLoop(node) : !isStatement(it) && !isFunction(it);
+  const inner = childrenOf(node).filter(isOwn).flatMap(calleesIn);
+  return "callee" in node ? [node.callee, ...inner] : inner;
 }
 
 /** Returns a node and those within it, up to the first statement or block that it contains. */
