@@ -9,6 +9,7 @@ export async function recordInPool(
   run: DebuggedRun & { readonly scope: Scope; readonly signal: AbortSignal },
 ): Promise<{ timeline: Timeline | undefined; traceHash: string }> {
   const { job, scope, signal } = run;
+  signal.throwIfAborted();
   let recorded: RunResult | undefined;
   await untilCancelled(executor, signal).run({ jobs: [job], scope }, (results) => {
     for (const [, result] of results) recorded = result;
