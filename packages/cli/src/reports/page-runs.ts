@@ -32,8 +32,13 @@ const keyEventsOf = (failure: RunResult["failure"]) =>
 
 /** Returns, by key event, the lines that ran in its calls. */
 function codeOf(timeline: Timeline, events: readonly number[]): NonNullable<RunData["code"]> {
+  // A view scans its timeline many times, and needs only the part that has steps.
+  const first = Math.min(...events) - codeMargin.before;
+  const last = Math.max(...events) + codeMargin.after;
+  const entries = timeline.entries.filter(({ event }) => first <= event && event <= last);
+  const part = { ...timeline, entries };
   const rowsOf = (event: number) =>
-    codeView(timeline, [event], { room: maxCodeLines, omitsOrigins: true }).calls.flatMap(
+    codeView(part, [event], { room: maxCodeLines, omitsOrigins: true }).calls.flatMap(
       ({ rows }) => rows,
     );
   return Object.fromEntries([...new Set(events)].map((event) => [event, rowsOf(event)]));

@@ -20,6 +20,8 @@ interface Part {
   /** The last key of its path. */
   readonly name: string;
   source: unknown;
+  /** The kind of a source that has parts. Each check of it would be a call into Node's C++. */
+  kind: "list" | "map" | "object";
   /** By property, index or key. Undefined for a leaf. */
   parts: Map<unknown, Part> | undefined;
   /** Undefined while it is outdated. It is never modified, because changes share it. */
@@ -74,11 +76,11 @@ export class Mirror {
   afterWrite(source: object, given: unknown): readonly Change[] {
     const key = types.isMap(source) ? given : propertyOf(given);
     const changesAt = (part: Part) => {
-      if (!isList(source))
+      if (part.kind !== "list")
         return (key === absent ? this.#keysOf(part) : [key]).flatMap((each) =>
-          this.#update(part, each, this.#reader.read(source, each)),
+          this.#update(part, each, this.#read(part, each)),
         );
-      const [elements, known] = [elementsOf(source), part.parts!.size];
+      const [elements, known] = [elementsOf(source as Iterable<unknown>), part.parts!.size];
       if (key === absent || elements.length < known) return this.#replace(part, source);
       const indices = Array.from({ length: elements.length - known }, (_, i) => known + i);
       if (!types.isSet(source) && part.parts!.has(Number(key))) indices.push(Number(key));
@@ -95,17 +97,17 @@ export class Mirror {
     const found: Change[][] = [];
     const visit = (part: Part) => {
       const [source, parts] = [part.source as ArrayLike<unknown> & Set<unknown>, part.parts!];
-      if (!isFull && isCollection(source) && parts.size > maxSwept) {
+      if (!isFull && part.kind !== "object" && parts.size > maxSwept) {
         if ((source.size ?? source.length) === parts.size) return;
       } else if (!isFull && parts.size > 4 * maxSwept) return;
-      if (isList(source)) {
+      if (part.kind === "list") {
         const elements = elementsOf(source);
         const isSame = (it: unknown, i: number) => Object.is(it, parts.get(i)?.source);
         if (elements.length !== parts.size || !elements.every(isSame))
           found.push(this.#replace(part, source));
       } else
         for (const key of this.#keysOf(part)) {
-          const changes = this.#update(part, key, this.#reader.read(source, key));
+          const changes = this.#update(part, key, this.#read(part, key));
           if (changes.length > 0) found.push(changes);
         }
       for (const inner of parts.values()) if (inner.parts) visit(inner);
@@ -120,10 +122,16 @@ export class Mirror {
   }
 
   /** Returns the keys that an object has, and those that it had. */
-  #keysOf({ source, parts }: Part): readonly unknown[] {
-    const keys = this.#reader.keysOf(source as object);
+  #keysOf({ source, kind, parts }: Part): readonly unknown[] {
+    const reader = this.#reader;
+    const keys = kind === "object" ? reader.fieldNamesOf(source!) : reader.keysOf(source!);
     const isSame = keys.length === parts!.size && keys.every((key) => parts!.has(key));
     return isSame ? keys : [...new Set([...parts!.keys(), ...keys])];
+  }
+
+  #read({ source, kind }: Part, key: unknown): unknown {
+    if (kind === "object") return this.#reader.readField(source!, key as string);
+    return this.#reader.read(source!, key);
   }
 
   #update(owner: Part, key: unknown, source: unknown): Change[] {
@@ -161,7 +169,7 @@ export class Mirror {
   #fill(part: Part, source: unknown): Part {
     for (let it = part.owner; it?.value !== undefined; it = it.owner) it.value = undefined;
     const leaf = this.#leafOf(part, source);
-    const isOtherKind = part.parts && kindOf(source) !== kindOf(part.source);
+    const isOtherKind = part.parts && kindOf(source) !== part.kind;
     if (leaf !== undefined || isOtherKind) {
       // The objects within it are no longer at these paths.
       for (const inner of part.parts?.values() ?? []) this.#fill(inner, undefined);
@@ -171,14 +179,13 @@ export class Mirror {
     [part.source, part.value] = [source, leaf];
     if (leaf !== undefined) return part;
     part.parts ??= new Map();
+    part.kind = kindOf(source);
     if (isNew) this.#places.set(source as object, [...new Set(this.#placesOf(source)).add(part)]);
     if (isList(source)) {
       const elements = elementsOf(source);
       for (let i = part.parts.size; i > elements.length; i--) this.#set(part, i - 1, absent);
       for (let i = 0; i < elements.length; i++) this.#set(part, i, elements[i]);
-    } else
-      for (const key of this.#keysOf(part))
-        this.#set(part, key, this.#reader.read(source as object, key));
+    } else for (const key of this.#keysOf(part)) this.#set(part, key, this.#read(part, key));
     return part;
   }
 
@@ -205,7 +212,7 @@ export class Mirror {
 }
 
 function newPart(owner: Part | undefined, name: string): Part {
-  return { owner, name, source: absent, parts: undefined, value: undefined };
+  return { owner, name, source: absent, kind: "object", parts: undefined, value: undefined };
 }
 
 const pathOf = ({ owner, name }: Part): Path => (owner ? [...pathOf(owner), name] : [name]);
@@ -214,13 +221,15 @@ const propertyOf = (key: unknown) =>
 const elementsOf = (list: Iterable<unknown>) => (Array.isArray(list) ? list : [...list]);
 const classOf = (source: unknown) =>
   types.isProxy(source) ? undefined : Object.getPrototypeOf(source ?? 0);
-const kindOf = (source: unknown) => (isList(source) ? "list" : types.isMap(source) ? "map" : "");
+const kindOf = (source: unknown) =>
+  isList(source) ? "list" : types.isMap(source) ? "map" : "object";
 
 function valueIn(part: Part): Value {
   if (part.value !== undefined) return part.value;
   const parts = [...part.parts!.values()];
-  part.value = isList(part.source)
-    ? parts.map(valueIn)
-    : Object.fromEntries(parts.map((it) => [it.name, valueIn(it)]));
+  part.value =
+    part.kind === "list"
+      ? parts.map(valueIn)
+      : Object.fromEntries(parts.map((it) => [it.name, valueIn(it)]));
   return part.value;
 }

@@ -85,7 +85,10 @@ export class ObjectReader {
 
   /** Some keys may turn out to be `absent`. */
   keysOf(source: object): readonly unknown[] {
-    if (types.isMap(source)) return [...source.keys()];
+    return types.isMap(source) ? [...source.keys()] : this.fieldNamesOf(source);
+  }
+
+  fieldNamesOf(source: object): readonly string[] {
     const accessors = this.#accessorsOf(source);
     return accessors ? Object.keys(source).concat(Object.keys(accessors)) : Object.keys(source);
   }
@@ -93,7 +96,11 @@ export class ObjectReader {
   read(source: object, key: unknown): unknown {
     if (types.isMap(source)) return source.has(key) ? source.get(key) : absent;
     if (types.isProxy(source) || Object(key) === key) return absent;
-    const name = key as string;
+    return this.readField(source, key as string);
+  }
+
+  /** Like `read`, for an object that is known to be neither a map nor a proxy. */
+  readField(source: object, name: string): unknown {
     if (Object.hasOwn(source, name))
       return findGetter.call(source, name) ? getter : Reflect.get(source, name);
     const accessors = this.#accessorsOf(source);

@@ -8,6 +8,7 @@ import type { Simulation } from "../sim/simulation.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import { entryAt, TimelineBuilder } from "../timeline/builder.ts";
 import type { CodeStep } from "../timeline/code-step.ts";
+import { TESTER } from "../timeline/names.ts";
 import { matcher } from "../timeline/queries.ts";
 import { reportedName, withReportedState } from "../timeline/reported-state.ts";
 import { type EventWindow, needsTopic, type Scope, windowAt } from "../timeline/scope.ts";
@@ -48,6 +49,8 @@ export interface RecorderSetup {
   readonly stepSites: readonly StepSite[];
   /** Whether `placeOf` must see the stacks of conditions and returns too, which is slow. */
   readonly isForExplanation?: boolean;
+  /** Whether the steps of the test may have lines in the user's sources. */
+  readonly hasUserTests?: boolean;
   /** The names in the source of the classes and functions that the bundler has renamed. */
   readonly originalNames?: ReadonlyMap<string, string>;
   /** Returns the line in the user's sources, if a frame has one. */
@@ -76,6 +79,8 @@ interface Incarnation {
 
 /** A server may have an object of a class for each peer. More are its data, not its parts. */
 const maxTwins = 9;
+
+const kindsWithoutCaller: ReadonlySet<unknown> = new Set(["state", "arrival", "reply", "lost"]);
 
 export class TimelineRecorder implements StepSink {
   readonly calls: CallStack;
@@ -148,8 +153,9 @@ export class TimelineRecorder implements StepSink {
     const kind = line.detail?.kind;
     // The entry of a start discards all fields, so it must precede the first reported state.
     if (kind === "state") this.#incarnationOf(this.#simulation!.hosts[line.server]);
-    const hasNoCaller = kind === "state" || kind === "arrival" || kind === "reply";
-    if (hasNoCaller) this.#builder.add(entryOfLine(line));
+    const isBuiltInStep =
+      line.server === TESTER && !this.#setup.hasUserTests && this.calls.current === undefined;
+    if (isBuiltInStep || kindsWithoutCaller.has(kind)) this.#builder.add(entryOfLine(line));
     else this.#add(entryOfLine(line), () => this.#stackAt(line.topic));
   }
 

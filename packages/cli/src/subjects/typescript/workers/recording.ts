@@ -68,6 +68,7 @@ function prepareRecording(setup: WorkerSetup, scope: Scope, isForExplanation = f
     placeOf,
     originalNames,
     isForExplanation,
+    hasUserTests: (setup.tests ?? []).length > 0,
   });
   setRecorder(recorder);
   return { instrumented, recorder, lines };
