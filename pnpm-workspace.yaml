@@ -24,6 +24,7 @@ publicHoistPattern:
   - "@bcoe/v8-coverage"
   - "@biomejs/biome"
   - ajv
+  - axe-core
   - fast-check
   - knip
   - monocart-coverage-reports

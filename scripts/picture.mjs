@@ -16,7 +16,7 @@ spawnSync(process.execPath, ["scripts/launch.mjs", ...command.split(" "), ...opt
 const findBrowser = "command -v chromium || command -v chromium-headless-shell";
 const executablePath = spawnSync("sh", ["-c", findBrowser]).stdout.toString().trim();
 const browser = await chromium.launch({ executablePath });
-const page = await browser.newPage({ viewport: { width: 1400, height: 820 } });
+const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
 await page.goto(pathToFileURL(join(root, logs, "report.html")).href);
 await page.locator(".diagram").waitFor();
 // The key event before the failure has the faulty line.

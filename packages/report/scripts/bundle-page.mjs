@@ -16,12 +16,12 @@ const { outputFiles } = await build({
   logLevel: "warning",
 });
 const textOf = (extension) => outputFiles.find(({ path }) => path.endsWith(extension)).text.trim();
-const licence = readFileSync(
-  new URL("LICENSE", import.meta.resolve("preact/package.json")),
-  "utf8",
-);
+const licences = Object.entries({ Preact: "preact", Prism: "prismjs" }).map(([title, name]) => {
+  const file = new URL("LICENSE", import.meta.resolve(`${name}/package.json`));
+  return `This page contains ${title}.\n\n${readFileSync(file, "utf8")}`;
+});
 const page = readFileSync(at("src/page/page.html"), "utf8")
-  .replace("<!-- licence -->", () => `<!--\nThis page contains Preact.\n\n${licence}-->`)
+  .replace("<!-- licence -->", () => `<!--\n${licences.join("\n")}-->`)
   .replace("/* style */", () => textOf(".css"))
   .replace("/* code */", () => textOf(".js").replaceAll("</script", "<\\/script"));
 writeFileSync(at("dist/page.html"), page);

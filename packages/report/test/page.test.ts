@@ -227,10 +227,12 @@ describe.runIf(has("chromium"))("the report", () => {
     await expect.poll(async () => (await dots())[0]).toContain("at 0.000 s");
   });
 
-  it("has the remarks on the runs, and the licence of Preact", async () => {
+  it("has the remarks on the runs, and the licences of its libraries", async () => {
     const page = await open();
     expect(await page.locator("header").textContent()).toContain("Not covered: snapshots");
-    expect(await page.content()).toMatch(/contains Preact.*Permission is hereby granted/s);
+    expect(await page.content()).toMatch(
+      /contains Preact.*hereby granted.*contains Prism.*hereby granted/s,
+    );
   });
 
   it("draws the failure rate of each commit", async () => {
@@ -341,7 +343,7 @@ describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
       "test",
     ]);
     expect(await page.locator(".fields thead th").allTextContents()).toEqual([
-      "",
+      "field",
       "S0",
       "S1",
       "S2",

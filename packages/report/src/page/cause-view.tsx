@@ -1,9 +1,11 @@
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { CodeRow } from "../data.ts";
 import { secondsText } from "./diagram-parts.tsx";
+import { scrollable } from "./layout.tsx";
 import type { Route } from "./location.ts";
 import type { KeyEvent, PageCause } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
+import { withoutDirectory } from "./source-view.tsx";
 import { useKeys } from "./use-keys.ts";
 
 interface CauseProps {
@@ -31,47 +33,16 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
     n: () => choose(keyEvents.find((it, i) => offset(it, i) > 0)),
     p: () => choose(keyEvents.findLast((it, i) => offset(it, i) < 0)),
   });
+  const summary = <Summary cause={cause} selected={keyEvent} select={choose} />;
   return (
     <article class={run && "has-run"}>
-      <h2>{cause.sentence}</h2>
-      <aside>
-        {cause.whyNoRun && <p class="partial">{cause.whyNoRun}</p>}
-        {cause.source !== undefined && <p class="faint">{cause.source}</p>}
-        {cause.proof !== undefined && (
-          <section class="proof">
-            <p>{cause.proof.sentence}</p>
-            <CodeRows rows={cause.proof.rows} />
-            {cause.proof.withGoTest !== undefined && (
-              <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
-            )}
-          </section>
-        )}
-        {cause.facts.map((fact) => (
-          <p key={fact}>{fact}</p>
-        ))}
-        {cause.timeline !== undefined && <pre>{cause.timeline.join("\n")}</pre>}
-        <p class="faint">
-          {cause.tests.map((row) => `${row.test}: ${row.failed} of ${row.total}`).join(" · ")}
-        </p>
-        <CodeRows rows={cause.sites ?? []} />
-        {cause.plan !== undefined && (
-          <figure class="plan">
-            <figcaption>plan</figcaption>
-            <pre>{cause.plan.join("\n")}</pre>
-          </figure>
-        )}
-        <KeyEvents cause={cause} selected={keyEvent} select={choose} />
-        <Commands commands={cause.commands} />
-        {cause.output !== undefined && (
-          <figure class="plan">
-            <figcaption>output</figcaption>
-            <pre>{cause.output}</pre>
-          </figure>
-        )}
-      </aside>
-      {run !== undefined && (
+      <h2 {...scrollable}>{cause.sentence}</h2>
+      {run === undefined ? (
+        summary
+      ) : (
         <RunView
           run={run}
+          summary={summary}
           keyEvents={keyEvents}
           keyEvent={keyEvent}
           logsCommand={cause.logsCommand}
@@ -84,6 +55,44 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
         />
       )}
     </article>
+  );
+}
+
+function Summary({ cause, selected, select }: KeyEventsProps) {
+  const counts = cause.tests.map((row) => `${row.test}: ${row.failed} of ${row.total}`);
+  return (
+    <div class="summary" {...scrollable}>
+      {cause.whyNoRun && <p class="partial">{cause.whyNoRun}</p>}
+      <p class="faint">{[cause.source ?? [], counts].flat().join(" · ")}</p>
+      {cause.proof !== undefined && (
+        <section class="proof">
+          <p>{cause.proof.sentence}</p>
+          <CodeRows rows={cause.proof.rows} />
+          {cause.proof.withGoTest !== undefined && (
+            <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
+          )}
+        </section>
+      )}
+      {cause.facts.map((fact) => (
+        <p key={fact}>{fact}</p>
+      ))}
+      {cause.timeline !== undefined && <pre {...scrollable}>{cause.timeline.join("\n")}</pre>}
+      <CodeRows rows={cause.sites ?? []} />
+      {cause.plan !== undefined && (
+        <figure class="plan">
+          <figcaption>plan</figcaption>
+          <pre>{cause.plan.join("\n")}</pre>
+        </figure>
+      )}
+      <KeyEvents cause={cause} selected={selected} select={select} />
+      <Commands commands={cause.commands} />
+      {cause.output !== undefined && (
+        <figure class="plan">
+          <figcaption>output</figcaption>
+          <pre>{cause.output}</pre>
+        </figure>
+      )}
+    </div>
   );
 }
 
@@ -109,9 +118,26 @@ interface KeyEventsProps {
 }
 
 function KeyEvents({ cause, selected, select }: KeyEventsProps) {
+  const list = useRef<HTMLOListElement>(null);
+  const previous = useRef(selected);
+  // At first the pane stays at its top, where the facts are.
+  useEffect(() => {
+    const hasChanged = selected !== previous.current;
+    previous.current = selected;
+    const pane = list.current?.parentElement;
+    const row = list.current?.querySelector<HTMLElement>('[aria-current="true"]');
+    if (!hasChanged || !pane || !row) return;
+    const minTop = row.offsetTop + row.offsetHeight - pane.clientHeight;
+    pane.scrollTop = Math.min(Math.max(pane.scrollTop, minTop), row.offsetTop);
+  }, [selected]);
+  const placeText = (place: string, caller: string | undefined) => {
+    const places = caller ? [place, caller] : [place];
+    // Beside a run, the list has little room, and a click shows the file.
+    return (cause.run ? places.map(withoutDirectory) : places).join(", from ");
+  };
   if (cause.keyEvents.length === 0) return null;
   return (
-    <ol class="key-events">
+    <ol class="key-events" ref={list}>
       {cause.keyEvents.map(
         ({ event, atMs, text, place, caller, source, isCause }, position, all) => (
           <li key={position} class={isCause ? "cause" : ""}>
@@ -122,8 +148,8 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
             >
               <span class="faint">{secondsText(atMs)}</span>
               {event > 0 && <span class="faint">#{event}</span>}
-              <span>{text}</span>
-              {place !== undefined && <code>{caller ? `${place}, from ${caller}` : place}</code>}
+              <span class="text">{text}</span>
+              {place !== undefined && <code title={place}>{placeText(place, caller)}</code>}
               {source !== undefined && <samp>{source}</samp>}
             </button>
           </li>

@@ -110,10 +110,10 @@ type OverviewProps = Pick<LaneProps, "model" | "width"> & {
 /** The whole run in proportion to its time, with marks at what the diagram shows. */
 export function Overview({ model, axis, width, select }: OverviewProps) {
   const { moments, lanes, endMs } = model;
-  const height = 4 * lanes.length + 6;
+  const height = 3 * Math.max(lanes.length, 2) + 6;
   const x = ({ atMs }: Instant) => (atMs / (endMs || 1)) * width;
   const row = (_: unknown, server: number) => (
-    <g key={server} transform={`translate(0 ${4 * server + 6})`}>
+    <g key={server} transform={`translate(0 ${3 * server + 6})`}>
       <Lane model={model} server={server} width={width} x={x} />
     </g>
   );
@@ -126,7 +126,7 @@ export function Overview({ model, axis, width, select }: OverviewProps) {
     <>
       <span class="faint">whole run, {(endMs / 1000).toFixed(1)} s</span>
       <svg aria-hidden="true" width={width} height={height} onPointerDown={point}>
-        {rows}
+        {lanes.length > 0 ? rows : <path class="lane" d={`M0 7H${width}`} />}
         {axis.columns.map(({ keyEvent: isKey, ...at }, i) => (
           <path key={i} class={isKey ? "key" : "cursor"} d={`M${x(at)} 0v${isKey ? height : 4}`} />
         ))}

@@ -6,6 +6,7 @@ import type { Filter } from "./filter.tsx";
 import type { DiagramMessage } from "./messages.ts";
 import type { KeyEvent, RunModel } from "./run-model.ts";
 import { useKeys } from "./use-keys.ts";
+import { useSize } from "./use-size.ts";
 
 interface DiagramProps {
   readonly model: RunModel;
@@ -16,19 +17,13 @@ interface DiagramProps {
   select(event: number | KeyEvent): void;
 }
 
-const [nameWidth, minWidth] = [36, 640];
+const [nameWidth, minWidth] = [36, 600];
 
 /** The space-time diagram: a row for each server, and one for the test and its clients. */
 export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: DiagramProps) {
   const { moments, messages, servers, keyEvents, failedAt } = model;
   const box = useRef<HTMLElement>(null);
-  const [width, setWidth] = useState(minWidth);
-  useLayoutEffect(() => {
-    const measure = () => setWidth(Math.max(box.current!.clientWidth - nameWidth - 6, minWidth));
-    measure();
-    addEventListener("resize", measure);
-    return () => removeEventListener("resize", measure);
-  }, []);
+  const width = Math.max(useSize(box, "clientWidth") - nameWidth - 12, minWidth);
   /** The event whose surroundings are shown instead of the key events. */
   const [focus, setFocus] = useState<number | undefined>(undefined);
   const mainEvents = [...keyEvents.map((it) => it.event), failedAt];
@@ -42,12 +37,20 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
     if (chosen) setFocus(undefined);
     else if (axis.folds.some((fold) => fold.hidden[0] && fold.x === x(event))) setFocus(event);
   }, [event, chosen]);
+  // The labels keep their room while they are hidden, so that the panes below do not jump.
+  const labels = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (focus !== undefined) return;
+    const { style } = labels.current!;
+    style.minHeight = "";
+    style.minHeight = `${labels.current!.offsetHeight}px`;
+  }, [axis]);
   const move = (by: number) =>
     setFocus(moments.slice(0, Math.max(indexAt(moments, focus ?? event) + by, 1)).at(-1)!.event);
   const toggle = () => setFocus(focus === undefined ? event : undefined);
   useKeys({ h: () => move(-15), l: () => move(15), 0: toggle });
 
-  const rowHeight = Math.max(Math.min(170 / (servers + 1), 40), 24);
+  const rowHeight = Math.max(Math.min(150 / (servers + 1), 40), model.spans.length > 0 ? 24 : 20);
   const height = (servers + 1) * rowHeight;
   const y = (server = -1) => ((server < 0 ? servers : Math.min(server, servers)) + 0.6) * rowHeight;
   const shown = new Set(axis.columns.map((column) => column.event));
@@ -75,7 +78,7 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
   };
   return (
     <figure class="diagram" ref={box} aria-label="Space-time diagram">
-      <div class="labels">
+      <div class="labels" ref={labels}>
         {keyColumns.map(({ keyEvent, x }, i) => (
           <button
             type="button"
@@ -119,12 +122,12 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
         </g>
       </svg>
       <div class="overview">
-        <Overview model={model} axis={axis} width={width - 250} select={select} />
+        <Overview model={model} axis={axis} width={width - 225} select={select} />
         <button type="button" onClick={toggle}>
           {focus === undefined ? `show all around #${event}` : "show the key events"}
         </button>
       </div>
-      <Legend model={model} />
+      {servers > 0 && <Legend model={model} />}
     </figure>
   );
 }

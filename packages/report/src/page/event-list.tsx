@@ -1,9 +1,12 @@
 import { nameOf, textOf } from "@raft-stress/harness/timeline";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { scrollable } from "./layout.tsx";
 import { packetOf } from "./messages.ts";
 import type { RunModel } from "./run-model.ts";
+import { useSize } from "./use-size.ts";
 
-const rowHeight = 20;
+const rowHeight = 17;
+const maxRowLength = 200;
 /** Number of rows that are drawn above and below the visible ones. */
 const spareRows = 10;
 
@@ -19,26 +22,31 @@ interface ListProps {
 export function EventList({ entries, shown, selected, choose }: ListProps) {
   const box = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
-  const height = box.current?.clientHeight ?? 800;
+  const height = useSize(box, "clientHeight");
 
   useEffect(() => {
     const row = shown.indexOf(selected ?? -1);
     const list = box.current!;
-    const { clientHeight: height } = list;
+    if (height === 0) return;
     const y = row * rowHeight;
     if (row !== -1 && (y < list.scrollTop || y > list.scrollTop + height - 2 * rowHeight))
       list.scrollTop = y - height / 2;
-  }, [selected, shown]);
+  }, [selected, shown, height]);
 
   const first = Math.max(Math.floor(top / rowHeight) - spareRows, 0);
   const last = Math.ceil((top + height) / rowHeight) + spareRows;
   return (
-    <div class="events" ref={box} onScroll={({ currentTarget }) => setTop(currentTarget.scrollTop)}>
+    <div
+      class="events"
+      ref={box}
+      {...scrollable}
+      onScroll={({ currentTarget }) => setTop(currentTarget.scrollTop)}
+    >
       <div style={{ height: `${shown.length * rowHeight}px` }}>
         <div style={{ transform: `translateY(${first * rowHeight}px)` }}>
           {shown.slice(first, last).map((position) => {
             const entry = entries[position]!;
-            // A row is cut at its end, so it repeats a term that is not the first field.
+            // A row's end may be out of view, so a term that is not the first field is repeated.
             const fields = Object.entries(packetOf(entry)?.fields ?? {});
             const at = fields.findIndex(([name]) =>
               /^(?:current|leader|candidate)?_?term$/i.test(name),
@@ -55,8 +63,9 @@ export function EventList({ entries, shown, selected, choose }: ListProps) {
               >
                 <span class="faint">{(entry.atMs / 1000).toFixed(3)}</span>{" "}
                 <span class="faint">#{entry.event}</span> {nameOf({ hasGroups: false }, entry)}{" "}
+                {entry.server < 0 && entry.goroutine !== undefined && `g${entry.goroutine} `}
                 <b>{entry.topic}</b> {at > 0 && `term ${fields[at]![1]} `}
-                {textOf(entry)}
+                {textOf(entry, maxRowLength, "term")}
               </button>
             );
           })}

@@ -8,10 +8,14 @@ import {
   rowsBelow,
   type ServerState,
   type StateRow,
+  type Value,
+  valueAt,
 } from "@raft-stress/harness/timeline";
 import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { scrollable } from "./layout.tsx";
 import type { RunModel } from "./run-model.ts";
+import type { FieldChoice } from "./selection.tsx";
 
 interface FieldProps {
   readonly model: RunModel;
@@ -19,7 +23,14 @@ interface FieldProps {
   /** The index of the selected entry. */
   readonly position: number;
   choose(position: number): void;
+  /** Shows a value whole. */
+  show(field: FieldChoice): void;
 }
+
+/** An integer or a name, as a term or a role is. Those are never cut. */
+const word = /^(?:-?\d+|["a-z][\w "()-]{0,31})$/i;
+
+const cellText = (value: Value | undefined) => (value === undefined ? "-" : formatValue(value));
 
 /**
  * Ranks the fields that change: 2 if they do so in a key event, else 1. The selected event has no
@@ -37,22 +48,33 @@ function ranksOf({ entries, keyEvents }: RunModel) {
 }
 
 /** The servers' fields side by side. Those that the selected event has changed are marked. */
-export function FieldTable({ model, states, position, choose }: FieldProps) {
+export function FieldTable({ model, states, position, choose, show }: FieldProps) {
   const { entries, fieldsNote } = model;
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
-  const box = useRef<HTMLElement>(null);
+  const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    const row = box.current!.querySelector("td.changed")?.parentElement;
-    const { scrollTop, clientHeight } = box.current!;
-    if (row && Math.abs(row.offsetTop - scrollTop - clientHeight / 2) > clientHeight / 2 - 30)
-      box.current!.scrollTop = row.offsetTop - clientHeight / 2;
+    const pane = box.current!;
+    const cell = pane.querySelector<HTMLElement>("td.changed");
+    if (cell === null) return;
+    const { scrollTop, clientHeight, scrollLeft, clientWidth } = pane;
+    if (Math.abs(cell.offsetTop - scrollTop - clientHeight / 2) > clientHeight / 2 - 20)
+      pane.scrollTop = cell.offsetTop - clientHeight / 2;
+    // The names of the fields cover the left of the pane.
+    const maxLeft = cell.offsetLeft - pane.querySelector("th")!.offsetWidth;
+    const minLeft = cell.offsetLeft + cell.offsetWidth - clientWidth;
+    pane.scrollLeft = Math.min(Math.max(scrollLeft, minLeft), maxLeft);
   }, [position]);
   const start = entries.findIndex(({ event }) => event === entries[position]?.event);
   const ofEvent = entries.slice(start, position + 1).filter(({ changes }) => changes);
+  const showWhole = (state: ServerState, path: Path, shownAt: number) => {
+    const name = `${formatPath(path)} of ${state.name} at #${entries[position]!.event}`;
+    show({ name, text: cellText(valueAt(state.fields, path)), position: shownAt });
+  };
   // If the selected entry is the write itself, this goes to the previous write.
   const goToWrite = (state: ServerState, path: Path) => {
     const found = entries.findLastIndex((it, i) => i < position && changesValue(it, state, path));
     if (found !== -1) choose(found);
+    showWhole(state, path, found === -1 ? position : found);
   };
   const isOpen = (path: Path) => open.has(formatPath(path));
   const toggle = (path: Path) => {
@@ -74,11 +96,17 @@ export function FieldTable({ model, states, position, choose }: FieldProps) {
           )}
         </th>
         {states.map((state, i) => {
-          const text = values[i] === undefined ? "-" : formatValue(values[i]).slice(0, 1000);
+          const text = cellText(values[i]).slice(0, 1000);
           const isChanged = ofEvent.some((entry) => changesValue(entry, state, path));
           return (
             <td key={state.name} class={isChanged ? "changed" : ""}>
-              <button type="button" title={text} onClick={() => goToWrite(state, path)}>
+              <button
+                type="button"
+                class={word.test(text) ? "" : "long"}
+                title={text}
+                onFocus={() => showWhole(state, path, position)}
+                onClick={() => goToWrite(state, path)}
+              >
                 {text}
               </button>
             </td>
@@ -95,11 +123,11 @@ export function FieldTable({ model, states, position, choose }: FieldProps) {
   const unread = fields.filter(isUnreadRow).map(({ path }) => path[1]);
   const titleOf = (row: StateRow) => `${row.path[0]}${rankOf(row) > 0 ? "" : ", unchanged"}`;
   return (
-    <section class="fields" aria-label="Fields" ref={box}>
+    <div class="fields" ref={box} {...scrollable}>
       <table>
         <thead>
           <tr>
-            <th />
+            <th class="faint">field</th>
             {states.map(({ name, isDown }) => (
               <th key={name}>{isDown ? `${name} (down)` : name}</th>
             ))}
@@ -116,6 +144,6 @@ export function FieldTable({ model, states, position, choose }: FieldProps) {
       </table>
       {unread.length > 0 && <p class="faint">Not read: {[...new Set(unread)].join(", ")}.</p>}
       {fieldsNote && <p class="faint">Note: {fieldsNote}.</p>}
-    </section>
+    </div>
   );
 }

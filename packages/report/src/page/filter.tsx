@@ -1,5 +1,4 @@
 import { select, type Timeline } from "@raft-stress/harness/timeline";
-import type { ComponentChildren } from "preact";
 import { messageKinds } from "./messages.ts";
 
 /** Selects the part of a run that is shown. */
@@ -24,29 +23,33 @@ export function shownPositions(timeline: Timeline, { hidden, words }: Filter): r
 }
 
 interface FilterProps {
-  readonly servers: number;
   readonly filter: Filter;
   setFilter(filter: Filter): void;
-  readonly children: ComponentChildren;
 }
 
-/** Filters by servers, kinds of messages and words. */
-export function FilterBar({ servers, filter, setFilter, children }: FilterProps) {
-  const { hidden, words } = filter;
+export function SearchBox({ filter, setFilter }: FilterProps) {
+  return (
+    <input
+      type="search"
+      placeholder="text, raft.go:12 or field:NAME"
+      aria-label="search events"
+      value={filter.words}
+      onInput={({ currentTarget }) => setFilter({ ...filter, words: currentTarget.value })}
+    />
+  );
+}
+
+/** Hides servers and kinds of messages. */
+export function FilterToggles({ servers, filter, setFilter }: FilterProps & { servers: number }) {
+  if (servers === 0) return null;
+  const { hidden } = filter;
   const toggle = (choice: number | string) => {
     const next = new Set(hidden);
     if (!next.delete(choice)) next.add(choice);
     setFilter({ ...filter, hidden: next });
   };
   return (
-    <div class="bar">
-      <input
-        type="search"
-        placeholder="text, raft.go:12 or field:NAME"
-        aria-label="search events"
-        value={words}
-        onInput={({ currentTarget }) => setFilter({ ...filter, words: currentTarget.value })}
-      />
+    <>
       {[...Array(servers).keys(), ...messageKinds].map((choice) => (
         <button
           type="button"
@@ -58,7 +61,6 @@ export function FilterBar({ servers, filter, setFilter, children }: FilterProps)
           {typeof choice === "string" ? choice : `S${choice}`}
         </button>
       ))}
-      {children}
-    </div>
+    </>
   );
 }

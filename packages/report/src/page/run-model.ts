@@ -117,7 +117,8 @@ export function modelOf(
     const { event, atMs, server, topic, detail } = entry;
     // The arrow of a lost message already says that its call will fail.
     const isDrawn = topic !== "DROP" && (detail || packetOf(entry) || drawnTopics.has(topic));
-    if ((isDrawn || event === failedAt) && !moments.has(event))
+    // Without servers there are no messages, and the events of the code are all there is to draw.
+    if ((isDrawn || servers === 0 || event === failedAt) && !moments.has(event))
       moments.set(event, { event, atMs, server, text: textOf(entry) });
   }
   return {

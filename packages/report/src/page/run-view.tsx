@@ -1,10 +1,17 @@
-import { endOfEvent, placesOf, stateAt, type Timeline } from "@raft-stress/harness/timeline";
+import {
+  endOfEvent,
+  placesOf,
+  type ServerState,
+  stateAt,
+  type Timeline,
+} from "@raft-stress/harness/timeline";
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { DiagramView } from "./diagram-view.tsx";
 import { EventList } from "./event-list.tsx";
 import { FieldTable } from "./field-table.tsx";
-import { type Filter, FilterBar, shownPositions } from "./filter.tsx";
+import { type Filter, FilterToggles, SearchBox, shownPositions } from "./filter.tsx";
+import { Pane, Split } from "./layout.tsx";
 import {
   failedEventOf,
   type KeyEvent,
@@ -13,12 +20,15 @@ import {
   type PackedRun,
   type RunModel,
 } from "./run-model.ts";
+import { type FieldChoice, Selection } from "./selection.tsx";
 import { ServerTable } from "./server-table.tsx";
 import { SourceView } from "./source-view.tsx";
 import { useKeys } from "./use-keys.ts";
 
 interface RunProps {
   readonly run: PackedRun;
+  /** What the report says about the failure. */
+  readonly summary: ComponentChildren;
   readonly keyEvents: readonly KeyEvent[];
   /** Number of the selected event. */
   readonly event: number | undefined;
@@ -88,6 +98,7 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
   const shown = useMemo(() => shownPositions(model, filter), [model, filter]);
   /** The index of the chosen entry. It is needed because one event can have several entries. */
   const [chosen, setChosen] = useState(-1);
+  const [field, setField] = useState<FieldChoice | undefined>(undefined);
   const isChosen = keyEvent === undefined && entries[chosen]?.event === event;
   const position = isChosen ? chosen : positionOf(model, event, keyEvent?.place);
   const selected = position === -1 ? undefined : position;
@@ -115,56 +126,112 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
     k: () => choose(shown.findLast((next) => next < position)),
   });
 
+  const hasFields = entries.some(({ changes }) => changes) || model.fieldsNote !== undefined;
+  const search = (place: string) =>
+    setFilter({ ...filter, words: place.includes(" ") ? `"${place}"` : place });
+  const failure = <Pane title="Failure">{props.summary}</Pane>;
+  const source = (
+    <>
+      <Selection entries={entries} position={position} field={field} />
+      {model.stacks.length > 0 && (
+        <SourceView
+          key={`${event} ${places}`}
+          places={places}
+          ran={run.code?.[event] ?? []}
+          sources={run.sources ?? {}}
+          search={search}
+        />
+      )}
+    </>
+  );
+  const toggles = (
+    <>
+      <FilterToggles servers={model.servers} filter={filter} setFilter={setFilter} />
+      {props.children}
+    </>
+  );
+  const diagram = (
+    <Pane title="Diagram" tools={toggles}>
+      <DiagramView {...{ model, event, keyEvent, select }} hidden={filter.hidden} />
+    </Pane>
+  );
+  const events = (
+    <Pane title="Events" tools={<SearchBox filter={filter} setFilter={setFilter} />}>
+      <EventList entries={entries} shown={shown} selected={selected} choose={choose} />
+    </Pane>
+  );
+  const logs = model.servers > 0 && (
+    <Pane title="Logs">
+      <ServerTable model={model} states={states} position={position} />
+    </Pane>
+  );
+  const fields = hasFields && (
+    <Pane title="Fields">
+      <FieldTable
+        {...{ model, position, choose }}
+        states={columnsOf(model, states, filter)}
+        show={setField}
+      />
+    </Pane>
+  );
+  const runPanes = (
+    <Split direction="column" label="Height of the diagram" initial="auto">
+      {diagram}
+      <Split direction="column" label="Height of the events" initial="52%">
+        <Split direction="row" label="Width of the events" initial="56%">
+          {events}
+          {logs}
+        </Split>
+        {fields}
+      </Split>
+    </Split>
+  );
+  // Without servers, the right side has room to spare.
+  const isFailureRight = model.servers === 0 && model.stacks.length > 0;
+  return (
+    <>
+      <Split direction="row" label="Width of the left side" initial="41%">
+        <Split direction="column" label="Height of the failure" initial="max(20%, 50% - 200px)">
+          {!isFailureRight && failure}
+          {source}
+        </Split>
+        <Split direction="column" label="Height of the failure" initial="36%">
+          {isFailureRight && failure}
+          {runPanes}
+        </Split>
+      </Split>
+      <ScopeNote model={model} command={logsCommand && `${logsCommand} --around ${event}`} />
+      <p class="faint">
+        Click a value to go to the write that set it, a fold to open it, or a title to collapse its
+        pane. Keys: j k events, n p key events, h l move the diagram, 0 key events or all.
+      </p>
+    </>
+  );
+}
+
+/** Returns the states whose fields are shown. In a run without servers, the test has them. */
+function columnsOf(model: RunModel, states: readonly ServerState[], { hidden }: Filter) {
+  if (model.servers === 0) return states;
   // A server that has done nothing yet has no state.
-  const columns = [...model.lanes.keys()]
-    .filter((server) => !filter.hidden.has(server))
+  return [...model.lanes.keys()]
+    .filter((server) => !hidden.has(server))
     .map((server) => ({ name: `S${server}`, server, group: undefined, isDown: false, fields: {} }))
     .map((empty) => states.find(({ server }) => server === empty.server) ?? empty);
-  const [{ windows }, lastEvent] = [model.scope, entries.at(-1)?.event ?? 0];
+}
+
+function ScopeNote({ model, command }: { model: RunModel; command: string | undefined }) {
+  const { windows } = model.scope;
+  const lastEvent = model.entries.at(-1)?.event ?? 0;
+  if (windows.some(([first, last]) => first <= 0 && last >= lastEvent)) return null;
   return (
-    <section class="run">
-      <FilterBar servers={model.servers} filter={filter} setFilter={setFilter}>
-        {props.children}
-      </FilterBar>
-      {windows.every(([first, last]) => first > 0 || last < lastEvent) && (
-        <p class="partial">
-          To stay small, the page has all details only for{" "}
-          {windows.map(([first, last]) => `#${first}–${Math.min(last, lastEvent)}`).join(", ")}.{" "}
-          {logsCommand && (
-            <>
-              For the selected event, or any other:{" "}
-              <code>
-                {logsCommand} --around {event}
-              </code>
-            </>
-          )}
-        </p>
+    <p class="partial">
+      To stay small, the page has all details only for{" "}
+      {windows.map(([first, last]) => `#${first}–${Math.min(last, lastEvent)}`).join(", ")}.{" "}
+      {command && (
+        <>
+          For the selected event, or any other: <code>{command}</code>
+        </>
       )}
-      <DiagramView {...{ model, event, keyEvent, select }} hidden={filter.hidden} />
-      <div class="panes">
-        <div>
-          <EventList entries={entries} shown={shown} selected={selected} choose={choose} />
-          {model.stacks.length > 0 && (
-            <SourceView
-              key={`${event} ${places}`}
-              places={places}
-              ran={run.code?.[event] ?? []}
-              sources={run.sources ?? {}}
-              search={(place) =>
-                setFilter({ ...filter, words: place.includes(" ") ? `"${place}"` : place })
-              }
-            />
-          )}
-        </div>
-        <div>
-          <ServerTable model={model} states={states} position={position} />
-          <FieldTable model={model} states={columns} position={position} choose={choose} />
-        </div>
-      </div>
-      <p class="faint">
-        Click a value to go to the write that set it, or a fold to open it. Keys: j k events, n p
-        key events, h l move the diagram, 0 key events or all.
-      </p>
-    </section>
+    </p>
   );
 }

@@ -1,5 +1,6 @@
 import type { ServerState } from "@raft-stress/harness/timeline";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { scrollable } from "./layout.tsx";
 import { logColumns, logInFields, reportedLog } from "./logs.ts";
 import { faultsAt, type LaneState, type RunModel, type ShownState } from "./run-model.ts";
 
@@ -26,65 +27,68 @@ export function ServerTable({ model, states, position }: TableProps) {
   const [columns, source] = [logColumns(logs), logs.find((log) => log?.source)?.source];
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    const { clientWidth } = box.current!;
-    const first = box.current!.querySelector<HTMLElement>(".differs");
-    box.current!.scrollLeft = (first?.offsetLeft ?? 0) - 0.88 * clientWidth;
+    const pane = box.current!;
+    const [name, role] = pane.querySelectorAll("th");
+    pane.style.setProperty("--role-left", `${name!.offsetWidth}px`);
+    pane.style.setProperty("--term-left", `${name!.offsetWidth + role!.offsetWidth}px`);
+    const first = pane.querySelector<HTMLElement>(".differs");
+    pane.scrollLeft = first ? first.offsetLeft + first.offsetWidth - 0.92 * pane.clientWidth : 0;
   }, [position]);
   return (
-    <section class="servers" aria-label="Logs">
-      <div ref={box}>
-        <table>
-          <thead>
-            <tr class="faint">
-              <th>#{event}</th>
-              <th>role</th>
-              <th>term</th>
-              <th>vote</th>
-              {columns.map(({ from, to, differs }) => (
-                <th key={from} class={differs ? "index differs" : "index"}>
-                  {from === to ? from : `${from}–${to}`}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {current.map((state, server) => {
-              const shown = state?.shown;
-              const conditions = [shown?.role, conditionOf(state), faultsAt(spans, server, atMs)];
-              return (
-                <tr key={server} class={state?.isUp ? (shown?.role ?? "") : "down"}>
-                  <th>S{server}</th>
-                  <td>{conditions.filter(Boolean).join(", ") || "running"}</td>
-                  <td>{shown?.currentTerm}</td>
-                  <td>{shown?.votedFor === undefined ? "" : `S${shown.votedFor}`}</td>
-                  {logs[server] && columns.length > 0 ? (
-                    columns.map(({ from, cells: { [server]: cell } }) => (
-                      <td
-                        key={from}
-                        class={cell!.kind}
-                        title={cell!.kind}
-                        style={{ "--term": cell!.term }}
-                      >
-                        {cell!.term}
-                      </td>
-                    ))
-                  ) : (
-                    <td colSpan={columns.length || 1}>
-                      {logs[server] ? "empty log" : shown && logText(shown)}
+    <div class="servers" ref={box} {...scrollable}>
+      <table>
+        <thead>
+          <tr class="faint">
+            <th>#{event}</th>
+            <th>role</th>
+            <th>term</th>
+            <th>vote</th>
+            {columns.map(({ from, to, differs }) => (
+              <th key={from} class={differs ? "index differs" : "index"}>
+                {from === to ? from : `${from}–${to}`}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {current.map((state, server) => {
+            const shown = state?.shown;
+            const conditions = [shown?.role, conditionOf(state), faultsAt(spans, server, atMs)];
+            return (
+              <tr key={server} class={state?.isUp ? (shown?.role ?? "") : "down"}>
+                <th>S{server}</th>
+                <td>
+                  <div class="role">{conditions.filter(Boolean).join(", ") || "running"}</div>
+                </td>
+                <td>{shown?.currentTerm}</td>
+                <td>{shown?.votedFor === undefined ? "" : `S${shown.votedFor}`}</td>
+                {logs[server] && columns.length > 0 ? (
+                  columns.map(({ from, cells: { [server]: cell } }) => (
+                    <td
+                      key={from}
+                      class={cell!.kind}
+                      title={cell!.kind}
+                      style={{ "--term": cell!.term }}
+                    >
+                      {cell!.term}
                     </td>
-                  )}
-                </tr>
-              );
-            })}
-          </tbody>
-        </table>
-      </div>
+                  ))
+                ) : (
+                  <td colSpan={columns.length || 1}>
+                    {logs[server] ? "empty log" : shown && logText(shown)}
+                  </td>
+                )}
+              </tr>
+            );
+          })}
+        </tbody>
+      </table>
       <p class="faint">
         {columns.length > 0 &&
           `Terms in ${source ?? "the logs"}. Framed: committed. Hatched: snapshot. Red: logs differ. `}
         {isImplied && spans.length === 0 && "Roles, terms and votes are inferred from messages."}
       </p>
-    </section>
+    </div>
   );
 }
 
@@ -97,5 +101,5 @@ function logText({ lastIndex, lastTerm, commitIndex }: ShownState): string {
 function conditionOf(state: LaneState | undefined): string | undefined {
   if (!state?.isUp) return state ? "down" : "not started";
   if (state.isPaused) return "paused";
-  return state.isConnected ? undefined : "disconnected";
+  return state.isConnected ? undefined : "cut off";
 }

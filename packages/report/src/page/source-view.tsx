@@ -1,5 +1,8 @@
 import { type CodeRow, notesText, splitPlace } from "@raft-stress/harness/timeline";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { Pane, scrollable } from "./layout.tsx";
+import { tokensByLine } from "./syntax.ts";
+import { useSize } from "./use-size.ts";
 
 interface SourceProps {
   /** The line of the selected entry, and its callers. */
@@ -12,6 +15,8 @@ interface SourceProps {
 }
 
 const linesAround = 60;
+
+export const withoutDirectory = (place: string) => place.replace(/.*[\\/]/, "");
 
 /** Returns the values of each line of a file that ran. A gap follows the line that waited. */
 function valuesByLine(ran: readonly CodeRow[], file: string, lines: readonly string[]) {
@@ -36,55 +41,80 @@ export function SourceView({ places: stack, ran, sources, search }: SourceProps)
     .map((parts) => parts.join(":"));
   const places = [...stack, ...others];
   const [chosen, choose] = useState(0);
-  const box = useRef<HTMLDivElement>(null);
-  const { file, line } = splitPlace(places[chosen] ?? "");
-  useLayoutEffect(() => {
-    const current = box.current?.querySelector<HTMLElement>(`[data-line="${line}"]`);
-    if (current) box.current!.scrollTop = current.offsetTop - box.current!.clientHeight * 0.6;
-  }, [file, line]);
-  const all = sources[file]?.split("\n") ?? [];
-  const values = valuesByLine(ran, file, all);
-  const first = Math.max(1, Math.min(line - linesAround, ...values.keys()));
-  const lines = all.slice(first - 1, Math.max(line + linesAround, ...values.keys()));
-  const classOf = (number: number) =>
-    number === line && chosen < stack.length
-      ? "current"
-      : ran.length > 0 && !values.has(number)
-        ? "skipped"
-        : "";
+  const tabs = places.map((place, i) => (
+    <button
+      type="button"
+      key={place}
+      title={place}
+      aria-current={i === chosen}
+      onClick={() => choose(i)}
+    >
+      {i >= stack.length ? "also " : i > 0 && "from "}
+      {withoutDirectory(place)}
+    </button>
+  ));
+  const remark = <span class="faint">This event has no line in your code.</span>;
   return (
-    <section class="source" aria-label="Source">
-      <div class="bar">
-        {places.length === 0 && <span class="faint">This event has no line in your code.</span>}
-        {places.map((place, i) => (
+    <Pane title="Source" tools={places.length > 0 ? tabs : remark}>
+      <Code
+        {...{ ran, sources, search }}
+        place={places[chosen] ?? ""}
+        isInStack={chosen < stack.length}
+      />
+    </Pane>
+  );
+}
+
+interface CodeProps extends Omit<SourceProps, "places"> {
+  readonly place: string;
+  readonly isInStack: boolean;
+}
+
+const tokensByFile = new Map<string, ReturnType<typeof tokensByLine>>();
+
+function tokensOf(file: string, source: string | undefined) {
+  if (source === undefined) return [];
+  if (!tokensByFile.has(file)) tokensByFile.set(file, tokensByLine(file, source));
+  return tokensByFile.get(file)!;
+}
+
+function Code({ place, isInStack, ran, sources, search }: CodeProps) {
+  const box = useRef<HTMLDivElement>(null);
+  const height = useSize(box, "clientHeight");
+  const { file, line } = splitPlace(place);
+  useLayoutEffect(() => {
+    const current = box.current!.querySelector<HTMLElement>(`[data-line="${line}"]`);
+    if (current) box.current!.scrollTop = current.offsetTop - height * 0.6;
+  }, [file, line, height]);
+  const values = valuesByLine(ran, file, sources[file]?.split("\n") ?? []);
+  const first = Math.max(1, Math.min(line - linesAround, ...values.keys()));
+  const last = Math.max(line + linesAround, ...values.keys());
+  const lines = tokensOf(file, sources[file]).slice(first - 1, last);
+  const classOf = (number: number) => {
+    if (number === line && isInStack) return "ran current";
+    if (values.has(number)) return "ran";
+    return ran.length > 0 ? "skipped" : "";
+  };
+  return (
+    <div class="code" ref={box} {...scrollable}>
+      {lines.map((tokens, i) => (
+        <div key={first + i} data-line={first + i} class={classOf(first + i)}>
           <button
             type="button"
-            key={place}
-            title={place}
-            aria-current={i === chosen}
-            onClick={() => choose(i)}
+            title="List what happened at this line"
+            tabIndex={first + i === line ? 0 : -1}
+            onClick={() => search(`${file}:${first + i}`)}
           >
-            {i >= stack.length ? "also " : i > 0 && "from "}
-            {place.replace(/.*[\\/]/, "")}
+            {first + i}
           </button>
-        ))}
-      </div>
-      <div class="code" ref={box}>
-        {lines.map((text, i) => (
-          <div key={first + i} data-line={first + i} class={classOf(first + i)}>
-            <button
-              type="button"
-              title="List what happened at this line"
-              tabIndex={first + i === line ? 0 : -1}
-              onClick={() => search(`${file}:${first + i}`)}
-            >
-              {first + i}
-            </button>
-            {text}
-            {[...new Set(values.get(first + i))].map((it) => it && <ins key={it}>{it}</ins>)}
-          </div>
-        ))}
-      </div>
-    </section>
+          {tokens.map(({ text, type }, at) => (
+            <span key={at} data-token={type}>
+              {text}
+            </span>
+          ))}
+          {[...new Set(values.get(first + i))].map((it) => it && <ins key={it}>{it}</ins>)}
+        </div>
+      ))}
+    </div>
   );
 }

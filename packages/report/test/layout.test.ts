@@ -1,0 +1,189 @@
+// The page on a laptop: the room of its panes, the keyboard, and accessibility.
+import { TimelineBuilder, wholeRun } from "@raft-stress/harness/timeline";
+import axe from "axe-core";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { has, pathOf } from "../../../scripts/programs.mjs";
+import { waitLimitMs } from "../../../scripts/time-limits.mjs";
+import { renderReport } from "../src/index.ts";
+
+const markup = "<img src=x onerror=alert(1)>";
+const sourceLine = `func f() { const s = "${markup}"; return 1 } // note`;
+const source = ["/* a", "comment */", ...Array(80).fill(sourceLine)].join("\n");
+const longText = `${"a long command ".repeat(8)}${markup}`;
+const roles = ["Leader", "Candidate", "Follower"];
+
+/** Without servers, the test itself makes the writes. */
+function runOf(count: number, file: string) {
+  const builder = new TimelineBuilder(wholeRun);
+  const servers = [...Array(count).keys()];
+  const stack = builder.stackOf([`${file}:40`]);
+  const at = (event: number, server: number) => ({ event, atMs: event, server, stack });
+  const writers = count > 0 ? servers : [-1];
+  const fieldsOf = (server: number) => ({
+    role: roles.at(server % 3)!,
+    currentTerm: 123456,
+    command: longText,
+    log: [{ Term: 0 }, { Term: 1 }, { Term: 3 + server }],
+  });
+  for (const kind of count > 0 ? (["start", "connect"] as const) : [])
+    builder.add({ ...at(1, -1), topic: "TEST", content: kind, detail: { kind, servers } });
+  for (const server of writers)
+    builder.addWrites(at(2, server), [{ name: "Raft", old: undefined, value: fieldsOf(server) }]);
+  if (count > 0) {
+    const fields = { CandidateId: 0, Term: 7 };
+    const detail = { kind: "request", call: 1, peer: 1, method: "RequestVote", fields } as const;
+    builder.add({ ...at(3, 0), topic: "SEND", content: `request ${longText}`, detail });
+  }
+  const old = fieldsOf(writers[0]!);
+  const value = { ...old, currentTerm: 123457 };
+  builder.addWrites(at(3, writers[0]!), [{ name: "Raft", old, value }], {});
+  builder.addEnd({ event: 4, atMs: 4 }, "it fails");
+  const ran = [38, 40].map((line) => {
+    return { depth: 0, file, line, event: 3, notes: [{ kind: "result", line, text: "returns 1" }] };
+  });
+  return { ...builder.result(), servers: count, sources: { [file]: source }, code: { 3: ran } };
+}
+
+function reportOf(servers: number, file: string): string {
+  const tests = [{ test: "TestVote", failed: 1, total: 2 }];
+  const keyEvents = [{ event: 3, atMs: 3, text: "the term is raised", isCause: true }];
+  const commands = [{ label: "replay", line: "raft-stress replay TestVote.log" }];
+  const cause = { facts: ["a fact"], tests, keyEvents, commands };
+  return renderReport({
+    command: "raft-stress TestVote",
+    version: "raft-stress 0.0.0",
+    subject: file,
+    createdAtMs: 0,
+    tests,
+    qualifications: [{ title: "checks that were off", text: "Log Matching was off" }],
+    history: [
+      { test: "TestVote", commits: [{ commit: "3f2a1b0", at: "2026", failed: 1, total: 2 }] },
+    ],
+    causes: [
+      { ...cause, sentence: "with a run", run: runOf(servers, file) },
+      { ...cause, sentence: "only output", output: "--- FAIL" },
+    ],
+  });
+}
+
+describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () => {
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await chromium.launch({ executablePath: pathOf("chromium")!, timeout: waitLimitMs });
+  });
+  afterAll(() => browser?.close());
+
+  async function open(servers = 7, file = "raft.go"): Promise<Page> {
+    const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
+    const errors: Error[] = [];
+    onTestFinished(async () => {
+      await page.close();
+      expect(errors).toEqual([]);
+    });
+    page.setDefaultTimeout(waitLimitMs);
+    page.on("pageerror", (error) => errors.push(error));
+    await page.setContent(reportOf(servers, file));
+    await page.locator(".code .current").waitFor();
+    return page;
+  }
+
+  const boxOf = async (page: Page, name: string) =>
+    (await page.getByRole("region", { name }).boundingBox())!;
+
+  it("has room for 20 lines of source and all other panes, with seven servers", async () => {
+    const page = await open();
+    const code = (await page.locator(".code").boundingBox())!;
+    const lines = await page
+      .locator("[data-line]")
+      .evaluateAll((all) => all.map((line) => line.getBoundingClientRect().toJSON()));
+    const visible = lines.filter(
+      ({ top, bottom }) => top >= code.y && bottom <= code.y + code.height,
+    );
+    expect(visible.length).toBeGreaterThanOrEqual(20);
+    for (const name of ["Failure", "Source", "Diagram", "Events", "Logs", "Fields"]) {
+      const { y, height } = await boxOf(page, name);
+      expect(height, name).toBeGreaterThan(120);
+      expect(y + height, name).toBeLessThanOrEqual(768);
+    }
+  });
+
+  it.each([
+    { file: "raft.go", keywords: ["func", "const", "return"] },
+    { file: "raft.ts", keywords: ["const", "return"] },
+  ])("colours $file, and keeps its text as text", async ({ file, keywords }) => {
+    const page = await open(7, file);
+    const textsOf = (line: number, type: string) =>
+      page.locator(`[data-line="${line}"] [data-token="${type}"]`).allTextContents();
+    expect(await textsOf(3, "keyword")).toEqual(keywords);
+    expect(await textsOf(2, "comment")).toEqual(["comment */"]);
+    expect(await page.locator('[data-line="3"]').textContent()).toBe(`3${sourceLine}`);
+    expect(await page.locator("img").count()).toBe(0);
+  });
+
+  it("cuts no term or role in a narrow pane, and shows what is selected whole", async () => {
+    const page = await open();
+    await page.getByRole("separator", { name: "Width of the left side" }).press("End");
+    const cellsOf = (name: string) => page.locator(`tr:has(th[title="Raft.${name}"]) td button`);
+    const areCut = (name: string) =>
+      cellsOf(name).evaluateAll((all) => all.map((cell) => cell.scrollWidth > cell.clientWidth));
+    expect(await areCut("role")).toEqual(Array(7).fill(false));
+    expect(await areCut("currentTerm")).toEqual(Array(7).fill(false));
+    expect(await areCut("command")).toEqual(Array(7).fill(true));
+    const selection = () => page.locator(".selection").textContent();
+    expect(await selection()).toContain(`SEND request ${longText}`);
+    await cellsOf("command").last().press("Enter");
+    await expect.poll(selection).toContain(`Raft.command of S6 at #3: "${longText}"`);
+  });
+
+  it("moves a border with the keyboard and the mouse", async () => {
+    const page = await open();
+    const width = async () => (await boxOf(page, "Source")).width;
+    const initial = await width();
+    const border = page.getByRole("separator", { name: "Width of the left side" });
+    await border.press("ArrowRight");
+    await expect.poll(width).toBeGreaterThan(initial + 50);
+    await border.hover();
+    await page.mouse.down();
+    await page.mouse.move(300, 400);
+    await page.mouse.up();
+    await expect.poll(width).toBeLessThan(300);
+    await border.press("Enter");
+    await expect.poll(width).toBe(initial);
+  });
+
+  it("gives the room of a collapsed pane to others, also after another cause", async () => {
+    const page = await open();
+    const height = async () => (await boxOf(page, "Fields")).height;
+    const initial = await height();
+    await page.getByRole("button", { name: "Diagram" }).press("Enter");
+    await page.locator("nav").getByText("only output").click();
+    await page.locator("nav").getByText("with a run").click();
+    await expect.poll(height).toBeGreaterThan(initial + 100);
+    await page.getByRole("button", { name: "Diagram" }).press("Space");
+    await expect.poll(height).toBeCloseTo(initial, -1);
+  });
+
+  it("shows only the test in a run without servers", async () => {
+    const page = await open(0);
+    const textsOf = (selector: string) => page.locator(selector).allTextContents();
+    expect(await textsOf("h3")).toEqual(["Source", "Failure", "Diagram", "Events", "Fields"]);
+    expect(await textsOf(".name:not(.key)")).toEqual(["test"]);
+    expect(await textsOf(".fields .changed")).toEqual(["123457"]);
+    expect(await textsOf(".legend, [aria-pressed]")).toEqual([]);
+  });
+
+  it.each(["light", "dark"] as const)("passes axe-core in the %s theme", async (colorScheme) => {
+    const page = await open();
+    await page.emulateMedia({ colorScheme });
+    await page.evaluate(axe.source);
+    const violations = async () => {
+      const found = await page.evaluate<axe.AxeResults>("axe.run()");
+      return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+    };
+    await page.getByRole("button", { name: "S1", exact: true }).click();
+    expect(await violations()).toEqual([]);
+    await page.locator("nav").getByText("only output").click();
+    expect(await violations()).toEqual([]);
+  });
+});
