@@ -170,7 +170,9 @@ export class TimelineRecorder implements StepSink {
   /** Asks V8 only once for each path of calls to a hook, which is a write's site or a topic. */
   #stackAt(hook: number | string): number | undefined {
     const frame = this.calls.current;
-    const path = frame?.path();
+    // A statement that calls one function by two names on two lines has one path for both. Where
+    // single lines are shown, there are few entries, so each gets its own stack.
+    const path = this.hasSteps || this.#setup.isForExplanation ? undefined : frame?.path();
     if (frame === undefined || path === undefined) return this.#builder.stackOf(this.#places());
     const key = path + hook;
     if (this.#knownStacks.has(key)) return this.#knownStacks.get(key);
