@@ -40,7 +40,8 @@ function runOf(count: number, file: string) {
   builder.addWrites(at(3, writers[0]!), [{ name: "Raft", old, value }], {});
   builder.addEnd({ event: 4, atMs: 4 }, "it fails");
   const ran = [38, 40].map((line) => {
-    return { depth: 0, file, line, event: 3, notes: [{ kind: "result", line, text: "returns 1" }] };
+    const note = { kind: "result", line, text: "returns 1" } as const;
+    return { depth: 0, file, line, event: 3, notes: [note] };
   });
   return { ...builder.result(), servers: count, sources: { [file]: source }, code: { 3: ran } };
 }
