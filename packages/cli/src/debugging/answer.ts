@@ -90,7 +90,7 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
         "values are those of the current code",
     timeline.whyNoCode !== undefined &&
       `${timeline.whyNoCode}, so this answer lacks what only they see`,
-    (field ?? state) !== undefined && fieldsNote,
+    ((field ?? state) !== undefined || timeline.hasObjects) && fieldsNote,
     field !== undefined &&
       state === undefined &&
       isUnreadField() &&

@@ -58,7 +58,10 @@ export function waitLines(
     return [
       [...new Set(group.map((wait) => nameOf(timeline, wait)))].sort().join(" "),
       group.length === 1 ? `g${goroutine}` : `${group.length} goroutines`,
-      `since ${[...times].join(" to ")}${sinceEvent === undefined ? "" : ` (#${sinceEvent})`}`,
+      // The runtime does not know when a goroutine has become ready.
+      reason === "ready to run"
+        ? ""
+        : `since ${[...times].join(" to ")}${sinceEvent === undefined ? "" : ` (#${sinceEvent})`}`,
       reason,
       `${name} at ${place}${caller ? `, from ${caller}` : ""}${locks.map((lock) => `, holding the lock of ${lock}`).join("")}`,
     ];

@@ -9,6 +9,7 @@ import {
   stateAt,
   type Timeline,
   wholeRun,
+  windowsAround,
 } from "@raft-stress/harness/timeline";
 
 export interface Question extends Omit<Query, "around"> {
@@ -55,10 +56,22 @@ export async function timelineFor<Recorded extends Timeline>(
     const last = moment === "end" ? endless : Math.min(centre + margin, endless);
     const waits = state !== undefined;
     const timeline = await record({ windows: [[first, last]], query: outside, waits });
+    // Events with long computations may fill a timeline before it reaches the moment.
+    const isTooWide = timeline.cutAt !== undefined && timeline.cutAt < centre;
+    if (isTooWide) return record(await narrowScope(moment, record, waits));
     centre = eventOf(timeline, moment);
     const isEnough = state === undefined ? hasEventsAround : hasStateAt;
     if (timeline.cutAt !== undefined || isEnough(timeline, centre, query)) return timeline;
   }
+}
+
+async function narrowScope(
+  moment: Moment,
+  record: (scope: Scope) => Promise<Timeline>,
+  waits: boolean,
+): Promise<Scope> {
+  const event = moment === "end" ? eventOf(await record({ windows: [] }), moment) : moment;
+  return { windows: windowsAround([event], eventsAround, 1), waits };
 }
 
 const windowOf = ({ scope = wholeRun }: Timeline) => scope.windows[0]!;

@@ -17,6 +17,9 @@ export interface Actors extends ObjectOwners {
   actorOf(record: ExecutionRecord): Actor;
 }
 
+/** So many take about 300 MB, in the worker and the command together. */
+const maxEntries = 250_000;
+
 /** Records writes, conditions, sends, prints and delays. Its owner says who has made them. */
 export class CodeTimeline {
   readonly recorder: TimelineRecorder;
@@ -25,11 +28,15 @@ export class CodeTimeline {
   readonly #cutStacks = new Set<number>();
 
   constructor(scope: Scope, actors: Actors) {
-    this.recorder = new TimelineRecorder(scope, {
-      userFrames: handWrittenFrames,
-      actorOf: (record) => actors.actorOf(record),
-      writes: (builder) => new ObjectWrites(builder, actors),
-    });
+    this.recorder = new TimelineRecorder(
+      { ...scope, waits: scope.waits || scope.code !== undefined },
+      {
+        maxEntries,
+        userFrames: handWrittenFrames,
+        actorOf: (record) => actors.actorOf(record),
+        writes: (builder) => new ObjectWrites(builder, actors),
+      },
+    );
   }
 
   /** Returns the origin of a record, unless it is a step or a wait. */
@@ -53,7 +60,7 @@ export class CodeTimeline {
     const fieldsNote =
       places.size === 0
         ? undefined
-        : "only 200 writes to one object are shown in an event, so some are missing from " +
+        : "a long loop has too many writes and conditions to record, so some are missing from " +
           `${[...places].slice(0, 3).join(", ")}`;
     return { ...timeline, waits: timeline.waits ?? [], hasObjects: true, fieldsNote };
   }

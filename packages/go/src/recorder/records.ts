@@ -162,7 +162,7 @@ interface Fields {
     patch: Patch;
   };
   "+set": { object: ObjectName | null; site: WriteSite; values: readonly Value[] };
-  /** The further writes to an object in this event are left out. */
+  /** Further writes or conditions of this event are left out. */
   "+cut": unknown;
   /** A node of a Raft is used for the first time. */
   "+node": { object: ObjectName };

@@ -17,6 +17,9 @@ import { type Attribution, Origins } from "./origins.ts";
 import { type ExecutionRecord, recordParser } from "./records.ts";
 import { noRecords, type WantedRecords, wantedRecords } from "./wanted-records.ts";
 
+/** The runtime asks again after so many events, and so learns when the timeline is full. */
+const eventsPerQuery = 500;
+
 /** Entries are completed by later records, such as a request by its arrival. */
 export type Mutable<Fields> = { -readonly [Key in keyof Fields]: Fields[Key] };
 export type Entry = Mutable<TimelineEntry>;
@@ -34,6 +37,7 @@ interface Writes {
 /** What differs between the kinds of tests. */
 interface RecordedKind extends Attribution {
   writes(builder: TimelineBuilder): Writes;
+  readonly maxEntries?: number;
 }
 
 /** A record, and the number of entries before it. */
@@ -67,7 +71,7 @@ export class TimelineRecorder {
   #state: State = { name: "recording", event: 0 };
 
   constructor(scope: Scope, kind: RecordedKind) {
-    this.#builder = new TimelineBuilder(scope);
+    this.#builder = new TimelineBuilder(scope, kind.maxEntries);
     this.#origins = new Origins(this.#builder, kind);
     this.#writes = kind.writes(this.#builder);
     this.#code = new CodeSteps(this.#writes.pathIn?.bind(this.#writes));
@@ -96,9 +100,10 @@ export class TimelineRecorder {
   }
 
   wantedAt(event: number): WantedRecords {
-    if (!this.isRecording) return noRecords;
+    if (!this.isRecording || this.#builder.isFull) return noRecords;
     if (this.#wanted.until <= event) this.#wanted = wantedRecords(this.scope, event);
-    return this.#wanted;
+    const { classes, until } = this.#wanted;
+    return { classes, until: Math.min(until, event + eventsPerQuery) };
   }
 
   /** Takes all or part of a record, and returns the record once it is complete. */

@@ -55,6 +55,10 @@ export class TimelineBuilder {
     this.#asksForLines = sourceLines.test(scope.query?.grep ?? "");
   }
 
+  get isFull(): boolean {
+    return this.#cutAt !== undefined;
+  }
+
   stackOf(places: readonly string[]): number | undefined {
     if (places.length === 0) return undefined;
     const distinct = [...new Set(places)].slice(0, maxPlaces);

@@ -8,6 +8,7 @@ import {
   rowsBelow,
   type ServerState,
   type StateRow,
+  typeOfObject,
   type Value,
   valueAt,
 } from "@raft-stress/harness/timeline";
@@ -45,6 +46,19 @@ function ranksOf({ entries, keyEvents }: RunModel) {
       ranks.set(field, keyEvents.some((it) => it.event === event) ? 2 : (ranks.get(field) ?? 1));
     }
   return ranks;
+}
+
+/** Go code may have thousands of numbered objects. Those that were written last are shown. */
+const maxObjects = 12;
+
+function shownObjects(all: readonly StateRow[], entries: RunModel["entries"]): readonly StateRow[] {
+  const isNumbered = (name = "") => typeOfObject(name) !== name;
+  if (all.filter(({ path }) => isNumbered(path[0])).length <= maxObjects) return all;
+  const written = entries.flatMap(({ topic, changes }) =>
+    topic === "SETS" ? (changes?.[0]?.path[0] ?? []) : [],
+  );
+  const latest = [...new Set(written.reverse())].filter(isNumbered).slice(0, maxObjects);
+  return all.filter(({ path }) => !isNumbered(path[0]) || latest.includes(path[0]!));
 }
 
 /** The servers' fields side by side. Those that the selected event has changed are marked. */
@@ -97,7 +111,8 @@ export function FieldTable({ model, states, position, choose, show }: FieldProps
         </th>
         {states.map((state, i) => {
           const text = cellText(values[i]).slice(0, 1000);
-          const isChanged = ofEvent.some((entry) => changesValue(entry, state, path));
+          const hasObject = path[0]! in state.fields;
+          const isChanged = hasObject && ofEvent.some((entry) => changesValue(entry, state, path));
           return (
             <td key={state.name} class={isChanged ? "changed" : ""}>
               <button
@@ -118,7 +133,9 @@ export function FieldTable({ model, states, position, choose, show }: FieldProps
   };
   const ranks = useMemo(() => ranksOf(model), [model]);
   const rankOf = (row: StateRow) => ranks.get(formatPath(row.path)) ?? 0;
-  const fields = rowsBelow(states, []).flatMap(({ path }) => rowsBelow(states, path));
+  const fields = shownObjects(rowsBelow(states, []), entries.slice(0, position + 1)).flatMap(
+    ({ path }) => rowsBelow(states, path),
+  );
   const rows = fields.filter((row) => !isUnreadRow(row)).sort((a, b) => rankOf(b) - rankOf(a));
   const unread = fields.filter(isUnreadRow).map(({ path }) => path[1]);
   const titleOf = (row: StateRow) => `${row.path[0]}${rankOf(row) > 0 ? "" : ", unchanged"}`;

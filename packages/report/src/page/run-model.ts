@@ -83,7 +83,7 @@ export const failedEventOf = (entries: Timeline["entries"]) =>
     entries.at(-1)
   )?.event ?? 0;
 
-const drawnTopics = new Set(["TEST", "FAIL", "CALL", "RETN", "HEAL"]);
+const drawnTopics = new Set(["TEST", "FAIL", "CALL", "RETN", "HEAL", "SLOW"]);
 
 export function modelOf(
   timeline: Timeline,
@@ -105,8 +105,12 @@ export function modelOf(
   const isImplied = !entries.some(({ detail }) => detail?.kind === "state");
   const firstRequest = timeline.entries.findIndex(({ detail }) => detail?.kind === "request");
   // With a query, the page has the entries of the diagram outside of its windows too.
-  const drawn = scope.query ? entries.filter(({ topic }) => topic !== "SKIP") : entries;
-  const lanes = lanesOf(drawn, servers, isImplied);
+  const isBorder = ({ changes }: TimelineEntry) =>
+    !scope.query && changes?.[0]?.holder === undefined;
+  const drawn = entries.filter((entry) => entry.topic !== "SKIP" || isBorder(entry));
+  // The network of a plain Go test is not observed, so no node is drawn as cut off.
+  const isConnected = timeline.hasObjects === true;
+  const lanes = lanesOf(drawn, servers, { isImplied, isConnected });
   // The servers of other groups have no rows for an arrow to end at.
   const inGroup = entries.filter(({ content }) => {
     const peer = typeof content === "object" && "peer" in content ? content.peer : undefined;
@@ -171,14 +175,18 @@ function readPartsOf(state: StateDetail): ShownState {
   return { role, currentTerm, votedFor };
 }
 
-function lanesOf(entries: readonly TimelineEntry[], servers: number, isImplied: boolean) {
+function lanesOf(
+  entries: readonly TimelineEntry[],
+  servers: number,
+  { isImplied, isConnected }: { isImplied: boolean; isConnected: boolean },
+) {
   // The inference needs only the details of a trace.
   const trace = entries.map(({ event, atMs, server, topic, detail }) => {
     return { event, atMs, server, topic, text: "", ...(detail && { detail }) };
   });
   const implied = isImplied ? new ImpliedTrace(trace, servers) : undefined;
   const lanes = Array.from({ length: servers }, (): LaneState[] => []);
-  const down = { isUp: false, isConnected: false, isPaused: false, shown: undefined };
+  const down = { isUp: false, isConnected, isPaused: false, shown: undefined };
   for (const entry of trace) {
     const { event, atMs, detail, server } = entry;
     const change = (each: number, changed: Partial<LaneState> | undefined) =>

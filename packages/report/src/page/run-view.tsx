@@ -209,14 +209,15 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
   );
 }
 
-/** Returns the states whose fields are shown. In a run without servers, the test has them. */
+/** Returns the states whose fields are shown. A plain Go test has objects of its own. */
 function columnsOf(model: RunModel, states: readonly ServerState[], { hidden }: Filter) {
   if (model.servers === 0) return states;
   // A server that has done nothing yet has no state.
-  return [...model.lanes.keys()]
+  const servers = [...model.lanes.keys()]
     .filter((server) => !hidden.has(server))
     .map((server) => ({ name: `S${server}`, server, group: undefined, isDown: false, fields: {} }))
     .map((empty) => states.find(({ server }) => server === empty.server) ?? empty);
+  return model.hasObjects ? [...servers, ...states.filter(({ server }) => server < 0)] : servers;
 }
 
 function ScopeNote({ model, command }: { model: RunModel; command: string | undefined }) {

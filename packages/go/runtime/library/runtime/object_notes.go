@@ -10,6 +10,8 @@ import "unsafe"
 const (
 	// Of a loop that writes one object, so many rounds are noted in an event.
 	raftStressMaxWrites = 200
+	// So many writes, conditions and readings of all objects are noted in an event.
+	raftStressMaxNotes = 3000
 	// When a window of events begins, so many objects of each type are read, even if they are idle.
 	raftStressListedObjects = 16
 )
@@ -27,6 +29,8 @@ var raftStressReadings struct {
 	cutIn int32
 	// The position of the object that is being read, or 0.
 	current int32
+	// Counts towards raftStressMaxNotes.
+	all raftStressReading
 }
 
 // RaftStressEnterObject is called when a method begins. It returns the argument for
@@ -59,11 +63,32 @@ func (note *raftStressNote) writeOutsideLab() {
 		if raftStressObjects != nil {
 			note.followObject(wanted&raftStressWriteNotes != 0)
 		}
+	case "true", "false", "leave", "make":
+		if !note.isRepeated() && note.isOfClass(wanted) && note.takeRoom() {
+			note.write()
+		}
 	default:
 		if !note.isRepeated() && note.isOfClass(wanted) {
 			note.write()
 		}
 	}
+}
+
+// takeRoom counts a note, and reports whether the event has room for it.
+func (note *raftStressNote) takeRoom() bool {
+	all := &raftStressReadings.all
+	all.moveToEvent()
+	all.writes++
+	if all.writes == raftStressMaxNotes+1 {
+		note.writeCut()
+	}
+	return all.writes <= raftStressMaxNotes
+}
+
+func (note *raftStressNote) writeCut() {
+	raftStressReadings.cutIn = raftStressEventMark() + 1
+	note.writeAbout("+cut", 0, 10)
+	raftStressEndNote()
 }
 
 // followObject handles a note whose first value is an object. Without one, the statement may write
@@ -95,10 +120,15 @@ func (note *raftStressNote) followObject(isWanted bool) {
 	case !isWanted:
 	case note.kind == "+set" || note.kind == "+wrote":
 		note.writeChanges(position)
-	case position > known:
-		raftStressReadObject(position, "first")
+	case position == 0:
 	case object.reading.window != raftStressReadings.window:
-		raftStressReadObject(position, "skipped")
+		cause := "skipped"
+		if position > known {
+			cause = "first"
+		}
+		if note.takeRoom() {
+			raftStressReadObject(position, cause)
+		}
 	case note.kind == "+before" && object.reading.event != raftStressEventMark()+1:
 		raftStressReadObject(table.containerOf(object), "earlier")
 		raftStressReadObject(position, "earlier")
@@ -114,15 +144,20 @@ func (note *raftStressNote) writeAbout(kind string, position int32, callers int)
 
 // writeChanges writes what a statement has changed, and then the statement.
 func (note *raftStressNote) writeChanges(position int32) {
+	if position == 0 && note.kind == "+wrote" {
+		return
+	}
 	object := &raftStressObjects.all[position]
 	object.reading.moveToEvent()
 	object.reading.writes++
 	if object.reading.writes > raftStressMaxWrites {
 		if object.reading.writes == raftStressMaxWrites+1 {
-			raftStressReadings.cutIn = object.reading.event
-			note.writeAbout("+cut", position, 10)
-			raftStressEndNote()
+			note.writeCut()
 		}
+		return
+	}
+	if !note.takeRoom() {
+		object.reading.writes = raftStressMaxWrites + 1
 		return
 	}
 	hasChanges := raftStressReadObject(position, "written")
@@ -172,7 +207,8 @@ func raftStressCatchUp(wanted int32, isEndOfEvent bool) {
 	for position := range table.count + 1 {
 		object := &table.all[position]
 		isListed := isNewWindow && (object.isNode || object.number <= raftStressListedObjects)
-		if isListed || object.reading.writes > raftStressMaxWrites {
+		isOutdated := object.reading.writes > raftStressMaxWrites && object.reading.window == window
+		if isListed || isOutdated {
 			raftStressReadObject(position, "earlier")
 			raftStressReadObject(table.containerOf(object), "earlier")
 		}

@@ -19,12 +19,14 @@ const (
 	raftStressWalkedElements = 64
 )
 
-// raftStressIsActive reports whether a struct has locks, channels, functions or interfaces. Unlike
-// a message or an entry, it is then not a part of the values that point to it.
+// raftStressIsActive reports whether a struct has locks, channels, functions or interfaces, or is a
+// node of a list or a tree. Unlike a message, it is then no part of the values that point to it.
 func raftStressIsActive(t *abi.Type) bool {
 	for _, field := range t.StructType().Fields {
 		switch kind := field.Typ.Kind(); {
 		case kind == abi.Chan, kind == abi.Func, toRType(field.Typ).pkgpath() == "sync":
+			return true
+		case kind == abi.Pointer && field.Typ.Elem() == t:
 			return true
 		case kind == abi.Interface && len(field.Typ.InterfaceType().Methods) > 1:
 			return true
