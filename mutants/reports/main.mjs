@@ -7,7 +7,7 @@ import { parseArgs } from "node:util";
 import { subjects } from "./mutants.mjs";
 import { answerTo, reportOf, showsFault } from "./screens.mjs";
 
-/** @typedef {{ subject: string, mutant: string, shownBy: string }} Row */
+/** @typedef {{ subject: string, mutant: string, shownBy: string, lines: number }} Row */
 
 const pageFile = new URL("./results.md", import.meta.url);
 const { values, positionals } = parseArgs({
@@ -21,8 +21,13 @@ if (unknown !== undefined) {
 }
 
 const recorded = Array.from(
-  readFileSync(pageFile, "utf8").matchAll(/^\| (\S+) \| (\S+) \| ([a-z ]+) \|$/gm),
-  ([, subject = "", mutant = "", shownBy = ""]) => ({ subject, mutant, shownBy }),
+  readFileSync(pageFile, "utf8").matchAll(/^\| (\S+) \| (\S+) \| ([a-z ]+) \| (\d+) \|$/gm),
+  ([, subject = "", mutant = "", shownBy = "", lines]) => ({
+    subject,
+    mutant,
+    shownBy,
+    lines: Number(lines),
+  }),
 );
 const chosen = subjects.filter(
   ({ name }) => positionals[0] === undefined || positionals.includes(name),
@@ -33,6 +38,7 @@ for (const { name } of chosen) {
   console.log(`${name}: ${now?.shown} of ${now?.found} shown; ${before?.shown} in results.md`);
   if (!values.write && Number(now?.shown) < Number(before?.shown)) process.exitCode = 1;
 }
+console.log(`the median answer has ${medianLines(measured)} lines`);
 if (values.write) {
   const rowsOf = (/** @type {string} */ name) =>
     (chosen.some((it) => it.name === name) ? measured : recorded).filter(
@@ -62,7 +68,8 @@ async function measureAll() {
             : showsFault(answer, subject, mutant)
               ? "next"
               : "neither";
-      rows[i] = { subject: subject.name, mutant: mutant.name, shownBy };
+      const lines = answer === "" ? 0 : answer.trimEnd().split("\n").length;
+      rows[i] = { subject: subject.name, mutant: mutant.name, shownBy, lines };
       console.error(`[${i + 1}/${work.length}] ${subject.name} ${mutant.name}: ${shownBy}`);
     }
   };
@@ -86,6 +93,12 @@ function countsOf(rows, name) {
 }
 
 /** @param {readonly Row[]} rows */
+function medianLines(rows) {
+  const lengths = rows.flatMap(({ lines }) => lines || []).sort((a, b) => a - b);
+  return lengths[lengths.length >> 1];
+}
+
+/** @param {readonly Row[]} rows */
 function page(rows) {
   const totals = subjects.map(({ name, source }) => {
     const { found, inReport, shown } = countsOf(rows, name);
@@ -106,8 +119,10 @@ each mutant with its two screens.
 | --- | --: | --: | --: |
 ${totals.join("\n")}
 
-| Raft | mutant | shown by |
-| --- | --- | --- |
-${rows.map(({ subject, mutant, shownBy }) => `| ${subject} | ${mutant} | ${shownBy} |`).join("\n")}
+The median answer to \`next:\` has ${medianLines(rows)} lines.
+
+| Raft | mutant | shown by | lines of the answer |
+| --- | --- | --- | --: |
+${rows.map((it) => `| ${it.subject} | ${it.mutant} | ${it.shownBy} | ${it.lines} |`).join("\n")}
 `;
 }

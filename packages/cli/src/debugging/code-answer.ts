@@ -53,6 +53,8 @@ export function callLines(call: ShownCall, sources: Sources, style: Style): read
   const fit = (text: string, room: number) => (isWhole ? text : shorten(text, room));
   const actor = call.server + (call.goroutine ? ` g${call.goroutine}` : "");
   const when = `#${call.event} ${formatSeconds(call.atMs)}  ${actor} ${call.origin ?? ""}`;
+  const others = call.given.filter((event) => event !== call.event);
+  const also = others.length > 0 ? ` (shown for #${call.given.join(", #")})` : "";
   const rows = withSource(call.rows, sources);
   const lengths = rows.map(({ code, notes }) => (notes() ? code.length : 0));
   const column = Math.max(0, ...lengths.filter((length) => length <= maxNoteColumn));
@@ -64,7 +66,7 @@ export function callLines(call: ShownCall, sources: Sources, style: Style): read
   });
   const sets = call.lastSet[0] ? [`      last set: ${call.lastSet.join("; ")}`] : [];
   return [
-    paint.bold(when.trimEnd()),
+    paint.bold(when.trimEnd() + also),
     fit(`${call.place}  ${call.text}`, width),
     ...lines,
     ...sets.map((line) => paint.dim(isWhole ? line : firstItems(line, ";", width))),

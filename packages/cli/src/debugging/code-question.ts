@@ -24,8 +24,8 @@ const maxGap = 400;
 /** Of a run with at most so many events, all writes are recorded, to say where fields were set. */
 const maxShortRun = 3000;
 
-/** The lines of an answer that fit on a screen. */
-const screen = { alone: 54, besideState: 30 };
+/** The lines of an answer. Only the decisions of the first event may fill the screen. */
+const screen = { alone: { room: 42, roomForFirst: 54 }, besideState: { room: 30 } };
 
 /** A search shows the calls of this many events. */
 const maxFound = 4;
@@ -80,11 +80,12 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   if (late !== undefined)
     throw new UserError(`logs: the last recorded event is ${last}, got ${late}`);
   const isWhole = format.isWhole || format.isJson;
-  const room = isWhole ? Infinity : format.sharesScreen ? screen.besideState : screen.alone;
+  const lines = format.sharesScreen ? screen.besideState : screen.alone;
+  const size = isWhole ? { room: Infinity } : { ...lines, isBrief: true };
   const isWanted = (field ?? grep) === undefined ? undefined : matcher(timeline, { field, grep });
   const isKept = (it: TimelineEntry) => it.topic !== "CODE" || isChosen(servers, it);
   const entries = servers ? timeline.entries.filter(isKept) : timeline.entries;
-  const view = codeView({ ...timeline, entries }, asked, { room, isWanted });
+  const view = codeView({ ...timeline, entries }, asked, { ...size, isWanted });
   if (timeline.whyNoCode !== undefined) return `the code of event ${asked[0]} is not recorded`;
   if (view.calls.length === 0) return `no line of your code was seen to run in event ${asked[0]}`;
   const sources = readSources();
@@ -94,7 +95,6 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const rest = [
     view.withoutCode[0] !== undefined &&
       `No step of your code was recorded in #${view.withoutCode.join(", #")}.`,
-    view.leftOut[0] !== undefined && `Left out: --code ${view.leftOut}.`,
     view.related[0] !== undefined && `For related calls, use --code ${view.related.slice(0, 4)}.`,
     view.isFolded && "To unfold all calls and loops, add --topics all",
   ].filter((it) => it !== false);

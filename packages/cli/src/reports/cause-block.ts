@@ -200,6 +200,8 @@ function evidenceByImportance({
   // The first fact of a wrong result says only what is wrong, and the second how it came about.
   if (failure.observed?.isWrongResult)
     first.push(...sentences.slice(1, 2), ...repeatedSteps(failure, steps));
+  const deciding = failure.observed?.decidingEvents ?? [];
+  first.push(...deciding.flatMap((event) => steps.findLast((it) => it.event === event) ?? []));
   const causes = steps.filter(({ isCause }) => isCause);
   const latest = steps.toReversed();
   const placed = latest.filter((it) => it.place && it === latest.find((o) => o.place === it.place));

@@ -7,7 +7,7 @@ import { shellWord } from "../options/shell.ts";
 import type { FailedRun } from "../results/tally.ts";
 
 const nearEvents = 5;
-const maxEvents = 6;
+const maxEvents = 3;
 
 /** Returns undefined for a run that has no timeline, such as a stopped one. */
 export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
@@ -25,22 +25,7 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const hasStalled =
     hasOnlyWaits || (isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation)));
   const racingLine = value === undefined ? racingWrite(failure) : undefined;
-  // The suspected event comes first, and then what led to the failure, the latest first. A wrong
-  // result may be due to the first writes that are reported, or to the last reply.
-  const leading = observed?.isWrongResult
-    ? numbered.toSpliced(1, 0, ...numbered.slice(-1))
-    : numbered.toReversed();
-  const suspects = (explanation?.facts ?? []).flatMap(
-    (it) => numbered.find(({ text }) => text === it) ?? [],
-  );
-  const ordered = [
-    ...numbered.filter(({ isCause }) => isCause),
-    ...suspects.slice(0, 1),
-    ...repeatedSteps(failure, numbered),
-    ...leading,
-    ...(numbered[0] ? [] : [failure]),
-  ];
-  const events = [...new Set(ordered.flatMap(({ event }) => event || []))].slice(0, maxEvents);
+  const events = codeEvents(failure, numbered);
   const code = (some: readonly number[]) =>
     `${logsCommand(log)} --code ${shellWord(some.join() || "end")}`;
   if (hasCode && racingLine === undefined) {
@@ -71,6 +56,40 @@ function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEv
   const latest = [...new Set(events.reverse())].slice(0, 2).join();
   const code = latest || (kind === "failed" || kind === "panic" ? "end" : undefined);
   return code === undefined ? "--state end" : `--code ${shellWord(code)} --state end`;
+}
+
+/** Returns the events that decided a failure, then its last one, and then those that led to it. */
+function codeEvents(failure: RunFailure, steps: readonly ShownEvent[]): readonly number[] {
+  const { observed, explanation, property } = failure;
+  const last = steps.at(-1);
+  if (last === undefined) return failure.event ? [failure.event] : [];
+  const eventsOf = (some: readonly ShownEvent[]) => some.map(({ event }) => event);
+  const suspects = (explanation?.facts ?? []).flatMap(
+    (fact) => steps.find(({ text }) => text === fact) ?? [],
+  );
+  // A wrong result may be due to the first writes that are reported, or to the last reply.
+  const leading = observed?.isWrongResult ? steps : steps.toReversed();
+  const deciding = new Set([
+    ...eventsOf(steps.filter(({ isCause }) => isCause)),
+    ...eventsOf(suspects.slice(0, 1)),
+    ...(observed?.decidingEvents ?? []),
+    ...eventsOf(steps.filter(({ action }) => action?.kind === "save")),
+    ...eventsOf(repeatedSteps(failure, steps)),
+    ...eventsOf(observed?.isWrongResult ? steps.slice(0, 1) : []),
+  ]);
+  // Another event at the same line would mostly show the same code.
+  const placed = leading.filter(
+    (it) => !it.place || it === leading.find(({ place }) => place === it.place),
+  );
+  const ofViolator = property ? placed.filter(({ server }) => server === last.server) : [];
+  const context = deciding.size > 1 ? [] : [...ofViolator, ...placed];
+  const ordered = [
+    ...[...deciding].slice(0, maxEvents - 1),
+    last.event,
+    ...deciding,
+    ...eventsOf(context),
+  ];
+  return [...new Set(ordered)].slice(0, maxEvents);
 }
 
 /** Returns the steps of a wrong result at its last line, latest first, if there are several. */

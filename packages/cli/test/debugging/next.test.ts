@@ -67,6 +67,19 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     expect(answer).toMatch(/if \(number < .* no: (\d+) < \1$/m);
   });
 
+  it("shows the await at which a leader waits for all of its followers", async () => {
+    const cwd = copyOf("examples/lab-style", "raft.ts", "    this.advanceCommitIndex();\n", "");
+    const line = "this.recordMatch(this.env.me, this.log.lastIndex);";
+    const spreads = `void (async () => {
+      const calls = this.others.map((peer) => this.replicateTo(peer));
+      await Promise.all(calls);
+      this.advanceCommitIndex();
+    })();`;
+    change(join(cwd, "raft.ts"), line, `${line}\n${spreads}`);
+    const { answer } = await next("--raft raft.ts TestFollowerFailure2B -n 3", cwd);
+    expect(answer).toMatch(/await Promise.all\(calls\);\n +… still waits in #/);
+  });
+
   it("is missing in real time", async () => {
     const cwd = copyOf("examples/lab-style", "raft.ts", "Index >= lastIndex", "Index > lastIndex");
     const report = await failure("--raft raft.ts TestInitialElection2A -n 1 --clock real", cwd);
@@ -103,6 +116,34 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", cwd);
     expect(answer).toMatch(/if index == 30 .* yes: 30 == 30$/m);
     expect(answer).toMatch(/ add --topics all$/m);
+  });
+
+  it("shows the save and the load of a vote that a restart has lost", async () => {
+    const preset = "saved := persisted{VotedFor: none}";
+    const cwd = copyOf("examples/go-lab", "raft/raft.go", "var saved persisted", preset);
+    const plan = "--plan 'servers:3 split:02/12 restartVoters:2 wait:1200'";
+    const { answer } = await next(`--go raft TestElectionsUnderFire2X -n 20 ${plan}`, cwd);
+    expect(answer).toMatch(/SAVE .*VotedFor:0/);
+    expect(answer).toContain(preset);
+  });
+
+  it("begins with the write that changed commitIndex, and not with a repetition", async () => {
+    const line = "\tif reply.Success {";
+    const countsRefusals = `rf.matchIndex[peer] = rf.log.last()
+      if rf.matchIndex[peer] >= rf.commitIndex {
+        rf.commitIndex = rf.matchIndex[peer]
+      }\n${line}`;
+    const cwd = copyOf("examples/go-lab", "raft/replication.go", line, countsRefusals);
+    const steps = "elect:0 isolate:0 submit:2 wait:100 crash:1234 restart:0 heal start:1234";
+    const plan = `--plan 'servers:5 ${steps} elect:0 wait:500'`;
+    const { report, question, answer } = await next(
+      `--go raft TestRandomWeather2X -n 3 ${plan}`,
+      cwd,
+    );
+    const [first] = /\d+/.exec(question)!;
+    expect(report).toMatch(new RegExp(`#${first} .* set rf.commitIndex to 2`));
+    expect(report).toMatch(/set rf.matchIndex\[\d\] to 2/);
+    expect(answer).toContain("rf.commitIndex = 2 (was 0)");
   });
 
   it.runIf(has("cc"))("shows the writes of a data race", async () => {

@@ -33,7 +33,7 @@ it("asks for the code of the events, the cause first", () => {
   const [observed, steps] = [{ hasCode: true }, [step(3, 0), step(20, 2), step(22, 1)]];
   expect(question({ observed }, steps)).toBe(`--code ${shellWord("22,20,3")}`);
   expect(question({ observed }, [step(1, 0, { isCause: true }), ...steps])).toBe(
-    `--code ${shellWord("1,22,20,3")}`,
+    `--code ${shellWord("1,22,20")}`,
   );
   expect(question({ observed: { ...observed, isWrongResult: true } }, steps)).toBe(
     `--code ${shellWord("3,22,20")}`,
@@ -43,10 +43,22 @@ it("asks for the code of the events, the cause first", () => {
   expect(question({ observed: { ...observed, isStall: true } })).toBe("--state end --around end");
 });
 
+it("begins with the deciding write and its input, and always has the last event", () => {
+  const steps = [3, 5, 7, 8, 9].map((event) => step(event, 0));
+  const observed = { hasCode: true, decidingEvents: [7, 5, 3] };
+  expect(question({ observed }, steps)).toBe(`--code ${shellWord("7,5,9")}`);
+});
+
+it("asks for the load and the save of a restart", () => {
+  const save = step(3, 0, { action: { kind: "save" } });
+  const steps = [save, step(5, 0, { isCause: true }), step(8, 0), step(9, 0)];
+  expect(question({ observed: { hasCode: true } }, steps)).toBe(`--code ${shellWord("5,3,9")}`);
+});
+
 it("begins with both executions of a duplicate", () => {
   const steps = [5, 7, 6, 7].map((line, i) => step(i + 1, 0, { place: `kv.go:${line}` }));
   expect(question({ observed: { hasCode: true, isWrongResult: true } }, steps)).toBe(
-    `--code ${shellWord("4,2,1,3")}`,
+    `--code ${shellWord("4,2,1")}`,
   );
 });
 

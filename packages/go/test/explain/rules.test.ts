@@ -436,6 +436,16 @@ describe("goroutines that wait", () => {
     expect(explained("timed out", "", { stacks, failure: { kind: "timeout" } })).toEqual([]);
   });
 
+  it("include a call that the test has made itself, if it says that it did not return", () => {
+    const stacks = waiting(10, "select").replace(
+      "server:",
+      "lab/raft.TestDeposed.func1()\n\t/lab/raft/raft_test.go:9\n$&",
+    );
+    expect(explained("Submit didn't return", "", { stacks }).at(-1)).toBe(
+      "S1 began to wait in select at raft.go:10",
+    );
+  });
+
   it("are followed to the holder of their lock", () => {
     const first = waiting(10, "sync.Mutex.Lock", lock(20));
     expect(stuck(first + waiting(20, "chan send"))).toMatchInlineSnapshot(`

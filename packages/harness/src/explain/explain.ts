@@ -8,6 +8,7 @@ import { type EventFinding, eventAt, type Finding } from "./finding.ts";
 import { TraceHistory } from "./history.ts";
 import { explainStall } from "./liveness/explain-stall.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
+import { lastSave } from "./violations/restarts.ts";
 import { Wording } from "./wording/findings.ts";
 
 /**
@@ -101,7 +102,12 @@ function assemble(
   ];
   const wording = new Wording(history);
   const facts = findings.flatMap((it) => wording.sentence(it) ?? []);
-  const steps = [...findings.filter(isEvent), ...decisions]
+  const events = findings.filter(isEvent);
+  // What a server lacks after a restart was either not saved or not loaded.
+  const saves = events
+    .filter(({ entry }) => history.changeIn(entry.server, entry.event)?.hasRestarted)
+    .flatMap(({ entry }) => lastSave(history, entry.server, entry.event));
+  const steps = [...events, ...saves, ...decisions]
     .filter((step, i, all) => all.findIndex(({ entry }) => entry === step.entry) === i)
     .map((step) => wording.step(step));
   if (omitted !== undefined) {

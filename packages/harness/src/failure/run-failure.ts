@@ -72,6 +72,8 @@ export interface Observation {
   readonly isStall?: boolean | undefined;
   /** Whether a client got a wrong result. The last events of its explanation only read that. */
   readonly isWrongResult?: boolean | undefined;
+  /** The event whose write made the observed state wrong, followed by that of its input. */
+  readonly decidingEvents?: readonly number[] | undefined;
   /** Whether the steps of the user's code can be recorded. */
   readonly hasCode?: boolean | undefined;
   /** Whether it is a Go test outside a lab, whose report has no events. */

@@ -22,9 +22,13 @@ export const leadershipActions: Readonly<Partial<Record<LeadershipSign, Action>>
   "remained leader": sets("currentTerm"),
 };
 
+const isRequest = (sign: LeadershipSign) => leadershipActions[sign]?.kind === "send";
+
 interface Leader extends Moment {
   readonly server: number;
   readonly sign: LeadershipSign;
+  /** Whether it sent a leader's request while inspect() said that it was a follower. */
+  readonly wasFollower: boolean;
 }
 
 /**
@@ -70,7 +74,7 @@ export class ElectionSafety extends Check {
     if (term === this.latestTerm && server === this.latestServer) return false;
     const known = this.leaderOf.get(term);
     if (known === undefined) {
-      this.leaderOf.set(term, { server, sign, ...this.facts.now });
+      this.leaderOf.set(term, this.leaderNow(server, sign));
       this.latestTerm = term;
       this.latestServer = server;
       return true;
@@ -79,8 +83,8 @@ export class ElectionSafety extends Check {
       this.secondLeaders ??= new Set();
       this.secondLeaders.add(`${server} ${term}`);
       const sentence =
-        this.describeUnelectedLeader(server, term, sign) ??
-        this.describeUnelectedLeader(known.server, term, known.sign) ??
+        this.describeUnelectedLeader(this.leaderNow(server, sign), term) ??
+        this.describeUnelectedLeader(known, term) ??
         `term ${term} has two leaders, S${known.server} and S${server}`;
       this.violated(
         server,
@@ -100,19 +104,25 @@ export class ElectionSafety extends Check {
     return false;
   }
 
+  private leaderNow(server: number, sign: LeadershipSign): Leader {
+    const { isInspected, role } = this.facts.records[server]!;
+    const wasFollower = isRequest(sign) && isInspected && role === "follower";
+    return { server, sign, wasFollower, ...this.facts.now };
+  }
+
   /**
-   * Describes a server that acted as the leader of a term for which it never requested votes, such
-   * as a former leader whose heartbeat timer is still running. Returns undefined for any other
-   * server, and with inspect(), where the explanation compares the roles instead.
+   * Describes a server that acted as the leader of a term as a follower, or without requesting
+   * votes, such as a former leader whose heartbeat timer is still running. Returns undefined for
+   * any other server, and for one with inspect() that calls itself the leader.
    */
   private describeUnelectedLeader(
-    server: number,
+    { server, sign, wasFollower }: Leader,
     term: number,
-    sign: LeadershipSign,
   ): string[] | undefined {
+    if (wasFollower) return [`S${server} ${sign} in term ${term}, although it was a follower`];
     const { hasInspect } = this.facts.records[server]!;
     if (
-      hasInspect ||
+      (hasInspect && !isRequest(sign)) ||
       !this.oneVote.hasCandidate(term) ||
       this.oneVote.voteFor(server, term, server)
     )

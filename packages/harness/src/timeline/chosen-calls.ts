@@ -8,102 +8,168 @@ import {
   statementsOf,
   stepOf,
 } from "./calls.ts";
-import { isEffect, lastChanges } from "./code-notes.ts";
+import { isEffect, longWaitEnd } from "./code-notes.ts";
+import { latestInput } from "./code-reads.ts";
+import { isComparison, isStub } from "./code-roles.ts";
 import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
+
+/** Some steps of one call that the reader should see. */
+export interface Focus {
+  /**
+   * `given` is the main call of a given event, and `beside` another call in it. An `input` wrote
+   * what the first event read, a `waiter` waits after it has started a given call, and an `origin`
+   * sent its message or started its goroutine.
+   */
+  readonly reason: "given" | "beside" | "input" | "waiter" | "origin";
+  /** The given event that it belongs to. */
+  readonly event: number;
+  readonly positions: readonly number[];
+  /** What has a lower rank gets room first. The given events have the ranks 0, 1 and so on. */
+  readonly rank: number;
+}
 
 export interface ChosenCall {
   readonly call: Call;
   /** The entry for which it was chosen. */
   readonly position: number;
-  /** The events for which it is shown, with their weights. */
-  readonly events: Map<number, number>;
-  /** From 0 to 1. Calls with less weight are left out or folded first. */
-  readonly weight: number;
+  /** The first is the one for which it was chosen. */
+  readonly foci: Focus[];
   /** Names the message that it handles, or the call that started its goroutine. */
   readonly origin: string | undefined;
-  /** Whether it is chosen only as the origin of another call. */
-  readonly isOrigin: boolean;
   /** False if it, or the message that it handles, began before the recorded steps. */
   readonly isWhole: boolean;
 }
 
-/** The share of its weight that an event passes on to the next one, and a call to its origins. */
-const shares = {
-  nextWrite: 0.93,
-  nextEvent: 0.85,
-  starter: 0.97,
-  sender: 0.75,
-  writer: 0.6,
-  idleCall: 0.3,
-};
-
-/** Of the fields that the first event reads, the writers of so many are offered. */
-const maxWriters = 2;
-
-/** Enough for the sender of a message, and the call that started the sender's goroutine. */
-const maxOrigins = 2;
+/** A value that was written at most so long before it was read has probably led to the read. */
+const justBeforeMs = 20;
 
 /** `events` are in the order of their importance. */
 export function chooseCalls(timeline: Timeline, events: readonly number[]): readonly ChosenCall[] {
   const owners = statementsOf(timeline);
-  const { entries } = timeline;
   const chosen = new Map<Call, ChosenCall>();
-  const choose = (position: number, weight: number, follows: number) => {
-    const [outer, { event }] = [outermost(owners.get(position)!, position), entries[position]!];
-    const [call, origin] = [withoutWrappers(timeline, outer), originOf(timeline, outer, position)];
-    const known = chosen.get(call);
-    const all = known?.events ?? new Map<number, number>();
-    all.set(event, Math.max(weight, all.get(event) ?? 0));
-    if (known && known.weight >= weight) return;
-    const source = origin && follows > 0 ? stepNear(timeline, owners, origin.position) : undefined;
+  for (const focus of fociOf(timeline, events)) {
+    const position = focus.positions.at(-1)!;
+    const outer = outerAt(timeline, position);
+    const known = chosen.get(outer);
+    if (known !== undefined) {
+      known.foci.push(focus);
+      continue;
+    }
+    // Of a sender, only the function that built the message is of interest.
+    const isInner = focus.reason === "origin" || focus.reason === "waiter";
+    const shown = isInner ? aboveStubs(timeline, owners.get(position)!.call) : outer;
+    const call = withoutWrappers(timeline, shown);
+    const origin = originOf(timeline, outer, position);
     // A loop may have run since the server started.
     const hasStart = call.args !== undefined || call.statements.some(({ loopEnd }) => loopEnd);
-    const [isWhole, isOrigin] = [hasStart && origin?.position !== -1, follows < maxOrigins];
-    chosen.set(call, {
-      call,
-      position,
-      events: all,
-      weight,
-      origin: origin?.text,
-      isWhole,
-      isOrigin,
-    });
-    if (source !== undefined) choose(source, weight * origin!.share, follows - 1);
-  };
-  for (const [i, event] of events.entries()) {
-    const { own, near } = stepsIn(timeline, event);
-    const byCall = new Map<Call, number[]>();
-    for (const position of near) {
-      const call = outermost(owners.get(position)!, position);
-      byCall.get(call)?.push(position) ?? byCall.set(call, [position]);
-    }
-    // Beside a handler, an event may wake a loop that finds nothing to do.
-    const groups = [...byCall.values()];
-    const isBusy = (positions: number[]) =>
-      positions.length >= Math.max(...groups.map(({ length }) => length)) ||
-      positions.some((position) => isEffect(entries[position]!));
-    for (const positions of groups) {
-      const isWrite = positions.some((it) => entries[it]!.changes && isEffect(entries[it]!));
-      const weight = (isWrite ? shares.nextWrite : shares.nextEvent) ** i;
-      choose(positions.at(-1)!, weight * (isBusy(positions) ? 1 : shares.idleCall), maxOrigins);
-    }
-    // In Go, a handler's answer is an event of its own.
-    const read =
-      own.length > 0 ? own : [...byCall.keys()].flatMap((it) => positionsIn(it.statements));
-    const writes = i > 0 ? [] : [...lastChanges(timeline, read).keys()];
-    for (const position of writes.filter((it) => owners.has(it)).slice(0, maxWriters))
-      choose(position, shares.writer, 0);
+    const isWhole = hasStart && origin?.position !== -1;
+    chosen.set(outer, { call, position, foci: [focus], origin: origin?.text, isWhole });
   }
   return [...chosen.values()];
 }
 
-/** Returns the positions of an event's steps. If it has none, `near` has those next to it. */
-export function stepsIn(timeline: Timeline, event: number) {
+/** Returns the foci of the given events, followed by those that get the room which is left. */
+function fociOf(timeline: Timeline, events: readonly number[]): readonly Focus[] {
+  const given: Focus[] = [];
+  const others: Focus[] = [];
+  for (const [rank, event] of events.entries()) {
+    const [main, ...beside] = stepsByCall(timeline, event);
+    if (main === undefined) continue;
+    given.push({ reason: "given", event, positions: main, rank });
+    const add = (reason: Focus["reason"], position: number | undefined, at: number) => {
+      if (position !== undefined) others.push({ reason, event, positions: [position], rank: at });
+    };
+    const afterGiven = events.length + rank;
+    add("waiter", waiterOf(timeline, main.at(-1)!), rank);
+    for (const positions of beside) {
+      const ranks = { cause: rank, effect: afterGiven, idle: Infinity };
+      others.push({
+        reason: "beside",
+        event,
+        positions,
+        rank: ranks[partOf(timeline, positions, main)],
+      });
+    }
+    const origin = originStep(timeline, main.at(-1)!);
+    add("origin", origin, afterGiven);
+    if (rank === 0) add("input", inputOf(timeline, main), 1);
+    // A goroutine that sends a message has often got it from the call that started it.
+    if (origin !== undefined && timeline.entries[origin]!.goroutine !== undefined)
+      add("origin", originStep(timeline, origin), afterGiven + 1);
+  }
+  return [...given, ...others.toSorted((a, b) => a.rank - b.rank)];
+}
+
+const outerAt = (timeline: Timeline, position: number) =>
+  outermost(statementsOf(timeline).get(position)!, position);
+
+/** Returns the steps of an event for each call. The main call has the most, and comes first. */
+function stepsByCall(timeline: Timeline, event: number): readonly (readonly number[])[] {
+  const byCall = new Map<Call, number[]>();
+  for (const position of stepsIn(timeline, event)) {
+    const call = outerAt(timeline, position);
+    if (!byCall.has(call)) byCall.set(call, []);
+    byCall.get(call)!.push(position);
+  }
+  return [...byCall.values()].sort((a, b) => b.length - a.length);
+}
+
+/** Beside its main call, an event may have one that caused it, or wake an idle loop. */
+function partOf(timeline: Timeline, steps: readonly number[], main: readonly number[]) {
+  const entries = steps.map((position) => timeline.entries[position]!);
+  const { start } = outerAt(timeline, steps[0]!);
+  const beginsEvent = start < main[0]! && timeline.entries[start]!.event === entries[0]!.event;
+  const acts = entries.some(isEffect);
+  if (beginsEvent && (acts || entries.some(isComparison))) return "cause";
+  return acts ? "effect" : "idle";
+}
+
+function inputOf(timeline: Timeline, steps: readonly number[]): number | undefined {
+  const { entries } = timeline;
+  const write = latestInput(timeline, steps);
+  if (write === undefined || !statementsOf(timeline).has(write)) return undefined;
+  const isRecent = entries[steps[0]!]!.atMs - entries[write]!.atMs <= justBeforeMs;
+  // A ticker that finds nothing to do is held back by the call that last reset its timer.
+  const isLoop = outerAt(timeline, steps[0]!).statements.some(({ loopEnd }) => loopEnd);
+  const isHeldBack = isLoop && !steps.some((position) => isEffect(entries[position]!));
+  return isRecent || isHeldBack ? write : undefined;
+}
+
+/** Returns the step at which a call waits long, after it has started the call at a position. */
+function waiterOf(timeline: Timeline, position: number): number | undefined {
+  const { entries } = timeline;
+  const started = outerAt(timeline, position);
+  for (let call = started.caller; call; call = call.caller) {
+    const steps = positionsIn(call.statements);
+    const last = steps.findLast((it) => it < position);
+    if (last === undefined || entries[last]!.event !== entries[started.start]!.event) continue;
+    const hasEnded = call.results !== undefined && last === steps.at(-1);
+    // A loop that sleeps until its next round has not left any work undone.
+    const since = call.statements.filter(({ start }) => start > started.start);
+    const waiting = call.statements.findLast(({ start }) => start <= last)!;
+    const rest = since.find(({ start }) => start > last);
+    const hasLooped = since.some((it) => it.start <= last && (it.loopEnd ?? 0) >= waiting.line);
+    const isNextRound = hasLooped || (rest !== undefined && rest.line < waiting.line);
+    if (!hasEnded && !isNextRound && longWaitEnd(timeline, call, last)) return waiting.positions[0];
+  }
+  return undefined;
+}
+
+function originStep(timeline: Timeline, position: number): number | undefined {
+  const origin = originOf(timeline, outerAt(timeline, position), position);
+  return origin && stepNear(timeline, statementsOf(timeline), origin.position);
+}
+
+function aboveStubs(timeline: Timeline, call: Call): Call {
+  return call.caller && isStub(timeline, call) ? aboveStubs(timeline, call.caller) : call;
+}
+
+/** Returns the positions of an event's steps. If it has none, returns those next to it. */
+function stepsIn(timeline: Timeline, event: number): readonly number[] {
   const [{ entries }, owners] = [timeline, statementsOf(timeline)];
   const inEvent = [...entries.keys()].filter((position) => entries[position]!.event === event);
   const own = inEvent.filter((position) => owners.has(position));
-  const near = own.length > 0 ? own : inEvent.flatMap((it) => stepNear(timeline, owners, it) ?? []);
-  return { own, near };
+  return own.length > 0 ? own : inEvent.flatMap((it) => stepNear(timeline, owners, it) ?? []);
 }
 
 /** A function such as `(args) => this.appendEntries(args)` only passes its call on. */
@@ -184,7 +250,7 @@ function originOf(timeline: Timeline, call: Call, position: number) {
     const when = entries[sent] ? `, sent in #${entries[sent].event}` : "";
     const isEarlier = stage === "answer" && message.atMs < entry.atMs - 1;
     const verb = isEarlier ? `had received in #${message.event}` : "receives";
-    return { position: sent, text: `${verb} ${what}${from}${when}`, share: shares.sender };
+    return { position: sent, text: `${verb} ${what}${from}${when}` };
   }
   // The start of a goroutine says little about a later round of its loop.
   if (call.statements.some(({ loopEnd, start }) => loopEnd && entries[start]!.event > first.event))
@@ -200,7 +266,6 @@ function originOf(timeline: Timeline, call: Call, position: number) {
     entries[started] && {
       position: started,
       text: `started in #${entries[started].event}`,
-      share: shares.starter,
     }
   );
 }

@@ -1,11 +1,19 @@
 // Decides which inner calls and which rounds of loops are worth their lines in a view of the code.
 import { type Call, type Loop, positionsIn, type Statement, stepOf, withLoops } from "./calls.ts";
-import type { ChosenCall } from "./chosen-calls.ts";
-import { gapText, isEffect } from "./code-notes.ts";
+import type { ChosenCall, Focus } from "./chosen-calls.ts";
+import { gapText, isEffect, notesOf, stillWaitsText } from "./code-notes.ts";
+import { isLiteral, isPlain, isStub, onlyLogs, roleOf } from "./code-roles.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
 
+interface ShownStatement {
+  readonly statement: Statement;
+  readonly lines: readonly number[];
+  readonly open: readonly Call[];
+  readonly end: number;
+}
+
 type Item = { readonly depth: number } & (
-  | { readonly statement: Statement; readonly open: readonly Call[]; readonly end: number }
+  | ShownStatement
   | { readonly remark: string; readonly isGap: boolean }
 );
 
@@ -14,10 +22,18 @@ export interface Block {
   readonly items: Item[];
 }
 
+/** What could be opened next: a chosen call, an inner call, a round, or some lines. */
+interface Option {
+  /** Any object that belongs to this option alone, and is the same in each layout. */
+  readonly key: object;
+  readonly rank: number;
+  readonly path: string;
+}
+
 interface Page {
   readonly blocks: Block[];
-  /** What could be opened next: a chosen call, an inner call, or a round. */
-  readonly options: { readonly key: object; weight: number; readonly path: string }[];
+  /** The best comes first. */
+  readonly options: Option[];
   /** The number of lines. */
   size: number;
   isFolded: boolean;
@@ -29,43 +45,40 @@ interface Context {
   readonly depth: number;
   /** From this position on, the statements no longer run within the chosen call. */
   readonly end: number;
-  readonly weight: number;
+  readonly rank: number;
+}
+
+export interface LayoutChoice {
+  /** Calls that have such an entry are opened first. */
+  readonly isWanted?: ((entry: TimelineEntry) => boolean) | undefined;
+  /** Whether to leave out lines that ran but decided nothing, such as prints and literals. */
+  readonly isBrief?: boolean | undefined;
 }
 
 /**
- * The share of the weight of the code around it that an inner call or a round has. A bug is mostly
- * a decision, and a folded call already shows its result and its effects.
+ * What is added to the rank of the code around an inner call or a round. A bug is mostly a
+ * decision, and a folded call already shows its result and its effects.
  */
-const shares = {
-  wanted: 1,
-  decidesAndActs: 0.95,
-  decides: 0.9,
-  acts: 0.7,
-  otherEvent: 0.7,
-  chosenRound: 0.95,
-  idleRound: 0.2,
-  // The most important event is shown even if it has no effect, so an effect only breaks a tie.
-  idleMainRound: 0.999,
-  otherPath: 0.7,
-  firstRound: 0.4,
-  repeated: 0.2,
-};
-
-/** Below this weight, nothing is worth the reader's time even if there is room. */
-const minWeight = 0.2;
+const rankSteps = { decides: 0.3, acts: 1.25, routine: Infinity };
 
 /** A loop that takes longer is a ticker, an applier or a series of retries. */
 const longLoopMs = 100;
 
-const printer = /^(?:d?print|debug|trace|d?log(?:f|ger)?$|(?:to)?string$)/i;
+/** Fewer statements without a decision or an effect are not worth a remark. */
+const minPlainStatements = 8;
 
-/** A block has a heading, the fields that it read, and an empty line. */
-const framingLines = 3;
+/** A block has a heading of two lines, the fields that it read, and an empty line. */
+const framingLines = 4;
+
+/** A block always shows the given events, and the steps for which it was chosen. */
+const requiredFoci = ({ foci }: ChosenCall) =>
+  foci.filter(({ reason }, i) => reason === "given" || i === 0);
 
 export class Layout {
   readonly #timeline: Timeline;
   readonly #chosen: readonly ChosenCall[];
   readonly #isWanted: (entry: TimelineEntry) => boolean;
+  readonly #isBrief: boolean;
   readonly #paths = new Map<Statement, string>();
   readonly #gaps = new Map<string, string | undefined>();
   #open: ReadonlySet<object> | undefined;
@@ -74,42 +87,50 @@ export class Layout {
   /** The start of the latest statement of the block, unless something after it is left out. */
   #previous: number | undefined;
 
-  constructor(
-    timeline: Timeline,
-    chosen: readonly ChosenCall[],
-    isWanted: (entry: TimelineEntry) => boolean,
-  ) {
+  constructor(timeline: Timeline, chosen: readonly ChosenCall[], choice: LayoutChoice) {
     this.#timeline = timeline;
     this.#chosen = chosen;
-    this.#isWanted = isWanted;
+    this.#isWanted = choice.isWanted ?? (() => false);
+    this.#isBrief = choice.isBrief ?? false;
   }
 
   /** Returns what is shown if the options in `open` are taken. Without it, all of them are. */
   with(open: ReadonlySet<object> | undefined): Page {
     const page: Page = { blocks: [], options: [], size: 0, isFolded: false };
     [this.#open, this.#page, this.#shownPaths] = [open, page, new Set()];
-    for (const chosen of this.#chosen) {
-      const { call, weight } = chosen;
-      if (!this.#offer(chosen, weight, call.statements)) continue;
-      const block = { chosen, items: [] };
-      page.blocks.push(block);
-      page.size += framingLines;
-      this.#previous = undefined;
-      this.#addAll(call.statements, { block, depth: 0, end: Infinity, weight });
-    }
-    for (const option of page.options)
-      if (option.path && this.#shownPaths.has(option.path)) option.weight *= shares.repeated;
-    const isWorth = ({ key, weight }: Page["options"][number]) =>
-      weight >= minWeight || this.#chosen.includes(key as ChosenCall);
-    return { ...page, options: page.options.filter(isWorth) };
+    for (const chosen of this.#chosen) this.#addBlock(chosen);
+    const options = page.options
+      .filter(({ rank, path }) => rank < Infinity && !(path && this.#shownPaths.has(path)))
+      .sort((a, b) => a.rank - b.rank);
+    return { ...page, options };
   }
 
-  /** Reports whether an option is taken. */
-  #offer(key: object, weight: number, statements: readonly Statement[]): boolean {
-    const [path, isOpen] = [this.#pathOf(statements), this.#open?.has(key) ?? true];
-    if (isOpen) this.#shownPaths.add(path);
-    else this.#page.options.push({ key, weight, path });
-    return isOpen;
+  #addBlock(chosen: ChosenCall): void {
+    const { call, foci } = chosen;
+    const { reason, rank } = foci[0]!;
+    const isOpen = this.#offer(chosen, reason === "given" ? "always" : rank, call.statements);
+    if (!isOpen) return;
+    const block: Block = { chosen, items: [] };
+    const context = { block, depth: 0, end: Infinity, rank };
+    this.#page.blocks.push(block);
+    this.#page.size += framingLines;
+    this.#previous = undefined;
+    this.#addAll(call.statements, context);
+    const last = block.items.findLast(({ depth }) => depth === 0);
+    const showsEnd = last && "statement" in last && last.statement === call.statements.at(-1);
+    const wait = showsEnd ? stillWaitsText(this.#timeline, call) : undefined;
+    if (wait !== undefined) this.#addRemark(wait, context, true);
+  }
+
+  /** Reports whether an option is taken. One that repeats a path which is shown is not offered. */
+  #offer(key: object, rank: number | "always", statements: readonly Statement[] = []): boolean {
+    const path = this.#pathOf(statements);
+    if (rank === "always" || this.#open === undefined || this.#open.has(key)) {
+      this.#shownPaths.add(path);
+      return true;
+    }
+    this.#page.options.push({ key, rank, path });
+    return false;
   }
 
   /** Executions that ran the same lines with the same decisions have the same path. */
@@ -125,15 +146,37 @@ export class Layout {
     return [...new Set(statements.map(ofOne))].join();
   }
 
-  #entriesIn(statements: readonly Statement[], end: number): readonly TimelineEntry[] {
-    return positionsIn(statements, end).map((position) => this.#timeline.entries[position]!);
+  #entriesAt(positions: readonly number[]): readonly TimelineEntry[] {
+    return positions.map((position) => this.#timeline.entries[position]!);
   }
 
   #addAll(statements: readonly Statement[], context: Context): void {
     const begun = statements.filter(({ start }) => start < context.end);
-    for (const part of withLoops(this.#timeline, begun))
+    const plain: Statement[] = [];
+    for (const part of withLoops(this.#timeline, begun)) {
+      if (this.#isBrief && !("rounds" in part) && isPlain(this.#timeline, part)) {
+        plain.push(part);
+        continue;
+      }
+      this.#addPlain(plain.splice(0), context);
       if ("rounds" in part) this.#addLoop(part, context);
       else this.#addStatement(part, context);
+    }
+    this.#addPlain(plain, context);
+  }
+
+  /** A long series of plain statements is folded to its first and its last. */
+  #addPlain(statements: readonly Statement[], context: Context): void {
+    const isLong = statements.length >= minPlainStatements;
+    const isOpen = !isLong || this.#offer(statements[0]!.calls, context.rank + rankSteps.acts);
+    if (isOpen) {
+      for (const statement of statements) this.#addStatement(statement, context);
+      return;
+    }
+    this.#addStatement(statements[0]!, context);
+    this.#addRemark(`${statements.length - 2} statements left out`, context);
+    this.#addStatement(statements.at(-1)!, context);
+    this.#page.isFolded = true;
   }
 
   #addRemark(remark: string, { block, depth }: Context, isGap = false): void {
@@ -143,23 +186,31 @@ export class Layout {
 
   #addStatement(statement: Statement, context: Context): void {
     const { block, depth, end } = context;
+    if (this.#isBrief && this.#isNoise(statement, block.chosen)) {
+      this.#page.isFolded = true;
+      return;
+    }
     const gap = this.#previous === undefined ? undefined : this.#gapBefore(statement, block);
     if (gap !== undefined) this.#addRemark(gap, context, true);
     this.#previous = statement.start;
     const open: Call[] = [];
-    block.items.push({ depth, statement, open, end });
-    this.#page.size += statement.lastLine - statement.line + 1;
+    const lines = this.#linesOf(statement, context);
+    block.items.push({ depth, statement, lines, open, end });
+    this.#page.size += lines.length;
     // A callback may run once for each element of a list.
     const byPath = new Map(statement.calls.map((it) => [this.#pathOf(it.statements), it]));
-    for (const call of this.#open ? byPath.values() : statement.calls) {
+    const distinct = new Set(byPath.values());
+    for (const call of statement.calls) {
       if (call.start >= end || call.statements.length === 0) continue;
       const inner = Math.min(end, call.detachedAt);
-      const weight = context.weight * this.#shareOf(call, inner, block.chosen);
-      const isOpen = this.#offer(call, weight, call.statements);
+      const rank = this.#rankOf(call, inner, context);
+      if (this.#open && rank !== "always" && !distinct.has(call)) continue;
+      const isOpen = this.#offer(call, rank, call.statements);
       this.#page.isFolded ||= !isOpen;
       if (!isOpen) continue;
       open.push(call);
-      const within = { block, depth: depth + 1, end: inner, weight };
+      const innerRank = rank === "always" ? context.rank : rank;
+      const within = { block, depth: depth + 1, end: inner, rank: innerRank };
       const { file, name } = call.function;
       if (file !== statement.call.function.file)
         this.#addRemark(`${name} in ${file}`.trim(), within);
@@ -174,48 +225,101 @@ export class Layout {
     return this.#gaps.get(key);
   }
 
-  #shareOf(call: Call, end: number, { events }: ChosenCall): number {
-    const entries = this.#entriesIn(call.statements, end);
-    const isInEvent = entries.some(({ event }) => events.has(event));
-    // A call that throws, or that is still running at the end, leads to the line of the failure.
-    const isUnfinished =
-      call.error !== undefined || (!call.results && call.detachedAt === Infinity);
-    if (entries.some(this.#isWanted) || (isUnfinished && isInEvent)) return shares.wanted;
-    if (printer.test(call.function.name)) return 0;
-    const acts = entries.some(isEffect);
-    const decides = entries.some((it) => stepOf(it)?.step === "condition");
-    const share = decides ? shares[acts ? "decidesAndActs" : "decides"] : acts ? shares.acts : 0;
-    return share * (isInEvent ? 1 : shares.otherEvent);
+  #isNoise(statement: Statement, chosen: ChosenCall): boolean {
+    if (!onlyLogs(this.#timeline, statement)) return false;
+    const positions = positionsIn([statement]);
+    const isAsked = this.#holdsFocus(chosen, positions);
+    return !isAsked && !this.#entriesAt(positions).some(this.#isWanted);
   }
 
-  /** One round is always shown. Of a long loop, only those in the chosen events may be. */
+  /** Folds a literal to its lines that have values, unless it may be the message in question. */
+  #linesOf(statement: Statement, { block, rank, end }: Context): readonly number[] {
+    const { line, lastLine, start } = statement;
+    const all = Array.from({ length: lastLine - line + 1 }, (_, i) => line + i);
+    if (!this.#isBrief || !isLiteral(this.#timeline, statement)) return all;
+    const mayBeAsked = block.chosen.foci.some(
+      (it) => it.reason === "origin" || (it.rank === 0 && it.positions.includes(start)),
+    );
+    const isOpen = this.#offer(statement.positions, mayBeAsked ? rank + rankSteps.acts : Infinity);
+    if (isOpen) return all;
+    this.#page.isFolded = true;
+    const noted = notesOf(this.#timeline, statement, [], end).map((note) => note.line);
+    return all.filter((each) => each === line || noted.includes(each));
+  }
+
+  #rankOf(call: Call, end: number, { block, rank, depth }: Context): number | "always" {
+    const { chosen } = block;
+    const positions = positionsIn(call.statements, end);
+    const entries = this.#entriesAt(positions);
+    const events = new Set(entries.map(({ event }) => event));
+    const isInEvent = chosen.foci.some((focus) => events.has(this.#eventOf(focus)));
+    if (call.error !== undefined && isInEvent) return "always";
+    if (entries.some(this.#isWanted)) return rank;
+    if (isStub(this.#timeline, call)) return Infinity;
+    // Without it, the block would have no line of the event.
+    if (this.#holdsFocus(chosen, positions)) return depth === 0 ? "always" : rank;
+    // A call that is still running at the end leads to the line of the failure, or of the wait.
+    if (!call.results && call.detachedAt === Infinity && isInEvent) return rank;
+    const step = rankSteps[roleOf(this.#timeline, call, end)];
+    return rank + (isInEvent ? step : Math.max(step, rankSteps.acts));
+  }
+
+  /** Reports whether some positions have all the statements that begin in a required focus. */
+  #holdsFocus(chosen: ChosenCall, positions: readonly number[]): boolean {
+    const begins = (it: number) => stepOf(this.#timeline.entries[it]!)?.step === "statement";
+    return requiredFoci(chosen).some((focus) => {
+      const starts = focus.positions.filter(begins);
+      const core = starts.length > 0 ? starts : focus.positions;
+      return positions.includes(core[0]!) && positions.includes(core.at(-1)!);
+    });
+  }
+
+  #eventOf({ positions }: Focus): number {
+    return this.#timeline.entries[positions[0]!]!.event;
+  }
+
+  /** Returns the rounds in which a focus has an effect, or else those in which it has a step. */
+  #roundsOf(focus: Focus, rounds: readonly (readonly number[])[]): readonly number[] {
+    const having = (steps: ReadonlySet<number>) =>
+      [...rounds.keys()].filter((i) => rounds[i]!.some((position) => steps.has(position)));
+    const effects = focus.positions.filter((it) => isEffect(this.#timeline.entries[it]!));
+    const acting = having(new Set(effects));
+    return acting.length > 0 ? acting : having(new Set(focus.positions));
+  }
+
+  /** Shows one round for each given event. A short loop also offers those that took other paths. */
   #addLoop({ rounds }: Loop, context: Context): void {
-    const { events, weight } = context.block.chosen;
-    const entries = rounds.map((round) => this.#entriesIn(round, context.end));
+    const { chosen } = context.block;
+    const positions = rounds.map((round) => positionsIn(round, context.end));
+    const entries = positions.map((some) => this.#entriesAt(some));
     const [all, { call }] = [entries.flat(), rounds[0]![0]!];
     const isRunning = !call.results && call.statements.at(-1) === rounds.at(-1)!.at(-1);
     const isLong = all.at(-1)!.atMs - all[0]!.atMs >= (isRunning ? Number.MIN_VALUE : longLoopMs);
-    const relevanceWith = (idleShare: number) => {
-      const relevanceOf = (entry: TimelineEntry) =>
-        this.#isWanted(entry)
-          ? shares.wanted
-          : ((events.get(entry.event) ?? 0) / weight) * (isEffect(entry) ? 1 : idleShare);
-      return entries.map((some) => some.reduce((a, b) => Math.max(a, relevanceOf(b)), 0));
-    };
-    const relevance = relevanceWith(shares.idleRound);
-    const rank = relevanceWith(shares.idleMainRound);
-    // An event of a long loop ends one round, and may begin the next.
-    const main = rank[isLong ? "indexOf" : "lastIndexOf"](Math.max(...rank));
-    const byPath = new Set(new Map(rounds.map((it) => [this.#pathOf(it), it])).values());
-    this.#shownPaths.add(this.#pathOf(rounds[main]!));
+    const isWanted = (i: number) => entries[i]!.some(this.#isWanted);
+    // The round that has sent the message of another call says more than the last one.
+    const sending = chosen.foci
+      .filter(({ reason }) => reason === "origin")
+      .flatMap((focus) => this.#roundsOf(focus, positions));
+    const main = requiredFoci(chosen).flatMap((focus) => {
+      const own = this.#roundsOf(focus, positions);
+      const preferred = own.findLast(isWanted) ?? sending.find((i) => own.includes(i));
+      if (preferred !== undefined) return preferred;
+      // An idle event of a long loop ends one round, and only begins the next.
+      const isIdle = !this.#entriesAt(focus.positions).some(isEffect);
+      return own.at(isLong && isIdle ? 0 : -1) ?? [];
+    });
+    if (main.length === 0) main.push(rounds.length - 1);
+    const byPath = new Map(rounds.map((round, i) => [this.#pathOf(round), i]));
+    const offered = new Set(
+      isLong ? chosen.foci.flatMap((focus) => this.#roundsOf(focus, positions)) : byPath.values(),
+    );
     const isShown = (round: readonly Statement[], i: number) => {
-      const offer = (share: number, path: readonly Statement[] = []) =>
-        this.#offer(round[0]!, context.weight * share, path);
-      if (i === main) return true;
-      if (isLong) return relevance[i]! > 0 && offer(relevance[i]! * shares.chosenRound);
-      return byPath.has(round) && i > 0
-        ? offer(shares.otherPath, round)
-        : offer(i > 0 ? 0 : byPath.has(round) ? shares.otherPath : shares.firstRound);
+      if (main.includes(i)) return this.#offer(round[0]!, "always", round);
+      if (isWanted(i)) return this.#offer(round[0]!, context.rank + rankSteps.decides);
+      // The rounds of a long loop handle different things, even if they take the same path.
+      const path = isLong ? [] : round;
+      if (offered.has(i)) return this.#offer(round[0]!, context.rank + rankSteps.acts, path);
+      return !isLong && this.#open === undefined;
     };
     let skipped = 0;
     const addSkipped = (next?: TimelineEntry) => {
@@ -231,6 +335,9 @@ export class Layout {
     for (const [i, round] of rounds.entries()) {
       if (isShown(round, i)) {
         addSkipped(entries[i]![0]);
+        // The heading names the event of a later round.
+        if (isLong && i < main[0]! && context.block.items.length === 0)
+          this.#addRemark(`in #${entries[i]![0]!.event}`, context);
         this.#addStatement(round[0]!, context);
         this.#addAll(round.slice(1), context);
       } else skipped++;

@@ -4,7 +4,6 @@ import { type Call, positionsIn, type Statement, stepOf } from "./calls.ts";
 import type { CodeStep, Operand } from "./code-step.ts";
 import { windowAt } from "./scope.ts";
 import { shorten } from "./shorten.ts";
-import { changesValue } from "./state.ts";
 import { placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 import { type Change, formatPath, formatValue, isUnread, type Path, type Value } from "./values.ts";
 import { textOf } from "./wording.ts";
@@ -156,51 +155,6 @@ const fieldName = (path: Path) => formatPath(path.slice(1));
 const isInitial = ({ content }: TimelineEntry) =>
   typeof content !== "string" && content.kind === "change" && content.cause === "start";
 
-/** A read may not say which element it used, so a change of one element is named as that. */
-function changedPart(read: Path, { changes = [] }: TimelineEntry): Path {
-  const [only, other] = changes.filter(({ path }) => read.every((key, i) => key === path[i]));
-  const key = other ? undefined : only?.path[read.length];
-  return key?.startsWith("[") ? [...read, key] : read;
-}
-
-/**
- * Returns, by the position of their last change, the fields that were read at some positions of
- * one server. The latest come first, and changes at those positions are left out.
- */
-export function lastChanges({ entries }: Timeline, positions: readonly number[]) {
-  const [own, reader] = [new Set(positions), entries[positions[0] ?? -1]];
-  const writes = [...entries.keys()].filter(
-    (i) => entries[i]!.changes && entries[i]!.server === reader?.server,
-  );
-  const names = new Map<number, string[]>();
-  for (const position of positions)
-    for (const path of stepOf(entries[position]!)?.reads ?? []) {
-      const at = writes.findLast((i) => i < position && changesValue(entries[i]!, reader!, path));
-      if (at === undefined || own.has(at)) continue;
-      const [name, known] = [fieldName(changedPart(path, entries[at]!)), names.get(at) ?? []];
-      const isPart = (whole: string) => `${name}.`.replaceAll("[", ".").startsWith(`${whole}.`);
-      if (!known.includes(name) && !known.some(isPart)) names.set(at, [...known, name]);
-    }
-  return new Map([...names].sort(([a], [b]) => b - a));
-}
-
-function placeText(timeline: Timeline, entry: TimelineEntry): string {
-  const [place] = placesOf(timeline, entry);
-  return place === undefined ? "" : ` at ${place.replace(/.*[\\/]/, "")}`;
-}
-
-/** Says where the fields that were read at some positions had been set, the latest first. */
-export function lastSet(timeline: Timeline, positions: readonly number[]): readonly string[] {
-  return [...lastChanges(timeline, positions)].flatMap(([position, fields]) => {
-    const entry = timeline.entries[position]!;
-    const { event, topic } = entry;
-    // A value that the server has had since its start has no line.
-    if (topic === "BOOT" || isInitial(entry)) return [];
-    const when = topic === "SKIP" ? `before #${event}` : `in #${event}`;
-    return `${fields.join(", ")} ${when}${placeText(timeline, entry)}`;
-  });
-}
-
 const maxChanged = 4;
 const minWaitMs = 5;
 
@@ -245,4 +199,37 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
     });
   const more = texts.length > maxChanged ? `, and ${texts.length - maxChanged} more` : "";
   return `${head}; meanwhile ${texts.slice(0, maxChanged).join(", ")}${more}`;
+}
+
+/** A ticker sleeps for less than this, and a reply usually takes less. */
+const longWaitMs = 250;
+
+/**
+ * Returns the entry up to which a call is known to wait after one of its steps: its next step,
+ * the end of its server, or the end of the recorded steps. Undefined if that is soon.
+ */
+export function longWaitEnd({ entries, scope }: Timeline, call: Call, after: number) {
+  const since = entries[after]!;
+  const [, lastEvent = 0] = windowAt({ windows: scope?.code ?? [] }, since.event) ?? [];
+  const own = positionsIn(call.statements);
+  // After a cut, the call runs on without steps.
+  if (own.some((position) => stepOf(entries[position]!)?.step === "cut")) return undefined;
+  const next = own.find((position) => position > after);
+  const later = entries.slice(after, next && next + 1).filter(({ event }) => event <= lastEvent);
+  const isStop = ({ topic, server, detail }: TimelineEntry) =>
+    topic === "FAIL" ||
+    (topic === "KILL" && server === since.server) ||
+    (detail?.kind === "crash" && detail.servers.includes(since.server));
+  const end = later.find(isStop) ?? later.at(-1);
+  return end && end.atMs - since.atMs >= longWaitMs ? end : undefined;
+}
+
+/** Says that a call has not got past its last statement, if that has lasted long. */
+export function stillWaitsText(timeline: Timeline, call: Call): string | undefined {
+  const last = positionsIn(call.statements).at(-1);
+  if (call.results !== undefined || last === undefined) return undefined;
+  const end = longWaitEnd(timeline, call, last);
+  if (end === undefined) return undefined;
+  const waitedMs = Math.round(end.atMs - timeline.entries[last]!.atMs);
+  return `still waits in #${end.event}, ${waitedMs} ms later`;
 }

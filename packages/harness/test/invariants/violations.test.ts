@@ -73,7 +73,7 @@ const examples: Record<InvariantKey, Example> = {
       becomeLeader(world, 0, 1);
       world.event(1, () => world.send(1, "AppendEntries", noEntries));
     },
-    sentence: "term 1 has two leaders, S0 and S1",
+    sentence: "S1 sent AppendEntries in term 1, although it was a follower",
     evidence: ["#4 S0: S0 became leader in term 1", "#5 S1: S1 sent AppendEntries in term 1"],
   },
   electionQuorum: {

@@ -5,6 +5,7 @@ import { codeView, notesText, type TimelineEntry } from "../../src/timeline/inde
 class Run {
   readonly entries: TimelineEntry[] = [];
   readonly stacks: string[][] = [];
+  query: { topics: string[] } | undefined;
   #origin = { event: 1, atMs: 10, server: 0 };
 
   at(event: number, server = 0) {
@@ -45,6 +46,12 @@ class Run {
     return this;
   }
 
+  /** Replaces parts of the latest entry. */
+  amend(parts: Partial<TimelineEntry>) {
+    Object.assign(this.entries.at(-1)!, parts);
+    return this;
+  }
+
   packet(kind: "request" | "arrival", line?: number) {
     const detail = { kind, call: 7, peer: 1 - this.#origin.server, method: "Vote", fields: {} };
     const stack = line && this.stacks.push([`raft.ts:${line}`]) - 1;
@@ -60,8 +67,11 @@ class Run {
       [0, 99],
       [300, 399],
     ] as const;
-    const scope = { windows, code: windows };
-    return codeView({ entries, stacks, hasGroups: false, scope }, events, { room });
+    const scope = { windows, code: windows, query: this.query };
+    return codeView({ entries, stacks, hasGroups: false, scope }, events, {
+      room,
+      isBrief: room < Infinity,
+    });
   }
 
   /** Returns the rows of each call as text. */
@@ -129,12 +139,87 @@ describe("the code as it ran", () => {
     expect(run.view([3]).calls[0]!.lastSet).toEqual(["term in #1 at raft.ts:31"]);
   });
 
-  it("names the element that was last set, if the read names only its list", () => {
-    const run = new Run().set(31, "next[2]", 5, 4);
-    Object.assign(run.entries[0]!.changes![0]!, { path: ["Raft", "next", "[2]"] });
-    run.at(2).enter(1, "send", 10);
-    run.compare(1, 11, 2, 2, [["Raft", "next"]]);
-    expect(run.view([2]).calls[0]!.lastSet).toEqual(["next[2] in #1 at raft.ts:31"]);
+  it("names the element whose key the call has, if the read names only its list", () => {
+    const run = new Run();
+    for (const peer of [1, 2]) {
+      const changes = [{ path: ["Raft", "next", `[${peer}]`], value: 5, old: 4 }];
+      run.at(peer).set(31, `next[${peer}]`, 5).amend({ changes });
+    }
+    run.at(9).enter(1, "send", 10);
+    run.step(1, 11, "assign", { values: [{ source: "peer", value: 1 }] });
+    run.compare(1, 12, 2, 2, [["Raft", "next"]]);
+    expect(run.view([9]).calls[0]!.lastSet).toEqual(["next[1] in #1 at raft.ts:31"]);
+  });
+
+  it.each([
+    [undefined, []],
+    [{ topics: ["SETS"] }, ["term in #1 at raft.ts:31"]],
+  ])("names no write that it has not seen, with the query %j", (query, wanted) => {
+    const run = new Run().set(31, "term", 2, 1);
+    run.query = query;
+    const changes = [{ path: ["Raft"], value: { term: 2, proposals: null } }];
+    const content = { kind: "change", cause: "skipped" } as const;
+    run.at(300).set(0, "", 0).amend({ topic: "SKIP", content, changes });
+    run.at(301).enter(1, "start", 10);
+    run.compare(1, 11, 2, 2, [["Raft", "term"]]).compare(1, 12, 0, 0, [["Raft", "proposals"]]);
+    expect(run.view([301]).calls[0]!.lastSet).toEqual(wanted);
+  });
+
+  it.each([
+    [2, ["reply()", "commit()"]],
+    [9, ["commit()"]],
+  ])("adds the write of event 1 only if event %i reads it just afterwards", (event, wanted) => {
+    const run = new Run().enter(1, "reply", 10).run(1, 11).set(11, "match", 2, 0).leave(1);
+    run.at(event).enter(2, "commit", 20);
+    run
+      .compare(2, 21, 1, 2, [["Raft", "match"]])
+      .set(21, "commit", 2, 1)
+      .leave(2);
+    expect(run.view([event]).calls.map(({ text }) => text)).toEqual(wanted);
+  });
+
+  it("does not take the zero value of a field for a write", () => {
+    const changes = [{ path: ["Raft", "proposals"], value: null }];
+    const run = new Run().set(31, "proposals", 0).amend({ changes });
+    run.at(9).enter(1, "start", 10);
+    run.compare(1, 11, 0, 0, [["Raft", "proposals"]]);
+    expect(run.view([9]).calls[0]!.lastSet).toEqual([]);
+  });
+
+  it("adds the call that has reset the timer of an idle ticker", () => {
+    const run = new Run().enter(1, "vote", 10).run(1, 11).set(11, "deadline", 500, 0).leave(1);
+    run.at(9).enter(2, "ticker", 20).step(2, 21, "round", { lastLine: 24, values: [] });
+    run.compare(2, 22, 90, 500, [["Raft", "deadline"]]);
+    expect(run.view([9]).calls.map(({ text }) => text)).toEqual(["vote()", "ticker()"]);
+  });
+
+  it("shows where the caller of a call still waits", () => {
+    const run = new Run().enter(1, "spread", 10).run(1, 11).enter(2, "send", 20, 1).run(2, 21);
+    run.run(1, 12).at(2).compare(2, 22, 1, 2).leave(2).at(51, 1).set(31, "term", 2, 1);
+    expect(run.rows([2])[0]).toEqual(["11", "12", "still waits in #51, 500 ms later"]);
+  });
+
+  it("folds loggers, getters, literals and stubs, although there is room", () => {
+    const run = new Run().enter(1, "send", 10).run(1, 11);
+    run.enter(2, "DPrintf", 20, 1).compare(2, 21, 0, 1).leave(2).run(1, 12);
+    run.enter(3, "termAt", 30, 1).compare(3, 31, 0, 1).leave(3, 7);
+    run.step(1, 13, "statement", { lastLine: 16 });
+    run.step(1, 13, "assign", { values: [{ source: "args", value: { term: 1 } }] }).run(1, 17);
+    run.enter(4, "call", 40, 1).run(4, 41).packet("request", 41).leave(4);
+    run.at(2).run(1, 18).leave(1);
+    const lines = (room: number) =>
+      run.view([2], room).calls[0]!.rows.flatMap((row) => ("line" in row ? row.line : []));
+    expect(lines(50)).toEqual([12, 13, 17, 18]);
+    expect(lines(Infinity)).toEqual([11, 21, 12, 31, 13, 14, 15, 16, 17, 41, 18]);
+  });
+
+  it("shows each given event without room, and folds a long series of plain statements", () => {
+    const run = new Run().enter(1, "build", 10).run(1, 11, 12, 13, 14, 15, 16, 17, 18);
+    run.compare(1, 19, 1, 2).leave(1).at(2).enter(2, "fail", 20).run(2, 21).leave(2);
+    expect(run.rows([1, 2], 0)).toEqual([
+      ["11", "6 statements left out", "18", "19 yes: 1 < 2"],
+      ["21"],
+    ]);
   });
 
   it("does not take the initial values of fields for changes during a wait", () => {
@@ -168,14 +253,14 @@ describe("the code as it ran", () => {
       ["S1", "receives Vote from S0, sent in #1"],
     ]);
     expect(run.view([2], 6)).toMatchObject({ calls: [{ server: "S1" }], related: [1] });
-    expect(run.view([2, 1], 6)).toMatchObject({ leftOut: [1], related: [] });
+    expect(run.view([2, 1], 6)).toMatchObject({ calls: [{ event: 1 }, { event: 2 }], related: [] });
   });
 
   it("folds a call to its result and its writes, and opens one that decides first", () => {
     const run = new Run().enter(1, "handle", 10).run(1, 11);
     run.enter(2, "reset", 20, 1).run(2, 21, 22).set(22, "votes", 0, 2).leave(2, 5).run(1, 12);
     run.enter(3, "check", 30, 1).compare(3, 31, 1, 2).run(3, 32).set(32, "term", 3, 2).leave(3);
-    expect(run.rows([1], 7)).toEqual([
+    expect(run.rows([1], 8)).toEqual([
       [
         "11 reset() = 5; reset: this.votes = 0 (was 2)",
         "12 check()",
@@ -185,15 +270,14 @@ describe("the code as it ran", () => {
     ]);
   });
 
-  it("folds a loop to its first round, its last, and one that took another path", () => {
+  it("folds a loop to its last round, and one that took another path", () => {
     const run = new Run().enter(1, "search", 10).run(1, 11);
     for (let i = 0; i < 6; i++) {
       run.step(1, 11, "round", { lastLine: 13, values: [{ source: "i", value: i }] });
       run.compare(1, 12, i === 3 ? 0 : 9, 5);
     }
     expect(run.rows([1])[0]!.filter((row) => !row.startsWith("12"))).toEqual([
-      "11 i = 0",
-      "2 rounds left out",
+      "3 rounds left out",
       "11 i = 3",
       "1 round left out",
       "11 i = 5",
@@ -237,8 +321,7 @@ describe("the code as it ran", () => {
       run.run(1, 12).set(12, "ticks", event, event - 1);
     }
     expect(run.rows([3])).toEqual([["11", "12 this.ticks = 3 (was 2)"]]);
-    expect(run.view([3, 5], 5).leftOut).toEqual([5]);
-    expect(run.view([3, 5]).leftOut).toEqual([]);
+    expect(run.rows([3, 5], 0)[0]).toContain("12 this.ticks = 5 (was 4)");
     expect(run.rows([3, 5])[0]).toContain("rounds left out; continues in #5");
   });
 

@@ -29,9 +29,10 @@ for (const subject of subjects) {
       "are true for $name",
       async (mutant) => {
         const cwd = newDirectory();
-        if ((await reportOf(subject, mutant, cwd)) === undefined)
+        const report = await reportOf(subject, mutant, cwd);
+        if (report === undefined)
           expect(results).toContain(`| ${name} | ${mutant.name} | not found |`);
-        else expect(await untrueIn(join(cwd, "logs"), { cwd })).toEqual([]);
+        else expect(await untrueIn(join(cwd, "logs"), { cwd }, report)).toEqual([]);
       },
     );
   });

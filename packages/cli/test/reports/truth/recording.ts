@@ -84,7 +84,7 @@ function traceOf(log: string, { cwd = ".", env = {} }: CommandOptions): TraceEnt
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
-async function ask<Line>(args: readonly string[], options: CommandOptions): Promise<Line[]> {
+export async function ask<Line>(args: readonly string[], options: CommandOptions): Promise<Line[]> {
   const file = join(newDirectory(), "answer.jsonl");
   const { exitCode, stderr } = await start(["logs", ...args, "--json", file], options);
   // An absence cannot be checked in a part of a run.

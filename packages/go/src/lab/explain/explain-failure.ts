@@ -19,6 +19,7 @@ import { cluesFor } from "./rules/starting-points.ts";
 import { heldLock } from "./rules/stuck.ts";
 import { backwardSlice, type Slice, type SliceNode } from "./slice/backward-slice.ts";
 import { type Clues, mergeClues, type RunEvidence } from "./slice/clues.ts";
+import { decidingRecords } from "./slice/deciding.ts";
 import { siteFor } from "./slice/dependences.ts";
 import {
   frameOf,
@@ -99,7 +100,11 @@ function addExplanation(
   const clues = mergeClues(corruption, observed);
   const slice = corruption.starts?.length ? sliceOf(clues) : firstSlice;
   const { findings = [] } = clues;
-  const steps = chooseSteps(run, clues, slice);
+  const unsaved = findings.flatMap((it) => (it.kind === "unsaved" ? it.writes : []));
+  const deciding = failure.kind === "violation" ? decidingRecords(run, slice) : [];
+  const withDeciding = mergeClues({ shown: deciding.map((record) => ({ record })) }, clues);
+  const steps = chooseSteps(run, withDeciding, slice, deciding.length);
+  const decidingEvents = [...unsaved, ...deciding].map(({ event }) => event);
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
@@ -110,6 +115,7 @@ function addExplanation(
   const observation = failure.observed && {
     ...failure.observed,
     value: clues.key,
+    ...(decidingEvents.length > 0 && { decidingEvents }),
     isWrongResult: ["wrongValue", "wrongCount", "notLinearizable"].includes(category.kind),
     // If a request or a goroutine is stuck, its own events say more than the servers' states.
     isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !steps[0]),
@@ -152,9 +158,9 @@ function keysRead(run: RecordedRun, { reached }: Slice): readonly Key[] {
 
 /**
  * Returns the steps to show in chronological order: those from the clues, plus the most relevant
- * records of the slice.
+ * records of the slice. `taken` of the clues come from the slice already.
  */
-function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice) {
+function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice, taken: number) {
   const shown = [...new Map(clues.shown?.map((each) => [each.record, each])).values()];
   const rows = [
     ...(clues.steps ?? []).map((step) => ({
@@ -176,7 +182,7 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice)
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // Take at least two steps from the slice, even if the clues already use all the space.
     const isFull = rows.length >= maxSteps || used >= maxLines;
-    if (isFull && added.length >= 2) break;
+    if (isFull && taken + added.length >= 2) break;
     const step = stepOf(run, record, [...keys]);
     const isShown = rows.some(
       (row) =>

@@ -79,9 +79,21 @@ function explainLeaderCommit(history: TraceHistory, change: StateChange, index: 
     (call) => endOf(history, call) < index && termAt(call.to) !== termAt(server),
   );
   const suspects = eventsAt([excessive?.answer], "end", "reply");
+  const unsaved = missing.length === 0 ? unsavedAppend(history, change, index) : [];
   return {
     suspects,
-    facts: [...suspects, { kind: "acknowledgements", server, term, index, interval }],
+    facts: [...suspects, ...unsaved, { kind: "acknowledgements", server, term, index, interval }],
     decisions: eventsAt([history.packetOf(change.entry), ...lastReplies.slice(-2)]),
   };
+}
+
+/** Selects the event in which a leader's log reached an index, if it has not saved since. */
+function unsavedAppend(history: TraceHistory, commit: StateChange, index: number): EventFinding[] {
+  const { server, event } = commit.entry;
+  const savedIn = history.last("save", server, event)?.event ?? Infinity;
+  const append = history
+    .changesOf(server)
+    .filter(({ entry }) => savedIn < entry.event && entry.event <= event)
+    .findLast(({ before, after }) => before.lastIndex < index && index <= after.lastIndex);
+  return append === undefined ? [] : [changeAt(append.entry, "log")];
 }

@@ -16,6 +16,7 @@ import {
   lastSave,
   restartedWith,
   restartLosses,
+  snapshotLoad,
 } from "./restarts.ts";
 import { lastCompaction, snapshotRollback, wrongSnapshot } from "./snapshots.ts";
 import { explainTraffic } from "./traffic.ts";
@@ -136,7 +137,9 @@ const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   leaderAppendOnly: byActivity,
   logTruncation: byActivity,
   monotoneTerm: byActivity,
-  snapshotConsistency: byActivity,
+  snapshotConsistency: (history, server, event) => ({
+    facts: [{ kind: "activity", server, event }, ...snapshotLoad(history, server, event)],
+  }),
   logMembers: byActivity,
   commitBeforeApply: (history, server, event) => ({ facts: restartedWith(history, server, event) }),
   endlessEvents: byActivity,

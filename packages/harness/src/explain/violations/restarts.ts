@@ -56,6 +56,16 @@ export function restartLosses(history: TraceHistory, server: number, event: numb
 export const lastSave: Select = (history, server, event) =>
   eventsAt([history.last("save", server, history.bootOf(server, event) - 1)]);
 
+/** Selects the last restart if the server's log still begins at the snapshot that it loaded. */
+export const snapshotLoad: Select = (history, server, event) => {
+  const change = history
+    .changesOf(server)
+    .filter(({ entry }) => entry.event <= event)
+    .findLast((it) => it.hasRestarted || it.before.firstIndex !== it.after.firstIndex);
+  const hasLoaded = change?.hasRestarted && change.after.firstIndex > 1;
+  return hasLoaded ? [changeAt(change.entry, "firstIndex")] : [];
+};
+
 /** Selects the last change of a file, if the server fails while it recovers from a crash. */
 export const interruptedWrite: Select = (history, server, event) => {
   const boot = history.bootOf(server, event);

@@ -130,8 +130,11 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
 
 function violationClues(evidence: RunEvidence): Clues {
   const { symptom, server: me } = evidence.failure;
-  const lost = symptom?.kind === "writeAhead" ? unsavedState(evidence, symptom.server ?? me) : {};
-  return mergeClues(lost, traceClues(evidence, !!lost.findings?.length));
+  const isWriteAhead = symptom?.kind === "writeAhead";
+  const isAboutDisk = isWriteAhead || symptom?.kind === "durableQuorum";
+  const lost = isAboutDisk ? unsavedState(evidence, symptom.server ?? me) : {};
+  // A leader may have unsaved entries, so these need not be why it lacks a quorum.
+  return mergeClues(lost, traceClues(evidence, isWriteAhead && !!lost.findings?.length));
 }
 
 /** Returns the clues for an ApplyMsg that the tester rejected. */

@@ -20,7 +20,7 @@ const longHandlerWaitMs = 20_000;
 /**
  * `hasPendingRequest` is whether a request that never completes has already been found. With
  * `isCallOverdue`, the test has given up on a call, so it finds the handlers that wait, however
- * briefly, and nothing else.
+ * briefly, and the test's own calls, and nothing else.
  */
 export function stuckGoroutines(
   { run, failure, processes, baseline }: RunEvidence,
@@ -57,7 +57,7 @@ export function stuckGoroutines(
   const chains = processes
     .flatMap((all) => all.filter(hasWaited).map((each) => followWaits(each, all, hasWaited)))
     .filter(({ links }) =>
-      isCallOverdue ? isBlockedHandler(links[0]!) : links.length > 1 || isUnusual(links[0]!),
+      isCallOverdue ? isOpenCall(links[0]!) : links.length > 1 || isUnusual(links[0]!),
     )
     .toSorted(
       (a, b) => b.links.length - a.links.length || b.links[0]!.waitedMs - a.links[0]!.waitedMs,
@@ -140,6 +140,8 @@ const isDispatch = ({ name }: GoFrame) => name.endsWith("(*Service).dispatch");
 /** A handler that sleeps is polling for its result. */
 const isBlockedHandler = ({ state, frames, server }: Goroutine) =>
   frames.some(isDispatch) && !/^runn/.test(state) && !server?.isKilled;
+
+const isOpenCall = (each: Goroutine) => isBlockedHandler(each) || isCalledByTest(each);
 
 const isIdle = ({ state, frames }: Goroutine) =>
   /receive|Cond|select/.test(state) && !frames.some(isDispatch);

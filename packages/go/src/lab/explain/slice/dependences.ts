@@ -164,7 +164,8 @@ function originsOf(context: SliceContext, record: ExecutionRecord, key: Key): De
 
 function stateDependences(context: SliceContext, record: ExecutionRecord, key: Key): Dependences {
   const { run, hints, isStall } = context;
-  const writers = writersOf(run, record, key, hints);
+  // In a stall, the assignment that changes nothing may be the bug.
+  const writers = writersOf(run, record, key, hints, { skipsRepeats: !isStall });
   const [last] = writers;
   const snapshot = unrestoredSnapshot(run, record, key);
   // A field that was assigned recently is not stalled.

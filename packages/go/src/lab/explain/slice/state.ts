@@ -1,6 +1,6 @@
 // Finds the statements that assigned a field of a server, and those that were skipped.
 import { isField, isTransient, type Key, overlap } from "../../../recorder/code.ts";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
+import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import { countBefore, frameOf, isSameServer, type RecordedRun } from "./recorded-run.ts";
 import { absence } from "./tally.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
@@ -81,6 +81,22 @@ function isDurable(run: RecordedRun, reader: ExecutionRecord, key: Key): boolean
   return triggers.includes("apply") && !triggers.includes("handle");
 }
 
+/** Leaves out the assignments that give a field of Raft the number or flag that it has already. */
+export function changesIn(history: readonly ExecutionRecord[]): readonly ExecutionRecord[] {
+  const values = new Map<string, Value>();
+  return history.filter((record) => {
+    // A restart or a new slice replaces the values that are known.
+    if (record.kind !== "set" || !isRaftWrite(record) || typeof record.value === "object") {
+      values.clear();
+      return true;
+    }
+    const target = `${record.target} ${record.indices.map(contentOf)}`;
+    const isChange = values.get(target) !== record.value;
+    values.set(target, record.value);
+    return isChange;
+  });
+}
+
 const maxWriters = 3;
 
 /**
@@ -93,14 +109,16 @@ export function writersOf(
   reader: ExecutionRecord,
   key: Key,
   hints: Hints,
+  { skipsRepeats = false } = {},
 ): readonly ExecutionRecord[] {
   const pickOf = elementReadsBefore(run, reader);
   const isPicked = (record: ExecutionRecord) =>
     record.kind === "set" && pickOf(record)
       ? isEqual(pickOf(record)!.index, record.indices[0])
       : undefined;
+  const all = historyOf(run, reader, key);
   // Records do not identify clerks, so an assignment in another goroutine may be another clerk's.
-  const history = historyOf(run, reader, key).filter(
+  const history = (skipsRepeats ? changesIn(all) : all).filter(
     (record) =>
       (reader.server || record.goroutine === reader.goroutine) && isPicked(record) !== false,
   );
