@@ -47,17 +47,21 @@ export async function codeTimeline<Recorded extends Timeline>(
     asked = code.map((moment) => eventOf(found, moment));
     if (query) asked = lastMatches(found, query, asked[0]!);
   }
-  let timeline!: Recorded;
+  let timeline: Recorded | undefined;
   for (const before of margins.before) {
     const windows = windowsAround(asked, Math.max(before, maxGap), margins.after).map(
       ([first, last]) =>
         [Math.max(Math.min(...asked.filter((it) => it >= first)) - before, 0), last] as const,
     );
     const query = length <= maxShortRun ? { topics: ["SETS"] } : undefined;
-    timeline = await record({ windows, code: windows, query });
-    if (timeline.cutAt !== undefined || windows[0]![0] === 0) break;
-    if (hasWholeCalls(timeline, asked.slice(0, 1))) break;
+    const wider = await record({ windows, code: windows, query });
+    if (wider.cutAt !== undefined) break;
+    timeline = wider;
+    if (windows[0]![0] === 0 || hasWholeCalls(timeline, asked.slice(0, 1))) break;
   }
+  // Even the smallest margin has more steps than the memory should hold.
+  const windows = windowsAround(asked, 1, 1);
+  timeline ??= await record({ windows, code: windows });
   return { ...timeline, asked };
 }
 

@@ -38,15 +38,16 @@ export function fold(
     for (const reason of reasons) if (reason) counts.set(reason, (counts.get(reason) ?? 0) + 1);
     shown = shown.filter((_, i) => reasons[i] === undefined);
   };
-  const focus = found.findLast(
-    ({ event, stack }) => event <= (around ?? -1) && stack !== undefined,
-  );
+  const focus =
+    found.find(({ event, isAnchor }) => event === around && isAnchor) ??
+    found.findLast(({ event, stack }) => event <= (around ?? -1) && stack !== undefined);
   if (!topics && !/\.\w+:\d/.test(grep ?? "")) leaveOut(routine(timeline, focus));
   if (around !== undefined && topics === undefined) {
     const isCrowded = () => shown.length > room && (field ?? grep) === undefined;
     if (isCrowded()) leaveOut(initialValue);
     if (isCrowded() && focus && !timeline.hasObjects)
       leaveOut(belowService(timeline, found, focus));
+    if (isCrowded() && timeline.hasObjects) leaveOut(withoutEffect(shown, focus));
     if (isCrowded()) leaveOut(repeats(shown, around));
     const next = 1 + shown.findLastIndex(({ event }) => event <= around);
     const end = Math.min(Math.max(next + screen.later, room), shown.length);
@@ -104,6 +105,23 @@ function belowService(timeline: Timeline, all: readonly TimelineEntry[], focus: 
   const goroutines = new Set(isOfRaft(focus) ? [] : all.filter(isOfRaft).map((it) => it.goroutine));
   return ({ goroutine }: TimelineEntry) =>
     goroutine && goroutines.has(goroutine) ? "Raft line" : undefined;
+}
+
+/** So many entries before the one in question say how its goroutine got there. */
+const leadingEntries = 6;
+
+/** Outside a lab, the conditions of transports and storage would crowd out all else. */
+function withoutEffect(all: readonly TimelineEntry[], focus: TimelineEntry | undefined): Reason {
+  const leading = all
+    .slice(0, focus ? all.indexOf(focus) + 1 : 0)
+    .filter(({ goroutine, server }) => goroutine === focus!.goroutine && server === focus!.server)
+    .slice(-leadingEntries);
+  return (entry) => {
+    if (leading.includes(entry)) return undefined;
+    if (entry.topic === "COND") return "condition";
+    const isPlain = entry.topic === "LINE" || (entry.topic === "SETS" && !entry.changes);
+    return isPlain ? "plain statement" : undefined;
+  };
 }
 
 /** Of the entries in which a line does the same and changes nothing, the nearest one stays. */

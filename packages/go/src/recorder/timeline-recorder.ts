@@ -168,7 +168,8 @@ export class TimelineRecorder {
     const { entries } = this.#builder;
     if (call !== undefined) {
       const later = entries.splice(call.position);
-      this.#builder.add(entryAt(call.origin, "FAIL", failure!.reason.split("\n")[0]!));
+      const reason = failure!.reason.split("\n")[0]!;
+      this.#builder.add({ ...entryAt(call.origin, "FAIL", reason), isAnchor: true });
       // Deferred calls would change the state within the event of a panic.
       if (failure!.kind !== "panic") for (const entry of later) entries.push(entry);
       return;

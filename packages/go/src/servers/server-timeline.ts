@@ -2,6 +2,7 @@
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import {
   endless,
+  placesOf,
   type Scope,
   type Timeline,
   type TimelineEntry,
@@ -62,9 +63,20 @@ export class ServerTimeline {
     if (!hasCodeHooks) return { ...timelineOfTrace(trace), waits: code.waits };
     // The records have these writes too, with their goroutines and all other fields.
     const traced = timelineOfTrace(trace).entries.filter(({ topic }) => topic !== "SETS");
-
-    return { ...code, entries: merged(traced.map(withLostObjects), code.entries) };
+    return { ...code, entries: merged(traced.map(withLostObjects), withAnchors(code, trace)) };
   }
+}
+
+/** Marks the recorded writes that are events of the trace. */
+function withAnchors(code: Timeline, trace: readonly TraceEntry[]): readonly TimelineEntry[] {
+  const unmarked = new Map(trace.filter(({ write }) => write).map((it) => [it.event, it]));
+  return code.entries.map((entry) => {
+    const traced = unmarked.get(entry.event);
+    if (traced?.server !== entry.server) return entry;
+    if (placesOf(code, entry)[0] !== traced.write!.places[0]) return entry;
+    unmarked.delete(entry.event);
+    return { ...entry, isAnchor: true };
+  });
 }
 
 /** The objects of a new process have the names of the old ones. */

@@ -1,11 +1,13 @@
 // Arranges the steps of a timeline as calls, each with the statements that it ran.
 import type { CodeStep, Operand, SourceFunction } from "./code-step.ts";
 import { windowAt } from "./scope.ts";
-import { placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
+import { type Actor, placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 import type { Value } from "./values.ts";
 
 export interface Call {
   readonly function: SourceFunction;
+  /** The receiver, if it is a numbered object. */
+  readonly object: string | undefined;
   readonly args: readonly Operand[] | undefined;
   readonly caller: Call | undefined;
   /** The position of its first entry in the timeline. */
@@ -34,7 +36,7 @@ export function stepOf({ content }: TimelineEntry): CodeStep | undefined {
   return typeof content !== "string" && content.kind === "code" ? content : undefined;
 }
 
-export const isSameActor = (a: TimelineEntry, b: TimelineEntry): boolean =>
+export const isSameActor = (a: Actor, b: Actor): boolean =>
   a.server === b.server && a.group === b.group && a.goroutine === b.goroutine;
 
 /** Returns, by the position of each entry, the statement that it belongs to. */
@@ -68,8 +70,8 @@ function arrange(timeline: Timeline): ReadonlyMap<number, Statement> {
     }
     if (step.step === "enter") {
       const caller = calls.get(step.caller ?? -1);
-      const { function: source, args } = step;
-      const call = { function: source, args, caller, start: position, statements: [] };
+      const { function: source, object, args } = step;
+      const call = { function: source, object, args, caller, start: position, statements: [] };
       calls.set(step.call, { ...call, detachedAt: Infinity });
       if (caller) latestOf(caller, position).calls.push(calls.get(step.call)!);
     }

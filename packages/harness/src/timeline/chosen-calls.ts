@@ -24,6 +24,8 @@ export interface Focus {
   /** The given event that it belongs to. */
   readonly event: number;
   readonly positions: readonly number[];
+  /** The position of the entry that a report means by the event, if that is known. */
+  readonly anchor?: number | undefined;
   /** What has a lower rank gets room first. The given events have the ranks 0, 1 and so on. */
   readonly rank: number;
 }
@@ -48,7 +50,7 @@ export function chooseCalls(timeline: Timeline, events: readonly number[]): read
   const owners = statementsOf(timeline);
   const chosen = new Map<Call, ChosenCall>();
   for (const focus of fociOf(timeline, events)) {
-    const position = focus.positions.at(-1)!;
+    const position = focus.anchor ?? focus.positions.at(-1)!;
     const outer = outerAt(timeline, position);
     const known = chosen.get(outer);
     if (known !== undefined) {
@@ -75,7 +77,8 @@ function fociOf(timeline: Timeline, events: readonly number[]): readonly Focus[]
   for (const [rank, event] of events.entries()) {
     const [main, ...beside] = stepsByCall(timeline, event);
     if (main === undefined) continue;
-    given.push({ reason: "given", event, positions: main, rank });
+    const anchor = anchorOf(timeline, event);
+    given.push({ reason: "given", event, positions: main, anchor, rank });
     const add = (reason: Focus["reason"], position: number | undefined, at: number) => {
       if (position !== undefined) others.push({ reason, event, positions: [position], rank: at });
     };
@@ -103,7 +106,25 @@ function fociOf(timeline: Timeline, events: readonly number[]): readonly Focus[]
 const outerAt = (timeline: Timeline, position: number) =>
   outermost(statementsOf(timeline).get(position)!, position);
 
-/** Returns the steps of an event for each call. The main call has the most, and comes first. */
+/** Returns the step of an event's anchor, or the one at which its goroutine is stalled or waits. */
+function anchorOf(timeline: Timeline, event: number): number | undefined {
+  const { entries, waits = [], hasObjects } = timeline;
+  if (!hasObjects) return undefined;
+  const owners = statementsOf(timeline);
+  const marked = entries.findIndex((it) => it.event === event && it.isAnchor);
+  if (marked >= 0) return stepNear(timeline, owners, marked);
+  const [wait, ...others] = waits.filter(({ sinceEvent }) => sinceEvent === event);
+  if (wait === undefined || others.some((other) => !isSameActor(other, wait))) return undefined;
+  const last = entries.findLastIndex(
+    (it, i) => it.event <= event && owners.has(i) && isSameActor(it, wait),
+  );
+  return last < 0 ? undefined : last;
+}
+
+/**
+ * Returns the steps of an event for each call. The main call comes first: the one with the anchor,
+ * or else the one with the most steps.
+ */
 function stepsByCall(timeline: Timeline, event: number): readonly (readonly number[])[] {
   const byCall = new Map<Call, number[]>();
   for (const position of stepsIn(timeline, event)) {
@@ -111,7 +132,11 @@ function stepsByCall(timeline: Timeline, event: number): readonly (readonly numb
     if (!byCall.has(call)) byCall.set(call, []);
     byCall.get(call)!.push(position);
   }
-  return [...byCall.values()].sort((a, b) => b.length - a.length);
+  const calls = [...byCall.values()].sort((a, b) => b.length - a.length);
+  const anchor = anchorOf(timeline, event);
+  if (anchor === undefined) return calls;
+  // The event of a real server also has whatever happened to run before the next one.
+  return [byCall.get(outerAt(timeline, anchor)) ?? [anchor]];
 }
 
 /** Beside its main call, an event may have one that caused it, or wake an idle loop. */
@@ -256,10 +281,11 @@ function originOf(timeline: Timeline, call: Call, position: number) {
   if (call.statements.some(({ loopEnd, start }) => loopEnd && entries[start]!.event > first.event))
     return undefined;
   const started = entries.findLastIndex(
-    ({ content, server }) =>
+    ({ content, server, group }, i) =>
+      i < position &&
       typeof content !== "string" &&
       content.kind === "statement" &&
-      server === entry.server &&
+      (server === entry.server || (timeline.hasObjects && server < 0 && group === entry.group)) &&
       content.child === (entry.goroutine ?? -1),
   );
   return (

@@ -255,6 +255,8 @@ export class Layout {
     const isInEvent = chosen.foci.some((focus) => events.has(this.#eventOf(focus)));
     if (call.error !== undefined && isInEvent) return "always";
     if (entries.some(this.#isWanted)) return rank;
+    const anchored = chosen.foci.find(({ anchor = -1 }) => positions.includes(anchor));
+    if (anchored !== undefined) return anchored.rank === 0 || depth === 0 ? "always" : rank;
     if (isStub(this.#timeline, call)) return Infinity;
     // Without it, the block would have no line of the event.
     if (this.#holdsFocus(chosen, positions)) return depth === 0 ? "always" : rank;
@@ -268,6 +270,7 @@ export class Layout {
   #holdsFocus(chosen: ChosenCall, positions: readonly number[]): boolean {
     const begins = (it: number) => stepOf(this.#timeline.entries[it]!)?.step === "statement";
     return requiredFoci(chosen).some((focus) => {
+      if (focus.anchor !== undefined) return positions.includes(focus.anchor);
       const starts = focus.positions.filter(begins);
       const core = starts.length > 0 ? starts : focus.positions;
       return positions.includes(core[0]!) && positions.includes(core.at(-1)!);
@@ -282,6 +285,8 @@ export class Layout {
   #roundsOf(focus: Focus, rounds: readonly (readonly number[])[]): readonly number[] {
     const having = (steps: ReadonlySet<number>) =>
       [...rounds.keys()].filter((i) => rounds[i]!.some((position) => steps.has(position)));
+    const anchored = having(new Set([focus.anchor ?? -1]));
+    if (anchored.length > 0) return anchored;
     const effects = focus.positions.filter((it) => isEffect(this.#timeline.entries[it]!));
     const acting = having(new Set(effects));
     return acting.length > 0 ? acting : having(new Set(focus.positions));

@@ -2,10 +2,12 @@
 
 import { type Call, positionsIn, type Statement, stepOf } from "./calls.ts";
 import type { CodeStep, Operand } from "./code-step.ts";
+import { fieldName } from "./code-reads.ts";
+import { TESTER } from "./names.ts";
 import { windowAt } from "./scope.ts";
 import { shorten } from "./shorten.ts";
 import { placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
-import { type Change, formatPath, formatValue, isUnread, type Path, type Value } from "./values.ts";
+import { type Change, formatValue, isUnread, type Value } from "./values.ts";
 import { textOf } from "./wording.ts";
 
 /** What happened at a line. The fields beside `text` are part of the JSON of `logs`. */
@@ -23,9 +25,10 @@ const argumentsText = (args: readonly Operand[] = []) =>
     value === undefined ? source : `${source} = ${valueText(value)}`,
   );
 
-/** Returns a text such as `termAt(index = 3)`. */
-export function callText({ function: { name }, args }: Call): string {
-  return `${name || "function"}(${args ? argumentsText(args).join(", ") : "…"})`;
+/** Returns a text such as `termAt(index = 3)` or `peer#2.stop()`. */
+export function callText({ function: { name }, object, args, caller }: Call): string {
+  const receiver = name && object && object !== caller?.object ? `${object}.` : "";
+  return `${receiver}${name || "function"}(${args ? argumentsText(args).join(", ") : "…"})`;
 }
 
 function stepNotes(step: CodeStep, statement: Statement): readonly Note[] {
@@ -138,6 +141,7 @@ export function notesText(notes: readonly Note[], source: string, room = Infinit
   };
   const texts = notes
     .filter(({ text }, i) => !source.includes(text) && text !== notes[i - 1]?.text)
+    .filter(({ text }, i, all) => text !== "err = null" || all[i + 1]?.text !== "no: err != nil")
     .map(textOfNote);
   if (texts.join("; ").length <= room) return texts.join("; ");
   // Long values and messages give way to the conditions after them.
@@ -148,8 +152,6 @@ export function notesText(notes: readonly Note[], source: string, room = Infinit
 }
 
 const minNoteLength = 48;
-
-const fieldName = (path: Path) => formatPath(path.slice(1));
 
 /** The values that a server has when it starts are recorded after its first event. */
 const isInitial = ({ content }: TimelineEntry) =>
@@ -173,19 +175,27 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
     return `${head}; what it did in between is not recorded`;
   const own = positionsIn(call.statements);
   const changed = new Map<string, { first: Change; last: Change; event: number }>();
-  for (const [i, { server, group, event, changes = [], topic }] of entries
-    .slice(from, to)
-    .entries())
-    if (server === after.server && group === after.group && topic === "SETS")
-      for (const last of own.includes(from + i) || isInitial(entries[from + i]!) ? [] : changes) {
-        const name = fieldName(last.path);
-        if (!last.isAlias)
-          changed.set(name, { first: changed.get(name)?.first ?? last, last, event });
-      }
+  const isOwn = new Set(own);
+  const reads = own.flatMap((each) => stepOf(entries[each]!)?.reads ?? []);
+  const objects = new Set(reads.map(([object]) => object));
+  for (let position = from; position < to; position++) {
+    const entry = entries[position]!;
+    if (entry.topic !== "SETS" || entry.group !== after.group) continue;
+    if (isOwn.has(position) || isInitial(entry)) continue;
+    for (const last of entry.changes ?? []) {
+      // Any node may use an object that the test holds.
+      const isShared = last.holder === TESTER && objects.has(last.path[0]);
+      if (last.isAlias || !(isShared || (last.holder ?? entry.server) === after.server)) continue;
+      const name = fieldName(last.path, call);
+      changed.set(name, { first: changed.get(name)?.first ?? last, last, event: entry.event });
+    }
+  }
   // In Go, a new event need not mean that the goroutine has waited.
   const hasWaited = after.goroutine === undefined || waitedMs >= minWaitMs;
-  if (changed.size === 0) return hasWaited ? `${head}; no field has changed` : undefined;
-  const used = own.flatMap((each) => stepOf(entries[each]!)?.reads ?? []).map((it) => it[1]);
+  // Outside a lab, a call may depend on any object.
+  const unchanged = timeline.hasObjects ? head : `${head}; no field has changed`;
+  if (changed.size === 0) return hasWaited ? unchanged : undefined;
+  const used = reads.map((it) => it[1]);
   const texts = [...changed]
     .sort(([, a], [, b]) => +used.includes(b.last.path[1]) - +used.includes(a.last.path[1]))
     .map(([name, { first, last, event }]) => {

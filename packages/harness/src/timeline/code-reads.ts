@@ -1,5 +1,5 @@
 // Finds the writes whose values some steps have read.
-import { statementsOf, stepOf } from "./calls.ts";
+import { type Call, statementsOf, stepOf } from "./calls.ts";
 import { changesValue } from "./state.ts";
 import { placesOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 import {
@@ -24,6 +24,12 @@ function readsAt({ entries }: Timeline, positions: readonly number[]): readonly 
   return live.flatMap((position) =>
     (stepOf(entries[position]!)?.reads ?? []).map((path) => ({ position, path })),
   );
+}
+
+/** Names the field's object only if it is a numbered one, and not the receiver of `call`. */
+export function fieldName([object = "", ...keys]: Path, call: Call | undefined): string {
+  const isOther = object.includes("#") && object !== call?.object;
+  return formatPath(isOther ? [object, ...keys] : keys);
 }
 
 const isWrite = ({ content }: TimelineEntry) =>
@@ -119,10 +125,11 @@ export function lastSet(
 ): readonly string[] {
   // A field may be read again after a wait. The last read counts.
   const writeByName = new Map<string, number>();
+  const call = statementsOf(timeline).get(positions[0] ?? -1)?.call;
   for (const read of readsAt(timeline, positions)) {
     const write = lastWrite(timeline, read);
     if (write !== undefined && !own.has(write.position))
-      writeByName.set(formatPath(write.path.slice(1)), write.position);
+      writeByName.set(fieldName(write.path, call), write.position);
   }
   const namesByWrite = new Map<number, readonly string[]>();
   for (const [name, position] of writeByName) {

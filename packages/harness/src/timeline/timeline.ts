@@ -35,6 +35,8 @@ export interface TimelineEntry extends Origin {
   readonly changes?: readonly Change[] | undefined;
   /** What the diagram needs. */
   readonly detail?: Detail | undefined;
+  /** Whether reports mean this entry when they name its event, which may have many others. */
+  readonly isAnchor?: boolean | undefined;
 }
 
 /** One target of a statement that writes. */

@@ -41,6 +41,8 @@ export class CopyOnWrite {
   /** Records that a file is about to be changed where it is. */
   noteIfShared(path: string): void {
     if (this.sharedFile !== undefined || /^\/(?:dev|proc)\//.test(path)) return;
+    // os.CreateTemp and os.MkdirTemp choose a number that no other run is using.
+    if (/\d{8,10}/.test(path.split(sep).slice(-2).join())) return;
     const existing = [path, dirname(path)].find((each) => fs.existsSync(each));
     if (existing === undefined) return;
     const real = fs.realpathSync.native(existing);
