@@ -54,6 +54,7 @@ export function waitLines(
   const rows = all.slice(0, isBrief ? maxBriefLines : undefined).map((group) => {
     const { goroutine, reason, function: name, place, locks, sinceEvent } = group[0]!;
     const caller = callerOf(timeline, group[0]!);
+    const held = locks.map((lock) => `, holding the lock of ${lock}`).join("");
     const times = new Set([group[0]!, group.at(-1)!].map(({ sinceMs }) => formatSeconds(sinceMs)));
     return [
       [...new Set(group.map((wait) => nameOf(timeline, wait)))].sort().join(" "),
@@ -63,7 +64,7 @@ export function waitLines(
         ? ""
         : `since ${[...times].join(" to ")}${sinceEvent === undefined ? "" : ` (#${sinceEvent})`}`,
       reason,
-      `${name} at ${place}${caller ? `, from ${caller}` : ""}${locks.map((lock) => `, holding the lock of ${lock}`).join("")}`,
+      `${name} at ${place}${caller ? `, from ${caller}` : ""}${held}`,
     ];
   });
   if (rows.length === 0) return [];

@@ -70,6 +70,8 @@ export interface OpenRequest {
   readonly options: Options;
   readonly output: Output;
   readonly settings: RunSettings;
+  /** Whether the command only asks about a log, and so has no output directory. */
+  readonly isQuestion?: boolean;
   /** Undefined if no failure is accepted. */
   readonly acceptance?: FailureAcceptance | undefined;
   /** The facts of the command. Its tally shares this object. */

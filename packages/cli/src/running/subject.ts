@@ -65,7 +65,7 @@ export interface Recorder {
 }
 
 /** A run with the same failure as one whose code cannot be recorded. */
-export interface Substitute {
+interface Substitute {
   readonly why: string;
   /** Undefined if none was found. */
   readonly log: string | undefined;

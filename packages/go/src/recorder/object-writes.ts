@@ -67,7 +67,7 @@ export class ObjectWrites {
     else this.flush();
   }
 
-  /** Returns the path of a field that a method reads. Its receiver may be embedded in the object. */
+  /** Returns the path of a field that a method reads. The object may embed its receiver. */
   pathIn(process: number, object: ObjectName, [type, ...keys]: Path): Path | undefined {
     const name = object["#object"];
     if (typeOfObject(name) === type) return [name, ...keys];
@@ -111,7 +111,8 @@ export class ObjectWrites {
       // The same target again means that a loop has repeated the statement.
       const isRepeated = open.writes.some((each) => each.write.target === write.target);
       const isSameObject = open.writes[0]!.object?.["#object"] === object?.["#object"];
-      if (!isSameLine || !isSameObject || isRepeated || this.#unexplained.length === 0) this.flush();
+      if (!isSameLine || !isSameObject || isRepeated || this.#unexplained.length === 0)
+        this.flush();
     }
     this.#open ??= { origin, writes: [] };
     this.#open.writes.push({ write, object });

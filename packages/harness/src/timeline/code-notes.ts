@@ -1,8 +1,8 @@
 // Words what is shown beside the lines of a call, and between them.
 
 import { type Call, positionsIn, type Statement, stepOf } from "./calls.ts";
-import type { CodeStep, Operand } from "./code-step.ts";
 import { fieldName } from "./code-reads.ts";
+import type { CodeStep, Operand } from "./code-step.ts";
 import { TESTER } from "./names.ts";
 import { windowAt } from "./scope.ts";
 import { shorten } from "./shorten.ts";

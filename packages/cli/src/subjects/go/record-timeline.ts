@@ -62,7 +62,7 @@ const codeTopics = "SETS COND CHAN LINE".split(" ");
 const labTopics = "PROP APPL PERS".split(" ");
 const libraryTopics = "SEND RECV ANSW REPL DROP STAT CMIT SAVE SNAP CONF".split(" ");
 
-/** For real servers, adds what their timeline lacks, and makes one from their trace if necessary. */
+/** For real servers, adds what their timeline lacks, or makes one from their trace. */
 export function timelineOf(run: GoRun): Timeline | undefined {
   const { cluster, entries = [], hooks, ownRaft } = run;
   if (cluster === undefined) return run.timeline;

@@ -9,7 +9,7 @@ import type { OpenRequest } from "../../../running/request.ts";
 export type SaveTrial = (result: RunResult, output: string) => string;
 
 export function trialSaver(
-  { options, settings, request }: OpenRequest,
+  { options, settings, request, isQuestion }: OpenRequest,
   go: string,
   origin: LogOrigin,
 ): SaveTrial {
@@ -19,7 +19,7 @@ export function trialSaver(
     const { job, variation } = result;
     const replay = replayCommandFor({ ...options, ...variation, go })(job.test, job.seed);
     const header = formatLogHeader(result, { ...request, settings }, origin, replay);
-    const log = logs.save("trial", { text: header + output });
+    const log = isQuestion ? undefined : logs.save("trial", { text: header + output });
     return `${log === undefined ? "" : `\n  log: ${log}`}\n  replay: ${replay}`;
   };
 }

@@ -36,7 +36,7 @@ const withoutLiterals = (cause: string) => cause.replaceAll(/\S+\.(?:func|gowrap
 const linesIn = (cause: string) => cause.match(/\.go:\d+/g)?.join();
 
 /** The same message at another line is another failure. */
-export function isSameCause(sought: string, found: string): boolean {
+function isSameCause(sought: string, found: string): boolean {
   const isSameText = isSameMessage(withoutLiterals(sought), withoutLiterals(found));
   return (isSameText && linesIn(sought) === linesIn(found)) || sought.startsWith(found);
 }

@@ -18,9 +18,9 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
   const go = given.options.go!;
   const { test, iteration, seed, traceHash, cause, runsToShowFix } = header;
   const job = { test, iteration, seed };
-  // With a plan, real servers need only one trial run, which saves no log of its own.
+  // With a plan, real servers need only one trial run.
   const plan = given.options.plan ?? header.plan;
-  const opened = { ...given, options: { ...given.options, plan } };
+  const opened = { ...given, isQuestion: true, options: { ...given.options, plan } };
   let suite: GoSuite | undefined;
   let opening: Promise<{ goRuns: GoRuns; run: RecordedRun }> | undefined;
 

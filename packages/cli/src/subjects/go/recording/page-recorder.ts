@@ -1,5 +1,6 @@
 // Records the run that a report shows, for report.html.
 import type { ShownEvent } from "@raft-stress/harness";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import {
   endless,
   placesOf,
@@ -7,7 +8,6 @@ import {
   type Timeline,
   textOf,
 } from "@raft-stress/harness/timeline";
-import type { RunFailure } from "@raft-stress/harness/failure";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Investigation } from "../../../running/reduction.ts";
 import { type GoRuns, repeater } from "../record-timeline.ts";
@@ -81,7 +81,8 @@ export class PageRecorder {
       const { event, atMs, server, topic } = entry;
       return { event, atMs, server, topic, text: textOf(entry) };
     });
-    const evidence = [...lastWaitsOf(timeline, run.failure!), ...keyEventsOf(timeline)].toSorted(
+    const waits = lastWaitsOf(timeline, run.failure!);
+    const evidence = [...waits, ...keyEventsOf(timeline, waits.at(-1)?.event)].toSorted(
       (a, b) => a.event - b.event,
     );
     const { explanation } = run.failure!;
@@ -101,9 +102,10 @@ function outlineOf({ failure, events = 0 }: RunResult): Scope {
   return { windows: [[Math.max(events - lastEvents, 0), endless]], waits: true };
 }
 
-/** Returns the waits that never end at the lines of the report. Idle goroutines wait too. */
+/** Returns the endless waits that the report explains, or else the test's own. Others are idle. */
 function lastWaitsOf({ waits = [] }: Timeline, failure: RunFailure): readonly ShownEvent[] {
-  const named = [...(failure.sites ?? []), ...(failure.explanation?.steps ?? [])];
+  const explained = failure.explanation?.steps ?? [];
+  const named = explained.length > 0 ? explained : (failure.sites ?? []).slice(0, 1);
   return waits
     .filter(({ until, sinceEvent }) => until === endless && sinceEvent !== undefined)
     .filter(({ place }) => named.some((each) => each.place === place))
@@ -112,12 +114,16 @@ function lastWaitsOf({ waits = [] }: Timeline, failure: RunFailure): readonly Sh
       return { event: sinceEvent!, atMs: sinceMs, text, place, ...(server >= 0 && { server }) };
     })
     .toSorted((a, b) => a.event - b.event)
-    .slice(0, shownWaits);
+    .filter((wait, _, all) => wait === all.find(({ place }) => place === wait.place))
+    .slice(-shownWaits);
 }
 
-function keyEventsOf(timeline: Timeline): readonly ShownEvent[] {
+/** A delay after `stuckAt` cannot have caused a hang. */
+function keyEventsOf(timeline: Timeline, stuckAt = endless): readonly ShownEvent[] {
   const end = timeline.entries.findIndex(({ topic }) => topic === "FAIL");
-  const delays = timeline.entries.slice(0, end).filter(({ topic }) => topic === "SLOW");
+  const delays = timeline.entries
+    .slice(0, end)
+    .filter(({ topic, event }) => topic === "SLOW" && event <= stuckAt);
   return [...delays.slice(-shownDelays), ...timeline.entries.slice(end, end + 1)].map((entry) => {
     const { event, atMs, server } = entry;
     const [place] = placesOf(timeline, entry);
