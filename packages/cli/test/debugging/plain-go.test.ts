@@ -145,24 +145,27 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
       const page = await browser.newPage();
       page.setDefaultTimeout(waitLimitMs);
       await page.goto(pathToFileURL(join(cwd, "page/report.html")).href);
-      const text = await page.locator("body").innerText();
+      const text = await page.locator("article").textContent();
       expect(text).toContain('t.Fatal("two leaders")');
-      expect(text).toMatch(/currentTerm\s+1\s+7/);
+      expect(text).toMatch(/currentTerm\s*1\s*7/);
     });
   },
 );
 
 describe("the hooks of a plain Go test", { tags: "ci" }, () => {
-  it.runIf(has("linux", "go"))("are left out with the real error if they do not compile", async () => {
-    const cwd = copyOfFixture();
-    writeFileSync(join(cwd, "clash.go"), "package recorded\n\nvar raftStressNote int\n");
-    const report = await run(cwd, ...oneRun, "TestQueues", "--report", "-o", "logs");
-    expect(report.exitCode).toBe(1);
-    expect(report.text.replaceAll(/\s+/g, " ")).toMatch(/bug in raft-stress.* raftStressNote/);
-    const { text, stderr } = await run(cwd, "logs", "logs/TestQueues_0.log", "--state", "end");
-    expect(stderr).toMatch(/bug in raft-stress.* raftStressNote/);
-    expect(text).toMatch(/chan send .* at queue.go:46/);
-  });
+  it.runIf(has("linux", "go"))(
+    "are left out with the real error if they do not compile",
+    async () => {
+      const cwd = copyOfFixture();
+      writeFileSync(join(cwd, "clash.go"), "package recorded\n\nvar raftStressNote int\n");
+      const report = await run(cwd, ...oneRun, "TestQueues", "--report", "-o", "logs");
+      expect(report.exitCode).toBe(1);
+      expect(report.text.replaceAll(/\s+/g, " ")).toMatch(/bug in raft-stress.* raftStressNote/);
+      const { text, stderr } = await run(cwd, "logs", "logs/TestQueues_0.log", "--state", "end");
+      expect(stderr).toMatch(/bug in raft-stress.* raftStressNote/);
+      expect(text).toMatch(/chan send .* at queue.go:46/);
+    },
+  );
 
   it.runIf(has("linux", "go", "cc"))("record a data race in a file with cgo", async () => {
     const cwd = newDirectory();

@@ -168,6 +168,7 @@ const effects: Record<OptionName, Effect | string> = {
   slowLines: says("lines", "probe_test.go:7=5ms", /Slow line probe_test.go:7/),
   maxStall: prints("main", "5s", /stalled for seconds/),
   startTime: prints("main", "07:31", /at=Z 07:31/),
+  codeHooks: "debugging/plain-go",
   coverprofile: writes("profile", "profile"),
   exec: prints("main", "sh probe.sh second $0", /second code/),
   shell: prints("main", undefined, /verbose=\S* \/bin\/sh/),

@@ -92,6 +92,21 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect((await ask("--field", "role")).stdout).toMatch(/role = Leader.*election\.go:\d+/);
   });
 
+  it("shows the code of a violation, other objects and waiting goroutines", async () => {
+    const directory = copyOfExample("election.go", "r.isMajority(len(votes))", "true");
+    const { text, cwd } = await run(directory, ["TestCluster", "-n", "20", "--bail"]);
+    const [, log, events] = /next: \S+ logs (\S+) --code (\S+)/.exec(text)!;
+    const ask = async (...question: string[]) =>
+      (await start(["logs", log!, ...question], { cwd })).stdout.replaceAll(/ +/g, " ");
+    expect(await ask("--code", events!)).toMatch(
+      /if true \{.*r\.role = Leader r\.role = Leader \(was Candidate\)/s,
+    );
+    expect(await ask("--field", "nextIndex")).toMatch(/S\d g\d+ SETS r\.nextIndex/);
+    expect(await ask("--state", "end")).toMatch(/Goroutines that wait.* at \S*main\.go:\d+/s);
+    expect(await ask("--around", "end")).toContain("STAT leader in term");
+    expect(readdirSync(cwd)).toEqual(["logs"]);
+  });
+
   it.runIf(has("linux", "go", "chromium"))("shows them in report.html", async () => {
     const directory = copyOfExample("election.go", "r.isMajority(len(votes))", "true");
     const { cwd } = await run(directory, ["TestCluster", "-n", "20", "--bail", "--report"]);
