@@ -80,14 +80,18 @@ export async function withTimeline(
   if (!run.entries?.length) return found;
   const { backend: owner = backend, test = run.job.test } = backend.partOf?.(run.job.test) ?? {};
   if (owner.recordTimeline === undefined) return found;
-  const scope = scopeOf(run, causes);
+  let scope = scopeOf(run, causes);
+  const record = () => owner.recordTimeline!({ ...run, job: { ...run.job, test } }, scope, signal);
   try {
     signal.throwIfAborted();
-    const { timeline, traceHash } = await owner.recordTimeline(
-      { ...run, job: { ...run.job, test } },
-      scope,
-      signal,
-    );
+    let recording = await record();
+    // Outside a lab, a few events can have so many entries that the failure would be cut off.
+    if (recording.timeline?.cutAt !== undefined) {
+      const windows = windowsAround([...keyEventsOf(run.failure), run.entries.at(-1)!.event], 3, 1);
+      scope = { windows, code: windows, query: diagramQuery };
+      recording = await record();
+    }
+    const { timeline, traceHash } = recording;
     signal.throwIfAborted();
     return timeline !== undefined && traceHash === run.traceHash
       ? {

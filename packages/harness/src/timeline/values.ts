@@ -96,7 +96,9 @@ export function formatValue(value: Value): string {
   if (Array.isArray(value)) return `[${value.map(formatValue).join(" ")}]`;
   if ("#" in value) return String(value["#"]);
   const parts = partsOf(value).map(([key, it]) => `${withoutBrackets(key)}:${formatValue(it)}`);
-  return `{${parts.join(" ")}}`;
+  // Go's structs often begin with a lock, which would push their values out of a narrow column.
+  const telling = parts.filter((part) => !part.endsWith("Mutex, not read>"));
+  return `{${(telling.length > 0 ? telling : parts).join(" ")}}`;
 }
 
 /** Returns ordinary JSON, in which descriptions are strings and the keys of maps are bare. */

@@ -17,9 +17,12 @@ export function shownPositions(timeline: Timeline, { hidden, words }: Filter): r
       select(timeline, field ? { field } : { grep: word.replace(/^"(.* .*)"$/, "$1") }),
     );
   });
-  return timeline.entries.flatMap((entry, position) =>
-    !hidden.has(entry.server) && matches.every((found) => found.has(entry)) ? position : [],
-  );
+  return timeline.entries.flatMap((entry, position) => {
+    // The first reading of each Go object is no gap in the recording.
+    const isReading = entry.topic === "SKIP" && entry.changes?.[0]?.holder !== undefined;
+    if (isReading || hidden.has(entry.server)) return [];
+    return matches.every((found) => found.has(entry)) ? position : [];
+  });
 }
 
 interface FilterProps {

@@ -2,8 +2,10 @@ import {
   endOfEvent,
   placesOf,
   type ServerState,
+  splitPlace,
   stateAt,
   type Timeline,
+  type TimelineEntry,
 } from "@raft-stress/harness/timeline";
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
@@ -79,16 +81,20 @@ interface LoadedProps extends RunProps {
   readonly children: ComponentChildren;
 }
 
+/** The key events of real servers name their files without a directory. */
+const isAt = (place: string | undefined, wanted: string | undefined) =>
+  wanted !== undefined && `/${place}`.endsWith(`/${wanted}`);
+
 /** Returns the entry of an event at a line or in a call from it, or else its last one. */
 function positionOf(model: RunModel, event: number, place: string | undefined): number {
   const { entries } = model;
-  const atLine = entries.findLastIndex(
-    (it) => it.event === event && placesOf(model, it)[0] === (place ?? ""),
-  );
+  const isAtLine = (it: TimelineEntry) => it.event === event && isAt(placesOf(model, it)[0], place);
+  const anchor = entries.findIndex((it) => it.isAnchor && isAtLine(it));
+  const atLine = entries.findLastIndex(isAtLine);
   const inCall = entries.findIndex(
-    (it) => it.event === event && placesOf(model, it).includes(place ?? ""),
+    (it) => it.event === event && placesOf(model, it).some((each) => isAt(each, place)),
   );
-  return [atLine, inCall].find((found) => found !== -1) ?? endOfEvent(model, event);
+  return [anchor, atLine, inCall].find((found) => found !== -1) ?? endOfEvent(model, event);
 }
 
 function LoadedRun({ run, model, select, ...props }: LoadedProps) {
@@ -106,7 +112,13 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
   const places = useMemo(() => {
     const own = entries[position] ? placesOf(model, entries[position]) : [];
     const { place, caller } = keyEvent ?? {};
-    if (place !== undefined && place !== own[0]) return caller ? [place, caller] : [place];
+    const inFull = (named: string) => {
+      const { file, line } = splitPlace(named);
+      const [path = file, other] = Object.keys(run.sources ?? {}).filter((it) => isAt(it, file));
+      return other === undefined ? `${path}:${line}` : named;
+    };
+    if (place !== undefined && !isAt(own[0], place))
+      return (caller ? [place, caller] : [place]).map(inFull);
     // A message has no line when it arrives or is answered, but its handler has.
     const isRelated = ({ stack, goroutine, event }: (typeof entries)[number]) =>
       stack !== undefined &&
