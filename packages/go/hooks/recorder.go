@@ -92,11 +92,27 @@ func recordDeclaration(f *File, declaration ast.Decl, known *variables) {
 	ast.Inspect(declaration, func(node ast.Node) bool {
 		notePath(f, node)
 		noteStatements(f, node)
+		noteCloses(f, node)
 		noteSends(f, node, func(*File, *ast.SendStmt) bool { return false })
 		return !isQuiet
 	})
 	noteWrites(f, declaration, known.writes)
 	noteSteps(f, declaration, known, isQuiet)
+}
+
+// noteCloses lets a search find the lines that close a channel. Outside a lab, the note of an early
+// exit only says that its line has run.
+func noteCloses(f *File, node ast.Node) {
+	for _, statement := range statementsIn(node) {
+		expression, ok := statement.(*ast.ExprStmt)
+		if !ok || !canPrecede(node, statement) {
+			continue
+		}
+		call, ok := expression.X.(*ast.CallExpr)
+		if ok && is[*ast.Ident](call.Fun) && lastName(call.Fun) == "close" {
+			f.insertFirst(statement.Pos(), `raftStressNote("leave"); `)
+		}
+	}
 }
 
 var noSplit = regexp.MustCompile(`//go:nosplit\s+(//.*\s+)*$`)

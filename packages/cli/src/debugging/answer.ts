@@ -94,7 +94,8 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
     field !== undefined &&
       state === undefined &&
       isUnreadField() &&
-      `assignments to '${field}' are shown, but what happens within its value is not observed`,
+      `assignments to '${field}' are shown, but what happens within its value is not observed` +
+        (timeline.hasObjects ? "; if it points to a struct of yours, ask for --field TYPE" : ""),
     unobserved.length > 0 &&
       `this kind of run has no ${unobserved.join(" or ")} entries, whatever happened in it`,
     unknown?.[0] !== undefined &&

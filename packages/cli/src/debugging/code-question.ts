@@ -76,6 +76,14 @@ function lastMatches(timeline: Timeline, query: Query, end: number): number[] {
   return [...new Set(events.reverse())].slice(0, maxFound);
 }
 
+/** In a search, an event stands for what matches in it. */
+function anchoredAt(entries: readonly TimelineEntry[], matches: (entry: TimelineEntry) => boolean) {
+  return entries.map((entry) => {
+    const isAnchor = entry.stack !== undefined && matches(entry);
+    return isAnchor || entry.isAnchor ? { ...entry, isAnchor } : entry;
+  });
+}
+
 /** Returns the lines of the answer, or else why the code cannot be shown. */
 export function codeAnswer(timeline: CodeTimeline, question: Question, format: Format) {
   const [{ asked = [] }, { field, grep, servers }] = [timeline, question];
@@ -88,7 +96,9 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const size = isWhole ? { room: Infinity } : { ...lines, isBrief: true };
   const isWanted = (field ?? grep) === undefined ? undefined : matcher(timeline, { field, grep });
   const isKept = (it: TimelineEntry) => it.topic !== "CODE" || isChosen(servers, it);
-  const entries = servers ? timeline.entries.filter(isKept) : timeline.entries;
+  const kept = servers ? timeline.entries.filter(isKept) : timeline.entries;
+  const isSearch = isWanted !== undefined && timeline.hasObjects;
+  const entries = isSearch ? anchoredAt(kept, matcher(timeline, { field, grep, servers })) : kept;
   const view = codeView({ ...timeline, entries }, asked, { ...size, isWanted });
   if (timeline.whyNoCode !== undefined) return `the code of event ${asked[0]} is not recorded`;
   if (view.calls.length === 0) return `no line of your code was seen to run in event ${asked[0]}`;

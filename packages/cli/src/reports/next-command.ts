@@ -51,6 +51,8 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
 function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEvent[]): string {
   const write = sites.find(({ role }) => role === "write");
   if (kind === "race" && write !== undefined) return `--code end --grep ${shellWord(write.place)}`;
+  const close = sites.find(({ role, source }) => role === "closed" && source?.startsWith("close("));
+  if (close !== undefined) return `--code end --grep ${shellWord(close.place)}`;
   // The events are known only if the run was recorded for report.html.
   const events = steps.filter(({ place }) => place !== undefined).map(({ event }) => event);
   const latest = [...new Set(events.reverse())].slice(0, 2).join();

@@ -196,4 +196,37 @@ func TestSum(t *testing.T) {
     const { text } = await run(cwd, "logs", "logs/TestSum_0.log", "--field", "total");
     expect(text).toContain("s.total = 4 (was 0) in Sum#1 at sum.go:7");
   });
+
+  it.runIf(has("linux", "go"))(
+    "show who closed a channel, and when a folded call wrote",
+    async () => {
+      const cwd = newDirectory();
+      writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
+      const source = `package m
+import ("testing"; "time")
+type Pipe struct{ out chan int; polls int; seen map[string]int }
+var pipe = &Pipe{out: make(chan int), seen: map[string]int{}}
+func (p *Pipe) poll() {
+	time.Sleep(time.Second)
+	p.polls++
+}
+func (p *Pipe) stop() {
+	p.seen["\\xfe"], p.seen["\\xff"] = 1, 2
+	close(p.out)
+}
+func TestPipe(t *testing.T) {
+	go pipe.stop()
+	pipe.poll()
+	pipe.out <- 1
+}`;
+      writeFileSync(join(cwd, "pipe_test.go"), source);
+      const report = await run(cwd, ...oneRun, "-o", "logs");
+      const [, next] = /next: \S+ (logs .*)/.exec(report.text)!;
+      expect((await run(cwd, ...next!.split(" "))).text).toMatch(/stop\(\).*11 close\(p.out\)/s);
+      const question = "logs logs/TestPipe_0.log --code end --state end";
+      const { text } = await run(cwd, ...question.split(" "));
+      expect(text).toMatch(/in #\d+, .*p.polls = 1/s);
+      expect(text).toMatch(/Pipe.seen\W+length 2>/);
+    },
+  );
 });

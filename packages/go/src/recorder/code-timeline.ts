@@ -47,7 +47,8 @@ export class CodeTimeline {
     if (record.kind === "+delay") {
       const how =
         record.delayNs > 0 ? `by ${durationText(record.delayNs)}` : "until the others wait";
-      this.recorder.add(entryAt(origin, "SLOW", `raft-stress delays this goroutine ${how}`));
+      const entry = entryAt(origin, "SLOW", `raft-stress delays this goroutine ${how}`);
+      this.recorder.add({ ...entry, isAnchor: true });
     }
     const found = isFromTesting(record) ? undefined : this.#contents.of(record);
     if (found !== undefined) this.recorder.add(entryAt(origin, ...found));

@@ -148,7 +148,9 @@ export class ObjectWrites {
       for (const each of [made, ...named]) if (isShownBy(each.write, changes)) silent.delete(each);
       silent.delete(made);
       const write = { ...made.write, object: shownName(object, origin) };
-      this.#builder.addWrite(open.origin, write, [...changes, ...this.#aliases.splice(0)]);
+      const aliases = this.#aliases.filter((change) => !isNewName(change));
+      this.#aliases = this.#aliases.filter(isNewName);
+      this.#builder.addWrite(open.origin, write, [...changes, ...aliases]);
     }
     for (const { write, object } of silent) {
       if (write.operation === undefined) continue;

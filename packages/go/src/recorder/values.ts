@@ -2,6 +2,7 @@
 import {
   described,
   formatValue,
+  hasParts,
   type Parts,
   unread,
   type Value,
@@ -86,6 +87,9 @@ export const wholeValue = (value: GoValue): Value => convert(value, true);
 /** For a record that has only the beginnings of strings. */
 export const shortValue = (value: GoValue): Value => convert(value, false);
 
+/** Different keys of this kind have the same text, so their elements would be mixed up. */
+const unreadKey = /<binary data>|<\d+ bytes>|, not read>/;
+
 const keyOf = (key: GoValue) => `[${formatValue(wholeValue(key))}]`;
 
 /** Returns a new value, which shares its unchanged parts with the old one. */
@@ -101,6 +105,9 @@ export function patched(old: Value | undefined, patch: Patch | GoValue): Value {
   const named = changed.map(
     ([key, part]) => [kind === "map" ? keyOf(key) : `${key}`, part] as const,
   );
+  const wasSummary = isKnown && !hasParts(old);
+  if (kind === "map" && (wasSummary || named.some(([key]) => unreadKey.test(key))))
+    return described(`<length ${length}>`);
   // Go's order of a map is random, but two recordings of a run should be equal.
   if (kind === "map") named.sort(([a], [b]) => (a < b ? -1 : 1));
   // A known struct has all of its fields, except the internal ones that were dropped.

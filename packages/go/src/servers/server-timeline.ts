@@ -71,6 +71,8 @@ export class ServerTimeline {
 function withAnchors(code: Timeline, trace: readonly TraceEntry[]): readonly TimelineEntry[] {
   const unmarked = new Map(trace.filter(({ write }) => write).map((it) => [it.event, it]));
   return code.entries.map((entry) => {
+    // Unlike in a plain test, a delay is no event of its own.
+    if (entry.topic === "SLOW") return { ...entry, isAnchor: false };
     const traced = unmarked.get(entry.event);
     if (traced?.server !== entry.server) return entry;
     if (placesOf(code, entry)[0] !== traced.write!.places[0]) return entry;

@@ -64,8 +64,11 @@ function arrange(timeline: Timeline): ReadonlyMap<number, Statement> {
       // Elsewhere, a write lacks the lines around it, which would seem not to have run.
       const hasSteps = calls.size > 0 && windowAt(recorded, entry.event);
       const call = hasSteps && callAt(timeline, entry, running.get(actorOf(entry)));
-      if (call)
-        add(statementAt(call, splitPlace(placesOf(timeline, entry)[0]!).line, position), position);
+      if (!call) continue;
+      const { line } = splitPlace(placesOf(timeline, entry)[0]!);
+      // A delay may be at a case of a select that is only evaluated, and would then seem taken.
+      const isDelay = entry.topic === "SLOW";
+      add(isDelay ? latestOf(call, position) : statementAt(call, line, position), position);
       continue;
     }
     if (step.step === "enter") {

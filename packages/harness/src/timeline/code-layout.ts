@@ -326,13 +326,16 @@ export class Layout {
       if (offered.has(i)) return this.#offer(round[0]!, context.rank + rankSteps.acts, path);
       return !isLong && this.#open === undefined;
     };
+    // Only some rounds are recorded if the loop was cut, or began before the recording.
+    const isCut = all.some((entry) => stepOf(entry)?.step === "cut");
+    const beganEarlier = call.args === undefined && call.statements[0] === rounds[0]![0];
+    const isCounted = !isLong && !isCut && !beganEarlier;
     let skipped = 0;
     const addSkipped = (next?: TimelineEntry) => {
-      // A long loop has had more rounds than are recorded.
       const count = `${skipped} ${skipped === 1 ? "round" : "rounds"}`;
       const then = isLong && next ? `; continues in #${next.event}` : "";
       if (skipped > 0 && context.block.items.length + +!isLong > 0)
-        this.#addRemark(`${isLong ? "rounds" : count} left out${then}`, context);
+        this.#addRemark(`${isCounted ? count : "rounds"} left out${then}`, context);
       if (skipped > 0 && isLong) this.#previous = undefined;
       this.#page.isFolded ||= skipped > 0 && !isLong;
       skipped = 0;

@@ -72,13 +72,21 @@ function entryNote(entry: TimelineEntry, line: number): Note {
   return { kind: "entry", line, text, topic, event };
 }
 
+/** A folded call hides its waits, so an effect that comes after one names its event. */
+function foldedNote({ entries }: Timeline, position: number, { line, start }: Statement): Note {
+  const entry = entries[position]!;
+  const note = entryNote(entry, line);
+  const isLater = entry.event > entries[start]!.event && entry.atMs - entries[start]!.atMs >= 1;
+  return isLater ? { ...note, text: `in #${entry.event}, ${note.text}` } : note;
+}
+
 const isPlain = (result: Value | undefined) => typeof result === "boolean" || isUnread(result);
 
 const quietTopics = new Set(["INFO", "WARN", "LOGS"]);
 
 /** Reports whether an entry changes the server's state, or is seen from outside of the server. */
 export function isEffect({ topic, content, changes, detail }: TimelineEntry): boolean {
-  if (typeof content === "string") return detail !== undefined;
+  if (typeof content === "string") return detail !== undefined || topic === "SLOW";
   // A new timer or promise says nothing.
   if (content.kind === "write") return changes?.some(({ value }) => !isUnread(value)) ?? false;
   return content.kind !== "code" && !quietTopics.has(topic);
@@ -97,7 +105,8 @@ export function notesOf(
     const step = stepOf(entry);
     if (position >= end) return [];
     if (step) return stepNotes(step, statement).map((note) => ({ position, note }));
-    return { position, note: entryNote(entry, splitPlace(placesOf(timeline, entry)[0]!).line) };
+    const at = entry.topic === "SLOW" ? line : splitPlace(placesOf(timeline, entry)[0]!).line;
+    return { position, note: entryNote(entry, at) };
   });
   const shown = own.map(({ note }) => note.text).join(" ");
   const ofCalls = statement.calls.flatMap((call): { position: number; note: Note }[] => {
@@ -108,7 +117,7 @@ export function notesOf(
     }
     const effects = positionsIn(call.statements, Math.min(end, call.detachedAt))
       .filter((each) => isEffect(timeline.entries[each]!))
-      .map((each) => ({ position: each, note: entryNote(timeline.entries[each]!, line) }))
+      .map((each) => ({ position: each, note: foldedNote(timeline, each, statement) }))
       // Go may have deferred the call, so that the line does not name it.
       .map((it, i) =>
         i > 0 || !source.name
@@ -153,9 +162,11 @@ export function notesText(notes: readonly Note[], source: string, room = Infinit
 
 const minNoteLength = 48;
 
-/** The values that a server has when it starts are recorded after its first event. */
-const isInitial = ({ content }: TimelineEntry) =>
-  typeof content !== "string" && content.kind === "change" && content.cause === "start";
+/** A server's initial values, and those of an object that was not in use, are recorded late. */
+const isNoticedLate = ({ content }: TimelineEntry) =>
+  typeof content !== "string" &&
+  content.kind === "change" &&
+  ["start", "first", "earlier"].includes(content.cause);
 
 const maxChanged = 4;
 const minWaitMs = 5;
@@ -181,7 +192,7 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
   for (let position = from; position < to; position++) {
     const entry = entries[position]!;
     if (entry.topic !== "SETS" || entry.group !== after.group) continue;
-    if (isOwn.has(position) || isInitial(entry)) continue;
+    if (isOwn.has(position) || isNoticedLate(entry)) continue;
     for (const last of entry.changes ?? []) {
       // Any node may use an object that the test holds.
       const isShared = last.holder === TESTER && objects.has(last.path[0]);
@@ -199,7 +210,8 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
   const texts = [...changed]
     .sort(([, a], [, b]) => +used.includes(b.last.path[1]) - +used.includes(a.last.path[1]))
     .map(([name, { first, last, event }]) => {
-      const [old, value] = [first.old ?? first.oldLength, last.value ?? last.length];
+      const old = first.oldLength ?? first.old;
+      const value = last.length ?? last.value;
       const short = (it: Value) => shorten(formatValue(it), 24);
       const now = value === undefined ? "deleted" : short(value);
       const label = last.length === undefined ? name : `${name}.length`;
@@ -234,12 +246,19 @@ export function longWaitEnd({ entries, scope }: Timeline, call: Call, after: num
   return end && end.atMs - since.atMs >= longWaitMs ? end : undefined;
 }
 
-/** Says that a call has not got past its last statement, if that has lasted long. */
+/** Says that a call has not got past its last statement for long, or that its end is unknown. */
 export function stillWaitsText(timeline: Timeline, call: Call): string | undefined {
   const last = positionsIn(call.statements).at(-1);
   if (call.results !== undefined || last === undefined) return undefined;
   const end = longWaitEnd(timeline, call, last);
-  if (end === undefined) return undefined;
+  if (end === undefined) return unrecordedText(timeline, timeline.entries[last]!);
   const waitedMs = Math.round(end.atMs - timeline.entries[last]!.atMs);
   return `still waits in #${end.event}, ${waitedMs} ms later`;
+}
+
+/** Outside a lab, many events pass within a millisecond, so a window often ends within a call. */
+function unrecordedText({ scope, entries, hasObjects }: Timeline, last: TimelineEntry) {
+  const [, end = Infinity] = windowAt({ windows: scope?.code ?? [] }, last.event) ?? [];
+  const goesOn = hasObjects && end < entries.at(-1)!.event;
+  return goesOn ? `what it does after #${end} is not shown` : undefined;
 }

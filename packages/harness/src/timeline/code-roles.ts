@@ -62,6 +62,8 @@ export function roleOf(timeline: Timeline, call: Call, end: number) {
 
 /** Reports whether a statement does nothing but print. */
 export function onlyLogs(timeline: Timeline, statement: Statement): boolean {
+  // In a Go test, such a line may be a failed check.
+  if (statement.call.function.file.endsWith("_test.go")) return false;
   const own = entriesAt(timeline, statement.positions);
   const printsInCall = (call: Call) => call.results?.length === 0 && isLogger(timeline, call);
   if (!own.some(isOutput) && !statement.calls.some(printsInCall)) return false;

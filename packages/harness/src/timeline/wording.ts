@@ -29,7 +29,7 @@ const causes = {
   unknown: ", by a line that is not recorded",
   reported: "",
   first: ", when it is first used",
-  earlier: ", changed earlier by a line that is not recorded",
+  earlier: ", changed earlier through another object or an unrecorded line",
 };
 
 const serverChanges = {

@@ -113,6 +113,13 @@ describe("the code as it ran", () => {
     ]);
   });
 
+  it("does not call a field deleted that has become null during a wait", () => {
+    const run = new Run().enter(1, "send", 10).run(1, 11);
+    run.at(2).enter(2, "stepDown", 30).run(2, 31).set(31, "vote", null, 1).leave(2);
+    run.at(3).compare(1, 13, 1, 2).leave(1);
+    expect(run.rows([3]).join()).toContain("meanwhile vote 1 → null (#2)");
+  });
+
   it("says that a field has its old value again after a wait", () => {
     const run = new Run().enter(1, "send", 10).run(1, 11);
     run.at(2).enter(2, "count", 30).run(2, 31).set(31, "votes", 2, 1).leave(2);

@@ -37,7 +37,8 @@ function App() {
                 aria-current={each === cause}
                 onClick={() => goTo({ cause: position + 1, event: undefined })}
               >
-                <strong>{sum(each.tests, "failed")} ×</strong> {each.title ?? each.sentence}
+                <strong>{sum(each.tests, "failed")} ×</strong>{" "}
+                {tabLabel(each.title ?? each.sentence)}
               </button>
             ))}
           </nav>
@@ -88,3 +89,8 @@ function Notes({ title, texts }: { readonly title: string; readonly texts: reado
 }
 
 render(<App />, document.getElementById("app")!);
+
+/** A tab is narrow, and the failures of Go tests often differ only after the name of their file. */
+function tabLabel(title: string): string {
+  return title.replace(/^\S+\.go:(\d+):/, "line $1:");
+}

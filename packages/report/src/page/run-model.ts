@@ -171,8 +171,8 @@ const changes: Readonly<Record<string, Partial<LaneState>>> = {
 /** Omits the placeholders for a log that cannot be read, which would be drawn as an empty log. */
 function readPartsOf(state: StateDetail): ShownState {
   if (!state.unread?.includes("log")) return state;
-  const { role, currentTerm, votedFor } = state;
-  return { role, currentTerm, votedFor };
+  const { role, currentTerm, votedFor, unread } = state;
+  return { role, currentTerm, votedFor, unread };
 }
 
 function lanesOf(

@@ -61,7 +61,7 @@ export function ServerTable({ model, states, position }: TableProps) {
                   <div class="role">{conditions.filter(Boolean).join(", ") || "running"}</div>
                 </td>
                 <td>{shown?.currentTerm}</td>
-                <td>{shown?.votedFor === undefined ? "" : `S${shown.votedFor}`}</td>
+                <td>{voteText(shown)}</td>
                 {logs[server] && columns.length > 0 ? (
                   columns.map(({ from, cells: { [server]: cell } }) => (
                     <td
@@ -102,4 +102,9 @@ function conditionOf(state: LaneState | undefined): string | undefined {
   if (!state?.isUp) return state ? "down" : "not started";
   if (state.isPaused) return "paused";
   return state.isConnected ? undefined : "cut off";
+}
+
+function voteText(shown: ShownState | undefined): string {
+  if (shown?.unread?.includes("vote")) return "not read";
+  return shown?.votedFor === undefined ? "" : `S${shown.votedFor}`;
 }
