@@ -154,6 +154,10 @@ func (s stepper) comparison(condition ast.Expr) (hook, convert string) {
 		return fmt.Sprintf("%s(%d, ", integerHooks[bits], bits), "int64"
 	case isOrder:
 		return "", ""
+	// The hook compares interfaces, in which a constant would lose the type of a type parameter.
+	case is[*types.TypeParam](x) &&
+		!(s.info.Types[c.X].Addressable() && s.info.Types[c.Y].Addressable()):
+		return "", ""
 	case both(types.IsString):
 		convert = "raftStressString"
 	case both(types.IsBoolean):

@@ -140,7 +140,7 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
 
     it.runIf(has("go", "chromium"))("has its nodes and its source in report.html", async () => {
       await test("TestNodes", "--report", "-o", "page");
-      const browser = await chromium.launch({ executablePath: pathOf("chromium") });
+      const browser = await chromium.launch({ executablePath: pathOf("chromium")! });
       onTestFinished(() => browser.close());
       const page = await browser.newPage();
       page.setDefaultTimeout(waitLimitMs);
@@ -166,6 +166,19 @@ describe("the hooks of a plain Go test", { tags: "ci" }, () => {
       expect(text).toMatch(/chan send .* at queue.go:46/);
     },
   );
+
+  it.runIf(has("linux", "go"))("compare a constant as a value of a type parameter", async () => {
+    const cwd = newDirectory();
+    writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
+    const source = `package m
+import "testing"
+func isZero[T ~int32 | ~float64](n T) bool { return n == 0 && 1-1 == n }
+func TestZero(t *testing.T) {
+	if !isZero(int32(0)) || !isZero(0.0) { t.Fatal("0 is not 0") }
+}`;
+    writeFileSync(join(cwd, "zero_test.go"), source);
+    expect((await run(cwd, ...oneRun, "--code-hooks")).text).toContain("1 passed, 0 failed");
+  });
 
   it.runIf(has("linux", "go", "cc"))("record a data race in a file with cgo", async () => {
     const cwd = newDirectory();

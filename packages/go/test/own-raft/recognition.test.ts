@@ -4,9 +4,9 @@ import { has } from "../../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../../src/engine/build/go-tool.ts";
 import { type ChangedFile, placeHooks } from "../../src/engine/build/hooks.ts";
 import { isNameList } from "../../src/lab/names.ts";
+import type { StateLayout } from "../../src/raft/state-layout.ts";
 import { statePairsIn } from "../../src/raft/state-names.ts";
 import { readingLines, unusedNameLines } from "../../src/servers/own-raft/advice.ts";
-import type { StateLayout } from "../../src/servers/own-raft/layout.ts";
 
 it.each([
   { list: "CurrentTerm=hard.epoch, Role=mode:Primary:2", isValid: true },

@@ -38,7 +38,7 @@ class Run {
     return this.step(call, 0, "leave", { results });
   }
 
-  set(line: number, field: string, value: number, old?: number) {
+  set(line: number, field: string, value: number | null, old?: number) {
     const content = { kind: "write", target: `this.${field}`, operation: "set", value } as const;
     const changes = old === undefined ? undefined : [{ path: ["Raft", field], value, old }];
     const stack = this.stacks.push([`raft.ts:${line}`]) - 1;

@@ -151,9 +151,6 @@ async function stopIn(
   const recorded = await run(recordsWindow);
   const timeline = timelineOf(recorded);
   if (timeline === undefined) return { breakAt: event };
-  const isIdle = !timeline.entries.some((entry) => entry.event === event);
-  // A plain test then stops at its next report, which is its failure.
-  if (isIdle && timeline.hasObjects) return { breakAt: event };
   const next = timeline.entries.find((entry) => entry.event >= event);
   if (next === undefined) throw new UserError(`replay: the run ended before event ${event}`);
   if (recorded.cluster) return { breakAt: { atMs: next.atMs } };

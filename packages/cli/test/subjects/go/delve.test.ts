@@ -82,6 +82,17 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
     expect(client).toContain(`outcomes.${test}`);
   });
 
+  it("stops in an event of a plain test", async () => {
+    const cwd = newDirectory();
+    const options = ["--go", join(outcomes, "../recorded"), "--schedules", "in-turn"];
+    await start([...options, "TestNodes", "-n", "1", "--seed", "1", "-o", "logs"], { cwd });
+    const log = join(cwd, "logs", "TestNodes_0.log");
+    const { stdout } = await start(["logs", log, "--grep", "node.go:37", "--servers", "1"]);
+    const [, event] = /#(\d+)/.exec(stdout)!;
+    const { stderr } = await debug([log, "--break-at", event!], []);
+    expect(stderr).toMatch(new RegExp(`Stopped at event ${event}, .* in recorded\\.`));
+  });
+
   it("has symbols despite -s in GOFLAGS, and ends Delve if the command is killed", async () => {
     const args = ["replay", "1", "TestFails", "--go", outcomes, "--break-at"];
     const replay = start(args, { env: { GOFLAGS: "-ldflags=-s" } });
