@@ -288,15 +288,16 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(new Set(states.map(({ server }) => server.split("/")[0])).size).toBe(2);
   });
 
-  it("shows what the library of real servers reports", async () => {
+  it("shows what the library of real servers reports, and their own code", async () => {
     const { json, ask } = await run(
       "--go . TestClusterWeather -a",
       fileOf("examples/hashicorp-raft"),
     );
     const [{ event, server }] = await json("--field", "role", "--grep", "leader");
-    const { stdout, stderr } = await ask("--state", `${event}`, "--servers", server);
+    const { stdout } = await ask("--state", `${event}`, "--servers", server);
     expect(stdout).toMatch(/^raft.role +"leader"$/m);
-    expect(stderr).toContain("the fields of real servers are not observed");
+    const applied = await ask("--code", "end", "--field", "Values", "--servers", server);
+    expect(applied.stdout).toMatch(/s\.Values\[c\.Key\] = c\.Value +s\.Values\["k\d+"\] = "v/);
     const [printed] = await json("--grep", "entering leader state");
     expect(printed).toMatchObject({ server, topic: "LOGS" });
   });
