@@ -43,7 +43,7 @@ export class PageRecorder {
       : undefined;
     signal.throwIfAborted();
     if (other !== undefined) {
-      const note = `${noCode.why}, so next: and report.html show another run with the same failure`;
+      const note = `${noCode.why}, so logs and report.html show another run with the same failure`;
       return { run: await this.#withOutline(other.run, signal), otherLog: other.log, note };
     }
     const lost = maySearch ? ", and the failure was not found again with them" : "";
