@@ -74,7 +74,7 @@ export class ElectionSafety extends Check {
     if (term === this.latestTerm && server === this.latestServer) return false;
     const known = this.leaderOf.get(term);
     if (known === undefined) {
-      this.leaderOf.set(term, this.leaderNow(server, sign));
+      this.leaderOf.set(term, this.leaderNow(server, term, sign));
       this.latestTerm = term;
       this.latestServer = server;
       return true;
@@ -83,7 +83,7 @@ export class ElectionSafety extends Check {
       this.secondLeaders ??= new Set();
       this.secondLeaders.add(`${server} ${term}`);
       const sentence =
-        this.describeUnelectedLeader(this.leaderNow(server, sign), term) ??
+        this.describeUnelectedLeader(this.leaderNow(server, term, sign), term) ??
         this.describeUnelectedLeader(known, term) ??
         `term ${term} has two leaders, S${known.server} and S${server}`;
       this.violated(
@@ -104,9 +104,11 @@ export class ElectionSafety extends Check {
     return false;
   }
 
-  private leaderNow(server: number, sign: LeadershipSign): Leader {
-    const { isInspected, role } = this.facts.records[server]!;
-    const wasFollower = isRequest(sign) && isInspected && role === "follower";
+  private leaderNow(server: number, term: number, sign: LeadershipSign): Leader {
+    const record = this.facts.records[server]!;
+    // The role is from before this event, in which a follower may have won a later term.
+    const isRoleKnown = record.isInspected && record.currentTerm >= term;
+    const wasFollower = isRequest(sign) && isRoleKnown && record.role === "follower";
     return { server, sign, wasFollower, ...this.facts.now };
   }
 
