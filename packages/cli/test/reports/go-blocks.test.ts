@@ -20,7 +20,7 @@ async function blocksOf(...args: readonly string[]): Promise<ReadonlyMap<string,
   );
   const blocks = Array.from(sections, ([, headline, text]) => {
     const [, test] = /^2 of 2 runs of (\w+)/m.exec(text!) ?? [];
-    const lines = text!.replaceAll(/^(?:log:|replay:|fixed:|2 of 2 runs) .*\n/gm, "");
+    const lines = text!.replaceAll(/^(?:log:|next:|replay:|fixed:|2 of 2 runs) .*\n/gm, "");
     return [test!, `${headline}\n${lines}`] as const;
   });
   return new Map(blocks.toSorted(([a], [b]) => a.localeCompare(b)));
