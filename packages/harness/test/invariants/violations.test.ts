@@ -71,10 +71,14 @@ const examples: Record<InvariantKey, Example> = {
   electionSafety: {
     history: (world) => {
       becomeLeader(world, 0, 1);
+      world.event(1, (shown) => {
+        shown.currentTerm = 1;
+        world.save(1);
+      });
       world.event(1, () => world.send(1, "AppendEntries", noEntries));
     },
     sentence: "S1 sent AppendEntries in term 1, although it was a follower",
-    evidence: ["#4 S0: S0 became leader in term 1", "#5 S1: S1 sent AppendEntries in term 1"],
+    evidence: ["#4 S0: S0 became leader in term 1", "#6 S1: S1 sent AppendEntries in term 1"],
   },
   electionQuorum: {
     history: (world) => {
