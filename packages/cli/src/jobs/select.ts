@@ -246,11 +246,21 @@ function matchPattern(pattern: string, tests: readonly TestInfo[]): readonly Tes
   }
 }
 
+/** A word may also be a misspelt beginning of names, such as `TestClustr`. */
+function similarNames(word: string, names: readonly string[]): readonly string[] {
+  const whole = nearestNames(word, names, Math.min(word.length / 4, 20));
+  if (whole.length > 0) return whole;
+  const beginnings = names.flatMap((name) =>
+    [...name.matchAll(/(?<=[a-z])[A-Z\d_]/g)].map(({ index }) => name.slice(0, index)),
+  );
+  return nearestNames(word, [...new Set(beginnings)], Math.min(word.length / 5, 2));
+}
+
 function noTestError(word: string, tests: readonly TestInfo[]): UserError {
   // Different editions of a lab can have tests with the same name.
   const names = [...new Set(tests.flatMap((test) => [test.name, test.alias]))];
   const bare = word.replace(/^\w+:/, "");
-  const similar = nearestNames(bare, names, Math.min(bare.length / 4, 20));
+  const similar = similarNames(bare, names);
   if (/[23]X$/i.test(word) && tests.every(({ suite, isBeyond }) => suite === "go" && !isBeyond))
     return new UserError(
       `no test matches '${word}': part X needs the virtual clock and a lab's Raft package, ` +

@@ -108,6 +108,10 @@ describe("selecting tests", () => {
     expect(error.message).toMatch(/^no test matches 'TestBakup2B'; nearest: TestBackup2B, /);
   });
 
+  it("suggests the beginning of names for a misspelt one", () => {
+    expect(errorFor(["TestIntial"]).message).toMatch(/; nearest: TestInitial$/);
+  });
+
   it("rejects an invalid regular expression", () => {
     expect(errorFor(["Test("])).toMatchObject({
       exitCode: exitCodes.usage,
