@@ -33,7 +33,11 @@ const nodeWrapper =
 /** Go escapes dots in the last element of an import path, as in `yaml%2ev3.Marshal (a.go:1)`. */
 const escapedDot = /%2e(?=\S* \(\S+\.go:\d+\))/g;
 
+/** What a bare `t.Fatal()` prints. */
+const onlyPosition = /^\S+\.go:\d+: ?$/;
+
 export function rewordCause(cause: string): string {
+  if (onlyPosition.test(cause)) return `${cause.trimEnd()} the test failed without a message`;
   const unwrapped = cause.replace(nodeWrapper, "$1").replace(escapedDot, ".");
   return rewordings.reduce((text, [stored, shown]) => text.replace(stored, shown), unwrapped);
 }

@@ -6,3 +6,7 @@ it("shows the dots of a Go package's name, and leaves a test's message alone", (
     "panic: bad path %2e%2e in yaml.v3.(*parser).peek (decode.go:9)",
   );
 });
+
+it("says that a bare t.Fatal() has no message", () => {
+  expect(rewordCause("a_test.go:4: ")).toBe("a_test.go:4: the test failed without a message");
+});
