@@ -116,8 +116,10 @@ async function compile(
   if (exitCode !== 0 && isAboutLibrary(all, importPaths))
     throw doesNotCompile(target.settings, all);
   if (exitCode !== 0) {
-    const isOurFault = hooks.size > 0 && (await build(library)).exitCode === 0;
-    throw isOurFault ? new HooksDoNotCompile(all) : new CannotCompile(all);
+    if (hooks.size === 0) throw new CannotCompile(all);
+    // With hooks, an error can name a rewritten copy instead of the user's file.
+    const original = await build(library);
+    throw original.exitCode === 0 ? new HooksDoNotCompile(all) : new CannotCompile(original.all);
   }
   if (!existsSync(file)) throw new CannotCompile("it has no test files");
   return program ? "" : vet(binary, writeOverlay(library, join(workDirectory, "vet")));
