@@ -39,6 +39,8 @@ var raftStressDelays struct {
 	operations, stacks [2]uint64
 	// The hashes of these stacks, by open addressing. The table is never more than half full.
 	known [1 << 12]uint64
+	// The hashes of the return addresses of recent stacks, which save looking up their lines.
+	recent [1 << 14]uint64
 	// The lines so far that could be the slow one.
 	lines uint64
 }
@@ -94,7 +96,7 @@ func (own *raftStressGoroutine) stallNs(at raftStressPosition, phase raftStressP
 	state, kind := &raftStressDelays, raftStressBit(phase == raftStressAtStart)
 	state.operations[kind]++
 	rarity := 2 * state.operations[kind]
-	if raftStressIsNewStack() {
+	if raftStressIsNewStack(phase) {
 		state.stacks[kind]++
 		rarity = 2 + state.stacks[kind]
 	}
@@ -108,13 +110,19 @@ func (own *raftStressGoroutine) stallNs(at raftStressPosition, phase raftStressP
 	return int64(1+word>>32%raftStressSchedule.maxUnits) * 1e6
 }
 
-func raftStressIsNewStack() bool {
+func raftStressIsNewStack(phase raftStressPhase) bool {
 	state := &raftStressDelays
 	const size = uint64(len(state.known))
 	if state.stacks[0]+state.stacks[1] == size/2 {
 		return false
 	}
-	hash := raftStressStackHash() | 1
+	addresses := raftStressStackHash()
+	recent := &state.recent[addresses%uint64(len(state.recent))]
+	if *recent == addresses {
+		return false
+	}
+	*recent = addresses
+	hash := raftStressMix(raftStressLinesHash()+uint64(phase)) | 1
 	for at := hash >> 1 % size; state.known[at] != hash; at = (at + 1) % size {
 		if state.known[at] == 0 {
 			state.known[at] = hash

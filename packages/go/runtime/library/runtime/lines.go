@@ -118,6 +118,26 @@ func (line *raftStressLine) readGiven() {
 	}
 }
 
+// raftStressLinesHash returns a hash of the innermost lines on the stack, outside the runtime.
+// Return addresses would depend on what is inlined, which code hooks and print statements change.
+//
+//go:noinline
+func raftStressLinesHash() (hash uint64) {
+	const maxLines = 20
+	var pcs [2 * maxLines]uintptr
+	lines := 0
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		file, number := funcline1(findfunc(pc-1), pc-1, false)
+		if lines < maxLines && !raftStressIsInLibrary(file, "runtime/") {
+			// The linker stores each path once.
+			path := uintptr(unsafe.Pointer(unsafe.StringData(file)))
+			hash = raftStressMix(hash ^ uint64(path)<<20 ^ uint64(number))
+			lines++
+		}
+	}
+	return hash
+}
+
 // raftStressIsInlinedLibrary reports whether a file is one of those whose functions have points or
 // waits and may be inlined into the user's.
 func raftStressIsInlinedLibrary(file string) bool {

@@ -49,7 +49,7 @@ func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 func raftStressStackHash() (hash uint64) {
 	pc, sp := raftStressOwnFrame()
 	frame := raftStressFrame{pc, getg().stack.hi - sp}
-	for depth := 0; depth < 2*raftStressDepth && frame.next(); depth++ {
+	for depth := 0; depth < 4*raftStressDepth && frame.next(); depth++ {
 		hash = (hash ^ uint64(frame.pc)) * raftStressGolden
 	}
 	return raftStressMix(hash)

@@ -68,7 +68,7 @@ func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 //go:noinline
 func raftStressStackHash() (hash uint64) {
 	gp, fp := getg(), getfp()
-	for depth := 0; depth < 2*raftStressDepth && gp.stack.lo <= fp && fp < gp.stack.hi; depth++ {
+	for depth := 0; depth < 4*raftStressDepth && gp.stack.lo <= fp && fp < gp.stack.hi; depth++ {
 		frame := (*[2]uintptr)(unsafe.Pointer(fp))
 		fp, hash = frame[0], (hash^uint64(frame[1]))*raftStressGolden
 	}

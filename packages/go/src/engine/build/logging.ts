@@ -1,6 +1,6 @@
 // The standard library patches that keep logging, and the garbage that it leaves, from changing a
-// run. The functions are in runtime/library/runtime: logging.go and garbage.go.
-import { before, type Changes, type Edit, returning } from "./changes.ts";
+// run. The functions are in runtime/library/runtime: logging.go, garbage.go and initialization.go.
+import { after, before, type Changes, type Edit, returning } from "./changes.ts";
 
 /** Older versions run only as WebAssembly, where their logging may change a run. */
 const since = 23;
@@ -26,6 +26,14 @@ export const loggingChanges: Changes = {
     rand: seededSource,
     cheaprand: seededSource,
     cheaprandu64: { ...seededSource, since: 27 },
+    "doInit1(t)": {
+      ...after(
+        "firstFunc := add(unsafe.Pointer(t), 8)",
+        "raftStressBeginPackage(*(*uintptr)(firstFunc))",
+      ),
+      since,
+    },
+    main: { ...before("fn := main_main", "raftStressBeginStream(0)"), since },
     typeAssert: cacheRandom,
     interfaceSwitch: cacheRandom,
 
