@@ -49,6 +49,13 @@ func Renameat(fromAt int, from string, at int, path string) error {
 	return err
 }
 
+// raftStressLinked is deferred by Link and Symlink.
+func raftStressLinked(path string, err *error) {
+	if *err == nil {
+		raftStressTouchParent(_AT_FDCWD, path)
+	}
+}
+
 // raftStressTouchParent is called when an entry of a folder was made or removed.
 func raftStressTouchParent(at int, path string) {
 	end := len(path) - 1

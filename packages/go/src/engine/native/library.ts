@@ -125,11 +125,14 @@ export const libraryChanges: Changes = {
     ...renamed(["Mkdirat", "Renameat", "unlinkat", "Fstat"]),
     "Fchmodat(at, path, mode, flags)": { begin: "path = raftStressSocketFile(path)" },
     "Fchownat(at, path, user, group, flags)": { begin: "path = raftStressSocketFile(path)" },
-    "Link(from, to)": { begin: "raftStressKeepSocket(from)" },
+    "Link(from, to)": { begin: "raftStressKeepSocket(from); defer raftStressLinked(to, &err)" },
+    "Symlink(from, to)": { begin: "defer raftStressLinked(to, &err)" },
   },
   os: {
     checkPidfd: returning("syscall.ENOSYS"),
     "(*Process) blockUntilWaitable": returning("false, nil"),
+    // Only a write gives the copy its virtual time of modification.
+    "(*File) copyFileRange": returning("0, false, nil"),
     // Symbolic links to the user's files look like the files themselves.
     direntType: { from: "return ModeSymlink", to: "return ^FileMode(0)" },
   },
