@@ -89,14 +89,17 @@ function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string):
     return verdict("deadlock", { ...found, sites, notes: [endedEarly] });
   }
   if (deadlock !== undefined) return verdict("deadlock", { ...deadlock, sites });
+  const sentence = `still running after ${limit} of virtual time (--timeout)${where}`;
   // All goroutines were blocked for more than a second before the limit, and none was sleeping.
   const hasSleeper = lastGoroutines(text).some(({ state }) => /^sleep\b/.test(state));
   if ((run.lastWaitMs ?? 0) > 1000 && !hasSleeper) {
     const others = all.filter((each) => each !== main && !hasFrame(each, "testing.tRunner"));
     const found = deadlockOf("all-blocked", `all goroutines wait for ever${where}`, position);
-    return verdict("deadlock", { ...found, sites: [...sites, ...waitSites(others)] });
+    // If others woke up during most of the test's wait, a slow ticker may wake them again.
+    const mayContinue = (main?.waitedMs ?? 0) > 2 * run.lastWaitMs!;
+    const shown = { ...found, ...(mayContinue && { headline: sentence }) };
+    return verdict("deadlock", { ...shown, sites: [...sites, ...waitSites(others)] });
   }
-  const sentence = `still running after ${limit} of virtual time (--timeout)${where}`;
   const waitedMs = main && main.state !== "sleep" ? main.waitedMs || main.minutes * 60_000 : 0;
   const since = waitedMs > 0 &&
     run.virtualMs !== undefined && {

@@ -1,7 +1,7 @@
 // Parses failures other than test messages: panics, data races and the reports of test frameworks.
 import { causeOf, idAt, type NewFailure, positionText } from "@raft-stress/harness/failure";
 import { failingCall } from "./failing-call.ts";
-import { callsIn, innermost, isGoFrame, moduleFrames } from "./frames.ts";
+import { belowFirstPanic, callsIn, innermost, isGoFrame, moduleFrames } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { siteOf, stackSites } from "./sites.ts";
 
@@ -18,7 +18,7 @@ export function goPanic(output: string): NewFailure | undefined {
   const { frames = [], closedAt } = parseGoroutines(text)[0] ?? {};
   // The goroutine may have recovered from the closed channel, and be panicking for another reason.
   const closer = closedAt && message.includes("closed channel") ? [closedAt] : [];
-  const panicSites = stackSites(frames);
+  const panicSites = stackSites(belowFirstPanic(frames));
   const sites = panicSites.toSpliced(1, 0, ...closer.map((frame) => siteOf("closed", frame)));
   return { ...causeOf(message, innermost(callsIn(text))), ...(sites.length > 0 && { sites }) };
 }

@@ -119,6 +119,11 @@ export function ownFrames<Each extends GoFrame>(
   return frames.filter((frame) => isOwn(frame) && !isWrapper(frame));
 }
 
+/** Leaves out the deferred calls that have panicked again. Go prints the first message first. */
+export function belowFirstPanic<Each extends GoFrame>(frames: readonly Each[]): readonly Each[] {
+  return frames.slice(frames.findLastIndex(({ name }) => name === "panic") + 1);
+}
+
 /** Formats a frame's location, such as `raft.go:12`. */
 export const lineOf = ({ file, line }: Pick<GoFrame, "file" | "line">): string =>
   `${basename(file)}:${line}`;

@@ -258,6 +258,10 @@ func raftStressEntryOf(fn *funcval) *funcval {
 	if s.delayAt < raftStressAtStarts && s.isWatched == 0 || fn == nil || raftStressMeasurements > 0 {
 		return fn
 	}
+	// With another entry, a goroutine of the runtime would appear in stacks, as if it had leaked.
+	if raftStressHasPrefix(funcname(findfunc(fn.fn)), "runtime.") {
+		return fn
+	}
 	code, pc := raftStressCaller(raftStressQuietCode)
 	if code != raftStressQuietCode && s.isWatched != 0 {
 		own.childAt = raftStressVisit(raftStressLineOf(pc, raftStressAtStart))
