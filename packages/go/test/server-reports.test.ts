@@ -73,6 +73,26 @@ waited: 2500 ms
   const { cause, reason } = failureOf([["demand"], ["failure", "write", -1, []]], stacks);
   expect(cause).toBe("no write succeeds after the faults: main.dial (main.go:146)");
   expect(reason).toContain("S1 has waited since 0.500 s");
+  const handedOn = stacks.replace("2500 ms", "100 ms");
+  expect(failureOf([["demand"], ["failure", "write", -1, []]], handedOn).reason).toMatch(
+    /S1 has waited since 2.900 s, .*; another has been blocked since 1.000 s/,
+  );
+});
+
+it("a repeated line is counted only for the server that is named", () => {
+  const lines = Array.from({ length: 20 }, (_, i) => ["log", 1 + (i % 2), "error: no quorum"]);
+  const { reason } = failureOf([["demand"], ...lines, ["failure", "write", -1, []]]);
+  expect(reason).toContain("S2 logged this 10 times");
+});
+
+it("a coloured line is shown without its escape sequences", () => {
+  const line = ["log", 1, `error: ${"\u001b[36mkey=\u001b[0mvalue ".repeat(12)}`];
+  const { headline } = failureOf([
+    ["demand"],
+    ...Array(9).fill(line),
+    ["failure", "write", -1, []],
+  ]);
+  expect(headline).toMatch(/: error:( key=value){12}$/);
 });
 
 it("a step that the driver lacks is an error of raft-stress, and not of the servers", () => {
@@ -100,6 +120,24 @@ it("lost disk writes are mentioned only if they can explain the failure", () => 
   ];
   expect(notesOf(...staleRead)).toBeUndefined();
   expect(failureOf(staleRead.toSpliced(2, 0, lost)).notes).toHaveLength(1);
+});
+
+it("a panic that is recovered and repeated points at the first one, and keeps its cause", () => {
+  const output = `
+--- CRASH: process 2: server
+panic: no term [recovered, repanicked]
+
+goroutine 1 [running]:
+main.loop.func1()
+\t/app/main.go:9 +0x1
+panic({0x1, 0x2})
+\t/usr/local/go/src/runtime/panic.go:860 +0x1
+main.setTerm()
+\t/app/main.go:20 +0x1
+`;
+  const { cause, headline } = failureOf([["failure", "exit", 1, ["exit status 2"]]], output);
+  expect(cause).toBe("panic: no term in main.loop.func1 (main.go:9)");
+  expect(headline).toBe("panic: no term in main.setTerm (main.go:20)");
 });
 
 it("a panic through a logger points at the logger's caller, and keeps its cause", () => {

@@ -188,6 +188,10 @@ func (c *cluster) demandRecovery() {
 		c.fail("none", -1)
 	}
 	if c.restartsAtEnd {
+		// Without State, nothing has shown yet that each server has recovered.
+		if c.State == nil {
+			c.demandEachServer()
+		}
 		c.restartAll()
 		taker, key = c.demandWrite("write", members)
 		c.demandCatchUp()

@@ -181,6 +181,7 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
       : `S${id}${id === server ? ", which leads," : ""} answers "${shownLine(text)}"`,
   );
   const last = repeated?.lines.at(-1);
+  const repeats = repeated?.lines.filter((line) => line.server === last!.server).length;
   const firstLine =
     last &&
     record.lines.find(
@@ -198,14 +199,14 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
     headline: headlineOf(kind, run.isTrial) + (shownClue === undefined ? "" : `: ${shownClue}`),
     reason: [
       ...(kind === "form"
-        ? [`no write has reached ${record.silentServers}, so not all servers take part`]
+        ? [`writes have left no trace on ${record.silentServers}, so minorities were isolated`]
         : []),
       hasAnswers
         ? `${afterTimeout}, ${answers.join("; ")}`
         : `S${server} ${afterTimeout}: ${details[0]}`,
       ...(last
         ? [
-            `S${last.server} logged this ${repeated!.lines.length} times while the test waited: ` +
+            `S${last.server} logged this ${repeats} times while the test waited: ` +
               shownLine(last.text),
           ]
         : []),
@@ -235,9 +236,14 @@ function unusualWaits({ record, output }: ClusterRun, suspectsPeers: boolean, ig
     .sort((a, b) => rank(a) - rank(b))
     .filter(({ place }, at, all) => all.findIndex((other) => other.place === place) === at)
     .slice(0, 2)
-    .map((wait) => {
-      const lockText = wait.heldLock && `, holding the lock that it took at ${wait.heldLock}`;
-      const waitText = `has waited since ${formatSeconds(wait.sinceMs)}, in ${wait.place}`;
-      return { ...wait, sentence: `a goroutine of S${wait.server} ${waitText}${lockText ?? ""}` };
-    });
+    .map((wait) => ({ ...wait, sentence: waitSentence(wait) }));
+}
+
+function waitSentence({ server, place, heldLock, sinceMs, holderSinceMs = sinceMs }: Wait): string {
+  const since = formatSeconds(holderSinceMs);
+  const waits = `a goroutine of S${server} has waited since ${since}, in ${place}`;
+  if (!heldLock) return waits;
+  const holds = `${waits}, holding the lock that it took at ${heldLock}`;
+  if (holderSinceMs === sinceMs) return holds;
+  return `${holds}; another has been blocked since ${formatSeconds(sinceMs)}`;
 }

@@ -2,6 +2,7 @@
 import { causeOf, foundBy, type NewFailure, type Site } from "@raft-stress/harness/failure";
 import { goPanic } from "../verdict/failure.ts";
 import {
+  belowFirstPanic,
   callsIn,
   type GoFrame,
   innermost,
@@ -48,14 +49,17 @@ export function exitFailure(record: ClusterRecord, output: string): NewFailure {
     const [logger, caller] = [callsIn(serverOutput), withoutLoggers(serverOutput)].map(
       innermostText,
     );
-    // Accepted failures store the cause, which names the logger.
+    // Accepted failures store the cause, which names the logger or a call that panics again.
     const headline = caller && logger !== caller && panic.reason.replace(` in ${logger}`, "");
+    const calls = callsIn(serverOutput);
+    const isRepeated = innermostText(belowFirstPanic(calls)) !== logger;
+    const through = isRepeated ? logger : "a logger";
     return {
       ...panic,
       kind: "panic",
       sites,
       ...(headline
-        ? { headline: `${headline} in ${caller}`, reason: `S${server} panicked through a logger` }
+        ? { headline: `${headline} in ${caller}`, reason: `S${server} panicked through ${through}` }
         : { reason }),
     };
   }
@@ -90,7 +94,7 @@ const loggers = [
 
 /** Returns the stack of the goroutine that has ended a process, from the caller of its logger. */
 function withoutLoggers(text: string): readonly GoFrame[] {
-  const frames = parseGoroutines(text)[0]?.frames ?? callsIn(text);
+  const frames = belowFirstPanic(parseGoroutines(text)[0]?.frames ?? callsIn(text));
   return frames.slice(1 + frames.findLastIndex(({ name }) => loggers.some((it) => it.test(name))));
 }
 

@@ -1,13 +1,15 @@
 // Finds evidence in the log output of servers, without any knowledge of their Raft library.
+import { stripVTControlCharacters } from "node:util";
 import { normalised, remasked } from "@raft-stress/harness/failure";
 import type { ClusterRecord, LogLine } from "./record.ts";
 
 const timestampPattern = /\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-][\d:]+)?\s*/g;
 const maxLineLength = 200;
 
-/** Returns a line without its timestamp, shortened for display. */
+/** Returns a line without its timestamp and colours, shortened for display. */
 export function shownLine(text: string): string {
-  const line = text.replace(timestampPattern, "").replace(/\s+/g, " ").trim();
+  const plain = stripVTControlCharacters(text);
+  const line = plain.replace(timestampPattern, "").replace(/\s+/g, " ").trim();
   return line.length > maxLineLength ? `${line.slice(0, maxLineLength)}...` : line;
 }
 

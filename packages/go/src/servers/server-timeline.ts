@@ -60,7 +60,7 @@ export class ServerTimeline {
 
   finish(trace: readonly TraceEntry[], hasCodeHooks: boolean): Timeline {
     const code = this.#code.result();
-    if (!hasCodeHooks) return { ...timelineOfTrace(trace), waits: code.waits };
+    if (!hasCodeHooks) return { ...timelineOfTrace(trace), waits: code.waits, scope: code.scope };
     // The records have these writes too, with their goroutines and all other fields.
     const traced = timelineOfTrace(trace).entries.filter(({ topic }) => topic !== "SETS");
     return { ...code, entries: merged(traced.map(withLostObjects), withAnchors(code, trace)) };

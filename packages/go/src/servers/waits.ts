@@ -30,6 +30,8 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
           frame,
           place: callText(frame),
           sinceMs: end!.atMs - Math.max(waiter.waitedMs, holder?.waitedMs ?? 0),
+          // A lock that is held for long each time passes through a queue of older waiters.
+          holderSinceMs: holder && end!.atMs - holder.waitedMs,
           isSelect: waiter.state === "select",
           isSend: waiter.state.startsWith("chan send"),
           heldLock: holder && holderOf(links.at(-1)!).line,

@@ -281,6 +281,11 @@ it.each(
   Object.entries<Act>({
     "the commit index of S0 last changed at 0.010 s, in handle (raft.go:6)": replicate,
     "the log of S2 last changed": commit,
+    "if it only catches up slowly, raise RecoveryTime": (run) => {
+      commit(run).update(0, { log: [1, 1, 1] });
+      run.nowMs = 950;
+      return run.update(2, { log: [1, 1] });
+    },
     "3 elections were won while the test waited; S2 stopped leading term 3": (run) =>
       run.elect(1, 2, 0).elect(2, 3, 1).elect(0, 4, 2),
     "none of S0, S1, S2 leads, and their terms last changed": (run) => run.update(0, follow),

@@ -38,8 +38,17 @@ describe.runIf(has("go"))("real servers", () => {
 
   it("that never form a cluster are a set-up error", async () => {
     const { exitCode, stderr } = await run("wait:1", { FAULT: "needs-join", FORGETS: "1" });
-    expect(stderr).toContain("no write has reached S2");
+    expect(stderr).toContain("writes have left no trace on S2");
+    expect(stderr).toContain("the trial had isolated S0");
+    expect(stderr).not.toContain("without any fault");
     expect(exitCode).toBe(3);
+  });
+
+  it("are not rescued by the final restart although they have no State", async () => {
+    const plan = "kill:2 wait:300 start:2 finalRestart";
+    const { stdout } = await run(plan, { FAULT: "hangs-once" });
+    expect(stdout).toContain("a bare majority accepts no write");
+    expect((await run(plan)).exitCode).toBe(0);
   });
 
   it("may exit after an I/O error, but must not ignore it", async () => {

@@ -56,7 +56,11 @@ function leadsOf(states: readonly FinalState[], history: WriteHistory, record: C
   const leader = states
     .filter(({ latest }) => latest.role === "leader")
     .sort((a, b) => b.latest.term - a.latest.term)[0];
-  if (leader !== undefined) return replicationLeads(leader, states, history, halfwayMs);
+  if (leader !== undefined)
+    return [
+      ...replicationLeads(leader, states, history, halfwayMs),
+      ...states.flatMap((state) => slowCatchUp(state, leader, history, record)),
+    ];
   const names = servers.map((server) => `S${server}`).join(", ");
   const last = changesOf("currentTerm").at(-1)!;
   if (last.write.atMs < halfwayMs)
@@ -95,6 +99,24 @@ function replicationLeads(
   });
   // If all servers are up to date, the leader may have stopped accepting commands.
   return leads.length > 0 ? leads : ifStopped(leader, "log", "log");
+}
+
+/** A follower that still advances in the last tenth of the wait may only have needed more time. */
+function slowCatchUp(
+  { latest, lastIndex = Infinity }: FinalState,
+  leader: FinalState,
+  history: WriteHistory,
+  { checkStartMs, end }: ClusterRecord,
+): readonly string[] {
+  const lacksEntries = lastIndex < (leader.lastIndex ?? 0);
+  if (!lacksEntries && latest.commit >= leader.latest.commit) return [];
+  const last = history.writerOf(latest.server, lacksEntries ? "log" : "commitIndex");
+  const lateMs = end!.atMs - (end!.atMs - checkStartMs) / 10;
+  if (last === undefined || last.write.atMs < lateMs) return [];
+  return [
+    `the ${lacksEntries ? "log" : "commit index"} of S${latest.server} was still changing at ` +
+      `${formatSeconds(last.write.atMs)}; if it only catches up slowly, raise RecoveryTime`,
+  ];
 }
 
 function whenAndWhere({ write }: NumberedWrite): string {

@@ -15,7 +15,7 @@ import {
   waitsIn,
 } from "@raft-stress/go/cluster-verdict";
 import type { RunFailure } from "@raft-stress/harness/failure";
-import { invariants, shownPath } from "@raft-stress/harness/results";
+import { formatSeconds, invariants, shownPath } from "@raft-stress/harness/results";
 import { variationOf } from "../../../options/table.ts";
 import type { QualificationKind } from "../../../results/qualification.ts";
 import type { Scratch } from "../../../running/run-directory.ts";
@@ -126,7 +126,8 @@ export async function restartWarning(
   const { failure } = result;
   if (failure === undefined || failure.kind === "race") return undefined;
   return (
-    "no plan ends with a restart of all servers, because that fails even without faults: " +
+    "no plan ends with a restart of all servers, because a run with only that restart and the " +
+    "final checks fails: " +
     `${failure.headline ?? failure.cause}${save(result, output)}`
   );
 }
@@ -190,32 +191,59 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
       "Either the workload or the system is wrong. --workloads can leave that workload out.",
       ...(end === "stalled" ? lastLines(run) : []),
     ].join("\n");
+  const interventions = interventionLines(failure, run);
   // Omit the servers' last log lines here, because they are from long after the wrong read.
   if (id?.check === "linearizability" || id?.check === "lost-write")
     return [
       `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
       ...reason.split("\n").map((line) => `  ${line}`),
+      ...interventions,
+      ...(interventions.length > 0 ? ["A later leader may lack what an earlier one applied."] : []),
       "A server may have acknowledged a write before it was committed and applied. If that is " +
         "intended, make Write poll until the value is readable.",
-      "If reads may be stale, add a method StaleReads that returns true. Only the final reads " +
-        "must then be up to date.",
+      run.cluster?.system?.hasStaleReads
+        ? "The final reads must be up to date even with StaleReads."
+        : "If reads may be stale, add a method StaleReads that returns true. Only the final " +
+          "reads must then be up to date.",
     ].join("\n");
   const hint =
     end === "form"
       ? ["If the servers must be joined or bootstrapped, add a method AfterFirstStart."]
       : [];
-  const problem =
-    end === "majority"
-      ? "the cluster accepts no write while a minority with S0 is isolated, so no test was run. " +
-        "Check that all servers are voters, and that a write needs only a majority of them."
-      : "the cluster does not work even without any fault, so no test was run. Either a server " +
-        "has a bug, or this file or the settings of the servers are wrong.";
   return [
-    `${shownPath(path)}: ${problem}`,
+    `${shownPath(path)}: ${problemOf(end)}`,
     ...new Set([headline, ...reason.split("\n")].map((line) => `  ${line}`)),
+    ...interventions,
     ...hint,
+    ...(reason.includes("fatal error: checkptr") ? [checkptrHint] : []),
     ...lastLines(run),
   ].join("\n");
+}
+
+const checkptrHint =
+  "With -r, Go also checks unsafe pointers. GOFLAGS=-gcflags=all=-d=checkptr=0 turns that off.";
+
+function problemOf(end: string | undefined): string {
+  if (end === "majority")
+    return (
+      "the cluster accepts no write while a minority with S0 is isolated, so no test was run. " +
+      "Check that all servers are voters, and that a write needs only a majority of them."
+    );
+  if (end === "form")
+    return (
+      "the cluster accepts writes, but not while a minority is isolated, so no test was run. " +
+      "Either a server has not joined, or the others cannot elect a leader and commit."
+    );
+  return (
+    "the cluster does not work even without any fault, so no test was run. Either a server " +
+    "has a bug, or this file or the settings of the servers are wrong."
+  );
+}
+
+/** A trial has no plan, but some of its checks isolate servers. */
+function interventionLines(failure: RunFailure, { cluster }: GoRun): readonly string[] {
+  const last = cluster?.interventions.findLast(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
+  return last ? [`  at ${formatSeconds(last.atMs)}, the trial had ${last.text}`] : [];
 }
 
 const linesPerServer = 8;
