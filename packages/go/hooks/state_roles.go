@@ -46,7 +46,10 @@ func hasLeader(constants []*types.Const) bool {
 
 // roleConstants also serves a plain or an atomic field. Its own package is searched first.
 func (m *module) roleConstants(field *types.Var) []*types.Const {
-	if typed := m.constantsOf(field); len(typed) > 0 {
+	typed := m.constantsOf(field)
+	// In `Follower State = 0; Candidate = 1; Leader = 2`, only the first constant has the type.
+	isPartlyTyped := len(typed) == 1 && roleNamed(typed[0]) != ""
+	if len(typed) > 0 && !isPartlyTyped {
 		return typed
 	}
 	var local, all []*types.Const
