@@ -125,8 +125,8 @@ const valueParts: readonly (readonly [RegExp, string])[] = [
   [/(?<![a-z\d])(?:[\da-f]{8,}|(?=[a-f]*\d)[\da-f]{6,7})(?![a-z\d]|\.[a-z]+:)/gi, "#"],
   // Which server has a role depends on the run.
   [/\bS\d+\b/g, "S#"],
-  // `node1`, `peer_2`, `n3`, `leader vm4`
-  [new RegExp(`(${nodeWord}(?:_|[ =:"'-]{1,3}[A-Za-z_]+)?|\\b[nNs])\\d+${nameEnd}`, "g"), "$1#"],
+  // `node1`, `peer_2`, `n3`, `M2`, `leader vm4`
+  [new RegExp(`(${nodeWord}(?:_|[ =:"'-]{1,3}[A-Za-z_]+)?|\\b[nNsMR])\\d+${nameEnd}`, "g"), "$1#"],
   // `nodeA`, `node-b`, `leader "c"`
   [new RegExp(`(${nodeWord})(?:[A-Z]|([ =_-]["']?)[A-Za-z])${nameEnd}`, "g"), "$1$2#"],
   // Node words a bare assert.ok in either way, depending on its version.

@@ -51,6 +51,7 @@ it.each([
   ["n1", "n2"],
   ["leader vm1", "leader vm2"],
   ["nodeA", "nodeB"],
+  ["M1", "M2"],
   ["node-a", "node-b"],
   ['leader "a"', 'leader "b"'],
 ])("%s and %s are one cause, which matches what was stored for either", (first, second) => {
