@@ -141,6 +141,23 @@ it("shows the first vote that a second one overwrites", () => {
   `);
 });
 
+it("shows a restart between two votes", () => {
+  const evidence = [0, 4].map((event) => ({
+    event,
+    atMs: event,
+    server: 0,
+    text: `vote ${event}`,
+  }));
+  const failure = { kind: "violation", server: 0, symptom: { kind: "oneVote" }, evidence } as never;
+  const records = `S0 0 boot null
+    S0/a 220 set "rf.votedFor", 2 | Raft.votedFor <-
+    S0/b 0 boot null
+    S0/t 221 set "rf.isVoting", true | Raft.isVoting <-
+    S0/t 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})`;
+  const entries = traceOf("RequestVote", [[4, "request", { term: 1 }]]);
+  expect(explained("broken", records, { failure, entries }).join()).toContain("S0 restarted");
+});
+
 it("shows an assignment that lowered the term, whichever invariant it led to", () => {
   const lines = (between: string) =>
     violated(

@@ -68,6 +68,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
     explanation?.stalled?.part === "commitIndex" ? /commit/i : logPositionFields;
   const steps = all.filter(isLast).slice(-4);
   return mergeClues(
+    symptom?.kind === "oneVote" ? restartBetween(evidence, steps) : {},
     ...steps.map((step, i) => {
       const { event, server } = step;
       const { detail } = entries.findLast((it) => it.event === event && it.server === server) ?? {};
@@ -138,6 +139,14 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
       return { steps: [{ ...step, ...group }], starts };
     }),
   );
+}
+
+/** A server that has lost its first vote in a restart need not read it before the second. */
+function restartBetween(evidence: RunEvidence, votes: readonly ShownEvent[]): Clues {
+  const voter = labelOf(evidence, votes.at(-1)?.server);
+  const boot = voter && evidence.run.last(voter, "boot");
+  const isBetween = boot && votes[0]!.event < boot.event && boot.event < votes.at(-1)!.event;
+  return isBetween ? { shown: [{ record: boot }] } : {};
 }
 
 /** A handler that votes a second time overwrites the field that held its first vote. */
