@@ -94,15 +94,17 @@ for (const command of commands) {
   console.log(`$ ${command}`);
   const before = measure(oldProgram, command, dirname(file));
   const after = measure(newProgram, command, dirname(file));
-  const changes = changesBetween(before.values, after.values);
+  const changes =
+    before.hasRuns && after.hasRuns ? changesBetween(before.values, after.values) : [];
   // Two commands that both fail to start must not count as agreeing.
   if (!before.hasRuns) changes.push(`no results from OLD: ${before.stderr}`);
   if (!after.hasRuns) changes.push(`no results from NEW: ${after.stderr}`);
   if (changes.length > 0) toExamine++;
   for (const change of changes) console.log(`  ${change}`);
   const times = [before, after].map(({ cpuSeconds }) => `${cpuSeconds.toFixed(1)} s`);
+  const status = after.values.get("exit status");
   const ratio = (after.cpuSeconds / before.cpuSeconds).toFixed(2);
-  console.log(`  CPU time: ${times.join(" -> ")} (${ratio} times)`);
+  console.log(`  CPU time: ${times.join(" -> ")} (${ratio} times); exit status ${status}`);
 }
 console.log(`${commands.length - toExamine} unchanged, ${toExamine} to examine`);
 process.exitCode = toExamine > 0 ? 1 : 0;

@@ -21,8 +21,10 @@ function causesOf({ cause, further = [], failedCases = [] }) {
 /** @param {string} log */
 function engineOf(log) {
   const [header = ""] = readFileSync(log, "latin1").split("\n\n", 1);
-  const clock = /^clock: (.*)/m.exec(header)?.[1] ?? "real";
-  return /^engine: (.*)/m.exec(header)?.[1] ?? `${clock} time`;
+  // The log of a test that has fallen back to real time still names its package's engine.
+  const isSimulated = /^trace hash: (?!none)/m.test(header) && /^clock: virtual/m.test(header);
+  if (!isSimulated) return "real time";
+  return /^engine: (.*)/m.exec(header)?.[1] ?? "virtual time";
 }
 
 /** @param {number | null} status @param {string} jsonLines */

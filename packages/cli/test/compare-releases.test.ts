@@ -17,9 +17,10 @@ function valuesOf(status: number, header: string, run: object, checks: object) {
 }
 
 it("shows changes of the status, verdicts, engines, causes and invariants", () => {
-  const before = valuesOf(0, "engine: wasm", { outcome: "pass" }, { Votes: 5, Terms: 7 });
+  const simulated = "clock: virtual\nengine: wasm\ntrace hash: 1f";
+  const before = valuesOf(0, simulated, { outcome: "pass" }, { Votes: 5, Terms: 7 });
   const failed = { outcome: "fail", cause: "late" };
-  const after = valuesOf(1, "clock: real", failed, { Votes: 0, Terms: 9 });
+  const after = valuesOf(1, simulated.replace("1f", "none"), failed, { Votes: 0, Terms: 9 });
   expect(changesBetween(before, after)).toEqual([
     "A: runs with the cause 'late': 0 -> 1",
     "A: runs with the engine real time: 0 -> 1",
