@@ -17,7 +17,7 @@ export function stalledRuns(tests: Cause["tests"]): number {
 
 /** Experiments may have shown that the failure does not need the stalls. */
 const needsNoStalls = ({ proof }: ShownCause["failure"]) =>
-  ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");
+  proof?.needsNoDelay || ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");
 
 export function stallRemarks({ failure }: ShownCause): readonly string[] {
   return needsNoStalls(failure) ? [] : lastStallTexts(failure);

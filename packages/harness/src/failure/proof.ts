@@ -35,4 +35,6 @@ export interface Proof {
   readonly goOn?: string;
   /** Whether an inconclusive search at least showed that the failure depends on preemption. */
   readonly needsPreemption?: boolean;
+  /** Whether its goroutines need only be overtaken, which can happen on a machine of any speed. */
+  readonly needsNoDelay?: boolean;
 }

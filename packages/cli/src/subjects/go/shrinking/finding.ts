@@ -85,6 +85,8 @@ export type ExperimentFinding =
 export function proofOf(finding: ExperimentFinding): Omit<Proof, "command"> {
   const counts = ({ failed, runs }: Rate) => ({ failed, runs });
   const lines = "lines" in finding ? finding.lines.map(rowOf) : [];
+  const needsNoDelay =
+    finding.type === "slowLines" && finding.lines.every(({ delayMs }) => delayMs === 0);
   return {
     type: finding.type,
     sentence: sentenceOf(finding),
@@ -92,6 +94,7 @@ export function proofOf(finding: ExperimentFinding): Omit<Proof, "command"> {
     ...("rate" in finding && "control" in finding && { control: counts(finding.control) }),
     ...(lines.length > 0 && { lines }),
     ...(finding.type === "slowLines" && { meanwhile: finding.meanwhile }),
+    ...(needsNoDelay && { needsNoDelay }),
     ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
     ...(finding.type === "unproven" &&
       (finding.last !== undefined || finding.control.runs > 0) && { needsPreemption: true }),
