@@ -81,7 +81,10 @@ export async function ask(
     const other = await opened?.substitute?.(log.file, asksAboutCode(question));
     if (other === undefined) return await answerAll();
     if (other.log === undefined) {
-      warn("the failure was not found again with the hooks that record your code");
+      warn(
+        "the failure was not found again with the hooks that record your code; " +
+          "to search for longer, run the test with --code-hooks",
+      );
       return await answerAll();
     }
     const mayChangeRun = !other.hasOwnEvents || !namesEvent(question);

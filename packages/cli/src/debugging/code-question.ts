@@ -9,6 +9,7 @@ import {
   select,
   type Timeline,
   type TimelineEntry,
+  textOf,
   windowsAround,
 } from "@raft-stress/harness/timeline";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -106,9 +107,12 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const why = whyNoSource(view, sources);
   if (why !== undefined) return why;
   if (format.isJson) return view.calls.map((call) => callJson(call, sources));
+  // A goroutine can be delayed before its first step.
+  const delays = kept.filter((it) => it.topic === "SLOW" && view.withoutCode.includes(it.event));
+  const empty = view.withoutCode.filter((event) => !delays.some((it) => it.event === event));
   const rest = [
-    view.withoutCode[0] !== undefined &&
-      `No step of your code was recorded in #${view.withoutCode.join(", #")}.`,
+    ...delays.map((entry) => `#${entry.event} g${entry.goroutine}: ${textOf(entry)}.`),
+    empty.length > 0 && `No step of your code was recorded in #${empty.join(", #")}.`,
     view.related[0] !== undefined && `For related calls, use --code ${view.related.slice(0, 4)}.`,
     view.isFolded && "To unfold all calls and loops, add --topics all",
   ].filter((it) => it !== false);

@@ -41,7 +41,8 @@ export function fold(
   const focus =
     found.find(({ event, isAnchor }) => event === around && isAnchor) ??
     found.findLast(({ event, stack }) => event <= (around ?? -1) && stack !== undefined);
-  if (!topics && !/\.\w+:\d/.test(grep ?? "")) leaveOut(routine(timeline, focus));
+  const namesLine = /\.\w+:\d/.test(grep ?? "");
+  if (!topics && !namesLine) leaveOut(routine(timeline, focus));
   if (around !== undefined && topics === undefined) {
     const isCrowded = () => shown.length > room && (field ?? grep) === undefined;
     if (isCrowded()) leaveOut(initialValue);
@@ -49,6 +50,8 @@ export function fold(
       leaveOut(belowService(timeline, found, focus));
     if (isCrowded() && timeline.hasObjects) leaveOut(withoutEffect(shown, focus));
     if (isCrowded()) leaveOut(repeats(shown, around));
+    const isValueSearch = grep !== undefined && field === undefined && !namesLine;
+    if (isValueSearch && timeline.hasObjects && shown.length > room) leaveOut(innerMatches(shown));
     const next = 1 + shown.findLastIndex(({ event }) => event <= around);
     const end = Math.min(Math.max(next + screen.later, room), shown.length);
     const start = Math.max(end - room, 0);
@@ -122,6 +125,16 @@ function withoutEffect(all: readonly TimelineEntry[], focus: TimelineEntry | und
     const isPlain = entry.topic === "LINE" || (entry.topic === "SETS" && !entry.changes);
     return isPlain ? "plain statement" : undefined;
   };
+}
+
+/** Each retry handles a value again, which would push the clients' operations off the screen. */
+function innerMatches(all: readonly TimelineEntry[]): Reason {
+  const keyOf = ({ server, stack }: TimelineEntry) => `${server} ${stack}`;
+  const last = new Map(all.map((entry) => [keyOf(entry), entry]));
+  const first = new Map(all.toReversed().map((entry) => [keyOf(entry), entry]));
+  const kept = new Set([...first.values(), ...last.values()]);
+  return (entry) =>
+    entry.goroutine === undefined || kept.has(entry) ? undefined : "further visit";
 }
 
 /** Of the entries in which a line does the same and changes nothing, the nearest one stays. */

@@ -6,6 +6,7 @@ import {
   type ServerState,
   type Timeline,
 } from "@raft-stress/harness/timeline";
+import { pluralise } from "../terminal/text.ts";
 
 /** Outside a lab, goroutines often wait in a helper, such as the method of a future. */
 const callerOf = ({ hasObjects }: Timeline, { callers = [] }: GoroutineWait) =>
@@ -39,8 +40,12 @@ export function waitsJson(timeline: Timeline, state: ServerState, event: number)
 const maxBriefLines = 5;
 
 /** An applier waits long in every run, but a lock should soon be free, and a delay over. */
-const isUnusual = ([wait]: readonly GoroutineWait[]) =>
-  Number(wait!.locks.length > 0 || /Lock|delayed|ready/.test(wait!.reason));
+function rankOf([wait]: readonly GoroutineWait[]): number {
+  const { locks, reason } = wait!;
+  if (locks.length > 0) return 0;
+  if (/Lock|delayed|ready/.test(reason)) return 1;
+  return reason === "t.Run" ? 3 : 2;
+}
 
 export function waitLines(
   timeline: Timeline,
@@ -49,7 +54,7 @@ export function waitLines(
   isBrief: boolean,
 ): readonly string[] {
   const all = isBrief
-    ? groupsOf(timeline, states, event).sort((a, b) => isUnusual(b) - isUnusual(a))
+    ? groupsOf(timeline, states, event).sort((a, b) => rankOf(a) - rankOf(b))
     : states.flatMap((state) => groupsOf(timeline, [state], event));
   const rows = all.slice(0, isBrief ? maxBriefLines : undefined).map((group) => {
     const { goroutine, reason, function: name, place, locks, sinceEvent } = group[0]!;
@@ -71,9 +76,6 @@ export function waitLines(
   const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
   const aligned = (row: string[]) => row.map((cell, i) => cell.padEnd(widths[i]!)).join("  ");
   const more = all.length - rows.length;
-  return [
-    "",
-    `Goroutines that wait${more > 0 ? ` (--state end alone shows ${more} more places)` : ""}:`,
-    ...rows.map((row) => aligned(row).trimEnd()),
-  ];
+  const rest = more > 0 ? ` (--state end alone shows ${pluralise(more, "more place")})` : "";
+  return ["", `Goroutines that wait${rest}:`, ...rows.map((row) => aligned(row).trimEnd())];
 }

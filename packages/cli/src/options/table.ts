@@ -213,8 +213,8 @@ const go = {
     description: "The time of day in UTC at which each run starts.",
   }),
   codeHooks: toggle(
-    "Run plain Go tests and real servers with the hooks that record their code. You do not need " +
-      "it: raft-stress sets it in the log of a failure that it had to find again for `logs`.",
+    "Run plain Go tests and real servers with the hooks that record their code. Use it if `logs` " +
+      "cannot find a failure again with them. raft-stress sets it in the log of one that it has.",
   ),
   coverprofile: text(
     "FILE",

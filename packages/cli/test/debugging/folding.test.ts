@@ -47,6 +47,15 @@ it("shows the plain statements of the event's goroutine only", () => {
   expect(folded(all, 3)).toEqual([[2, 3], "Left out: 1 plain statement"]);
 });
 
+it("keeps a client's operation and the outer visits of a line, if a search would not fit", () => {
+  const put = { event: 0, atMs: 0, server: 0, topic: "CALL", content: "write k3" };
+  const all = [put, ...many((event) => entry(event, "resends k3"))];
+  const timeline = { ...timelineOf(all), hasObjects: true };
+  const { entries, remark } = fold(timeline, all, { grep: "k3", around: 60 });
+  expect(entries.map(({ event }) => event)).toEqual([0, 1, 60]);
+  expect(remark).toContain("58 further visits");
+});
+
 it("does not take k30 for k3", () => {
   const all = ["read k3", "read k30", "read K3: done"].map((text, i) => entry(i, text));
   expect(select(timelineOf(all), { grep: "k3" })).toEqual([all[0], all[2]]);

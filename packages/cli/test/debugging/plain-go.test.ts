@@ -180,6 +180,69 @@ func TestZero(t *testing.T) {
     expect((await run(cwd, ...oneRun, "--code-hooks")).text).toContain("1 passed, 0 failed");
   });
 
+  it.runIf(has("linux", "go")).each(["native", "wasm"])(
+    "leave the stalls as they are on %s, although they prevent inlining",
+    async (engine) => {
+      const cwd = newDirectory();
+      writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
+      const source = `package m
+import ("sync"; "testing")
+var mu sync.Mutex
+func inlined(depth int) { next(depth - 1) }
+var next func(int)
+func descend(depth int) {
+	mu.Lock()
+	mu.Unlock()
+	if depth > 0 { inlined(depth) }
+}
+func TestDeep(t *testing.T) { next = descend; descend(40) }`;
+      writeFileSync(join(cwd, "deep_test.go"), source);
+      const command = `--go . -n 10 -p 1 --schedules stalls --engine ${engine} --json -`.split(" ");
+      const hashes = async (...more: string[]) =>
+        (await run(cwd, ...command, ...more)).text.match(/"traceHash":"\w+"/g);
+      const plain = await hashes();
+      expect(plain).toHaveLength(10);
+      expect(await hashes("--code-hooks")).toEqual(plain);
+    },
+  );
+
+  it.runIf(has("linux", "go"))("leave random numbers independent of what is linked", async () => {
+    const numberWith = async (imported: string) => {
+      const cwd = newDirectory();
+      writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
+      const source = `package m
+import ("math/rand"; "testing"; _ "${imported}")
+var early = rand.Int()
+func TestRandom(t *testing.T) { t.Fatal("drew", early, rand.Int()) }`;
+      writeFileSync(join(cwd, "random_test.go"), source);
+      return /drew (\d+) (\d+)/.exec((await run(cwd, ...oneRun)).text)!.slice(1);
+    };
+    const numbers = await numberWith("fmt");
+    expect(numbers[0]).not.toBe(numbers[1]);
+    expect(await numberWith("encoding/gob")).toEqual(numbers);
+  });
+
+  it.runIf(has("linux", "go"))("show a late start, and a wait for a socket", async () => {
+    const cwd = newDirectory();
+    writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
+    const source = `package m
+import ("net"; "testing"; "time")
+func TestLate(t *testing.T) {
+	listener, _ := net.Listen("tcp", "127.0.0.1:0")
+	go func() { listener.Accept() }()
+	go func() { listener.Close() }()
+	time.Sleep(time.Millisecond)
+	t.Fatal("still open")
+}`;
+    writeFileSync(join(cwd, "late_test.go"), source);
+    const slow = ["--slow-lines", "start:late_test.go:6=10ms"];
+    const report = await run(cwd, ...oneRun, ...slow, "--report", "-o", "logs");
+    const [, next] = /next: \S+ (logs .*)/.exec(report.text)!;
+    const { text } = await run(cwd, ...next!.split(" "));
+    expect(text).toContain("raft-stress delays this goroutine by 10ms");
+    expect(text).toMatch(/IO wait .* at late_test.go:5/);
+  });
+
   it.runIf(has("linux", "go", "cc"))("record a data race in a file with cgo", async () => {
     const cwd = newDirectory();
     const files = {

@@ -6,6 +6,7 @@ import {
   type Scope,
   type Timeline,
 } from "@raft-stress/harness/timeline";
+import { isDependencyFrame, isGoFrame, positionOf } from "../verdict/frames.ts";
 import { handWrittenFrames } from "./generated-files.ts";
 import { type ObjectOwners, ObjectWrites } from "./object-writes.ts";
 import { RecordContents } from "./record-contents.ts";
@@ -44,12 +45,8 @@ export class CodeTimeline {
     const origin = this.recorder.take(record);
     if (origin === undefined) return undefined;
     if (record.kind === "+cut" && origin.stack !== undefined) this.#cutStacks.add(origin.stack);
-    if (record.kind === "+delay") {
-      const how =
-        record.delayNs > 0 ? `by ${durationText(record.delayNs)}` : "until the others wait";
-      const entry = entryAt(origin, "SLOW", `raft-stress delays this goroutine ${how}`);
-      this.recorder.add({ ...entry, isAnchor: true });
-    }
+    if (record.kind === "+delay")
+      this.recorder.add({ ...entryAt(origin, "SLOW", delayText(record)), isAnchor: true });
     const found = isFromTesting(record) ? undefined : this.#contents.of(record);
     if (found !== undefined) this.recorder.add(entryAt(origin, ...found));
     return origin;
@@ -65,6 +62,16 @@ export class CodeTimeline {
           `${[...places].slice(0, 3).join(", ")}`;
     return { ...timeline, waits: timeline.waits ?? [], hasObjects: true, fieldsNote };
   }
+}
+
+/** An entry's stack has only the user's frames, so the text names those of a dependency. */
+function delayText({ delayNs, callers }: ExecutionRecord<"+delay">): string {
+  const how = delayNs > 0 ? `by ${durationText(delayNs)}` : "until the others wait";
+  const text = `raft-stress delays this goroutine ${how}`;
+  const innermost = callers.find((frame) => !isGoFrame(frame));
+  if (innermost === undefined || !isDependencyFrame(innermost)) return text;
+  const { name, location } = positionOf(innermost);
+  return `${text}, in ${name} (${location})`;
 }
 
 /** Package testing prints the messages of a test again, long after they were recorded. */

@@ -23,13 +23,12 @@ export class GoroutineWaits {
     this.#end(key, event);
     const [own, ...callers] = this.#userFrames(record.callers);
     if (record.kind === "+woken" || isKilled || own === undefined) return;
-    const isRpc = record.callers.some(({ name }) => name.endsWith(".(*ClientEnd).Call"));
     const wait = {
       ...{ server, group, goroutine, from: event, until: endless },
       function: own.name.replace(/^.*\/[^.]*\.|^\w+\./, "").replace(/^\(.*?\)\./, ""),
       place: placeOf(own),
       callers: callers.map(placeOf).filter((place) => place !== placeOf(own)),
-      reason: isRpc ? "RPC" : record.reason,
+      reason: reasonOf(record),
       sinceMs: Math.max(Math.round(atMs * 1e3 - record.waitedNs / 1e3) / 1e3, 0),
       sinceEvent: record.sinceEvent || undefined,
       locks: this.#userFrames(record.locks).map(placeOf),
@@ -49,4 +48,12 @@ export class GoroutineWaits {
     if (wait !== undefined) wait.until = event;
     this.#open.delete(key);
   }
+}
+
+/** labrpc, t.Run and the simulated sockets wait on channels that are not the user's. */
+function reasonOf({ reason, callers }: ExecutionRecord<"+wait">): string {
+  if (callers.some(({ name }) => name.endsWith(".(*ClientEnd).Call"))) return "RPC";
+  const waiter = callers.find(({ name }) => !name.startsWith("runtime."));
+  if (reason === "chan receive" && waiter?.name === "testing.(*T).Run") return "t.Run";
+  return reason === "select" && waiter?.name.startsWith("net.") ? "IO wait" : reason;
 }

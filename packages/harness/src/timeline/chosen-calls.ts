@@ -103,8 +103,28 @@ function fociOf(timeline: Timeline, events: readonly number[]): readonly Focus[]
   return [...given, ...others.toSorted((a, b) => a.rank - b.rank)];
 }
 
-const outerAt = (timeline: Timeline, position: number) =>
-  outermost(statementsOf(timeline).get(position)!, position);
+function outerAt(timeline: Timeline, position: number): Call {
+  const statement = statementsOf(timeline).get(position)!;
+  const outer = outermost(statement, position);
+  const isMain = timeline.hasObjects && outer.function.name === "main";
+  if (!isMain) return outer;
+  // A server may run its event loop below main, whose start-up would then fill the screen.
+  let loop: Call | undefined;
+  for (let call = statement.call; call !== outer; call = call.caller!)
+    if (isInEndlessLoop(call)) loop = call;
+  return loop ?? outer;
+}
+
+function isInEndlessLoop(call: Call): boolean {
+  if (!loopingCalls.has(call)) {
+    const line = call.statements.at(-1)?.line ?? 0;
+    const isInLoop = call.statements.some((it) => it.line <= line && line <= (it.loopEnd ?? 0));
+    loopingCalls.set(call, isInLoop && call.results === undefined);
+  }
+  return loopingCalls.get(call)!;
+}
+
+const loopingCalls = new WeakMap<Call, boolean>();
 
 /** Returns the step of an event's anchor, or the one at which its goroutine is stalled or waits. */
 function anchorOf(timeline: Timeline, event: number): number | undefined {
@@ -113,12 +133,28 @@ function anchorOf(timeline: Timeline, event: number): number | undefined {
   const owners = statementsOf(timeline);
   const marked = entries.findIndex((it) => it.event === event && it.isAnchor);
   if (marked >= 0) return stepNear(timeline, owners, marked);
+  const observed = stepOfObservation(timeline, event);
+  if (observed !== undefined) return observed;
   const [wait, ...others] = waits.filter(({ sinceEvent }) => sinceEvent === event);
   if (wait === undefined || others.some((other) => !isSameActor(other, wait))) return undefined;
   const last = entries.findLastIndex(
     (it, i) => it.event <= event && owners.has(i) && isSameActor(it, wait),
   );
   return last < 0 ? undefined : last;
+}
+
+/** A real server's answer or new state is seen after the code that has made it. */
+function stepOfObservation(timeline: Timeline, event: number): number | undefined {
+  const { entries } = timeline;
+  const start = entries.findIndex((it) => it.event === event);
+  const seen = entries[start];
+  if (seen === undefined || !["RETN", "STAT"].includes(seen.topic)) return undefined;
+  const owners = statementsOf(timeline);
+  const last = entries.findLastIndex(
+    (it, i) => i < start && it.server === seen.server && owners.has(i),
+  );
+  const isRecent = last >= 0 && seen.atMs - entries[last]!.atMs <= justBeforeMs;
+  return isRecent ? last : undefined;
 }
 
 /**

@@ -1,7 +1,7 @@
 // Decides which inner calls and which rounds of loops are worth their lines in a view of the code.
 import { type Call, type Loop, positionsIn, type Statement, stepOf, withLoops } from "./calls.ts";
 import type { ChosenCall, Focus } from "./chosen-calls.ts";
-import { gapText, isEffect, notesOf, stillWaitsText } from "./code-notes.ts";
+import { gapText, isEffect, notesOf, stillWaitsText, unrecordedStartText } from "./code-notes.ts";
 import { isLiteral, isPlain, isStub, onlyLogs, roleOf } from "./code-roles.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
 
@@ -115,6 +115,8 @@ export class Layout {
     this.#page.blocks.push(block);
     this.#page.size += framingLines;
     this.#previous = undefined;
+    const earlier = chosen.isWhole ? undefined : unrecordedStartText(this.#timeline, call);
+    if (earlier !== undefined) this.#addRemark(earlier, context);
     this.#addAll(call.statements, context);
     const last = block.items.findLast(({ depth }) => depth === 0);
     const showsEnd = last && "statement" in last && last.statement === call.statements.at(-1);
@@ -212,7 +214,9 @@ export class Layout {
       const innerRank = rank === "always" ? context.rank : rank;
       const within = { block, depth: depth + 1, end: inner, rank: innerRank };
       const { file, name } = call.function;
-      if (file !== statement.call.function.file)
+      // Without a heading, a further call would seem to continue the one before it.
+      const shownFile = (open.at(-2) ?? statement.call).function.file;
+      if (file !== statement.call.function.file || file !== shownFile)
         this.#addRemark(`${name} in ${file}`.trim(), within);
       this.#addAll(call.statements, within);
     }

@@ -1,6 +1,6 @@
 // Words what is shown beside the lines of a call, and between them.
 
-import { type Call, positionsIn, type Statement, stepOf } from "./calls.ts";
+import { type Call, isSameActor, positionsIn, type Statement, stepOf } from "./calls.ts";
 import { fieldName } from "./code-reads.ts";
 import type { CodeStep, Operand } from "./code-step.ts";
 import { TESTER } from "./names.ts";
@@ -254,6 +254,16 @@ export function stillWaitsText(timeline: Timeline, call: Call): string | undefin
   if (end === undefined) return unrecordedText(timeline, timeline.entries[last]!);
   const waitedMs = Math.round(end.atMs - timeline.entries[last]!.atMs);
   return `still waits in #${end.event}, ${waitedMs} ms later`;
+}
+
+/** Says where to find the beginning of a call that has waited since before the recorded steps. */
+export function unrecordedStartText(timeline: Timeline, call: Call): string | undefined {
+  const { entries, hasObjects, waits = [] } = timeline;
+  if (!hasObjects || call.args !== undefined) return undefined;
+  const first = entries[call.start]!;
+  const wait = waits.findLast((it) => isSameActor(it, first) && it.from < first.event);
+  const advice = wait?.sinceEvent === undefined ? "" : `; see --code ${wait.sinceEvent}`;
+  return `its earlier lines are not shown${advice}`;
 }
 
 /** Outside a lab, many events pass within a millisecond, so a window often ends within a call. */

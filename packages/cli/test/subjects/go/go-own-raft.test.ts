@@ -107,6 +107,17 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(readdirSync(cwd)).toEqual(["logs"]);
   });
 
+  it("shows the handler that has answered a client, without the trial's notes", async () => {
+    const { cwd } = await run(example, [...plan("write:L:1"), "-a"]);
+    const ask = (...question: string[]) =>
+      start(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
+    const results = await ask("--topics", "RETN");
+    const [, event, server] = /#(\d+) +(S\d) +RETN write .*: done/.exec(results.stdout)!;
+    const { stdout, stderr } = await ask("--code", event!);
+    expect(stdout).toMatch(new RegExp(`^#\\d+ \\S+ s +${server} .*\\n\\S*(?:main|store)\\.go:`));
+    expect(stderr).not.toContain("invariants");
+  });
+
   it.runIf(has("linux", "go", "chromium"))("shows them in report.html", async () => {
     const directory = copyOfExample("election.go", "r.isMajority(len(votes))", "true");
     const { cwd } = await run(directory, ["TestCluster", "-n", "20", "--bail", "--report"]);

@@ -94,7 +94,10 @@ func raftStressBeSlow(gp *g) {
 		gap.goid, gap.server, gap.lock = gp.goid, own.server, own.lock
 		raftStressTellCallers(gp, own.at)
 	}
-	RaftStressNoteOutsideLab("+delay", ns)
+	// Nothing overtakes a goroutine if all others wait or yield too.
+	if pp := gp.m.p.ptr(); ns != 0 || pp.runqtail-pp.runqhead > raftStressYielding {
+		RaftStressNoteOutsideLab("+delay", ns)
+	}
 	if ns != 0 && !raftStressIsInBubble(gp) {
 		raftStressSleep(gp, ns)
 	} else if line.hasDelay {

@@ -34,8 +34,12 @@ export async function selectWithPlans(
 ): Promise<readonly TestInfo[]> {
   const selected = select([...names, ...planTestsIn(directory)]);
   const { plan } = opened.options;
-  if (cluster !== undefined && selected.some(({ name }) => cluster.has(name)))
-    return cluster.runnableTests(selected, plan, notify, announce);
+  if (cluster !== undefined && selected.some(({ name }) => cluster.has(name))) {
+    if (!opened.isQuestion) return cluster.runnableTests(selected, plan, notify, announce);
+    // A question gives no verdict, so what is checked and skipped does not concern it.
+    const ignore = () => {};
+    return cluster.runnableTests(selected, plan, ignore, ignore);
+  }
   if (plan !== undefined) checkPlan(plan, selected, plans);
   const isPossible = ({ isBeyond, name }: TestInfo) =>
     !isBeyond ||
