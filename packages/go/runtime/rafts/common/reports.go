@@ -191,17 +191,34 @@ func raftStressSite() int32 {
 	if site != 0 {
 		return site
 	}
-	site = int32(len(raftStressSites) + 1)
-	raftStressSites[hash] = site
-	stack := make([]uintptr, 8)
+	var lines raftStressStackLines
+	var found [len(lines)]runtime.Frame
+	stack := make([]uintptr, len(lines))
 	depth := runtime.Callers(4, stack)
 	frames := runtime.CallersFrames(stack[:depth])
-	for level, hasMore := 0, depth > 0; hasMore; level++ {
-		var frame runtime.Frame
-		frame, hasMore = frames.Next()
-		raftStressDescribe(int(site), level, frame)
+	for level := range found[:depth] {
+		found[level], _ = frames.Next()
+		lines[level].file = found[level].File
+		lines[level].number = found[level].Line
 	}
+	site = raftStressSitesByLines[lines]
+	if site == 0 {
+		site = int32(len(raftStressSitesByLines) + 1)
+		raftStressSitesByLines[lines] = site
+		for level, frame := range found[:depth] {
+			raftStressDescribe(int(site), level, frame)
+		}
+	}
+	raftStressSites[hash] = site
 	return site
+}
+
+// The number of a site is part of the trace hash, so it must not depend on what is inlined.
+var raftStressSitesByLines = map[raftStressStackLines]int32{}
+
+type raftStressStackLines [8]struct {
+	file   string
+	number int
 }
 
 func raftStressDescribe(site, level int, frame runtime.Frame) {
