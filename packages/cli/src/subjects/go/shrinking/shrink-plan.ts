@@ -100,9 +100,27 @@ async function shrinkKeepingRate(
 ): Promise<PlanCandidate> {
   const accept = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
   const smallest = await shrinkPass(trials, from, accept);
+  if (!mostlyFails(rate)) return smallest;
+  if (smallest.steps.length <= readableSteps) return withoutSpareSteps(trials, smallest, accept);
   // A shorter, readable plan is worth it even if verifying a fix then takes a few more runs.
-  if (!mostlyFails(rate) || smallest.steps.length <= readableSteps) return smallest;
   return shrinkPass(trials, smallest, failsAsOften(trials, { failed: 1, runs: 3 }));
+}
+
+/**
+ * A small sample can keep a step by bad luck, and readers take each step of a short plan for a part
+ * of the bug. So a step that the failing seed does not need gets a second sample.
+ */
+async function withoutSpareSteps(trials: Trials, plan: PlanCandidate, accept: AcceptPlan) {
+  let best = plan;
+  for (let index = plan.steps.length - 1; index > 0 && !trials.isSearchOver; index--) {
+    const smaller = { ...best, steps: best.steps.toSpliced(index, 1) };
+    if (!isValidPlan(smaller.steps)) continue;
+    const sameSeed = await failsOnce(trials, 1)(smaller);
+    if (sameSeed === undefined) continue;
+    const seed = await accept(smaller);
+    if (seed !== undefined) best = { ...smaller, seed };
+  }
+  return best;
 }
 
 /**
