@@ -11,6 +11,7 @@ import {
 import { isEffect, longWaitEnd } from "./code-notes.ts";
 import { latestInput } from "./code-reads.ts";
 import { isComparison, isStub } from "./code-roles.ts";
+import { stepOfObservation } from "./observed-steps.ts";
 import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 
 /** Some steps of one call that the reader should see. */
@@ -141,20 +142,6 @@ function anchorOf(timeline: Timeline, event: number): number | undefined {
     (it, i) => it.event <= event && owners.has(i) && isSameActor(it, wait),
   );
   return last < 0 ? undefined : last;
-}
-
-/** A real server's answer or new state is seen after the code that has made it. */
-function stepOfObservation(timeline: Timeline, event: number): number | undefined {
-  const { entries } = timeline;
-  const start = entries.findIndex((it) => it.event === event);
-  const seen = entries[start];
-  if (seen === undefined || !["RETN", "STAT"].includes(seen.topic)) return undefined;
-  const owners = statementsOf(timeline);
-  const last = entries.findLastIndex(
-    (it, i) => i < start && it.server === seen.server && owners.has(i),
-  );
-  const isRecent = last >= 0 && seen.atMs - entries[last]!.atMs <= justBeforeMs;
-  return isRecent ? last : undefined;
 }
 
 /**
