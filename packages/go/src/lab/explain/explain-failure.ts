@@ -104,9 +104,8 @@ function addExplanation(
   const deciding = failure.kind === "violation" ? decidingRecords(run, slice) : [];
   const withDeciding = mergeClues({ shown: deciding.map((record) => ({ record })) }, clues);
   const steps = chooseSteps(run, withDeciding, slice, deciding.length);
-  const aboutVotes = failure.symptom?.kind === "oneVote" ? (clues.shown ?? []) : [];
-  const restarts = aboutVotes.map(({ record }) => record).filter(({ kind }) => kind === "boot");
-  const decidingEvents = [...unsaved, ...restarts, ...deciding].map(({ event }) => event);
+  const named = (clues.shown ?? []).filter((it) => it.isDeciding).map(({ record }) => record);
+  const decidingEvents = [...unsaved, ...named, ...deciding].map(({ event }) => event);
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);

@@ -106,6 +106,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
           showAndSlice(rpc.answer, keysIn(rpc.answer.message, isWanted), distance, step.text),
           sliceFrom(replied.filter(isStateWrite).slice(-1), startDistance.close),
           symptom?.kind === "oneVote" ? overwrittenVote(run, rpc.answer, distance) : {},
+          symptom?.kind === "logTerms" ? lastLogWrite(run, rpc.answer) : {},
         );
       }
       const afterReply = detail?.kind === "reply" && rpc?.return && run.pathFrom(rpc.return);
@@ -146,7 +147,14 @@ function restartBetween(evidence: RunEvidence, votes: readonly ShownEvent[]): Cl
   const voter = labelOf(evidence, votes.at(-1)?.server);
   const boot = voter && evidence.run.last(voter, "boot");
   const isBetween = boot && votes[0]!.event < boot.event && boot.event < votes.at(-1)!.event;
-  return isBetween ? { shown: [{ record: boot }] } : {};
+  return isBetween ? { shown: [{ record: boot, isDeciding: true }] } : {};
+}
+
+/** The slice from a wrong term leads to the entry's append, not to the handler that kept it. */
+function lastLogWrite(run: RecordedRun, answer: ExecutionRecord): Clues {
+  const writes = run.pathTo(answer).filter(isStateWrite);
+  const record = writes.findLast((it) => /(?:entries|logs?)$/i.test(targetOf(it)));
+  return record ? { shown: [{ record, isDeciding: true }] } : {};
 }
 
 /** A handler that votes a second time overwrites the field that held its first vote. */

@@ -36,12 +36,20 @@ export function decidingRecords(run: RecordedRun, { ranked }: Slice): readonly E
   const field = write.key ?? written.at(-1);
   const history = field === undefined ? [] : historyOf(run, write.record, field);
   const overwritten = writes.find(({ record }) => record === history.at(-1));
-  for (const { record } of overwritten ? [write, overwritten] : [write]) {
+  const sources =
+    overwritten && dependsOnOldValue(run, write.record, field!) ? [write, overwritten] : [write];
+  for (const { record } of sources) {
     const restart = restartOf(run, record, field);
     if (restart.length > 0) return restart;
   }
   const input = recentInput(run, write.record);
   return input === undefined ? [write.record] : [write.record, input];
+}
+
+/** A restart rightly resets a volatile field, so that matters only if the write builds on it. */
+function dependsOnOldValue(run: RecordedRun, write: ExecutionRecord, field: Key): boolean {
+  if (persistentNames.test(field)) return true;
+  return write.kind === "set" && (run.siteOf(write)?.reads.includes(field) ?? false);
 }
 
 /** If a write loads a field, returns it with the last save, or with a write that was not saved. */
