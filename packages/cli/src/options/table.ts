@@ -214,7 +214,7 @@ const go = {
   }),
   codeHooks: toggle(
     "Run plain Go tests and real servers with the hooks that record their code. Use it if `logs` " +
-      "cannot find a failure again with them. raft-stress sets it in the log of one that it has.",
+      "says that a failure was not found again with these hooks.",
   ),
   coverprofile: text(
     "FILE",

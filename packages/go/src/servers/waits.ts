@@ -30,7 +30,7 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
           frame,
           place: callText(frame),
           sinceMs: end!.atMs - Math.max(waiter.waitedMs, holder?.waitedMs ?? 0),
-          // A lock that is held for long each time passes through a queue of older waiters.
+          // The holder may have got the lock long after other goroutines began to wait for it.
           holderSinceMs: holder && end!.atMs - holder.waitedMs,
           isSelect: waiter.state === "select",
           isSend: waiter.state.startsWith("chan send"),

@@ -142,7 +142,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
   );
 }
 
-/** A server that has lost its first vote in a restart need not read it before the second. */
+/** Shows a restart between two votes. The slice misses it if the second does not read votedFor. */
 function restartBetween(evidence: RunEvidence, votes: readonly ShownEvent[]): Clues {
   const voter = labelOf(evidence, votes.at(-1)?.server);
   const boot = voter && evidence.run.last(voter, "boot");
