@@ -18,12 +18,13 @@ func (RaftStressCluster) AfterFirstStart(ctx context.Context, server int) error 
 `
   .replace('"os/exec"', '"os"; "os/exec"')
   .replace(/return (exec\.Command.*), dir\)/, 'cmd := $1, "."); cmd.Dir = dir; return cmd');
-const cwd = project({
+const files = {
   ...Object.fromEntries(
     ["go.mod", "main.go", "rpc.go", "storage.go"].map((name) => [name, read(name)]),
   ),
   "cluster_test.go": clusterFile,
-});
+};
+const cwd = project(files);
 const run = (plan: string, env: Record<string, string> = {}) =>
   start(["--go", ".", "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1"], {
     cwd,
@@ -42,6 +43,26 @@ describe.runIf(has("go"))("real servers", () => {
     expect(stderr).toContain("the trial had isolated S0");
     expect(stderr).not.toContain("without any fault");
     expect(exitCode).toBe(3);
+  });
+
+  // The advice compiles the standard library again.
+  it("that misuse a pointer under -r get advice that works", { tags: "nightly" }, async () => {
+    const unsafeCode = `package main
+import ("os"; "unsafe")
+var small = make([]byte, 64)
+var large *[1 << 20]byte
+func init() {
+	if len(os.Args) > 1 && os.Args[len(os.Args)-1] == "." {
+		large = (*[1 << 20]byte)(unsafe.Pointer(&small[0]))
+	}
+}`;
+    const cwd = project({ ...files, "unsafe.go": unsafeCode });
+    const args = ["--go", ".", "TestClusterWeather", "--plan", "cluster:3 wait:1", "-n", "1", "-r"];
+    const refused = await start(args, { cwd });
+    expect(refused.stderr).toContain("fatal error: checkptr");
+    const [, GOFLAGS] = refused.stderr.match(/GOFLAGS=(\S+) turns that off/)!;
+    const advised = await start(args, { cwd, env: { GOFLAGS } });
+    expect(advised.exitCode, advised.stdout + advised.stderr).toBe(0);
   });
 
   it("are not rescued by the final restart although they have no State", async () => {
