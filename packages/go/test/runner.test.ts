@@ -4,6 +4,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { wholeRun } from "@raft-stress/harness/timeline";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { compileTests, type GoRun, GoRunner } from "../dist/index.js";
@@ -175,6 +176,11 @@ it.runIf(has("go"))(
         "left",
       ]);
       expect(first.traceHash).toBe(again.traceHash);
+      // This scope makes the host throw in the middle of the run, which is no crash of the test.
+      const scope = { ...wholeRun, code: [null] };
+      const recorded = runner.run({ ...job, isRecorded: true, hasTimeline: true, scope });
+      const error = await recorded.catch((thrown) => thrown);
+      expect(error.stack).toContain("HostCalls.handle");
     } finally {
       await runner.close();
       rmSync(scratch, { recursive: true, force: true });

@@ -39,7 +39,7 @@ var raftStressCodes [1 << 11]uint64
 // raftStressCodeOf returns the kind of code at a return address.
 func raftStressCodeOf(pc uintptr) raftStressCode {
 	known := &raftStressCodes[(pc^pc>>11)%uintptr(len(raftStressCodes))]
-	if *known>>2 != uint64(pc) {
+	if *known&^3 != uint64(pc)<<2 {
 		*known = uint64(pc)<<2 | uint64(raftStressCodeAt(pc))
 	}
 	return raftStressCode(*known & 3)

@@ -243,12 +243,14 @@ func raftStressWritePlace(pc uintptr) {
 	if *known != pc {
 		*known, function = pc, findfunc(pc-1)
 	}
+	// From Go 1.28 on, addresses in WebAssembly have the top bit set, which JSON's numbers lack.
+	address := int64(uint64(pc) &^ (1 << 63))
 	if !function.valid() {
-		raftStressPutInt(int64(pc))
+		raftStressPutInt(address)
 		return
 	}
 	raftStressPut("[")
-	raftStressPutInt(int64(pc))
+	raftStressPutInt(address)
 	inlined, frame := newInlineUnwinder(function, pc-1)
 	for ; frame.valid(); frame = inlined.next(frame) {
 		file, line := inlined.fileLine(frame)

@@ -61,6 +61,11 @@ const ticksNs = { lab: 1e6, other: 5000 };
 
 const whyNoRoom = "has more than 8 KB of arguments and variables for a program";
 
+/** Only these errors come from the Go program. An error of the host is no failure of the test. */
+function isTrap(error: unknown): error is Error {
+  return [WebAssembly.RuntimeError, RangeError, TimedOut].some((type) => error instanceof type);
+}
+
 /**
  * The simulated machine of one run. Its processes share a clock, random numbers and sockets, and
  * run one at a time on the calling thread.
@@ -195,14 +200,14 @@ export class WasmMachine implements ProcessHost {
 
   /** Ends a process that has thrown out of WebAssembly, with the line that Go would print. */
   #handleTrap(process: GoProcess, error: unknown): void {
-    if (error instanceof StopRun) throw error;
     if (error instanceof KilledItself) return;
+    if (!isTrap(error)) throw error;
     const isTimeout = error instanceof TimedOut;
     const line = isTimeout
       ? "panic: test timed out after its limit"
       : `fatal error: ${error instanceof RangeError ? "stack overflow" : error}`;
     if (!isTimeout) this.call(process, "heading", Buffer.from("CRASH"));
-    this.call(process, undefined, Buffer.from(`${line}\n\n${(error as Error).stack}\n`));
+    this.call(process, undefined, Buffer.from(`${line}\n\n${error.stack}\n`));
     (isTimeout ? this.#first : process).exitCode = 2;
   }
 

@@ -1,6 +1,7 @@
 // Types for the parts of the WebAssembly JavaScript API that we use. @types/node lacks them.
 declare global {
   namespace WebAssembly {
+    class RuntimeError extends Error {}
     class Module {
       constructor(bytes: Uint8Array);
     }
