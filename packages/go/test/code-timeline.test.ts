@@ -15,7 +15,8 @@ it.each([
   { callers: [lock, own, dependency], where: "" },
   { callers: [lock, dependency, own], where: ", in pool.Get (pool.go:30)" },
 ])("names a dependency only if a goroutine is delayed inside it: %#", ({ callers, where }) => {
-  const timeline = new CodeTimeline(wholeRun, { actorOf: () => ({ server: -1 }) });
+  const actors = { actorOf: () => ({ server: -1 }), holderOf: () => -1, onNode() {} };
+  const timeline = new CodeTimeline(wholeRun, actors);
   const origin = { position: 0, event: 1, atMs: 0, process: 0, goroutine: 1, server: null };
   timeline.take({ ...origin, kind: "+delay", delayNs: 5_000_000, callers });
   expect(timeline.result().entries.map(({ content }) => content)).toEqual([

@@ -177,7 +177,7 @@ it.runIf(has("go"))(
       ]);
       expect(first.traceHash).toBe(again.traceHash);
       // This scope makes the host throw in the middle of the run, which is no crash of the test.
-      const scope = { ...wholeRun, code: [null] };
+      const scope = { ...wholeRun, code: [null as never] };
       const recorded = runner.run({ ...job, isRecorded: true, hasTimeline: true, scope });
       const error = await recorded.catch((thrown) => thrown);
       expect(error.stack).toContain("HostCalls.handle");

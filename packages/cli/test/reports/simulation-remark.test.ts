@@ -4,7 +4,7 @@ import { proofOf } from "../../src/subjects/go/shrinking/finding.ts";
 
 const line = { file: "queue.go", line: 43 };
 const stalls = [{ atMs: 10, delayMs: 20, phase: "before", place: "queue.go:9", callers: [] }];
-const cause = { count: 2, tests: [{ found: { stalled: 2 } }], shortest: {} };
+const cause = { count: 2, tests: [{ found: { stalled: 2 } }], shortest: {} } as never;
 
 /** A failure with stalls, which an experiment has reproduced by delaying some lines. */
 function reproducedWith(delaysMs: readonly number[]) {
@@ -15,8 +15,8 @@ function reproducedWith(delaysMs: readonly number[]) {
     replay: { variation: {}, seeds: [] },
     rate: { failed: 20, runs: 20 },
     control: { failed: 0, runs: 20 },
-  });
-  return { failure: { stalls, proof } };
+  } as never);
+  return { failure: { stalls, proof } } as never;
 }
 
 it("does not mention stalls if another order of goroutines is enough for the failure", () => {
@@ -27,6 +27,6 @@ it("does not mention stalls if another order of goroutines is enough for the fai
 
 it("mentions stalls if the failure needs any line to be late", () => {
   const shown = reproducedWith([0, 5]);
-  expect(simulationRemark(cause, shown).sentence).toContain("2 failed runs had injected stalls");
+  expect(simulationRemark(cause, shown)?.sentence).toContain("2 failed runs had injected stalls");
   expect(stallRemarks(shown)).toEqual(["at 0.010 s for 20 ms, before queue.go:9"]);
 });
