@@ -166,7 +166,13 @@ func (note *raftStressNote) count(address uintptr) (isTooMany, isFirst bool) {
 		address++
 	}
 	repeats, event := &raftStressRepeats, raftStressEventMark()+1
-	site := &repeats.sites[uint64(address)*raftStressGolden>>54]
+	slot := uint64(address) * raftStressGolden >> 54
+	site := &repeats.sites[slot]
+	// Two sites of one loop that shared a slot would reset each other's count forever.
+	const maxProbes = 16
+	for probe := uint64(1); probe < maxProbes && site.event == event && site.key != address; probe++ {
+		site = &repeats.sites[(slot+probe)%uint64(len(repeats.sites))]
+	}
 	if site.key != address || site.event != event {
 		site.key, site.event, site.count = address, event, 0
 	}
