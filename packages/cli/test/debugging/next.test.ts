@@ -120,7 +120,9 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
 
   it("shows the save and the load of a vote that a restart has lost", async () => {
     const preset = "saved := persisted{VotedFor: none}";
-    const cwd = copyOf("examples/go-lab", "raft/raft.go", "var saved persisted", preset);
+    // The restart and the load are then separate events, as after a preemption.
+    const slowPreset = `time.Sleep(time.Microsecond)\n${preset}`;
+    const cwd = copyOf("examples/go-lab", "raft/raft.go", "var saved persisted", slowPreset);
     const plan = "--plan 'servers:3 split:02/12 restartVoters:2 wait:1200'";
     const { answer } = await next(`--go raft TestElectionsUnderFire2X -n 20 ${plan}`, cwd);
     expect(answer).toMatch(/SAVE .*VotedFor:0/);

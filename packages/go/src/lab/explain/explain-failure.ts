@@ -104,7 +104,11 @@ function addExplanation(
   const deciding = failure.kind === "violation" ? decidingRecords(run, slice) : [];
   const withDeciding = mergeClues({ shown: deciding.map((record) => ({ record })) }, clues);
   const steps = chooseSteps(run, withDeciding, slice, deciding.length);
-  const named = (clues.shown ?? []).filter((it) => it.isDeciding).map(({ record }) => record);
+  // The code of a load shows its whole restart, which must not take the place of the save.
+  const triggers = new Set<unknown>(deciding.map((record) => run.triggerOf(record)));
+  const named = (clues.shown ?? [])
+    .filter(({ isDeciding, record }) => isDeciding && !triggers.has(record))
+    .map(({ record }) => record);
   const decidingEvents = [...unsaved, ...named, ...deciding].map(({ event }) => event);
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
