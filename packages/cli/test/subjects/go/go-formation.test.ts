@@ -46,14 +46,15 @@ describe.runIf(has("go"))("real servers", () => {
   });
 
   // The advice compiles the standard library again.
-  it("that misuse a pointer under -r get advice that works", { tags: "nightly" }, async () => {
+  it.runIf(has("cc"))("get working advice if checkptr ends them", { tags: "nightly" }, async () => {
     const unsafeCode = `package main
 import ("os"; "unsafe")
-var small = make([]byte, 64)
-var large *[1 << 20]byte
+var small []byte
+var large *[1 << 20]uint64
 func init() {
 	if len(os.Args) > 1 && os.Args[len(os.Args)-1] == "." {
-		large = (*[1 << 20]byte)(unsafe.Pointer(&small[0]))
+		small = make([]byte, 64)
+		large = (*[1 << 20]uint64)(unsafe.Pointer(&small[0]))
 	}
 }`;
     const cwd = project({ ...files, "unsafe.go": unsafeCode });

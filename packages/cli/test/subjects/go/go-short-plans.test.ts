@@ -44,8 +44,8 @@ describe.runIf(has("go"))("part X", () => {
 
   it("fails with its steps, its winner and its note, and passes after the fix", async () => {
     const plan = "servers:3 snapshots:1 elect:all wait:200 restartBeforeSave:F:3 submit:1 wait:400";
-    const { stdout, exitCode, log } = await run(plan, "saves-snapshot-in-two-steps");
-    expect(stdout).toContain("a server applies commands out of order");
+    const { stdout, stderr, exitCode, log } = await run(plan, "saves-snapshot-in-two-steps");
+    expect(stdout, stderr).toContain("a server applies commands out of order");
     expect(stdout).toMatch(/\d s {2}wait for a leader \(S\d\)/);
     expect(stdout).toMatch(/just before save 3 of a follower \(S\d\)/);
     expect(stdout).toMatch(/note: +at its last start, S\d had no snapshot in its Persister/);
