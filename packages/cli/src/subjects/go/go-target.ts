@@ -47,6 +47,7 @@ export function goTarget({
       `--go ${basename(directory)}${race ? " with the race detector" : ""}` +
       (tags === undefined ? "" : `, tags ${tags}`),
     go,
+    sharedDirectory: directory,
     timeoutMs: timeoutMs + killGraceMs,
     launch: ({ test }, keepDirectory) => ({
       file: keepDirectory === undefined ? binary : resolve(keepDirectory, basename(binary)),

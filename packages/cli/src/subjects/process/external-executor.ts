@@ -29,6 +29,7 @@ import type { ProcessExit } from "./outcome.ts";
 import { markerName, RunProcesses } from "./process-group.ts";
 import { RunLog } from "./run-log.ts";
 import { runProcess } from "./run-process.ts";
+import { SharedDirectory } from "./shared-directory.ts";
 import type { ExternalJob, ProcessSpec, ProcessTarget } from "./target.ts";
 
 interface ExecutorParts {
@@ -63,6 +64,7 @@ export class ExternalExecutor implements Executor {
   readonly #load = new LoadMonitor();
   readonly #active = new Set<ActiveRun>();
   readonly #checkTimer = setInterval(() => this.#check(), checkEveryMs).unref();
+  #shared: SharedDirectory | undefined;
 
   constructor(parts: ExecutorParts) {
     this.#parts = parts;
@@ -84,6 +86,8 @@ export class ExternalExecutor implements Executor {
 
   async #runJob(job: Job, onResult: (result: RunResult) => void): Promise<void> {
     const { options, target, scratch, firstIteration, keepDirectory } = this.#parts;
+    this.#shared ??= this.#openSharedDirectory();
+    const startedAt = new Date();
     const directory = scratch.newDirectory();
     const log = new RunLog(directory.output, options.logLimit);
     const worker = this.#freeWorker();
@@ -111,9 +115,11 @@ export class ExternalExecutor implements Executor {
       await awaitInterrupt(ending.signal);
       if (ending.exitCode !== 0) checkSpace(directory);
       log.keepBelowLimit();
+      const result = this.#result(externalJob, ending, log, directory);
+      const hasOverlapped = otherRuns > 0 || this.#active.size > 1;
       onResult({
         job,
-        ...this.#result(externalJob, ending, log, directory),
+        ...(hasOverlapped ? this.#withSharedFiles(result, startedAt) : result),
         ...time,
         ...(target.lostChecks && { lostChecks: target.lostChecks }),
         external: {
@@ -151,6 +157,20 @@ export class ExternalExecutor implements Executor {
         files: filesOf(directory),
       }),
     };
+  }
+
+  #openSharedDirectory(): SharedDirectory | undefined {
+    const { target, options, keepDirectory, scratch } = this.#parts;
+    if (target.sharedDirectory === undefined) return undefined;
+    const { json, junit, summary, history } = options;
+    const reports = [json, junit, summary, history].filter((path) => path !== undefined);
+    return new SharedDirectory(target.sharedDirectory, [keepDirectory, scratch.path, ...reports]);
+  }
+
+  #withSharedFiles(result: Omit<RunResult, "job">, startedAt: Date): Omit<RunResult, "job"> {
+    if (result.outcome === "pass" || this.#shared === undefined) return result;
+    const facts = [...(result.facts ?? []), ...this.#shared.factsOfFailure(startedAt)];
+    return { ...result, facts };
   }
 
   /** Returns the lowest worker number that no active run is using. */

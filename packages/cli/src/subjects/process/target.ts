@@ -32,6 +32,8 @@ export interface ProcessTarget {
   readonly subject: string;
   /** The package of a Go test, as the user gave it. */
   readonly go?: string;
+  /** The directory in which all runs work, and which they should therefore not change. */
+  readonly sharedDirectory?: string;
   /** Real milliseconds until a run is sent the timeout signal. */
   readonly timeoutMs: number;
   /**

@@ -170,3 +170,30 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/failed run wrote to \S+lock, which all runs/);
   });
 });
+
+const meetsOtherRun = `package a
+
+import ("os"; "testing"; "time")
+
+func TestMeet(t *testing.T) {
+	os.CreateTemp("cache", "")
+	for {
+		if entries, _ := os.ReadDir("cache"); len(entries) > 2 {
+			t.Fatal("found the file of another run")
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
+func TestFail(t *testing.T) { t.Fatal("by itself") }
+`;
+
+it.runIf(has("go"))("a directory that runs in real time share is reported", async () => {
+  const cwd = project({ "go.mod": "module a\n", "a_test.go": meetsOtherRun, "cache/old": "" });
+  const args = ["--go", ".", "--clock", "real", "-p", "2", "--json", "runs.jsonl"];
+  const alone = await start([...args, "TestFail", "-n", "10"], { cwd });
+  expect(alone.stdout).toMatch(/\n0 passed, 10 failed$/);
+  expect(alone.stdout).not.toContain("changed during");
+  const together = await start([...args, "TestMeet", "-n", "2"], { cwd });
+  expect(together.stdout).toContain("cache changed during a failed run");
+});
