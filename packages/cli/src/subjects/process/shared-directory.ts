@@ -44,7 +44,7 @@ export class SharedDirectory {
     const changed = this.#changedSince(startedAt.getTime() - tickMs);
     if (changed === undefined) return [];
     const isTop = changed === this.#path;
-    const what = isTop ? "The package's directory" : shownPath(changed);
+    const what = isTop ? "The package's directory" : `The path '${shownPath(changed)}'`;
     const text =
       `${what} changed during a failed run. Runs in real time share it, so another run may have ` +
       "caused the failure: use t.TempDir(), or -p 1";

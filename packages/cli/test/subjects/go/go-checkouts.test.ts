@@ -134,6 +134,15 @@ func TestRename(t *testing.T) {
 	expect("../data/moved", "o")
 }
 
+func TestTimes(t *testing.T) {
+	check(os.WriteFile("new", []byte("new"), 0600))
+	before, _ := os.Stat("new")
+	// The real clock of the file system must tick before the copy is made.
+	for i := 0; i < 3000; i++ { os.Stat("new") }
+	check(os.Truncate("state", 0))
+	if after, _ := os.Stat("new"); !after.ModTime().Equal(before.ModTime()) { t.Fatal(after) }
+}
+
 func TestShared(t *testing.T) { check(create(os.Getenv("SHARED"))) }
 
 func create(path string) error {
@@ -162,6 +171,11 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
       expect(readFileSync(join(cwd, file), "utf8")).toBe("old");
   });
 
+  it("a copy does not change the times of other files", async () => {
+    const { stdout } = await start([...args, "TestTimes", "--strict"], { cwd });
+    expect(stdout).toMatch(/\n3 passed, 0 failed$/);
+  });
+
   it.runIf(has("symlinks")).each(["path", "link"])("a shared %s is reported", async (kind) => {
     const outside = newDirectory();
     if (kind === "link") symlinkSync(outside, join(cwd, "link"));
@@ -169,6 +183,45 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
     const { stdout } = await start([...args, "TestShared"], { cwd, env });
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/failed run wrote to \S+lock, which all runs/);
   });
+});
+
+const usesLocks = `package a
+
+import ("io"; "os"; "syscall"; "testing")
+
+func lock(file *os.File, how int) error {
+	return syscall.Flock(int(file.Fd()), how|syscall.LOCK_NB)
+}
+
+func TestFile(t *testing.T) {
+	reader, _ := os.Open("data/db")
+	reader.Read(make([]byte, 1))
+	if err := lock(reader, syscall.LOCK_SH); err != nil { t.Fatal(err) }
+	if rest, _ := io.ReadAll(reader); string(rest) != "ld" { t.Fatal(rest) }
+	writer, _ := os.OpenFile("data/db", os.O_RDWR, 0)
+	defer writer.Close()
+	if lock(writer, syscall.LOCK_EX) == nil { t.Fatal("the reader's lock had no effect") }
+	reader.Close()
+	if err := lock(writer, syscall.LOCK_EX); err != nil { t.Fatal(err) }
+}
+
+func TestDirectory(t *testing.T) {
+	first, _ := os.Open("data")
+	defer first.Close()
+	if err := lock(first, syscall.LOCK_EX); err != nil { t.Fatal(err) }
+	os.WriteFile("data/new", nil, 0600)
+	second, _ := os.Open("data")
+	if lock(second, syscall.LOCK_EX) == nil { t.Fatal("the first lock had no effect") }
+}
+
+func TestBoth(t *testing.T) { TestDirectory(t); TestFile(t) }
+`;
+
+it.runIf(has("go"))("a lock on one of the package's files works as in go test", async () => {
+  const cwd = project({ "go.mod": "module a\n", "a_test.go": usesLocks, "data/db": "old" });
+  const args = ["--go", ".", "-n", "4", "-p", "4", "--engine", "native", "--strict"];
+  expect((await start(args, { cwd })).stdout).toMatch(/\n12 passed, 0 failed$/);
+  expect((await execa("go", ["test", "-vet=off"], { cwd })).stdout).toContain("PASS");
 });
 
 const meetsOtherRun = `package a
@@ -195,5 +248,5 @@ it.runIf(has("go"))("a directory that runs in real time share is reported", asyn
   expect(alone.stdout).toMatch(/\n0 passed, 10 failed$/);
   expect(alone.stdout).not.toContain("changed during");
   const together = await start([...args, "TestMeet", "-n", "2"], { cwd });
-  expect(together.stdout).toContain("cache changed during a failed run");
+  expect(together.stdout).toContain("The path 'cache' changed during a failed run");
 });

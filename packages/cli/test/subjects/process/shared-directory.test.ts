@@ -25,7 +25,7 @@ describe("a failed run in a shared directory", () => {
   ])("gets a note after a write to %s", (name, shown) => {
     const { write, notes } = openPackage();
     write(name);
-    expect(notes()).toEqual([expect.stringContaining(`${shown} changed during a failed run`)]);
+    expect(notes()).toEqual([expect.stringContaining(`${shown}' changed during a failed run`)]);
   });
 
   it("gets a note if the file is gone again", () => {

@@ -14,6 +14,7 @@ const (
 	raftStressRenameat2 = goarch.IsAmd64*316 + goarch.IsArm64*276
 	raftStressCopyRange = goarch.IsAmd64*326 + goarch.IsArm64*285
 	raftStressPwritev2  = goarch.IsAmd64*328 + goarch.IsArm64*287
+	raftStressStatAt    = goarch.IsAmd64*262 + goarch.IsArm64*79
 	// arm64 has no dup2, and no call 250.
 	raftStressDup2 = goarch.IsAmd64*33 + goarch.IsArm64*250
 )
@@ -55,6 +56,7 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	SYS_CHDIR:             {raftStressOnPath, 0b1},
 	SYS_FCHMODAT:          {raftStressOnPath, 0b10},
 	SYS_FCHOWNAT:          {raftStressOnPath, 0b10},
+	SYS_FLOCK:             {raftStressOnPath, 0},
 	SYS_UTIMENSAT:         {raftStressOnPath, 0b110},
 	SYS_INOTIFY_ADD_WATCH: {raftStressOnPath, 0b10},
 

@@ -99,6 +99,8 @@ func (c *raftStressCall) preparePaths() {
 		raftStressPreparePath("content", _AT_FDCWD, raftStressTextAt(c.pointers[0]))
 	case SYS_CHDIR:
 		raftStressPreparePath("name", _AT_FDCWD, raftStressTextAt(c.pointers[0]))
+	case SYS_FLOCK:
+		raftStressPrepareLock(c.numbers[0])
 	case SYS_INOTIFY_ADD_WATCH:
 		raftStressPreparePath("watch", _AT_FDCWD, raftStressTextAt(c.pointers[1]))
 	}
@@ -141,16 +143,54 @@ func raftStressPreparePath(use string, at int, path string) {
 		return
 	}
 	hasLink := raftStressHasLink(at, path)
-	if paths.folder.length == 0 {
-		paths.folder.setDirectory(raftStressFirstFile)
-	}
 	if !paths.link.setDirectory(at) {
 		return
 	}
 	base := paths.link.text()
-	if hasLink || use == "watch" || !stringslite.HasPrefix(base, paths.folder.text()) {
+	if hasLink || use == "watch" || !raftStressIsPrivate(base) {
 		raftStressAskAboutPath(use, base, path)
 	}
+}
+
+//go:norace
+func raftStressIsPrivate(realPath string) bool {
+	folder := &raftStressPaths.folder
+	if folder.length == 0 {
+		folder.setDirectory(raftStressFirstFile)
+	}
+	return stringslite.HasPrefix(realPath, folder.text())
+}
+
+// raftStressPrepareLock moves a descriptor from one of the user's files to the run's copy. A lock
+// on the original would exclude other runs, but not the writers of this run.
+//
+//go:norace
+func raftStressPrepareLock(fd uintptr) {
+	mode, _, err := RawSyscall6(SYS_FCNTL, fd, F_GETFL, 0, 0, 0, 0)
+	if err != 0 || mode&O_ACCMODE != O_RDONLY {
+		return
+	}
+	path := &raftStressPaths.link
+	hasPath := path.setDirectory(int(fd))
+	if !hasPath || raftStressIsPrivate(path.text()) {
+		return
+	}
+	hasCopy := raftStressAskAboutPath("lock", "/", path.text())
+	if !hasCopy {
+		return
+	}
+	name := unsafe.Pointer(unsafe.StringData("locked\x00"))
+	own, _, err := RawSyscall6(SYS_OPENAT, raftStressFirstFile, uintptr(name), O_RDONLY, 0, 0, 0)
+	if err != 0 {
+		return
+	}
+	const fromStart, fromCurrent = 0, 1
+	offset, _, _ := RawSyscall6(SYS_LSEEK, fd, 0, fromCurrent, 0, 0, 0)
+	flags, _, _ := RawSyscall6(SYS_FCNTL, fd, F_GETFD, 0, 0, 0, 0)
+	RawSyscall6(SYS_LSEEK, own, offset, fromStart, 0, 0, 0)
+	RawSyscall6(SYS_DUP3, own, fd, 0, 0, 0, 0)
+	RawSyscall6(SYS_FCNTL, fd, F_SETFD, flags, 0, 0, 0)
+	RawSyscall6(SYS_CLOSE, own, 0, 0, 0, 0, 0)
 }
 
 //go:norace
@@ -168,6 +208,7 @@ func raftStressHasLink(at int, path string) bool {
 }
 
 // raftStressAskAboutPath reports whether the host knows by now that the run changes a shared file.
+// For a lock, it reports whether the link "locked" in the run's folder now leads to a copy.
 //
 //go:norace
 func raftStressAskAboutPath(use, base, path string) bool {

@@ -69,11 +69,14 @@ func Fstat(fd int, stat *Stat_t) error {
 // raftStressHideTimes replaces the times that the kernel has taken from the real clock with the
 // second before the run. So a file that the run has not changed is older than any that it writes.
 func raftStressHideTimes(stat *Stat_t) {
-	var folder Stat_t
+	var link Stat_t
 	var realNow Timespec
-	RawSyscall6(SYS_FSTAT, 40, uintptr(unsafe.Pointer(&folder)), 0, 0, 0, 0)
+	// This link is as old as the run's folder, whose own time changes when the host adds a file.
+	name := unsafe.Pointer(unsafe.StringData("real-sources\x00"))
+	RawSyscall6(raftStressStatAt, raftStressFirstFile, uintptr(name),
+		uintptr(unsafe.Pointer(&link)), _AT_SYMLINK_NOFOLLOW, 0, 0)
 	RawSyscall6(SYS_CLOCK_GETTIME, 0, uintptr(unsafe.Pointer(&realNow)), 0, 0, 0, 0)
-	realStart, start := folder.Ctim.Nano(), raftStressStartTime()
+	realStart, start := link.Ctim.Nano(), raftStressStartTime()
 	isReal := func(time Timespec) bool {
 		at := time.Nano()
 		return stat.Ctim.Nano() < realStart ||

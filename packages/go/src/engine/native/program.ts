@@ -178,10 +178,7 @@ class Program {
       this.#readVariables.add(query.slice(1));
       this.#answer(0);
     } else if (query.startsWith(pathQuery)) {
-      const [use, base, path] = query.slice(1).split("\0");
-      this.#copies ??= new CopyOnWrite(this.#task.path);
-      this.#copies.prepare(use as FileUse, path!, base);
-      this.#answer(Number(this.#copies.sharedFile !== undefined));
+      this.#answer(Number(this.#preparePath(query.slice(1))));
     } else if (query === verdictQuery) {
       // With the race detector the run continues, because a later data race takes precedence.
       this.#answer(Number(!this.#task.isRace && this.#reader.isDecided?.() === true));
@@ -194,6 +191,15 @@ class Program {
       this.#watchdog!.isPaused = true;
       this.#port.postMessage(query);
     }
+  }
+
+  /** Returns the answer to raftStressAskAboutPath of copies_linux.go. */
+  #preparePath(question: string): boolean {
+    const [use, base, path] = question.split("\0");
+    this.#copies ??= new CopyOnWrite(this.#task.path);
+    if (use === "lock") return this.#copies.prepareLock(path!, this.#task.layout);
+    this.#copies.prepare(use as FileUse, path!, base);
+    return this.#copies.sharedFile !== undefined;
   }
 
   #awaitDebugger(virtualMs: number): void {

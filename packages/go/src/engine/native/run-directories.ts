@@ -20,7 +20,7 @@ const directoriesOf = (path: string, layout: RunLayout) => [
 export function makeRunDirectory(path: string, layout: RunLayout, binary: string): void {
   createLayout(path, layout);
   symlinkSync(binary, `${path}/go.test`);
-  // For sources_linux.go.
+  // For sources_linux.go. The time of the first link also tells files_linux.go what is older.
   symlinkSync(`${layout.source}/`, `${path}/real-sources`);
   symlinkSync(`${virtualRunDirectory}/${layout.top}/`, `${path}/own-sources`);
   for (const directory of directoriesOf(path, layout))

@@ -2,7 +2,7 @@
 // anything behind a link, it gets its own version. So runs that only read pay nothing.
 import fs from "node:fs";
 import { dirname, join, sep } from "node:path";
-import { createLink, linkMark } from "./run-layout.ts";
+import { createLink, linkMark, type RunLayout } from "./run-layout.ts";
 
 /**
  * What a run is about to do: create, move, remove or enter a `name`, change the `content` or the
@@ -36,6 +36,21 @@ export class CopyOnWrite {
     // A later copy would look like an event to the watcher.
     if (isPrivate && use === "watch")
       for (const name of namesIn(current)) this.#makePrivate(join(current, name), use);
+  }
+
+  /**
+   * Makes the link `locked` lead to the run's own version of a file or directory that it has opened
+   * for reading. Returns false if the run does not mirror `original`.
+   */
+  prepareLock(original: string, { source, top }: RunLayout): boolean {
+    if (!original.startsWith(source + sep)) return false;
+    const path = top + original.slice(source.length);
+    this.prepare("content", path);
+    const link = join(this.#root, "locked");
+    // Renaming replaces the link of an earlier lock.
+    fs.symlinkSync(path, `${link}.new`);
+    fs.renameSync(`${link}.new`, link);
+    return true;
   }
 
   /** Records that a file is about to be changed where it is. */
