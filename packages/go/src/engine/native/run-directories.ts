@@ -51,7 +51,15 @@ export class RunDirectoryPool {
   }
 
   removeAll(): void {
-    for (const path of [...this.#idle.values()].flat()) removeRunDirectory(path);
+    for (const path of [...this.#idle.values()].flat()) {
+      try {
+        removeRunDirectory(path);
+      } catch (error) {
+        // The runs of another package may still hold all descriptors. The directory is removed
+        // later with that of the output files, and the command must get to report its results.
+        if ((error as NodeJS.ErrnoException).code !== "EMFILE") throw error;
+      }
+    }
     this.#idle.clear();
   }
 }

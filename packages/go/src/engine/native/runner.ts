@@ -8,7 +8,7 @@ import type { HostMessage, NativeTask } from "./program.ts";
 import { ProgramResolver } from "./program-resolver.ts";
 import { RunDirectoryPool } from "./run-directories.ts";
 import { nativeTarget } from "./target.ts";
-import { sharedThreads } from "./threads.ts";
+import { type SharedThreads, sharedThreads } from "./threads.ts";
 
 /**
  * The address space that a run may reserve. At the limit, Go reports "out of memory" and prints its
@@ -18,7 +18,7 @@ const reservedBytes = 32 * 1024 ** 3;
 
 /** Runs compiled tests as processes on a virtual clock. */
 export class NativeRunner extends BaseRunner {
-  readonly #pool: ReturnType<typeof sharedThreads>;
+  readonly #pool: SharedThreads;
   readonly #active = new Set<MessagePort>();
   readonly #builds: ProgramBuilds;
   readonly #directories = new RunDirectoryPool();
@@ -117,7 +117,7 @@ export class NativeRunner extends BaseRunner {
     this.#isClosed = true;
     const ends = [...this.#active].map((port) => once(port, "close"));
     this.#broadcast("closed");
-    await this.#pool.release();
+    await this.#pool.release(ends);
     await Promise.all(ends);
     this.#directories.removeAll();
   }

@@ -9,7 +9,7 @@ import { Piscina } from "piscina";
  */
 const runsPerThread = 4;
 
-/** How long `release` waits for the threads to finish, in real time. */
+/** How long `release` waits for the runs, and then for the launchers, in real time. */
 const shutdownTimeoutMs = 1000;
 
 /**
@@ -18,29 +18,43 @@ const shutdownTimeoutMs = 1000;
  */
 const pools = new Map<number, { readonly threads: Piscina; users: number }>();
 
-/** Returns the threads that start runs and read their reports. Call `release` once, at the end. */
-export function sharedThreads(workers: number): { threads: Piscina; release(): Promise<void> } {
+export interface SharedThreads {
+  readonly threads: Piscina;
+  /**
+   * Call this once, with a promise for the end of each cancelled run. For the last user it resolves
+   * when the threads have exited, and thus closed their file descriptors.
+   */
+  release(runEnds: readonly Promise<unknown>[]): Promise<void>;
+}
+
+/** Returns the threads that start runs and read their reports. */
+export function sharedThreads(workers: number): SharedThreads {
   const pool = pools.get(workers) ?? { threads: startThreads(workers), users: 0 };
   pools.set(workers, pool);
   pool.users++;
   return {
     threads: pool.threads,
-    async release() {
-      if (--pool.users > 0) return;
+    async release(runEnds) {
+      await awaitBriefly(runEnds);
+      pool.users--;
+      if (pool.users > 0) return;
       pools.delete(workers);
       // Each task goes to the thread with the fewest tasks, so every thread gets one.
-      const ends = pool.threads.threads.map(() => pool.threads.run(null, { name: "end" }));
-      const timeout = new AbortController();
-      await Promise.race([
-        Promise.allSettled(ends),
-        sleep(shutdownTimeoutMs, null, { signal: timeout.signal }).catch(() => {}),
-      ]);
-      timeout.abort();
-      // Closing rejects the queued tasks. It is not awaited: if a thread failed to start, it would
-      // wait forever, on a timer that does not keep Node alive.
-      pool.threads.close({ force: true }).catch(() => {});
+      await awaitBriefly(pool.threads.threads.map(() => pool.threads.run(null, { name: "end" })));
+      // This rejects the remaining tasks. The kernel kills a launcher when its thread exits.
+      await pool.threads.destroy();
     },
   };
+}
+
+/** The wait is limited, because a task may stay queued forever if a thread failed to start. */
+async function awaitBriefly(tasks: readonly Promise<unknown>[]): Promise<void> {
+  const timeout = new AbortController();
+  await Promise.race([
+    Promise.allSettled(tasks),
+    sleep(shutdownTimeoutMs, null, { signal: timeout.signal }).catch(() => {}),
+  ]);
+  timeout.abort();
 }
 
 function startThreads(workers: number): Piscina {

@@ -4,6 +4,7 @@ import {
   ftruncateSync,
   openSync,
   readSync,
+  statSync,
   truncateSync,
   writeSync,
 } from "node:fs";
@@ -121,6 +122,9 @@ export function limitOutput(
   limitBytes: number,
   whilePaused = (cut: () => void) => cut(),
 ): boolean {
+  // Timers call this, where an error would end the thread. `stat` needs no free file descriptor.
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  if (size <= limitBytes) return false;
   const log = new LimitedLog(path, limitBytes);
   try {
     if (log.isTooLong(true)) whilePaused(() => log.keepBelowLimit(true));

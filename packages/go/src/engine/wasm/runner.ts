@@ -31,6 +31,8 @@ export class WasmRunner extends BaseRunner {
   /** The current runs, each with its flag `isLate`. */
   readonly #active = new Map<AbortController, Int32Array>();
   readonly #programs: WasmPrograms;
+  /** Resolves when the threads that `#stopAll` has terminated have exited. */
+  #exited: Promise<unknown> = Promise.resolve();
 
   constructor(options: EngineOptions) {
     super(options);
@@ -51,6 +53,11 @@ export class WasmRunner extends BaseRunner {
       workerData: { file, module, wasmExec, reusesInstances } satisfies WasmWorkerData,
       // The thread needs a large stack, because nested calls of Go functions use it.
       resourceLimits: { stackSizeMb: 16 },
+    });
+    this.#threads.on("error", (error: Error) => {
+      if (this.#active.size === 0 || isResultOfCancelledRun(error)) return;
+      // A thread has failed to start, for example. The runs that wait for it must not time out.
+      this.#stopAll(error);
     });
   }
 
@@ -97,9 +104,9 @@ export class WasmRunner extends BaseRunner {
     job.signal?.addEventListener("abort", close);
     if (job.signal?.aborted) close();
     this.#active.set(abort, task.isLate);
-    createLayout(runDirectory, this.layout);
-    writeFileSync(outputFile, "");
     try {
+      createLayout(runDirectory, this.layout);
+      writeFileSync(outputFile, "");
       const end: RunEnd | undefined = await this.#threads
         .run({ ...task, programs }, { signal: abort.signal, transferList: [programs.port] })
         .catch((error) => {
@@ -137,9 +144,20 @@ export class WasmRunner extends BaseRunner {
   }
 
   async close(): Promise<void> {
-    for (const abort of this.#active.keys()) abort.abort("closed");
-    await this.#threads.destroy();
+    this.#stopAll("closed");
+    await this.#exited;
   }
+
+  #stopAll(reason: "closed" | Error): void {
+    // This comes first, because the pool does not wait for the thread of an aborted task.
+    this.#exited = Promise.all([this.#exited, this.#threads.destroy()]);
+    for (const abort of this.#active.keys()) abort.abort(reason);
+  }
+}
+
+/** Piscina may emit an error if a result was already sent when its task was cancelled. */
+function isResultOfCancelledRun({ message }: Error): boolean {
+  return message.startsWith("Unexpected message from Worker");
 }
 
 /** A run may end just as it is stopped. Its thread has then taken the output and its file. */
