@@ -48,6 +48,9 @@ const shared = {
   logLevel: "warning",
 };
 
+const commonJsImportMeta =
+  'const importMeta = { url: require("node:url").pathToFileURL(__filename) };';
+
 // Removed before anything is loaded: V8 would take compiled code of another source of the same
 // length.
 for (const name of readdirSync(dist)) if (name.endsWith(".cache")) rmSync(dist + name);
@@ -101,10 +104,6 @@ const bundles = await Promise.all([
       "cli/dist/child": `${dist}subjects/typescript/workers/child.js`,
       "cli/dist/debugged": `${dist}subjects/typescript/workers/debugged.js`,
       "cli/dist/session": `${dist}sessions/child.js`,
-      "cli/dist/worker": `${dist}subjects/typescript/workers/worker.js`,
-      "go/dist/explain-worker": `${packages}go/dist/lab/explain/worker.js`,
-      "go/dist/native-worker": `${packages}go/dist/workers/native.js`,
-      "go/dist/wasm-worker": `${packages}go/dist/workers/wasm.js`,
     },
     outdir: packages,
     outExtension: { ".js": ".mjs" },
@@ -116,6 +115,21 @@ const bundles = await Promise.all([
         "const importMeta = import.meta; const require = requireFrom(importMeta.url);",
     },
   }),
+  // Piscina loads these with `require`. If they were ES modules, terminating a thread that is still
+  // loading could abort the whole process, as it does in Node 20.
+  build({
+    ...shared,
+    entryPoints: {
+      "cli/dist/worker": `${dist}subjects/typescript/workers/worker.js`,
+      "go/dist/explain-worker": `${packages}go/dist/lab/explain/worker.js`,
+      "go/dist/native-worker": `${packages}go/dist/workers/native.js`,
+      "go/dist/wasm-worker": `${packages}go/dist/workers/wasm.js`,
+    },
+    outdir: packages,
+    outExtension: { ".js": ".cjs" },
+    format: "cjs",
+    banner: { js: `"use strict"; ${commonJsImportMeta}` },
+  }),
   // CommonJS for both `import` and `require`: Jest loads no modules unless it is configured to.
   build({
     ...shared,
@@ -123,7 +137,7 @@ const bundles = await Promise.all([
     outfile: `${dist}stress.cjs`,
     format: "cjs",
     sourcemap: false,
-    banner: { js: 'const importMeta = { url: require("node:url").pathToFileURL(__filename) };' },
+    banner: { js: commonJsImportMeta },
   }),
 ]);
 

@@ -60,7 +60,7 @@ async function awaitBriefly(tasks: readonly Promise<unknown>[]): Promise<void> {
 function startThreads(workers: number): Piscina {
   const count = Math.min(Math.ceil(workers / runsPerThread), availableParallelism());
   const threads = new Piscina({
-    filename: fileURLToPath(new URL("../../native-worker.mjs", import.meta.url)),
+    filename: fileURLToPath(new URL("../../native-worker.cjs", import.meta.url)),
     minThreads: 1,
     maxThreads: count,
     concurrentTasksPerWorker: Math.max(runsPerThread, Math.ceil(workers / count)),

@@ -46,7 +46,7 @@ export class WasmRunner extends BaseRunner {
     // Go before 1.24 needs new instances, because it puts its heap after the memory that it finds.
     const reusesInstances = goMinorVersion >= 24;
     this.#threads = new Piscina({
-      filename: fileURLToPath(new URL("../../wasm-worker.mjs", import.meta.url)),
+      filename: fileURLToPath(new URL("../../wasm-worker.cjs", import.meta.url)),
       minThreads: 1,
       maxThreads: options.workers,
       idleTimeout: 60_000,

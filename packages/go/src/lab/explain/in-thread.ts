@@ -4,7 +4,7 @@ import { explainFailure } from "./explain-failure.ts";
 
 /** A run below both limits is explained within about half a second, without a thread. */
 const [maxInlineBytes, maxInlineEntries] = [3 * 1024 ** 2, 10_000];
-const filename = fileURLToPath(new URL("../../explain-worker.mjs", import.meta.url));
+const filename = fileURLToPath(new URL("../../explain-worker.cjs", import.meta.url));
 const resourceLimits = { maxYoungGenerationSizeMb: 32 };
 /** An idle thread would hold on to the memory of its records. */
 const onDemand = { minThreads: 0, maxThreads: 1, idleTimeout: 200 };

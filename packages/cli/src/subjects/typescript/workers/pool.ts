@@ -216,7 +216,7 @@ export class Pool implements Executor {
   }
 }
 
-const workerFile = fileURLToPath(new URL("../../../worker.mjs", import.meta.url));
+const workerFile = fileURLToPath(new URL("../../../worker.cjs", import.meta.url));
 
 function startThreads(threads: number, runsPerThread: number, setup: WorkerSetup): Piscina {
   const pool = new Piscina({
