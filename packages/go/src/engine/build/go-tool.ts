@@ -50,7 +50,7 @@ export class NeedsRealTime extends Error {}
 export interface GoToolResult {
   readonly exitCode: number;
   readonly stdout: string;
-  /** stdout and stderr, interleaved as printed. */
+  /** stdout and stderr, interleaved as printed. After a silent failure, how the tool ended. */
   readonly all: string;
 }
 
@@ -65,7 +65,7 @@ export async function go(
 ): Promise<GoToolResult> {
   const { GOROOT } = environment;
   const tool = GOROOT === undefined ? "go" : join(GOROOT, "bin", "go");
-  const { exitCode, stdout, all, code } = await execa(tool, args, {
+  const { exitCode, stdout, all, code, signal } = await execa(tool, args, {
     cwd: directory,
     // With less garbage collection, the first compilation takes a fifth less CPU time.
     env: {
@@ -82,7 +82,10 @@ export async function go(
   // A full disk is not the fault of the sources, and no fallback would work either.
   const [full] = /(?:\S+: )?(?:no space left on device|disk quota exceeded)/.exec(all) ?? [];
   if (exitCode !== 0 && full) throw diskFullError(full);
-  return { exitCode: exitCode ?? 1, stdout, all };
+  if (exitCode === 0 || all) return { exitCode: exitCode ?? 1, stdout, all };
+  // The tool was killed or could not start, for example.
+  const reason = code ?? signal ?? `exit status ${exitCode}`;
+  return { exitCode: exitCode ?? 1, stdout, all: `go ${args[0]} failed without output: ${reason}` };
 }
 
 export interface GoSettings {
