@@ -47,6 +47,7 @@ const vetted = [
   "packages/go/test/standard-tests",
   "packages/go/test/fixtures/processes",
   "packages/go/test/fixtures/cluster",
+  "packages/go/test/fixtures/file-sequences",
   "packages/go/test/fixtures/raft-styles",
   "examples/go-lab",
   "examples/go-server",

@@ -69,6 +69,11 @@ export class GoRunner {
     this.#engine = new Runner({ ...options, instrument, onProgram });
   }
 
+  /** Sentences about the user's files that runs do not get. */
+  get fileWarnings(): readonly string[] {
+    return this.#engine.files.warnings;
+  }
+
   get hasRaceDetector(): boolean {
     return this.#options.tests.hasRaceDetector;
   }
@@ -185,7 +190,7 @@ export class GoRunner {
     if (hooks) this.learn({ nodeLayout: tests.nodeLayout });
     const instrument = instrumentWith(observesAssertions, names, hooked !== "none");
     const Runner = engine === "wasm" ? WasmRunner : NativeRunner;
-    const runner = new Runner({ ...this.#options, tests, instrument });
+    const runner = new Runner({ ...this.#options, tests, instrument }, this.#engine.files);
     // The watchdog needs an earlier run to recognise a loop that occupies the processor.
     await runner.list(this.#setupOf({ test: "" }));
     return runner;

@@ -1,5 +1,12 @@
 // Tests what Go's own tests cannot: the differences of Windows, and what a run must not see.
-import { closeSync, mkdtempSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -42,6 +49,13 @@ it("a run sees neither the paths nor the times of the host", () => {
   expect(files.stat("link")).toMatchObject({ atimeMs: 0, mtimeMs: 0, ctimeMs: 0 });
   expect(files.lstat("link")).toMatchObject({ atimeMs: 2000, mtimeMs: 2000, ctimeMs: 2000 });
   expect(files.stat(".").mtimeMs).toBe(2000);
+});
+
+it.runIf(has("unix-files"))("a file that is created through a link of the user is new", () => {
+  const { files, constants } = openFiles();
+  symlinkSync("created", join(directory, "dangling"));
+  files.open("dangling", constants.O_CREAT, 0o600);
+  expect([files.lstat("dangling").mtimeMs, files.lstat("created").mtimeMs]).toEqual([0, 2000]);
 });
 
 it.runIf(has("linux"))("what the host does not model is refused", () => {

@@ -49,6 +49,8 @@ export interface LogHeader {
   readonly plan?: string | undefined;
   /** See `RunResult`. */
   readonly runsToShowFix?: number | undefined;
+  /** Whether a run in real time had its working directory to itself. */
+  readonly isIsolated?: boolean;
   readonly outputHash?: string | undefined;
   readonly events?: number | undefined;
   readonly realMs?: number | undefined;
@@ -122,6 +124,7 @@ export function formatLogHeader(
       external &&
       `${external.load.toFixed(1)} at its start, ${external.beside} parallel ` +
         `runs${external.underLoad ? " (overloaded)" : ""}`,
+    files: external?.isIsolated ? "isolated" : undefined,
     command: external?.command,
     replay,
   };
@@ -166,6 +169,7 @@ export function parseLogHeader(text: string): LogHeader | undefined {
   const runsToShowFix = Number(/^\d{1,9}$/.exec(fields.get("runs to show a fix") ?? "")?.[0]);
   return {
     test,
+    ...(fields.get("files") === "isolated" && { isIsolated: true }),
     iteration: Number(fields.get("iteration")),
     seed,
     options,

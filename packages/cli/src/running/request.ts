@@ -37,6 +37,8 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly loggedHash?: string | undefined;
   /** The number of ordinary runs that show a fix, if `replayedLog` has it. */
   readonly loggedRunsToShowFix?: number | undefined;
+  /** Whether real time is only that of a replayed log, whose run had a directory to itself. */
+  readonly isIsolated?: boolean;
   /** Whether Go tests are built with debug information. */
   readonly isDebugged?: boolean;
   /**

@@ -6,9 +6,10 @@ import {
   rmSync,
   statfsSync,
   symlinkSync,
+  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import type { RunResult } from "../results/run-result.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 
@@ -108,6 +109,20 @@ export function checkSpace({ path }: Pick<RunDirectory, "path">): void {
   if ((process.getuid?.() === 0 ? bfree : bavail) >= minFreeBlocks) return;
   const message = `ENOSPC: no space left on the disk of '${tmpdir()}' (TMPDIR), write`;
   throw Object.assign(new Error(message), { syscall: "write" });
+}
+
+/** `files` are by their paths relative to the directory of the artifacts. */
+export function writeArtifacts(
+  { artifacts }: RunDirectory,
+  files: ReadonlyMap<string, Uint8Array> | undefined,
+): void {
+  for (const [name, content] of files ?? []) {
+    const path = join(artifacts, name);
+    mkdirSync(dirname(path), { recursive: true });
+    // The test may have put a link there.
+    rmSync(path, { force: true, recursive: true });
+    writeFileSync(path, content);
+  }
 }
 
 /** Returns the files to save for a run, with its artifacts if there are any. */

@@ -4,6 +4,7 @@ import { moduleFile, sourcesBelow } from "./arguments.ts";
 import { cachedBinary } from "./build/binary.ts";
 import { findingsFile, hashOf, hooksFile } from "./build/cache.ts";
 import { coverPackage, withCoverage } from "./build/coverage.ts";
+import { fileNeedsOf } from "./build/file-needs.ts";
 import { flagsOf, unsuitableIn } from "./build/flags.ts";
 import {
   CannotCompile,
@@ -20,7 +21,6 @@ import { startDateMs } from "./build/start-date.ts";
 import type { BuildTarget, CompileRequest, TestBinary } from "./build/target.ts";
 import { nativeTarget } from "./native/target.ts";
 import { readTextOrEmpty } from "./programs/module-programs.ts";
-import { topDirectory } from "./run/run-layout.ts";
 import { simulationOf } from "./simulation.ts";
 import { wasmTarget } from "./wasm/target.ts";
 
@@ -82,14 +82,12 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     .filter(({ isOwn }) => isOwn)
     .flatMap(({ sources }) => [...sources.values()])
     .join("\n");
-  const startsPrograms = /\bexec\.Command/.test(ownSources);
+  const needs = fileNeedsOf(directory, packages);
   const file = await cachedBinary({ target, directory, packages, onCompile, instrument });
   const placed = JSON.parse(readFileSync(hooksFile(file), "utf8")) as object;
   const goMod = moduleFile(directory);
-  // The root is that of the module, because tests may read files outside their package.
-  const root = dirname(goMod ?? directory);
   // Hash all sources of the module, because only a run shows which programs the tests start.
-  const programs = startsPrograms && sourcesBelow(root).map(readTextOrEmpty);
+  const programs = needs.startsPrograms && sourcesBelow(needs.root).map(readTextOrEmpty);
   return {
     engine,
     simulation: simulationOf(target),
@@ -102,10 +100,8 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     file,
     codeHash: hashOf([file, programs]).slice(0, 16),
     sourceHash: hashOf([ownSources, programs]).slice(0, 16),
-    root,
-    top: topDirectory(root, directory, packages),
+    ...needs,
     startMs: startDateMs(ownSources, goMod === undefined ? directory : dirname(goMod)),
-    startsPrograms,
     hasRaceDetector: flags.includes("-race"),
     coverage,
     hasDebugInformation: request.debug === true,

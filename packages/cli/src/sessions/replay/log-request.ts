@@ -93,6 +93,7 @@ export async function logRequest(
     ],
     directory: runsInPlace ? paths.workingDirectory : process.cwd(),
     iteration: header.iteration,
+    isIsolated: header.isIsolated === true && !given.includes("clock"),
     loggedHash: header.traceHash,
     loggedRunsToShowFix: header.runsToShowFix,
     loggedCommands: commandText ? `${file} runs${commandText}` : undefined,

@@ -55,6 +55,7 @@ export function realTimeLine(why: string): string {
 }
 
 /** Returns the line for tests in real time whose programs raft-stress cannot rebuild. */
-export function staleProgramsLine(why: string): string {
-  return `build the programs that the tests start yourself, as for go test: ${why}`;
+export function staleProgramsLine(why: string, usesCaller: boolean): string {
+  const caller = usesCaller ? "runtime.Caller names your checkout instead of a run's copy; " : "";
+  return `${caller}build the programs that the tests start yourself, as for go test: ${why}`;
 }

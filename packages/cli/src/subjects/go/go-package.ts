@@ -5,6 +5,7 @@ import { CannotCompile, go } from "@raft-stress/go/go-tool";
 import { type RealTimeBuild, realTimeBuild } from "@raft-stress/go/real-time";
 import { execa } from "execa";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import type { RunPlaces } from "../process/target.ts";
 
 export function loadError(sentence: string): UserError {
   return new UserError(sentence, exitCodes.notLoaded);
@@ -48,6 +49,10 @@ export interface GoBuild {
   readonly tags: string | undefined;
   /** The path of the test binary. */
   readonly binary: string;
+  /** Undefined if all runs work in `directory`. */
+  readonly places?: RunPlaces | undefined;
+  /** See `GoPlaces`. */
+  readonly usesCaller?: boolean;
 }
 
 interface Compiled extends Pick<RealTimeBuild, "builtPrograms"> {
@@ -106,16 +111,20 @@ export function rebuiltLine(program: string): string {
 
 /** Returns the tests in a test binary, without benchmarks. Throws UserError if there are none. */
 export async function listTests(
-  { directory, binary }: GoBuild,
+  { directory, binary, places }: GoBuild,
   args: readonly string[],
 ): Promise<readonly string[]> {
+  // Listing the tests runs TestMain.
+  const place = await places?.acquire();
   const { exitCode, stdout, all, timedOut } = await execa(binary, ["-test.list", ".*", ...args], {
-    cwd: directory,
+    cwd: place?.directory ?? directory,
+    env: place?.variables ?? {},
     all: true,
     reject: false,
     stdin: "ignore",
     timeout: 60_000,
   });
+  place?.release();
   const names = testNames(stdout, directory);
   if (exitCode === 0 && names.length > 0) return names;
   const why = timedOut

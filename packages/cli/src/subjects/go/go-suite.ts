@@ -37,6 +37,7 @@ import { declaredAndWanted, selectByFlags, selectGoTests, testsIn } from "./go-s
 import { goTarget } from "./go-target.ts";
 import { maskModulePaths, moduleAndPackage } from "./modules.ts";
 import type { GoSuite } from "./record-timeline.ts";
+import { openPlaces } from "./run-places.ts";
 import { joinSuites } from "./several-packages.ts";
 
 /** Returns the selected tests. `names` maps each package's prefix to its tests. */
@@ -212,12 +213,14 @@ async function openPackage(
   const openReal = async (print: typeof printFindings, why: string | undefined) => {
     const extension = process.platform === "win32" ? ".exe" : "";
     const binary = join(scratch.path, `${folderName}.test${extension}`);
-    const build = { directory, race, tags, binary };
+    const places = await openPlaces(opened, directory, why === undefined ? "tests" : "package");
+    for (const line of places?.warnings ?? []) notify(line);
+    const build = { directory, race, tags, binary, places, usesCaller: !!places?.usesCaller };
     const { findings, builtPrograms, whyNotFresh } = await (quiet
       ? compile(build, () => {})
       : withProgress(compile(build, output.notify), directory, announce));
     print(findings);
-    if (whyNotFresh !== undefined) notify(staleProgramsLine(whyNotFresh));
+    if (whyNotFresh !== undefined) notify(staleProgramsLine(whyNotFresh, build.usesCaller));
     const omit = (line: string) => opened.warn(`${label}${line}`, "omission");
     const names = await listTests(build, withoutFlag("run", args)).catch((error) => {
       if (!(error instanceof UserError) || clusterTests(directory).length === 0) throw error;

@@ -26,6 +26,7 @@ export function goTarget({
   go,
   directory,
   binary,
+  places,
   race,
   tags,
   testArgs,
@@ -47,7 +48,7 @@ export function goTarget({
       `--go ${basename(directory)}${race ? " with the race detector" : ""}` +
       (tags === undefined ? "" : `, tags ${tags}`),
     go,
-    sharedDirectory: directory,
+    ...(places ? { places } : { sharedDirectory: directory }),
     timeoutMs: timeoutMs + killGraceMs,
     launch: ({ test }, keepDirectory) => ({
       file: keepDirectory === undefined ? binary : resolve(keepDirectory, basename(binary)),

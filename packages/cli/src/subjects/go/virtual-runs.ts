@@ -1,5 +1,5 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import {
   CannotCompile,
   type GoJob,
@@ -17,7 +17,7 @@ import { type Options, variationOf } from "../../options/table.ts";
 import type { CommandFact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { stallText } from "../../results/stalls.ts";
-import { filesOf, type Scratch } from "../../running/run-directory.ts";
+import { filesOf, type Scratch, writeArtifacts } from "../../running/run-directory.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../process/lab-line.ts";
@@ -259,10 +259,7 @@ export class VirtualRuns {
       const log = new RunLog(outputFile, this.#options.logLimit);
       log.keepBelowLimit();
       log.close();
-      for (const [path, content] of run.written ?? []) {
-        mkdirSync(dirname(join(files.artifacts, path)), { recursive: true });
-        writeFileSync(join(files.artifacts, path), content);
-      }
+      writeArtifacts(files, run.written);
       onResult({ ...result, files: filesOf(files) });
     } finally {
       this.#scratch.removeDirectory(files);

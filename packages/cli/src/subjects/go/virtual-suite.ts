@@ -111,6 +111,7 @@ export async function openVirtual(
       outputLimitBytes: options.logLimit,
       skippedInvariants: opened.settings.skippedInvariants,
     });
+    for (const line of runner.fileWarnings) notify(line);
     let output = "";
     const declared = await runner
       .list((text) => {

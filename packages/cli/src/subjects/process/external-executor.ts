@@ -22,6 +22,7 @@ import {
   filesOf,
   type RunDirectory,
   type Scratch,
+  writeArtifacts,
 } from "../../running/run-directory.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "./lab-line.ts";
@@ -30,7 +31,7 @@ import { markerName, RunProcesses } from "./process-group.ts";
 import { RunLog } from "./run-log.ts";
 import { runProcess } from "./run-process.ts";
 import { SharedDirectory } from "./shared-directory.ts";
-import type { ExternalJob, ProcessSpec, ProcessTarget } from "./target.ts";
+import type { ExternalJob, ProcessSpec, ProcessTarget, RunPlace } from "./target.ts";
 
 interface ExecutorParts {
   readonly options: Options;
@@ -65,6 +66,7 @@ export class ExternalExecutor implements Executor {
   readonly #active = new Set<ActiveRun>();
   readonly #checkTimer = setInterval(() => this.#check(), checkEveryMs).unref();
   #shared: SharedDirectory | undefined;
+  #isClosed = false;
 
   constructor(parts: ExecutorParts) {
     this.#parts = parts;
@@ -76,7 +78,7 @@ export class ExternalExecutor implements Executor {
       for (const [position, job] of jobs.entries()) {
         // Starting a process inside another's exit event would starve Node's event loop.
         await setImmediate();
-        await this.#runJob(job, (result) => onResults([[position, result]]));
+        await this.#runInPlace(job, (result) => onResults([[position, result]]));
       }
       return { type: "done" };
     } catch (error) {
@@ -84,7 +86,19 @@ export class ExternalExecutor implements Executor {
     }
   }
 
-  async #runJob(job: Job, onResult: (result: RunResult) => void): Promise<void> {
+  async #runInPlace(job: Job, onResult: (result: RunResult) => void): Promise<void> {
+    const { places } = this.#parts.target;
+    if (places === undefined) return this.#runJob(job, onResult);
+    const place = await places.acquire();
+    if (place === undefined) return;
+    try {
+      if (!this.#isClosed) await this.#runJob(job, onResult, place);
+    } finally {
+      place.release();
+    }
+  }
+
+  async #runJob(job: Job, onResult: (result: RunResult) => void, place?: RunPlace): Promise<void> {
     const { options, target, scratch, firstIteration, keepDirectory } = this.#parts;
     this.#shared ??= this.#openSharedDirectory();
     const startedAt = new Date();
@@ -98,13 +112,14 @@ export class ExternalExecutor implements Executor {
     this.#active.add(active);
     const { artifacts } = directory;
     const externalJob = { ...job, iteration: job.iteration + firstIteration, worker, artifacts };
-    const launch = target.launch(externalJob);
+    const launch = { ...target.launch(externalJob), ...(place && { directory: place.directory }) };
     const variables = { ...this.#runVariables(externalJob), ...launch.variables };
     const environment = {
       // Lets Python print its stacks at a timeout, see `python-stacks.ts`.
       PYTHONFAULTHANDLER: process.env.PYTHONFAULTHANDLER ?? "1",
       ...withoutOwnOptions,
       ...variables,
+      ...place?.variables,
       ...directoryVariables(directory),
       [markerName]: this.#processes.marker(run),
     };
@@ -115,6 +130,8 @@ export class ExternalExecutor implements Executor {
       await awaitInterrupt(ending.signal);
       if (ending.exitCode !== 0) checkSpace(directory);
       log.keepBelowLimit();
+      place?.writeRealPaths?.(directory.output);
+      if (ending.exitCode !== 0) writeArtifacts(directory, place?.filesLeft?.());
       const result = this.#result(externalJob, ending, log, directory);
       const hasOverlapped = otherRuns > 0 || this.#active.size > 1;
       onResult({
@@ -123,6 +140,7 @@ export class ExternalExecutor implements Executor {
         ...time,
         ...(target.lostChecks && { lostChecks: target.lostChecks }),
         external: {
+          ...(place && { isIsolated: true }),
           command: commandText(target.launch(externalJob, keepDirectory), variables),
           load,
           beside: otherRuns,
@@ -224,8 +242,10 @@ export class ExternalExecutor implements Executor {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     clearInterval(this.#checkTimer);
     await this.#processes.close();
+    this.#parts.target.places?.close();
   }
 }
 

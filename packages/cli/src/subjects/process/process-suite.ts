@@ -62,6 +62,7 @@ export function processSuite(
     },
     async close() {
       await executor?.close();
+      target.places?.close();
       scratch.remove();
     },
   };

@@ -26,6 +26,23 @@ export interface ProcessSpec {
   readonly variables?: Readonly<Record<string, string>>;
 }
 
+/** A working directory that one run has to itself. Only a copy has the optional members. */
+export interface RunPlace {
+  readonly directory: string;
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Replaces the paths of the copy in the run's output with those of the originals. */
+  writeRealPaths?(outputFile: string): void;
+  /** Returns the files that the run has created or changed, by relative path. */
+  filesLeft?(): ReadonlyMap<string, Uint8Array>;
+  release(): void;
+}
+
+export interface RunPlaces {
+  /** Returns undefined after `close`. */
+  acquire(): Promise<RunPlace | undefined>;
+  close(): void;
+}
+
 /** What --exec or --go runs. */
 export interface ProcessTarget {
   /** The name in the header and in `runs.json`. */
@@ -34,6 +51,8 @@ export interface ProcessTarget {
   readonly go?: string;
   /** The directory in which all runs work, and which they should therefore not change. */
   readonly sharedDirectory?: string;
+  /** Where runs work instead of the directory that `launch` returns. */
+  readonly places?: RunPlaces;
   /** Real milliseconds until a run is sent the timeout signal. */
   readonly timeoutMs: number;
   /**

@@ -15,6 +15,8 @@ const (
 	raftStressCopyRange = goarch.IsAmd64*326 + goarch.IsArm64*285
 	raftStressPwritev2  = goarch.IsAmd64*328 + goarch.IsArm64*287
 	raftStressStatAt    = goarch.IsAmd64*262 + goarch.IsArm64*79
+	raftStressOpenat2   = 437
+	raftStressFchmodat2 = 452
 	// arm64 has no dup2, and no call 250.
 	raftStressDup2 = goarch.IsAmd64*33 + goarch.IsArm64*250
 )
@@ -22,7 +24,7 @@ const (
 // What a call can act on.
 const raftStressOnSocket, raftStressOnFile, raftStressOnDisk, raftStressOnClock = 1, 2, 4, 8
 
-// The call may need a private copy of what its path names; see copies_linux.go.
+// The call may change a file or a directory; see writes_linux.go.
 const raftStressOnPath = 16
 
 // raftStressCalls says by its number what a call can act on, and has a bit for each argument that
@@ -53,12 +55,16 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	SYS_STATFS:  {raftStressOnDisk, 0b11},
 	SYS_FSTATFS: {raftStressOnDisk, 0b10},
 
-	SYS_CHDIR:             {raftStressOnPath, 0b1},
-	SYS_FCHMODAT:          {raftStressOnPath, 0b10},
-	SYS_FCHOWNAT:          {raftStressOnPath, 0b10},
-	SYS_FLOCK:             {raftStressOnPath, 0},
-	SYS_UTIMENSAT:         {raftStressOnPath, 0b110},
-	SYS_INOTIFY_ADD_WATCH: {raftStressOnPath, 0b10},
+	SYS_FCHMOD:          {raftStressOnPath, 0},
+	SYS_FCHMODAT:        {raftStressOnPath, 0b10},
+	raftStressFchmodat2: {raftStressOnPath, 0b10},
+	SYS_FCHOWN:          {raftStressOnPath, 0},
+	SYS_FCHOWNAT:        {raftStressOnPath, 0b10},
+	SYS_UTIMENSAT:       {raftStressOnPath, 0b110},
+	SYS_SETXATTR:        {raftStressOnPath, 0b111},
+	SYS_LSETXATTR:       {raftStressOnPath, 0b111},
+	SYS_FSETXATTR:       {raftStressOnPath, 0b110},
+	raftStressOpenat2:   {raftStressOnPath, 0b110},
 
 	SYS_PWRITE64:        {raftStressOnFile, 0b10},
 	SYS_PWRITEV:         {raftStressOnFile, 0b10},
@@ -153,7 +159,7 @@ func (c *raftStressCall) simulate() (r1, r2 uintptr, err Errno) {
 
 //go:norace
 func (c *raftStressCall) onPath() (uintptr, Errno) {
-	c.preparePaths()
+	c.noteWrites()
 	hasJournal := raftStressOwnMachine != 0 && !raftStressJournal.isBusy
 	if hasJournal && raftStressCalls[c.trap].on&raftStressOnFile != 0 {
 		return c.onFile()

@@ -1,4 +1,4 @@
-// Makes the folder of a run look like the user's own; see src/engine/run/run-layout.ts. These
+// Gives the folder of a run the same path in each run, and its files virtual times. These
 // functions stand in the place of those of package syscall; see src/engine/native/library.ts.
 
 package syscall
@@ -11,8 +11,8 @@ import (
 const (
 	// The path of the run's folder, the same in each run.
 	raftStressFolder = "/proc/self/fd/40"
-	// The targets of links to the user's files begin with this.
-	raftStressLink = "/./"
+	// The nanoseconds in the times of the host's copies; see src/engine/native/run-directory.ts.
+	raftStressCopyMark = 484_375_000
 	// The folder of the first process, by the number that Getpid returns.
 	raftStressProcess = "/proc/4194305"
 	// Virtual nanoseconds that it takes to open a file. Programs that name files by the
@@ -32,21 +32,15 @@ func raftStressWallClock() int64
 //go:linkname raftStressStartTime runtime.raftStressStartTime
 func raftStressStartTime() int64
 
-// RaftStressStat follows the links that raft-stress has made. Otherwise filepath.Walk would find no
-// files in testdata.
+// RaftStressStat shows the path of the run's folder as directories. Otherwise
+// filepath.EvalSymlinks would return its real path.
 func RaftStressStat(at int, path string, stat *Stat_t, flags int) error {
 	defer raftStressHideTimes(stat)
 	path = raftStressSocketFile(raftStressRealPath(path))
-	err := raftStressFstatat(at, path, stat, flags)
-	if err != nil || stat.Mode&S_IFMT != S_IFLNK {
-		return err
+	if path == raftStressFolder || path == "/proc/self" {
+		flags &^= _AT_SYMLINK_NOFOLLOW
 	}
-	var target [len(raftStressLink)]byte
-	readlinkat(at, path, target[:])
-	if string(target[:]) == raftStressLink || path == raftStressFolder || path == "/proc/self" {
-		return raftStressFstatat(at, path, stat, flags&^_AT_SYMLINK_NOFOLLOW)
-	}
-	return nil
+	return raftStressFstatat(at, path, stat, flags)
 }
 
 // raftStressRealPath leads from the number that Getpid returns to the program's own process.
@@ -79,8 +73,8 @@ func raftStressHideTimes(stat *Stat_t) {
 	realStart, start := link.Ctim.Nano(), raftStressStartTime()
 	isReal := func(time Timespec) bool {
 		at := time.Nano()
-		return stat.Ctim.Nano() < realStart ||
-			realStart <= at && at <= realNow.Nano() && (at < start || at > raftStressWallClock())
+		isOfHost := time.Nsec == raftStressCopyMark || realStart <= at && at <= realNow.Nano()
+		return stat.Ctim.Nano() < realStart || isOfHost && (at < start || at > raftStressWallClock())
 	}
 	if isReal(stat.Mtim) {
 		stat.Mtim = NsecToTimespec(start - 1e9)
@@ -89,6 +83,10 @@ func raftStressHideTimes(stat *Stat_t) {
 		stat.Atim = stat.Mtim
 	}
 	stat.Ctim = stat.Mtim
+	// On some file systems, a directory keeps the size to which an earlier run has grown it.
+	if stat.Mode&S_IFMT == S_IFDIR {
+		stat.Size, stat.Blocks = 4096, 8
+	}
 }
 
 // The next three functions are for socket_files.go.

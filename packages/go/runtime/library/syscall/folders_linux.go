@@ -5,17 +5,9 @@ package syscall
 
 import "internal/stringslite"
 
-// RaftStressOpen opens the links that raft-stress has made as the files that they stand for, also
-// with O_NOFOLLOW. Otherwise os.Root would refuse them, because they lead outside.
+// RaftStressOpen is for os.RemoveAll and os.Root.
 func RaftStressOpen(at int, path string, flags int, mode uint32) (int, error) {
-	fd, err := openat(at, path, flags, mode)
-	if flags&O_NOFOLLOW != 0 && (err == ELOOP || err == ENOTDIR) {
-		var target [len(raftStressLink)]byte
-		if readlinkat(at, path, target[:]); string(target[:]) == raftStressLink {
-			return openat(at, path, flags&^O_NOFOLLOW, mode)
-		}
-	}
-	return fd, err
+	return openat(at, path, flags, mode)
 }
 
 func Mkdirat(at int, path string, mode uint32) error {

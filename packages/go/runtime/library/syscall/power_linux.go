@@ -196,7 +196,12 @@ func (loss *raftStressLoss) locate(path string) {
 			file.fd = raftStressMust(raftStressOpenat(_AT_FDCWD, path, pathOnly|O_CLOEXEC, 0))
 		}
 	}
-	// Only the run's folder itself may be a link: the others lead to the user's files.
+	// The copy of the user's files may be large, and most servers write nothing there.
+	isCopy := path == raftStressFolder+"/work" || path == raftStressFolder+"/src"
+	if isCopy && !raftStressHasChangedCopy() {
+		return
+	}
+	// Only the run's folder itself may be a link.
 	flags := O_DIRECTORY | O_CLOEXEC
 	if path != raftStressFolder {
 		flags |= O_NOFOLLOW

@@ -66,7 +66,7 @@ const format = `{{if not .Standard}}${fields}{{end}}`;
  */
 export async function packagesOf(
   directory: string,
-  { flags, environment, settings }: BuildTarget,
+  { flags, environment, settings }: Pick<BuildTarget, "flags" | "environment" | "settings">,
   program: readonly string[] = ["-test", "."],
 ): Promise<readonly GoPackage[]> {
   // GOFLAGS may contain -json.

@@ -75,7 +75,21 @@ export interface HostDifferences {
   readonly dependencies: readonly string[];
 }
 
-export interface TestBinary extends Pick<BuildTarget, "engine" | "wasmExec"> {
+/** What the sources of a package say about the files that its tests use. */
+export interface FileNeeds {
+  /** The directory of the module or, without a module, the parent of the package's directory. */
+  readonly root: string;
+  /** The topmost directory that the tests access through relative paths: `root` or an ancestor. */
+  readonly top: string;
+  /** Whether the tests may spawn subprocesses. */
+  readonly startsPrograms: boolean;
+  /** C code can write files without the simulation noticing. */
+  readonly hasCgo: boolean;
+  /** The names that occur in the strings of the user's sources, alone or within a path. */
+  readonly mentionedNames: readonly string[];
+}
+
+export interface TestBinary extends FileNeeds, Pick<BuildTarget, "engine" | "wasmExec"> {
   /** See `Instrumented`. */
   readonly placed: object;
   readonly simulation: SimulationIdentity;
@@ -94,14 +108,8 @@ export interface TestBinary extends Pick<BuildTarget, "engine" | "wasmExec"> {
   readonly codeHash: string;
   /** Hash of the user's sources alone, which is the same in every checkout. */
   readonly sourceHash: string;
-  /** The directory of the module or, without a module, the parent of the package's directory. */
-  readonly root: string;
-  /** The topmost directory that the tests access through relative paths: `root` or an ancestor. */
-  readonly top: string;
   /** The date at which the clock of a run starts. */
   readonly startMs: number;
-  /** Whether the tests may spawn subprocesses. */
-  readonly startsPrograms: boolean;
   /** Whether the tests were compiled with the race detector. */
   readonly hasRaceDetector: boolean;
   /** Only if the request has `cover`. */

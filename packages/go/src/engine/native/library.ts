@@ -133,8 +133,6 @@ export const libraryChanges: Changes = {
     "(*Process) blockUntilWaitable": returning("false, nil"),
     // Only a write gives the copy its virtual time of modification.
     "(*File) copyFileRange": returning("0, false, nil"),
-    // Symbolic links to the user's files look like the files themselves.
-    direntType: { from: "return ModeSymlink", to: "return ^FileMode(0)" },
   },
   "net/http": { "(*conn) serve": before("const size =", "raftStressRecovered(err)") },
   testing: { "(m *M) startAlarm": { begin: "raftStressWatchDeadlock(m)" } },

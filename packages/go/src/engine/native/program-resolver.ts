@@ -3,8 +3,9 @@ import { basename, dirname, join, resolve } from "node:path";
 import { goFilesIn, moduleFile } from "../arguments.ts";
 import { parseFlags } from "../build/flags.ts";
 import { CannotCompile } from "../build/go-tool.ts";
+import { isBelow, realPath, statOf } from "../files/paths.ts";
 import type { ProgramSource } from "../programs/module-programs.ts";
-import { isBelow, pathInModule, type RunPaths, realPath, statOf } from "../programs/paths.ts";
+import { pathInModule, type RunPaths } from "../programs/paths.ts";
 import type { ProgramBuilds } from "../programs/program-builds.ts";
 import { virtualRunDirectory } from "./descriptors.ts";
 
@@ -47,6 +48,8 @@ export class ProgramResolver {
   readonly #known: Map<string, string>;
   /** The name of the last external program, i.e. one that is not on the virtual clock. */
   externalName: string | undefined;
+  /** Whether an external program or an emulated `go build` may have changed the run's files. */
+  mayHaveWritten = false;
 
   constructor(options: ProgramResolverOptions) {
     this.#options = options;
@@ -59,6 +62,7 @@ export class ProgramResolver {
     const { path, args } = query;
     const isGo = basename(path) === "go";
     const answer = await (isGo ? this.#runGo(query) : this.#runBinary(realPath(path)));
+    if (answer?.start !== "built") this.mayHaveWritten = true;
     if (answer !== undefined) return answer;
     this.externalName = isGo ? `go ${args[1]}` : basename(path);
     return { start: "foreign" };
@@ -84,8 +88,7 @@ export class ProgramResolver {
 
   async #runBinary(path: string): Promise<StartAnswer | undefined> {
     const file =
-      this.#known.get(path) ??
-      (await this.#options.builds.binaryFor(path, this.#inModule(path) !== undefined));
+      this.#known.get(path) ?? (await this.#options.builds.binaryFor(path, this.#inModule(path)));
     if (file === undefined) return undefined;
     // The test may replace a binary that it has copied.
     if (file !== path) this.#known.set(path, file);

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
+import type { RunLayout } from "../files/layout.ts";
+import { type FileUse, RunWrites } from "../files/run-writes.ts";
 import type { LaunchOptions } from "../run/base-runner.ts";
-import { CopyOnWrite, type FileUse } from "../run/copy-on-write.ts";
 import {
   hashOfOutput,
   type SourcePaths,
@@ -12,7 +13,6 @@ import {
   writeRealPaths,
 } from "../run/output.ts";
 import { type CreateReader, collectReached, type Report, type RunReader } from "../run/reader.ts";
-import { filesLeftIn, type RunLayout, removeRunDirectory } from "../run/run-layout.ts";
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
 import { type EnvVariables, encodeVariables } from "../run/variables.ts";
 import { BreakFinder } from "./break-point.ts";
@@ -20,7 +20,6 @@ import { virtualRunDirectory } from "./descriptors.ts";
 import { type ExitStatus, Launcher, type LaunchRequest, startError } from "./launcher.ts";
 import type { StartAnswer } from "./program-resolver.ts";
 import { ReportStream } from "./reports.ts";
-import { isUnchanged, makeRunDirectory } from "./run-directories.ts";
 import { readRun, sendSignal } from "./shared-memory.ts";
 import { Watchdog } from "./watchdog.ts";
 
@@ -32,7 +31,7 @@ export interface NativeTask {
   /** The user's environment variables, which the run can query. */
   readonly variables: EnvVariables;
   readonly layout: RunLayout;
-  /** The path of the run's directory. If it already exists, it is unmodified. */
+  /** The real path of the run's directory, which the main thread has prepared. */
   readonly path: string;
   readonly outputFile: string;
   readonly outputLimitBytes: number;
@@ -48,7 +47,13 @@ export interface NativeTask {
 }
 
 /** A message from the main thread: a reason to stop the run, or the answer to its query. */
-export type HostMessage = "closed" | "late" | "attached" | StartAnswer;
+export type HostMessage = "closed" | "late" | "attached" | "restored" | StartAnswer;
+
+/** A query to the main thread. */
+export type WorkerMessage =
+  | { readonly kind: "start"; readonly text: string }
+  | { readonly kind: "break"; readonly point: BreakPoint }
+  | { readonly kind: "restore"; readonly mayHaveChangedCopy: boolean };
 
 /** The codes of the answers, as exec_linux.go defines them. */
 const startCodes = { foreign: 0, built: 1, nothing: 2 } as const;
@@ -61,7 +66,7 @@ const debuggerQuery = "\x03";
 const notesQuery = "\x05";
 /** The query that asks whether the verdict is already decided; see runtime/cluster/verdict.go. */
 const verdictQuery = "\x04";
-/** The first byte of a query that precedes the change of a file; see copies_linux.go. */
+/** The first byte of a query that precedes the change of a file; see writes_linux.go. */
 const pathQuery = "\x06";
 
 /** The exit status of a program in which Go has found a data race. */
@@ -81,18 +86,39 @@ export async function runProgram(
   if (task.violationAt !== undefined) {
     const { end } = await programFor(task.violationAt).run();
     if (end.violationAt === task.violationAt || end.stopped !== undefined) return end;
+    const isRestored = await restoreFiles(port, end);
+    if (!isRestored) return { ...end, stopped: "closed" };
   }
   const program = programFor(0);
   const first = await program.run();
+  const rerun = async (next: Program): Promise<RunEnd> => {
+    const isRestored = await restoreFiles(port, first.end);
+    return isRestored ? (await next.run()).end : { ...first.end, stopped: "closed" };
+  };
   if (task.breakAt !== undefined) {
     const { finder } = program;
     const isMissing = finder.report === 0 && typeof task.breakAt === "number";
     if (isMissing || first.end.stopped === "closed") return first.end;
-    return (await programFor(finder.report, finder).run()).end;
+    return rerun(programFor(finder.report, finder));
   }
   if (first.end.findings !== undefined) return first.end;
-  const again = await programFor(first.violationAt).run();
-  return { ...again.end, cpuMs: first.end.cpuMs + again.end.cpuMs };
+  const again = await rerun(programFor(first.violationAt));
+  return { ...again, cpuMs: first.end.cpuMs + again.cpuMs };
+}
+
+/**
+ * Has the main thread restore the run's directory for another execution. Returns false if the run
+ * is cancelled. A deadline does not stop it here, because the violation would be lost.
+ */
+function restoreFiles(port: MessagePort, { mayHaveChangedCopy = true }: RunEnd): Promise<boolean> {
+  port.postMessage({ kind: "restore", mayHaveChangedCopy } satisfies WorkerMessage);
+  return new Promise((resolve) => {
+    port.on("message", function onMessage(message: HostMessage) {
+      if (message !== "restored" && message !== "closed") return;
+      port.off("message", onMessage);
+      resolve(message === "restored");
+    });
+  });
 }
 
 /**
@@ -121,7 +147,7 @@ class Program {
   /** The report of the first violation, even if the run continues after it. */
   #firstViolationAt = 0;
   readonly #readVariables = new Set<string>();
-  #copies: CopyOnWrite | undefined;
+  readonly #writes: RunWrites;
   #launcher: Launcher | undefined;
   /** Whether the run is waiting for the answer to a query. */
   #isWaiting = false;
@@ -134,6 +160,7 @@ class Program {
     debugged?: BreakFinder,
   ) {
     this.#task = task;
+    this.#writes = new RunWrites(task.path);
     this.#debugged = debugged;
     this.finder = new BreakFinder(task.breakAt, reader);
     this.#port = port;
@@ -178,7 +205,7 @@ class Program {
       this.#readVariables.add(query.slice(1));
       this.#answer(0);
     } else if (query.startsWith(pathQuery)) {
-      this.#answer(Number(this.#preparePath(query.slice(1))));
+      this.#noteWrite(query.slice(1));
     } else if (query === verdictQuery) {
       // With the race detector the run continues, because a later data race takes precedence.
       this.#answer(Number(!this.#task.isRace && this.#reader.isDecided?.() === true));
@@ -189,17 +216,17 @@ class Program {
       this.#awaitDebugger(virtualMs);
     } else {
       this.#watchdog!.isPaused = true;
-      this.#port.postMessage(query);
+      this.#port.postMessage({ kind: "start", text: query } satisfies WorkerMessage);
     }
   }
 
-  /** Returns the answer to raftStressAskAboutPath of copies_linux.go. */
-  #preparePath(question: string): boolean {
-    const [use, base, path] = question.split("\0");
-    this.#copies ??= new CopyOnWrite(this.#task.path);
-    if (use === "lock") return this.#copies.prepareLock(path!, this.#task.layout);
-    this.#copies.prepare(use as FileUse, path!, base);
-    return this.#copies.sharedFile !== undefined;
+  /** Without a path, the run only asks what its processes have written so far. */
+  #noteWrite(question: string): void {
+    const [use, given] = question.split("\0");
+    const writes = this.#writes;
+    const path = given?.replace(virtualRunDirectory, () => this.#task.path);
+    if (path !== undefined) writes.add(use as FileUse, path);
+    this.#answer(Number(writes.mayHaveChangedCopy), Number(writes.sharedFile !== undefined));
   }
 
   #awaitDebugger(virtualMs: number): void {
@@ -211,14 +238,15 @@ class Program {
     this.#hasWaited = true;
     this.#watchdog!.close();
     const { holder: pid } = readRun(this.#firstPid);
-    this.#port.postMessage({
+    const point: BreakPoint = {
       pid,
       isServer: pid !== this.#firstPid,
       // Add one for the report at which the run waits, because it has not been sent yet.
       event: this.#stream.event + Math.sign(this.#panicAt),
       virtualMs,
       isBeforeHandler: this.#debugged!.isBeforeHandler,
-    } satisfies BreakPoint);
+    };
+    this.#port.postMessage({ kind: "break", point } satisfies WorkerMessage);
   }
 
   #answer(first: number, second = 0, ...more: readonly Uint8Array[]): void {
@@ -229,22 +257,13 @@ class Program {
   }
 
   async run(): Promise<{ end: RunEnd; violationAt: number }> {
-    const { path, layout, file, isTrial, outputFile } = this.#task;
-    if (!existsSync(path)) makeRunDirectory(path, layout, file);
-    let isReusable = false;
-    try {
-      const end = this.#resultOf(await this.#execute());
-      isReusable = isUnchanged(path, layout);
-      const violationAt = this.#violationAt;
-      // Only the rerun is judged, because its panic shows where the violation happened.
-      if (violationAt !== 0 && end.stopped === undefined && !isTrial) return { violationAt, end };
-      const findings = this.#reader.finish(end, wholeOutput(outputFile, end.output));
-      const keepsFiles = !isTrial && !isReusable && findings.verdict.outcome !== "pass";
-      const written = keepsFiles ? { written: filesLeftIn(path, layout) } : {};
-      return { violationAt, end: { ...end, findings, ...written } };
-    } finally {
-      if (!isReusable) removeRunDirectory(path);
-    }
+    const { isTrial, outputFile } = this.#task;
+    const end = this.#resultOf(await this.#execute());
+    const violationAt = this.#violationAt;
+    // Only the rerun is judged, because its panic shows where the violation happened.
+    if (violationAt !== 0 && end.stopped === undefined && !isTrial) return { violationAt, end };
+    const findings = this.#reader.finish(end, wholeOutput(outputFile, end.output));
+    return { violationAt, end: { ...end, findings } };
   }
 
   async #execute(): Promise<ExitStatus> {
@@ -270,7 +289,7 @@ class Program {
         this.#kill();
     };
     for (const chunk of early) take(chunk);
-    const onMessage = (message: HostMessage) => {
+    const onMessage = (message: Exclude<HostMessage, "restored">) => {
       if (message === "late") return watchdog.stop(message);
       if (message === "closed") {
         watchdog.stopped = message;
@@ -324,7 +343,8 @@ class Program {
       memoryLimitBytes,
       ...(this.#firstViolationAt > 0 && { violationAt: this.#firstViolationAt }),
       output: withRealPaths(output, sources),
-      sharedFile: this.#copies?.sharedFile,
+      sharedFile: this.#writes.sharedFile,
+      mayHaveChangedCopy: this.#writes.mayHaveChangedCopy,
       readVariables: [...this.#readVariables],
       cpuMs: end?.cpuMs ?? cpuMs,
       ...(end && {

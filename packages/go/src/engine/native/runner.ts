@@ -1,12 +1,14 @@
 import { once } from "node:events";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { CannotCompile } from "../build/go-tool.ts";
+import type { SelectedFiles } from "../files/selection.ts";
+import type { WorkingCopy } from "../files/working-copy.ts";
 import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
-import { BaseRunner, type LaunchOptions } from "../run/base-runner.ts";
-import type { BreakPoint, EngineJob, EngineOptions, EngineRun, RunEnd } from "../run/runner.ts";
-import type { HostMessage, NativeTask } from "./program.ts";
+import { BaseRunner, closedRun, type LaunchOptions } from "../run/base-runner.ts";
+import type { EngineJob, EngineOptions, EngineRun, RunEnd } from "../run/runner.ts";
+import type { HostMessage, NativeTask, WorkerMessage } from "./program.ts";
 import { ProgramResolver } from "./program-resolver.ts";
-import { RunDirectoryPool } from "./run-directories.ts";
+import { nativeFiles } from "./run-directory.ts";
 import { nativeTarget } from "./target.ts";
 import { type SharedThreads, sharedThreads } from "./threads.ts";
 
@@ -21,11 +23,9 @@ export class NativeRunner extends BaseRunner {
   readonly #pool: SharedThreads;
   readonly #active = new Set<MessagePort>();
   readonly #builds: ProgramBuilds;
-  readonly #directories = new RunDirectoryPool();
-  #isClosed = false;
 
-  constructor(options: EngineOptions) {
-    super(options);
+  constructor(options: EngineOptions, files?: SelectedFiles) {
+    super(options, nativeFiles, files);
     this.#builds = new ProgramBuilds(options, nativeTarget);
     this.#pool = sharedThreads(options.workers);
   }
@@ -33,6 +33,7 @@ export class NativeRunner extends BaseRunner {
   protected async start(
     { args, schedule, costPercent, environment, variables, notesLevel, reading }: LaunchOptions,
     job: EngineJob,
+    copy: WorkingCopy,
   ): Promise<EngineRun> {
     const { tests } = this.options;
     const task: NativeTask = {
@@ -48,7 +49,7 @@ export class NativeRunner extends BaseRunner {
       },
       variables,
       layout: this.layout,
-      path: this.#directories.acquire(job.outputFile),
+      path: copy.path,
       outputFile: job.outputFile,
       outputLimitBytes: this.outputLimitBytes,
       launcher: tests.launcher!,
@@ -59,7 +60,6 @@ export class NativeRunner extends BaseRunner {
       breakAt: job.breakAt,
       isRace: tests.hasRaceDetector,
     };
-    if (this.#isClosed || job.signal?.aborted) return closedRun(schedule);
     const { port1, port2 } = new MessageChannel();
     this.#active.add(port1);
     const abort = () => port1.postMessage("closed" satisfies HostMessage);
@@ -72,12 +72,21 @@ export class NativeRunner extends BaseRunner {
       testFile: tests.file,
     });
     let failure: unknown;
-    port1.on("message", async (query: string | BreakPoint) => {
-      const answering: Promise<HostMessage> =
-        typeof query === "string"
-          ? resolver.answer(query)
-          : job.onBreak!(query).then(() => "attached");
-      const message = await answering.catch((error): HostMessage => {
+    let restoring: Promise<void> | undefined;
+    const setState = ({ mayHaveChangedCopy = true }: Pick<RunEnd, "mayHaveChangedCopy">) => {
+      const mayHaveChanged = mayHaveChangedCopy || resolver.mayHaveWritten || this.#builds.hasCgo;
+      copy.state = mayHaveChanged ? "mayHaveChanged" : "unchanged";
+    };
+    const answer = async (query: WorkerMessage): Promise<HostMessage> => {
+      if (query.kind === "start") return resolver.answer(query.text);
+      if (query.kind === "break") return job.onBreak!(query.point).then(() => "attached");
+      setState(query);
+      restoring = copy.restore(this.content);
+      await restoring;
+      return "restored";
+    };
+    port1.on("message", async (query: WorkerMessage) => {
+      const message = await answer(query).catch((error): HostMessage => {
         failure = error;
         return "closed";
       });
@@ -88,23 +97,26 @@ export class NativeRunner extends BaseRunner {
         { ...task, port: port2 },
         { transferList: [port2] },
       );
+      // A run that is stopped does not wait for this, and the next one must not begin before it.
+      await restoring;
       if (failure !== undefined) throw failure;
+      setState(end);
       const whyRealTime = end.whyRealTime?.replace("PROGRAM", () => `${resolver.externalName}`);
       return { ...end, whyRealTime, output: Buffer.from(end.output), schedule };
     } catch (error) {
+      copy.state = "abandoned";
       if (error instanceof CannotCompile)
         return { ...closedRun(schedule), stopped: "unsimulated", whyRealTime: whyNotBuilt(error) };
-      if (!this.#isClosed) throw error;
+      if (!this.isClosed) throw error;
       return closedRun(schedule);
     } finally {
       job.signal?.removeEventListener("abort", abort);
-      this.#directories.release(task.path);
       this.#active.delete(port1);
       port1.close();
     }
   }
 
-  stopLate(): void {
+  protected stopCurrentRuns(): void {
     this.#broadcast("late");
   }
 
@@ -112,17 +124,10 @@ export class NativeRunner extends BaseRunner {
     for (const port of this.#active) port.postMessage(message);
   }
 
-  async close(): Promise<void> {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+  protected async closeThreads(): Promise<void> {
     const ends = [...this.#active].map((port) => once(port, "close"));
     this.#broadcast("closed");
     await this.#pool.release(ends);
     await Promise.all(ends);
-    this.#directories.removeAll();
   }
-}
-
-function closedRun(schedule: EngineRun["schedule"]): EngineRun {
-  return { stopped: "closed", schedule, output: Buffer.alloc(0), cpuMs: 0 };
 }

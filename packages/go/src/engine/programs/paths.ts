@@ -1,9 +1,9 @@
 // Resolves the paths by which the processes of a run name programs.
-import { realpathSync, type Stats, statSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
-import type { RunLayout } from "../run/run-layout.ts";
+import { join, relative } from "node:path";
+import type { RunLayout } from "../files/layout.ts";
+import { isBelow, realPath } from "../files/paths.ts";
 
-/** The directory of a run, and that of the module which it mirrors. */
+/** The directory of a run, and that of the module of which it has a copy. */
 export interface RunPaths {
   readonly path: string;
   readonly layout: RunLayout;
@@ -17,25 +17,4 @@ export function pathInModule(given: string, { path, layout, root }: RunPaths): s
     .map(realPath)
     .find((directory) => isBelow(directory, real));
   return base === undefined ? undefined : join(root, relative(base, real));
-}
-
-export function isBelow(directory: string, path: string): boolean {
-  return path === directory || path.startsWith(join(directory, "/"));
-}
-
-export function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Resolves the symlinks in the longest existing prefix of a path. */
-export function realPath(path: string): string {
-  try {
-    return realpathSync.native(path);
-  } catch {
-    return join(realPath(dirname(path)), basename(path));
-  }
 }

@@ -12,6 +12,7 @@ import {
 } from "../build/go-tool.ts";
 import { packagesOf } from "../build/packages.ts";
 import type { BuildTarget } from "../build/target.ts";
+import { statOf } from "../files/paths.ts";
 import type { EngineOptions } from "../run/runner.ts";
 import {
   type BinaryInfo,
@@ -19,7 +20,6 @@ import {
   type ProgramSource,
   programsBelow,
 } from "./module-programs.ts";
-import { statOf } from "./paths.ts";
 
 /** A program to build, as a test gives it to `go build`. */
 export interface ProgramBuild extends ProgramSource {
@@ -36,6 +36,8 @@ type TargetFor = (settings: GoSettings, flags: Flags) => BuildTarget;
  * built from the current sources. The user's own binaries are never started or modified.
  */
 export class ProgramBuilds {
+  /** Whether the tests or one of their programs have C code. */
+  hasCgo: boolean;
   readonly #options: EngineOptions;
   readonly #targetFor: TargetFor;
   readonly #files = new Map<string, Promise<string>>();
@@ -43,25 +45,27 @@ export class ProgramBuilds {
   #byName: ReadonlyMap<string, ProgramSource> | undefined;
 
   constructor(options: EngineOptions, targetFor: TargetFor) {
+    this.hasCgo = options.tests.hasCgo;
     this.#options = options;
     this.#targetFor = targetFor;
   }
 
   /**
    * Returns the binary to run when a test starts the program at a real path; undefined if that is
-   * not a program of the module. Throws CannotCompile.
+   * not a program of the module. `inModule` is the same path in the user's module, if it has one.
+   * Throws CannotCompile.
    */
-  async binaryFor(path: string, isInModule: boolean): Promise<string | undefined> {
+  async binaryFor(path: string, inModule: string | undefined): Promise<string | undefined> {
     const { tests, onReplace } = this.#options;
     const stats = statOf(path);
     const exists = stats?.isFile() === true;
     const info = exists ? await this.#infoOf(path, stats) : undefined;
     if (info?.isSimulated) return path;
-    const isNamed = isInModule && (!exists || info?.isBuiltFromFiles);
+    const isNamed = inModule !== undefined && (!exists || info?.isBuiltFromFiles);
     const source = isNamed ? this.#named(basename(path)) : info?.source;
     if (source === undefined) return undefined;
     const file = await this.fileOf({ ...source, directory: tests.root, variables: {} });
-    if (exists) onReplace?.(path);
+    if (exists) onReplace?.(inModule ?? path);
     return file;
   }
 
@@ -97,13 +101,15 @@ export class ProgramBuilds {
     const ended = new Promise<void>((done) => {
       end = done;
     });
+    const packages = await packagesOf(directory, target, program);
+    this.hasCgo ||= packages.some(({ hasCgo }) => hasCgo);
     const file = await cachedBinary({
       target,
       directory,
       program,
       instrument,
       startedBy: tests.placed,
-      packages: await packagesOf(directory, target, program),
+      packages,
       onCompile: () => onCompile?.(name, ended),
     }).finally(end);
     this.#options.onProgram?.(JSON.parse(readFileSync(hooksFile(file), "utf8")));

@@ -1,5 +1,5 @@
 // Ensures that tests in real time, like simulated ones, spawn binaries that are built from the
-// module's current sources.
+// module's current sources, and find those sources in their copy of the module.
 import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { goEnvironment, moduleFile } from "../arguments.ts";
@@ -24,6 +24,11 @@ export const realTimeChanges: Changes = {
   plugin: { "Open(path)": { from: "open(path)", to: "raftStressOpen(path)" } },
 };
 
+/** With this patch the whole standard library is compiled again, so only some packages get it. */
+const callerChanges: Changes = {
+  runtime: { Caller: { from: "frame.File", to: "raftStressOwnPath(frame.File)" } },
+};
+
 /** How to build tests that run in real time. */
 export interface RealTimeBuild {
   readonly flags: readonly string[];
@@ -45,7 +50,7 @@ export interface RealTimeBuild {
  */
 export async function realTimeBuild(
   directory: string,
-  options: Parameters<typeof flagsOf>[0],
+  options: Parameters<typeof flagsOf>[0] & { readonly usesCaller?: boolean },
   programsDirectory: string,
 ): Promise<RealTimeBuild> {
   const settings = await goSettings(directory);
@@ -54,9 +59,10 @@ export async function realTimeBuild(
   const root = dirname(moduleFile(directory) ?? directory);
   const programs = new Map(programsBelow(root));
   const plain = { flags: argumentsOf(given), environment: {}, builtPrograms: () => [] };
-  if (programs.size === 0) return plain;
+  if (programs.size === 0 && !options.usesCaller) return plain;
   const unchanged = (error: NotSupported) => ({ ...plain, whyNotFresh: whyNotCompiled(error) });
-  const changed = await changedSources(settings, settings, realTimeChanges).catch((error) => {
+  const changes = { ...realTimeChanges, ...(options.usesCaller && callerChanges) };
+  const changed = await changedSources(settings, settings, changes).catch((error) => {
     if (error instanceof NotSupported) return error;
     if (error instanceof CannotCompile) return notSupported(settings, error.message);
     throw error;
@@ -67,7 +73,11 @@ export async function realTimeBuild(
 
   const goRoot = replaceableRoot(settings);
   const environment = { GOROOT: goRoot, GOTOOLCHAIN: "local" };
-  const overlay = new Map([...settings.overlay, ...addedFiles("real-time", goRoot), ...changed]);
+  const patched = Object.keys(changes).map((name) => join(goRoot, "src", name));
+  const added = [...addedFiles("real-time", goRoot)].filter(([path]) =>
+    patched.includes(dirname(path)),
+  );
+  const overlay = new Map([...settings.overlay, ...added, ...changed]);
   const overlayFlag = `-overlay=${writeOverlay(overlay, join(programsDirectory, "overlay"))}`;
   const flagsWith = (flags: Flags) => {
     const all = new Map([...given, ...flags]);
@@ -95,7 +105,7 @@ export async function realTimeBuild(
     builtPrograms: () =>
       readdirSync(join(programsDirectory, "built")).filter((name) => name[0] !== "."),
     fallback(output) {
-      const isPatchAtFault = /^# (?:os\/exec|plugin)$/m.test(output);
+      const isPatchAtFault = /^# (?:os\/exec|plugin|runtime)$/m.test(output);
       return isPatchAtFault ? unchanged(doesNotCompile(settings, output)) : undefined;
     },
   };

@@ -2,7 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runArguments } from "../arguments.ts";
-import { type RunLayout, runLayoutOf } from "./run-layout.ts";
+import { CopyPool } from "../files/copy-pool.ts";
+import { type DirectoryEntry, directoryEntry, type Entry } from "../files/entries.ts";
+import { type RunLayout, runLayoutOf } from "../files/layout.ts";
+import { filesLeftIn } from "../files/left-files.ts";
+import { copyLimitsFor, type SelectedFiles, selectFiles } from "../files/selection.ts";
+import type { CopyStyle, WorkingCopy } from "../files/working-copy.ts";
 import type { EngineJob, EngineOptions, EngineRun, RunSetup } from "./runner.ts";
 import { type GoSchedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 import { startDateOf } from "./start-time.ts";
@@ -27,18 +32,43 @@ export interface LaunchOptions {
   readonly reading: unknown;
 }
 
+/** What an engine needs in the directory of a run. */
+export interface EngineFiles extends CopyStyle {
+  ownEntries?(layout: RunLayout, binary: string): ReadonlyMap<string, Entry>;
+}
+
+export function closedRun(schedule: GoSchedule): EngineRun {
+  return { stopped: "closed", schedule, output: Buffer.alloc(0), cpuMs: 0 };
+}
+
 const costPercents = { fast: 10, usual: 100, slow: 400 };
 
 /** The part of a runner that the native and WebAssembly engines share. */
 export abstract class BaseRunner {
+  readonly files: SelectedFiles;
   protected readonly options: EngineOptions;
   protected readonly layout: RunLayout;
+  /** What the directory of a run starts with. */
+  protected readonly content: DirectoryEntry;
+  protected isClosed = false;
+  readonly #copies: CopyPool;
+  /** Counts the calls of `stopLate`, which a run misses while it waits for its directory. */
+  #deadlines = 0;
+  #closing: Promise<void> | undefined;
   /** Read once, because listing the environment of the process takes 0.2 ms. */
   readonly #variables = userVariables();
 
-  constructor(options: EngineOptions) {
+  /** `files` are those of another runner of the package. Throws TooLargeToCopy. */
+  constructor(options: EngineOptions, style: EngineFiles, files?: SelectedFiles) {
     this.options = options;
     this.layout = runLayoutOf(options.tests, options.directory);
+    this.files = files ?? selectFiles(options.tests, this.layout, copyLimitsFor(options.workers));
+    const own = style.ownEntries?.(this.layout, options.tests.file) ?? [];
+    const entries = new Map([...own, ...this.files.entries]);
+    // See socket_files.go for `sockets`.
+    for (const name of ["tmp", "sockets"]) entries.set(name, directoryEntry());
+    this.content = directoryEntry(entries);
+    this.#copies = CopyPool.open(this.layout.source, style);
   }
 
   get timeoutMs(): number {
@@ -85,12 +115,44 @@ export abstract class BaseRunner {
     const costPercent = costPercents[job.machine ?? "usual"];
     const notesLevel = job.hasTimeline ? 2 : job.isRecorded ? 1 : 0;
     const launch = { args, schedule, costPercent, environment, variables, notesLevel, reading };
-    const run = await this.start(launch, job);
+    const run = await this.#runInCopy(launch, job);
     const variableHashes = variableHashesOf(run.readVariables ?? [], "", variables);
     return { ...run, variableHashes, startMs: Number(environment.RAFT_STRESS_START_MS) };
   }
 
-  protected abstract start(launch: LaunchOptions, job: EngineJob): Promise<EngineRun>;
-  abstract stopLate(): void;
-  abstract close(): Promise<void>;
+  async #runInCopy(launch: LaunchOptions, job: EngineJob): Promise<EngineRun> {
+    const deadlines = this.#deadlines;
+    const copy = await this.#copies.acquire(this.content);
+    if (copy === undefined) return closedRun(launch.schedule);
+    try {
+      const isLate = this.#deadlines > deadlines;
+      if (this.isClosed || job.signal?.aborted || isLate) return closedRun(launch.schedule);
+      const run = await this.start(launch, job, copy);
+      const hasPassed = run.findings?.verdict.outcome === "pass";
+      if (hasPassed || job.isTrial || run.stopped === "closed") return run;
+      return { ...run, written: filesLeftIn(copy, this.layout) };
+    } finally {
+      this.#copies.release(copy);
+    }
+  }
+
+  stopLate(): void {
+    this.#deadlines++;
+    this.stopCurrentRuns();
+  }
+
+  close(): Promise<void> {
+    this.isClosed = true;
+    this.#closing ??= this.closeThreads().finally(() => this.#copies.close());
+    return this.#closing;
+  }
+
+  /** Runs a job in `copy`, and then sets the copy's `state`. */
+  protected abstract start(
+    launch: LaunchOptions,
+    job: EngineJob,
+    copy: WorkingCopy,
+  ): Promise<EngineRun>;
+  protected abstract stopCurrentRuns(): void;
+  protected abstract closeThreads(): Promise<void>;
 }

@@ -35,7 +35,7 @@ export interface EngineJob {
   readonly test: string;
   /** Whether to use the schedules with long delays; see schedule.ts. */
   readonly isHarsh: boolean;
-  /** Path of a new file for output. Files of the run are kept beside it until the run ends. */
+  /** Path of a new file for output. */
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded?: boolean;
@@ -162,6 +162,8 @@ export interface EngineRun {
   readonly reached?: readonly number[];
   /** The first file that the run changed although other runs see it. */
   readonly sharedFile?: string | undefined;
+  /** Whether the run has asked to write where its copy of the user's files is. */
+  readonly mayHaveChangedCopy?: boolean;
   /** The files that a failed run has left, by path. */
   readonly written?: ReadonlyMap<string, Uint8Array>;
   /** The number of the report that revealed a violation. Only native runs have it. */

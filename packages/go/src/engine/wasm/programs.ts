@@ -4,7 +4,8 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { MessageChannel } from "node:worker_threads";
 import { CannotCompile } from "../build/go-tool.ts";
-import { pathInModule, type RunPaths, realPath } from "../programs/paths.ts";
+import { realPath } from "../files/paths.ts";
+import { pathInModule, type RunPaths } from "../programs/paths.ts";
 import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
 import type { EngineOptions } from "../run/runner.ts";
 import type {} from "./host/web-assembly.ts";
@@ -36,8 +37,7 @@ export class WasmPrograms {
   async #programAt(path: string, run: RunPaths): Promise<WasmBinary | string> {
     if (path === this.#testBinary) return "starts its own binary";
     try {
-      const isInModule = pathInModule(path, run) !== undefined;
-      const file = await this.#builds.binaryFor(realPath(path), isInModule);
+      const file = await this.#builds.binaryFor(realPath(path), pathInModule(path, run));
       if (file === undefined) return `runs ${basename(path)}, which is outside the module`;
       if (!this.#modules.has(file))
         this.#modules.set(file, new WebAssembly.Module(readFileSync(file)));

@@ -3,10 +3,11 @@ import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
+import type { SelectedFiles } from "../files/selection.ts";
+import type { WorkingCopy } from "../files/working-copy.ts";
 import { BaseRunner, type LaunchOptions } from "../run/base-runner.ts";
 import { limitOutput } from "../run/log-limit.ts";
 import { takeOutput, withRealPaths } from "../run/output.ts";
-import { createLayout, filesLeftIn, removeRunDirectory } from "../run/run-layout.ts";
 import {
   type EngineJob,
   type EngineOptions,
@@ -34,8 +35,8 @@ export class WasmRunner extends BaseRunner {
   /** Resolves when the threads that `#stopAll` has terminated have exited. */
   #exited: Promise<unknown> = Promise.resolve();
 
-  constructor(options: EngineOptions) {
-    super(options);
+  constructor(options: EngineOptions, files?: SelectedFiles) {
+    super(options, { name: "wasm" }, files);
     this.#programs = new WasmPrograms(options);
     // At the limit, Go reports "out of memory" and prints its stacks.
     setFlagsFromString(`--wasm-max-mem-pages=${memoryLimitBytes / 65_536}`);
@@ -64,9 +65,10 @@ export class WasmRunner extends BaseRunner {
   protected async start(
     { args, schedule, costPercent, environment, variables, notesLevel, reading }: LaunchOptions,
     job: EngineJob,
+    copy: WorkingCopy,
   ): Promise<EngineRun> {
     const { seed, outputFile } = job;
-    const runDirectory = `${outputFile}.files`;
+    const runDirectory = copy.path;
     const directory = `${virtualRunDirectory}/${this.layout.directory}`;
     const { root, startsPrograms } = this.options.tests;
     const { source, top } = this.layout;
@@ -102,10 +104,10 @@ export class WasmRunner extends BaseRunner {
     }, 250);
     const close = () => abort.abort("closed");
     job.signal?.addEventListener("abort", close);
-    if (job.signal?.aborted) close();
     this.#active.set(abort, task.isLate);
     try {
-      createLayout(runDirectory, this.layout);
+      // Until the thread has answered, it may still be writing.
+      copy.state = "abandoned";
       writeFileSync(outputFile, "");
       const end: RunEnd | undefined = await this.#threads
         .run({ ...task, programs }, { signal: abort.signal, transferList: [programs.port] })
@@ -113,6 +115,7 @@ export class WasmRunner extends BaseRunner {
           if (!abort.signal.aborted) throw error;
           if (abort.signal.reason instanceof Error) throw abort.signal.reason;
         });
+      if (end) copy.state = end.mayHaveChangedCopy ? "mayHaveChanged" : "unchanged";
       const output = end
         ? Buffer.from(end.output)
         : withRealPaths(outputOfStopped(outputFile), task.sources);
@@ -124,7 +127,6 @@ export class WasmRunner extends BaseRunner {
         schedule,
         memoryLimitBytes,
         output,
-        ...(end?.exitCode !== 0 && { written: filesLeftIn(runDirectory, this.layout) }),
       };
     } finally {
       programs.port.close();
@@ -132,18 +134,17 @@ export class WasmRunner extends BaseRunner {
       clearInterval(guard);
       job.signal?.removeEventListener("abort", close);
       this.#active.delete(abort);
-      removeRunDirectory(runDirectory);
     }
   }
 
-  stopLate(): void {
+  protected stopCurrentRuns(): void {
     for (const [abort, isLate] of this.#active) {
       Atomics.store(isLate, 0, 1);
       setTimeout(() => abort.abort("closed"), stacksLimitMs).unref();
     }
   }
 
-  async close(): Promise<void> {
+  protected async closeThreads(): Promise<void> {
     this.#stopAll("closed");
     await this.#exited;
   }

@@ -36,7 +36,9 @@ func RaftStressFresh(directory, path string) (string, error) {
 	if !filepath.IsAbs(given) {
 		given, _ = filepath.Abs(filepath.Join(directory, path))
 	}
-	if !raftStressIsBelow(root, given) || !raftStressMayBeOld(given, recipeFile) {
+	isInModule := raftStressIsBelow(root, given) ||
+		raftStressIsBelow(os.Getenv("RAFT_STRESS_OWN_SOURCES"), given)
+	if !isInModule || !raftStressMayBeOld(given, recipeFile) {
 		return path, nil
 	}
 	built := filepath.Join(raftStressFolder, "built", name)

@@ -70,7 +70,7 @@ export class WasmFiles {
       if (!stats.isFile() && !stats.isDirectory() && real !== devNull)
         throw new Unsimulated(`opens the special file ${path}`);
     }
-    if (flags & writeFlags) this.#tree.prepare("content", entry);
+    if (flags & writeFlags) this.#tree.noteWrite("content", entry.path);
     const descriptor = fs.openSync(real, flags & ~directoryFlag, mode);
     if (stats === undefined) this.#created(entry, mode);
     const file = this.#add(descriptor, entry.path, (flags & constants.O_APPEND) !== 0);
@@ -140,7 +140,7 @@ export class WasmFiles {
 
   mkdir(path: string, mode: number): void {
     const entry = this.#tree.find(this.directory, path.replace(/(?<=[^/])\/+$/, ""), false);
-    this.#tree.prepare("name", entry);
+    this.#tree.noteWrite("name", entry.path);
     fs.mkdirSync(entry.real, mode);
     this.#created(entry, mode);
   }
@@ -154,17 +154,19 @@ export class WasmFiles {
   }
 
   readlink(path: string): string {
-    const { real, stats } = this.#existing(path, false);
-    const target = stats.isSymbolicLink() ? fs.readlinkSync(real) : undefined;
-    if (target !== undefined && isAbsolute(target))
+    const entry = this.#existing(path, false);
+    const inRun = this.#tree.targetOf(entry);
+    if (inRun !== undefined) return inRun;
+    const target = entry.stats.isSymbolicLink() ? fs.readlinkSync(entry.real) : fail("EINVAL");
+    if (isAbsolute(target))
       throw new Unsimulated(`reads the link ${path}, which names a path of the real machine`);
-    return target ?? this.#tree.inodeOf(stats).target ?? fail("EINVAL");
+    return target;
   }
 
   link(from: string, to: string): void {
     const [source, entry] = [this.#existing(from, false), this.#missing(to)];
-    this.#tree.prepare("content", source);
-    this.#tree.prepare("name", entry);
+    this.#tree.noteWrite("content", source.path);
+    this.#tree.noteWrite("name", entry.path);
     fs.linkSync(
       source.stats.isSymbolicLink() ? source.real : fs.realpathSync(source.real),
       entry.real,
@@ -176,8 +178,8 @@ export class WasmFiles {
   rename(from: string, to: string): void {
     const [source, entry] = [this.#removable(from), this.#tree.find(this.directory, to, false)];
     if (to.endsWith("/") && !source.stats.isDirectory()) throw systemError("ENOTDIR");
-    this.#tree.prepare("name", source);
-    this.#tree.prepare("name", entry);
+    this.#tree.noteWrite("name", source.path);
+    this.#tree.noteWrite("name", entry.path);
     fs.renameSync(source.real, entry.real);
     this.#changed(source.stats);
     for (const each of [source, entry]) this.#modifiedParent(each);
@@ -188,14 +190,14 @@ export class WasmFiles {
 
   unlink(path: string): void {
     const entry = this.#removable(path);
-    this.#tree.prepare("name", entry);
+    this.#tree.noteWrite("name", entry.path);
     fs.unlinkSync(entry.real);
     this.#modifiedParent(entry);
   }
 
   rmdir(path: string): void {
     const entry = this.#removable(path);
-    this.#tree.prepare("name", entry);
+    this.#tree.noteWrite("name", entry.path);
     fs.rmdirSync(entry.real);
     this.#modifiedParent(entry);
   }
@@ -219,7 +221,8 @@ export class WasmFiles {
   }
 
   fchmod(file: number, mode: number): void {
-    const { descriptor, inode } = this.#file(file);
+    const { descriptor, inode, path } = this.#file(file);
+    this.#tree.noteWrite("content", path);
     fs.fchmodSync(descriptor, mode);
     inode.ctime = this.#nowNs();
   }
@@ -260,7 +263,7 @@ export class WasmFiles {
 
   #writable(path: string): ExistingEntry {
     const entry = this.#existing(path, true);
-    this.#tree.prepare("content", entry);
+    this.#tree.noteWrite("content", entry.path);
     return entry;
   }
 
@@ -280,7 +283,7 @@ export class WasmFiles {
 
   #createSpecial(path: string, content: string): Inode {
     const entry = this.#missing(path);
-    this.#tree.prepare("name", entry);
+    this.#tree.noteWrite("name", entry.path);
     if (!this.#tree.isPrivate(entry))
       throw new Unsimulated("creates a link or socket in a directory that other runs share");
     fs.writeFileSync(entry.real, content, { flag: "wx" });

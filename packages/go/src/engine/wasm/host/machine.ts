@@ -147,7 +147,8 @@ export class WasmMachine implements ProcessHost {
       ...{ exitCode, stopped: stop?.reason, whyRealTime: stop?.whyRealTime },
       ...{ virtualMs: elapsedMs, lastWaitMs, idleMs, wakeUps: this.#wakeUps, memoryLimitBytes },
       ...this.#calls.result(),
-      sharedFile: this.tree.copies.sharedFile,
+      sharedFile: this.tree.writes.sharedFile,
+      mayHaveChangedCopy: this.tree.writes.mayHaveChangedCopy,
       readVariables: [...this.readVariables],
       traceHash: this.#hash.digest("hex").slice(0, 16),
     };

@@ -1,9 +1,9 @@
 // Resolves the paths of a run as Linux does, whatever the host's system is.
 import fs, { type BigIntStats } from "node:fs";
 import { devNull } from "node:os";
-import { dirname, join } from "node:path";
-import { isBelow } from "../../programs/paths.ts";
-import { CopyOnWrite, type FileUse } from "../../run/copy-on-write.ts";
+import { dirname, isAbsolute, join } from "node:path";
+import { isBelow, namesBetween } from "../../files/paths.ts";
+import { type FileUse, RunWrites } from "../../files/run-writes.ts";
 
 /** The directory of a run as its program sees it. It is the same for all runs. */
 export const virtualRunDirectory = "/raft-stress-run";
@@ -44,6 +44,8 @@ export interface Entry {
 }
 
 const isWindows = process.platform === "win32";
+/** Most writes go to these directories. They start empty, and are examined after every run. */
+const scratchPath = new RegExp(`^${virtualRunDirectory}/(?:tmp|sockets)/`);
 const maxLinks = 40;
 /** These are the limits of macOS, which allows shorter paths than Linux. */
 const [maxPathLength, maxNameLength] = [1000, 255];
@@ -51,7 +53,7 @@ const options = { bigint: true, throwIfNoEntry: false } as const;
 
 /** The files that all processes of a run see: those of the host, plus a private directory. */
 export class FileTree {
-  readonly copies: CopyOnWrite;
+  readonly writes: RunWrites;
   /** The real path of `virtualRunDirectory`. */
   readonly #runDirectory: string;
   /** The real path of `virtualBinary`. */
@@ -64,20 +66,12 @@ export class FileTree {
     this.#runDirectory = runDirectory;
     this.#binary = binary;
     this.#beforeStartNs = BigInt(startMs - 1000) * 1_000_000n;
-    // To the program, a copy is still the same file.
-    this.copies = new CopyOnWrite(runDirectory, (original, copy) => {
-      const inode = this.inodeOf(fs.lstatSync(original, { bigint: true }));
-      this.#inodes.set(keyOf(fs.lstatSync(copy, { bigint: true })), inode);
-    });
+    this.writes = new RunWrites(runDirectory);
   }
 
-  /** Must precede a change. Afterwards `entry.real` is the run's own, if that is possible. */
-  prepare(use: FileUse, { path, real }: Entry): void {
-    const prefix = `${virtualRunDirectory}/`;
-    // Most writes go there, and it starts empty.
-    if (path.startsWith(`${prefix}tmp/`)) return;
-    if (path.startsWith(prefix)) this.copies.prepare(use, path.slice(prefix.length));
-    else if (use === "content" && real !== devNull) this.copies.noteIfShared(real);
+  /** Must precede a change. */
+  noteWrite(use: FileUse, path: string): void {
+    if (!scratchPath.test(path) && path !== "/dev/null") this.writes.add(use, this.realPath(path));
   }
 
   /** A file that the run has not changed is a second older than the run. */
@@ -109,7 +103,7 @@ export class FileTree {
       entry = this.#entryAt(names, isFollowed);
       const { stats } = entry;
       if (stats === undefined && !isLast) throw systemError("ENOENT");
-      const target = isFollowed && stats ? this.#inodes.get(keyOf(stats))?.target : undefined;
+      const target = isFollowed ? this.targetOf(entry) : undefined;
       if (target === undefined) {
         if (stats?.isDirectory() === false && (needsDirectory || !isLast))
           throw systemError("ENOTDIR");
@@ -134,14 +128,24 @@ export class FileTree {
     if (real.length > maxPathLength && names.every((name) => name.length <= maxNameLength))
       throw new Unsimulated("uses a path that may be too long for the host");
     const stats = fs.lstatSync(real, options);
-    // The links to the user's files look like the files themselves; see run-layout.ts.
-    const isFollowed =
-      stats?.isSymbolicLink() && (follows || isWindows || fs.readlinkSync(real).startsWith("/./"));
-    return { path, real, stats: isFollowed ? fs.statSync(real, options) : stats };
+    const entry = { path, real, stats };
+    const isFollowedByHost = follows && stats?.isSymbolicLink() && !this.targetOf(entry);
+    return isFollowedByHost ? { ...entry, stats: fs.statSync(real, options) } : entry;
+  }
+
+  /** Returns the text of a link in the run's directory, unless it names a path of the host. */
+  targetOf({ real, stats }: Entry): string | undefined {
+    if (!stats?.isSymbolicLink()) return stats && this.#inodes.get(keyOf(stats))?.target;
+    if (!isBelow(this.#runDirectory, real)) return undefined;
+    const text = fs.readlinkSync(real);
+    // Behind a link that the host has followed, the text is relative to a directory of the host.
+    if (!isAbsolute(text)) return this.isPrivate({ real }) ? text : undefined;
+    if (!isBelow(this.#runDirectory, text)) return undefined;
+    return [virtualRunDirectory, ...namesBetween(this.#runDirectory, text)].join("/");
   }
 
   /** Reports whether an entry is in a directory that no other run and no user sees. */
-  isPrivate({ real }: Entry): boolean {
+  isPrivate({ real }: Pick<Entry, "real">): boolean {
     return isBelow(fs.realpathSync(this.#runDirectory), fs.realpathSync(dirname(real)));
   }
 

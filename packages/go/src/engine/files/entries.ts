@@ -1,0 +1,47 @@
+// Describes what a run's directory must contain when the run starts.
+import { createHash } from "node:crypto";
+
+export type Entry = FileEntry | LinkEntry | DirectoryEntry;
+
+interface Versioned {
+  /** Entries with the same version have the same content, even if they are of different scans. */
+  readonly version: string;
+}
+
+export interface Attributes {
+  readonly mode: number;
+  readonly mtimeMs: number;
+}
+
+export interface FileEntry extends Versioned, Attributes {
+  readonly kind: "file";
+  readonly original: string;
+}
+
+export interface LinkEntry extends Versioned {
+  readonly kind: "link";
+  readonly target: string;
+  /** Whether the absolute path of the run's directory must be put before `target`. */
+  readonly startsInRun: boolean;
+}
+
+export interface DirectoryEntry extends Versioned, Attributes {
+  readonly kind: "directory";
+  /** In the order in which they are created. */
+  readonly children: ReadonlyMap<string, Entry>;
+}
+
+export function linkEntry(target: string, startsInRun = false): LinkEntry {
+  return { kind: "link", target, startsInRun, version: `link ${startsInRun} ${target}` };
+}
+
+const ownAttributes: Attributes = { mode: 0o755, mtimeMs: Date.UTC(2026, 0, 1) };
+
+export function directoryEntry(
+  children: ReadonlyMap<string, Entry> = new Map(),
+  { mode, mtimeMs }: Attributes = ownAttributes,
+): DirectoryEntry {
+  const content = [...children].map(([name, { version }]) => `${name}\0${version}`).join("\0");
+  const version = createHash("sha256").update(`${mode}\0${content}`).digest("base64");
+  return { kind: "directory", mode, mtimeMs, children, version };
+}

@@ -1,0 +1,31 @@
+// What the native engine expects of the directory of a run.
+import { type Entry, linkEntry } from "../files/entries.ts";
+import type { RunLayout } from "../files/layout.ts";
+import type { EngineFiles } from "../run/base-runner.ts";
+import { virtualRunDirectory } from "./descriptors.ts";
+
+/**
+ * The fraction of a second by which files_linux.go recognises the time of a copy. The seconds are
+ * those of the original, because programs such as make compare them.
+ */
+const copyMark = 0.484375;
+
+export const nativeFiles: EngineFiles = {
+  name: "native",
+  visiblePath: virtualRunDirectory,
+  timeOf: (originalMs) => Math.max(0, Math.floor(originalMs / 1000 - copyMark)) + copyMark,
+  keepsOrder: true,
+  ownEntries,
+};
+
+/**
+ * The first two links only hold text for sources_linux.go, and the colon keeps them from leading
+ * anywhere. The first also tells files_linux.go when the directory was created.
+ */
+function ownEntries(layout: RunLayout, binary: string): ReadonlyMap<string, Entry> {
+  return new Map([
+    ["real-sources", linkEntry(`:${layout.source}/`)],
+    ["own-sources", linkEntry(`:${virtualRunDirectory}/${layout.top}/`)],
+    ["go.test", linkEntry(binary)],
+  ]);
+}
