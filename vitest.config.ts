@@ -10,6 +10,8 @@ const shared = ["packages/*/test/**/*.test.ts"];
 const alone = [
   "packages/harness/test/sandbox/**/*.test.ts",
   "packages/cli/test/bundles.test.ts",
+  "packages/cli/test/results/user-files.test.ts",
+  "packages/go/test/cache-files.test.ts",
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 

@@ -211,8 +211,8 @@ func TestUnreadable(t *testing.T) {
     // What interrupted compilations have left long ago.
     const cache = join(TMPDIR, `raft-stress-go-${process.getuid!()}`);
     for (let i = 0; i < 40; i++) {
-      mkdirSync(join(cache, `work-${i}`), { recursive: true });
-      utimesSync(join(cache, `work-${i}`), 0, 0);
+      mkdirSync(join(cache, `work-raft_stress_${i}`), { recursive: true });
+      utimesSync(join(cache, `work-raft_stress_${i}`), 0, 0);
     }
     const { stdout: GOCACHE } = await execa("go", ["env", "GOCACHE"]);
     const asUser = isRoot ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] : [];

@@ -1,7 +1,7 @@
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { vetArguments } from "../arguments.ts";
-import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
+import { cachedFile, findingsFile, hooksFile, keepInCache, writeInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
 import { type PackagePatch, patchPackage } from "./dependencies.ts";
 import { exportDataFor } from "./export-data.ts";
@@ -66,15 +66,10 @@ export async function cachedBinary(binary: Binary): Promise<string> {
         return build(await instrumentation.fallback(place, whyNotCompiled(error), patch));
       },
     );
-    if (isFirst) await markLibrary(target, binary.directory, writeOverlay(library, workDirectory));
+    if (isFirst) await markLibrary(target, binary.directory, library, workDirectory);
     renameSync(join(workDirectory, outputName), file);
-    // Another command may have built the same binary, and be reading these files right now.
-    const replace = (path: string, text: string) => {
-      writeFileSync(join(workDirectory, "text"), text);
-      renameSync(join(workDirectory, "text"), path);
-    };
-    replace(hooksFile(file), JSON.stringify(placed));
-    replace(findingsFile(file), findings);
+    writeInCache(hooksFile(file), JSON.stringify(placed), workDirectory);
+    writeInCache(findingsFile(file), findings, workDirectory);
   });
   return file;
 }

@@ -3,15 +3,17 @@ import {
   accessSync,
   appendFileSync,
   constants,
+  type Dirent,
   existsSync,
   lstatSync,
+  lutimesSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
-  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { homedir, tmpdir } from "node:os";
@@ -29,7 +31,7 @@ export function cacheDirectory(): string {
     "raft-stress",
     "go",
   );
-  chosenDirectory ??= isUsable(preferred) ? preferred : temporaryDirectory();
+  chosenDirectory ??= isUsable(preferred) ? preferred : temporaryCache(tmpdir());
   return chosenDirectory;
 }
 
@@ -37,7 +39,8 @@ function isUsable(directory: string): boolean {
   const probe = join(directory, "executable");
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
-    writeFileSync(probe, "", { mode: 0o700 });
+    accessSync(directory, constants.W_OK);
+    createProbe(probe);
     // This fails on a file system that is mounted noexec.
     accessSync(probe, constants.X_OK);
     return true;
@@ -46,13 +49,35 @@ function isUsable(directory: string): boolean {
   }
 }
 
-/** Returns a cache directory in TMPDIR. One that another user created is not trusted. */
-function temporaryDirectory(): string {
-  const user = process.getuid?.();
-  const directory = join(tmpdir(), `raft-stress-go-${user ?? "cache"}`);
-  const isOwn = isUsable(directory) && (user === undefined || lstatSync(directory).uid === user);
-  return isOwn ? directory : mkdtempSync(`${directory}-`);
+function createProbe(path: string): void {
+  try {
+    writeFileSync(path, "", { mode: 0o700, flag: "wx" });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+  }
 }
+
+/** Returns a cache directory in `parent`. A link or another user's directory is not trusted. */
+export function temporaryCache(parent: string): string {
+  const directory = join(parent, `raft-stress-go-${process.getuid?.() ?? "cache"}`);
+  const isOwn = claimDirectory(directory);
+  return isOwn && isUsable(directory) ? directory : mkdtempSync(`${directory}-`);
+}
+
+/** Creates a directory if necessary, and reports whether it is a real one of this user. */
+function claimDirectory(directory: string): boolean {
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    const found = lstatSync(directory);
+    const user = process.getuid?.() ?? found.uid;
+    return found.isDirectory() && found.uid === user;
+  } catch {
+    return false;
+  }
+}
+
+/** Old work directories are removed with all their contents, so the name must be unmistakable. */
+const workPrefix = "work-raft_stress_";
 
 /**
  * Creates a directory on the cache's file system, so that files can be moved into the cache
@@ -60,10 +85,20 @@ function temporaryDirectory(): string {
  */
 export function newWorkDirectory(): string {
   try {
-    return mkdtempSync(join(cacheDirectory(), "work-"));
+    return mkdtempSync(join(cacheDirectory(), workPrefix));
   } catch (error) {
     throw withCacheAdvice(error);
   }
+}
+
+/**
+ * Replaces a file of the cache atomically, because another command may be reading it. This also
+ * never writes through a link.
+ */
+export function writeInCache(path: string, text: string, workDirectory: string): void {
+  const draft = join(workDirectory, "text");
+  writeFileSync(draft, text);
+  renameSync(draft, path);
 }
 
 /** Returns an error that looks like one from node:fs, which the command prints without a stack. */
@@ -139,7 +174,7 @@ export async function keepInCache(
     const directory = newWorkDirectory();
     try {
       await build(directory);
-      writeFileSync(checksumFile(file), checksumOf(file));
+      writeInCache(checksumFile(file), checksumOf(file), directory);
       removeOldFiles();
     } catch (error) {
       throw withCacheAdvice(error);
@@ -148,7 +183,7 @@ export async function keepInCache(
     }
   }
   const now = new Date();
-  utimesSync(file, now, now);
+  lutimesSync(file, now, now);
 }
 
 let leaseFile: string | undefined;
@@ -194,13 +229,22 @@ function leasedBy(name: string): readonly string[] {
   return [];
 }
 
+function isLease(entry: Dirent): boolean {
+  return entry.isFile() && /^lease-\d+-[\da-f-]{36}$/.test(entry.name);
+}
+
+/** Earlier versions wrote files that end with ".wasm". Ctrl-C leaves work directories behind. */
+function isEvictable(entry: Dirent): boolean {
+  if (entry.isDirectory()) return entry.name.startsWith(workPrefix);
+  return entry.isFile() && /^[\da-f]{32}(?:\.wasm|\.exe)?$/.test(entry.name);
+}
+
 function removeOldFiles(): void {
-  const names = readdirSync(cacheDirectory());
-  const leased = new Set(names.filter((name) => name.startsWith("lease-")).flatMap(leasedBy));
-  const old = names
-    // Earlier versions wrote files that end with ".wasm". Ctrl-C leaves work directories behind.
-    .filter((name) => /^[\da-f]{32}(?:\.wasm|\.exe)?$|^work-/.test(name))
-    .map((name) => join(cacheDirectory(), name))
+  const entries = readdirSync(cacheDirectory(), { withFileTypes: true });
+  const leased = new Set(entries.filter(isLease).flatMap(({ name }) => leasedBy(name)));
+  const old = entries
+    .filter(isEvictable)
+    .map(({ name }) => join(cacheDirectory(), name))
     .map((path) => ({ path, usedMs: modifiedMs(path) }))
     .toSorted((a, b) => b.usedMs - a.usedMs)
     .slice(keptFiles)

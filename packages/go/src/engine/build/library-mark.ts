@@ -1,9 +1,10 @@
 // Records that the patched standard library is in Go's build cache, so that a command can tell the
 // user immediately whether it must be compiled. Asking the go tool would require building the
 // patcher first.
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { cachedFile } from "./cache.ts";
+import { existsSync, readFileSync } from "node:fs";
+import { cachedFile, writeInCache } from "./cache.ts";
 import { go } from "./go-tool.ts";
+import { type Overlay, writeOverlay } from "./overlay.ts";
 import type { BuildTarget } from "./target.ts";
 
 /**
@@ -20,9 +21,16 @@ export function hasLibrary(target: BuildTarget): boolean {
   return existsSync(marker) && existsSync(readFileSync(marker, "utf8"));
 }
 
-/** Writes the marker. Call it after a build with the overlay in `overlayFile`. */
-export async function markLibrary(target: BuildTarget, directory: string, overlayFile: string) {
+/** Writes the marker. Call it after a build with the overlay `library`. */
+export async function markLibrary(
+  target: BuildTarget,
+  directory: string,
+  library: Overlay,
+  workDirectory: string,
+) {
+  const overlayFile = writeOverlay(library, workDirectory);
   const flags = ["-export", "-json=false", "-overlay", overlayFile, ...target.flags];
   const args = ["list", ...flags, "-f", "{{.Export}}", "runtime"];
-  writeFileSync(markerFile(target), (await go(directory, args, target.environment)).stdout);
+  const { stdout } = await go(directory, args, target.environment);
+  writeInCache(markerFile(target), stdout, workDirectory);
 }
