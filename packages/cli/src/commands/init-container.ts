@@ -7,6 +7,7 @@ import type { Options } from "../options/table.ts";
 import { makeDirectory } from "../terminal/directory.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
+import { isLink, isTaken } from "../terminal/own-files.ts";
 
 const templates = new URL("packages/cli/templates/container/", packageRoot);
 
@@ -29,19 +30,24 @@ export function writeContainer([project = "."]: readonly string[], options: Opti
     },
     { path: join(directory, "Dockerfile"), text: template("Dockerfile") },
   ];
-  const existing = files.find(({ path }) => existsSync(path));
-  if (existing !== undefined)
-    throw new UserError(`'${existing.path}' already exists: move it away, and try again`);
-  try {
-    makeDirectory(directory);
-    for (const { path, text } of files) writeFileSync(path, text, { flag: "wx" });
-  } catch (error) {
-    throw new UserError(`'${directory}' cannot be written: ${errorReason(error)}`);
-  }
+  writeNewFiles(directory, files);
   const { print } = createOutput(options);
   print(`Wrote ${files.map(({ path }) => path).join(" and ")}.`);
   print(
     `Open the directory in VS Code (code ${shellWord(project)}) and choose "Reopen in Container".`,
   );
   return exitCodes.passed;
+}
+
+function writeNewFiles(directory: string, files: readonly { path: string; text: string }[]): void {
+  try {
+    const existing = isLink(directory) ? directory : files.map(({ path }) => path).find(isTaken);
+    if (existing !== undefined)
+      throw new UserError(`'${existing}' already exists: move it away, and try again`);
+    makeDirectory(directory);
+    for (const { path, text } of files) writeFileSync(path, text, { flag: "wx" });
+  } catch (error) {
+    if (error instanceof UserError) throw error;
+    throw new UserError(`'${directory}' cannot be written: ${errorReason(error)}`);
+  }
 }

@@ -1,12 +1,12 @@
 // Keeps the timelines of slow runs on disk, so that only the first question replays such a run.
 import {
+  lutimesSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   statSync,
-  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { homedir } from "node:os";
@@ -26,6 +26,8 @@ interface Cached {
 const directory = () =>
   join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "raft-stress", "timelines");
 const fileOf = (key: unknown) => join(directory(), `${shortHash(JSON.stringify(key))}.gz`);
+/** The name of a timeline or of its draft. */
+const ownName = /^[\da-f]{12}\.gz(?:\.\d+)?$/;
 
 /** Hashes what is known only after the run, and so cannot be a part of its key. */
 function inputsOf({ stacks }: Timeline): string {
@@ -37,7 +39,7 @@ export function readCached(key: unknown): Timeline | undefined {
   try {
     const bytes = gunzipSync(readFileSync(fileOf(key)), { chunkSize: 1 << 22 });
     const { timeline, inputs }: Cached = deserialize(bytes);
-    utimesSync(fileOf(key), new Date(), new Date());
+    lutimesSync(fileOf(key), new Date(), new Date());
     return inputs === inputsOf(timeline) ? timeline : undefined;
   } catch {
     // It is missing or damaged, and a replay replaces it.
@@ -50,13 +52,17 @@ export function writeCached(key: unknown, timeline: Timeline, maxBytes = maxCach
   const cached: Cached = { timeline, inputs: inputsOf(timeline) };
   const draft = `${fileOf(key)}.${process.pid}`;
   mkdirSync(directory(), { recursive: true, mode: 0o700 });
+  // A killed process may have had the same id.
+  rmSync(draft, { force: true });
   try {
-    writeFileSync(draft, gzipSync(serialize(cached), { level: 1 }));
+    writeFileSync(draft, gzipSync(serialize(cached), { level: 1 }), { flag: "wx" });
     renameSync(draft, fileOf(key));
   } finally {
     rmSync(draft, { force: true });
   }
-  const files = readdirSync(directory()).map((name) => {
+  const entries = readdirSync(directory(), { withFileTypes: true });
+  const own = entries.filter((entry) => entry.isFile() && ownName.test(entry.name));
+  const files = own.map(({ name }) => {
     const path = join(directory(), name);
     const { size = 0, mtimeMs = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
     return { path, size, mtimeMs };

@@ -44,6 +44,18 @@ An existing log is never overwritten: the new one is named \`TEST_N-2.log\`.
 \`--resume\`, the directory is only created when the first log is saved. If another command already
 uses that directory name, \`-2\` is appended.
 
+The output directory may hold your own files. raft-stress replaces only files that it wrote, and
+writes through no symbolic link in that directory. Names that begin with \`.raft-stress-\` are
+reserved. If a file or link of yours has a name that it needs:
+
+| Name | What happens |
+| --- | --- |
+| a log, its \`.artifacts\`, or a Go test binary | The new one gets a number. |
+| \`runs.json\` | The command ends before the first run, with status 2. |
+| \`report.html\`, \`LOG.trials\` | It is reported as missing, and status 0 becomes 74. |
+
+A path that you give, as in \`--output DIR\` or \`--json FILE\`, may be a link.
+
 \`--resume\` refuses runs of other code, another clock, or other schedules and plans. It warns if
 any other option that shapes a run has changed. \`merge\` refuses shards that differ in any of them.
 

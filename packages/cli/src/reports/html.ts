@@ -1,17 +1,17 @@
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ReportData } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { TestRates } from "../results/history/rates.ts";
 import { endOfLog } from "../results/log-end.ts";
-import { writeOrRemove } from "../results/log-store.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
 import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Investigation, Investigations } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
+import { replaceOwnFile } from "../terminal/own-files.ts";
+import { readText } from "../terminal/text-file.ts";
 import { notesOf, otherRunTexts, sameFailureTexts, sizeText } from "./cause-block.ts";
 import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
@@ -36,12 +36,17 @@ export async function writeReportFile(parts: ReportParts): Promise<string | unde
   const path = join(parts.directory, "report.html");
   const report = renderReport(reportData(parts));
   try {
-    writeOrRemove(path, () => writeFileSync(path, report));
+    replaceOwnFile(path, report, isReport);
   } catch (error) {
     markUnwritten(path, error);
     return undefined;
   }
   return path;
+}
+
+/** The reports of all releases have this title. */
+function isReport(path: string): boolean {
+  return readText(path, 1024).includes("<title>raft-stress report</title>");
 }
 
 export function reportData(parts: ReportParts): ReportData {

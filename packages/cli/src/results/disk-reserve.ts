@@ -1,5 +1,5 @@
 import { rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { internalFile } from "../terminal/own-files.ts";
 
 export function isDiskFull(error: unknown): boolean {
   const code = (error as NodeJS.ErrnoException | undefined)?.code;
@@ -16,11 +16,12 @@ export class DiskReserve {
   /** Reserves at least this many bytes, or as many as the disk has left. */
   reserve(directory: string, bytes: number): void {
     if (bytes <= this.#bytes) return;
-    this.#file = join(directory, ".reserve");
+    this.#file = internalFile(directory, "reserve");
     // Reserve twice as much, so that the file is rarely rewritten.
     this.#bytes = 2 * bytes;
     try {
-      writeFileSync(this.#file, Buffer.alloc(this.#bytes));
+      rmSync(this.#file, { force: true });
+      writeFileSync(this.#file, Buffer.alloc(this.#bytes), { flag: "wx" });
     } catch {
       // Ignore the error: a partial reservation still helps, and no results have been lost yet.
     }

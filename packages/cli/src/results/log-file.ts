@@ -7,7 +7,8 @@ import { namesWithRole, pickOptions, settingRoles } from "../options/scopes.ts";
 import { shellWord } from "../options/shell.ts";
 import { isExternal, type Options, optionTable } from "../options/table.ts";
 import { pathInCheckout } from "../terminal/checkout.ts";
-import { replaceFile } from "./log-store.ts";
+import { replaceOwnFile } from "../terminal/own-files.ts";
+import { readText } from "../terminal/text-file.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** Identifies the tested code in the header of a log. */
@@ -134,6 +135,10 @@ export function formatLogHeader(
   return [firstLine, ...lines, "", ""].join("\n");
 }
 
+function isLog(path: string): boolean {
+  return readText(path, 100).startsWith(firstLine);
+}
+
 /** Completes the header of a log that was saved before the rate of its failure was known. */
 export function addRunsToShowFix(path: string, runs: number): void {
   try {
@@ -142,9 +147,9 @@ export function addRunsToShowFix(path: string, runs: number): void {
     if (end === -1) return;
     const before = log.toString("utf8", 0, end).replace(/\nruns to show a fix: \d+$/, "");
     const start = Buffer.from(`${before}\nruns to show a fix: ${runs}`);
-    replaceFile(path, Buffer.concat([start, log.subarray(end)]));
+    replaceOwnFile(path, Buffer.concat([start, log.subarray(end)]), isLog);
   } catch {
-    // The log may be deleted, or the disk full. A replay then gives no count.
+    // The log may be deleted or a link, or the disk full. A replay then gives no count.
   }
 }
 

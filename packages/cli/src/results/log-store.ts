@@ -7,7 +7,6 @@ import {
   existsSync,
   openSync,
   readSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -16,6 +15,7 @@ import { join } from "node:path";
 import { makeDirectory, nearestExisting } from "../terminal/directory.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { deletedMeanwhile, markUnwritten } from "../terminal/output.ts";
+import { internalFile, isTaken } from "../terminal/own-files.ts";
 import { takeLock } from "../terminal/process-lock.ts";
 
 /** Read at the start, because the process may later switch to the time zone of simulated runs. */
@@ -88,7 +88,7 @@ export class LogStore {
     let ownerPid: number | undefined;
     try {
       this.#create(isGiven);
-      ownerPid = takeLock(join(this.directory, "lock"));
+      ownerPid = takeLock(internalFile(this.directory, "lock"));
     } catch (error) {
       throw new UserError(`logs cannot be written to '${this.directory}': ${errorReason(error)}`);
     }
@@ -106,11 +106,7 @@ export class LogStore {
       if (this.isCreated) this.restore();
       else this.#create(false);
       base = newLog(join(this.directory, name));
-      const path = `${base}.log`;
-      writeOrRemove(path, () => {
-        writeFileSync(path, text);
-        if (bodyFile !== undefined) appendLines(path, bodyFile);
-      });
+      fillLog(`${base}.log`, text, bodyFile);
     } catch (error) {
       markUnwritten(`${base}.log`, error);
       return undefined;
@@ -161,12 +157,13 @@ function appendLines(path: string, file: string): void {
 }
 
 /**
- * Creates `STEM.log`, or `STEM-2.log` if that exists, and returns its path without the extension. A
- * log is never overwritten: an earlier command may have written to the same directory.
+ * Creates `STEM.log`, or `STEM-2.log` if that or its artifacts exist, and returns its path without
+ * the extension. Neither is ever overwritten: the directory may have been in use before.
  */
 function newLog(stem: string): string {
   for (let copy = 1; ; copy++) {
     const base = copy === 1 ? stem : `${stem}-${copy}`;
+    if (isTaken(`${base}.log`) || isTaken(`${base}.artifacts`)) continue;
     try {
       writeFileSync(`${base}.log`, "", { flag: "wx" });
       return base;
@@ -176,22 +173,13 @@ function newLog(stem: string): string {
   }
 }
 
-/**
- * Calls `write`, and removes the partial file if that fails, for example because the disk is full.
- */
-export function writeOrRemove(path: string, write: () => void): void {
+/** Writes a new log, and removes it if that fails, for example because the disk is full. */
+function fillLog(path: string, text: string, bodyFile: string | undefined): void {
   try {
-    write();
+    writeFileSync(path, text);
+    if (bodyFile !== undefined) appendLines(path, bodyFile);
   } catch (error) {
-    // The path may be an existing directory, which must not be removed.
-    if (statSync(path, { throwIfNoEntry: false })?.isFile()) rmSync(path);
+    rmSync(path, { force: true });
     throw error;
   }
-}
-
-/** Replaces a file atomically, so that an interrupt or a full disk leaves a complete one. */
-export function replaceFile(path: string, text: string | Buffer): void {
-  const draft = `${path}.new`;
-  writeOrRemove(draft, () => writeFileSync(draft, text));
-  renameSync(draft, path);
 }

@@ -1,11 +1,12 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import type { RunsBefore } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import { formatShard, type Shard } from "../options/shard.ts";
 import type { RateClaim } from "../options/spec.ts";
-import { UserError } from "../terminal/exit-codes.ts";
+import { errorReason, UserError } from "../terminal/exit-codes.ts";
+import { checkReplaceable, replaceOwnFile } from "../terminal/own-files.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
 import { caseInfo } from "./cases.ts";
 import {
@@ -18,7 +19,6 @@ import {
   withShortestRuns,
 } from "./earlier-record.ts";
 import type { CommandFact } from "./facts.ts";
-import { replaceFile } from "./log-store.ts";
 import { relocated, type ShardOrigin } from "./relocate.ts";
 import { Moments, type MomentsState } from "./statistics.ts";
 import { countsByName, emptyTestTally, momentsOf, type TestTally, tallyOf } from "./tally.ts";
@@ -231,11 +231,32 @@ function restoreTest(test: TestInfo, record: TestRecord | undefined): TestTally 
   };
 }
 
+function isRecord(file: string): boolean {
+  // The beginning is quick to read, and also identifies a record that was cut off.
+  if (/^\{\s*"v":\s*\d+,\s*"subject":/.test(readText(file, 100))) return true;
+  return readRecord(dirname(file)) !== undefined;
+}
+
+/**
+ * Throws UserError if a directory has a runs.json of the user's. Called before the runs, so that
+ * their counts are not lost.
+ */
+export function checkRecordFile(directory: string): void {
+  const file = join(directory, recordFileName);
+  try {
+    checkReplaceable(file, isRecord);
+  } catch (error) {
+    throw new UserError(
+      `'${file}' cannot be written: ${errorReason(error)}, or use a different --output`,
+    );
+  }
+}
+
 /** Returns the error if the file cannot be written. */
 export function writeRecord(directory: string, record: Omit<RunsRecordFile, "v">): unknown {
   const text = JSON.stringify({ v: version, ...record });
   try {
-    replaceFile(join(directory, recordFileName), text);
+    replaceOwnFile(join(directory, recordFileName), text, isRecord);
     return undefined;
   } catch (error) {
     return error;

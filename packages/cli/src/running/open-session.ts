@@ -64,7 +64,9 @@ export async function openSession(
 ): Promise<Session> {
   const { options, request, facts } = opened;
   if (tests.length === 0) throw new UserError("no test is selected", exitCodes.noTest);
-  const { readEarlierRuns, recordName } = await import("../results/runs-record.ts");
+  const { checkRecordFile, readEarlierRuns, recordName } = await import(
+    "../results/runs-record.ts"
+  );
   const { shard } = options;
   // --exec always uses the real clock.
   const isChosenClock = options.clock === "real" && options.exec === undefined;
@@ -81,6 +83,8 @@ export async function openSession(
   const { iterations } = goalOf(options);
   const ranges = shard && rangesOf(shard, tests.length, iterations);
   const recorded = readEarlierRuns(options.resume, recordName(testedAs, shard), tests, iterations);
+  const directory = options.output ?? options.resume;
+  if (directory !== undefined) checkRecordFile(directory);
   for (const fact of recorded.tally.facts) facts.add(fact);
   const earlier = { ...recorded, tally: { ...recorded.tally, facts } };
   if (options.resume !== undefined && earlier.seed === undefined)

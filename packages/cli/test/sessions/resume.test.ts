@@ -315,7 +315,7 @@ describe("--resume", () => {
 
   it("names the files that cannot be written in one sentence at the end", async () => {
     const cwd = newDirectory();
-    for (const name of ["runs.json.new", "report.html"])
+    for (const name of ["runs.json", "report.html"])
       mkdirSync(join(cwd, "out", name), { recursive: true });
     const failing = ["TestInitialElection2A", "--raft", fixtures.neverElects];
     const { stderr, exitCode } = await start([...failing, "-n", "1", "-o", "out"], {

@@ -1,6 +1,6 @@
 // Edits the accepted-failures file in place, preserving its comments and its order.
 
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { idFields } from "@raft-stress/harness/failure";
 import {
@@ -13,8 +13,8 @@ import {
 } from "jsonc-parser";
 import { makeDirectory } from "../../terminal/directory.ts";
 import { errorReason, UserError } from "../../terminal/exit-codes.ts";
+import { replaceNamedFile } from "../../terminal/own-files.ts";
 import { readText, withoutQuotation } from "../../terminal/text-file.ts";
-import { replaceFile } from "../log-store.ts";
 import { type AcceptedFailure, fields, version } from "./file.ts";
 
 /**
@@ -33,10 +33,9 @@ export function writeAccepted(
 ): void {
   const exists = existsSync(file);
   const text = editedText(exists ? withoutQuotation(readText(file)) : emptyFile, before, after);
-  const path = exists ? realpathSync(file) : file;
   try {
-    makeDirectory(dirname(path));
-    replaceFile(path, text);
+    makeDirectory(dirname(file));
+    replaceNamedFile(file, text);
   } catch (error) {
     throw new UserError(`accept: '${file}' cannot be written: ${errorReason(error)}`);
   }

@@ -6,10 +6,10 @@ import type { Options } from "../../options/table.ts";
 import { makeDirectory } from "../../terminal/directory.ts";
 import { errorReason, UserError } from "../../terminal/exit-codes.ts";
 import { withoutRepository } from "../../terminal/git.ts";
+import { replaceNamedFile } from "../../terminal/own-files.ts";
 import { decode, encodingOf, parseJson, readText } from "../../terminal/text-file.ts";
 import { fullName } from "../cases.ts";
 import type { Occurrence } from "../fingerprint/fingerprint.ts";
-import { replaceFile } from "../log-store.ts";
 import { occurrenceOf } from "../occurrence.ts";
 import { rowsOf, type Tally, unacceptedRuns } from "../tally.ts";
 
@@ -171,7 +171,7 @@ function endLastLine(file: string): void {
   if (start === text.length && encodingOf(bytes) === "utf-8") return;
   const last = text.slice(start);
   const isKept = last !== "" && !isIncomplete(last);
-  replaceFile(file, isKept ? `${text}\n` : text.slice(0, start));
+  replaceNamedFile(file, isKept ? `${text}\n` : text.slice(0, start));
 }
 
 /** Adds a line for each test. */

@@ -8,6 +8,7 @@ import type { Redis } from "ioredis";
 import { environmentName } from "../../options/table.ts";
 import { findOnPath } from "../../subjects/process/timing.ts";
 import { errorReason, exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { isLink } from "../../terminal/own-files.ts";
 import { takeLock } from "../../terminal/process-lock.ts";
 import { commandKey, commandsKey } from "./protocol.ts";
 import { watchForRefusal } from "./refusal.ts";
@@ -297,6 +298,9 @@ function startLocalRedis(): () => void {
       exitCodes.notLoaded,
     );
   try {
+    // The directory that it leads to would lose its permissions, its `lock` and its `socket`.
+    if (isLink(localDirectory))
+      throw new Error("it is a symbolic link: remove it, set XDG_CACHE_HOME, or give --redis");
     mkdirSync(localDirectory, { recursive: true });
     chmodSync(localDirectory, 0o700);
   } catch (error) {

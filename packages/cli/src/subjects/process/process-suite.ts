@@ -1,5 +1,5 @@
-import { closeSync, copyFileSync, openSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { closeSync, openSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { execa } from "execa";
 import type { TestInfo } from "../../jobs/select.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
@@ -9,8 +9,8 @@ import type { OpenRequest } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
-import { markUnwritten } from "../../terminal/output.ts";
 import { ExternalExecutor } from "./external-executor.ts";
+import { keepBinary } from "./kept-binary.ts";
 import { descriptor } from "./run-process.ts";
 import type { ProcessTarget } from "./target.ts";
 
@@ -58,7 +58,8 @@ export function processSuite(
       const firstIteration = request.iteration ?? 0;
       const parts = { options, target, scratch, order, keepDirectory, firstIteration };
       executor = new ExternalExecutor(parts);
-      return backend({ ...options, go: target.go }, request.directory, target, executor);
+      const { notify } = opened.output;
+      return backend({ ...options, go: target.go }, request.directory, target, executor, notify);
     },
     async close() {
       await executor?.close();
@@ -73,6 +74,7 @@ function backend(
   directory: string,
   { keep }: ProcessTarget,
   executor: ExternalExecutor,
+  notify: (line: string) => void,
 ): Backend {
   let kept = false;
   return {
@@ -82,12 +84,7 @@ function backend(
     saved({ outcome }, logs) {
       if (kept || outcome === "pass" || keep === undefined) return;
       kept = true;
-      const copy = join(logs, basename(keep));
-      try {
-        copyFileSync(keep, copy);
-      } catch (error) {
-        markUnwritten(copy, error);
-      }
+      keepBinary(keep, logs, notify);
     },
   };
 }

@@ -1,9 +1,10 @@
 // Saves the trials of an unfinished search in a file next to the log. A search is fully determined
 // by its trials, so a later search can load them and catch up without executing any runs.
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { gunzipSync, gzipSync } from "node:zlib";
+import { existsSync, readFileSync } from "node:fs";
+import { constants, gunzipSync, gzipSync } from "node:zlib";
 import { variableHashesOf } from "@raft-stress/go/variables";
 import { markUnwritten } from "../../../terminal/output.ts";
+import { replaceOwnFile } from "../../../terminal/own-files.ts";
 import type { Trial } from "./trials.ts";
 
 const version = 1;
@@ -17,10 +18,16 @@ interface TrialFile {
 
 const fileBeside = (log: string) => `${log.replace(/\.log$/, "")}.trials`;
 
+/** Also recognises a file that was cut off. */
+function isTrialFile(path: string): boolean {
+  const content = gunzipSync(readFileSync(path), { finishFlush: constants.Z_SYNC_FLUSH });
+  return /^\{"v":\d+,"identity":/.test(content.toString("utf8", 0, 100));
+}
+
 export function saveTrials(log: string, identity: string, trials: ReadonlyMap<string, Trial>) {
   const stored: TrialFile = { v: version, identity, trials: [...trials] };
   try {
-    writeFileSync(fileBeside(log), gzipSync(JSON.stringify(stored)));
+    replaceOwnFile(fileBeside(log), gzipSync(JSON.stringify(stored)), isTrialFile);
   } catch (error) {
     markUnwritten(fileBeside(log), error);
   }
