@@ -1,17 +1,11 @@
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readlinkSync,
-  realpathSync,
-  symlinkSync,
-} from "node:fs";
+import { existsSync, mkdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { Scratch } from "../../running/run-directory.ts";
 import { isBelow, withParents } from "../../terminal/checkout.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { isTaken } from "../../terminal/own-files.ts";
 import type { ChildSessionRequest } from "../measure.ts";
+import { copyPackages } from "./installed-packages.ts";
 import { git, type Repository } from "./repository.ts";
 
 /** A separate Git work tree, so that `bisect` does not change the user's files. */
@@ -66,7 +60,7 @@ export class WorkTree {
     this.#isAdded = true;
     const checkOut = ["checkout", "--quiet", "--force", "--no-recurse-submodules", commit, "--"];
     check(await git(this.#path, checkOut));
-    this.#linkPackages();
+    this.#providePackages();
     if (!existsSync(this.directory)) return "the current directory does not exist there";
     return this.#writeSubmodules("", commit);
   }
@@ -97,32 +91,28 @@ export class WorkTree {
   }
 
   /** Provides each `node_modules` of the user's work tree, because commits do not contain it. */
-  #linkPackages(): void {
+  #providePackages(): void {
     const { root } = this.#repository;
     const packages = [...this.#tracked].filter((path) => basename(path) === "package.json");
     const above = withParents(join(root, this.#subdirectory)).filter((it) => isBelow(it, root));
     for (const directory of [...above, ...packages.map(dirname)]) {
       const installed = join(directory, "node_modules");
-      const isNeeded = existsSync(this.#own(directory)) && !existsSync(this.#own(installed));
-      if (isNeeded && existsSync(installed)) this.#linkEntries(installed);
+      const copy = this.#own(installed);
+      if (!existsSync(installed) || !this.#contains(dirname(copy))) continue;
+      if (!isTaken(copy)) copyPackages(installed, copy, (target) => this.#retarget(target));
     }
   }
 
-  /** Links each package by itself, so that those of a workspace can lead to the commit's own. */
-  #linkEntries(directory: string): void {
-    mkdirSync(this.#own(directory));
-    for (const entry of readdirSync(directory, { withFileTypes: true })) {
-      const path = join(directory, entry.name);
-      const [own, isLink] = [this.#own(path), entry.isSymbolicLink()];
-      const target = isLink ? resolve(realpathSync(directory), readlinkSync(path)) : path;
-      const { root } = this.#repository;
-      const isInstalled = isBelow(target, root) && relative(root, target).includes("node_modules");
-      const leadsIntoTree = isLink && (isInstalled || this.#tracked.has(target));
-      if (entry.isFile()) copyFileSync(path, own);
-      else if (!isLink && /^@|^\.bin$/.test(entry.name)) this.#linkEntries(path);
-      // On Windows, only administrators can create links other than junctions.
-      else symlinkSync(leadsIntoTree ? this.#own(target) : target, own, "junction");
-    }
+  /** Reports whether a directory is really in this work tree: a commit may have a link there. */
+  #contains(directory: string): boolean {
+    return existsSync(directory) && isBelow(realpathSync(directory), this.#path);
+  }
+
+  /** Makes the links to the packages of a workspace lead to the commit's own. */
+  #retarget(target: string): string {
+    const { root } = this.#repository;
+    const isInstalled = isBelow(target, root) && relative(root, target).includes("node_modules");
+    return isInstalled || this.#tracked.has(target) ? this.#own(target) : target;
   }
 
   /** Returns the path in this work tree that corresponds to one in the user's. */

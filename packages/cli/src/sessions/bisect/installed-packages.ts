@@ -1,0 +1,58 @@
+// Copies a `node_modules` into the work tree of `bisect`. Links would be cheaper, but compilers,
+// test runners and package managers write there, and would change the user's installation.
+import {
+  accessSync,
+  constants,
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  realpathSync,
+  symlinkSync,
+} from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { isBelow } from "../../terminal/checkout.ts";
+import { errorReasonWithPath, exitCodes, UserError } from "../../terminal/exit-codes.ts";
+
+/** Takes the absolute target of a link, and returns that of its copy. */
+type Retarget = (target: string) => string;
+
+/** `retarget` is asked about the links that lead out of `installed`. Throws UserError. */
+export function copyPackages(installed: string, copy: string, retarget: Retarget): void {
+  try {
+    const original = realpathSync(installed);
+    copyDirectory(original, copy, (target) =>
+      isBelow(target, original) ? join(copy, relative(original, target)) : retarget(target),
+    );
+  } catch (error) {
+    throw new UserError(
+      `bisect: '${installed}' cannot be copied: ${errorReasonWithPath(error)}; set TMPDIR to a ` +
+        "directory that can hold it",
+      exitCodes.notLoaded,
+    );
+  }
+}
+
+function copyDirectory(original: string, copy: string, retarget: Retarget): void {
+  mkdirSync(copy);
+  for (const entry of readdirSync(original, { withFileTypes: true })) {
+    const from = join(original, entry.name);
+    const to = join(copy, entry.name);
+    // On Windows, only administrators can create links other than junctions.
+    if (entry.isSymbolicLink())
+      symlinkSync(retarget(resolve(original, readlinkSync(from))), to, "junction");
+    // A container may have left a cache that only root can read. No test can use it either.
+    else if (!isReadable(from)) continue;
+    else if (entry.isDirectory()) copyDirectory(from, to, retarget);
+    else if (entry.isFile()) copyFileSync(from, to, constants.COPYFILE_FICLONE);
+  }
+}
+
+function isReadable(path: string): boolean {
+  try {
+    accessSync(path, constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

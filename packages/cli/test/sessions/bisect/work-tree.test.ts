@@ -1,0 +1,89 @@
+// Nothing that happens in the work tree of `bisect` reaches the user's files.
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import { execaSync } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { defaultOptions } from "../../../src/options/scopes.ts";
+import { Repository } from "../../../src/sessions/bisect/repository.ts";
+import { WorkTree } from "../../../src/sessions/bisect/work-tree.ts";
+import { newDirectory } from "../../support/command.ts";
+
+const author = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
+const git = (cwd: string, ...words: string[]) => execaSync("git", [...author, ...words], { cwd });
+
+function write(path: string, text = "mine"): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+function newCheckout(): string {
+  const cwd = realpathSync(newDirectory());
+  git(cwd, "init");
+  write(join(cwd, ".gitignore"), "node_modules");
+  return cwd;
+}
+
+function commit(cwd: string): string {
+  git(cwd, "add", ".");
+  git(cwd, "commit", "-m", "change");
+  return git(cwd, "rev-parse", "HEAD").stdout;
+}
+
+async function treeAt(cwd: string, hash: string): Promise<WorkTree> {
+  const tree = new WorkTree(await Repository.open(cwd), cwd);
+  await tree.redirect({ patterns: [], options: defaultOptions });
+  await tree.checkOut(hash);
+  return tree;
+}
+
+describe.runIf(has("git", "symlinks"))("the work tree", () => {
+  it.each(["directory", "link"])("has its own packages if node_modules is a %s", async (kind) => {
+    const cwd = newCheckout();
+    const installed = join(cwd, "node_modules");
+    if (kind === "link") symlinkSync(newDirectory(), installed);
+    for (const name of [".cache/state", "a/index.js", ".pnpm/b/index.js"])
+      write(join(installed, name));
+    symlinkSync(join(".pnpm", "b"), join(installed, "b"));
+    const names = [".cache/state", "a/index.js", "b/index.js"];
+    const tree = await treeAt(cwd, commit(cwd));
+    for (const name of names) {
+      const copy = join(tree.directory, "node_modules", name);
+      expect(readFileSync(copy, "utf8")).toBe("mine");
+      writeFileSync(copy, "built for an old commit");
+    }
+    await tree.remove();
+    for (const name of names) expect(readFileSync(join(installed, name), "utf8")).toBe("mine");
+  });
+
+  it("neither writes nor removes through a link of an old commit", async () => {
+    const cwd = newCheckout();
+    const outside = newDirectory();
+    write(join(outside, "notes"));
+    symlinkSync(outside, join(cwd, "lib"));
+    const old = commit(cwd);
+    rmSync(join(cwd, "lib"));
+    for (const name of ["package.json", "node_modules/a/index.js"]) write(join(cwd, "lib", name));
+    commit(cwd);
+    await (await treeAt(cwd, old)).remove();
+    expect(readdirSync(outside)).toEqual(["notes"]);
+  });
+
+  it("keeps uncommitted changes if core.worktree names the checkout", async () => {
+    const cwd = newCheckout();
+    git(cwd, "config", "core.worktree", cwd);
+    write(join(cwd, "notes"), "committed");
+    const hash = commit(cwd);
+    write(join(cwd, "notes"));
+    await (await treeAt(cwd, hash)).remove();
+    expect(readFileSync(join(cwd, "notes"), "utf8")).toBe("mine");
+  });
+});
