@@ -28,6 +28,8 @@ const sharedGoEntries = {
   "subjects/process/": ["diagnose", "log-limit", "variables"],
   "subjects/exec/runners/go-output.ts": ["diagnose"],
   "sessions/": ["variables"],
+  // Any test may leave directories that cannot be removed without restoring their permissions.
+  "running/run-directory.ts": ["remove"],
   // Two small functions: one shortens a file, and one recognises the files of the course's tester.
   "reports/": ["diagnose", "log-limit"],
 };

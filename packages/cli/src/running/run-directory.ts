@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { removeTree } from "@raft-stress/go/remove";
 import type { RunResult } from "../results/run-result.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 
@@ -95,7 +96,7 @@ function shortLinkTo(directory: string): string | undefined {
 /** Removes a directory, ignoring errors: a run may create files that cannot be removed. */
 function removeAll(path: string): void {
   try {
-    rmSync(path, { recursive: true, force: true, maxRetries: 2 });
+    removeTree(path);
   } catch {}
 }
 
