@@ -16,7 +16,9 @@ export class CandidatesYield extends Check {
   /** The server replied to `call`, a request of its current term. */
   replied(record: ServerRecord, call: PaperCall): void {
     this.checked++;
-    if (record.role === "candidate") record.atEventEnd.push(() => this.compare(record, call));
+    // The role is from before this event, in which the server may have started an election.
+    const mayBeCandidate = record.role === "candidate" || record.currentTerm < call.term;
+    if (mayBeCandidate) record.atEventEnd.push(() => this.compare(record, call));
   }
 
   /** Called at the end of the event in which the server replied. */

@@ -95,7 +95,8 @@ export class SnapshotConsistency extends Check {
   sent(leader: number, { index, logTerm }: PaperCall): void {
     const { committed, allInspected } = this.facts;
     const term = committed.termAt(index);
-    if (term === undefined && !allInspected) return;
+    const areCommitsKnown = allInspected && committed.isComplete;
+    if (term === undefined && !areCommitsKnown) return;
     this.checked++;
     if (term === logTerm) return;
     const action =
@@ -131,6 +132,21 @@ export class SnapshotConsistency extends Check {
       committed.evidenceOf(index),
       this.now(server, action, handles("log")),
     ]);
+  }
+
+  /**
+   * Like `compacted`, for a leader that may have committed the entry in this event. A leader installs
+   * no snapshots, so the term must be that of its own entry.
+   */
+  compactedOwn(leader: ServerRecord, index: number, term: number): void {
+    this.checked++;
+    const { server } = leader;
+    const own = leader.termAt(index);
+    if (own === undefined || own === term) return;
+    const action =
+      `S${server} has a snapshot up to entry ${index} of term ${term}, but its entry there was ` +
+      `of term ${own}`;
+    this.violated(server, action, [this.now(server, action, handles("log"))]);
   }
 
   /**

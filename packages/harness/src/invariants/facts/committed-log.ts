@@ -16,6 +16,19 @@ export interface Commit extends Moment {
 export class CommittedLog {
   private readonly terms: number[] = [0];
   private readonly commits: Commit[] = [{ server: -1, commitTerm: 0, event: 0, atUs: 0 }];
+  private highestCommitIndex = 0;
+
+  /**
+   * False if a server has committed entries that could not be recorded, because it crashed in that
+   * event, or compacted them before inspect() had shown them.
+   */
+  get isComplete(): boolean {
+    return this.highestCommitIndex <= this.lastIndex;
+  }
+
+  commitIndexSeen(index: number): void {
+    if (index > this.highestCommitIndex) this.highestCommitIndex = index;
+  }
 
   get lastIndex(): number {
     return this.terms.length - 1;

@@ -125,6 +125,9 @@ export class ServerRecord {
   highestSentTermBoots = 0;
   /** The value of `currentTerm` once a message in that term has been checked; -1 until then. */
   checkedTerm = -1;
+  /** Highest term of a leader that this incarnation answered, and the event of its first answer. */
+  private followedTerm = 0;
+  private followedSince = -1;
   /** Highest index that the server acknowledged and has not overwritten since. */
   acknowledgedIndex = 0;
   acknowledgedAt: Moment = noMoment;
@@ -175,6 +178,7 @@ export class ServerRecord {
     this.hasInspect = typeof raft?.inspect === "function";
     this.isInspected = false;
     this.checkedTerm = -1;
+    this.followedTerm = 0;
     this.acknowledgedToLeader = undefined;
     this.clearEvent();
   }
@@ -243,6 +247,17 @@ export class ServerRecord {
     } catch {
       return undefined;
     }
+  }
+
+  answeredLeader(term: number, event: number): void {
+    if (term <= this.followedTerm) return;
+    this.followedTerm = term;
+    this.followedSince = event;
+  }
+
+  /** Reports whether the server first answered the leader of `term` in this event. */
+  beganToFollow(term: number, event: number): boolean {
+    return this.followedTerm === term && this.followedSince === event;
   }
 
   /** The highest known term of the server. */

@@ -58,7 +58,7 @@ export class LogMonitor {
     const base = view.firstIndex - 1;
     const formerLast = record.lastIndex;
     const last = view.lastIndex;
-    const isReplaced = base !== record.baseIndex && this.updateBase(record, view, base);
+    const isReplaced = base !== record.baseIndex && this.updateBase(record, view, status);
     let kept = Math.min(formerLast, last, isReplaced ? base : changedAt - 1);
     while (kept > base && view.termAt(kept) !== terms[kept]) kept--;
     if (kept === last && last === formerLast) {
@@ -134,14 +134,17 @@ export class LogMonitor {
   }
 
   /**
-   * The log now begins after `base`. Returns whether the log was replaced by a snapshot, rather
+   * The first index of the log changed. Returns whether it was replaced by a snapshot, rather
    * than trimmed.
    */
-  private updateBase(record: ServerRecord, view: RaftView, base: number): boolean {
+  private updateBase(record: ServerRecord, view: RaftView, status: ServerStatus): boolean {
+    const base = view.firstIndex - 1;
     const { server, terms } = record;
-    const { snapshotConsistency, coverage } = this.checks;
+    const { snapshotConsistency, committed, coverage } = this.checks;
     const term = view.termAt(base);
-    if (base > 0) snapshotConsistency.compacted(server, base, term);
+    if (status === "leader" && base > committed.lastIndex)
+      snapshotConsistency.compactedOwn(record, base, term);
+    else if (base > 0) snapshotConsistency.compacted(server, base, term);
     const isReplaced = base > record.lastIndex || terms[base] !== term;
     if (isReplaced) {
       // With a Raft that manages its own snapshots, the service receives commands instead of the

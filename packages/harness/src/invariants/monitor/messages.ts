@@ -25,7 +25,13 @@ import { RaftMessageMonitor } from "./raft-messages.ts";
 
 const { requestVote, appendEntries, installSnapshot } = rpcKinds;
 
-/** Checks the RPCs between servers. */
+/**
+ * Checks the RPCs between servers.
+ *
+ * A message is sent in the middle of an event, when a `ServerRecord` still has the state from before
+ * it. So a check may report at once only what the event cannot have made legal. Any other comparison
+ * belongs in `ServerRecord.atEventEnd`.
+ */
 export class MessageMonitor implements MessageObserver<PaperCall> {
   private readonly checks: Checks;
   private readonly diskSamples: Pick<DiskSamples, "voted" | "acknowledged">;
@@ -104,15 +110,25 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
       case installSnapshot:
         checks.leads(from, call.term, "sent InstallSnapshot");
         this.termSent(record, call.term, "InstallSnapshot");
-        // Entries may be numbered from 0 but snapshots from 1, as in snapshot().
-        if (this.indexShift === 1 && checks.committed.termAt(call.index - 1) === call.logTerm)
-          break;
-        checks.snapshotConsistency.sent(from, call);
+        this.snapshotSent(record, call);
         break;
       default:
         this.voteRequested(record, call);
     }
     return call;
+  }
+
+  private snapshotSent(record: ServerRecord, call: PaperCall): void {
+    const mayCommitNow = record.hasInspect && call.index > this.checks.committed.lastIndex;
+    if (mayCommitNow) record.atEventEnd.push(() => this.compareSnapshot(call));
+    else this.compareSnapshot(call);
+  }
+
+  private compareSnapshot(call: PaperCall): void {
+    const { committed, snapshotConsistency } = this.checks;
+    // Entries may be numbered from 0 but snapshots from 1, as in snapshot().
+    if (this.indexShift === 1 && committed.termAt(call.index - 1) === call.logTerm) return;
+    snapshotConsistency.sent(call.from, call);
   }
 
   requestArrived(to: number, call: PaperCall): void {
@@ -150,6 +166,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     const fields = isRecord(reply) ? reply : {};
     if (call.kind === appendEntries && this.repeatsReply(record, call, fields)) return;
     record.needsChecks = true;
+    if (call.kind !== requestVote) record.answeredLeader(call.term, this.checks.simulation.events);
     if (call.kind === appendEntries) this.appendReplied(record, call, fields);
     else if (call.kind === requestVote) this.voteReplied(record, call, fields);
     else {
@@ -334,13 +351,15 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
   private voteGranted(record: ServerRecord, call: PaperCall): void {
     const { checks } = this;
     const { server } = record;
-    this.compareVotedFor(record, call.term, call.from);
     // Some implementations set and persist votedFor when they follow the term's leader, and then
     // grant its late request. The election is over, so that vote does not count.
     const isLeader = this.hasWon(call);
     const { isInspected, currentTerm, votedFor, leaderContactTerm } = record;
+    // A server that handles messages in batches may have set votedFor earlier in this event.
+    const followsNow = isLeader && record.beganToFollow(call.term, checks.simulation.events);
+    if (!followsNow) this.compareVotedFor(record, call.term, call.from);
     const isKnown = isInspected
-      ? currentTerm === call.term && votedFor === call.from
+      ? followsNow || (currentTerm === call.term && votedFor === call.from)
       : leaderContactTerm >= call.term || checks.hasOtherRequests;
     if (isLeader && isKnown && checks.oneVote.of(server, call.term) !== undefined) return;
     if (!checks.oneVote.voted(server, call.term, call.from)) return;

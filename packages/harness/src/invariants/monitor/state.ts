@@ -88,6 +88,7 @@ export class StateMonitor {
   recordCrash(record: ServerRecord): void {
     const view = record.raft!.inspect!();
     checkView(view);
+    this.checks.committed.commitIndexSeen(view.commitIndex);
     this.log.updateLog(record, view, Number.POSITIVE_INFINITY, "crashed");
     if (record.saves !== record.savesAtLastEventEnd) record.markLogOnDisk();
   }
@@ -236,6 +237,7 @@ export class StateMonitor {
     if (lastKnownTerm !== undefined && lastKnown > 0)
       checks.stateMachineSafety.commits(server, lastKnown, lastKnownTerm);
     if (commitIndex <= former) return;
+    committed.commitIndexSeen(commitIndex);
     const { event, atUs } = checks.now;
     const commit = { server, commitTerm: currentTerm, event, atUs };
     for (let index = former + 1; index <= commitIndex; index++) {
