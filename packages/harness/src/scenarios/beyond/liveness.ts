@@ -32,16 +32,19 @@ const stability = { periodMs: 4 * electionTimeoutMs, maxNewTerms: 3, periods: 4 
 
 /**
  * Builds a test script that injects faults and then requires a healed majority to make progress.
+ * `finalCheck` comes after that, so it does not change the runs that fail earlier.
  */
 export function withProgress(
   duration: DurationRange,
   faults: (phase: FaultPhase) => Promise<void>,
+  finalCheck?: (phase: FaultPhase) => Promise<void>,
 ): (lab: Lab) => Promise<void> {
   return async (lab) => {
     const phase = new FaultPhase(lab, duration);
     await faults(phase);
     await phase.join();
     await checkProgress(phase);
+    if (finalCheck) await finalCheck(phase);
   };
 }
 

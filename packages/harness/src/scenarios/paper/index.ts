@@ -3,6 +3,7 @@ import { crashesAtSaves } from "../beyond/crashes.ts";
 import { FaultPhase, type FaultScript } from "../beyond/fault-phase.ts";
 import { withProgress } from "../beyond/liveness.ts";
 import { type LabTest, raftTest } from "../lab/lab-test.ts";
+import { checkConcurrentReads } from "./concurrent-reads.ts";
 import * as members from "./members.ts";
 import { reads } from "./reads.ts";
 import { singleServer } from "./single-server.ts";
@@ -65,7 +66,16 @@ export const paperTests: readonly LabTest[] = [
     "membership changes during faults",
     members.underFaults,
   ),
-  faultTest("Reads", "reads on new, deposed, paused and partitioned leaders", reads, "readIndex"),
+  {
+    ...raftTest(
+      "2P",
+      "Reads",
+      3,
+      "reads on new, deposed, paused and partitioned leaders",
+      withProgress(duration, reads, checkConcurrentReads),
+    ),
+    needs: "readIndex",
+  },
   faultTest(
     "Transfers",
     "leadership transfers to servers in any state",
