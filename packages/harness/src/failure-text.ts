@@ -7,6 +7,7 @@ import {
   withScriptPositions,
   withSourcePositions,
 } from "./failure/source-positions.ts";
+import { identityOf } from "./failure-identity.ts";
 import type { Monitor } from "./invariants/monitor/monitor.ts";
 import type { Lab } from "./scenarios/lab/lab.ts";
 import { ImplementationError, InvariantViolation, type RunError } from "./sim/errors.ts";
@@ -25,13 +26,12 @@ export function describeFailure(
   simulation: Simulation,
   monitor: Monitor | undefined,
 ): Failure {
-  const { id, cause, expected, seen, server, timeline, symptom, observed } = error.details;
+  const { id, expected, seen, server, timeline, symptom, observed } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
   const place = stack ? blamedPosition(stack) : undefined;
   const isAtLine = id?.location !== undefined || error instanceof ImplementationError;
   return {
-    id: id ?? { message: cause },
-    cause,
+    ...identityOf(error),
     reason: withScriptPositions(error.message),
     step: lab.currentStep,
     atMs: simulation.nowMs,

@@ -155,7 +155,7 @@ describe("a faulty Raft", () => {
     expect(checked.failure).toMatchObject({
       property: "Election Safety",
       source: "§5.2",
-      cause: "Election Safety is violated",
+      cause: "Election Safety is violated: two leaders",
     });
     const { outcome, failure } = await run("TestInitialElection2A", twoLeaders, { checks: "off" });
     expect(outcome).toBe("fail");
@@ -335,7 +335,7 @@ describe("a Raft that throws", () => {
       const { outcome, failure, log } = await run(test, makeRaft);
       expect(outcome).toBe("crash");
       expect(failure).toMatchObject({
-        cause: `threw in ${doing}: Error: boom`,
+        cause: "threw Error: boom",
         reason: `S1 threw in ${doing}: Error: boom`,
         server: 1,
       });

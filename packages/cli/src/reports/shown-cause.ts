@@ -4,7 +4,7 @@
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import type { ClockKind, ShownEvent } from "@raft-stress/harness";
-import type { RunFailure, Site } from "@raft-stress/harness/failure";
+import { type RunFailure, type Site, storedCauses } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
@@ -132,7 +132,7 @@ function sentencesOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
   const firstLine = hasSubtests ? first.replace(` in ${subtests[0]}`, "") : first;
   const sentences = explanation ? [explanation.sentence] : [first, ...others];
   const isCause = (text: string) =>
-    containsCause(text, failure.cause) || containsCause(text, cause);
+    [...storedCauses(failure), cause].some((each) => containsCause(text, each));
   const instance = [...(explanation ? [explanation.sentence] : []), firstLine].find(isCause);
   const headline = failure.headline ?? instance?.replace(/(?<!\.)\.$/, "") ?? cause;
   return {

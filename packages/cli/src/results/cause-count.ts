@@ -1,5 +1,9 @@
 // Counts the failures of one test by their causes.
-import type { FailureId } from "@raft-stress/harness/failure";
+import {
+  type FailureId,
+  type FormerIdentity,
+  retiredIdentities,
+} from "@raft-stress/harness/failure";
 import type { FailingCode } from "./fingerprint/anchor.ts";
 import { idVersion } from "./fingerprint/earlier-releases.ts";
 import { linesOfRun, mergeLines, type NamedLines } from "./other-lines.ts";
@@ -12,6 +16,8 @@ export interface CauseCount {
   /** Absent in results from before 1.4.0. */
   readonly id?: FailureId | undefined;
   readonly idVersion?: number | undefined;
+  /** The retired identities of all these runs. An exception has one for each handler. */
+  readonly retired?: readonly FormerIdentity[] | undefined;
   count: number;
   /** How many of these failed runs started while the machine was overloaded. */
   underLoad: number;
@@ -89,7 +95,10 @@ export function addCause(causes: Map<string, CauseCount>, added: CauseCount): vo
   const cause = causes.has(added.cause) || causes.size < maxCauses ? added.cause : otherCauses;
   const existing = causes.get(cause);
   if (!existing) {
-    causes.set(cause, cause === added.cause ? { ...added } : { ...added, cause, id: undefined });
+    causes.set(
+      cause,
+      cause === added.cause ? { ...added } : { ...added, cause, id: undefined, retired: undefined },
+    );
     return;
   }
   Object.assign(existing, mergeCauseCounts(existing, added));
@@ -108,6 +117,7 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     ...first,
     ...(first.id === undefined &&
       first.cause === second.cause && { id: second.id, idVersion: second.idVersion }),
+    ...(first.retired && { retired: distinct([...first.retired, ...(second.retired ?? [])]) }),
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
     ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
@@ -115,6 +125,25 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
     ...(second.lines && { lines: mergeLines(first.lines, second.lines) }),
   };
+}
+
+function distinct(identities: readonly FormerIdentity[]): readonly FormerIdentity[] {
+  return [...new Map(identities.map((each) => [each.cause, each])).values()].slice(0, maxCauses);
+}
+
+/**
+ * Maps each retired cause to the one that has replaced it among these counts, so that the runs of
+ * an earlier release are reported with the new ones. A cause with several successors stays
+ * separate, because its runs cannot be divided among them.
+ */
+export function successorsOf(counts: readonly CauseCount[]): ReadonlyMap<string, string> {
+  const successors = new Map<string, string>();
+  for (const { cause, retired = [] } of counts)
+    for (const { cause: former } of retired) {
+      const isOnlyOne = (successors.get(former) ?? cause) === cause;
+      successors.set(former, isOnlyOne ? cause : former);
+    }
+  return successors;
 }
 
 /** Prefers a run that fails on demand, then one that has a log, and then the shorter one. */
@@ -136,10 +165,12 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
   return [failure, ...(failure?.further ?? [])].map((each) => {
     const subtests = each?.subtests?.map((name) => [name, 1]);
     const lines = each === failure ? linesOfRun(result, log) : undefined;
+    const retired = each ? retiredIdentities(each) : [];
     return {
       cause: each?.cause ?? outcome,
       id: each?.id,
       idVersion: each?.id && idVersion,
+      ...(retired.length > 0 && { retired }),
       count: 1,
       underLoad: external?.underLoad ? 1 : 0,
       ...(result.schedule === "stalls" && { stalled: 1 }),

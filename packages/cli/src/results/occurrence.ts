@@ -10,11 +10,11 @@ import { exitStatusSuffix } from "./fingerprint/message.ts";
  */
 export function occurrenceOf(
   test: Pick<TestInfo, "package" | "command">,
-  { cause, id, idVersion, code, shortest: { failure } }: CauseCount,
+  { cause, id, idVersion, code, retired, shortest: { failure } }: CauseCount,
 ): Occurrence {
   const isCommand = test.package === undefined && test.command === undefined;
   const matching = [failure, ...(failure?.further ?? [])].find((each) => each?.cause === cause);
-  const formerly = formerIdentities(matching ?? {});
+  const formerly = retired ?? formerIdentities(matching ?? {});
   return {
     cause,
     id,

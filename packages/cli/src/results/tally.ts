@@ -6,6 +6,7 @@ import {
   causesOfRun,
   type FailedRun,
   mergeCauseCounts,
+  successorsOf,
 } from "./cause-count.ts";
 import { type CommandFact, Facts } from "./facts.ts";
 import type { RunFinished, RunResult } from "./run-result.ts";
@@ -364,11 +365,13 @@ export function causesOf(totals: Pick<Tally, "tests">): readonly Cause[] {
   // In a lab, one Raft bug makes the same check fail wherever a test calls it. In other packages,
   // identical messages such as "unexpected error" are usually unrelated.
   const isLab = tests.some(({ checkCounts }) => checkCounts.length > 0);
+  const successors = successorsOf(tests.flatMap(({ causes }) => [...causes.values()]));
   const groups = new Map<string, Cause["tests"]>();
   for (const tally of tests) {
     for (const found of tally.causes.values()) {
       if (found.acceptedFor !== undefined) continue;
-      const text = isLab ? found.cause.replace(testLine, "") : found.cause;
+      const cause = successors.get(found.cause) ?? found.cause;
+      const text = isLab ? cause.replace(testLine, "") : cause;
       // Test files in two packages may have the same name.
       const key = text.includes("_test.go:") ? `${tally.test.prefix ?? ""}${text}` : text;
       groups.set(key, [...(groups.get(key) ?? []), { tally, found }]);

@@ -1,5 +1,5 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
-import type { Proof } from "@raft-stress/harness/failure";
+import { type Proof, storedCauses } from "@raft-stress/harness/failure";
 import type { CodeRow, Timeline } from "@raft-stress/harness/timeline";
 import type { ControlRun } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
@@ -78,5 +78,7 @@ type ReducedRun =
  * Returns the run's failure with this cause. A run with several data races has a failure for each.
  */
 export function failureFor({ failure }: RunResult, cause: string) {
-  return [failure, ...(failure?.further ?? [])].find((each) => each?.cause === cause);
+  return [failure, ...(failure?.further ?? [])].find(
+    (each) => each && storedCauses(each).includes(cause),
+  );
 }

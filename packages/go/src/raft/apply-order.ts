@@ -118,7 +118,8 @@ export class ApplyOrderCheck {
     const events = [before, delivery].map((each) =>
       evidence(each, server, `S${server} delivered ${nameOf(each)}`),
     );
-    const symptom = { kind: "applyOrder", index } as const;
+    const rule = index > before.index ? "skippedIndex" : "oldIndex";
+    const symptom = { kind: "applyOrder", rule, index } as const;
     this.#report(new InvariantViolation(name, source, sentence, server, events, symptom));
   }
 }

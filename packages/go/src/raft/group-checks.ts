@@ -186,6 +186,7 @@ export class RaftGroupChecks implements CheckedRun {
 
   /** Called when the caller has received the reply. */
   #replyArrived(call: SentCall): void {
+    this.#messages.replyArrived(call.paper);
     if (call.kind === rpcKinds.appendEntries && call.isGranted !== undefined)
       this.#refusals.returned(call, call.isGranted, this.#now());
   }

@@ -142,7 +142,7 @@ export class ImpliedChecks {
       evidence(sentAt, from, `S${from} requested votes with lastLogTerm ${end.lastTerm}`),
     ];
     const sentence = `S${from} ${request} as its last one, although it had installed ${snapshot}`;
-    const symptom = { kind: "logTerms", index: end.lastIndex } as const;
+    const symptom = { kind: "logTerms", rule: "decreasingTerms", index: end.lastIndex } as const;
     this.#report(new InvariantViolation(name, source, sentence, from, events, symptom));
   }
 
@@ -153,7 +153,9 @@ export class ImpliedChecks {
     if (leadership.termSent(index) !== undefined) this.counts.commitRule++;
     if (index <= Math.max(committable, this.#toldCommitted[from] ?? 0)) return;
     const lacksQuorum = index > replicated;
-    const symptom = { kind: lacksQuorum ? "durableQuorum" : "commitRule", index } as const;
+    const symptom = lacksQuorum
+      ? ({ kind: "durableQuorum", rule: "tooFewCopies", index } as const)
+      : ({ kind: "commitRule", index } as const);
     const { name, source } = invariants[symptom.kind];
     if (this.#off.has(name)) return;
     const holders = [from, ...leadership.holdersOf(index)].map((server) => `S${server}`);
@@ -184,7 +186,7 @@ export class ImpliedChecks {
       evidence(now, server, `S${server} ${shown}`),
     ];
     const sentence = `S${server} ${shown} after a restart; before its crash it had ${sent}`;
-    const symptom = { kind: "stableStorage" } as const;
+    const symptom = { kind: "stableStorage", rule: "lostTerm" } as const;
     this.#report(new InvariantViolation(name, source, sentence, server, events, symptom));
     return false;
   }

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import type { Verdict } from "@raft-stress/harness/failure";
+import { type Verdict, withRule } from "@raft-stress/harness/failure";
 import type { InvariantViolation, ViolationDetails } from "@raft-stress/harness/invariants";
 import type { FinishedRun } from "../verdict/checker.ts";
 import { callsIn, lineOf, ownFrames } from "../verdict/frames.ts";
@@ -44,6 +44,7 @@ export function checkViolation({
     outcome: "fail",
     failure: {
       ...details,
+      ...(details.symptom && withRule(details, details.symptom)),
       kind: "violation",
       reason: sentence,
       ...(place !== undefined && !isLate && { place }),

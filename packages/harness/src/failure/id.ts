@@ -14,6 +14,8 @@ export interface FailureId {
    * the test or the command has failed by itself.
    */
   readonly check?: string | undefined;
+  /** Which rule of an invariant failed, if it has several. */
+  readonly rule?: string | undefined;
   /** The part of the tested code that is at fault, such as a function, a library or a store. */
   readonly component?: string | undefined;
   /** The failing source lines as `FILE:LINE`, separated by `, `. */
@@ -31,12 +33,38 @@ export interface FormerIdentity {
   readonly isBroad?: boolean;
   /** For a broad one, the highest `idVersion` with which it was stored. The default is 1. */
   readonly idVersion?: number;
+  /**
+   * Whether no failure has this identity any more. Stored data that has it is then certain to be
+   * from an earlier release, whatever its `idVersion`.
+   */
+  readonly isRetired?: boolean;
+}
+
+/** The fields that say which failure a run has. */
+export interface Identity {
+  readonly id?: FailureId | undefined;
+  readonly cause: string;
+  readonly formerly?: readonly FormerIdentity[] | undefined;
+}
+
+/** Returns `current`, as the successor of an identity that unrelated failures could share. */
+export function retiring({ id, cause }: Identity, current: Identity): Identity {
+  return { ...current, formerly: [{ id, cause, isBroad: true, isRetired: true }] };
+}
+
+export function retiredIdentities({ formerly = [] }: Identity): readonly FormerIdentity[] {
+  return formerly.filter(({ isRetired }) => isRetired);
+}
+
+/** Returns the causes under which results may have stored a failure, the current one first. */
+export function storedCauses(failure: Identity): readonly string[] {
+  return [failure, ...retiredIdentities(failure)].map(({ cause }) => cause);
 }
 
 /** The `check` of a failure that is caused by an error in the user's test, not by the Raft. */
 export const testMistakeCheck = "test-mistake";
 
-export const idFields = ["check", "component", "location", "message"] as const;
+export const idFields = ["check", "rule", "component", "location", "message"] as const;
 
 /**
  * Reports whether an id is specific enough to distinguish its failure from others of the same test.

@@ -13,8 +13,11 @@ export {
   isSpecific,
   locationsOf,
   positionText,
+  retiredIdentities,
+  storedCauses,
   testMistakeCheck,
 } from "./id.ts";
+export { withRule } from "./invariant-rules.ts";
 export {
   pytestError,
   pythonTraceback,

@@ -133,6 +133,22 @@ export function outermostUserPosition(stack: string): string | undefined {
 }
 
 /**
+ * Returns the line that created an error, as `raft.ts:12`. Undefined if it is in a library, whose
+ * lines change with its version and whose caller depends on the handler.
+ */
+export function throwingLine(stack: string): string | undefined {
+  const frame = /^ {4}at .*raft-stress:\/.*/m.exec(stack)?.[0];
+  const position = frame && positionOfFrame(withSourcePositions(frame));
+  if (position === undefined || isLibrary(position)) return undefined;
+  return lineOf(position);
+}
+
+/** Returns a position without its directory, column and function. */
+export function lineOf(position = ""): string | undefined {
+  return /([^\\/]+:\d+):\d+(?: \(.*\))?$/.exec(position)?.[1];
+}
+
+/**
  * Returns the source line at a position returned by `blamedPosition`. Empty if the file is on
  * another machine.
  */

@@ -1,5 +1,6 @@
 import type { StatePart } from "./action.ts";
 import type { InvariantKey } from "./invariant-catalogue.ts";
+import type { Rule } from "./invariant-rules.ts";
 
 /** Kinds of failure, other than invariant violations, that have a dedicated explanation. */
 type OtherKind =
@@ -31,6 +32,8 @@ export const checkedFields: Partial<Record<SymptomKind, { name: StatePart; alias
  * The server, index and other values that a failure concerns. Fields that do not apply are absent.
  */
 export interface SymptomValues {
+  /** Required for the invariants in `invariantRules`. */
+  readonly rule?: Rule;
   /** The server, if the failure was not found in one of its events. */
   readonly server?: number;
   readonly term?: number;

@@ -40,7 +40,7 @@ export class AcknowledgedEntries extends Check {
         ),
         this.now(server, `S${server} changed its log: ${actual}`, handles("log")),
       ],
-      { compares: "messages with inspect()" },
+      { rule: "droppedEntry", compares: "messages with inspect()" },
     );
   }
 
@@ -56,9 +56,7 @@ export class AcknowledgedEntries extends Check {
       server,
       `${claim}, but ${actual}`,
       [this.now(server, `${claim}; ${actual}`, answers)],
-      {
-        compares: "messages with inspect()",
-      },
+      { rule: "missingEntry", compares: "messages with inspect()" },
     );
   }
 }

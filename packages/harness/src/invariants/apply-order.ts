@@ -76,6 +76,7 @@ export class ApplyOrder extends Check {
     const previous = positionText(this.position(last, latest.logIndex));
     const subject = `${isSnapshot ? "a snapshot up to " : ""}${positionText(at)}`;
     const expected = `${at.isCount ? "command " : ""}${isSnapshot ? `${last} or above` : last + 1}`;
+    const commandRule = at.index > last ? "skippedIndex" : "oldIndex";
     this.violated(
       server,
       `S${server} applied ${subject} after ${previous}, expected ${expected}`,
@@ -83,7 +84,7 @@ export class ApplyOrder extends Check {
         evidence(latest, server, `S${server} had applied everything up to ${previous}`),
         this.now(server, `S${server} applied ${subject}`),
       ],
-      { index: last + 1 },
+      { rule: isSnapshot ? "oldSnapshot" : commandRule, index: last + 1 },
     );
   }
 }

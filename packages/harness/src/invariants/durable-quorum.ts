@@ -48,7 +48,7 @@ export class DurableQuorum extends Check {
           sets("commitIndex"),
         ),
       ],
-      { index },
+      { rule: "tooFewCopies", index },
     );
   }
 
@@ -72,7 +72,7 @@ export class DurableQuorum extends Check {
           handles("log"),
         ),
       ],
-      { index },
+      { rule: "lostCopy", index },
     );
   }
 

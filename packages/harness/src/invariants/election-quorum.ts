@@ -38,7 +38,7 @@ export class ElectionQuorum extends Check {
         ...Array.from(votes, ([voter, at]) => recordedVote(at, voter, term, leader)),
         this.now(leader, `S${leader} became leader in term ${term}`, sets("role")),
       ],
-      { term },
+      { rule: "tooFewVotes", term },
     );
   }
 
@@ -92,7 +92,7 @@ export class ElectionQuorum extends Check {
           isLeader ? sets("role") : leadershipActions[sign],
         ),
       ],
-      { term },
+      { rule: record.voteReplies.suspectedRule(term) ?? "tooFewVotes", term },
     );
   }
 }

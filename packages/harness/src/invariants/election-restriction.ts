@@ -50,7 +50,7 @@ export class ElectionRestriction extends Check {
         request,
         this.now(voter, `S${voter} granted its vote; its log ended with ${voterEnd}`, action),
       ],
-      { compares: "messages with inspect()" },
+      { rule: "olderLog", compares: "messages with inspect()" },
     );
   }
 
@@ -68,7 +68,7 @@ export class ElectionRestriction extends Check {
       server,
       `${request}, but its log ends with entry ${lastIndex} of term ${lastTerm}`,
       [this.now(server, request, sends("RequestVote"))],
-      { compares: "messages with inspect()" },
+      { rule: "wrongLogEnd", compares: "messages with inspect()" },
     );
   }
 }

@@ -82,13 +82,14 @@ export class ElectionSafety extends Check {
     if (known.server !== server) {
       this.secondLeaders ??= new Set();
       this.secondLeaders.add(`${server} ${term}`);
-      const sentence =
+      const unelected =
         this.describeUnelectedLeader(this.leaderNow(server, term, sign), term) ??
-        this.describeUnelectedLeader(known, term) ??
-        `term ${term} has two leaders, S${known.server} and S${server}`;
+        this.describeUnelectedLeader(known, term);
+      const electedRule =
+        this.facts.records[server]!.voteReplies.suspectedRule(term) ?? "twoLeaders";
       this.violated(
         server,
-        sentence,
+        unelected ?? `term ${term} has two leaders, S${known.server} and S${server}`,
         [
           evidence(
             known,
@@ -98,7 +99,7 @@ export class ElectionSafety extends Check {
           ),
           this.now(server, `S${server} ${sign} in term ${term}`, leadershipActions[sign]),
         ],
-        { term },
+        { rule: unelected ? "unelected" : electedRule, term },
       );
     }
     return false;

@@ -144,7 +144,7 @@ export class LogMatching extends Check {
         ),
         this.now(server, observationText(server, sign, other), observationAction(sign)),
       ],
-      { compares: "service with log", index: entry.index },
+      { rule: "otherCommand", compares: "service with log", index: entry.index },
     );
   }
 
@@ -215,6 +215,7 @@ export class LogMatching extends Check {
         ),
       ],
       {
+        rule: "otherPrefix",
         compares: former.sign === sign ? undefined : "messages with inspect()",
         index: known.index,
       },

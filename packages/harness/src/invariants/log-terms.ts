@@ -33,7 +33,7 @@ export class LogTerms extends Check {
       server,
       sentence,
       [this.now(server, sentence, isSent ? sends("AppendEntries") : handles("log"))],
-      { index },
+      { rule: term < prevTerm ? "decreasingTerms" : "futureTerm", index },
     );
   }
 }

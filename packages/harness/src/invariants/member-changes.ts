@@ -1,5 +1,6 @@
 import { handles } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
+import type { Rule } from "../failure/invariant-rules.ts";
 import type { ServerList } from "../sim/sim-event.ts";
 import { Check } from "./check.ts";
 import { type ActiveConfiguration, setText } from "./facts/members.ts";
@@ -14,14 +15,16 @@ export class MemberChanges extends Check {
     this.checked++;
     const { server, currentTerm, commitIndex } = leader;
     const change = `S${server} changed the configuration from ${old.text} to ${next.text}`;
-    const violated = (manner: string, ...reasons: string[]) =>
+    const violated = (rule: Rule, manner: string, ...reasons: string[]) =>
       this.violated(
         server,
         [`${change} ${manner}`, ...reasons],
         [old.seen, this.now(server, change, handles("log"))],
+        { rule },
       );
     if (commitIndex < old.index)
       violated(
+        "concurrentChange",
         "before the previous change was committed",
         `that change is at index ${old.index}, and its commitIndex is ${commitIndex}`,
       );
@@ -31,10 +34,15 @@ export class MemberChanges extends Check {
     if (joint.length > 0 || leader.lastIndex > old.lastIndex + 1) return;
     if (setText(from!) === setText(to!)) return;
     if (!overlap(from!, to!))
-      violated("in one step", "a majority of each can decide without the other");
+      violated(
+        "disjointMajorities",
+        "in one step",
+        "a majority of each can decide without the other",
+      );
     const ownTermEntry = `an entry of its own term ${currentTerm}`;
     if ((leader.termAt(Math.min(commitIndex, old.lastIndex)) ?? currentTerm) !== currentTerm)
       violated(
+        "earlyChange",
         "too early",
         `it had not committed ${ownTermEntry}`,
         "another leader's change may be in force",

@@ -1,6 +1,7 @@
 import type { RaftView } from "@raft-stress/raft/api";
 import { type StatePart, sets } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
+import type { Rule } from "../failure/invariant-rules.ts";
 import { Check } from "./check.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
 
@@ -20,18 +21,21 @@ export class MonotoneCommit extends Check {
     if (commitIndex < record.commitIndex)
       this.reportValue(
         record,
+        "commitDecreased",
         "commitIndex",
         `decreased from ${record.commitIndex} to ${commitIndex}`,
       );
     else if (lastApplied < record.lastApplied)
       this.reportValue(
         record,
+        "appliedDecreased",
         "lastApplied",
         `decreased from ${record.lastApplied} to ${lastApplied}`,
       );
     else if (commitIndex > lastIndex)
       this.reportValue(
         record,
+        "commitBeyondLog",
         "commitIndex",
         `is ${commitIndex}, but its log ends at ${lastIndex}`,
       );
@@ -39,13 +43,19 @@ export class MonotoneCommit extends Check {
     else if (lastApplied > commitIndex && lastApplied >= firstIndex)
       this.reportValue(
         record,
+        "appliedBeyondCommit",
         "lastApplied",
         `is ${lastApplied}, but its commitIndex is ${commitIndex}`,
       );
   }
 
-  private reportValue({ server }: ServerRecord, part: StatePart, problem: string): void {
+  private reportValue(
+    { server }: ServerRecord,
+    rule: Rule,
+    part: StatePart,
+    problem: string,
+  ): void {
     const sentence = `S${server}'s ${part} ${problem}`;
-    this.violated(server, sentence, [this.now(server, sentence, sets(part))]);
+    this.violated(server, sentence, [this.now(server, sentence, sets(part))], { rule });
   }
 }

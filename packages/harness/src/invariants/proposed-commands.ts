@@ -20,17 +20,25 @@ export class ProposedCommands extends Check {
     const applied = `S${server} applied ${shown} ${atPosition(at)}`;
     const accepted = this.facts.accepted.latestOf(command);
     if (accepted === undefined) {
-      this.violated(server, `${applied}, but no leader accepted that command`, [
-        this.now(server, applied),
-      ]);
+      this.violated(
+        server,
+        `${applied}, but no leader accepted that command`,
+        [this.now(server, applied)],
+        { rule: "unknownCommand" },
+      );
       return;
     }
     const { server: leader } = accepted;
     const position = this.position(accepted.index, accepted.logIndex);
     const where = `${atPosition(position)} in term ${accepted.term}`;
-    this.violated(server, `${applied}, but S${leader} accepted it ${where}`, [
-      evidence(accepted, leader, `S${leader} accepted ${shown} ${where}`),
-      this.now(server, applied),
-    ]);
+    this.violated(
+      server,
+      `${applied}, but S${leader} accepted it ${where}`,
+      [
+        evidence(accepted, leader, `S${leader} accepted ${shown} ${where}`),
+        this.now(server, applied),
+      ],
+      { rule: "otherIndex" },
+    );
   }
 }

@@ -28,7 +28,7 @@ export class SentEntries extends Check {
       server,
       `S${server}, leader of term ${call.term}, ${action}, but ${actual}`,
       [this.now(server, `S${server} ${action}; ${actual}`, sends("AppendEntries"))],
-      { compares: "messages with inspect()", index: last },
+      { rule: "notInLog", compares: "messages with inspect()", index: last },
     );
   }
 
@@ -41,6 +41,7 @@ export class SentEntries extends Check {
       from,
       `S${from}, leader of term ${term}, ${action}, but the lowest prevLogIndex is 0`,
       [this.now(from, `S${from} ${action}`, sends("AppendEntries"))],
+      { rule: "belowLog" },
     );
   }
 }

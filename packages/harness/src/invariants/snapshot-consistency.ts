@@ -60,7 +60,10 @@ export class SnapshotConsistency extends Check {
     const action = `S${server} applied a snapshot up to ${positionText(at)}`;
     const size = `a snapshot of ${bytes.length} bytes up to ${positionText(at)}`;
     const seen = this.now(server, `S${server} applied ${size}`);
-    if (taken === undefined) this.violated(server, `${action}, which no service has taken`, [seen]);
+    if (taken === undefined)
+      this.violated(server, `${action}, which no service has taken`, [seen], {
+        rule: "appliedBytes",
+      });
     else {
       const origin = evidence(
         taken,
@@ -68,10 +71,12 @@ export class SnapshotConsistency extends Check {
         `the service of S${taken.server} took a snapshot of ${taken.bytes.length} bytes up to ` +
           positionText(taken.at),
       );
-      this.violated(server, `${action} that differs from the one that S${taken.server} took`, [
-        origin,
-        seen,
-      ]);
+      this.violated(
+        server,
+        `${action} that differs from the one that S${taken.server} took`,
+        [origin, seen],
+        { rule: "appliedBytes" },
+      );
     }
   }
 
@@ -87,7 +92,7 @@ export class SnapshotConsistency extends Check {
       server,
       `${action} with term ${String(term)}, but the committed entry there is of term ${known}`,
       [committed.evidenceOf(index), this.now(server, `${action} with term ${String(term)}`)],
-      { compares: "service with log" },
+      { rule: "appliedTerm", compares: "service with log" },
     );
   }
 
@@ -108,14 +113,14 @@ export class SnapshotConsistency extends Check {
         leader,
         `${action}, but only ${committed.lastIndex} entries are committed`,
         [seen],
-        { compares: "messages with inspect()" },
+        { rule: "sentUncommitted", compares: "messages with inspect()" },
       );
     else
       this.violated(
         leader,
         `${action}, but the committed entry there is of term ${term}`,
         [committed.evidenceOf(index), seen],
-        { compares: "messages with inspect()" },
+        { rule: "sentTerm", compares: "messages with inspect()" },
       );
   }
 
@@ -128,15 +133,17 @@ export class SnapshotConsistency extends Check {
     const action =
       `S${server} has a snapshot up to entry ${index} of term ${term}, but the committed entry ` +
       `there is of term ${known}`;
-    this.violated(server, action, [
-      committed.evidenceOf(index),
-      this.now(server, action, handles("log")),
-    ]);
+    this.violated(
+      server,
+      action,
+      [committed.evidenceOf(index), this.now(server, action, handles("log"))],
+      { rule: "keptTerm" },
+    );
   }
 
   /**
-   * Like `compacted`, for a leader that may have committed the entry in this event. A leader installs
-   * no snapshots, so the term must be that of its own entry.
+   * Like `compacted`, for a leader that may have committed the entry in this event. A leader
+   * installs no snapshots, so the term must be that of its own entry.
    */
   compactedOwn(leader: ServerRecord, index: number, term: number): void {
     this.checked++;
@@ -146,7 +153,7 @@ export class SnapshotConsistency extends Check {
     const action =
       `S${server} has a snapshot up to entry ${index} of term ${term}, but its entry there was ` +
       `of term ${own}`;
-    this.violated(server, action, [this.now(server, action, handles("log"))]);
+    this.violated(server, action, [this.now(server, action, handles("log"))], { rule: "keptTerm" });
   }
 
   /**
@@ -179,7 +186,9 @@ export class SnapshotConsistency extends Check {
       const action =
         `serviceIndex(${baseIndex}) of S${server} returns ${index}, but that of S${other.server} ` +
         other.serviceIndexOf(baseIndex);
-      this.violated(server, `${action} for the same log`, [this.now(server, action)]);
+      this.violated(server, `${action} for the same log`, [this.now(server, action)], {
+        rule: "serviceIndex",
+      });
       return;
     }
     const nameOf = (count: number) => positionText(this.position(count));
@@ -202,7 +211,10 @@ export class SnapshotConsistency extends Check {
           { kind: "save" },
         ),
       ],
-      { compares: record.hasServiceIndex ? undefined : "service with log" },
+      {
+        rule: "unsavedSnapshot",
+        compares: record.hasServiceIndex ? undefined : "service with log",
+      },
     );
   }
 
@@ -220,7 +232,7 @@ export class SnapshotConsistency extends Check {
       server,
       [action, "a crash between the two saves would lose entries"],
       [this.now(server, `${action}; until the next save it had ${snapshotText}`)],
-      { compares: "service with log" },
+      { rule: "separateSaves", compares: "service with log" },
     );
   }
 }

@@ -39,7 +39,7 @@ export class StableStorage extends Check {
       `it had sent a message of term ${highestSentTerm}, but never ` +
         (this.facts.usesFiles ? "completed a write to a file" : "called env.persister.save()"),
       evidence(highestSentTermAt, server, `S${server} sent a message of term ${highestSentTerm}`),
-      { lost: "term" },
+      { rule: "lostTerm", lost: "term" },
     );
   }
 
@@ -76,7 +76,7 @@ export class StableStorage extends Check {
           `S${server} ${voted} in term ${currentTerm}`,
           voteAction(server, vote.candidate),
         ),
-        { term: currentTerm, votes: [vote.candidate], lost: "vote" },
+        { rule: "lostVote", term: currentTerm, votes: [vote.candidate], lost: "vote" },
       );
     } else if (view.lastIndex < record.acknowledgedSnapshot) this.snapshotLost(record, view);
     // If the server crashed right after a save, inspect() may not have shown what it saved, such as
@@ -92,7 +92,7 @@ export class StableStorage extends Check {
       `in term ${term}`,
       `it had ${sent}`,
       evidence(highestSentTermAt, server, `S${server} ${sent}`),
-      { lost: "term" },
+      { rule: "lostTerm", lost: "term" },
     );
   }
 
@@ -103,7 +103,7 @@ export class StableStorage extends Check {
       `${restart}, a vote that S${candidate} had not requested`,
       "a term and its vote must be saved atomically",
     ];
-    this.violated(server, sentence, [this.now(server, restart)]);
+    this.violated(server, sentence, [this.now(server, restart)], { rule: "inventedVote" });
   }
 
   /** If only states are visible, an election shows that a vote was sent. */
@@ -122,7 +122,12 @@ export class StableStorage extends Check {
       evidence(restart, voter, restarted, sets(hasTerm ? "votedFor" : "currentTerm")),
     ].sort((a, b) => a.event - b.event);
     const lost = hasTerm ? "vote" : "term";
-    this.violated(voter, `${restarted}: ${contradiction}`, events, { term, votes: [leader], lost });
+    this.violated(voter, `${restarted}: ${contradiction}`, events, {
+      rule: hasTerm ? "lostVote" : "lostTerm",
+      term,
+      votes: [leader],
+      lost,
+    });
   }
 
   /** An acknowledgement arrived after its sender had restarted without the entries. */
@@ -133,6 +138,7 @@ export class StableStorage extends Check {
       evidence(restart, server, restarted),
     ];
     this.violated(server, `${restarted}: it had acknowledged that entry`, events, {
+      rule: "lostEntry",
       lost: "entry",
     });
   }
@@ -150,6 +156,7 @@ export class StableStorage extends Check {
         evidence(durable.acknowledgedAt!, server, `S${server} acknowledged ${entry}`, answers),
         this.now(server, `S${server}, restarted, ${request}`, sends("RequestVote")),
       ],
+      { rule: "lostEntry" },
     );
   }
 
@@ -163,7 +170,7 @@ export class StableStorage extends Check {
       `without ${snapshot}`,
       `it had acknowledged InstallSnapshot, but its log ends at ${lastIndex}`,
       evidence(acknowledgedSnapshotAt, server, `S${server} acknowledged ${snapshot}`, answers),
-      { lost: "snapshot" },
+      { rule: "lostSnapshot", lost: "snapshot" },
     );
   }
 
@@ -188,7 +195,7 @@ export class StableStorage extends Check {
           `S${server} acknowledged its log up to entry ${acknowledgedIndex}`,
           answers,
         ),
-        { lost: "entry" },
+        { rule: "lostEntry", lost: "entry" },
       );
       return;
     }

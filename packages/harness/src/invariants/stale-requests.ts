@@ -27,10 +27,15 @@ export class StaleRequests extends Check {
         ? `granted its vote to S${from} for term ${term}`
         : `accepted AppendEntries of term ${term} from S${from}`);
     const method = isVote ? "RequestVote" : "AppendEntries";
-    this.violated(server, sentence, [
-      evidence(call, from, `S${from} sent ${method} in term ${term}`, sends(method)),
-      this.now(server, sentence, answers),
-    ]);
+    this.violated(
+      server,
+      sentence,
+      [
+        evidence(call, from, `S${from} sent ${method} in term ${term}`, sends(method)),
+        this.now(server, sentence, answers),
+      ],
+      { rule: isVote ? "staleVote" : "staleEntries" },
+    );
   }
 
   /** The follower stored an entry that was last sent by `leader`, in the lower term `sentTerm`. */
@@ -43,7 +48,7 @@ export class StaleRequests extends Check {
       server,
       `${sentence}, which no leader has sent since S${leader} in term ${sentTerm}`,
       [this.now(server, sentence, handles("log"))],
-      { compares: "messages with inspect()" },
+      { rule: "staleEntries", compares: "messages with inspect()" },
     );
   }
 }

@@ -62,7 +62,7 @@ export class StartContract extends Check {
           `S${server} applied ${applied} ${atPosition(at)}, an entry of term ${term}`,
         ),
       ],
-      { compares: isMapped ? undefined : "service with log" },
+      { rule: "replacedCommand", compares: isMapped ? undefined : "service with log" },
     );
   }
 
@@ -76,7 +76,9 @@ export class StartContract extends Check {
       role === "leader"
         ? `start() on S${server} returned term ${term}, but S${server} leads term ${currentTerm}`
         : `S${server}, a ${role} of term ${currentTerm}, accepted a command in start()`;
-    this.violated(server, sentence, [this.now(server, sentence, handles("log"))]);
+    this.violated(server, sentence, [this.now(server, sentence, handles("log"))], {
+      rule: "notLeader",
+    });
   }
 
   private reportReusedIndex(server: number, index: number, term: number, highest: number): void {
@@ -105,6 +107,7 @@ export class StartContract extends Check {
           handles("log"),
         ),
       ],
+      { rule: "reusedIndex" },
     );
   }
 }

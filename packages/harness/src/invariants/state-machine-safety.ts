@@ -45,7 +45,7 @@ export class StateMachineSafety extends Check {
       server,
       `${theirs}, but ${ours}${here === there ? "" : ` ${here}`}`,
       [evidence(former, former.server, theirs), this.now(server, `${ours} ${here}`)],
-      { index: at.logIndex ?? index },
+      { rule: "otherApplied", index: at.logIndex ?? index },
     );
     return false;
   }
@@ -55,7 +55,7 @@ export class StateMachineSafety extends Check {
     const ours = `S${server} applied a different one`;
     const events = [evidence(former, former.server, theirs), this.now(server, ours)];
     const other = former.server === server ? "later a different one" : ours;
-    this.violated(server, `${theirs}, but ${other}`, events, { index });
+    this.violated(server, `${theirs}, but ${other}`, events, { rule: "otherApplied", index });
   }
 
   /** `server` committed an entry of `term` at an index that was committed before. */
@@ -69,9 +69,7 @@ export class StateMachineSafety extends Check {
       server,
       `${former.text}, but ${ours}`,
       [former, this.now(server, ours, sets("commitIndex"))],
-      {
-        index,
-      },
+      { rule: "otherCommitted", index },
     );
   }
 }

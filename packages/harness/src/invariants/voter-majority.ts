@@ -1,5 +1,6 @@
-import { type StatePart, sets } from "../failure/action.ts";
+import { sets } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
+import type { Rule } from "../failure/invariant-rules.ts";
 import { type ServerList, serverNames } from "../sim/sim-event.ts";
 import { Check } from "./check.ts";
 import {
@@ -23,16 +24,14 @@ export class VoterMajority extends Check {
   readonly invariant = invariants.voterMajority;
 
   /** Counts the votes for a new leader, using messages or inspect(). */
-  elected(
-    { server, currentTerm: term }: ServerRecord,
-    sent: OneVote,
-    configurations: EventConfigurations,
-  ): void {
+  elected(leader: ServerRecord, sent: OneVote, configurations: EventConfigurations): void {
+    const { server, currentTerm: term } = leader;
     const hasVoted = ({ server: voter, inspectedVote }: ServerRecord) =>
       voter === server ||
       sent.of(voter, term) === server ||
       (inspectedVote?.term === term && inspectedVote.candidate === server);
-    this.compare(server, `leads term ${term} with the votes of`, hasVoted, configurations, "role");
+    const rule = leader.voteReplies.suspectedRule(term) ?? "tooFewVotes";
+    this.compare(server, `leads term ${term} with the votes of`, hasVoted, configurations, rule);
   }
 
   /** The leader raised its commitIndex. */
@@ -45,7 +44,7 @@ export class VoterMajority extends Check {
     const holds = (other: ServerRecord) =>
       other.holds(index, term) || other.holdsOnDisk(index, term);
     const action = `committed entry ${index} in term ${currentTerm} after replicating it to`;
-    this.compare(server, action, holds, configurations, "commitIndex");
+    this.compare(server, action, holds, configurations, "tooFewCopies");
   }
 
   private compare(
@@ -53,7 +52,7 @@ export class VoterMajority extends Check {
     action: string,
     isCounted: Predicate,
     configurations: EventConfigurations,
-    part: StatePart,
+    rule: Rule,
   ): void {
     const counted = this.facts.records.filter(isCounted).map(({ server }) => server);
     this.checked++;
@@ -69,7 +68,8 @@ export class VoterMajority extends Check {
     else if (2 * counted.length > voters.length) sentence.push(nonVoters(others, members.learners));
     if (previous !== undefined && isQuorum(previous, counted))
       sentence.push(`they are a majority of the previous configuration ${membersText(previous)}`);
-    this.violated(leader, sentence, [seen, this.now(leader, decision, sets(part))]);
+    const part = rule === "tooFewCopies" ? "commitIndex" : "role";
+    this.violated(leader, sentence, [seen, this.now(leader, decision, sets(part))], { rule });
   }
 }
 

@@ -95,6 +95,7 @@ export class WriteAhead extends Check {
           answers,
         ),
       ],
+      { rule: "unsavedVote" },
     );
   }
 
@@ -167,6 +168,7 @@ export class WriteAhead extends Check {
           "after a crash the entry would be lost",
         ],
         events,
+        { rule: "unsavedEntry" },
       );
   }
 
@@ -208,6 +210,7 @@ export class WriteAhead extends Check {
           `S${server} sent ${message} without ${this.facts.saveText} since it entered term ${term}`,
         ),
       ],
+      { rule: "unsavedTerm" },
     );
   }
 
@@ -230,10 +233,7 @@ export class WriteAhead extends Check {
       [`${voted}, but a restart from its saved state gives ${persisted}`, saveOrLoad],
       voted,
       disk,
-      {
-        term,
-        votes: [candidate],
-      },
+      { rule: disk.currentTerm < term ? "unsavedTerm" : "unsavedVote", term, votes: [candidate] },
     );
   }
 
@@ -252,7 +252,7 @@ export class WriteAhead extends Check {
       ],
       action,
       disk,
-      { compares: "messages with inspect()" },
+      { rule: "unsavedEntry", compares: "messages with inspect()" },
     );
   }
 
@@ -269,6 +269,7 @@ export class WriteAhead extends Check {
       [action, "a crash before its next save would lose the entry"],
       action,
       disk,
+      { rule: "betweenSaves" },
     );
   }
 
@@ -277,7 +278,7 @@ export class WriteAhead extends Check {
     sentence: string | readonly string[],
     text: string,
     disk: DiskContents,
-    info?: ViolationInfo,
+    info: ViolationInfo,
   ): void {
     const event = { ...this.now(server, text), disk: diskText(disk) };
     this.violated(server, sentence, [event], info);

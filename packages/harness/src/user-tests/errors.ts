@@ -8,6 +8,7 @@ import {
   blamedCallSite,
   blamedPosition,
   formatCallSites,
+  lineOf,
   outermostUserPosition,
   withSourcePositions,
 } from "../failure/source-positions.ts";
@@ -112,10 +113,6 @@ export class CallSite {
     const id = { check: testMistakeCheck };
     return this.failure("mistake", id, `mistake in the test: ${summary}`, detail);
   }
-}
-
-function lineOf(position = ""): string | undefined {
-  return /([^\\/]+:\d+):\d+(?: \(.*\))?$/.exec(position)?.[1];
 }
 
 /** An incorrect use of the API. The facade adds the call site. */

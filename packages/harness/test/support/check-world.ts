@@ -1,6 +1,7 @@
 import type { ApplyMessage, Members, Raft, RaftView } from "@raft-stress/raft/api";
 import type { DiskContents } from "../../src/cluster/disk-reader.ts";
 import type { MemoryPersister } from "../../src/cluster/persister.ts";
+import { identityOf } from "../../src/failure-identity.ts";
 import { type PaperCall, rpcKindOf } from "../../src/invariants/facts/figure2.ts";
 import { Monitor } from "../../src/invariants/monitor/monitor.ts";
 import { InvariantViolation } from "../../src/sim/errors.ts";
@@ -83,6 +84,8 @@ export class CheckWorld {
   get violation(): InvariantViolation | undefined {
     const { error } = this.simulation;
     if (error !== undefined && !(error instanceof InvariantViolation)) throw error;
+    // Throws if the violation names no rule of its invariant.
+    if (error !== undefined) identityOf(error);
     return error;
   }
 

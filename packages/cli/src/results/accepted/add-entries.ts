@@ -44,7 +44,11 @@ export function withFailuresOf(
       print(`accepted ${labelOf(entry)}`);
       continue;
     }
-    let entry = updateEntry(existing, test, found);
+    // Resumed or merged results may have runs of an earlier release, which need the entry as it is.
+    const hasEarlierRuns = failures.some(
+      (other) => isRetiredBy(other.found, found) && matches(existing, other.test, other.found),
+    );
+    let entry = hasEarlierRuns ? existing : updateEntry(existing, test, found);
     const counts = countsOf(entry, rows);
     if (hasOtherSubtest(entry, found) || isTooFrequent(entry, counts)) {
       entry = widenEntry(entry, found, counts);
@@ -52,8 +56,17 @@ export function withFailuresOf(
     } else if (JSON.stringify(entry) !== JSON.stringify(existing))
       print(`updated ${labelOf(entry)}`);
     entries[entries.indexOf(existing)] = entry;
+    if (found.retired === undefined || hasEarlierRuns) continue;
+    // An exception had an entry for each handler, and any of them would still accept other lines.
+    for (const [i, other] of entries.entries())
+      if (!other.pattern && matches(other, test, found))
+        entries[i] = updateEntry(other, test, found);
   }
   return entries;
+}
+
+function isRetiredBy(earlier: CauseCount, { retired = [] }: CauseCount): boolean {
+  return retired.some(({ cause }) => cause === earlier.cause);
 }
 
 function identityOf(test: NamedTest, found: CauseCount) {

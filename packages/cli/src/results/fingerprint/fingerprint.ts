@@ -43,10 +43,11 @@ export function fingerprintOf({ cause, id, idVersion, code, exitStatus }: Occurr
 
 /** Returns an id without the line numbers and the directories of its source files. */
 export function withoutLines(id: FailureId): FailureId {
-  const { check, component, message } = id;
+  const { check, rule, component, message } = id;
   const files = locationsOf(id).map((each) => each.replace(/^.*[\\/]|:\d+$/g, ""));
   return {
     ...(check && { check }),
+    ...(rule && { rule }),
     ...(component && { component: messageOf(component) }),
     ...(files.length > 0 && { location: files.join(", ") }),
     ...(message && { message: messageOf(message) }),
@@ -55,8 +56,10 @@ export function withoutLines(id: FailureId): FailureId {
 
 /** Returns a key that is equal for two ids if they differ only in line numbers and messages. */
 export function placeKey(id: FailureId): string {
-  const { check, component = "", location } = withoutLines(id);
-  return JSON.stringify([check, comparable(component), location]);
+  const { check, rule, component = "", location } = withoutLines(id);
+  // Up to 1.8.0, the component of an exception was the handler that had reached it.
+  const culprit = check === "thrown" ? "" : comparable(component);
+  return JSON.stringify([check, rule, culprit, location]);
 }
 
 /**
@@ -108,8 +111,9 @@ function hasText({ cause = "", pattern }: Fingerprint, text: string): boolean {
  * this failure, which it could not distinguish from the test's other failures.
  */
 export function matchesBroadly(stored: Fingerprint, found: Occurrence): boolean {
-  return formerIdentities(found).some(({ cause, id, isBroad, idVersion = 1 }) => {
-    if (!isBroad || (stored.idVersion ?? 1) > idVersion) return false;
+  return formerIdentities(found).some(({ cause, id, isBroad, isRetired, idVersion = 1 }) => {
+    const isOldEnough = isRetired || (stored.idVersion ?? 1) <= idVersion;
+    if (!isBroad || !isOldEnough) return false;
     if (id === undefined) return stored.id === undefined && hasText(stored, cause);
     // Only the code at the current location is known.
     const hasMoved = id.location !== found.id?.location;

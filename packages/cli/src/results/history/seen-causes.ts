@@ -1,3 +1,4 @@
+import { retiredIdentities } from "@raft-stress/harness/failure";
 import { comparable, formerIdentities, isCut } from "../fingerprint/earlier-releases.ts";
 import {
   differences,
@@ -61,10 +62,14 @@ export class SeenCauses {
 
   #has(found: Occurrence): boolean {
     const keys = [found, ...formerIdentities(found)].map(({ cause }) => comparable(cause));
-    const candidates = [...keys, ...(found.id ? [placeKey(found.id)] : [])].flatMap((key) => [
+    // A retired identity stays known, or a rare rule of a known bug would be new on a later night.
+    const identities = [found, ...retiredIdentities(found)];
+    const places = identities.flatMap(({ id }) => (id ? placeKey(id) : []));
+    const candidates = [...keys, ...places].flatMap((key) => [
       ...(this.#byKey.get(key)?.values() ?? []),
     ]);
-    const isMatch = (stored: Fingerprint) => differences(stored, found).length === 0;
+    const isMatch = (stored: Fingerprint) =>
+      identities.some((each) => differences(stored, each).length === 0);
     return candidates.some(isMatch) || [...this.#legacyCauses].some((cause) => isMatch({ cause }));
   }
 }

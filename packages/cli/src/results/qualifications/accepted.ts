@@ -1,12 +1,34 @@
 // The ways in which an accepted failure may hide another one.
 import type { QualificationText } from "../qualification.ts";
-import { acceptedCauses, rowsOf, type Tally, type TestTally, unacceptedRuns } from "../tally.ts";
+import {
+  acceptedCauses,
+  type CauseCount,
+  rowsOf,
+  type Tally,
+  type TestTally,
+  unacceptedRuns,
+} from "../tally.ts";
 import { testList } from "./tests.ts";
 
 function namesWhere(tally: Tally, applies: (row: TestTally) => boolean): readonly string[] {
   return rowsOf(tally)
     .filter(applies)
     .map(({ test }) => test.name);
+}
+
+function broadEntries(tally: Tally, applies: (found: CauseCount) => boolean) {
+  return testList(
+    "Warning: the entries of these tests also accept unrelated failures. Run accept on these " +
+      "results to narrow them",
+    namesWhere(tally, (row) =>
+      acceptedCauses(row).some((it) => it.isAcceptedBroadly && applies(it)),
+    ),
+  );
+}
+
+/** These entries passed --strict in the release that wrote them, so they get only a warning. */
+export function retiredEntries(tally: Tally): readonly QualificationText[] {
+  return broadEntries(tally, ({ retired }) => retired !== undefined);
 }
 
 export function uncertainAcceptance(tally: Tally): readonly QualificationText[] {
@@ -17,11 +39,7 @@ export function uncertainAcceptance(tally: Tally): readonly QualificationText[] 
         "a file that does not load or an error after the last test. Read the logs of",
       namesWhere(tally, (row) => unknown.includes(row.test.name) && unacceptedRuns(row) === 0),
     ),
-    ...testList(
-      "Warning: the entries of these tests also accept unrelated failures. Run accept on these " +
-        "results to narrow them",
-      namesWhere(tally, (row) => acceptedCauses(row).some((each) => each.isAcceptedBroadly)),
-    ),
+    ...broadEntries(tally, ({ retired }) => retired === undefined),
     ...testList(
       "No run passed, so an accepted failure may hide later ones in",
       namesWhere(tally, (row) => row.failed === row.total && acceptedCauses(row).length > 0),

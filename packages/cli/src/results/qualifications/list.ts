@@ -11,7 +11,7 @@ import {
   qualificationKinds,
 } from "../qualification.ts";
 import type { Tally } from "../tally.ts";
-import { uncertainAcceptance } from "./accepted.ts";
+import { retiredEntries, uncertainAcceptance } from "./accepted.ts";
 import { unsatisfiedAssertions } from "./assertions.ts";
 import { idleWorkloads, serverChecksOff, testsWithoutFault } from "./covered.ts";
 import { gapLines, invariantsOffLines } from "./invariants.ts";
@@ -66,7 +66,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
   uncertainAcceptance,
   stoppedRuns,
   lostWorkers: onlyStated,
-  warnings: onlyStated,
+  warnings: retiredEntries,
 };
 
 /** `skippedInvariants` are the names in --skip-invariants. */

@@ -1,6 +1,7 @@
 // Compares a run with the one in a log.
 import type { SimulationIdentity } from "@raft-stress/go";
 import { variableHashesOf } from "@raft-stress/go/variables";
+import { storedCauses } from "@raft-stress/harness/failure";
 import { ownVersion } from "../../options/invocation.ts";
 import { isExternal } from "../../options/table.ts";
 import { isSameMessage } from "../../results/fingerprint/earlier-releases.ts";
@@ -82,9 +83,10 @@ function hasSameFailure(header: LogHeader, result: RunResult): boolean {
 /** Returns the causes of a run that have the message of the log. */
 export function sameCauses({ cause }: LogHeader, { failure }: RunResult): readonly string[] {
   if (cause === undefined || failure === undefined) return [];
-  return [failure, ...(failure.further ?? [])]
-    .map((each) => each.cause)
-    .filter((each) => isSameMessage(cause, each) || cause.startsWith(each));
+  return [failure, ...(failure.further ?? [])].flatMap((each) => {
+    if (cause.startsWith(each.cause)) return each.cause;
+    return storedCauses(each).find((stored) => isSameMessage(cause, stored)) ?? [];
+  });
 }
 
 /** Returns what is known to have changed since the log was written. */

@@ -9,7 +9,8 @@ import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { implementationFiles, startPool, supportedTests } from "./implementation.ts";
-import { codeOfTest, sourcesOf, userTestsOf } from "./user-tests.ts";
+import { codeAt, sourcesOf } from "./sources.ts";
+import { userTestsOf } from "./user-tests.ts";
 import { bundlesOf, type WorkerSetup } from "./workers/task.ts";
 
 /** The built-in tests, on the built-in Raft or the user's. */
@@ -58,7 +59,7 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
       return { ...backend(executor, setup, session), ...coverageHooks };
     },
     sources,
-    codeOf: (test, location) => codeOfTest(test, location, pool?.setup),
+    codeOf: (_, location) => pool && codeAt(location, pool.setup),
     close: async () => pool?.executor.close(),
   };
 }

@@ -2,13 +2,10 @@
 
 import { type TestInfo, userSuite } from "../../jobs/select.ts";
 import type { Options } from "../../options/table.ts";
-import { endsWithPath, type FailingCode, failingCode } from "../../results/fingerprint/anchor.ts";
 import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest } from "../../running/request.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { implementationFiles, loadUserCode, startPool } from "./implementation.ts";
-import type { BundledRaft } from "./loading/load.ts";
-import type { WorkerSetup } from "./workers/task.ts";
 
 /** Returns the tests of --tests. Throws UserError. */
 export async function userTestsOf(
@@ -51,27 +48,4 @@ function whyAmbiguous(
     ),
   );
   return isBuiltIn || name === userSuite ? "already selects other tests" : undefined;
-}
-
-/** Returns the user's files in a bundle, without those of packages. */
-export function sourcesOf({ map }: BundledRaft): readonly string[] {
-  const { sources } = JSON.parse(map) as { sources: string[] };
-  return sources.filter((file) => !file.includes("node_modules"));
-}
-
-/**
- * Returns the source code at a failure's location, which identifies the failure after the file is
- * edited.
- */
-export function codeOfTest(
-  test: TestInfo,
-  location: string,
-  setup: WorkerSetup | undefined,
-): FailingCode | undefined {
-  if (test.suite !== userSuite) return undefined;
-  const sources = new Set(setup?.tests?.flatMap(sourcesOf));
-  return failingCode(location, (name) => {
-    const [file, another] = [...sources].filter((path) => endsWithPath(path, name));
-    return another === undefined ? file : undefined;
-  });
 }

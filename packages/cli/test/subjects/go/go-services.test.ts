@@ -48,7 +48,9 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
     it("fails if its Raft repeats commands", async () => {
       const { stdout, exitCode } = await run(`rsm TestSubmit --engine ${engine}`, "repeats");
       expect(exitCode).toBe(1);
-      expect(stdout).toMatch(/^Apply Order is violated .*\n +S\d delivered index 2 after index 4/m);
+      expect(stdout).toMatch(
+        /^Apply Order is violated: an old index .*\n +S\d delivered index 2 after index 4/m,
+      );
       expect(stdout).toMatch(/S\d delivered index 4 +raft\/raft.go:\d+/);
       expect(stdout).toMatch(/S\d delivered index 2 +raft\/raft.go:\d+/);
       expect(stdout).toMatch(/next: .* --code \d+/);

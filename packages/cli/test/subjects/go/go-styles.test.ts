@@ -104,7 +104,9 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
 
   it("says that the test itself does not see a vote that is not saved", async () => {
     const { text } = await restyled("unsaved-vote", "TestManyElections2A", "-n", "20", "-x");
-    expect(text).toMatch(/Write-Ahead Rule is violated .* note: the test itself passes in this /);
+    expect(text).toMatch(
+      /Write-Ahead Rule is violated: an unsaved .* note: the test itself passes in this /,
+    );
   });
 
   it("is checked however its service receives, and says that the test fails, too", async () => {

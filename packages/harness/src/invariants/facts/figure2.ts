@@ -46,6 +46,8 @@ export interface PaperCall extends Moment {
   /** The receiver's last log index when the request arrived; -1 without inspect(). */
   lastIndexAtArrival: number;
   lastTermAtArrival: number;
+  /** The reply to a RequestVote, once it was sent and could be read. */
+  isGranted: boolean | undefined;
 }
 
 export function isInteger(value: unknown): value is number {
@@ -226,5 +228,6 @@ export function readRequest(
     termAtArrival: 0,
     lastIndexAtArrival: -1,
     lastTermAtArrival: -1,
+    isGranted: undefined,
   };
 }

@@ -4,6 +4,7 @@ import { DurableEntry } from "./durable-entry.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { PaperCall } from "./figure2.ts";
 import type { ActiveConfiguration } from "./members.ts";
+import { VoteReplies } from "./vote-replies.ts";
 
 /** The last entry of a log, or of its snapshot. */
 export interface LogEnd {
@@ -112,6 +113,7 @@ export class ServerRecord {
   highestIndexSeen = 0;
   /** Highest last index of a snapshot that it may have received. */
   highestSnapshotReceived = 0;
+  voteReplies = new VoteReplies();
   /** Last index of the latest snapshot that its own service took. */
   ownSnapshotIndex = 0;
 

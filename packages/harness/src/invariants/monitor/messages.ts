@@ -19,6 +19,7 @@ import {
   rpcKinds,
 } from "../facts/figure2.ts";
 import type { ServerRecord } from "../facts/server-record.ts";
+import { VoteReplies } from "../facts/vote-replies.ts";
 import type { Checks } from "./checks.ts";
 import type { DiskSamples } from "./disk-samples.ts";
 import { RaftMessageMonitor } from "./raft-messages.ts";
@@ -28,9 +29,9 @@ const { requestVote, appendEntries, installSnapshot } = rpcKinds;
 /**
  * Checks the RPCs between servers.
  *
- * A message is sent in the middle of an event, when a `ServerRecord` still has the state from before
- * it. So a check may report at once only what the event cannot have made legal. Any other comparison
- * belongs in `ServerRecord.atEventEnd`.
+ * A message is sent in the middle of an event, when a `ServerRecord` still has the state from
+ * before it. So a check may report at once only what the event cannot have made legal. Any other
+ * comparison belongs in `ServerRecord.atEventEnd`.
  */
 export class MessageMonitor implements MessageObserver<PaperCall> {
   private readonly checks: Checks;
@@ -227,6 +228,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
 
   private voteReplied(record: ServerRecord, call: PaperCall, reply: MessageFields): void {
     const granted = isGranted(reply);
+    call.isGranted = granted;
     if (granted === undefined) this.checks.electionQuorum.areVotesReadable = false;
     const term = reply.term ?? reply.Term;
     this.replyTermSent(record, term, granted !== false);
@@ -253,7 +255,9 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
 
   replyArrived(call: PaperCall): void {
     const { records, coverage } = this.checks;
-    if (call.term < records[call.from]!.knownTerm) coverage.count("staleReplies");
+    const record = records[call.from]!;
+    if (call.kind === requestVote) record.voteReplies.arrived(call);
+    if (call.term < record.knownTerm) coverage.count("staleReplies");
   }
 
   /**
@@ -338,6 +342,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     if (!checks.writesTakeTime) this.termSent(record, term, "RequestVote");
     this.compareVotedFor(record, term, server);
     if (!checks.oneVote.voted(server, term, server)) return;
+    record.voteReplies = new VoteReplies();
     if (term > this.latestVoteTerm) {
       const isSplit =
         this.candidates > 1 && checks.electionSafety.of(this.latestVoteTerm) === undefined;

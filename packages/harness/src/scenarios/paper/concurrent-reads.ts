@@ -11,8 +11,8 @@ interface ReadCounts {
 }
 
 /**
- * Without faults, a leader must answer or refuse each of several reads that overlap. A read may stay
- * pending if its leader is deposed, so a round with an election proves nothing.
+ * Without faults, a leader must answer or refuse each of several reads that overlap. A read may
+ * stay pending if its leader is deposed, so a round with an election proves nothing.
  */
 export async function checkConcurrentReads(phase: FaultPhase): Promise<void> {
   const { lab } = phase;

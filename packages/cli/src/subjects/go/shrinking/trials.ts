@@ -135,8 +135,10 @@ export class Trials {
     if (!first?.causes.length) return false;
     this.first = first;
     // The explainer may have appended text to the cause. Trials are not explained, so match by
-    // prefix.
-    const cause = first.causes.find((each) => this.#cause.startsWith(each));
+    // prefix. In resumed results of an earlier release, a violation's cause lacks its rule.
+    const cause = first.causes.find(
+      (each) => this.#cause.startsWith(each) || each.startsWith(`${this.#cause}: `),
+    );
     this.#cause = cause ?? this.#cause;
     return cause !== undefined;
   }

@@ -163,7 +163,7 @@ class Search {
     const isEnough = async (candidates: readonly (readonly SeedStep[])[]) => {
       const jobs = candidates.map((steps) => withSteps(job, steps));
       const results = await this.run(jobs, { stopAtEvent, traceLevel: "none" });
-      return results.map((result) => result?.failure?.cause === this.failed.cause);
+      return results.map((result) => result !== undefined && this.hasCause(result));
     };
     const all = stepsOf(recorded?.entries ?? []);
     const [reproduces] = await isEnough([all]);
@@ -211,9 +211,13 @@ class Search {
     return results;
   }
 
-  private keepIfShorter({ job, failure, events = Number.POSITIVE_INFINITY }: RunResult): void {
-    if (failure?.cause === this.failed.cause && events < this.shortest.events)
-      this.shortest = { job, events };
+  private hasCause(result: RunResult): boolean {
+    return failureFor(result, this.failed.cause) !== undefined;
+  }
+
+  private keepIfShorter(result: RunResult): void {
+    const { job, events = Number.POSITIVE_INFINITY } = result;
+    if (this.hasCause(result) && events < this.shortest.events) this.shortest = { job, events };
   }
 }
 

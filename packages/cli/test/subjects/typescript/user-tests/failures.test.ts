@@ -328,7 +328,7 @@ describe("on the built-in Raft", () => {
 
   it("keeps the invariants on, and says where the test was", () => {
     expect(results["an unknown command"]!.failure).toMatchObject({
-      cause: "Proposed Commands is violated",
+      cause: "Proposed Commands is violated: an unknown command",
       notes: ['the test was at HERE, in the step "go"', expect.stringContaining("`proposes`")],
     });
     expect(results["a declared command"]!.failure).toBeUndefined();

@@ -98,12 +98,18 @@ describe("the examples", { tags: "ci" }, () => {
       runFile(fileOf("examples/tests/messages.ts"), { raft: fileOf(`examples/${name}`), seeds });
     expect(problems(await run("lab-style/raft.ts"))).toEqual([]);
     const causes = (await run("lab-style-buggy/raft.ts")).map(({ failure }) => failure?.cause);
-    expect(causes).toEqual(seeds.map(() => "Election Quorum is violated"));
+    expect(causes).toEqual(
+      seeds.map(() => "Election Quorum is violated: elected after a vote of an earlier term"),
+    );
   });
 
   it.for([
     ["no bug", undefined, undefined],
-    ["single-server-change-without-no-op", "Member Changes is violated", undefined],
+    [
+      "single-server-change-without-no-op",
+      "Member Changes is violated: a change before the leader's first commit",
+      undefined,
+    ],
     ["reads-with-a-lease", undefined, "a read misses a command that was applied before it"],
   ])("of members and leases find %s in every run", async ([name, ...causes]) => {
     const mutant = memberMutants.find((each) => each.name === name);

@@ -1,0 +1,24 @@
+// Decides which failures of the simulator count as one cause.
+import { type Identity, idAt, retiring } from "./failure/id.ts";
+import { withRule } from "./failure/invariant-rules.ts";
+import { throwingLine } from "./failure/source-positions.ts";
+import { ImplementationError, InvariantViolation, type RunError } from "./sim/errors.ts";
+
+export function identityOf(error: RunError): Identity {
+  const { cause, id = { message: cause }, symptom } = error.details;
+  if (error instanceof InvariantViolation && symptom) return withRule({ id, cause }, symptom);
+  if (error instanceof ImplementationError && id.check === "thrown")
+    return retiring({ id, cause }, exceptionIdentity(id.message, error.stack));
+  return { id, cause };
+}
+
+/** An exception is identified by its message and line, because many handlers may reach that line. */
+function exceptionIdentity(message = "", stack = ""): Identity {
+  // The stack can overflow at any line of a recursion.
+  const isOverflow = message.includes("Maximum call stack size exceeded");
+  const location = isOverflow ? undefined : throwingLine(stack);
+  return {
+    id: { ...idAt("thrown", { location }), message },
+    cause: location === undefined ? `threw ${message}` : `threw at ${location}: ${message}`,
+  };
+}
