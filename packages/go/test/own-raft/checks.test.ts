@@ -302,3 +302,29 @@ it.each(
   expect(lines[0]).toMatch(/^S0: \w+ in term \d, last index \d, commit index \d$/);
   expect(lines.join("\n")).toContain(lead);
 });
+
+describe("a vote that names no known candidate", () => {
+  it.each(
+    Object.entries<Act>({
+      "includes its term": (run) =>
+        run
+          .update(0, { term: 2, role: "candidate", vote: 20 })
+          .write(1, { term: 2, vote: 20 })
+          .update(0, { role: "leader" }),
+      "is spelt differently by a voter": (run) =>
+        run.campaign(2, 2).update(1, { term: 2, vote: 22 }).update(2, { role: "leader" }),
+      "is loaded in another form": (run) => run.restart(1, { term: 1, vote: 10, log: [1] }),
+    }),
+  )("turns the checks of votes off if it %s", (_, act) => {
+    const { failure, gaps } = act(formed()).check(reading);
+    expect(failure).toBeUndefined();
+    expect(gaps).toEqual({ vote: expect.stringContaining("not the ID of a known candidate") });
+  });
+
+  it("leaves them on if a crash has interrupted a first candidacy", () => {
+    const run = formed()
+      .write(2, { term: 2, vote: 2 })
+      .restart(2, { term: 2, vote: 2, log: [1] });
+    expect(run.check(reading).gaps).toEqual({});
+  });
+});

@@ -50,7 +50,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const { text, exitCode } = await run(directory, tests);
     expect(exitCode, text).toBe(0);
     expect(text.match(/checking \d+ invariants/g)).toEqual(["checking 13 invariants"]);
-    expect(text).not.toMatch(/Log Matching|define Leads/);
+    expect(text).not.toMatch(/Log Matching|One Vote per Term|define Leads/);
   });
 
   it("loses the checks of quorums in a plan that changes the membership", async () => {

@@ -15,6 +15,10 @@ interface Listener {
 
 export const severalNodes = "a process has more than one Raft node";
 
+const unattributedVote =
+  "a vote was not the ID of a known candidate (if the ID is a part of the vote, name it with " +
+  "--go-names VotedFor=FIELD.PART)";
+
 const shutdownFunction = /\.(?:close|stop|shutdown)(?:\.func\d+)?$/i;
 
 export class StateTranslation {
@@ -28,6 +32,11 @@ export class StateTranslation {
   readonly #loading = new Loading();
   /** The servers by their Raft IDs. */
   readonly #owners = new Map<string, number>();
+  /**
+   * The values of the vote that need no owner: the initial one, constants, and one that a server
+   * had only begun to cast when it crashed.
+   */
+  readonly #blankVotes = new Set<string>();
   /** The processes that have begun to release their state. */
   readonly #closed = new Set<StateImage>();
   /** By server, `Write.members` when the cluster had formed. */
@@ -48,8 +57,7 @@ export class StateTranslation {
   take(report: StateReport): void {
     switch (report.kind) {
       case "process":
-        this.images.set(report.server, new StateImage());
-        this.#loading.begin(report.server);
+        this.#started(report.server);
         break;
       case "write":
         this.#wrote(report);
@@ -76,6 +84,13 @@ export class StateTranslation {
     return this.gaps.log === undefined ? this.numbering!.ownLastIndexOf(image, isFirst) : undefined;
   }
 
+  #started(server: number): void {
+    const crashed = this.images.get(server);
+    if (crashed?.update.hasVoted) this.#blankVotes.add(crashed.latest!.vote);
+    this.images.set(server, new StateImage());
+    this.#loading.begin(server);
+  }
+
   #wrote(write: Write): void {
     const { server, term, role } = write;
     const image = this.images.get(server)!;
@@ -85,6 +100,8 @@ export class StateTranslation {
       this.#emitSettled(image, true);
     }
     this.#listener?.write(write);
+    const isReset = write.vote !== image.latest?.vote && !write.assignsVote;
+    if (isReset || term === 0) this.#blankVotes.add(write.vote);
     image.apply(write);
     this.numbering?.sawWrite(write);
     if (this.#closed.has(image)) return;
@@ -117,6 +134,10 @@ export class StateTranslation {
     const write = image.latest!;
     const { hasVoted, parts } = image.update;
     const log = this.#logChangeOf(image, isFirst);
+    const votedFor = this.#candidateOf(write);
+    const isBlank = isNobody(write.vote) || this.#blankVotes.has(write.vote);
+    // The checks would take such a vote for none, and miss it in a quorum or after a restart.
+    if (votedFor === undefined && !isBlank) this.gaps.vote ??= unattributedVote;
     const state: SettledState = {
       type: "settled",
       server: write.server,
@@ -124,7 +145,7 @@ export class StateTranslation {
       term: write.term,
       role: write.role,
       hasChangedRole: parts.has("role"),
-      votedFor: this.#candidateOf(write),
+      votedFor,
       hasVoted,
       commitIndex: this.gaps.log === undefined ? this.numbering!.commitIndexOf(write) : 0,
       log,
