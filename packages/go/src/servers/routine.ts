@@ -24,10 +24,11 @@ export function routineOf(trial: ClusterRecord, output: string): Routine {
     if (seen.has(pattern)) lines.add(pattern);
     seen.add(pattern);
   }
-  const hasStalled = end!.kind !== "none";
+  const hasStalled = end?.kind !== "none";
   const healthyUntilMs = hasStalled ? checkStartMs : Infinity;
   const goroutines = new Map<string, number>();
-  for (const { place, count } of groupedWaits(trial, output, (ms) => ms < healthyUntilMs))
+  const groups = end === undefined ? [] : groupedWaits(trial, output, (ms) => ms < healthyUntilMs);
+  for (const { place, count } of groups)
     goroutines.set(place, Math.max(count, goroutines.get(place) ?? 0));
   return { lines, goroutines, hasStalled };
 }

@@ -42,7 +42,10 @@ interface TrialWarning {
 /** A failure with only some of these seeds is a bug in the system, which the tests will report. */
 const seeds = ["1", "2", "3"].map((digit) => digit.repeat(16));
 
-/** Throws UserError unless one of a few runs without faults passes. -skip must allow `test`. */
+/**
+ * Throws UserError unless one of a few runs shows that the cluster works without faults. -skip must
+ * allow `test`.
+ */
 export async function runClusterTrial(
   file: ClusterFile,
   runner: GoRunner,
@@ -53,6 +56,7 @@ export async function runClusterTrial(
   const plan = workloads ? trialPlanWith(workloads) : trialPlan;
   let errorMessage = "";
   const warnings: TrialWarning[] = [];
+  let untilFault: ClusterTrial | undefined;
   for (const seed of seeds) {
     const { run, output, result } = await runOnce(runner, scratch, test, seed, plan);
     refuseRealTime(file, run);
@@ -68,34 +72,65 @@ export async function runClusterTrial(
         (!isFirstMajority() || waits.some(({ heldLock }) => heldLock))) ||
       (record.end?.kind === "none" && failsUnderOtherLeader(record));
     if (isBug || (failure === undefined && record.end !== undefined)) {
-      const usualWaits = new Set(waits.map(({ place }) => place));
-      for (const { place, heldLock } of waits) if (heldLock) usualWaits.delete(place);
-      const loop = run.idleMs! < run.virtualMs! / 2 && busyLoopIn(output);
-      if (loop)
-        warnings.push({
-          text:
-            `runs will be slow, because a server never sleeps in ${loop}; add a time.Sleep ` +
-            "there",
-        });
-      return {
-        system: { ...record.system!, hasHooks: record.hasHooks === true },
-        usualWaits,
-        stateReading: run.stateReading,
-        routine: routineOf(record, output),
-        warnings,
-      };
+      return trialOf(run, output, warnings);
     }
     const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
     const where = failure && !isTestFileError(failure) ? save(result, output) : "";
     errorMessage ||= describeTrialFailure(file, failure ?? skipped, run) + where;
-    if (isTestFileError(failure)) break;
-    if (failure)
+    if (isTestFileError(failure)) throw new UserError(errorMessage, exitCodes.notLoaded);
+    if (failure === undefined) continue;
+    const text = `${failure.headline ?? failure.cause}${where}`;
+    const fault = faultBeforeFailure(run);
+    if (fault === undefined) {
+      warnings.push({ text: `a trial run without faults failed: ${text}`, kind: "flakyTests" });
+    } else if (untilFault === undefined) {
+      const hint = record.end?.kind === "majority" ? `\n  ${votersHint}` : "";
       warnings.push({
-        text: `a trial run without faults failed: ${failure.headline ?? failure.cause}${where}`,
+        text: `a trial run failed after it had ${fault}: ${text}${hint}`,
         kind: "flakyTests",
       });
+      untilFault = trialOf(run, output, warnings);
+      // Another seed may give a complete trial, but that is not worth waiting for a limit again.
+      if (run.stopped !== undefined) break;
+    }
   }
+  if (untilFault !== undefined) return untilFault;
   throw new UserError(errorMessage, exitCodes.notLoaded);
+}
+
+const votersHint =
+  "Check that all servers are voters, and that a write needs only a majority of them.";
+
+function trialOf(run: GoRun, output: string, warnings: readonly TrialWarning[]): ClusterTrial {
+  const record = run.cluster!;
+  const waits = record.end === undefined ? [] : waitsIn(record, output);
+  const usualWaits = new Set(waits.map(({ place }) => place));
+  for (const { place, heldLock } of waits) if (heldLock) usualWaits.delete(place);
+  const loop = run.idleMs! < run.virtualMs! / 2 && busyLoopIn(output);
+  const slow = `runs will be slow, because a server never sleeps in ${loop}`;
+  return {
+    system: { ...record.system!, hasHooks: record.hasHooks === true },
+    usualWaits,
+    stateReading: run.stateReading,
+    routine: routineOf(record, output),
+    warnings: loop ? [...warnings, { text: `${slow}; add a time.Sleep there` }] : warnings,
+  };
+}
+
+const crashEnds = ["exit", "recovered"];
+/** The ends of checks that a trial passes once before its first fault. Others test the file. */
+const repeatedCheckEnds = ["write", "read", "majority", "behind", "states"];
+
+/** Returns what a failed trial last did to servers that had worked until then, if anything. */
+function faultBeforeFailure({ cluster }: GoRun): string | undefined {
+  const { end, interventions, silentServers, recoveredMs = Infinity } = cluster!;
+  const last = interventions.at(-1);
+  if (last === undefined) return undefined;
+  const hasWorked = last.atMs >= recoveredMs;
+  // Servers that store nothing are isolated as soon as they accept writes.
+  if (end === undefined || crashEnds.includes(end.kind))
+    return hasWorked || silentServers !== undefined ? last.text : undefined;
+  return hasWorked && repeatedCheckEnds.includes(end.kind) ? last.text : undefined;
 }
 
 /** Reports whether a run ended while a server had no link to any other. */
@@ -224,11 +259,6 @@ const checkptrHint =
   "With -r, Go also checks unsafe pointers. GOFLAGS=-gcflags=all=-d=checkptr=0 turns that off.";
 
 function problemOf(end: string | undefined): string {
-  if (end === "majority")
-    return (
-      "the cluster accepts no write while a minority with S0 is isolated, so no test was run. " +
-      "Check that all servers are voters, and that a write needs only a majority of them."
-    );
   if (end === "form")
     return (
       "the cluster accepts writes, but not while a minority is isolated, so no test was run. " +
