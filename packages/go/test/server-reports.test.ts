@@ -179,6 +179,26 @@ it("a stall says which steps came before its first sign", () => {
   expect([plan!.length, planLinesBefore]).toEqual([4, 2]);
 });
 
+it("a line is no sign of a stall before the first fault, or before a successful write", () => {
+  const step = (at: number, text: string) => ["plan", "step", at, text];
+  const line = ["log", 1, "standing for term 7"];
+  const linesBefore = (kind: string, ...start: unknown[][]) =>
+    failureOf(
+      [
+        ...[step(0, "cluster:3"), ...start, step(2, "kill:2"), line, step(3, "")],
+        ...[["demand"], ...Array(6).fill(line), ["failure", kind, 1, ["no", "no"]]],
+      ],
+      "",
+      "cluster:3 kill:0 kill:2",
+    ).planLinesBefore;
+  const write = [
+    ["write", 1, 1, "key", "value"],
+    ["return", 1, "done", ""],
+  ];
+  expect(linesBefore("behind", line, step(1, "kill:0"))).toBeUndefined();
+  expect(linesBefore("write", step(1, "kill:0"), line, ...write)).toBe(3);
+});
+
 it("the failures of a workload are grouped by their line and their masked message", () => {
   const causeOf = (...texts: string[]) =>
     failureOf([["failure", "workload", 0, ["queue", ...texts, "9\tq.f\t/q_test.go"]]]).cause;

@@ -182,11 +182,13 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
   );
   const last = repeated?.lines.at(-1);
   const repeats = repeated?.lines.filter((line) => line.server === last!.server).length;
+  // A line is no sign that clients are stuck if one of them was still served after it.
+  const servedMs = hasAnswers ? lastServedMs(record, kind === "read") : -Infinity;
   const firstLine =
     last &&
-    record.lines.find(
-      ({ server, text }) => server === last.server && patternOf(text) === repeated!.pattern,
-    );
+    record.lines
+      .filter((line) => line.server === last.server && line.atMs > servedMs)
+      .find(({ text }) => patternOf(text) === repeated!.pattern);
   const line = answer !== undefined && answer !== noAnswer ? answer : last?.text;
   const shownClue = line === undefined ? clue : shownLine(line);
   const symptom = symptoms[kind] ?? `${symptomsAfterFaults[kind]} after the faults`;
@@ -216,6 +218,12 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
     sites: waits.map(({ frame }) => siteOf("waits", frame)),
     beganMs: waits.length > 0 ? Math.min(...waits.map(({ sinceMs }) => sinceMs)) : firstLine?.atMs,
   };
+}
+
+/** Returns when the last successful read or write began. */
+function lastServedMs({ calls }: ClusterRecord, isRead: boolean): number {
+  const served = [...calls.values()].filter(({ end }) => end?.outcome === "done");
+  return served.findLast(({ value }) => (value === undefined) === isRead)?.callMs ?? -Infinity;
 }
 
 /** See errNoAnswer in runtime/cluster. */

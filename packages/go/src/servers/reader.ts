@@ -234,6 +234,10 @@ function withSteps(found: RunFailure & FailureHints, plan: string, planRun: Plan
   if (beganMs === undefined) return annotated;
   // The last of these lines may be a wait, which the whole plan does not show.
   const before = withPlanUntil(beganMs).plan!.filter((line) => annotated.plan!.includes(line));
+  // What the servers did before any fault may be routine, and must not hide the faults.
+  // Line 0 starts the cluster.
+  const firstFault = annotated.planFaults?.find((line) => line > 0) ?? -1;
+  if (before.length <= firstFault) return annotated;
   return { ...annotated, planLinesBefore: before.length };
 }
 
