@@ -8,7 +8,8 @@ import {
   stackWithAt,
 } from "@raft-stress/harness/failure";
 import { plainText } from "@raft-stress/harness/results";
-import { ginkgoFailure, goPanic, goRace, labFatal } from "./failure.ts";
+import { ginkgoFailure, goPanic, goRace } from "./failure.ts";
+import { fatalOfOneLine, labFatal } from "./lab-fatal.ts";
 import { goTestFailure, type IsLog } from "./messages.ts";
 
 /** Parsers for the output of common languages. The first cause found is used. */
@@ -19,7 +20,7 @@ const parsers: readonly ((output: string, isLog?: IsLog) => NewFailure | undefin
   sanitizerSummary,
   pytestError,
   pythonTraceback,
-  labFatal,
+  labFatalWithFormer,
   ginkgoFailure,
   goTestFailure,
   stackWithAt,
@@ -40,6 +41,16 @@ export function anyCause(printed: string, isLog?: IsLog): NewFailure | undefined
     if (found) return found;
   }
   return messageBeforeStacks(output) ?? lastError(output);
+}
+
+/** Releases up to 1.8.0 overlooked a message of several lines, and stored what else they found. */
+function labFatalWithFormer(output: string, isLog?: IsLog): NewFailure | undefined {
+  const found = labFatal(output);
+  if (found === undefined) return undefined;
+  const former = fatalOfOneLine(output) ?? goTestFailure(output, isLog) ?? lastError(output);
+  if (former === undefined || former.cause === found.cause) return found;
+  const { cause, id } = former;
+  return { ...found, formerly: [{ cause, id, isBroad: true, idVersion: 2 }] };
 }
 
 /** Matches the heading of a goroutine, or a call with its position. */

@@ -1,21 +1,17 @@
 // The checkers that judge every Go test on the virtual clock.
 
-import { idAt, type Verdict, verdict } from "@raft-stress/harness/failure";
-import type { RunEnd } from "../engine/run/runner.ts";
+import type { Verdict } from "@raft-stress/harness/failure";
 import { type Checker, type FinishedRun, judge } from "./checker.ts";
-import { guessedDeadlock } from "./deadlock.ts";
 import { failingCall } from "./failing-call.ts";
-import { hasFailed, labFatal, raceReport, timeoutPanic } from "./failure.ts";
+import { hasFailed, raceReport, timeoutPanic } from "./failure.ts";
 import { lineOf, moduleFrames } from "./frames.ts";
-import { hasFrame } from "./goroutines.ts";
+import { labFatal } from "./lab-fatal.ts";
 import { judgeFailure, judgeSignal } from "./outcome.ts";
 import { judgeGoPass } from "./passed.ts";
 import { withoutServerStacks } from "./processes.ts";
-import { crashVerdict, stuckVerdict } from "./server-outcome.ts";
-import { waitSites } from "./sites.ts";
+import { crashVerdict } from "./server-outcome.ts";
 import { checkLimits, failureBeforeStop } from "./stopped.ts";
-import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
-import { deadlockOf, lockDeadlock } from "./waits.ts";
+import { timeLimitVerdict } from "./time-limit.ts";
 
 /** The checkers for a run that raft-stress stopped, in order of precedence. */
 export const stopCheckers: readonly Checker[] = [failureBeforeStop, checkLimits];
@@ -57,7 +53,7 @@ function checkTimeout({ run, output, context }: FinishedRun): Verdict | undefine
   const before = text.slice(0, timedOutAt);
   // A test that has already failed often hangs as a consequence.
   if (hasFailed(before)) return judgeFailure(run.exitCode, before, context);
-  return stuckVerdict(output) ?? timeoutVerdict(context.test, run, output, context.limit);
+  return timeLimitVerdict({ run, output, context });
 }
 
 function checkExit({ run, output, context }: FinishedRun): Verdict {
@@ -66,46 +62,4 @@ function checkExit({ run, output, context }: FinishedRun): Verdict {
   return run.exitCode === 0
     ? judgeGoPass(text, context.test, context)
     : judgeFailure(run.exitCode, text, context);
-}
-
-const endedEarly =
-  "the run was stopped early, because the test had been blocked for a minute while goroutines " +
-  "piled up behind a lock; -T 20m lets it continue";
-
-/** Finds out why a test reached its time limit, from the stacks that Go prints then. */
-function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string): Verdict {
-  const all = lastGoroutines(withoutServerStacks(text));
-  const main = testGoroutine(all, test);
-  const { where, position, sites } = locateTest(main);
-  const guessed = guessedDeadlock(main, all);
-  const isKnown = guessed !== undefined && main!.holders.length > 0;
-  const deadlock = isKnown ? lockDeadlock(main!, all) : guessed;
-  if (/^raft-stress: ending the run early/m.test(text)) {
-    const [first] = all
-      .filter(({ holders }) => holders.length > 0)
-      .sort((a, b) => b.waitedMs - a.waitedMs);
-    const unknown = { id: idAt("deadlock", position), cause: `deadlock${where}` };
-    const found = deadlock ?? (first ? lockDeadlock(first, all) : unknown);
-    return verdict("deadlock", { ...found, sites, notes: [endedEarly] });
-  }
-  if (deadlock !== undefined) return verdict("deadlock", { ...deadlock, sites });
-  const sentence = `still running after ${limit} of virtual time (--timeout)${where}`;
-  // All goroutines were blocked for more than a second before the limit, and none was sleeping.
-  const hasSleeper = lastGoroutines(text).some(({ state }) => /^sleep\b/.test(state));
-  if ((run.lastWaitMs ?? 0) > 1000 && !hasSleeper) {
-    const others = all.filter((each) => each !== main && !hasFrame(each, "testing.tRunner"));
-    const found = deadlockOf("all-blocked", `all goroutines wait for ever${where}`, position);
-    // If others woke up during most of the test's wait, a slow ticker may wake them again.
-    const mayContinue = (main?.waitedMs ?? 0) > 2 * run.lastWaitMs!;
-    const shown = { ...found, ...(mayContinue && { headline: sentence }) };
-    return verdict("deadlock", { ...shown, sites: [...sites, ...waitSites(others)] });
-  }
-  const waitedMs = main && main.state !== "sleep" ? main.waitedMs || main.minutes * 60_000 : 0;
-  const since = waitedMs > 0 &&
-    run.virtualMs !== undefined && {
-      waitedSinceMs: Math.max(0, Math.round(run.virtualMs - waitedMs)),
-    };
-  const id = idAt("timeout/virtual", position);
-  const hang = locateHang(all, test, run.virtualMs);
-  return verdict("timeout", { id, cause: sentence, sites: hang.sites, ...since });
 }

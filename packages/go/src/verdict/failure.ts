@@ -1,8 +1,8 @@
 // Parses failures other than test messages: panics, data races and the reports of test frameworks.
 import { causeOf, idAt, type NewFailure, positionText } from "@raft-stress/harness/failure";
-import { failingCall } from "./failing-call.ts";
 import { belowFirstPanic, callsIn, innermost, isGoFrame, moduleFrames } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
+import { labFatal } from "./lab-fatal.ts";
 import { siteOf, stackSites } from "./sites.ts";
 
 /**
@@ -80,31 +80,6 @@ function raceIn(report: string): NewFailure {
   const cause = places.length === 0 ? "data race" : `data race in ${places.join(" and ")}`;
   const id = idAt("data-race", ...places.map((text) => byText.get(text)));
   return { id, cause, reason: cause, sites };
-}
-
-/**
- * Parses `Fatal: no leader` and the source locations that follow it, as printed by the labs since
- * 2025. The last location is in the test.
- */
-export function labFatal(output: string): NewFailure | undefined {
-  const [lines, text, last] =
-    /^(Fatal: .*)(?:\n[ \t]+(?:\S*\/)?(\S+\.go:\d+))+$/m.exec(output) ?? [];
-  if (text !== undefined) {
-    // One check in the tester detects the same bug from many lines of many tests.
-    const isTesterCheck = !lines!.split("\n")[1]!.includes("_test.go:");
-    // Skip the innermost call, which is the tester's function that printed the message.
-    const sites = stackSites(failingCall(output)?.frames.slice(1) ?? []).slice(-1);
-    // In a goroutine of the tester, the last location is the same for all of its checks.
-    const first = /[^/\s]+$/.exec(lines!.split("\n")[1]!)![0];
-    const location = isTesterCheck && !last!.includes("_test.go:") ? first : last;
-    const located = causeOf(text, { location });
-    const failure = isTesterCheck ? { ...causeOf(text), reason: located.reason } : located;
-    return { ...failure, ...(sites.length > 0 && { sites }) };
-  }
-  // See runtime/library/testing in packages/go.
-  const place = /^raft-stress: .* after FailNow at (?:.*\/)?(\S+)$/m.exec(output)?.[1];
-  const message = place && /^Fatal: .*/m.exec(output)?.[0];
-  return message ? causeOf(message, { location: place }) : undefined;
 }
 
 /** Reports whether the output shows that a Go test has already failed. */

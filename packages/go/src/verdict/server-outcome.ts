@@ -14,10 +14,10 @@ import { parseGoroutines } from "./goroutines.ts";
 import { excerptOf, messageLines } from "./messages.ts";
 import { type ProcessStacks, processStacks } from "./processes.ts";
 import { stackSites } from "./sites.ts";
-import { lockDeadlock } from "./waits.ts";
+import { lockVerdict } from "./waits.ts";
 
-/** A server that has waited this long for a lock, in virtual time, is considered deadlocked. */
-const deadlockMs = 4000;
+/** A shorter wait for a lock, in virtual time, does not explain why a run is out of time. */
+const longLockWaitMs = 4000;
 
 /**
  * Adds the server's name to the reason. The cause omits the name, so that the same bug has the same
@@ -84,7 +84,7 @@ function lastLogged(output: string): string {
 }
 
 /** Returns the verdict for a server that was stuck when the run reached its time limit. */
-export function stuckVerdict(output: string): Verdict | undefined {
+export function stuckVerdict(output: string, isAllBlocked = false): Verdict | undefined {
   const servers = processStacks(output)
     .filter(({ kind }) => kind === "STACKS")
     .map(({ server, text }) => ({ server, all: parseGoroutines(text) }));
@@ -103,8 +103,10 @@ export function stuckVerdict(output: string): Verdict | undefined {
     );
   }
   for (const { server, all } of servers) {
-    const first = all.find(({ holders, waitedMs }) => holders.length > 0 && waitedMs >= deadlockMs);
-    if (first) return withServerName(server, verdict("deadlock", lockDeadlock(first, all)));
+    const first = all.find(
+      ({ holders, waitedMs }) => holders.length > 0 && waitedMs >= longLockWaitMs,
+    );
+    if (first) return withServerName(server, lockVerdict(first, all, isAllBlocked));
   }
   return undefined;
 }

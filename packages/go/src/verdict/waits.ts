@@ -1,5 +1,12 @@
 // Follows the wait-for relation between goroutines.
-import { type CodePosition, idAt, type NewFailure } from "@raft-stress/harness/failure";
+import {
+  type CodePosition,
+  type FormerIdentity,
+  idAt,
+  type NewFailure,
+  type Verdict,
+  verdict,
+} from "@raft-stress/harness/failure";
 import { innermost, innermostText } from "./frames.ts";
 import type { Goroutine, Holder } from "./goroutines.ts";
 
@@ -46,6 +53,25 @@ export function followWaits(
   }
 }
 
+/** Follows a goroutine through locks alone. */
+export function followLocks(first: Goroutine, all: readonly Goroutine[]): WaitChain {
+  return followWaits(first, all, ({ holders }) => holders.length > 0);
+}
+
+/**
+ * Reports whether the waits that begin at a goroutine lead in a circle or to nobody. Any timer may
+ * lead to the end of other waits, such as a receive or a select.
+ */
+function neverContinues(first: Goroutine, all: readonly Goroutine[]): boolean {
+  const { links, end } = followWaits(first, all);
+  return end !== "unknown" || /^chan send|\((?:nil chan|no cases)\)/.test(links.at(-1)!.state);
+}
+
+/** Releases up to 1.8.0 told deadlocks from timeouts by how long goroutines had waited. */
+export function formerGuess({ cause, id }: Pick<NewFailure, "cause" | "id">): FormerIdentity {
+  return { cause, id, isBroad: true, idVersion: 2 };
+}
+
 /**
  * Creates a deadlock failure. `kind` names the check, and `positions` are the source locations that
  * `sentence` mentions.
@@ -61,7 +87,7 @@ export function deadlockOf(
 
 /** Explains why the lock that `first` waits for is never released. `first` must have holders. */
 export function lockDeadlock(first: Goroutine, all: readonly Goroutine[]): NewFailure {
-  const { links, end, other } = followWaits(first, all, ({ holders }) => holders.length > 0);
+  const { links, end, other } = followLocks(first, all);
   const place = ({ frames }: Goroutine) => innermostText(frames);
   const { line } = holderOf(links.at(-1)!);
   const acquiredAt = { location: line };
@@ -74,7 +100,7 @@ export function lockDeadlock(first: Goroutine, all: readonly Goroutine[]): NewFa
     return deadlockOf("own-lock", sentence, innermost(other.frames), acquiredAt);
   }
   if (end === "busy") {
-    const sentence = `${place(other)} waits (${other.state}) with the lock that it took at ${line}`;
+    const sentence = holderSentence(other, line);
     return deadlockOf("holder-blocked", sentence, innermost(other.frames), acquiredAt);
   }
   const waits = links
@@ -86,4 +112,24 @@ export function lockDeadlock(first: Goroutine, all: readonly Goroutine[]): NewFa
     .toSorted((a, b) => (a.text < b.text ? -1 : 1));
   const sentence = waits.map(({ text }) => text).join(", and ");
   return deadlockOf("cycle", sentence, ...waits.flatMap(({ positions }) => positions));
+}
+
+function holderSentence({ frames, state }: Goroutine, acquiredAt: string): string {
+  return `${innermostText(frames)} waits (${state}) with the lock that it took at ${acquiredAt}`;
+}
+
+/** Judges a run that ran out of time while `first` waited for a lock. It must have holders. */
+export function lockVerdict(
+  first: Goroutine,
+  all: readonly Goroutine[],
+  isAllBlocked: boolean,
+): Verdict {
+  const deadlock = lockDeadlock(first, all);
+  if (isAllBlocked || neverContinues(first, all)) return verdict("deadlock", deadlock);
+  const { links, other } = followLocks(first, all);
+  return verdict("timeout", {
+    id: { ...deadlock.id, check: "timeout/lock-held" },
+    cause: `out of time while ${holderSentence(other!, holderOf(links.at(-1)!).line)}`,
+    formerly: [formerGuess(deadlock)],
+  });
 }

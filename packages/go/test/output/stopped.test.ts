@@ -4,7 +4,8 @@ import type { RunEnd } from "../../src/engine/run/runner.ts";
 import { anyCause } from "../../src/verdict/any-cause.ts";
 import { judge } from "../../src/verdict/checker.ts";
 import { endCheckers } from "../../src/verdict/checkers.ts";
-import { goRace, labFatal } from "../../src/verdict/failure.ts";
+import { goRace } from "../../src/verdict/failure.ts";
+import { labFatal } from "../../src/verdict/lab-fatal.ts";
 import { failureBeforeStop, hasOtherFailure } from "../../src/verdict/stopped.ts";
 
 const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  a.tick()\n      /a/a.go:3 +0x1\n";
@@ -44,6 +45,21 @@ it("a data race in labgob shows its caller, and keeps its cause", () => {
 it("a Fatal in a goroutine of the tester is located at its check", () => {
   const output = "Fatal: Wrong error\n  /a/kvtest.go:212\n  /a/kv_test.go:53\n  /a/kvtest.go:145\n";
   expect(labFatal(output)?.reason).toBe("Fatal: Wrong error in kvtest.go:212");
+});
+
+it.each([
+  ["pears differ:\nripe\n\n", "Fatal: pears differ: ripe"],
+  ["\nlate", "Fatal: late"],
+  ["a table\n1\n2\n3", "Fatal: a table"],
+  ["Get(k): expected:\nab\nreceived:\na", "Fatal: Get returned a value in which a part is missing"],
+])("a Fatal of several lines keeps its message: %j", (message, cause) => {
+  const locations = "\n        /a/kvtest.go:212\n        /a/kv_test.go:53\n";
+  const found = anyCause(`Fatal: ${message}${locations}Fatal: later${locations}`);
+  expect(found).toMatchObject({ cause, formerly: [{ cause: "Fatal: later" }] });
+});
+
+it("a printed Fatal does not take the locations of a later stack", () => {
+  expect(labFatal("Fatal: a log line\na.f(...)\n\t/a/a.go:3\n")).toBeUndefined();
 });
 
 it("a timeout is not retried on a faster machine if the run has failed before", () => {

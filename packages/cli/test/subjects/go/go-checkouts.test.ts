@@ -25,6 +25,7 @@ func pileUp(hold func()) {
 
 func TestDeadlock(t *testing.T) { pileUp(func() { make(chan bool) <- true }) }
 func TestLongHold(t *testing.T) { pileUp(func() { time.Sleep(3 * time.Minute) }) }
+func TestTimedHold(t *testing.T) { pileUp(func() { <-time.After(3 * time.Minute) }) }
 
 func TestLease(t *testing.T) {
 	var count atomic.Int64
@@ -54,6 +55,11 @@ describe.runIf(has("go", "git"))("in a workspace", () => {
     const [stuck, long] = runLines(stdout);
     expect([stuck!.outcome, long!.outcome]).toEqual(["stuck", "pass"]);
     expect(stuck!.seconds).toBeLessThan(120);
+  });
+
+  it("a test is not ended early while the holder of its lock waits for a timer", async () => {
+    const { stdout } = await start(["--go", "a", "TestTimedHold", "-n", "1"], { cwd, env });
+    expect(stdout).toContain("1 passed, 0 failed");
   });
 
   it("a proof says how its delays add up", async () => {

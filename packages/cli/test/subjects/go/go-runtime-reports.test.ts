@@ -1,10 +1,25 @@
 // What reports make of the runtime's own goroutines, timers and panics.
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { start } from "../../support/command.ts";
+import { runLines, start } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
 
+const acceptedAsDeadlock = {
+  module: "example.org/m",
+  package: ".",
+  test: "TestSlowContext",
+  cause:
+    "deadlock: all goroutines wait for ever, the test waits (chan receive) in " +
+    "m.TestSlowContext (waits_test.go)",
+  id: { check: "deadlock/all-blocked", component: "m.TestSlowContext", location: "waits_test.go" },
+  idVersion: 2,
+  code: "<-ctx.Done()",
+  anchor: "b0e505.ec28b2",
+  maxRate: "100%",
+  reason: "known",
+};
 const cwd = project({
+  "earlier.json": JSON.stringify({ version: 1, failures: [acceptedAsDeadlock] }),
   "go.mod": "module example.org/m\ngo 1.22\n",
   "m_test.go": `package m
 import ("runtime"; "strings"; "testing"; "time")
@@ -24,6 +39,29 @@ func TestRepanic(t *testing.T) {
 	defer func() { panic(recover()) }()
 	panic("first")
 }`,
+  "waits_test.go": `package m
+import ("context"; "sync"; "testing"; "time")
+type store struct{ mu sync.Mutex }
+var shared store
+//go:noinline
+func (s *store) use(work func()) { s.mu.Lock(); work(); s.mu.Unlock() }
+func behind(work func()) { go shared.use(work); time.Sleep(time.Second); shared.use(func() {}) }
+func tick() { for range time.Tick(7 * time.Second) {} }
+func TestSlowPoll(t *testing.T) { for range time.Tick(2 * time.Second) {} }
+func TestSlowContext(t *testing.T) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+	defer cancel()
+	<-ctx.Done()
+}
+func TestSlowHolder(t *testing.T) { behind(func() { <-time.After(time.Hour) }) }
+func TestStuckBesideIdleTimers(t *testing.T) {
+	time.AfterFunc(time.Hour, func() {}).Stop()
+	defer time.NewTicker(700 * time.Millisecond).Stop()
+	<-make(chan int)
+}
+func TestStuckLate(t *testing.T) { time.Sleep(119500 * time.Millisecond); <-make(chan int) }
+func TestStuckHolder(t *testing.T) { behind(func() { <-make(chan int) }) }
+func TestStuckOnOwnLock(t *testing.T) { go tick(); shared.use(func() { shared.use(nil) }) }`,
 });
 
 describe.runIf(has("linux", "go")).each(["native", "wasm"])("on %s", { tags: "ci" }, (engine) => {
@@ -38,6 +76,26 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])("on %s", { tags: "ci
     const text = await run("TestSlowTicker", "-n", "1", "-T", "1m");
     expect(text).toContain("still running after 1m");
     expect(text).not.toContain("blocked forever");
+  });
+
+  it("a run is deadlocked only if more time cannot help it", async () => {
+    const runs = runLines(await run("TestSlow", "TestStuck", "-n", "1", "-T", "2m", "--json", "-"));
+    expect(Object.fromEntries(runs.map((each) => [each.test, each]))).toMatchObject({
+      TestSlowTicker: { id: { check: "timeout/virtual" } },
+      TestSlowPoll: { id: { check: "timeout/virtual" } },
+      TestSlowContext: { id: { check: "timeout/virtual" } },
+      TestSlowHolder: { id: { check: "timeout/lock-held" } },
+      TestStuckBesideIdleTimers: { id: { check: "deadlock/all-blocked" } },
+      TestStuckLate: { id: { check: "deadlock/all-blocked" } },
+      TestStuckHolder: { id: { check: "deadlock/holder-blocked" } },
+      TestStuckOnOwnLock: { id: { check: "deadlock/own-lock" } },
+    });
+  });
+
+  it("a timeout that 1.8.0 took for a deadlock stays accepted", async () => {
+    const args = ["TestSlowContext", "-n", "2", "--accepted", "earlier.json"];
+    const { exitCode, stdout } = await start(["--go", ".", "--engine", engine, ...args], { cwd });
+    expect(exitCode, stdout).toBe(0);
   });
 
   it("a repeated panic is located where it began", async () => {

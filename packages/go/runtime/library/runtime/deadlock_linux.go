@@ -32,9 +32,13 @@ func raftStressBeforeLock(lock uintptr) {
 	}
 }
 
-// raftStressIsDeadlocked reports whether many goroutines wait for a lock, while its holder and all
-// tests have been blocked for a long time. A sleep does not count as blocked, because it ends.
+// raftStressIsDeadlocked reports whether many goroutines wait for a lock that is never released,
+// while its holder and all tests have been blocked for a long time. A sleep does not count as
+// blocked, because it ends.
 func raftStressIsDeadlocked(hold *raftStressHold) bool {
+	if !raftStressNeverContinues(hold.goid) {
+		return false
+	}
 	waiters := 0
 	for _, gp := range allgs {
 		status := readgstatus(gp) &^ _Gscan
@@ -55,4 +59,52 @@ func raftStressIsDeadlocked(hold *raftStressHold) bool {
 		}
 	}
 	return waiters >= raftStressPileUp && !raftStressIsInBubble(getg())
+}
+
+// raftStressNeverContinues follows a goroutine to those that it waits for, by the rule of
+// `neverContinues` in src/verdict/waits.ts.
+func raftStressNeverContinues(goid uint64) bool {
+	// A chain of this length is a cycle.
+	const maxLinks = 100
+	for range maxLinks {
+		gp := raftStressLiveGoroutine(goid)
+		switch {
+		case gp == nil:
+			return true
+		case readgstatus(gp)&^_Gscan != _Gwaiting:
+			return false
+		case gp.waitreason == waitReasonChanSend:
+			goid = raftStressChannelOf(gp).raftStressReceiver
+		case gp.waitreason.isMutexWait():
+			goid = raftStressAwaitedHolder(gp)
+			if goid == 0 {
+				return false
+			}
+		default:
+			return gp.waitreason == waitReasonSelectNoCases ||
+				gp.waitreason == waitReasonChanSendNilChan ||
+				gp.waitreason == waitReasonChanReceiveNilChan
+		}
+	}
+	return true
+}
+
+func raftStressLiveGoroutine(goid uint64) *g {
+	for _, gp := range allgs {
+		if gp.goid == goid && readgstatus(gp)&^_Gscan != _Gdead {
+			return gp
+		}
+	}
+	return nil
+}
+
+// raftStressAwaitedHolder returns who has the lock that a goroutine waits for; 0 if unknown.
+func raftStressAwaitedHolder(gp *g) (goid uint64) {
+	for _, hold := range raftStressRowOf(gp.raftStress.lock) {
+		// A writer that waits for readers is itself listed as a holder.
+		if hold.lock == gp.raftStress.lock && (goid == 0 || goid == gp.goid) {
+			goid = hold.goid
+		}
+	}
+	return goid
 }

@@ -152,3 +152,11 @@ func raftStressEndIfMixed() {
 		raftStressNeedRealTime("starts servers and runs PROGRAM, which is outside the module")
 	}
 }
+
+// raftStressExpectsInput reports whether a foreign program still runs, or whether this process is
+// due to get the baton, as after a message.
+func raftStressExpectsInput() bool {
+	shared, slot := raftStressShared, raftStressSelf.slot
+	isDue := shared.holder != slot && shared.processes[slot].due != maxWhen
+	return isDue || raftStressOutside.children != 0
+}

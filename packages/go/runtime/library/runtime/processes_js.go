@@ -63,3 +63,6 @@ func raftStressServeHost() {
 		goready((*g)(unsafe.Pointer(uintptr(state.result))), 0)
 	}
 }
+
+// raftStressExpectsInput is false, because only the host knows of messages that are under way.
+func raftStressExpectsInput() bool { return false }

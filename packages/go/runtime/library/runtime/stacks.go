@@ -7,6 +7,7 @@ var raftStressIsPrinting bool
 
 func raftStressPrintOthers(gp *g) {
 	raftStressIsPrinting = true
+	RaftStressShowIfBlocked()
 	tracebackothers(gp)
 	raftStressIsPrinting = false
 }

@@ -105,6 +105,16 @@ func raftStressFailNow(c *common) {
 	})
 }
 
+// raftStressTimeOut is called at the time limit, before Go prints the stacks.
+//
+//go:norace
+func raftStressTimeOut() {
+	if raftStressFailed == nil {
+		runtime.RaftStressShowIfBlocked()
+	}
+	raftStressShowFailure()
+}
+
 // raftStressShowFailure prints the messages of the failed test that Go still holds back.
 //
 //go:norace

@@ -188,7 +188,7 @@ export const commonChanges: Changes = {
     "(c *common) log(s)": { begin: 'runtime.RaftStressNoteOutsideLab("+log", s)' },
     "(c *common) Fail": { begin: "raftStressFail(c)" },
     "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
-    "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressShowFailure()"),
+    "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressTimeOut()"),
     "type common": { end: "raftStressHasSkipped bool" },
     "(t *T) report": { begin: "raftStressEnd(&t.common)" },
     "(f *F) report": { begin: "raftStressEnd(&f.common)" },
