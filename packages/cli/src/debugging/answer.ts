@@ -88,6 +88,10 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
     isEdited &&
       "the code has changed since the log was written: the events are the same, but lines and " +
         "values are those of the current code",
+    !isEdited &&
+      timeline.hasOtherOutput === true &&
+      "this answer is about a replay with the events of the log but other output, so its values " +
+        "may differ too",
     timeline.whyNoCode !== undefined &&
       `${timeline.whyNoCode}, so this answer lacks what only they see`,
     ((field ?? state) !== undefined || timeline.hasObjects) && fieldsNote,

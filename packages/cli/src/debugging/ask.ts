@@ -10,7 +10,13 @@ import type { Output } from "../terminal/output.ts";
 import { answer, caveats, type Format } from "./answer.ts";
 import { codeAnswer, codeTimeline } from "./code-question.ts";
 import { type LoggedRun, type LoggedTimeline, loggedRun } from "./of-log.ts";
-import { asksAboutCode, namesEvent, type Question, timelineFor } from "./question.ts";
+import {
+  asksAboutCode,
+  namesEvent,
+  needsCodeHooks,
+  type Question,
+  timelineFor,
+} from "./question.ts";
 
 interface Log {
   readonly file: string;
@@ -78,7 +84,10 @@ export async function ask(
   try {
     // The lines of a TypeScript log may answer even if its run cannot be opened.
     const opened = header.options.go === undefined ? undefined : await open();
-    const other = await opened?.substitute?.(log.file, asksAboutCode(question));
+    const other = await opened?.substitute?.(log.file, {
+      asksAboutCode: asksAboutCode(question),
+      asksAboutState: question.state !== undefined,
+    });
     if (other === undefined) return await answerAll();
     if (other.log === undefined) {
       warn(
@@ -87,9 +96,9 @@ export async function ask(
       );
       return await answerAll();
     }
-    const mayChangeRun = !other.hasOwnEvents || !namesEvent(question);
-    const needsOther = !other.hasOwnEvents || question.code !== undefined;
-    if (mayChangeRun && needsOther) return await askOther(other.log, other.why);
+    const needsOther = other.hasOwnStates ? question.code !== undefined : needsCodeHooks(question);
+    // The number of an event means something else in another run.
+    if (needsOther && !namesEvent(question)) return await askOther(other.log, other.why);
     warn(`${other.log} has the same failure with all of your code, but other events`);
     return await answerAll();
   } finally {

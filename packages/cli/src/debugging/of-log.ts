@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { type Scope, type Timeline, wholeRun } from "@raft-stress/harness/timeline";
 import { builtFile } from "../bundles.ts";
 import type { LogHeader } from "../results/log-file.ts";
+import { hasSameHashes } from "../results/run-result.ts";
 import type { OpenRequest } from "../running/request.ts";
 import type { Recorder } from "../running/subject.ts";
 import { compareWithLog } from "../sessions/replay/comparison.ts";
@@ -21,6 +22,8 @@ export interface LoggedRun extends Pick<Recorder, "substitute"> {
 export interface LoggedTimeline extends Timeline {
   /** Whether the code has changed since the log was written. */
   readonly isEdited?: boolean;
+  /** Whether the replay of a Go run has printed something else than the log has. */
+  readonly hasOtherOutput?: boolean;
 }
 
 /**
@@ -80,7 +83,8 @@ function checkedRun(header: LogHeader, recorder: Recorder): LoggedRun {
       const isEdited = compare(header, result, origin);
       if (timeline === undefined)
         throw new UserError(`logs: ${header.test} could not be recorded; the log has its output`);
-      return { ...timeline, isEdited };
+      const hasOtherOutput = result.outputHash !== undefined && !hasSameHashes(header, result);
+      return { ...timeline, isEdited, hasOtherOutput };
     },
   };
 }

@@ -26,10 +26,16 @@ export type Moment = number | "end";
 /** The events that are recorded on each side of a moment, at first. Most have few entries. */
 const firstMargin = 400;
 
-const codeTopics = ["SETS", "COND", "CHAN", "LINE", "SLOW"];
+const hookTopics = ["SETS", "COND", "CHAN", "LINE"];
+const codeTopics = [...hookTopics, "SLOW"];
 
 export function asksAboutCode({ code, field, grep, topics = [] }: Question): boolean {
   return (code ?? field ?? grep) !== undefined || topics.some((it) => codeTopics.includes(it));
+}
+
+/** Reports whether a plain Go test has nothing that a question asks for, unless it has hooks. */
+export function needsCodeHooks({ code, field, topics }: Question): boolean {
+  return (code ?? field) !== undefined || topics?.every((it) => hookTopics.includes(it)) === true;
 }
 
 export function namesEvent({ state, around, code = [] }: Question): boolean {

@@ -15,6 +15,7 @@ import {
 } from "@raft-stress/harness/timeline";
 import type { RunData } from "@raft-stress/report";
 import type { RunResult } from "../results/run-result.ts";
+import { hasSameHashes } from "../results/run-result.ts";
 import type { Investigation } from "../running/reduction.ts";
 import type { Backend } from "../running/suite.ts";
 
@@ -91,9 +92,9 @@ export async function withTimeline(
       scope = { windows, code: windows, query: diagramQuery };
       recording = await record();
     }
-    const { timeline, traceHash } = recording;
+    const { timeline } = recording;
     signal.throwIfAborted();
-    return timeline !== undefined && traceHash === run.traceHash
+    return timeline !== undefined && hasSameHashes(run, recording)
       ? {
           ...found,
           timeline: excerptOf(timeline, scope),

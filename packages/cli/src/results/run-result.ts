@@ -112,3 +112,14 @@ export type EndReason = "done" | "deadline" | "interrupted";
 
 /** Saves the log of a run as `TEST_NAME.log`. Returns its path; undefined if there is no log. */
 export type SaveLog = (result: RunResult, name: string) => string | undefined;
+
+export interface RunHashes {
+  readonly traceHash?: string | undefined;
+  readonly outputHash?: string | undefined;
+}
+
+/** Only Go runs have an output hash, which also covers the message of their failure. */
+export function hasSameHashes(original: RunHashes, repetition: RunHashes): boolean {
+  const { traceHash, outputHash = repetition.outputHash } = original;
+  return repetition.traceHash === traceHash && repetition.outputHash === outputHash;
+}

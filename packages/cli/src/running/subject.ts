@@ -60,7 +60,10 @@ export interface Recorder {
   /** Whether a whole recording is small enough to be cached. */
   fitsCache?(): Promise<boolean>;
   /** Returns undefined unless the question would be better answered by another run. */
-  substitute?(log: string, needsCode: boolean): Promise<Substitute | undefined>;
+  substitute?(
+    log: string,
+    question: { readonly asksAboutCode: boolean; readonly asksAboutState: boolean },
+  ): Promise<Substitute | undefined>;
   close?(): Promise<void>;
 }
 
@@ -69,8 +72,8 @@ interface Substitute {
   readonly why: string;
   /** Undefined if none was found. */
   readonly log: string | undefined;
-  /** Whether the original has messages and states anyway, whose events its report has named. */
-  readonly hasOwnEvents: boolean;
+  /** Whether the original has the states of its servers anyway. */
+  readonly hasOwnStates: boolean;
 }
 
 export interface Debugging extends DebugOptions {

@@ -5,7 +5,7 @@ import type { TestInfo } from "../jobs/select.ts";
 import type { KnownCauses } from "../results/accepted/known-causes.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { LogStore } from "../results/log-store.ts";
-import type { RunResult, SaveLog } from "../results/run-result.ts";
+import type { RunHashes, RunResult, SaveLog } from "../results/run-result.ts";
 import type { CauseCount, Tally } from "../results/tally.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { Executor } from "./executor.ts";
@@ -53,7 +53,7 @@ export interface Backend {
     run: RunResult,
     scope: Scope,
     signal: AbortSignal,
-  ): Promise<{ timeline?: Timeline | undefined; traceHash?: string }>;
+  ): Promise<RunHashes & { timeline?: Timeline | undefined }>;
   /** The lines in the header of a log that identify the tested code. */
   readonly origin: LogOrigin;
   /**

@@ -44,7 +44,7 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
 
     it("is judged without hooks, and without invariants", () => {
       expect(first.stderr).not.toContain("compiling again");
-      expect(first.text).toContain("2 passed, 7 failed");
+      expect(first.text).toContain("2 passed, 8 failed");
       expect(logsIn(join(cwd, "logs")).join()).not.toMatch(/Allocations|IllegalState/);
     });
 
@@ -109,6 +109,37 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
       expect(report).toContain("log: other/TestOtherRunWithHooks_0.log");
       expect(report).toMatch(/next: .* other\/TestOtherRunWithHooks_0_recorded.log --code/);
       expect(report.replaceAll(/\s+/g, " ")).toContain("show another run with the same failure");
+    });
+
+    it("takes a run with the same trace but other output for another run", async () => {
+      const { stderr } = await ask("TestValueWithHooks", "--code end");
+      expect(stderr).toContain("this answer is about another run");
+      const report = (await test("TestValueWithHooks", "--report", "-o", "value")).text;
+      expect(report.replaceAll(/\s+/g, " ")).toContain("show another run with the same failure");
+    });
+
+    it.each(["--topics LOGS", "--around end", "--grep allocations"])(
+      "answers %s from the original run",
+      async (question) => {
+        const { text, stderr } = await ask("TestValueWithHooks", question);
+        expect(text).toContain("allocations: 0");
+        expect(stderr).not.toContain("this answer is about");
+      },
+    );
+
+    it.each(["TestStack", "TestDeadlock"])(
+      "ignores what hooks do to the stacks of %s",
+      async (name) => {
+        expect((await ask(name, "--code end")).stderr).not.toMatch(/change this run|other output/);
+      },
+    );
+
+    it("says if a replay prints something else than its log", async () => {
+      const log = readFileSync(join(cwd, "logs/TestQueues_0.log"), "utf8");
+      writeFileSync(join(cwd, "other.log"), log.replace(/^output hash: .*/m, "output hash: 1"));
+      expect((await run(cwd, "logs", "other.log", "--code", "end")).stderr).toContain(
+        "other output",
+      );
     });
 
     it("has the same names and lines in a stack with hooks", async () => {

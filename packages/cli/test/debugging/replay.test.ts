@@ -1,6 +1,8 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
-import { start } from "../support/command.ts";
+import { logsIn, newDirectory, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const raft = fileOf("examples/lab-style/raft.ts");
@@ -31,6 +33,16 @@ describe("replay --break-at", () => {
 });
 
 describe("replay --step", () => {
+  it("says whether it shows the run of the log", async () => {
+    const logs = newDirectory();
+    await start(["TestInitialElection2A", "--raft", raft, "-n", "1", "--archive", "-o", logs]);
+    const log = join(logs, logsIn(logs)[0]!);
+    const step = async () => (await start(["replay", log, "--step"])).stderr;
+    expect(await step()).toMatch(/^The same run as in the log: .*$/);
+    writeFileSync(log, readFileSync(log, "utf8").replace(/^trace hash: .*/m, "trace hash: 1"));
+    expect(await step()).toContain("Not the same run as in the log");
+  });
+
   it("refuses an invalid event number, and several tests", async () => {
     const wrong = await start([...run, "--break-at", "first"]);
     expect(wrong.stderr).toMatch(/--break-at must be an event number, got 'first'/);

@@ -124,9 +124,10 @@ async function stopInDelve(
 
 /** The events of a plain test have statements only with code hooks. */
 async function hooksFor(goRuns: GoRuns, opened: OpenRequest, result: RunResult, repeat: Repeat) {
-  const { job, traceHash } = result;
+  const { job, traceHash, outputHash } = result;
   const hasCodeHooks = opened.options.codeHooks;
-  const recorded = new RecordedRun(goRuns, { test: job.test, traceHash, hasCodeHooks, repeat });
+  const original = { test: job.test, traceHash, outputHash, hasCodeHooks, repeat };
+  const recorded = new RecordedRun(goRuns, original);
   if (!recorded.isPlainTest) return undefined;
   const noCode = await recorded.whyNoCode();
   if (noCode !== undefined) opened.output.notify(`raft-stress: ${noCode.why}`);

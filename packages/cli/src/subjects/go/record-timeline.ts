@@ -1,6 +1,6 @@
 // Repeats a Go run to record its timeline.
 
-import { rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import type { CompiledTests, GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import { type Scope, type Timeline, timelineOfTrace } from "@raft-stress/harness/timeline";
@@ -9,6 +9,7 @@ import type { LogOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
+import { printedHashOf } from "./comparable-output.ts";
 import { timeoutOf, type VirtualRuns } from "./virtual-runs.ts";
 
 /** The components that run one package on the virtual clock. */
@@ -22,7 +23,13 @@ export interface GoRuns {
 }
 
 export type GoSuite = Suite & { readonly goRuns?: GoRuns };
-export type Repeat = (overrides?: Partial<GoJob>) => Promise<GoRun>;
+
+export interface Repetition extends GoRun {
+  /** See `printedHashOf`. */
+  readonly printedHash: string;
+}
+
+export type Repeat = (overrides?: Partial<GoJob>) => Promise<Repetition>;
 
 type RepeatedRun = Pick<RunResult, "job" | "variation" | "onFastMachine" | "violationAt">;
 
@@ -48,8 +55,9 @@ export async function repeater(
       ...overrides,
       variation: { ...variationOf(options), plan, ...variation, ...overrides?.variation },
     });
+    const start = existsSync(outputFile) ? readFileSync(outputFile, "latin1") : "";
     rmSync(outputFile, { force: true });
-    return run;
+    return { ...run, printedHash: printedHashOf(start + run.output.toString("latin1")) };
   };
 }
 

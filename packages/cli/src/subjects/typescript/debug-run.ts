@@ -3,11 +3,12 @@ import { formatSeconds, withScriptPositions } from "@raft-stress/harness/results
 import { wholeRun } from "@raft-stress/harness/timeline";
 import { forCommand } from "../../options/applicable.ts";
 import { notDebuggable, parseBreakAt, sourceLines } from "../../options/break-at.ts";
+import { hasSameHashes } from "../../results/run-result.ts";
 import { openRequest, openSession } from "../../running/open-session.ts";
 import type { Debugging } from "../../running/subject.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import type { Output } from "../../terminal/output.ts";
-import { selectBuiltIn, subjectOf } from "./built-in-suite.ts";
+import { codeHash, selectBuiltIn, subjectOf } from "./built-in-suite.ts";
 import { bundle, hasUserCode, implementationFiles } from "./implementation.ts";
 import { findUserTests } from "./user-tests.ts";
 import type { DebugMessage } from "./workers/debugged.ts";
@@ -37,8 +38,19 @@ export async function debugRun({ request, breakAt, step, printSteps }: Debugging
   };
   if (!step) return stopAt(run, event, output);
   const { result } = await runDebugged(run);
-  const { timeline } = await runDebugged({ ...run, scope: wholeRun });
-  return printSteps({ ...result, timeline: timeline! }, event, output);
+  const origin = { options, codeHash: codeHash(run.setup) };
+  const comparison = request.comment?.({ result, test: 0, log: undefined }, origin);
+  if (comparison !== undefined) output.notify(comparison);
+  const recorded = await runDebugged({ ...run, scope: wholeRun });
+  const hasSameFailure = recorded.result.failure?.cause === result.failure?.cause;
+  const isSame = hasSameFailure && hasSameHashes(result, recorded.result);
+  if (!isSame)
+    output.notify(
+      "raft-stress: the hooks that record your code change this run, so these are the events " +
+        "of another run",
+    );
+  const shown = isSame ? result : recorded.result;
+  return printSteps({ ...shown, timeline: recorded.timeline! }, event, output);
 }
 
 /**

@@ -154,7 +154,7 @@ export interface EngineRun {
   readonly hottestLoop?: HotLoop | undefined;
   readonly traceHash?: string;
   /** The output has its own hash, because a run with more logging is still the same run. */
-  readonly outputHash?: string;
+  readonly outputHash?: string | undefined;
   /** The names of the user's environment variables that the run read; `*` means all of them. */
   readonly readVariables?: readonly string[];
   readonly variableHashes?: VariableHashes;

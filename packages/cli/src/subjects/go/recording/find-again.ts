@@ -10,6 +10,7 @@ import { LogStore } from "../../../results/log-store.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { OpenRequest } from "../../../running/request.ts";
 import { readText } from "../../../terminal/text-file.ts";
+import { withoutLiterals } from "../comparable-output.ts";
 import type { GoRuns } from "../record-timeline.ts";
 import { discard, hasNoVerdict, type JudgedRun, type VirtualRuns } from "../virtual-runs.ts";
 
@@ -31,8 +32,6 @@ const limits = { runs: 1000, ms: 30_000, certainRuns: 5 };
 
 const nameBeside = (log: string) => `${basename(log, ".log")}_recorded`;
 
-/** Go names a function literal after the functions into which it is inlined, but not with hooks. */
-const withoutLiterals = (cause: string) => cause.replaceAll(/\S+\.(?:func|gowrap)\d\S*/g, "func");
 const linesIn = (cause: string) => cause.match(/\.go:\d+/g)?.join();
 
 /** The same message at another line is another failure. */

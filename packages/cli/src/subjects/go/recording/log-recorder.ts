@@ -16,7 +16,7 @@ import { RecordedRun } from "./recorded-run.ts";
 /** The package is compiled only if a recording is needed. */
 export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSignal): Recorder {
   const go = given.options.go!;
-  const { test, iteration, seed, traceHash, cause, runsToShowFix } = header;
+  const { test, iteration, seed, traceHash, outputHash, cause, runsToShowFix } = header;
   const job = { test, iteration, seed };
   // With a plan, real servers need only one trial run.
   const plan = given.options.plan ?? header.plan;
@@ -34,7 +34,8 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
     await suite.select();
     const repeat = await repeater(goRuns, opened.options, { job }, signal);
     const hasCodeHooks = opened.options.codeHooks;
-    return { goRuns, run: new RecordedRun(goRuns, { test, traceHash, hasCodeHooks, repeat }) };
+    const original = { test, traceHash, outputHash, hasCodeHooks, repeat };
+    return { goRuns, run: new RecordedRun(goRuns, original) };
   }
 
   function open() {
@@ -51,9 +52,11 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
     // Outside a lab, the number of events does not limit how much is written.
     fitsCache: async () => (await open()).goRuns.tests.isLab,
     close: async () => suite?.close(),
-    async substitute(log, needsCode) {
+    async substitute(log, { asksAboutCode, asksAboutState }) {
       const { goRuns, run } = await open();
-      if (!run.isPlainTest && !needsCode) return undefined;
+      // Real servers report their states without code hooks.
+      const needsHooks = asksAboutCode || (asksAboutState && run.isPlainTest);
+      if (!needsHooks) return undefined;
       const noCode = await run.whyNoCode();
       if (cause === undefined || !noCode?.hasOtherRuns) return undefined;
       // Otherwise the recording says what has changed since the log was written.
@@ -62,7 +65,7 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       const found =
         foundEarlier(goRuns, sought) ?? (await findAgain(goRuns, opened, sought, signal))?.log;
       signal.throwIfAborted();
-      return { why: noCode.why, log: found, hasOwnEvents: !run.isPlainTest };
+      return { why: noCode.why, log: found, hasOwnStates: !run.isPlainTest };
     },
     async record(scope) {
       const { goRuns, run: recorded } = await open();
@@ -70,7 +73,8 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       signal.throwIfAborted();
       if (run.corruption !== undefined) throw new Error(run.corruption);
       const { verdict, variableHashes, traceHash = "", events = run.wakeUps ?? 0 } = run;
-      const result = { job, ...verdict, variableHashes, traceHash, events, seconds: 0, realMs: 0 };
+      const hashes = { variableHashes, traceHash, outputHash: run.outputHash };
+      const result = { job, ...verdict, ...hashes, events, seconds: 0, realMs: 0 };
       return { result, origin: goRuns.tests, timeline: run.timeline };
     },
   };

@@ -8,7 +8,7 @@ import {
   type Timeline,
   textOf,
 } from "@raft-stress/harness/timeline";
-import type { RunResult } from "../../../results/run-result.ts";
+import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
 import type { Investigation } from "../../../running/reduction.ts";
 import { type GoRuns, repeater } from "../record-timeline.ts";
 import { findAgain, type LoggedCommand } from "./find-again.ts";
@@ -60,12 +60,12 @@ export class PageRecorder {
 
   async #recordedRun(run: RunResult, signal: AbortSignal): Promise<RecordedRun> {
     const { options } = this.#opened;
-    const { job, traceHash, variation } = run;
-    const key = JSON.stringify([job, traceHash]);
+    const { job, traceHash, outputHash, variation } = run;
+    const key = JSON.stringify([job, traceHash, outputHash]);
     if (!this.#byHash.has(key)) {
       const repeat = await repeater(this.#goRuns, options, run, signal);
       const hasCodeHooks = variation?.codeHooks ?? options.codeHooks;
-      const original = { test: job.test, traceHash, hasCodeHooks, repeat };
+      const original = { test: job.test, traceHash, outputHash, hasCodeHooks, repeat };
       this.#byHash.set(key, new RecordedRun(this.#goRuns, original));
     }
     return this.#byHash.get(key)!;
@@ -75,8 +75,9 @@ export class PageRecorder {
   async #withOutline(run: RunResult, signal: AbortSignal): Promise<RunResult> {
     const recorded = await this.#recordedRun(run, signal);
     if (!recorded.isPlainTest) return { ...run, servers: serversIn(run.entries ?? []) };
-    const { timeline, traceHash } = await recorded.record(outlineOf(run));
-    if (timeline === undefined || traceHash !== run.traceHash) return run;
+    const outline = await recorded.record(outlineOf(run));
+    const { timeline } = outline;
+    if (timeline === undefined || !hasSameHashes(run, outline)) return run;
     const entries = timeline.entries.map((entry) => {
       const { event, atMs, server, topic } = entry;
       return { event, atMs, server, topic, text: textOf(entry) };

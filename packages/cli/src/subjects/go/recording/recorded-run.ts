@@ -1,7 +1,14 @@
 // Records one Go run, with code hooks if they leave it the same run.
 import { CannotCompile, type GoJob, type GoRun, whyNotCompiled } from "@raft-stress/go";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
-import { type GoRuns, type Repeat, recording, timelineOf } from "../record-timeline.ts";
+import { withoutLiterals } from "../comparable-output.ts";
+import {
+  type GoRuns,
+  type Repeat,
+  type Repetition,
+  recording,
+  timelineOf,
+} from "../record-timeline.ts";
 
 /** Why a run can only be recorded without its code. */
 export interface NoCode {
@@ -13,6 +20,7 @@ export interface NoCode {
 export interface OriginalRun {
   readonly test: string;
   readonly traceHash: string | undefined;
+  readonly outputHash: string | undefined;
   /** Whether it was made with --code-hooks. */
   readonly hasCodeHooks: boolean;
   readonly repeat: Repeat;
@@ -23,14 +31,18 @@ const changedRun: NoCode = {
   hasOtherRuns: true,
 };
 
-/** The trace hash decides whether a repetition is the original run. */
+/**
+ * A repetition is the original run if it has the same trace, failure and output. Hooks change
+ * stacks, and the code may have gained a print since the original. So a repetition with another
+ * output hash is compared with a plain one of the current code.
+ */
 export class RecordedRun {
   readonly isPlainTest: boolean;
   readonly #original: OriginalRun;
   readonly #isLab: boolean;
   readonly #needsNumbering: boolean;
   /** Repetitions without records, with code hooks and without. */
-  readonly #traced = new Map<boolean, Promise<GoRun>>();
+  readonly #traced = new Map<boolean, Promise<Repetition>>();
   /** A log does not say whether its run was on the fast machine. */
   #machine: Pick<GoJob, "machine"> | undefined;
 
@@ -44,14 +56,16 @@ export class RecordedRun {
   /** Builds the hooks and tries them. Returns undefined if the run's code can be recorded. */
   async whyNoCode(): Promise<NoCode | undefined> {
     if (this.#isLab) return undefined;
-    let hooked: GoRun;
+    let hooked: Repetition;
     try {
       hooked = await this.#trace(true);
     } catch (error) {
       if (!(error instanceof CannotCompile)) throw error;
       return { why: `your code cannot be recorded: ${whyNotCompiled(error)}`, hasOtherRuns: false };
     }
-    if (this.#isSame(hooked) || this.#original.hasCodeHooks) return undefined;
+    if (this.#original.hasCodeHooks) return undefined;
+    const same = await this.#asOriginal(hooked);
+    if (same !== undefined) return undefined;
     if (hooked.whyRealTime === undefined) return changedRun;
     const why = `your code cannot be recorded: the test ${hooked.whyRealTime}`;
     return { why, hasOtherRuns: false };
@@ -59,13 +73,16 @@ export class RecordedRun {
 
   /** Reports whether the code still gives the original run. */
   async isRepeatable(): Promise<boolean> {
-    return this.#isSame(await this.#trace(this.#original.hasCodeHooks));
+    return this.#hasSameTrace(await this.#trace(this.#original.hasCodeHooks));
   }
 
-  /** The caller must compare the trace hash of the result with the original's. */
+  /** The caller must compare the trace hash and the output hash with the original's. */
   async record(scope: Scope): Promise<GoRun> {
     const { hasCodeHooks } = this.#original;
-    if (this.#isLab) return this.#repeat(recording(scope));
+    if (this.#isLab) {
+      const run = await this.#repeat(recording(scope));
+      return (await this.#asOriginal(run)) ?? run;
+    }
     if (this.#needsNumbering && scope.isOutline) {
       const run = await this.#trace(hasCodeHooks);
       return { ...run, timeline: timelineOf(run) };
@@ -73,7 +90,9 @@ export class RecordedRun {
     const noCode = await this.whyNoCode();
     if (noCode !== undefined) return this.#recordWithoutCode(scope, noCode.why);
     const run = await this.#recordWith(true, scope);
-    if (this.#isSame(run) || hasCodeHooks || run.stopped === "closed") return run;
+    const same = await this.#asOriginal(run);
+    if (same !== undefined) return same;
+    if (hasCodeHooks || run.stopped === "closed") return run;
     // The race detector, for one, may find another race while records are written.
     return this.#recordWithoutCode(scope, changedRun.why);
   }
@@ -81,37 +100,58 @@ export class RecordedRun {
   async #recordWithoutCode(scope: Scope, whyNoCode: string): Promise<GoRun> {
     const run = await this.#recordWith(false, scope);
     const timeline: Timeline | undefined = run.timeline && { ...run.timeline, whyNoCode };
-    return { ...run, timeline };
+    const same = await this.#asOriginal(run);
+    return { ...(same ?? run), timeline };
   }
 
-  async #recordWith(codeHooks: boolean, scope: Scope): Promise<GoRun> {
+  /** Returns a run with the verdict and output hash of a plain one; undefined if it is another. */
+  async #asOriginal(run: Repetition): Promise<GoRun | undefined> {
+    if (!this.#hasSameTrace(run)) return undefined;
+    if (run.outputHash === this.#original.outputHash) return run;
+    const plain = await this.#trace(this.#original.hasCodeHooks);
+    const isSame = run.printedHash === plain.printedHash && hasFailureOf(plain, run);
+    return isSame ? { ...run, verdict: plain.verdict, outputHash: plain.outputHash } : undefined;
+  }
+
+  async #recordWith(codeHooks: boolean, scope: Scope): Promise<Repetition> {
     const traced = this.#needsNumbering ? await this.#trace(codeHooks) : undefined;
     const job = { ...recording(scope), numbering: traced?.numbering, variation: { codeHooks } };
     const run = await this.#repeat(job);
     return { ...run, timeline: timelineOf(run) };
   }
 
-  #trace(codeHooks: boolean): Promise<GoRun> {
+  #trace(codeHooks: boolean): Promise<Repetition> {
     if (!this.#traced.has(codeHooks))
       this.#traced.set(codeHooks, this.#repeat({ isTraced: true, variation: { codeHooks } }));
     return this.#traced.get(codeHooks)!;
   }
 
-  async #repeat(job: Partial<GoJob>): Promise<GoRun> {
+  async #repeat(job: Partial<GoJob>): Promise<Repetition> {
     const { repeat } = this.#original;
     if (this.#machine !== undefined) return repeat({ ...job, ...this.#machine });
     const usual = await repeat(job);
-    if (this.#isSame(usual)) {
+    if (this.#hasSameTrace(usual)) {
       this.#machine = {};
       return usual;
     }
     const fast = await repeat({ ...job, machine: "fast" });
-    if (!this.#isSame(fast)) return usual;
+    if (!this.#hasSameTrace(fast)) return usual;
     this.#machine = { machine: "fast" };
     return fast;
   }
 
-  #isSame({ traceHash }: GoRun): boolean {
+  #hasSameTrace({ traceHash }: GoRun): boolean {
     return traceHash === this.#original.traceHash;
   }
+}
+
+/** The race detector may find further races in one of two equal runs. */
+function hasFailureOf(original: GoRun, other: GoRun): boolean {
+  const [cause] = causesOf(original);
+  return cause === undefined ? causesOf(other).length === 0 : causesOf(other).includes(cause);
+}
+
+function causesOf({ verdict: { failure } }: GoRun): readonly string[] {
+  const all = failure === undefined ? [] : [failure, ...(failure.further ?? [])];
+  return all.map(({ cause }) => withoutLiterals(cause));
 }
