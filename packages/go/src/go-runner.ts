@@ -5,6 +5,7 @@ import { selectedLevel, testNames } from "./engine/arguments.ts";
 import { NeedsRealTime, NotSupported } from "./engine/build/go-tool.ts";
 import { NativeRunner } from "./engine/native/runner.ts";
 import type { BaseRunner } from "./engine/run/base-runner.ts";
+import { lineFileResolver } from "./engine/run/line-files.ts";
 import { wholeOutput } from "./engine/run/output.ts";
 import type { RunSetup } from "./engine/run/runner.ts";
 import { WasmRunner } from "./engine/wasm/runner.ts";
@@ -49,6 +50,7 @@ export class GoRunner {
   readonly #otherEngines = new Map<string, Promise<BaseRunner>>();
   /** By test, the minimum CPU time of a run with the race detector that passed or found a race. */
   readonly #minCpuMs = new Map<string, number>();
+  readonly #fileOfLine: ReturnType<typeof lineFileResolver>;
   #known: PackageFacts;
   #recognition: Recognition;
   /** Where the fields of a lab's messages are. It has inferences only once they are confirmed. */
@@ -57,6 +59,7 @@ export class GoRunner {
   constructor(options: GoRunnerOptions) {
     this.#options = options;
     this.timeoutMs = options.timeoutMs;
+    this.#fileOfLine = lineFileResolver(options.tests.root);
     // Leave the handlers out, because each run's reader gets a copy of `known` and needs none.
     const { handlers = [], ...known } = { ...noLab, ...options.tests.placed };
     this.#known = known;
@@ -240,7 +243,8 @@ export class GoRunner {
       ...kind.environment?.(variation, this.#known),
       RAFT_STRESS_NAMES: this.#layout,
     };
-    return { profile: kind.profile(test, plan), environment, reading };
+    const profile = { ...kind.profile(test, plan), fileOfLine: this.#fileOfLine };
+    return { profile, environment, reading };
   }
 
   /** Makes all current runs print their stacks and exit, because the deadline has passed. */

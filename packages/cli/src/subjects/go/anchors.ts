@@ -3,11 +3,14 @@
 // is a hash of the line's text, its function's name, and its position among identical lines in that
 // function.
 
+import { dirname, join, relative } from "node:path";
+import { moduleFile } from "@raft-stress/go/arguments";
 import {
   formatSlowLines,
   type Line,
   parseSlowLines,
   type SlowLine,
+  uniqueSuffix,
 } from "@raft-stress/go/variation";
 import {
   anchorHash,
@@ -40,19 +43,20 @@ function anchorsIn(file: string): readonly string[] {
 
 /**
  * Returns a function that names a line for --slow-lines, by the shortest path suffix that is unique
- * in the module. Lines in dependencies do not move, so they get no anchor.
+ * in the module, but without the directories that lead to its `root`, which differ between
+ * checkouts. Lines in dependencies do not move, so they get no anchor.
  */
-export function lineNamer(sourcesOfModule: () => readonly string[]) {
+export function lineNamer(sourcesOfModule: () => readonly string[], root: string) {
   let sources: readonly string[] | undefined;
   const byFile = new Map<string, { file: string; anchors: readonly string[] }>();
   const describe = (path: string) => {
     sources ??= sourcesOfModule();
-    const others = sources.filter((each) => each.replaceAll("\\", "/") !== path);
-    const isOwn = others.length < sources.length;
-    const parts = path.split("/");
-    const suffixes = parts.map((_, i) => parts.slice(-i - 1).join("/"));
-    const file =
-      suffixes.find((suffix) => !others.some((each) => endsWithPath(each, suffix))) ?? path;
+    const isOwn = sources.some((each) => each.replaceAll("\\", "/") === path);
+    const unique = uniqueSuffix(path, sources);
+    const portable = relative(root, path)
+      .replaceAll("\\", "/")
+      .replace(/^(?:\.\.\/)+/, "");
+    const file = portable.length < unique.length ? portable : unique;
     return { file, anchors: isOwn ? anchorsIn(path) : [] };
   };
   return ({ file: path, line }: Line): Pick<SlowLine, "file" | "anchor"> => {
@@ -79,11 +83,11 @@ export function followAnchors(
   if (given.every(({ anchor }) => anchor === undefined)) return slowLines;
   const all = sources();
   const followed = given.map((slow) => {
-    const { file, line, anchor } = slow;
+    const { line, anchor } = slow;
     if (anchor === undefined) return slow;
-    const files = all.filter((path) => endsWithPath(path, file));
-    const numbers = files.map((path) => anchorsIn(path).indexOf(anchor) + 1).filter((n) => n > 0);
-    if (numbers.includes(line)) return slow;
+    const file = withoutCheckout(slow.file, anchor, all);
+    const numbers = anchoredLines(filesNamed(file, all), anchor);
+    if (numbers.includes(line)) return { ...slow, file };
     if (numbers.length > 0) warn(`${file}:${line} has moved to line ${numbers[0]}`);
     else
       warn(
@@ -91,7 +95,31 @@ export function followAnchors(
           "the test without --slow-lines",
         "omission",
       );
-    return { ...slow, line: numbers[0] ?? line };
+    return { ...slow, file, line: numbers[0] ?? line };
   });
   return formatSlowLines(followed);
+}
+
+function anchoredLines(files: readonly string[], anchor: string): readonly number[] {
+  return files.map((path) => anchorsIn(path).indexOf(anchor) + 1).filter((line) => line > 0);
+}
+
+/** A path from the root of a module does not mean the files in its subdirectories. */
+function filesNamed(name: string, sources: readonly string[]): readonly string[] {
+  const exact = filesFromRoot(name, sources);
+  return exact.length > 0 ? exact : sources.filter((path) => endsWithPath(path, name));
+}
+
+function filesFromRoot(name: string, sources: readonly string[]): readonly string[] {
+  const rootOf = (path: string) => dirname(moduleFile(dirname(path)) ?? path);
+  return sources.filter((path) => endsWithPath(path, name) && path === join(rootOf(path), name));
+}
+
+/** In the logs of releases up to 1.8.0, a name may begin with directories above the module. */
+function withoutCheckout(name: string, anchor: string, sources: readonly string[]): string {
+  if (filesNamed(name, sources).length > 0) return name;
+  const parts = name.split("/");
+  const shorter = parts.map((_, start) => parts.slice(start).join("/"));
+  const hasLine = (each: string) => anchoredLines(filesFromRoot(each, sources), anchor).length > 0;
+  return shorter.find(hasLine) ?? name;
 }

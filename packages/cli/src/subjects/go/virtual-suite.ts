@@ -225,7 +225,7 @@ function backend(
     capacity: executor.capacity,
     isLab: tests.isLab,
     root: tests.root,
-    nameOf: lineNamer(sources),
+    nameOf: lineNamer(sources, tests.root),
     get identity() {
       const { go: _, before: __, ...settings } = origin.options;
       return JSON.stringify([origin.codeHash, origin.simulation, settings]);

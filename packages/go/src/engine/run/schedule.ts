@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { encodeLines, parseSlowLines } from "./slow-lines.ts";
+import { encodeLines, parseSlowLines, type SlowLine } from "./slow-lines.ts";
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import { parseKinds, parseTimeOfDay, type ScheduleKind, type Variation } from "./variation.ts";
 
@@ -80,6 +80,8 @@ export interface ScheduleProfile {
   /** The delays among which a seed chooses if --schedules is not given. */
   defaultMix(delays: ReturnType<typeof delaysOf>, hasLongDelays: boolean): readonly GoSchedule[];
   readonly hasLateStarts: boolean;
+  /** Returns the end of the path by which the runtime finds a slow line. Default: its `file`. */
+  fileOfLine?(line: SlowLine): string;
   /** Whether goroutines are also preempted at file operations. */
   readonly hasFilePoints?: boolean;
   /** Whether runs start at different times of day by default. */
@@ -191,9 +193,11 @@ export function scheduleVariables(
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";
   const watched = [isWatched, isListed, only !== undefined, lastSwitch];
   const files = profile.hasFilePoints ?? false;
+  const given = parseSlowLines(slowLines ?? "") ?? [];
+  const lines = given.map((line) => ({ ...line, file: profile.fileOfLine?.(line) ?? line.file }));
   return {
     RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched, files),
-    RAFT_STRESS_LINES: encodeLines(only ?? ((slowLines && parseSlowLines(slowLines)) || [])),
+    RAFT_STRESS_LINES: encodeLines(only ?? lines),
     RAFT_STRESS_TICK: numbers(hasTicks ? profile.tickNs : 1),
     RAFT_STRESS_TESTER: profile.frameworkPaths.map((end) => `${end},`).join(""),
   };

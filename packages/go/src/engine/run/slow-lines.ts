@@ -72,6 +72,14 @@ export function isLine(found: Line, { file, line, phase }: Line): boolean {
   return found.line === line && found.phase === phase && `/${found.file}`.endsWith(`/${file}`);
 }
 
+/** Returns the shortest end of `path` that no other source has, or else all of it. */
+export function uniqueSuffix(path: string, sources: readonly string[]): string {
+  const others = sources.map((each) => each.replaceAll("\\", "/")).filter((each) => each !== path);
+  const parts = path.split("/");
+  const suffixes = parts.map((_, i) => parts.slice(-i - 1).join("/"));
+  return suffixes.find((end) => !others.some((each) => each.endsWith(`/${end}`))) ?? path;
+}
+
 /** Returns the value of RAFT_STRESS_LINES. */
 export function encodeLines(lines: readonly SlowLine[]): string {
   const entries = lines.map(({ file, line, phase, delayMs, visit = 0, rarity = 0 }) => {

@@ -1,7 +1,14 @@
 // The CLI loads this file to parse its options, so keep its imports minimal.
 import type { Probe } from "./switches.ts";
 
-export { formatSlowLines, isLine, type Line, parseSlowLines, type SlowLine } from "./slow-lines.ts";
+export {
+  formatSlowLines,
+  isLine,
+  type Line,
+  parseSlowLines,
+  type SlowLine,
+  uniqueSuffix,
+} from "./slow-lines.ts";
 
 /**
  * Overrides for choices that the seed would otherwise make. Strings are command-line option values.

@@ -1,0 +1,21 @@
+// The runtime matches a slow line by the end of its path. That cannot tell `node.go` in a module's
+// root from `sub/node.go` without the name of the checkout, which a log must not contain.
+import { sourcesBelow } from "../arguments.ts";
+import { type SlowLine, uniqueSuffix } from "./slow-lines.ts";
+
+const slashed = (path: string) => path.replaceAll("\\", "/");
+
+/**
+ * Returns a function that names a line's file for the runtime. A line with an anchor is in one
+ * file: the one with that path from `root`, if there is one.
+ */
+export function lineFileResolver(root: string): (line: SlowLine) => string {
+  let sources: readonly string[] | undefined;
+  return ({ file, anchor }) => {
+    if (anchor === undefined) return file;
+    sources ??= sourcesBelow(root).map(slashed);
+    const path = `${slashed(root)}/${file}`;
+    const namesakes = sources.filter((each) => each.endsWith(`/${file}`));
+    return namesakes.length > 1 && namesakes.includes(path) ? uniqueSuffix(path, namesakes) : file;
+  };
+}
