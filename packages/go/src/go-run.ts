@@ -3,6 +3,7 @@
 import type { Scope } from "@raft-stress/harness/timeline";
 import type { CompiledTests } from "./compile.ts";
 import type { CodeBlock } from "./engine/build/target.ts";
+import type { BusyLoop } from "./engine/native/busy-loops.ts";
 import type { EngineJob, EngineOptions, EngineRun } from "./engine/run/runner.ts";
 import type { AssertionMode } from "./kind/assertions.ts";
 import type { LabFindings } from "./lab/reader.ts";
@@ -23,6 +24,8 @@ export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
   readonly selectsSubtests?: boolean;
   /** Called before the tests are compiled again, to record their code. */
   readonly onCompileHooks?: () => void;
+  /** Called during a native run that a loop makes slower than real time, once for each line. */
+  readonly onBusyLoop?: (loop: BusyLoop) => void;
   /** Formats a time limit for a verdict, as the user would write it. */
   readonly formatLimit?: (ms: number) => string;
 }

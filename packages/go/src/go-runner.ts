@@ -3,6 +3,7 @@ import { currentCheckouts } from "@raft-stress/harness/failure";
 import { compileTests } from "./compile.ts";
 import { selectedLevel, testNames } from "./engine/arguments.ts";
 import { NeedsRealTime, NotSupported } from "./engine/build/go-tool.ts";
+import { watchBusyLoops } from "./engine/native/busy-loops.ts";
 import { NativeRunner } from "./engine/native/runner.ts";
 import type { BaseRunner } from "./engine/run/base-runner.ts";
 import { lineFileResolver } from "./engine/run/line-files.ts";
@@ -50,6 +51,7 @@ export class GoRunner {
   readonly #otherEngines = new Map<string, Promise<BaseRunner>>();
   /** By test, the minimum CPU time of a run with the race detector that passed or found a race. */
   readonly #minCpuMs = new Map<string, number>();
+  readonly #stopWatching: (() => void) | undefined;
   readonly #fileOfLine: ReturnType<typeof lineFileResolver>;
   #known: PackageFacts;
   #recognition: Recognition;
@@ -70,6 +72,8 @@ export class GoRunner {
     const onProgram = (placed: object) => this.binaries.push(placed);
     const instrument = instrumentWith(options.tests.observesAssertions, options.names);
     this.#engine = new Runner({ ...options, instrument, onProgram });
+    const { tests, onBusyLoop } = options;
+    this.#stopWatching = onBusyLoop && watchBusyLoops(tests.file, onBusyLoop);
   }
 
   /** Sentences about the user's files that runs do not get. */
@@ -255,6 +259,7 @@ export class GoRunner {
 
   /** Stops all runs. */
   async close(): Promise<void> {
+    this.#stopWatching?.();
     await Promise.all([this.#engine.close(), this.#forOtherEngines((runner) => runner.close())]);
   }
 

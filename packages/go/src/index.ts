@@ -13,6 +13,7 @@ export type {
   CompileRequest,
   SimulationIdentity,
 } from "./engine/build/target.ts";
+export type { BusyLoop } from "./engine/native/busy-loops.ts";
 export { wholeOutput } from "./engine/run/output.ts";
 export type { BreakPoint } from "./engine/run/runner.ts";
 export type { SwitchedLine, Switches } from "./engine/run/switches.ts";

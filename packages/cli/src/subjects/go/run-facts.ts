@@ -1,4 +1,4 @@
-import { type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
+import { type BusyLoop, type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
 import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variation";
 import type { CommandFact } from "../../results/facts.ts";
 import { sourceOf } from "./shrinking/lines/wording.ts";
@@ -33,8 +33,7 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
     facts.push({ kind: "note", key: "shared file", text });
   }
   if (isBusy(run)) {
-    const [cpu, virtual] = [run.cpuMs, run.virtualMs!].map((ms) => (ms / 1000).toFixed(1));
-    const text = `${cpu} s of CPU time for ${virtual} s of virtual time`;
+    const text = costText(run.cpuMs, run.virtualMs!);
     facts.push({ kind: "busy", key: "", text, rank: -run.cpuMs });
   }
   for (const given of parseSlowLines(slowLines) ?? []) {
@@ -47,14 +46,22 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
 /** A loop with fewer iterations per CPU millisecond than this is not the bottleneck. */
 const minIterationsPerMs = 200;
 
-/** Names the loop that made a run of a lab slower than real time. */
+/** Names the loop that made a run of a lab or of real servers slower than real time. */
 export function busyLoopFacts(test: string, run: GoRun): readonly CommandFact[] {
   const { hottestLoop: loop, cpuMs, virtualMs } = run;
-  // Only labs get this warning, because other tests may be CPU-intensive on purpose.
-  const isLab = run.gaps !== undefined;
-  if (!isLab || loop === undefined || virtualMs === undefined) return [];
+  // Other tests may be CPU-intensive on purpose.
+  const hasServers = run.gaps !== undefined || run.cluster !== undefined;
+  if (!hasServers || loop === undefined || virtualMs === undefined) return [];
   if (cpuMs < Math.max(500, virtualMs) || loop.rounds < minIterationsPerMs * cpuMs) return [];
-  const [cpu, virtual] = [cpuMs, virtualMs].map((ms) => (ms / 1000).toFixed(1));
-  const text = `${cpu} s of CPU time for ${virtual} s of virtual time`;
+  const text = costText(cpuMs, virtualMs);
   return [{ kind: "busyLoop", test, key: loop.line, text, rank: -cpuMs }];
+}
+
+export function busyLoopLine({ line, cpuMs, virtualMs }: BusyLoop): string {
+  return `a run is slow, because it is busy in the loop at ${line}: ${costText(cpuMs, virtualMs)}`;
+}
+
+function costText(cpuMs: number, virtualMs: number): string {
+  const seconds = (ms: number) => (ms / 1000).toFixed(1);
+  return `${seconds(cpuMs)} s of CPU time for ${seconds(virtualMs)} s of virtual time`;
 }

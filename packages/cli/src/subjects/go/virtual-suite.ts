@@ -32,6 +32,7 @@ import { selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import type { GoRuns, GoSuite } from "./record-timeline.ts";
 import { PageRecorder } from "./recording/page-recorder.ts";
+import { busyLoopLine } from "./run-facts.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
 import { VirtualExecutor, type VirtualExecutorDependencies } from "./virtual-executor.ts";
 import { VirtualRuns } from "./virtual-runs.ts";
@@ -105,6 +106,7 @@ export async function openVirtual(
         void withProgress(built, name, announce);
       },
       onCompileHooks: () => announce("compiling again, with the hooks that record your code ..."),
+      onBusyLoop: (loop) => announce(busyLoopLine(loop)),
       assertions: options.assertions,
       onReplace,
       names: options.goNames,

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { start } from "../../support/command.ts";
+import { printed, start } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
 
 const read = (name: string) =>
@@ -19,10 +19,16 @@ func (RaftStressCluster) AfterFirstStart(ctx context.Context, server int) error 
   .replace('"os/exec"', '"os"; "os/exec"')
   .replace(/return (exec\.Command.*), dir\)/, 'cmd := $1, "."); cmd.Dir = dir; return cmd');
 const files = {
-  ...Object.fromEntries(
-    ["go.mod", "main.go", "rpc.go", "storage.go"].map((name) => [name, read(name)]),
-  ),
+  ...Object.fromEntries(["go.mod", "rpc.go", "storage.go"].map((name) => [name, read(name)])),
   "cluster_test.go": clusterFile,
+  "main.go": read("main.go").replace("func (s *Server) lead() {", "$& inherit(len(s.Log))"),
+  "inherit.go": `package main
+func inherit(entries int) {
+	if entries > 3 && has("heir-panics") { panic("a bad inheritance") }
+	for entries > 3 && has("heir-spins") { select { case <-closed: case <-never: } }
+}
+var closed, never = make(chan bool), make(chan bool)
+func init() { close(closed) }`,
 };
 const cwd = project(files);
 const run = (plan: string, env: Record<string, string> = {}) =>
@@ -43,6 +49,20 @@ describe.runIf(has("go"))("real servers", () => {
     expect(stderr).toContain("the trial had isolated S0");
     expect(stderr).not.toContain("without any fault");
     expect(exitCode).toBe(3);
+  });
+
+  it("get their tests if they fail after a fault of the trial", async () => {
+    const { exitCode, stdout, stderr } = await run("wait:1", { FAULT: "heir-panics" });
+    expect(stderr).toMatch(/a trial run failed after it had isolated S\d/);
+    expect(stdout).toContain("a bad inheritance");
+    expect(exitCode).toBe(1);
+  });
+
+  it("are told where they spin while the run goes on", async () => {
+    const command = run("wait:1", { FAULT: "heir-spins" });
+    await printed(command, /busy in the loop at inherit.go:4/);
+    command.kill("SIGINT");
+    await command;
   });
 
   // The advice compiles the standard library again.

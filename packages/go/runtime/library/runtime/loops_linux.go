@@ -28,4 +28,6 @@ func raftStressSampleLoop() {
 	report.line = line
 	length := copy(report.file[:], file[max(0, len(file)-len(report.file)):])
 	raftStressSend(raftStressLoopSample, noescape(unsafe.Pointer(&report)), uintptr(4+length))
+	// A run that only spins would take minutes to fill the buffer.
+	raftStressFlush()
 }

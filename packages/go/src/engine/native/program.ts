@@ -16,6 +16,7 @@ import { type CreateReader, collectReached, type Report, type RunReader } from "
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
 import { type EnvVariables, encodeVariables } from "../run/variables.ts";
 import { BreakFinder } from "./break-point.ts";
+import { announceBusyLoop, BusyLoopFinder } from "./busy-loops.ts";
 import { virtualRunDirectory } from "./descriptors.ts";
 import { type ExitStatus, Launcher, type LaunchRequest, startError } from "./launcher.ts";
 import type { StartAnswer } from "./program-resolver.ts";
@@ -281,6 +282,11 @@ class Program {
     this.#firstPid = pid;
     const watchdog = new Watchdog(pid, this.#task);
     this.#watchdog = watchdog;
+    const loops = new BusyLoopFinder();
+    this.#stream.onLoopSample = (sample, virtualMs) => {
+      const loop = loops.take(sample, { cpuMs: watchdog.cpuMs, virtualMs });
+      if (loop !== undefined) announceBusyLoop(this.#task.file, loop);
+    };
     take = (chunk) => {
       this.#stream.push(chunk);
       const { whyRealTime, limitErrno, corruption } = this.#stream;

@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import type { RunReader } from "../run/reader.ts";
 import type { HotLoop } from "../run/runner.ts";
 import { SwitchCollector } from "../run/switches.ts";
+import { hottestOf } from "./busy-loops.ts";
 
 /** The kinds of reports, as reports_linux.go numbers them. */
 const kinds = {
@@ -71,6 +72,7 @@ export class ReportStream {
   limitErrno: number | undefined;
   /** Why the stream cannot be parsed any further. Earlier reports have already been delivered. */
   corruption: string | undefined;
+  onLoopSample: ((sample: HotLoop, virtualMs: number) => void) | undefined;
 
   /** `ask` is called when a process waits for the host to answer a query. */
   constructor(
@@ -154,7 +156,7 @@ export class ReportStream {
         else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes()));
         else if (kind === kinds.switch) this.switches.add(text(), virtualMs);
         else if (kind === kinds.refusal) this.limitErrno = words[start >> 2];
-        else if (kind === kinds.loop) this.#loop(bytes());
+        else if (kind === kinds.loop) this.#loop(bytes(), virtualMs);
         else this.whyRealTime = text();
       }
       offset = end;
@@ -179,15 +181,15 @@ export class ReportStream {
     };
   }
 
-  #loop(report: Buffer): void {
+  #loop(report: Buffer, virtualMs: number): void {
     const line = `${basename(report.toString("utf8", 4))}:${report.readInt32LE(0)}`;
     this.#iterations.set(line, (this.#iterations.get(line) ?? 0) + iterationsPerSample);
+    this.onLoopSample?.({ line, rounds: iterationsPerSample }, virtualMs);
   }
 
   /** Returns the loop with the most iterations; undefined if no loop was sampled. */
   hottestLoop(): HotLoop | undefined {
-    const [line, rounds] = [...this.#iterations].toSorted(([, a], [, b]) => b - a)[0] ?? [];
-    return line === undefined ? undefined : { line, rounds: rounds! };
+    return hottestOf(this.#iterations);
   }
 
   /** Returns the hash of all reports and of the exit status. */
