@@ -1,5 +1,5 @@
-// The runtime matches a slow line by the end of its path. That cannot tell `node.go` in a module's
-// root from `sub/node.go` without the name of the checkout, which a log must not contain.
+// The runtime matches a slow line by the end of its path. That cannot tell a file in a module's
+// root from a namesake below it without the name of the checkout, which a log must not contain.
 import { sourcesBelow } from "../arguments.ts";
 import { type SlowLine, uniqueSuffix } from "./slow-lines.ts";
 
