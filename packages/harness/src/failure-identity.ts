@@ -12,7 +12,7 @@ export function identityOf(error: RunError): Identity {
   return { id, cause };
 }
 
-/** An exception is identified by its message and line, because many handlers may reach that line. */
+/** An exception is identified by its message and line, because many handlers may reach it. */
 function exceptionIdentity(message = "", stack = ""): Identity {
   // The stack can overflow at any line of a recursion.
   const isOverflow = message.includes("Maximum call stack size exceeded");

@@ -12,7 +12,7 @@ const suspectReplies = {
  * violation of such an invariant names one. Ids store the keys and causes the phrases, so neither
  * can change.
  */
-export const invariantRules = {
+const invariantRules = {
   electionSafety: {
     twoLeaders: "two leaders",
     unelected: "a leader without an election",
