@@ -135,7 +135,7 @@ export function formatLogHeader(
   return [firstLine, ...lines, "", ""].join("\n");
 }
 
-function isLog(path: string): boolean {
+export function isLog(path: string): boolean {
   return readText(path, 100).startsWith(firstLine);
 }
 

@@ -1,5 +1,5 @@
 // Questions about plain Go tests, through the command.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
@@ -109,6 +109,15 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
       expect(report).toContain("log: other/TestOtherRunWithHooks_0.log");
       expect(report).toMatch(/next: .* other\/TestOtherRunWithHooks_0_recorded.log --code/);
       expect(report.replaceAll(/\s+/g, " ")).toContain("show another run with the same failure");
+    });
+
+    it("keeps a file of the user's that has the name of the recorded log", async () => {
+      const notes = join(cwd, "taken/TestOtherRunWithHooks_0_recorded.log");
+      mkdirSync(join(cwd, "taken"));
+      writeFileSync(notes, "my notes\n");
+      const report = (await test("TestOtherRunWithHooks", "--report", "-o", "taken")).text;
+      expect(report).toMatch(/next: .* taken\/TestOtherRunWithHooks_0_recorded.+\.log --code/);
+      expect(readFileSync(notes, "utf8")).toBe("my notes\n");
     });
 
     it("takes a run with the same trace but other output for another run", async () => {

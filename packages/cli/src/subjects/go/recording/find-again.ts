@@ -5,10 +5,11 @@ import { basename, dirname, join } from "node:path";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import { replayCommandFor } from "../../../options/invocation.ts";
 import { isSameMessage } from "../../../results/fingerprint/earlier-releases.ts";
-import { formatLogHeader, parseLogHeader } from "../../../results/log-file.ts";
+import { formatLogHeader, isLog, parseLogHeader } from "../../../results/log-file.ts";
 import { LogStore } from "../../../results/log-store.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { OpenRequest } from "../../../running/request.ts";
+import { isOwnFile } from "../../../terminal/own-files.ts";
 import { readText } from "../../../terminal/text-file.ts";
 import { withoutLiterals } from "../comparable-output.ts";
 import type { GoRuns } from "../record-timeline.ts";
@@ -98,7 +99,8 @@ function saveBeside(
   logs.isCreated = true;
   const name = nameBeside(original);
   // One from other code can no longer be replayed.
-  rmSync(join(logs.directory, `${name}.log`), { force: true });
+  const earlier = join(logs.directory, `${name}.log`);
+  if (isOwnFile(earlier, isLog)) rmSync(earlier, { force: true });
   let path: string | undefined;
   runs.withFiles(judged, judged.result, (result) => {
     const { job, variation, files } = result;
