@@ -39,7 +39,7 @@ describe.runIf(has("go"))("an accepted failure", () => {
   it("is written by package, test and cause", () => {
     expect(JSON.parse(read(file)).failures).toEqual([
       {
-        idVersion: 2,
+        idVersion: 3,
         module: expect.stringContaining("mishaps"),
         package: "flaky",
         test: "TestDice",

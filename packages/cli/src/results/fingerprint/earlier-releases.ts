@@ -8,7 +8,7 @@ import { messageOf, withoutLines } from "./message.ts";
  * Stored with each id. A former id may equal the current id of another failure, so it applies only
  * to data up to its own `idVersion`.
  */
-export const idVersion = 2;
+export const idVersion = 3;
 
 interface StoredFailure extends Pick<RunFailure, "formerly"> {
   /** The results and histories of 1.3.0 and 1.4.0 have these instead. */

@@ -134,9 +134,10 @@ function backend(
     executor,
     ...(settings.clock === "virtual" && { reduce }),
     ...((setup.raft ?? setup.kv) && {
-      async recordTimeline({ job }, scope, signal) {
+      async recordTimeline({ job, failure }, scope, signal) {
         const { recordInPool } = await import("./workers/record-in-pool.ts");
-        return recordInPool(executor, { setup, job, scope, signal });
+        const recorded = await recordInPool(executor, { setup, job, scope, signal });
+        return recorded.failure?.cause === failure?.cause ? recorded : {};
       },
     }),
     origin: {

@@ -7,7 +7,7 @@ import { type RunExecutor, untilCancelled } from "./until-cancelled.ts";
 export async function recordInPool(
   executor: RunExecutor,
   run: DebuggedRun & { readonly scope: Scope; readonly signal: AbortSignal },
-): Promise<{ timeline: Timeline | undefined; traceHash: string }> {
+): Promise<Pick<RunResult, "traceHash" | "failure"> & { timeline: Timeline | undefined }> {
   const { job, scope, signal } = run;
   signal.throwIfAborted();
   let recorded: RunResult | undefined;
@@ -16,9 +16,9 @@ export async function recordInPool(
   });
   signal.throwIfAborted();
   if (recorded?.timelineJson !== undefined)
-    return { timeline: JSON.parse(recorded.timelineJson), traceHash: recorded.traceHash! };
+    return { ...recorded, timeline: JSON.parse(recorded.timelineJson) };
   // A recording may exceed the pool's limits on time and memory, which are meant for plain runs. A
   // process of its own has none, and says why if the code cannot be recorded at all.
   const { result, timeline } = await runDebugged(run);
-  return { timeline, traceHash: result.traceHash };
+  return { ...result, timeline };
 }
