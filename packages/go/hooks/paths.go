@@ -113,6 +113,7 @@ func (s stepper) noteCondition(condition ast.Expr, lastLine int, explains bool) 
 		}
 		text := types.ExprString(part)
 		described := step{Step: "condition", Sources: []string{text}, Reads: s.readsOf(part)}
+		described.Branch = s.branchOf(part.Pos())
 		if !explains {
 			text = ""
 		}

@@ -15,6 +15,8 @@ import (
 
 // A step is all that is known about a hook before it runs. The hook passes it on as JSON.
 type step struct {
+	// This comes first, where the runtime looks for it.
+	Branch   *branch      `json:"branch,omitempty"`
 	Step     string       `json:"step"`
 	Function stepFunction `json:"function"`
 	Line     int          `json:"line"`
@@ -45,6 +47,7 @@ type stepper struct {
 	// Whether the function has no notes that explain a failure.
 	isQuiet     bool
 	returnsBool bool
+	decisions   map[ast.Node]token.Pos
 }
 
 // noteSteps must be called after the other hooks of a declaration have been placed.
@@ -97,6 +100,7 @@ func (s stepper) noteFunction(name string, signature *ast.FuncType, body *ast.Bl
 	s.function.LastLine = s.lineOf(body.Rbrace)
 	s.returnsBool = signature.Results.NumFields() == 1 &&
 		s.info.TypeOf(signature.Results.List[0].Type) == types.Typ[types.Bool]
+	s.decisions = decisionsIn(body)
 	var args []string
 	for _, field := range signature.Params.List {
 		for _, parameter := range field.Names {
@@ -128,6 +132,7 @@ func (s stepper) noteFunction(name string, signature *ast.FuncType, body *ast.Bl
 		}
 		return !is[*ast.FuncLit](node)
 	})
+	s.noteEnd(signature, body)
 }
 
 // noteBeginning notes a round of a loop, a case, or an if statement after else.
@@ -138,6 +143,7 @@ func (s stepper) noteBeginning(node ast.Node) {
 	}
 	clause := func(colon token.Pos, reads [][]string, values []string) {
 		described := step{Step: "statement", LastLine: s.lineOf(colon), Reads: reads}
+		described.Branch = s.branchOf(s.decisions[node])
 		s.insert(colon+1, " %s%s;", s.hook(node.Pos(), described), s.assigned(node.Pos(), values))
 	}
 	switch n := node.(type) {
@@ -177,6 +183,7 @@ func (s stepper) noteStatement(statement ast.Stmt) {
 	}
 	described := step{Step: "statement", LastLine: s.lineOf(headerEnd(statement))}
 	described.Reads = s.readsOf(statement)
+	described.Branch = s.branchOf(token.NoPos)
 	hook := s.hook(statement.Pos(), described) + "; "
 	// In "{x++", the hooks that begin the block are at the same offset, and must stay first.
 	if before := s.Text[s.pkg.positions.File(first).Offset(first)-1]; before == '{' || before == ':' {

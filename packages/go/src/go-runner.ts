@@ -93,6 +93,11 @@ export class GoRunner {
     return kindOf(test, this.#known);
   }
 
+  canNoteBranches(test: string): boolean {
+    const hasRecords = this.#options.tests.goMinorVersion >= minRecordedGo;
+    return hasRecords && this.kindOf(test).notesBranches === true;
+  }
+
   /** Returns the plan of a seed, or undefined for a test without plans. */
   planOf({ test, seed }: Pick<GoJob, "test" | "seed">): string | undefined {
     return this.kindOf(test).planOf(test, seed, this.#known);
@@ -229,6 +234,7 @@ export class GoRunner {
       plan,
       isRecorded: !!(job.isRecorded || job.isTraced),
       scope: job.scope,
+      notesBranches: job.notesBranches,
       numbering: job.numbering,
       codeHooks: variation.codeHooks,
       listsCalls: job.listsCalls,

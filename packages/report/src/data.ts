@@ -75,6 +75,8 @@ export interface CauseReport {
   readonly tests: readonly TestRow[];
   /** The events that led to the failure, oldest first. */
   readonly keyEvents: readonly (Explanation["steps"][number] & { readonly source?: string })[];
+  /** The position of the key event that is selected at first, if it is not the usual one. */
+  readonly opensAt?: number;
   /** Command lines to copy. */
   readonly commands: readonly { readonly label: string; readonly line: string }[];
   /** The recorded run that has the key events. */

@@ -1,6 +1,6 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import type { ServerChoice } from "@raft-stress/harness/timeline";
+import type { PinnedLine, ServerChoice } from "@raft-stress/harness/timeline";
 import type { Question } from "../debugging/question.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
@@ -89,13 +89,22 @@ function questionOf(
     grep,
     state: eventOf("--state", state),
     around: eventOf("--around", around),
-    code: code?.split(",").map((text) => eventOf("--code", text)!),
+    code: code?.split(",").map((text) => eventOf("--code", text.replace(/@.*/, ""))!),
+    pinned: code?.split(",").flatMap(pinnedLine),
     servers: servers?.split(",").map(serverChoice),
     // LOGS also selects the topics that the console of a TypeScript server writes.
     topics: hasAllTopics
       ? undefined
       : topics?.toUpperCase().replace("LOGS", "LOGS,INFO,WARN,ERRO").split(","),
   };
+}
+
+/** Parses `412@view.go:153`. Returns nothing for an event without a line. */
+function pinnedLine(text: string): readonly PinnedLine[] {
+  if (!text.includes("@")) return [];
+  const [, event, place] = /^#?(\d+)@(.+:\d+)$/.exec(text) ?? [];
+  if (place !== undefined) return [{ event: Number(event), place }];
+  throw new UserError(`logs: --code takes a line as in 412@raft.go:153, got '${text}'`);
 }
 
 /** Parses `2`, `S2`, `100/S2` for a server of one group, or `100/` for all of them. */

@@ -11,6 +11,8 @@ import {
   type TimelineEntry,
   textOf,
   windowsAround,
+  stepAtLine,
+  withPinnedLines,
 } from "@raft-stress/harness/timeline";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type Format, noMatch } from "./answer.ts";
@@ -100,7 +102,8 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const kept = servers ? timeline.entries.filter(isKept) : timeline.entries;
   const isSearch = isWanted !== undefined && timeline.hasObjects;
   const entries = isSearch ? anchoredAt(kept, matcher(timeline, { field, grep, servers })) : kept;
-  const view = codeView({ ...timeline, entries }, asked, { ...size, isWanted });
+  const { pinned = [] } = question;
+  const view = codeView(withPinnedLines({ ...timeline, entries }, pinned), asked, { ...size, isWanted });
   if (timeline.whyNoCode !== undefined) return `the code of event ${asked[0]} is not recorded`;
   if (view.calls.length === 0) return `no line of your code was seen to run in event ${asked[0]}`;
   const sources = readSources();
@@ -112,6 +115,9 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const empty = view.withoutCode.filter((event) => !delays.some((it) => it.event === event));
   const rest = [
     ...delays.map((entry) => `#${entry.event} g${entry.goroutine}: ${textOf(entry)}.`),
+    ...pinned
+      .filter((line) => stepAtLine(timeline, line) === undefined)
+      .map(({ place, event }) => `${place} was not seen to run in #${event}.`),
     empty.length > 0 && `No step of your code was recorded in #${empty.join(", #")}.`,
     view.related[0] !== undefined && `For related calls, use --code ${view.related.slice(0, 4)}.`,
     view.isFolded && "To unfold all calls and loops, add --topics all",

@@ -4,6 +4,7 @@ import {
   endOfEvent,
   eventsAround,
   matcher,
+  type PinnedLine,
   type Query,
   type Scope,
   stateAt,
@@ -18,6 +19,8 @@ export interface Question extends Omit<Query, "around"> {
   readonly state?: Moment | undefined;
   /** The events whose code to show, the most important first. */
   readonly code?: readonly Moment[] | undefined;
+  /** The lines that must be shown of some of those events. */
+  readonly pinned?: readonly PinnedLine[] | undefined;
 }
 
 /** `end` is the event of the failure. */
@@ -44,7 +47,7 @@ export function namesEvent({ state, around, code = [] }: Question): boolean {
 
 /** `events` is the length of the run according to its log, and only a guess at its `end`. */
 export async function timelineFor<Recorded extends Timeline>(
-  { state, around, code: _, ...query }: Question,
+  { state, around, code: _, pinned: __, ...query }: Question,
   record: (scope: Scope) => Promise<Recorded>,
   events = 0,
 ): Promise<Recorded> {

@@ -16,6 +16,7 @@ import { stoppedByFailures } from "../running/goal.ts";
 import { processors } from "../running/machine-load.ts";
 import type { Investigation } from "../running/reduction.ts";
 import { pluralise } from "../terminal/text.ts";
+import { branchLines } from "./branch-lines.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { repeatedSteps } from "./next-command.ts";
 import { formatSeconds, hardWrap, rowLines, stepLines, truncate } from "./rows.ts";
@@ -63,6 +64,7 @@ export function causeBlock(
     ...(isBrief ? [] : paragraph(frequency(cause, options.goal.maxFailures))),
     ...sentences.flatMap(paragraph),
     ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
+    ...branchLines(shown.comparison, width),
   ];
   const steps = options.isReplay ? (failure.plan ?? []) : abbreviatePlan(failure);
   const plan = steps.flatMap((step, i) => labelledLines(i ? "" : "plan", step, width));
@@ -323,7 +325,7 @@ function joinWithLimit(items: readonly string[], max: number): string {
 }
 
 /** Returns the notes on the run, and the outcome of experiments that did not identify a line. */
-export function notesOf({ tests }: Cause, { failure, resume }: ShownCause): readonly string[] {
+export function notesOf({ tests }: Cause, { failure, resume, comparison }: ShownCause): readonly string[] {
   const { notes = [], proof, waitedSinceMs } = failure;
   const isSearchUnnecessary = proof?.goOn !== undefined && resume === undefined;
   const isNote =
@@ -334,6 +336,7 @@ export function notesOf({ tests }: Cause, { failure, resume }: ShownCause): read
     ...[...nearMisses].slice(0, maxNamedTests),
     ...notes,
     ...hint,
+    ...(comparison?.error ? [`not compared with passing runs: ${comparison.error}`] : []),
     ...(isNote ? [proof.sentence] : []),
   ];
 }

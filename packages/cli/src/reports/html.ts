@@ -12,6 +12,7 @@ import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
+import { branchesForPage, opensAtBranch } from "./branch-lines.ts";
 import { notesOf, otherRunTexts, sameFailureTexts, sizeText } from "./cause-block.ts";
 import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
@@ -103,12 +104,21 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     const source = sources[row.place ?? ""];
     return source === undefined ? row : { ...row, source };
   };
+  const branches = branchesForPage(shown.comparison);
+  const keyEvents =
+    recorded && steps.length === 0
+      ? [...landmarkEvents(recorded, failure.observed?.value)]
+      : steps.map((step) => (step.isCause ? withSource(step) : step));
+  for (const branch of branches.events)
+    keyEvents.splice(keyEvents.findLastIndex(({ event }) => event < branch.event) + 1, 0, branch);
+  const opening = opensAtBranch(failure) ? branches.events[0] : undefined;
   return {
     ...(isInLibrary && { title: headline }),
     sentence,
     facts: [
       ...(remark ? [`${remark.sentence} ${remark.command ?? ""}`.trim()] : []),
       ...others,
+      ...branches.facts,
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),
       ...stallRemarks(shown).map((text) => `stall: ${text}`),
@@ -133,10 +143,8 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       failed: found.count,
       total: tally.total,
     })),
-    keyEvents:
-      recorded && steps.length === 0
-        ? landmarkEvents(recorded, failure.observed?.value)
-        : steps.map((step) => (step.isCause ? withSource(step) : step)),
+    keyEvents,
+    ...(opening && { opensAt: keyEvents.indexOf(opening) }),
     commands: [
       {
         label: "replay",

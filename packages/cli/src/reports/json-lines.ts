@@ -218,13 +218,14 @@ function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally)
 /** `merge` writes no lines for runs, so the summary must say why they failed. */
 function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly object[] {
   return causesOf(tally).map(
-    ({ text, count, tests, shortest: { job, failure, log, control } }) => ({
+    ({ text, count, tests, shortest: { job, failure, log, control, comparison } }) => ({
       cause: text,
       id: failure?.id,
       reason: failure?.reason,
       failed: count,
       stalled: stalledRuns(tests) || undefined,
       control,
+      comparison,
       tests: tests.map(({ tally: { test }, found }) => ({
         ...testFields(test),
         failed: found.count,

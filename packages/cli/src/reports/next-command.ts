@@ -2,6 +2,9 @@
 import { isTesterFile } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { RunFailure, Site } from "@raft-stress/harness/failure";
+import { basename } from "node:path";
+import type { PinnedLine } from "@raft-stress/harness/timeline";
+import { opensAtBranch } from "./branch-lines.ts";
 import { programCommand } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { FailedRun } from "../results/tally.ts";
@@ -10,9 +13,11 @@ const nearEvents = 5;
 const maxEvents = 3;
 
 /** Returns undefined for a run that has no timeline, such as a stopped one. */
-export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
+export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[], branches: readonly PinnedLine[] = []) {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
+  if (branches.length > 0)
+    return `${logsCommand(log)} --code ${shellWord(withBranches(branches, failure, steps))}`;
   if (failure.observed?.isPlainTest) return `${logsCommand(log)} ${plainQuestion(failure, steps)}`;
   const numbered = steps.filter(({ event }) => event > 0);
   const step = numbered.find(({ isCause }) => isCause) ?? numbered.at(-1);
@@ -45,6 +50,26 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
   const isNear = ({ server, event }: ShownEvent) =>
     server !== undefined && Math.abs(event - step.event) <= nearEvents;
   return command("", numbered.filter(isNear).map(serverOf));
+}
+
+/** The branches take the place of the events that are only guessed to matter. */
+function withBranches(
+  branches: readonly PinnedLine[],
+  failure: RunFailure,
+  steps: readonly ShownEvent[],
+): string {
+  const numbered = steps.filter(({ event }) => event > 0);
+  const proven = numbered.filter(({ isCause }) => isCause).map(({ event }) => event);
+  const known = failure.observed?.isPlainTest ? proven : codeEvents(failure, numbered);
+  const [first, ...later] = branches.map(({ event }) => event);
+  const ordered = opensAtBranch(failure)
+    ? [first, ...known, ...later]
+    : [...known.slice(0, 1), first, ...known];
+  const wordFor = (event: number | undefined) => {
+    const branch = branches.find((each) => each.event === event);
+    return branch ? `${event}@${basename(branch.place)}` : event;
+  };
+  return [...new Set(ordered)].slice(0, maxEvents).map(wordFor).join();
 }
 
 /** A plain Go test has no explanation, so its question is about the moment of the failure. */

@@ -12,9 +12,9 @@ import {
   timelineOfTrace,
   wholeRun,
   windowsAround,
+  withPinnedLines,
 } from "@raft-stress/harness/timeline";
 import type { RunData } from "@raft-stress/report";
-import type { RunResult } from "../results/run-result.ts";
 import { hasSameHashes } from "../results/run-result.ts";
 import type { Investigation } from "../running/reduction.ts";
 import type { Backend } from "../running/suite.ts";
@@ -28,8 +28,12 @@ const diagramQuery = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", 
 const codeMargin = { before: 20, after: 3 };
 const maxCodeLines = 200;
 
-const keyEventsOf = (failure: RunResult["failure"]) =>
-  (failure?.explanation?.steps ?? failure?.evidence ?? []).flatMap(({ event }) => event || []);
+const stepsOf = ({ run: { failure }, pinned = [] }: Investigation) => [
+  ...(failure?.explanation?.steps ?? failure?.evidence ?? []),
+  ...pinned,
+];
+
+const keyEventsOf = (found: Investigation) => stepsOf(found).flatMap(({ event }) => event || []);
 
 /** Returns, by key event, the lines that ran in its calls. */
 function codeOf(timeline: Timeline, events: readonly number[]): NonNullable<RunData["code"]> {
@@ -46,10 +50,11 @@ function codeOf(timeline: Timeline, events: readonly number[]): NonNullable<RunD
 }
 
 /** Of a long run, the page has the first election and what surrounds the key events and the end. */
-function scopeOf({ failure, entries = [] }: RunResult, runs: number): Scope {
+function scopeOf(found: Investigation, runs: number): Scope {
+  const { entries = [] } = found.run;
   const [end, events] = [entries.at(-1)?.event ?? 0, maxSize.events / runs];
-  const steps = failure?.explanation?.steps ?? failure?.evidence ?? [];
-  const code = windowsAround(keyEventsOf(failure), codeMargin.before, codeMargin.after);
+  const steps = stepsOf(found);
+  const code = windowsAround(keyEventsOf(found), codeMargin.before, codeMargin.after);
   if (end <= events) return { ...wholeRun, code };
   // Include the first request, because the fields at that event show how the log is numbered.
   const first = entries.find(({ detail }) => detail?.kind === "request");
@@ -81,14 +86,14 @@ export async function withTimeline(
   if (!run.entries?.length) return found;
   const { backend: owner = backend, test = run.job.test } = backend.partOf?.(run.job.test) ?? {};
   if (owner.recordTimeline === undefined) return found;
-  let scope = scopeOf(run, causes);
+  let scope = scopeOf(found, causes);
   const record = () => owner.recordTimeline!({ ...run, job: { ...run.job, test } }, scope, signal);
   try {
     signal.throwIfAborted();
     let recording = await record();
     // Outside a lab, a few events can have so many entries that the failure would be cut off.
     if (recording.timeline?.cutAt !== undefined) {
-      const windows = windowsAround([...keyEventsOf(run.failure), run.entries.at(-1)!.event], 3, 1);
+      const windows = windowsAround([...keyEventsOf(found), run.entries.at(-1)!.event], 3, 1);
       scope = { windows, code: windows, query: diagramQuery };
       recording = await record();
     }
@@ -98,7 +103,7 @@ export async function withTimeline(
       ? {
           ...found,
           timeline: excerptOf(timeline, scope),
-          code: codeOf(timeline, keyEventsOf(run.failure)),
+          code: codeOf(withPinnedLines(timeline, found.pinned ?? []), keyEventsOf(found)),
         }
       : { ...found, whyNoTimeline: "the recording was another run" };
   } catch (error) {
@@ -123,7 +128,7 @@ export function pageRun(investigation: Investigation, causes: number): RunData |
       fieldsNote: `your fields and source lines were not recorded: ${whyNoTimeline}`,
     }),
   });
-  const timeline = investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(run, causes));
+  const timeline = investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(investigation, causes));
   const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
   for (const row of Object.values(code).flat()) if ("file" in row) files.add(row.file);
   const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);

@@ -13,6 +13,7 @@ export async function startSearchProgress(
   budgetMs: number,
   options: Options,
   output: Output,
+  activity = "shrinking",
 ) {
   const kind = progressKind(options, () => {});
   const startMs = performance.now();
@@ -21,7 +22,7 @@ export async function startSearchProgress(
     const seconds = Math.floor((performance.now() - startMs) / 1000);
     if (seconds > budgetMs / 1000 + 1) return `explaining ${plainText(test)}, ${seconds} s`;
     const limit = budgetMs < 1000 ? "" : ` of ${Math.ceil(budgetMs / 1000)}`;
-    return `shrinking ${plainText(test)}: ${state}, ${seconds}${limit} s`;
+    return `${activity} ${plainText(test)}: ${state}, ${seconds}${limit} s`;
   };
   const ora = kind === "panel" ? (await import("ora")).default : undefined;
   const spinner = ora?.({ text: line(), discardStdin: false, isEnabled: true, color: false });

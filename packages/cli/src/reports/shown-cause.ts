@@ -4,12 +4,13 @@
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import type { ClockKind, ShownEvent } from "@raft-stress/harness";
-import { type RunFailure, type Site, storedCauses } from "@raft-stress/harness/failure";
+import { type RunComparison, type RunFailure, type Site, storedCauses } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import type { Investigation, Investigations } from "../running/reduction.ts";
 import { rewordCause } from "./cause-wording.ts";
+import { pinnedLinesOf } from "./branch-lines.ts";
 import { nextCommand } from "./next-command.ts";
 
 export interface ShownCause {
@@ -29,6 +30,7 @@ export interface ShownCause {
   readonly sites: readonly Site[];
   /** The subtests with their failure counts, highest first. Empty if there is only one subtest. */
   readonly subtests: readonly (readonly [string, number])[];
+  readonly comparison: RunComparison | undefined;
   /** The command that continues an unfinished search, if continuing is worthwhile. */
   readonly resume: string | undefined;
   /** The command that shows more of the run, if it has a timeline. */
@@ -68,6 +70,8 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     (failure.kind === "violation" && steps.at(-1)?.place !== undefined) ||
     [...sites, ...steps].some((each) => each.place === place?.split(" (")[0]);
   const headline = withFullPath(texts.headline);
+  const { comparison } = cause.shortest;
+  const search = needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
   return {
     run,
     failure,
@@ -78,7 +82,8 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     place: isLocationShown ? undefined : place,
     sites: sites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
     subtests: subtests.length > 1 ? subtests : [],
-    resume: needsSearch(cause, failure) ? failure.proof?.goOn : undefined,
+    comparison,
+    resume: search ?? (failure.explanation ? undefined : comparison?.resume),
     next: clock === "real" ? undefined : nextFor(page, cause, { run, failure, steps }),
   };
 }
@@ -86,13 +91,14 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
 /** The events of `next:` must be those of the run whose code is recorded. */
 function nextFor(
   page: Investigation["page"],
-  { text }: Cause,
+  { text, shortest }: Cause,
   shown: Pick<ShownCause, "run" | "failure" | "steps">,
 ): string | undefined {
-  if (page === undefined) return nextCommand(shown.run, shown.failure, shown.steps);
+  const branches = pinnedLinesOf(shortest.comparison);
+  if (page === undefined) return nextCommand(shown.run, shown.failure, shown.steps, branches);
   const run = failedRun(page.run, page.otherLog ?? shown.run.log);
   const failure = failureOf(run, text);
-  return nextCommand(run, failure, failure.explanation?.steps ?? failure.evidence ?? []);
+  return nextCommand(run, failure, failure.explanation?.steps ?? failure.evidence ?? [], branches);
 }
 
 /**

@@ -2,6 +2,7 @@
 import {
   type FailureId,
   type FormerIdentity,
+  type RunComparison,
   retiredIdentities,
 } from "@raft-stress/harness/failure";
 import type { FailingCode } from "./fingerprint/anchor.ts";
@@ -26,6 +27,8 @@ export interface CauseCount {
   /** Number of runs of the test up to and including its first failure with this cause. */
   readonly firstAt: number;
   shortest: FailedRun;
+  /** The seeds of some of these runs, which a comparison with passing runs repeats. */
+  seeds?: readonly string[] | undefined;
   /** The number of these failures in each subtest of a Go test. */
   subtests?: Readonly<Record<string, number>>;
   /** The source lines mentioned in the explanations of these failures. */
@@ -56,6 +59,8 @@ export interface FailedRun
    */
   readonly sources?: Readonly<Record<string, string>>;
   readonly control?: ControlRun;
+  /** How the runs with its cause differ from passing runs. */
+  readonly comparison?: RunComparison | undefined;
 }
 
 /** A run in real time of a Go test that has failed in every simulated run. */
@@ -106,6 +111,7 @@ export function addCause(causes: Map<string, CauseCount>, added: CauseCount): vo
 
 /** The maximum number of subtests counted for a cause. Their names may be random. */
 const maxSubtests = 100;
+const maxSeeds = 20;
 
 /** Adds two counts, keeping the cause of the first. */
 export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCount {
@@ -113,6 +119,8 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
   for (const [name, count] of Object.entries(second.subtests ?? {}))
     if (subtests.has(name) || subtests.size < maxSubtests)
       subtests.set(name, (subtests.get(name) ?? 0) + count);
+  // Sorted, so that the order in which runs end makes no difference.
+  const seeds = [...new Set([...(first.seeds ?? []), ...(second.seeds ?? [])])].sort();
   return {
     ...first,
     ...(first.id === undefined &&
@@ -121,6 +129,7 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
     ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
+    ...(seeds.length > 0 && { seeds: seeds.slice(0, maxSeeds) }),
     shortest: runToShow(first.shortest, second.shortest),
     ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
     ...(second.lines && { lines: mergeLines(first.lines, second.lines) }),
@@ -146,12 +155,13 @@ export function successorsOf(counts: readonly CauseCount[]): ReadonlyMap<string,
   return successors;
 }
 
-/** Prefers a run that fails on demand, then one that has a log, and then the shorter one. */
+/** Prefers a run that fails on demand, then one with branches or a log, and then the shorter one. */
 function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
   const logs = ({ log }: FailedRun) => Number(log !== undefined);
+  const branches = ({ comparison }: FailedRun) => Math.sign(comparison?.branches.length ?? 0);
   const order =
-    rank(second) - rank(first) || logs(second) - logs(first) || first.length - second.length;
+    rank(second) - rank(first) || branches(second) - branches(first) || logs(second) - logs(first) || first.length - second.length;
   return order > 0 ? second : first;
 }
 
@@ -176,6 +186,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
       ...(result.schedule === "stalls" && { stalled: 1 }),
       firstAt,
       shortest,
+      ...(external === undefined && { seeds: [result.job.seed] }),
       ...(subtests && { subtests: Object.fromEntries(subtests) }),
       ...(lines && { lines }),
     };

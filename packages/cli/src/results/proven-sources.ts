@@ -14,7 +14,7 @@ export function provenSources({ proof, explanation }: RunFailure) {
   return found.length === 0 ? undefined : Object.fromEntries(found);
 }
 
-function sourceAt(place: string): string | undefined {
+export function sourceAt(place: string): string | undefined {
   const [, file = "", line] = /^(.*):(\d+)$/.exec(place) ?? [];
   return readLines(file)[Number(line) - 1]?.trim().slice(0, 200);
 }

@@ -1,6 +1,6 @@
 import type { CodeBlock, Variation } from "@raft-stress/go";
 import type { IterationResult } from "@raft-stress/harness";
-import type { RunFailure } from "@raft-stress/harness/failure";
+import type { BranchTrace, RunFailure } from "@raft-stress/harness/failure";
 import type { CommandFact } from "./facts.ts";
 import type { LogContent } from "./log-store.ts";
 
@@ -57,6 +57,8 @@ export interface RunResult
   readonly failure?: RunFailure;
   /** What `Batch.scope` asks for. Text passes between threads much faster than objects. */
   readonly timelineJson?: string;
+  /** What `Batch.notesBranches` asks for. */
+  readonly branches?: BranchTrace;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
   /** Whether it is skipped because the test has no subtest of this name. */

@@ -1,6 +1,6 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
 import { type Proof, storedCauses } from "@raft-stress/harness/failure";
-import type { CodeRow, Timeline } from "@raft-stress/harness/timeline";
+import type { CodeRow, PinnedLine, Timeline } from "@raft-stress/harness/timeline";
 import type { ControlRun } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
@@ -16,6 +16,8 @@ export interface ReduceRequest {
   readonly failsAlways?: boolean;
   /** With --for, this cause's share of the real time. --explain-budget overrides it. */
   readonly shareMs: number;
+  /** The part of the budget that it may use, if a comparison of runs follows. */
+  readonly budgetShare?: number;
   /** Cancels the reduction, which then returns its best result so far. */
   readonly cancelSignal: AbortSignal;
   /** Shows the progress of a search that may take up to `budgetMs` real milliseconds. */
@@ -36,6 +38,8 @@ export interface Investigation {
   readonly timeline?: Timeline;
   /** By key event, the lines that ran in it. */
   readonly code?: Readonly<Record<number, readonly CodeRow[]>>;
+  /** Where the recorded run differs from passing runs. These are key events too. */
+  readonly pinned?: readonly PinnedLine[];
   readonly whyNoTimeline?: string;
   /** For Go outside a lab, the run that report.html and `next:` show. */
   readonly page?:

@@ -8,6 +8,7 @@ import type { LogStore } from "../results/log-store.ts";
 import type { RunHashes, RunResult, SaveLog } from "../results/run-result.ts";
 import type { CauseCount, Tally } from "../results/tally.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
+import type { BranchRuns } from "./branch-runs.ts";
 import type { Executor } from "./executor.ts";
 import type { CommandGoal } from "./goal.ts";
 import type { Investigation, ReduceRequest, Reduction } from "./reduction.ts";
@@ -46,6 +47,8 @@ export interface Backend {
   readonly executor: Executor;
   /** Shrinks a failure, and records the run to show. Absent if runs are not reproducible. */
   reduce?(request: ReduceRequest): Promise<Reduction>;
+  /** Returns undefined if the branches that a test takes cannot be observed. */
+  branchRuns?(test: string): BranchRuns | undefined;
   /** Builds what a recording needs. If that changes the run, it finds the failure again. */
   prepareRecording?(shown: Investigation, signal: AbortSignal): Promise<Investigation["page"]>;
   /** Repeats a run with the user's fields and source lines. Absent if those cannot be observed. */

@@ -1,4 +1,7 @@
 import { setMaxListeners } from "node:events";
+import type { PinnedLine } from "@raft-stress/harness/timeline";
+import { pinnedLinesOf } from "../reports/branch-lines.ts";
+import { type CauseComparison, comparisonShare, openComparison } from "./branches/comparison.ts";
 import { withTimeline } from "../reports/page-runs.ts";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
@@ -33,10 +36,11 @@ const timelinesMs = { usual: 120_000, withFor: 10_000 };
  * `onReduced` is called after each cause.
  */
 export async function explain(
-  { session, tally, backend, saveLog }: Command,
+  command: Command,
   cancelSignal: AbortSignal,
   onReduced: () => void,
 ): Promise<Investigations> {
+  const { session, tally, backend, saveLog } = command;
   const { options, output } = session;
   const found = new Map<string, Investigation>();
   // Without a time limit, shrinking every cause could take much longer than finding it.
@@ -50,14 +54,17 @@ export async function explain(
   const endMs = performance.now() + (options.for ?? Number.POSITIVE_INFINITY) / 2;
   const shareOf = (searches: number) =>
     1000 * Math.floor((endMs - performance.now()) / searches / 1000);
-  const keep = (cause: Cause, reduction: Reduction): Cause => {
-    if (reduction.type === "recorded") found.set(cause.key, reduction);
-    const { control } = reduction;
-    const shortest = { ...reducedRun(reduction, cause.shortest), ...(control && { control }) };
+  const show = (cause: Cause, shortest: FailedRun): Cause => {
     replaceShortest(tally, cause, shortest);
     onReduced();
     return { ...cause, shortest };
   };
+  const keep = (cause: Cause, reduction: Reduction): Cause => {
+    if (reduction.type === "recorded") found.set(cause.key, reduction);
+    const { control } = reduction;
+    return show(cause, { ...reducedRun(reduction, cause.shortest), ...(control && { control }) });
+  };
+  const compared = new Map<string, { cause: Cause; comparing: CauseComparison }>();
   const mainCauses = Math.min(causes.length, explainedCauses);
   const postponed: [Cause, Refine][] = [];
   for (const [i, cause] of causes.entries()) {
@@ -67,13 +74,16 @@ export async function explain(
     const { log } = cause.shortest;
     // A replay of this log may continue the search, and then needs the count.
     if (log !== undefined && runs !== undefined) addRunsToShowFix(log, runs);
+    const shareMs = Math.max(fairMs, i < mainCauses ? minShareMs : minOtherShareMs);
+    const comparing = openComparison(command, cause, shareMs);
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
       failsAlways: cause.tests.some(
         ({ tally }) => tally.test.name === cause.shortest.job.test && tally.failed === tally.total,
       ),
-      shareMs: Math.max(fairMs, i < mainCauses ? minShareMs : minOtherShareMs),
+      shareMs,
+      budgetShare: comparing ? 1 - comparisonShare : 1,
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
       saveLog: (result) =>
@@ -82,6 +92,10 @@ export async function explain(
     const reduced = keep(cause, reduction);
     if (reduction.type === "recorded" && reduction.refine)
       postponed.push([reduced, reduction.refine]);
+    if (comparing === undefined || reduction.type === "notRepeated" || cancelSignal.aborted) continue;
+    const comparison = await comparing.compare(reduced.shortest, cancelSignal);
+    const withComparison = show(reduced, { ...reduced.shortest, comparison });
+    if (comparison?.branches.length) compared.set(cause.key, { cause: withComparison, comparing });
   }
   for (const [i, [cause, refine]] of postponed.entries()) {
     if (cancelSignal.aborted) break;
@@ -95,17 +109,30 @@ export async function explain(
   const signal = AbortSignal.any([cancelSignal, limit]);
   const line = "raft-stress: recording the servers' fields for report.html (Ctrl-C skips it) ...";
   const notice = setTimeout(() => process.stderr.isTTY && output.notify(line), 2000);
-  for (const [key, investigation] of found)
-    found.set(key, await recorded(investigation, backend, found.size, signal));
+  for (const [key, investigation] of found) {
+    const linesIn: LinesIn = async (page) => {
+      if (!compared.has(key)) return [];
+      const { cause, comparing } = compared.get(key)!;
+      if (page?.otherLog === undefined) return pinnedLinesOf(cause.shortest.comparison);
+      const comparison = await comparing.shownIn(failedRun(page.run, page.otherLog), signal);
+      show(cause, { ...cause.shortest, comparison });
+      return pinnedLinesOf(comparison);
+    };
+    found.set(key, await recorded(investigation, backend, found.size, linesIn, signal));
+  }
   clearTimeout(notice);
   return found;
 }
+
+/** Returns where the run of a page differs from passing runs. */
+type LinesIn = (page: Investigation["page"]) => Promise<readonly PinnedLine[]>;
 
 /** Adds the timeline for report.html. `causes` is how many share the page. */
 async function recorded(
   found: Investigation,
   backend: Backend,
   causes: number,
+  linesIn: LinesIn,
   signal: AbortSignal,
 ): Promise<Investigation> {
   const { test: fullName } = found.run.job;
@@ -120,9 +147,10 @@ async function recorded(
     const note = `raft-stress could not record this run; please report this: ${error}`;
     if (!signal.aborted) return { ...found, page: { run: found.run, note } };
   }
-  if (page === undefined) return withTimeline(found, backend, causes, signal);
+  const pinned = await linesIn(page);
+  if (page === undefined) return withTimeline({ ...found, pinned }, backend, causes, signal);
   const run = named(page.run, fullName);
-  const withRecords = await withTimeline({ ...found, run }, backend, causes, signal);
+  const withRecords = await withTimeline({ ...found, run, pinned }, backend, causes, signal);
   return { ...withRecords, run: found.run, page: { ...page, run } };
 }
 

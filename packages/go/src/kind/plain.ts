@@ -7,6 +7,7 @@ import {
 import type { RunReader } from "../engine/run/reader.ts";
 import type { ScheduleProfile } from "../engine/run/schedule.ts";
 import type { RecorderFacts } from "../recorder/instrumentation.ts";
+import { BranchRecords } from "../recorder/branch-trace.ts";
 import { judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { PlainTimeline } from "./plain-timeline.ts";
@@ -41,13 +42,14 @@ export const scheduleHooks: Instrument = ({ packages }) => {
 };
 
 function plainReader(
-  { context, scope }: ReadRequest,
+  { context, scope, notesBranches }: ReadRequest,
   { nodeLayout }: RecorderFacts,
 ): RunReader<KindFindings> {
   const timeline = scope && new PlainTimeline(scope, nodeLayout);
+  const branches = notesBranches ? new BranchRecords() : undefined;
   return {
     take: () => false,
-    note: (part, virtualMs, event = 0) => timeline?.add(part, virtualMs, event),
+    note: (part, virtualMs, event = 0) => (timeline ?? branches)?.add(part, virtualMs, event),
     wantedNotes: (event) => timeline?.wantedAt(event),
     finish(run, output) {
       const verdict = judge([...stopCheckers, ...endCheckers], { run, output, context });
@@ -59,6 +61,7 @@ function plainReader(
           failure && isRepeatable ? { ...verdict, failure: { ...failure, observed } } : verdict,
         ...(run.lastEvent !== undefined && { events: run.lastEvent }),
         timeline: timeline?.finish(run, output, failure),
+        branches: branches?.trace(failure, run.virtualMs),
       };
     },
   };
@@ -69,11 +72,12 @@ export const plainKind: TestKind<RecorderFacts> = {
   addedTests: () => [],
   instrument: (_, inner) => inner,
   recordedBinaries: () => "all",
+  notesBranches: true,
   owns: () => true,
   planOf: () => undefined,
   // Real servers share the profile, but file points would change the runs of their seeds.
   profile: () => ({ ...plainProfile, hasFilePoints: true }),
   reader: plainReader,
-  explainBudgetMs: 20_000,
+  explainBudgetMs: 30_000,
   breakAt: "failure",
 };

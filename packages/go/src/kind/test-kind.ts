@@ -1,5 +1,5 @@
 import type { TraceEntry } from "@raft-stress/harness/explain";
-import type { Verdict } from "@raft-stress/harness/failure";
+import type { BranchTrace, Verdict } from "@raft-stress/harness/failure";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
 import type { Build, Instrumentation } from "../engine/build/instrumentation.ts";
@@ -27,6 +27,8 @@ export interface TestKind<Known = unknown> {
   recordedBinaries(directory: string): RecordedBinaries;
   /** Whether a timeline needs the `numbering` of an earlier execution. */
   readonly numbersEventsLater?: boolean;
+  /** Whether its reader supports `ReadRequest.notesBranches`. */
+  readonly notesBranches?: boolean;
   /** Whether a test of the compiled package is of this kind. */
   owns(test: string, known: Known): boolean;
   /** The faults that a seed injects, or undefined if the test has no plan. */
@@ -58,6 +60,8 @@ export interface ReadRequest {
   /** If it is given, the records become a timeline instead of an explanation. */
   readonly scope?: Scope | undefined;
   readonly numbering?: EventNumbering | undefined;
+  /** See `EngineJob`. */
+  readonly notesBranches?: boolean | undefined;
   /** See `Variation`. */
   readonly codeHooks?: boolean | undefined;
   /** Whether to return the calls between a lab's servers. */
@@ -87,6 +91,8 @@ export interface KindFindings {
   readonly entries?: readonly TraceEntry[];
   /** Only if the job has a scope. */
   readonly timeline?: Timeline | undefined;
+  /** Only if the job has `notesBranches`. */
+  readonly branches?: BranchTrace | undefined;
   /** Only with the trace of real servers. */
   readonly numbering?: EventNumbering | undefined;
 }

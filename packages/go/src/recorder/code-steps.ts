@@ -49,6 +49,7 @@ export class CodeSteps {
       return { steps, isInKill: open?.isInKill ?? false };
     }
     const site = this.#siteOf(record, open);
+    if (site.step === "end") return { steps, isInKill: open?.isInKill ?? false };
     if (open === undefined) {
       const isInKill = site.function.name === "Kill" || caller?.isInKill === true;
       const { receiver } = record;

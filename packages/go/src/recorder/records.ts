@@ -34,12 +34,19 @@ export type Patch = readonly [
 ];
 
 /** The type `step` of hooks/steps.go. */
-export interface StepSite extends Pick<CodeStep, "step" | "line" | "reads"> {
+export interface StepSite extends Pick<CodeStep, "line" | "reads"> {
+  readonly step: CodeStep["step"] | "end";
   readonly function: Omit<SourceFunction, "file"> & { readonly hasObject?: boolean };
   readonly lastLine: number;
   readonly sources?: readonly string[];
   readonly operator?: string;
   readonly isDuration?: boolean;
+}
+
+/** See hooks/branches.go. */
+interface BranchSite extends StepSite {
+  readonly branch: { readonly decision?: number; readonly isInTest?: boolean };
+  readonly at: number;
 }
 
 /** The type `writeSite` of hooks/object_writes.go. */
@@ -171,6 +178,8 @@ interface Fields {
   "+fail": { test: string };
   /** A stall or a slow line begins. */
   "+delay": { delayNs: number };
+  /** A process takes a branch for the first time. A condition has a result. */
+  "+branch": { site: BranchSite; isTrue?: boolean };
 }
 
 export type Kind = keyof Fields;
@@ -219,6 +228,7 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   "+log": ["text"],
   "+fail": ["test"],
   "+delay": ["delayNs"],
+  "+branch": ["site", "isTrue"],
 };
 
 export type ExecutionRecord<Kinds extends Kind = Kind> = {

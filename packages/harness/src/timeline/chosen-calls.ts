@@ -130,10 +130,10 @@ const loopingCalls = new WeakMap<Call, boolean>();
 /** Returns the step of an event's anchor, or the one at which its goroutine is stalled or waits. */
 function anchorOf(timeline: Timeline, event: number): number | undefined {
   const { entries, waits = [], hasObjects } = timeline;
-  if (!hasObjects) return undefined;
   const owners = statementsOf(timeline);
   const marked = entries.findIndex((it) => it.event === event && it.isAnchor);
   if (marked >= 0) return stepNear(timeline, owners, marked);
+  if (!hasObjects) return undefined;
   const observed = stepOfObservation(timeline, event);
   if (observed !== undefined) return observed;
   const [wait, ...others] = waits.filter(({ sinceEvent }) => sinceEvent === event);

@@ -14,3 +14,4 @@ export * from "./state.ts";
 export * from "./timeline.ts";
 export * from "./values.ts";
 export * from "./wording.ts";
+export { type PinnedLine, stepAtLine, withPinnedLines } from "./pinned-lines.ts";

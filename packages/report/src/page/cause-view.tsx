@@ -19,7 +19,7 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
   const { run, keyEvents } = cause;
   // Without a selected event, select the cause.
   const [chosen, setChosen] = useState(
-    keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1),
+    keyEvents[cause.opensAt ?? -1] ?? keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1),
   );
   const keyEvent = keyEvents.find((it) => it === chosen && it.event === (route.event ?? it.event));
   const choose = (next: KeyEvent | undefined) => {

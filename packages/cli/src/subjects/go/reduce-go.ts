@@ -26,7 +26,7 @@ export async function reduceGo(
   const needsControl = budgetMs >= minBudgetMs && !replayedLog && !startTime;
   const controlling = needsControl ? controlRun(experiments, request, budgetMs) : undefined;
   const proving = prove(experiments, request, {
-    budgetMs,
+    budgetMs: budgetMs * (request.budgetShare ?? 1),
     recordingMs: options.for === undefined ? Number.POSITIVE_INFINITY : recordingWithForMs,
     isBudgetGiven: explainBudget !== undefined,
     replayedLog,

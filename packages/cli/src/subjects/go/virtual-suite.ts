@@ -24,6 +24,7 @@ import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { lineNamer } from "./anchors.ts";
+import { goBranchRuns } from "./branch-runs.ts";
 import { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { checkPlanText } from "./cluster/select-cluster.ts";
 import { trialSaver } from "./cluster/trial-log.ts";
@@ -249,6 +250,7 @@ function backend(
     executor,
     reduce: async (request) =>
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
+    branchRuns: (test) => goBranchRuns(goRuns, test, options),
     origin,
     ...(!tests.isLab && { prepareRecording: (...shown) => pages.prepare(...shown) }),
     recordTimeline: (...recorded) => pages.record(...recorded),

@@ -8,6 +8,7 @@ import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { scriptBranchRuns } from "./branch-runs.ts";
 import { implementationFiles, startPool, supportedTests } from "./implementation.ts";
 import { codeAt, sourcesOf } from "./sources.ts";
 import { userTestsOf } from "./user-tests.ts";
@@ -117,7 +118,7 @@ function goCommandFor({ patterns, options }: OpenRequest["request"]): string | u
 }
 
 /** The default of --explain-budget. */
-const defaultBudgetMs = 2000;
+const defaultBudgetMs = 3000;
 
 function backend(
   executor: Executor,
@@ -133,6 +134,7 @@ function backend(
   return {
     executor,
     ...(settings.clock === "virtual" && { reduce }),
+    ...(bundlesOf(setup).length > 0 && { branchRuns: () => scriptBranchRuns(executor, budgetMs) }),
     ...((setup.raft ?? setup.kv) && {
       async recordTimeline({ job, failure }, scope, signal) {
         const { recordInPool } = await import("./workers/record-in-pool.ts");

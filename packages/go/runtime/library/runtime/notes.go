@@ -15,7 +15,7 @@ import "unsafe"
 //go:nosplit
 //go:noinline
 func RaftStressNote(kind string, isWhole bool, values []any) {
-	if !RaftStressHasNotes() || kind[0] == '+' && !raftStressHasTimeline() {
+	if !RaftStressHasNotes() || !raftStressIsNoted(kind) {
 		return
 	}
 	note := raftStressNote{kind, isWhole, values, getfp()}
@@ -24,6 +24,8 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 		if !raftStressIsLab() {
 			if raftStressHasTimeline() {
 				hidden.writeOutsideLab()
+			} else if raftStressHasBranches() {
+				hidden.write()
 			}
 			return
 		}

@@ -6,13 +6,14 @@ package runtime
 
 import "unsafe"
 
-var raftStressHasNotes, raftStressIsTimeline bool
+var raftStressHasNotes, raftStressIsTimeline, raftStressNotesBranches bool
 
 // The host always sets this variable, so that it takes the same memory in all runs.
 func init() {
 	notes := gogetenv("RAFT_STRESS_NOTES")
-	raftStressHasNotes, raftStressIsTimeline = notes == "1" || notes == "2", notes == "2"
-	RaftStressHasSteps = raftStressIsTimeline
+	raftStressIsTimeline, raftStressNotesBranches = notes == "2", notes == "3"
+	RaftStressHasSteps = raftStressIsTimeline || raftStressNotesBranches
+	raftStressHasNotes = notes == "1" || RaftStressHasSteps
 }
 
 // RaftStressHasNotes lets frequent hooks save the work of collecting their values.
@@ -34,6 +35,7 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 }
 
 func raftStressHasTimeline() bool { return raftStressIsTimeline }
+func raftStressHasBranches() bool { return raftStressNotesBranches }
 
 //go:nosplit
 func raftStressKnownWish() int32 { return raftStressWish }

@@ -30,7 +30,10 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 //go:nosplit
 func raftStressHasTimeline() bool { return raftStressShared.hasTimeline }
 
-func init() { RaftStressHasSteps = raftStressHasTimeline() }
+//go:nosplit
+func raftStressHasBranches() bool { return raftStressShared.hasBranches }
+
+func init() { RaftStressHasSteps = raftStressHasTimeline() || raftStressHasBranches() }
 
 // raftStressKnownWish returns the host's latest answer, or all bits if that holds no longer.
 //

@@ -74,6 +74,7 @@ func raftStressStart(seed []byte) {
 	raftStressJoin(uint32(slot))
 	if notes != 0 {
 		raftStressShared.hasNotes, raftStressShared.hasTimeline = true, notes == 2
+		raftStressShared.hasBranches = notes == 3
 	}
 	if endsAtOnce != 0 {
 		raftStressLeave()

@@ -51,8 +51,8 @@ type raftStressSharedMemory struct {
 	// Whether notes are written, and whether stacks go to the host instead of the log.
 	hasNotes, sendsStacks bool
 	// Whether the notes of the timeline are written too, and the number of all notes.
-	hasTimeline bool
-	notes       uint64
+	hasTimeline, hasBranches bool
+	notes                    uint64
 	// How often a goroutine has got the processor since the latest report. Each time is an event.
 	turns int32
 	// The event of that report, and what raftStressWantedNotes was told last.

@@ -103,7 +103,11 @@ func RaftStressCondition(site, text string, lastLine int, result bool, a, b any)
 //go:nosplit
 //go:noinline
 func RaftStressStep(site string, values []any) {
-	if wish := raftStressKnownWish(); wish&raftStressStepNotes == 0 {
+	if raftStressHasBranches() {
+		if !raftStressIsNewBranch(site, values) {
+			return
+		}
+	} else if wish := raftStressKnownWish(); wish&raftStressStepNotes == 0 {
 		RaftStressHasSteps = wish&raftStressLaterSteps != 0
 		return
 	}
@@ -114,6 +118,10 @@ func RaftStressStep(site string, values []any) {
 }
 
 func (note *raftStressNote) writeStep() {
+	if raftStressHasBranches() {
+		note.writeBranch()
+		return
+	}
 	if raftStressWantedNotes()&raftStressStepNotes == 0 {
 		return
 	}

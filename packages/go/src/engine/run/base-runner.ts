@@ -27,7 +27,7 @@ export interface LaunchOptions {
   readonly environment: EnvVariables;
   /** The user's environment variables, which the run can query. */
   readonly variables: EnvVariables;
-  /** What the run records: nothing (0), execution records (1), or also those for a timeline (2). */
+  /** What the run records; see `notesLevelOf`. */
   readonly notesLevel: number;
   readonly reading: unknown;
 }
@@ -39,6 +39,12 @@ export interface EngineFiles extends CopyStyle {
 
 export function closedRun(schedule: GoSchedule): EngineRun {
   return { stopped: "closed", schedule, output: Buffer.alloc(0), cpuMs: 0 };
+}
+
+function notesLevelOf({ notesBranches, hasTimeline, isRecorded }: EngineJob): number {
+  if (notesBranches) return 3;
+  if (hasTimeline) return 2;
+  return isRecorded ? 1 : 0;
 }
 
 const costPercents = { fast: 10, usual: 100, slow: 400 };
@@ -113,7 +119,7 @@ export abstract class BaseRunner {
       ...scheduleVariables(seed, schedule, profile, variation),
     };
     const costPercent = costPercents[job.machine ?? "usual"];
-    const notesLevel = job.hasTimeline ? 2 : job.isRecorded ? 1 : 0;
+    const notesLevel = notesLevelOf(job);
     const launch = { args, schedule, costPercent, environment, variables, notesLevel, reading };
     const run = await this.#runInCopy(launch, job);
     const variableHashes = variableHashesOf(run.readVariables ?? [], "", variables);

@@ -41,6 +41,8 @@ export interface EngineJob {
   readonly isRecorded?: boolean;
   /** With `isRecorded`, whether the records include the fields and the output of servers. */
   readonly hasTimeline?: boolean;
+  /** With code hooks, whether to record the first time that each branch is taken, and no more. */
+  readonly notesBranches?: boolean;
   /** Overrides the runner's `timeoutMs`. */
   readonly timeoutMs?: number;
   readonly variation?: Variation;

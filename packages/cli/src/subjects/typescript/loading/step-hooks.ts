@@ -19,7 +19,7 @@ const container = /^(?:Block|Empty|Try|Labeled)Statement$|^FunctionDeclaration$/
 const isTemporary = ({ name }: Identifier) => /^_[a-z]\d*$|^import_/.test(name);
 
 /** esbuild does not map a parenthesis, which would get an earlier line, or none at all. */
-function firstOperandOf(node: AnyNode): AnyNode {
+export function firstOperandOf(node: AnyNode): AnyNode {
   if (node.type === "ParenthesizedExpression") return firstOperandOf(node.expression);
   if (node.type === "ConditionalExpression") return firstOperandOf(node.test);
   const hasLeft = node.type === "BinaryExpression" || node.type === "LogicalExpression";
@@ -273,7 +273,7 @@ function headerOf(root: AnyNode): readonly AnyNode[] {
 }
 
 /** Reports whether the truth of a node decides what runs next, and its parts do not say it. */
-function isTested(node: AnyNode, ancestors: readonly AnyNode[]): boolean {
+export function isTested(node: AnyNode, ancestors: readonly AnyNode[]): boolean {
   const isLogical = (it: AnyNode) => it.type === "LogicalExpression" && it.operator !== "??";
   if (isLogical(node) || node.type === "ParenthesizedExpression" || node.type === "Literal")
     return false;

@@ -17,6 +17,8 @@ import { SourceEdits } from "../loading/source-edits.ts";
 import { recorderName } from "../loading/step-hooks.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
+export { BranchTracer } from "./branch-tracer.ts";
+
 interface Subject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;
 }

@@ -6,6 +6,7 @@ import { describeUserTest } from "../../../jobs/describe-tests.ts";
 import type { TestInfo } from "../../../jobs/select.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Implementation } from "../loading/load.ts";
+import type { BranchTracer } from "./branch-tracer.ts";
 import type { WorkerSetup } from "./task.ts";
 import { tuneEngine } from "./thread-settings.ts";
 
@@ -14,6 +15,8 @@ export interface LoadedSubject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;
   /** Executes a run with instrumented code. Its result has `timelineJson`. */
   record(job: Job, settings: RunSettings, scope: Scope): Promise<RunResult>;
+  /** Executes a run whose result has `branches`. */
+  noteBranches(job: Job, settings: RunSettings): Promise<RunResult>;
   readonly raft: Implementation;
   /** The tests of --tests. */
   readonly userTests: readonly TestInfo[];
@@ -53,6 +56,7 @@ export async function loadSubject(
   const userTests = await engine.loadTests(tests, clock);
   const load = (instrumented: WorkerSetup) => loadSubject(instrumented, engine);
   const isUsers = raft !== undefined || kv !== undefined;
+  let tracer: BranchTracer | undefined;
   return {
     run(job, plain) {
       const recordTimeline = (scope: Scope) =>
@@ -69,6 +73,10 @@ export async function loadSubject(
       const request = { setup, job, settings, scope, load };
       const { result, timeline } = await loadRecording().recordRun(request);
       return { ...result, timelineJson: JSON.stringify(timeline) };
+    },
+    noteBranches(this: LoadedSubject, job, settings) {
+      tracer ??= new (loadRecording().BranchTracer)(setup, load);
+      return tracer.run(job, settings, this.run);
     },
     raft: implementation,
     userTests: userTests.map(describeUserTest),

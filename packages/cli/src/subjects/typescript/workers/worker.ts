@@ -1,6 +1,6 @@
 // The main module of a worker thread. It executes the runs of a batch one after the other.
 import { threadId, workerData } from "node:worker_threads";
-import type { RunSettings } from "@raft-stress/harness";
+import type { Job, RunSettings } from "@raft-stress/harness";
 import { progressCells } from "@raft-stress/harness/progress";
 import type { Batch, BatchResults } from "../../../running/executor.ts";
 import type { CoverageRecorder } from "../coverage/recorder.ts";
@@ -64,15 +64,17 @@ async function runBatch(
     synchronous: setup.raft === undefined && setup.kv === undefined,
     progress,
   };
+  const run = (job: Job) => {
+    if (batch.scope) return subject.record(job, settings, batch.scope);
+    return batch.notesBranches ? subject.noteBranches(job, settings) : subject.run(job, settings);
+  };
   const failuresLeft: Record<string, number> = { ...batch.failuresLeft };
   const results: BatchResults[number][] = [];
   for (const [position, job] of batch.jobs.entries()) {
     if ((failuresLeft[job.test] ?? 1) <= 0) continue;
     progress.fill(0);
     Atomics.store(progress, progressCells.job, position + 1);
-    const result = batch.scope
-      ? await subject.record(job, settings, batch.scope)
-      : await subject.run(job, settings);
+    const result = await run(job);
     if (result.outcome !== "pass" && failuresLeft[job.test] !== undefined)
       failuresLeft[job.test]! -= 1;
     results.push([position, result]);

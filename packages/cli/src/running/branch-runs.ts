@@ -1,0 +1,24 @@
+// What a subject provides so that its failing runs can be compared with its passing ones.
+import type { BranchTrace } from "@raft-stress/harness/failure";
+import type { RunResult } from "../results/run-result.ts";
+
+export interface TracedJob extends Pick<RunResult, "job" | "variation"> {
+  /** If the cause is a hang, the virtual time after which a run may be counted as one. */
+  readonly hangsAfterMs?: number | undefined;
+}
+
+export interface TracedRun {
+  readonly result: RunResult;
+  readonly trace: BranchTrace;
+}
+
+export interface BranchRuns {
+  /** The real time for explaining one cause, of which the comparison gets a part. */
+  readonly budgetMs: number;
+  /** Whether `logs --code` can show the steps of the test itself. */
+  readonly recordsTests: boolean;
+  /** Returns undefined if the run has no verdict. The first call may build the code again. */
+  run(job: TracedJob, signal: AbortSignal): Promise<TracedRun | undefined>;
+  /** Changes a fresh seed so that it selects the same kind of schedule as `model`. */
+  seedLike?(fresh: string, model: string): string;
+}

@@ -1,0 +1,143 @@
+// Gathers the runs for a comparison. When it stops depends only on the numbers of runs and on the
+// time, never on their branches, which would favour a difference that is due to chance.
+import type { Job } from "@raft-stress/harness";
+import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
+import type { BranchRuns, TracedJob, TracedRun } from "../../running/branch-runs.ts";
+import type { Sample } from "./separate.ts";
+
+export interface SeededSample extends Sample {
+  readonly seed: string;
+}
+
+/** The state of a search, which a later command can continue. */
+export interface Gathered {
+  readonly failing: SeededSample[];
+  readonly passing: SeededSample[];
+  /** Seeds that have failed with the cause, and have not been repeated yet. */
+  readonly knownSeeds: string[];
+  /** The number of runs so far, including those that were not kept. */
+  runs: number;
+}
+
+export interface Search {
+  readonly source: BranchRuns;
+  readonly job: Job;
+  /** What makes most runs fail, if experiments have found that. */
+  readonly forcing: TracedJob["variation"];
+  readonly isHang: boolean;
+  readonly capacity: number;
+  readonly budgetMs: number;
+  readonly signal: AbortSignal;
+  hasCause(run: TracedRun): boolean;
+  onProgress(runs: number): void;
+}
+
+const wanted = { failing: 20, passing: 100 };
+/** If one of the groups is rare, a search settles for these after so many runs. */
+const sufficient = { failing: 8, passing: 20, runs: 300 };
+/** One command adds at most so many runs, whatever its budget. */
+const maxRuns = 3000;
+/** Without a pass in so many runs, the test counts as one that always fails. */
+const maxRunsWithoutPass = 30;
+/** The runs of a round are chosen together, so that the result does not depend on -p. */
+const roundSize = 6;
+
+export function hasEnough({ failing, passing }: Gathered): boolean {
+  return failing.length >= sufficient.failing && passing.length >= sufficient.passing;
+}
+
+export function failsAlways({ passing, runs }: Gathered): boolean {
+  return passing.length === 0 && runs >= maxRunsWithoutPass;
+}
+
+function isComplete(gathered: Gathered): boolean {
+  const { failing, passing, runs } = gathered;
+  if (failing.length >= wanted.failing && passing.length >= wanted.passing) return true;
+  return failsAlways(gathered) || (runs >= sufficient.runs && hasEnough(gathered));
+}
+
+/** Adds runs to `gathered` until it is complete or the budget is used. */
+export async function gather(gathered: Gathered, search: Search): Promise<void> {
+  const { budgetMs } = search;
+  const startMs = performance.now();
+  const runsBefore = gathered.runs;
+  while (!isComplete(gathered) && gathered.runs - runsBefore < maxRuns) {
+    const usedShare = (performance.now() - startMs) / budgetMs;
+    if (usedShare >= 1 || search.signal.aborted) return;
+    // Runs that fail by themselves are better evidence, so they get the first chance.
+    const mayForce = usedShare > 0.4 || gathered.runs >= sufficient.runs;
+    const jobs = Array.from({ length: roundSize }, () => nextJob(gathered, search, mayForce));
+    const runs = await runAll(jobs, search, startMs + budgetMs);
+    for (const [i, job] of jobs.entries()) keep(gathered, job, runs[i], search);
+    search.onProgress(gathered.runs);
+  }
+}
+
+interface PlannedJob extends TracedJob {
+  readonly origin: "known" | "fresh" | "forced";
+}
+
+function nextJob(gathered: Gathered, search: Search, mayForce: boolean): PlannedJob {
+  const { source, job, forcing, isHang } = search;
+  const { failing, passing, knownSeeds } = gathered;
+  gathered.runs++;
+  const { runs } = gathered;
+  const longestPassMs = Math.max(...passing.map(({ endMs }) => endMs));
+  const hangsAfterMs = isHang && passing.length > 0 ? 2 * longestPassMs + 1000 : undefined;
+  const planned = (seed: string, origin: PlannedJob["origin"]): PlannedJob => ({
+    job: { ...job, seed },
+    origin,
+    hangsAfterMs,
+  });
+  // The groups grow side by side, because the budget may end at any time.
+  const wantsFailure = runs % 3 === 0 && failing.length < wanted.failing;
+  const known = wantsFailure ? knownSeeds.shift() : undefined;
+  if (known !== undefined) return planned(known, "known");
+
+  const fresh = formatSeed(runSeed(parseSeed(job.seed)!, `branches of ${job.test}`, runs));
+  const unforced = failing.filter(({ isForced }) => !isForced);
+  const isForcing = mayForce && unforced.length < sufficient.failing;
+  if (forcing !== undefined && isForcing && runs % 2 === 0)
+    return { ...planned(fresh, "forced"), variation: forcing };
+
+  // Like is compared with like, unless the schedules of the failing runs hardly ever pass.
+  const lacksPasses = passing.length < failing.length;
+  const model = unforced[runs % unforced.length]?.seed ?? job.seed;
+  const similar = lacksPasses ? undefined : source.seedLike?.(fresh, model);
+  return planned(similar ?? fresh, "fresh");
+}
+
+async function runAll(jobs: readonly TracedJob[], search: Search, endMs: number) {
+  const late = new AbortController();
+  const stop = () => late.abort();
+  const timer = setTimeout(stop, Math.min(endMs - performance.now(), 2 ** 31 - 1));
+  search.signal.addEventListener("abort", stop);
+  const runs: (TracedRun | undefined)[] = [];
+  const waiting = jobs.entries();
+  const work = async () => {
+    for (const [i, job] of waiting)
+      if (!late.signal.aborted) runs[i] = await search.source.run(job, late.signal);
+  };
+  try {
+    await Promise.all(Array.from({ length: search.capacity }, work));
+    return runs;
+  } finally {
+    clearTimeout(timer);
+    search.signal.removeEventListener("abort", stop);
+  }
+}
+
+function keep(gathered: Gathered, planned: PlannedJob, run: TracedRun | undefined, search: Search) {
+  const { seed } = planned.job;
+  if (run === undefined) {
+    if (planned.origin === "known") gathered.knownSeeds.push(seed);
+    return;
+  }
+  const { outcome, isSkipped, excused } = run.result;
+  const sample = { ...run.trace, seed, isForced: planned.origin === "forced" };
+  const hasPassed = outcome === "pass" && !isSkipped && excused === undefined;
+  const similarPasses = gathered.passing.filter(({ isForced }) => isForced === sample.isForced);
+  if (hasPassed && similarPasses.length < wanted.passing) gathered.passing.push(sample);
+  if (search.hasCause(run) && gathered.failing.length < wanted.failing)
+    gathered.failing.push(sample);
+}

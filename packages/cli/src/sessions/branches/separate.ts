@@ -1,0 +1,199 @@
+// Finds the branches that separate failing runs from passing runs. It knows neither the language
+// nor the tested system.
+//
+// Most differences are consequences of the failure, so a run counts as evidence only for what it
+// does while the runs of the other group are still comparable:
+//
+// - A failing run counts until a passing run would have ended. After that, timers fire only because
+//   it hangs. Its test's own last steps, which lead to the failed assertion, do not count.
+// - A passing run counts until its test gets further than those of the failing runs, or until those
+//   have ended. All that follows, such as the clean-up, is missing from them anyway.
+import type { Branch, BranchTrace, BranchVisit } from "@raft-stress/harness/failure";
+import { pValueOfRise } from "../../results/significance.ts";
+
+export interface Sample extends BranchTrace {
+  /** Whether the run had a delay that provokes the failure. Such a delay has side effects too. */
+  readonly isForced: boolean;
+}
+
+export interface Samples<Each = Sample> {
+  readonly failing: readonly Each[];
+  readonly passing: readonly Each[];
+}
+
+export interface Difference {
+  readonly branch: Branch;
+  readonly kind: "taken" | "skipped";
+  /** How many runs of each group take, or skip, the branch at any time. */
+  readonly failing: number;
+  readonly passing: number;
+}
+
+interface Candidate extends Difference {
+  /** The share of the failing runs that show the difference, minus that of the passing ones. */
+  readonly effect: number;
+  readonly pValue: number;
+  /** The typical number of other branches that a run has taken before. */
+  readonly position: number;
+}
+
+/** The probability of naming any branch although none is related to the failure. */
+const falseAlarmRate = 0.01;
+const minFailingShare = 0.7;
+const minEffect = 0.4;
+/** Branches whose effect is this close to the best one's are ranked by their time alone. */
+const similarEffect = 0.2;
+const maxBranches = 3;
+/** Fewer passing runs with a forced delay say nothing about its side effects. */
+const minForcedPasses = 5;
+
+class Run {
+  readonly sample: Sample;
+  /** The position of each branch among the visits. */
+  readonly positions: ReadonlyMap<string, number>;
+  readonly decisions: ReadonlySet<string | undefined>;
+  /** The branches that count as evidence. */
+  comparable: ReadonlySet<string> = new Set();
+
+  constructor(sample: Sample) {
+    this.sample = sample;
+    this.positions = new Map(sample.visits.map(({ branch }, position) => [branch.id, position]));
+    this.decisions = new Set(sample.visits.map(({ branch }) => branch.decision));
+  }
+
+  takes({ id }: Branch): boolean {
+    return this.positions.has(id);
+  }
+}
+
+/** Returns at most three, the earliest first. `isKnown` excludes what the report says anyway. */
+export function separatingBranches(
+  samples: Samples,
+  isKnown: (branch: Branch) => boolean = () => false,
+): readonly Difference[] {
+  if (samples.failing.length === 0 || samples.passing.length === 0) return [];
+  const runs = {
+    failing: samples.failing.map((sample) => new Run(sample)),
+    passing: samples.passing.map((sample) => new Run(sample)),
+  };
+  const all = [...runs.failing, ...runs.passing];
+  const visits = all.flatMap(({ sample }) => sample.visits);
+  const branches = [...new Map(visits.map(({ branch }) => [branch.id, branch])).values()];
+  markComparable(runs, branches);
+
+  const varying = branches.filter(
+    (branch) => branch.decision !== undefined && !all.every((run) => run.takes(branch)),
+  );
+  // Bonferroni's correction, for two directions. Branches that the same runs take are one test.
+  const patterns = new Set(varying.map((branch) => all.map((run) => +run.takes(branch)).join("")));
+  const maxPValue = falseAlarmRate / (2 * patterns.size);
+  const candidates = varying
+    .filter((branch) => !isKnown(branch))
+    .flatMap((branch) => candidateFor(branch, runs) ?? [])
+    .filter(({ pValue }) => pValue <= maxPValue);
+  return choose(candidates);
+}
+
+function markComparable({ failing, passing }: Samples<Run>, branches: readonly Branch[]): void {
+  const usual = branches.filter((branch) => shareOf(passing, (run) => run.takes(branch)) >= 0.9);
+  const unreached = usual.filter((branch) => shareOf(failing, (run) => run.takes(branch)) <= 0.2);
+  const isUsualStep = isStepAmong(usual);
+  const isUnreachedStep = isStepAmong(unreached);
+  const endsOf = (runs: readonly Run[]) => runs.map(({ sample }) => sample.endMs);
+  const idsOf = (visits: readonly BranchVisit[]) => new Set(visits.map(({ branch }) => branch.id));
+
+  const passingEndMs = quantile(endsOf(passing), 0.5);
+  for (const run of failing) {
+    const { visits } = run.sample;
+    const lastUsualStep = visits.findLastIndex(isUsualStep);
+    const kept = visits.filter(({ isOfTest }, position) => !isOfTest || position < lastUsualStep);
+    run.comparable = idsOf(kept.filter(isBefore(passingEndMs)));
+  }
+
+  const failingEndMs = quantile(endsOf(failing), 0.2);
+  for (const run of passing) {
+    const { visits } = run.sample;
+    const end = visits.findIndex(isUnreachedStep);
+    const kept = end === -1 ? visits : visits.slice(0, end);
+    run.comparable = idsOf(kept.filter(isBefore(failingEndMs)));
+  }
+}
+
+function isStepAmong(branches: readonly Branch[]) {
+  const ids = new Set(branches.map(({ id }) => id));
+  return ({ isOfTest, branch }: BranchVisit) => isOfTest && ids.has(branch.id);
+}
+
+function isBefore(endMs: number) {
+  return ({ atMs, delayedMs }: BranchVisit) => atMs - delayedMs <= endMs;
+}
+
+/** Evidence that does not count can only weaken a candidate, so the p-value stays conservative. */
+function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candidate | undefined {
+  const takes = (run: Run) => run.takes(branch);
+  const takesInTime = (run: Run) => run.comparable.has(branch.id);
+  const choosesOther = (run: Run) => !takes(run) && run.decisions.has(branch.decision);
+  const isTaken = shareOf(failing, takes) > shareOf(passing, takes);
+  const supports = isTaken ? takesInTime : choosesOther;
+  const contradicts = isTaken ? takes : (run: Run) => !takesInTime(run);
+
+  const failingShare = shareOf(failing, supports);
+  const effect = failingShare - shareOf(passing, contradicts);
+  if (failingShare < minFailingShare || effect < minEffect) return undefined;
+
+  // A mere side effect of a forced delay is missing from the other failing runs, or also occurs in
+  // the runs that pass despite the delay.
+  const unforced = failing.filter(({ sample }) => !sample.isForced);
+  if (unforced.length > 0 && shareOf(unforced, supports) < minFailingShare) return undefined;
+  const forced = passing.filter(({ sample }) => sample.isForced);
+  const forcedEffect = failingShare - shareOf(forced, contradicts);
+  if (forced.length >= minForcedPasses && forcedEffect < minEffect) return undefined;
+
+  const positions = (isTaken ? failing : passing).flatMap(
+    (run) => run.positions.get(branch.id) ?? [],
+  );
+  return {
+    branch,
+    kind: isTaken ? "taken" : "skipped",
+    failing: failing.filter((run) => takes(run) === isTaken).length,
+    passing: passing.filter((run) => takes(run) === isTaken).length,
+    effect,
+    pValue: pValueOfRise(
+      { failed: passing.filter(contradicts).length, total: passing.length },
+      { failed: failing.filter(supports).length, total: failing.length },
+    ),
+    position: quantile(positions, 0.5),
+  };
+}
+
+function choose(candidates: readonly Candidate[]): readonly Candidate[] {
+  const best = Math.max(...candidates.map(({ effect }) => effect));
+  const byTime = (a: Candidate, b: Candidate) => a.position - b.position;
+  // If failing runs take one result of a condition, they often skip the other.
+  const isMirror = ({ kind, branch }: Candidate) =>
+    kind === "skipped" &&
+    candidates.some((it) => it.kind === "taken" && it.branch.decision === branch.decision);
+  const strong = candidates
+    .filter((each) => !isMirror(each) && each.effect >= best - similarEffect)
+    .toSorted(byTime);
+  // A later branch of the same function is mostly within the first.
+  const functionOf = ({ branch }: Candidate) => branch.place.replace(/\d+$/, branch.function);
+  return strong
+    .filter((each) => each === strong.find((other) => functionOf(other) === functionOf(each)))
+    .slice(0, maxBranches);
+}
+
+/** Returns where a run shows a difference; undefined if it is among the runs that do not. */
+export function visitOf({ branch, kind }: Difference, { visits }: BranchTrace) {
+  const own = visits.find((visit) => visit.branch.id === branch.id);
+  if (kind === "taken") return own;
+  return own ? undefined : visits.findLast((visit) => visit.branch.decision === branch.decision);
+}
+
+function shareOf(runs: readonly Run[], holds: (run: Run) => boolean): number {
+  return runs.filter(holds).length / runs.length;
+}
+
+function quantile(values: readonly number[], share: number): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(share * values.length)]!;
+}

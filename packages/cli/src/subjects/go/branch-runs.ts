@@ -1,0 +1,31 @@
+// Runs a plain Go test with the hooks that record its code, which then note only its branches.
+import type { Options } from "../../options/table.ts";
+import type { BranchRuns } from "../../running/branch-runs.ts";
+import type { GoRuns } from "./record-timeline.ts";
+import { hasNoVerdict } from "./virtual-runs.ts";
+
+/** The last byte of a seed chooses the kind of delays and the order of goroutines. */
+export function seedLike(fresh: string, model: string): string {
+  return fresh.slice(0, -2) + model.slice(-2);
+}
+
+export function goBranchRuns(goRuns: GoRuns, test: string, options: Options) {
+  const { runner } = goRuns;
+  if (!runner.canNoteBranches(test)) return undefined;
+  const runs = goRuns.newRuns();
+  // --slow-lines repeats a failure that has been explained already.
+  const defaultMs = options.slowLines ? 0 : runner.kindOf(test).explainBudgetMs;
+  return {
+    budgetMs: options.explainBudget ?? defaultMs,
+    recordsTests: true,
+    seedLike,
+    run(traced, signal) {
+      const variation = { ...traced.variation, codeHooks: true };
+      const how = { variation, signal, isTrial: true, notesBranches: true };
+      return runs.runAndDiscard(traced.job, how, (judged) => {
+        const trace = judged.run.branches;
+        return trace && !hasNoVerdict(judged) ? { result: judged.result, trace } : undefined;
+      });
+    },
+  } satisfies BranchRuns;
+}
