@@ -21,7 +21,7 @@ export const ciFiles = [
   "cli/test/options/{effects,skip-invariants}",
   "cli/test/results/{accepted/earlier-versions,full-disk,history/history}",
   "cli/test/{reports/panel,running/conclusion,terminal/interrupt,transcripts/transcripts}",
-  "cli/test/sessions/{bisect/bisect,remote/*,resume}",
+  "cli/test/sessions/{bisect/bisect,branches/command,remote/*,resume}",
   "cli/test/subjects/process/{machine,stopping}",
   "cli/test/subjects/typescript/{loading/containment,loading/lost-threads,user-tests/command}",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick

@@ -84,14 +84,35 @@ export function separatingBranches(
   const varying = branches.filter(
     (branch) => branch.decision !== undefined && !all.every((run) => run.takes(branch)),
   );
-  // Bonferroni's correction, for two directions. Branches that the same runs take are one test.
-  const patterns = new Set(varying.map((branch) => all.map((run) => +run.takes(branch)).join("")));
-  const maxPValue = falseAlarmRate / (2 * patterns.size);
+  const maxPValue = thresholdFor(varying, runs);
   const candidates = varying
     .filter((branch) => !isKnown(branch))
     .flatMap((branch) => candidateFor(branch, runs) ?? [])
     .filter(({ pValue }) => pValue <= maxPValue);
   return choose(candidates);
+}
+
+/**
+ * Divides the rate of false alarms among the tests, as Tarone's variant of Bonferroni's correction
+ * does: a test does not count if no split of its runs could pass it. Each branch is tested as taken
+ * and as skipped, and branches that the same runs take are one test.
+ */
+function thresholdFor(branches: readonly Branch[], { failing, passing }: Samples<Run>): number {
+  const all = [...failing, ...passing];
+  const patternOf = (branch: Branch, isTaken: boolean) =>
+    all.map((run) => Number(run.takes(branch) === isTaken)).join("");
+  const patterns = new Set(branches.flatMap((it) => [patternOf(it, true), patternOf(it, false)]));
+  const lowestPValues = [...patterns].map((pattern) => {
+    const count = pattern.replaceAll("0", "").length;
+    const inFailing = Math.min(count, failing.length);
+    return pValueOfRise(
+      { failed: count - inFailing, total: passing.length },
+      { failed: inFailing, total: failing.length },
+    );
+  });
+  let tests = 1;
+  while (lowestPValues.filter((lowest) => lowest <= falseAlarmRate / tests).length > tests) tests++;
+  return falseAlarmRate / tests;
 }
 
 function markComparable({ failing, passing }: Samples<Run>, branches: readonly Branch[]): void {

@@ -1,0 +1,131 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { start } from "../../support/command.ts";
+import { project } from "../../support/project.ts";
+
+async function explain(cwd: string, ...args: string[]) {
+  const files = ["-o", "logs", "--json", "json", "--summary", "summary.md"];
+  const env = { RAFT_STRESS_REPORT: "true" };
+  const { stdout } = await start([...args, ...files, "--explain-budget", "1h"], { cwd, env });
+  const { causes } = JSON.parse(readFileSync(join(cwd, "json"), "utf8").trim().split("\n").at(-1)!);
+  const question = /next: .*? (logs logs.*)/.exec(stdout)?.[1]?.replaceAll(/["']/g, "").split(" ");
+  const next = async () => (await start(question!, { cwd })).stdout;
+  return { stdout, next, ...causes[0] };
+}
+
+const queue = `package a
+
+import ("math/rand"; "time")
+
+type Queue struct { in, out, stop chan int; limit int }
+
+func (q *Queue) Run() {
+	tick := time.Tick(5 * time.Second)
+	for {
+		select {
+		case <-tick:
+		case <-q.stop:
+			return
+		case size := <-q.in:
+			q.offer(size)
+		}
+	}
+}
+
+func (q *Queue) offer(size int) {
+	if size > q.limit { return }
+	q.out <- size
+}
+
+func (q *Queue) Resize() { q.limit = 1 + rand.Intn(4) }
+`;
+
+const queueTests = `package a
+
+import ("math/rand"; "testing"; "time")
+
+func open() *Queue {
+	q := &Queue{make(chan int), make(chan int, 1), make(chan int), 9}
+	go q.Run()
+	q.in <- 1
+	<-q.out
+	return q
+}
+
+func TestHang(t *testing.T) {
+	q := open()
+	defer close(q.stop)
+	q.Resize()
+	for i := 0; i < 4000; i++ { time.Sleep(time.Microsecond) }
+	q.in <- 2
+	<-q.out
+}
+
+func TestNoBranch(t *testing.T) {
+	q := open()
+	defer time.Sleep(time.Millisecond)
+	defer close(q.stop)
+	if rand.Intn(4) == 0 { t.Fatal("unlucky") }
+}
+
+func TestAlways(t *testing.T) { open(); t.Fatal("always") }
+`;
+
+describe.runIf(has("go")).each(["native", "wasm"])("a Go test on the %s engine", (engine) => {
+  const cwd = project({ "go.mod": "module a\ngo 1.23\n", "a.go": queue, "a_test.go": queueTests });
+  const explainTest = (test: string) =>
+    explain(cwd, "--go", ".", test, "-n", "20", "-T", "30s", "--engine", engine);
+
+  it("gets the branch that drops a message, in all reports and in a replay", async () => {
+    const { stdout, comparison, next, log } = await explainTest("TestHang");
+    expect(comparison.branches).toMatchObject([{ place: "a.go:21", failing: 20, passing: 0 }]);
+    const lines = /0 of 100 passing runs:\n +a.go:21 {2}size > q.limit is true +in offer, #\d+ at/;
+    expect(stdout).toMatch(lines);
+    expect(readFileSync(join(cwd, "summary.md"), "utf8")).toMatch(lines);
+    expect(await next()).toMatch(/yes: 2 > 1.*last set: .*limit in #\d+ at a.go:25/s);
+    expect((await start(["replay", log], { cwd })).stdout).toMatch(lines);
+  });
+
+  it("gets neither its assertion nor its clean-up", async () => {
+    const { comparison } = await explainTest("TestNoBranch");
+    expect(comparison).toEqual({ failing: 20, passing: 100, forced: 0, branches: [] });
+  });
+
+  it("gets nothing if it always fails", async () => {
+    expect((await explainTest("TestAlways")).comparison).toBeUndefined();
+    expect(readdirSync(join(cwd, "logs")).join()).not.toMatch(/TestAlways\w+\.branches/);
+  });
+});
+
+it("a TypeScript Raft gets the branch that leads to a later exception", async () => {
+  const cwd = project({
+    "raft.ts": `import { makeRaft as make } from "raft-stress/raft";
+      export function makeRaft(env) {
+        const state = { timers: [] };
+        setTimeout(() => {
+          if (Math.random() < 0.1) state.timers = undefined;
+        }, 50);
+        setTimeout(() => state.timers.push(1), 900);
+        return make(env);
+      }`,
+  });
+  const { comparison, next } = await explain(cwd, "--raft", "raft.ts", "TestInitialElection2A");
+  expect(comparison.branches).toMatchObject([{ place: "raft.ts:5", failing: 20, passing: 0 }]);
+  expect(await next()).toMatch(/Math.random\(\) < 0.1.* yes: 0.0\d+ < 0.1/);
+});
+
+it("a user's test gets its own choice, but not its assertion", async () => {
+  const cwd = project({
+    "tests.ts": `import { test } from "raft-stress/test";
+      test("Coin", async (cluster) => {
+        let isLost = false;
+        if (Math.random() < 0.3) isLost = true;
+        await cluster.leader();
+        if (isLost) throw new Error("lost");
+      });`,
+  });
+  const { comparison } = await explain(cwd, "--tests", "tests.ts", "-n", "20");
+  expect(comparison.branches).toMatchObject([{ place: "tests.ts:4", failing: 20, passing: 0 }]);
+});
