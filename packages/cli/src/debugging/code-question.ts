@@ -7,11 +7,11 @@ import {
   type Query,
   type Scope,
   select,
+  stepAtLine,
   type Timeline,
   type TimelineEntry,
   textOf,
   windowsAround,
-  stepAtLine,
   withPinnedLines,
 } from "@raft-stress/harness/timeline";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -103,7 +103,10 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const isSearch = isWanted !== undefined && timeline.hasObjects;
   const entries = isSearch ? anchoredAt(kept, matcher(timeline, { field, grep, servers })) : kept;
   const { pinned = [] } = question;
-  const view = codeView(withPinnedLines({ ...timeline, entries }, pinned), asked, { ...size, isWanted });
+  const view = codeView(withPinnedLines({ ...timeline, entries }, pinned), asked, {
+    ...size,
+    isWanted,
+  });
   if (timeline.whyNoCode !== undefined) return `the code of event ${asked[0]} is not recorded`;
   if (view.calls.length === 0) return `no line of your code was seen to run in event ${asked[0]}`;
   const sources = readSources();

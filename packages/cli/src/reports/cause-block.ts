@@ -325,7 +325,10 @@ function joinWithLimit(items: readonly string[], max: number): string {
 }
 
 /** Returns the notes on the run, and the outcome of experiments that did not identify a line. */
-export function notesOf({ tests }: Cause, { failure, resume, comparison }: ShownCause): readonly string[] {
+export function notesOf(
+  { tests }: Cause,
+  { failure, resume, comparison }: ShownCause,
+): readonly string[] {
   const { notes = [], proof, waitedSinceMs } = failure;
   const isSearchUnnecessary = proof?.goOn !== undefined && resume === undefined;
   const isNote =

@@ -1,19 +1,25 @@
 // Chooses the question of `logs` that a report suggests.
+
+import { basename } from "node:path";
 import { isTesterFile } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { RunFailure, Site } from "@raft-stress/harness/failure";
-import { basename } from "node:path";
 import type { PinnedLine } from "@raft-stress/harness/timeline";
-import { opensAtBranch } from "./branch-lines.ts";
 import { programCommand } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { FailedRun } from "../results/tally.ts";
+import { opensAtBranch } from "./branch-lines.ts";
 
 const nearEvents = 5;
 const maxEvents = 3;
 
 /** Returns undefined for a run that has no timeline, such as a stopped one. */
-export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[], branches: readonly PinnedLine[] = []) {
+export function nextCommand(
+  run: FailedRun,
+  failure: RunFailure,
+  steps: readonly ShownEvent[],
+  branches: readonly PinnedLine[] = [],
+) {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
   if (branches.length > 0)

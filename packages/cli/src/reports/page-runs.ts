@@ -128,7 +128,8 @@ export function pageRun(investigation: Investigation, causes: number): RunData |
       fieldsNote: `your fields and source lines were not recorded: ${whyNoTimeline}`,
     }),
   });
-  const timeline = investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(investigation, causes));
+  const timeline =
+    investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(investigation, causes));
   const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
   for (const row of Object.values(code).flat()) if ("file" in row) files.add(row.file);
   const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);

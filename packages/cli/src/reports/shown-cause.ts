@@ -4,13 +4,18 @@
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import type { ClockKind, ShownEvent } from "@raft-stress/harness";
-import { type RunComparison, type RunFailure, type Site, storedCauses } from "@raft-stress/harness/failure";
+import {
+  type RunComparison,
+  type RunFailure,
+  type Site,
+  storedCauses,
+} from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import type { Investigation, Investigations } from "../running/reduction.ts";
-import { rewordCause } from "./cause-wording.ts";
 import { pinnedLinesOf } from "./branch-lines.ts";
+import { rewordCause } from "./cause-wording.ts";
 import { nextCommand } from "./next-command.ts";
 
 export interface ShownCause {

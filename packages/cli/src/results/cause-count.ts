@@ -161,7 +161,10 @@ function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const logs = ({ log }: FailedRun) => Number(log !== undefined);
   const branches = ({ comparison }: FailedRun) => Math.sign(comparison?.branches.length ?? 0);
   const order =
-    rank(second) - rank(first) || branches(second) - branches(first) || logs(second) - logs(first) || first.length - second.length;
+    rank(second) - rank(first) ||
+    branches(second) - branches(first) ||
+    logs(second) - logs(first) ||
+    first.length - second.length;
   return order > 0 ? second : first;
 }
 

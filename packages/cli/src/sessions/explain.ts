@@ -1,7 +1,6 @@
 import { setMaxListeners } from "node:events";
 import type { PinnedLine } from "@raft-stress/harness/timeline";
 import { pinnedLinesOf } from "../reports/branch-lines.ts";
-import { type CauseComparison, comparisonShare, openComparison } from "./branches/comparison.ts";
 import { withTimeline } from "../reports/page-runs.ts";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
@@ -24,6 +23,7 @@ import {
 } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
 import type { Backend, Command } from "../running/suite.ts";
+import { type CauseComparison, comparisonShare, openComparison } from "./branches/comparison.ts";
 
 /** A cause that is not explained in full is shrunk only if --for leaves at least this much time. */
 const minOtherShareMs = 5000;
@@ -92,7 +92,8 @@ export async function explain(
     const reduced = keep(cause, reduction);
     if (reduction.type === "recorded" && reduction.refine)
       postponed.push([reduced, reduction.refine]);
-    if (comparing === undefined || reduction.type === "notRepeated" || cancelSignal.aborted) continue;
+    if (comparing === undefined || reduction.type === "notRepeated" || cancelSignal.aborted)
+      continue;
     const comparison = await comparing.compare(reduced.shortest, cancelSignal);
     const withComparison = show(reduced, { ...reduced.shortest, comparison });
     if (comparison?.branches.length) compared.set(cause.key, { cause: withComparison, comparing });

@@ -6,8 +6,8 @@ import {
 } from "../engine/build/instrumentation.ts";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { ScheduleProfile } from "../engine/run/schedule.ts";
-import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import { BranchRecords } from "../recorder/branch-trace.ts";
+import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import { judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { PlainTimeline } from "./plain-timeline.ts";

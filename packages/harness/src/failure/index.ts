@@ -2,7 +2,13 @@
 // This module does not load the simulation.
 
 export type { StatePart } from "./action.ts";
-export type { Branch, BranchTrace, BranchVisit, RunComparison, SeparatingBranch } from "./branches.ts";
+export type {
+  Branch,
+  BranchTrace,
+  BranchVisit,
+  RunComparison,
+  SeparatingBranch,
+} from "./branches.ts";
 export { causeOf, foundBy, prefixed, unspecificCause } from "./cause.ts";
 export type { Evidence } from "./evidence.ts";
 export {

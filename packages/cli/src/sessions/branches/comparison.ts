@@ -130,7 +130,10 @@ export class CauseComparison {
   /** Returns undefined if the hooks make it another run. */
   async #traceOf({ job, variation, length, failure }: FailedRun, signal: AbortSignal) {
     const { source, test } = this.#parts;
-    const run = await source.run({ job: { ...job, test }, ...(variation && { variation }) }, signal);
+    const run = await source.run(
+      { job: { ...job, test }, ...(variation && { variation }) },
+      signal,
+    );
     const isSame = run?.result.events === length && run.result.failure?.kind === failure?.kind;
     return isSame && this.#hasCause(run) ? run.trace : undefined;
   }

@@ -1,6 +1,11 @@
 // Keeps the runs of a comparison next to a log, so that `replay` can show and continue it.
 import type { Branch, BranchVisit } from "@raft-stress/harness/failure";
-import { fileBeside, readSearchFile, type SearchFile, writeSearchFile } from "../../results/search-file.ts";
+import {
+  fileBeside,
+  readSearchFile,
+  type SearchFile,
+  writeSearchFile,
+} from "../../results/search-file.ts";
 import type { Gathered, SeededSample } from "./gather.ts";
 
 const version = 1;

@@ -52,7 +52,10 @@ it("repeats the known seed of a rare failure, and provokes the others", async ()
 
 it("continues from its file as if it had not stopped, but only for the same code", async () => {
   const cancel = new AbortController();
-  const first = await gathered(oneIn16, { signal: cancel.signal, onProgress: () => cancel.abort() });
+  const first = await gathered(oneIn16, {
+    signal: cancel.signal,
+    onProgress: () => cancel.abort(),
+  });
   expect(first.runs).toBe(6);
   const log = join(newDirectory(), "T_0.log");
   saveGathered([log], "code", first);

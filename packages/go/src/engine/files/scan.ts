@@ -153,4 +153,5 @@ export class ScanScope {
 }
 
 /** What a command writes to its output directory. */
-const outputName = /^runs\.json$|^\.raft-stress-|\.(?:log|trials|branches|artifacts|html|test|exe|out)$/;
+const outputName =
+  /^runs\.json$|^\.raft-stress-|\.(?:log|trials|branches|artifacts|html|test|exe|out)$/;

@@ -2,7 +2,12 @@
 // by its trials, so a later search can load them and catch up without executing any runs.
 import { existsSync } from "node:fs";
 import { variableHashesOf } from "@raft-stress/go/variables";
-import { fileBeside, readSearchFile, type SearchFile, writeSearchFile } from "../../../results/search-file.ts";
+import {
+  fileBeside,
+  readSearchFile,
+  type SearchFile,
+  writeSearchFile,
+} from "../../../results/search-file.ts";
 import type { Trial } from "./trials.ts";
 
 const version = 1;

@@ -57,7 +57,11 @@ export async function reduceBuiltIn(
   // The error is in the user's test, not in the Raft, so there is nothing to search for.
   if (failure.id?.check === testMistakeCheck) return { type: "unrecorded" };
   const failed = { job, events, cause, isSafety: failure.aspect === "safety" };
-  const found = await investigate(untilCancelled(executor, cancelSignal), failed, budgetShare * budgetMs);
+  const found = await investigate(
+    untilCancelled(executor, cancelSignal),
+    failed,
+    budgetShare * budgetMs,
+  );
   if (found === undefined || cancelSignal.aborted) return { type: "unrecorded" };
   if (failureFor(found.run, cause) === undefined) return { type: "notRepeated" };
   return { type: "recorded", ...found, log: found.isShrunk ? saveLog(found.run) : run.log };
