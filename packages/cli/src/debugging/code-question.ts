@@ -11,6 +11,7 @@ import {
   type Timeline,
   type TimelineEntry,
   textOf,
+  unexplainedFields,
   windowsAround,
   withPinnedLines,
 } from "@raft-stress/harness/timeline";
@@ -39,7 +40,7 @@ interface CodeTimeline extends Timeline {
 
 /** `length` is the number of events according to the log. */
 export async function codeTimeline<Recorded extends Timeline>(
-  { code = [], field, grep, servers }: Question,
+  { code = [], pinned = [], field, grep, servers }: Question,
   record: (scope: Scope) => Promise<Recorded>,
   length = 0,
 ): Promise<Recorded & CodeTimeline> {
@@ -65,6 +66,11 @@ export async function codeTimeline<Recorded extends Timeline>(
   // Even the smallest margin has more steps than the memory should hold.
   const windows = windowsAround(asked, 1, 1);
   timeline ??= await record({ windows, code: windows });
+  const anyField = unexplainedFields(timeline, pinned);
+  if (anyField.length > 0) {
+    const withWrites = await record({ ...timeline.scope!, query: { topics: ["SETS"], anyField } });
+    if (withWrites.cutAt === undefined) timeline = withWrites;
+  }
   return { ...timeline, asked };
 }
 

@@ -28,15 +28,19 @@ export const isNetwork = ({ file }: GoFrame) => /\/(?:labrpc|sockrpc|demux)\//.t
 
 /**
  * Returns the innermost line of a stack in the user's module, its caller, and the line of the test
- * that led there, because a helper such as `wait()` does not show where it was called from.
+ * that led there, because a helper such as `wait()` does not show where it was called from. If
+ * neither of the first two is in a test file, the innermost line that is names the failed check.
  */
 export function stackSites(frames: readonly GoFrame[], role = "at"): readonly Site[] {
   const [first, second, ...others] = moduleFrames(frames).filter(
     (each, i) => i === 0 || !isNetwork(each),
   );
   if (first === undefined) return [];
-  const third = others.findLast(({ file }) => file.endsWith("_test.go")) ?? others[0];
-  const callers = [second, third].filter((frame) => frame !== undefined);
+  const isInTestFile = (frame?: GoFrame) => frame?.file.endsWith("_test.go") === true;
+  const check = [first, second, ...others].find(isInTestFile);
+  const outer = others.findLast(isInTestFile) ?? others[0];
+  const further = others.filter((frame) => frame === check || frame === outer);
+  const callers = [second, ...further].filter((frame) => frame !== undefined);
   return [siteOf(role, first), ...callers.map((frame) => siteOf("from", frame))];
 }
 

@@ -2,6 +2,7 @@
 import { type Call, type Loop, positionsIn, type Statement, stepOf, withLoops } from "./calls.ts";
 import type { ChosenCall, Focus } from "./chosen-calls.ts";
 import { gapText, isEffect, notesOf, stillWaitsText, unrecordedStartText } from "./code-notes.ts";
+import { latestInput } from "./code-reads.ts";
 import { isLiteral, isPlain, isStub, onlyLogs, roleOf } from "./code-roles.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
 
@@ -296,6 +297,15 @@ export class Layout {
     return acting.length > 0 ? acting : having(new Set(focus.positions));
   }
 
+  /** One event can end a round and begin the next, which then reads what the first has written. */
+  #roundOfInput({ foci }: ChosenCall, rounds: readonly (readonly number[])[], main: number) {
+    const { rank, positions } = foci[0]!;
+    const earlier = rounds[main - 1]?.filter((position) => positions.includes(position)) ?? [];
+    if (rank !== 0 || earlier.length === 0) return undefined;
+    const input = latestInput(this.#timeline, rounds[main]!);
+    return input !== undefined && earlier.includes(input) ? main - 1 : undefined;
+  }
+
   /** Shows one round for each given event. A short loop also offers those that took other paths. */
   #addLoop({ rounds }: Loop, context: Context): void {
     const { chosen } = context.block;
@@ -322,9 +332,11 @@ export class Layout {
     const offered = new Set(
       isLong ? chosen.foci.flatMap((focus) => this.#roundsOf(focus, positions)) : byPath.values(),
     );
+    const input = isLong ? this.#roundOfInput(chosen, positions, main[0]!) : undefined;
     const isShown = (round: readonly Statement[], i: number) => {
       if (main.includes(i)) return this.#offer(round[0]!, "always", round);
       if (isWanted(i)) return this.#offer(round[0]!, context.rank + rankSteps.decides);
+      if (i === input) return this.#offer(round[0]!, context.rank, round);
       // The rounds of a long loop handle different things, even if they take the same path.
       const path = isLong ? [] : round;
       if (offered.has(i)) return this.#offer(round[0]!, context.rank + rankSteps.acts, path);

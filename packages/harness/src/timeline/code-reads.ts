@@ -35,9 +35,12 @@ export function fieldName([object = "", ...keys]: Path, call: Call | undefined):
 const isWrite = ({ content }: TimelineEntry) =>
   typeof content !== "string" && content.kind === "write";
 
-/** Reports whether the writes between the windows of a timeline are recorded too. */
-function hasAllWrites({ scope }: Timeline): boolean {
-  const { topics, field, grep, servers } = scope?.query ?? {};
+const fieldOf = ({ path }: Read) => path[1] ?? "";
+
+/** Reports whether the writes of what was read are recorded between the windows too. */
+function hasAllWrites({ scope }: Timeline, read: Read): boolean {
+  const { topics, field, anyField, grep, servers } = scope?.query ?? {};
+  if (anyField?.includes(fieldOf(read)) === false) return false;
   return topics?.includes("SETS") === true && (field ?? grep ?? servers) === undefined;
 }
 
@@ -62,7 +65,7 @@ function* writesBefore(timeline: Timeline, read: Read) {
   for (let position = read.position - 1; position >= 0; position--) {
     const entry = entries[position]!;
     if (entry.changes === undefined || !changesValue(entry, reader, read.path)) continue;
-    if (entry.topic === "SKIP" && hasAllWrites(timeline)) continue;
+    if (entry.topic === "SKIP" && hasAllWrites(timeline, read)) continue;
     if (!isWrite(entry)) return;
     const changes = entry.changes
       .filter((change) => changesValue({ ...entry, changes: [change] }, reader, read.path))
@@ -112,6 +115,14 @@ function lastWrite(timeline: Timeline, read: Read): Read | undefined {
     hasOtherElements = true;
   }
   return undefined;
+}
+
+/** Returns the fields that some steps read, and that may have been set outside the windows. */
+export function fieldsSetEarlier(timeline: Timeline, positions: readonly number[]): string[] {
+  const unknown = readsAt(timeline, positions).filter(
+    (read) => !hasAllWrites(timeline, read) && lastWrite(timeline, read) === undefined,
+  );
+  return [...new Set(unknown.map(fieldOf))].filter((name) => name !== "");
 }
 
 /**

@@ -6,7 +6,7 @@ export type { StateDetail } from "./detail.ts";
 export * from "./excerpt.ts";
 export { firstClient } from "./names.ts";
 export * from "./of-trace.ts";
-export { type PinnedLine, stepAtLine, withPinnedLines } from "./pinned-lines.ts";
+export { type PinnedLine, stepAtLine, unexplainedFields, withPinnedLines } from "./pinned-lines.ts";
 export * from "./queries.ts";
 export * from "./reported-state.ts";
 export * from "./scope.ts";

@@ -1,5 +1,6 @@
 // An event can run hundreds of lines. A pinned one is always shown, with the calls around it.
-import { statementsOf, stepOf } from "./calls.ts";
+import { positionsIn, statementsOf, stepOf } from "./calls.ts";
+import { fieldsSetEarlier } from "./code-reads.ts";
 import { splitPlace, type Timeline } from "./timeline.ts";
 
 export interface PinnedLine {
@@ -17,6 +18,13 @@ export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]
     events.includes(entry.event) ? { ...entry, isAnchor: positions.includes(position) } : entry,
   );
   return { ...timeline, entries };
+}
+
+/** Returns the fields that the lines or their calls read, and whose last writes are not recorded. */
+export function unexplainedFields(timeline: Timeline, lines: readonly PinnedLine[]): string[] {
+  const owners = statementsOf(timeline);
+  const steps = lines.flatMap((line) => stepAtLine(timeline, line) ?? []);
+  return fieldsSetEarlier(timeline, positionsIn(steps.map((step) => owners.get(step)!)));
 }
 
 const slashed = (path: string) => `/${path.replaceAll("\\", "/")}`;

@@ -29,8 +29,10 @@ export function select(timeline: Timeline, query: Query): readonly TimelineEntry
 }
 
 /** Tests every condition but `around`. */
-export function matcher(timeline: Timeline, { field, grep, servers, topics }: Query): Test {
-  const isWrite = field === undefined ? undefined : writesField(timeline, field);
+export function matcher(timeline: Timeline, query: Query): Test {
+  const { field, anyField, grep, servers, topics } = query;
+  const fields = field === undefined ? anyField : [field];
+  const fieldTests = fields?.map((name) => writesField(timeline, name));
   const isMention = grep === undefined ? undefined : mentions(timeline, grep);
   return (entry) =>
     (topics?.includes(entry.topic) ?? (entry.topic !== "SKIP" && entry.topic !== "CODE")) &&
@@ -39,7 +41,7 @@ export function matcher(timeline: Timeline, { field, grep, servers, topics }: Qu
       writesTo(servers, entry) ||
       entry.topic === "TEST" ||
       entry.topic === "FAIL") &&
-    (isWrite?.(entry) ?? true) &&
+    (fieldTests?.some((isWrite) => isWrite(entry)) ?? true) &&
     (isMention?.(entry) ?? true);
 }
 

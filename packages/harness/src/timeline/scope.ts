@@ -4,6 +4,8 @@
 export interface Query {
   /** A field such as `votedFor`, `rf.log` or `nextIndex[2]`. */
   readonly field?: string | undefined;
+  /** Keeps the writes of any of these fields. */
+  readonly anyField?: readonly string[] | undefined;
   /** A text in any case, or source lines: `raft.go:12` or `raft.go:12-40`. */
   readonly grep?: string | undefined;
   readonly servers?: readonly ServerChoice[] | undefined;
