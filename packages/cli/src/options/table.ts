@@ -348,8 +348,9 @@ const output = {
   explainBudget: duration(
     "Real time to spend on shrinking each of the five most frequent causes, and with --for " +
       "any other that has a fault plan. The result is a shorter run, a shorter plan or, for Go, " +
-      "the lines at which a delay triggers the failure. 0 disables shrinking.",
-    { defaultText: "2s; 20s with --go; 2m for real servers" },
+      "the lines at which a delay triggers the failure. Part of it is used to compare failing " +
+      "and passing runs. 0 disables both.",
+    { defaultText: "3s; 20s or 30s with --go; 2m for real servers" },
     true,
   ),
   json: text(

@@ -301,7 +301,8 @@ export class Layout {
   #roundOfInput({ foci }: ChosenCall, rounds: readonly (readonly number[])[], main: number) {
     const { rank, positions } = foci[0]!;
     const earlier = rounds[main - 1]?.filter((position) => positions.includes(position)) ?? [];
-    if (rank !== 0 || earlier.length === 0) return undefined;
+    const hasResumed = earlier.length > 0 && earlier.length < rounds[main - 1]!.length;
+    if (rank !== 0 || !hasResumed) return undefined;
     const input = latestInput(this.#timeline, rounds[main]!);
     return input !== undefined && earlier.includes(input) ? main - 1 : undefined;
   }
@@ -336,7 +337,7 @@ export class Layout {
     const isShown = (round: readonly Statement[], i: number) => {
       if (main.includes(i)) return this.#offer(round[0]!, "always", round);
       if (isWanted(i)) return this.#offer(round[0]!, context.rank + rankSteps.decides);
-      if (i === input) return this.#offer(round[0]!, context.rank, round);
+      if (i === input) return this.#offer(round[0]!, context.rank);
       // The rounds of a long loop handle different things, even if they take the same path.
       const path = isLong ? [] : round;
       if (offered.has(i)) return this.#offer(round[0]!, context.rank + rankSteps.acts, path);

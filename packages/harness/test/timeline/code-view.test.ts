@@ -161,6 +161,8 @@ describe("the code as it ran", () => {
   it.each([
     [undefined, []],
     [{ topics: ["SETS"] }, ["term in #1 at raft.ts:31"]],
+    [{ topics: ["SETS"], anyField: ["term"] }, ["term in #1 at raft.ts:31"]],
+    [{ topics: ["SETS"], anyField: ["proposals"] }, []],
   ])("names no write that it has not seen, with the query %j", (query, wanted) => {
     const run = new Run().set(31, "term", 2, 1);
     run.query = query;
@@ -198,6 +200,20 @@ describe("the code as it ran", () => {
     run.at(9).enter(2, "ticker", 20).step(2, 21, "round", { lastLine: 24, values: [] });
     run.compare(2, 22, 90, 500, [["Raft", "deadline"]]);
     expect(run.view([9]).calls.map(({ text }) => text)).toEqual(["vote()", "ticker()"]);
+  });
+
+  it.each([
+    ["applied", true],
+    ["other", false],
+  ])("shows the end of the previous round if it wrote what is read: %s", (field, isShown) => {
+    const run = new Run().enter(1, "applier", 10);
+    const beginRound = () =>
+      run
+        .step(1, 11, "round", { lastLine: 15, values: [] })
+        .compare(1, 12, 1, 9, [["Raft", "applied"]]);
+    beginRound().run(1, 13).at(30).run(1, 14).set(14, field, 8, 1);
+    beginRound().run(1, 13).set(13, "sent", 1, 0).amend({ isAnchor: true });
+    expect(run.rows([30]).join().includes(`14 this.${field} = 8`)).toBe(isShown);
   });
 
   it("shows where the caller of a call still waits", () => {
