@@ -155,7 +155,7 @@ export function successorsOf(counts: readonly CauseCount[]): ReadonlyMap<string,
   return successors;
 }
 
-/** Prefers a run that fails on demand, then one with branches or a log, and then the shorter one. */
+/** Prefers a run that fails on demand, then one with branches or a log, then the shorter one. */
 function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
   const logs = ({ log }: FailedRun) => Number(log !== undefined);

@@ -20,7 +20,7 @@ export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]
   return { ...timeline, entries };
 }
 
-/** Returns the fields that the lines or their calls read, and whose last writes are not recorded. */
+/** Returns the fields that the lines or their calls read, if their last writes are unknown. */
 export function unexplainedFields(timeline: Timeline, lines: readonly PinnedLine[]): string[] {
   const owners = statementsOf(timeline);
   const steps = lines.flatMap((line) => stepAtLine(timeline, line) ?? []);

@@ -128,7 +128,8 @@ func raftStressNoteWrite(use string, at int, path string) {
 		return
 	}
 	mayChangeCopy := isInRun && !paths.hasChangedCopy
-	mayBeShared := use == "content" && !paths.hasSharedFile && (!isInRun || raftStressHasLink(at, path))
+	mayBeShared := use == "content" && !paths.hasSharedFile &&
+		(!isInRun || raftStressHasLink(at, path))
 	if mayChangeCopy || mayBeShared {
 		answer := raftStressAsk(paths.question.text())
 		paths.hasChangedCopy, paths.hasSharedFile = answer[0] != 0, answer[1] != 0

@@ -11,6 +11,7 @@ import type { RunResult } from "../../../results/run-result.ts";
 import type { OpenRequest } from "../../../running/request.ts";
 import { isOwnFile } from "../../../terminal/own-files.ts";
 import { readText } from "../../../terminal/text-file.ts";
+import { seedLike } from "../branch-runs.ts";
 import { withoutLiterals } from "../comparable-output.ts";
 import type { GoRuns } from "../record-timeline.ts";
 import { discard, hasNoVerdict, type JudgedRun, type VirtualRuns } from "../virtual-runs.ts";
@@ -68,9 +69,8 @@ export async function findAgain(
   const endMs = performance.now() + limits.ms;
   for (let i = 0; i < limits.runs && !signal.aborted; i++) {
     if (i >= limits.certainRuns && performance.now() > endMs) break;
-    // The last byte of a seed chooses the kind of delays and the order of goroutines.
-    const fresh = formatSeed(runSeed(parseSeed(job.seed)!, job.test, i)).slice(0, -2);
-    const seed = i === 0 ? job.seed : fresh + job.seed.slice(-2);
+    const fresh = formatSeed(runSeed(parseSeed(job.seed)!, job.test, i));
+    const seed = i === 0 ? job.seed : seedLike(fresh, job.seed);
     const judged = await runs.runOnce({ ...job, seed }, { variation, signal, isTraced: true });
     try {
       const { failure, traceHash } = judged.result;
