@@ -40,8 +40,7 @@ export class BranchRecords {
       const { event, atMs, site } = record;
       const branch = this.#branchOf(record);
       const isOfTest = site.branch.isInTest === true && testGoroutines.has(goroutineOf(record));
-      const isOfUse = isOfTest || branch.decision !== undefined;
-      if (isOfUse && !visits.has(branch.id))
+      if (!visits.has(branch.id))
         visits.set(branch.id, { branch, event, atMs, delayedMs, isOfTest });
     }
     return { visits: [...visits.values()], endMs: end?.atMs ?? virtualMs };

@@ -46,6 +46,8 @@ const similarEffect = 0.2;
 const maxBranches = 3;
 /** Fewer passing runs with a forced delay say nothing about its side effects. */
 const minForcedPasses = 5;
+/** A branch that more passing runs skip may depend on random delays, which forced runs lack. */
+const maxSkippingShare = 0.05;
 
 class Run {
   readonly sample: Sample;
@@ -105,6 +107,7 @@ function thresholdFor(branches: readonly Branch[], { failing, passing }: Samples
   const lowestPValues = [...patterns].map((pattern) => {
     const count = pattern.replaceAll("0", "").length;
     const inFailing = Math.min(count, failing.length);
+    if (!isStrong(inFailing / failing.length, (count - inFailing) / passing.length)) return 1;
     return pValueOfRise(
       { failed: count - inFailing, total: passing.length },
       { failed: inFailing, total: failing.length },
@@ -115,11 +118,19 @@ function thresholdFor(branches: readonly Branch[], { failing, passing }: Samples
   return falseAlarmRate / tests;
 }
 
+function isStrong(failingShare: number, passingShare: number): boolean {
+  return failingShare >= minFailingShare && failingShare - passingShare >= minEffect;
+}
+
 function markComparable({ failing, passing }: Samples<Run>, branches: readonly Branch[]): void {
   const usual = branches.filter((branch) => shareOf(passing, (run) => run.takes(branch)) >= 0.9);
   const unreached = usual.filter((branch) => shareOf(failing, (run) => run.takes(branch)) <= 0.2);
-  const isUsualStep = isStepAmong(usual);
-  const isUnreachedStep = isStepAmong(unreached);
+  const isUsual = isAmong(usual);
+  const isUnreached = isAmong(unreached);
+  const isUsualStep = (visit: BranchVisit) => visit.isOfTest && isUsual(visit);
+  // A test may run its body in another goroutine, to limit its time.
+  const isUnreachedStep = (visit: BranchVisit) =>
+    (visit.isOfTest || visit.branch.decision === undefined) && isUnreached(visit);
   const endsOf = (runs: readonly Run[]) => runs.map(({ sample }) => sample.endMs);
   const idsOf = (visits: readonly BranchVisit[]) => new Set(visits.map(({ branch }) => branch.id));
 
@@ -140,9 +151,9 @@ function markComparable({ failing, passing }: Samples<Run>, branches: readonly B
   }
 }
 
-function isStepAmong(branches: readonly Branch[]) {
+function isAmong(branches: readonly Branch[]) {
   const ids = new Set(branches.map(({ id }) => id));
-  return ({ isOfTest, branch }: BranchVisit) => isOfTest && ids.has(branch.id);
+  return ({ branch }: BranchVisit) => ids.has(branch.id);
 }
 
 function isBefore(endMs: number) {
@@ -159,8 +170,8 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
   const contradicts = isTaken ? takes : (run: Run) => !takesInTime(run);
 
   const failingShare = shareOf(failing, supports);
-  const effect = failingShare - shareOf(passing, contradicts);
-  if (failingShare < minFailingShare || effect < minEffect) return undefined;
+  const passingShare = shareOf(passing, contradicts);
+  if (!isStrong(failingShare, passingShare)) return undefined;
 
   // A mere side effect of a forced delay is missing from the other failing runs, or also occurs in
   // the runs that pass despite the delay.
@@ -169,6 +180,9 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
   const forced = passing.filter(({ sample }) => sample.isForced);
   const forcedEffect = failingShare - shareOf(forced, contradicts);
   if (forced.length >= minForcedPasses && forcedEffect < minEffect) return undefined;
+  const isUncontrolled = unforced.length < failing.length / 2 && forced.length < minForcedPasses;
+  const mayNeedDelays = !isTaken && shareOf(passing, contradicts) > maxSkippingShare;
+  if (isUncontrolled && mayNeedDelays) return undefined;
 
   const positions = (isTaken ? failing : passing).flatMap(
     (run) => run.positions.get(branch.id) ?? [],
@@ -178,7 +192,7 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
     kind: isTaken ? "taken" : "skipped",
     failing: failing.filter((run) => takes(run) === isTaken).length,
     passing: passing.filter((run) => takes(run) === isTaken).length,
-    effect,
+    effect: failingShare - passingShare,
     pValue: pValueOfRise(
       { failed: passing.filter(contradicts).length, total: passing.length },
       { failed: failing.filter(supports).length, total: failing.length },

@@ -70,6 +70,21 @@ func TestNoBranch(t *testing.T) {
 	if rand.Intn(4) == 0 { t.Fatal("unlucky") }
 }
 
+func TestInChild(t *testing.T) {
+	done := make(chan bool)
+	go func() {
+		defer close(done)
+		q := open()
+		time.Sleep(time.Duration(rand.Intn(4)/3) * time.Hour)
+		close(q.stop)
+		time.Sleep(time.Millisecond)
+	}()
+	select {
+	case <-done:
+	case <-time.After(time.Second): t.Fatal("too slow")
+	}
+}
+
 func TestAlways(t *testing.T) { open(); t.Fatal("always") }
 `;
 
@@ -88,8 +103,8 @@ describe.runIf(has("go")).each(["native", "wasm"])("a Go test on the %s engine",
     expect((await start(["replay", log], { cwd })).stdout).toMatch(lines);
   });
 
-  it("gets neither its assertion nor its clean-up", async () => {
-    const { comparison } = await explainTest("TestNoBranch");
+  it.each(["TestNoBranch", "TestInChild"])("%s gets no assertion or clean-up", async (test) => {
+    const { comparison } = await explainTest(test);
     expect(comparison).toEqual({ failing: 20, passing: 100, forced: 0, branches: [] });
   });
 

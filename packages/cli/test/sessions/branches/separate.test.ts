@@ -63,6 +63,12 @@ it("leaves out the side effects of a forced delay", () => {
   expect(named(failing, passing)).toEqual(["taken lost+ 20 0"]);
 });
 
+it("leaves out what forced runs skip only because they have no random delays", () => {
+  const failing = times(20, "retry- tick-", 100, true);
+  const passing = [...times(85, "retry+ retry- tick+ tick-"), ...times(15, "retry- tick+ tick-")];
+  expect(named(failing, passing)).toEqual(["skipped tick+ 20 0"]);
+});
+
 it("says nothing without passing runs, or with too few runs", () => {
   expect(named(times(20, "a+"), [])).toEqual([]);
   expect(named(times(1, "a+"), times(50, "a-"))).toEqual([]);
