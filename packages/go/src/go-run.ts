@@ -37,6 +37,8 @@ export interface GoJob extends EngineJob {
   readonly scope?: Scope;
   /** For the timeline of real servers, that of an earlier execution of the same run. */
   readonly numbering?: EventNumbering | undefined;
+  /** Ends the run at this virtual time. Its verdict is worded as if it had reached its limit. */
+  readonly hangsAfterMs?: number | undefined;
   /** Whether to return the calls between a lab's servers. */
   readonly listsCalls?: boolean;
   /** Overrides the runner's `skippedInvariants`. */

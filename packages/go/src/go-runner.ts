@@ -210,7 +210,8 @@ export class GoRunner {
 
   async #runWith(engine: BaseRunner, job: GoJob): Promise<GoRun> {
     const setup = this.#setupOf(job);
-    const { findings, ...run } = await engine.run(job, setup);
+    const timeoutMs = job.hangsAfterMs ?? job.timeoutMs ?? this.timeoutMs;
+    const { findings, ...run } = await engine.run({ ...job, timeoutMs }, setup);
     const output = () => wholeOutput(job.outputFile, run.output);
     return {
       ...run,

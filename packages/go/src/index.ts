@@ -21,4 +21,5 @@ export type { Variation } from "./engine/run/variation.ts";
 export type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 export { GoRunner } from "./go-runner.ts";
 export { gapLine, gapsInHooks, uncheckedWith } from "./lab/gaps.ts";
+export { isDelayedStart } from "./recorder/code-timeline.ts";
 export { isTesterFile } from "./verdict/tester-files.ts";

@@ -65,8 +65,9 @@ function withBranches(
   steps: readonly ShownEvent[],
 ): string {
   const numbered = steps.filter(({ event }) => event > 0);
-  const proven = numbered.filter(({ isCause }) => isCause).map(({ event }) => event);
-  const known = failure.observed?.isPlainTest ? proven : codeEvents(failure, numbered);
+  const known = failure.observed?.isPlainTest
+    ? delayEvents(numbered)
+    : codeEvents(failure, numbered);
   const [first, ...later] = branches.map(({ event }) => event);
   const ordered = opensAtBranch(failure)
     ? [first, ...known, ...later]
@@ -78,6 +79,11 @@ function withBranches(
   return [...new Set(ordered)].slice(0, maxEvents).map(wordFor).join();
 }
 
+/** Returns the event of the delay that a plain test's failure needs, or of a late start. */
+function delayEvents(steps: readonly ShownEvent[]): readonly number[] {
+  return steps.filter((step) => step.isCause || step.isLateStart).map(({ event }) => event);
+}
+
 /** A plain Go test has no explanation, so its question is about the moment of the failure. */
 function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEvent[]): string {
   const write = sites.find(({ role }) => role === "write");
@@ -86,8 +92,9 @@ function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEv
   if (close !== undefined) return `--code end --grep ${shellWord(close.place)}`;
   // The events are known only if the run was recorded for report.html.
   const events = steps.filter(({ place }) => place !== undefined).map(({ event }) => event);
-  const latest = [...new Set(events.reverse())].slice(0, 2).join();
-  const code = latest || (kind === "failed" || kind === "panic" ? "end" : undefined);
+  const latest = [...new Set(events.reverse())].slice(0, 2);
+  const asked = [...new Set([...delayEvents(steps), ...latest])].join();
+  const code = asked || (kind === "failed" || kind === "panic" ? "end" : undefined);
   return code === undefined ? "--state end" : `--code ${shellWord(code)} --state end`;
 }
 

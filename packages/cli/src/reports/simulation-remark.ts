@@ -1,5 +1,5 @@
 // What a report says first: whether a failure may come from the simulation of a Go test.
-import { lastStallTexts } from "../results/stalls.ts";
+import { lastStallTexts, remainingStalls } from "../results/stalls.ts";
 import type { Cause } from "../results/tally.ts";
 import type { ShownCause } from "./shown-cause.ts";
 
@@ -16,8 +16,10 @@ export function stalledRuns(tests: Cause["tests"]): number {
 }
 
 /** Experiments may have shown that the failure does not need the stalls. */
-const needsNoStalls = ({ proof }: ShownCause["failure"]) =>
-  proof?.needsNoDelay || ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");
+function needsNoStalls({ proof, stalls }: ShownCause["failure"]): boolean {
+  if (proof?.needsNoDelay || remainingStalls(stalls)?.length === 0) return true;
+  return ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");
+}
 
 export function stallRemarks({ failure }: ShownCause): readonly string[] {
   return needsNoStalls(failure) ? [] : lastStallTexts(failure);

@@ -9,12 +9,21 @@ export function stallText({ atMs, delayMs, phase, place, callers }: InjectedStal
   return `at ${(atMs / 1000).toFixed(3)} s for ${delayMs} ms, ${where} ${place}${from}`;
 }
 
-/** Returns the last stalls before a failure, or before the test began to hang. */
+/** Returns the stalls that experiments have not ruled out; undefined if they have shown nothing. */
+export function remainingStalls(stalls: readonly InjectedStall[] = []) {
+  if (stalls.every(({ isNeeded }) => isNeeded === undefined)) return undefined;
+  return stalls.filter(({ isNeeded }) => isNeeded !== false);
+}
+
+/** Returns the last stalls that a failure may need, or else those before the test began to hang. */
 export function lastStallTexts({ stalls = [], waitedSinceMs = Infinity }: RunFailure): string[] {
   const before = stalls.filter(({ atMs }) => Math.floor(atMs) <= waitedSinceMs);
-  const end = Math.max(before.length, maxShown);
-  const shown = stalls.slice(end - maxShown, end);
-  const texts = shown.map((stall) => stallText({ ...stall, callers: stall.callers.slice(0, 2) }));
+  const suspects = remainingStalls(stalls) ?? stalls.slice(0, Math.max(before.length, maxShown));
+  const shown = suspects.slice(-maxShown);
+  const texts = shown.map((stall) => {
+    const text = stallText({ ...stall, callers: stall.callers.slice(0, 2) });
+    return stall.isNeeded ? `${text}  <-\u00a0needed` : text;
+  });
   const more = stalls.length - shown.length;
   return more > 0 ? [...texts, `${more} more at the end of the log`] : texts;
 }

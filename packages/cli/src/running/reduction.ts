@@ -1,5 +1,5 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
-import { type Proof, storedCauses } from "@raft-stress/harness/failure";
+import { type Proof, type RunFailure, storedCauses } from "@raft-stress/harness/failure";
 import type { CodeRow, PinnedLine, Timeline } from "@raft-stress/harness/timeline";
 import type { ControlRun } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
@@ -74,7 +74,11 @@ type ReducedRun =
   /** The failure of `run` carries the cause, and the proof if there is one. */
   | ({ readonly type: "recorded"; readonly refine?: Refine | undefined } & Investigation)
   /** The run cannot be recorded, or the time ran out. */
-  | { readonly type: "unrecorded"; readonly proof?: Proof | undefined }
+  | {
+      readonly type: "unrecorded";
+      readonly proof?: Proof | undefined;
+      readonly stalls?: RunFailure["stalls"];
+    }
   /** The seed no longer reproduces this failure. With --resume, it may come from older code. */
   | { readonly type: "notRepeated" };
 

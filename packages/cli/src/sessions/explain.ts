@@ -179,8 +179,10 @@ function reducedRun(reduction: Reduction, run: FailedRun): FailedRun {
   if (reduction.type === "recorded") return failedRun(reduction.run, reduction.log);
   const { failure } = run;
   if (failure === undefined) return run;
-  if (reduction.type === "unrecorded")
-    return reduction.proof ? { ...run, failure: { ...failure, proof: reduction.proof } } : run;
+  if (reduction.type === "unrecorded") {
+    const { proof, stalls } = reduction;
+    return { ...run, failure: { ...failure, ...(proof && { proof }), ...(stalls && { stalls }) } };
+  }
   const note = "its seed no longer reproduces this failure: the code or raft-stress has changed";
   return { ...run, failure: { ...failure, notes: [...new Set([...(failure.notes ?? []), note])] } };
 }

@@ -60,6 +60,11 @@ export interface InjectedStall {
   readonly place: string;
   /** The innermost first. */
   readonly callers: readonly string[];
+  /**
+   * True if the run fails when its preemptions end with this stall, and not when they end just
+   * before it. False if it also fails when they end earlier. Absent if no experiment has told.
+   */
+  readonly isNeeded?: boolean;
 }
 
 /** What a failed check observed. It decides which question about the run a report suggests. */

@@ -1,6 +1,7 @@
 // Runs a plain Go test with the hooks that record its code, which then note only its branches.
 import type { Options } from "../../options/table.ts";
 import type { BranchRuns } from "../../running/branch-runs.ts";
+import type { Hangs } from "./hangs.ts";
 import type { GoRuns } from "./record-timeline.ts";
 import { hasNoVerdict } from "./virtual-runs.ts";
 
@@ -9,7 +10,7 @@ export function seedLike(fresh: string, model: string): string {
   return fresh.slice(0, -2) + model.slice(-2);
 }
 
-export function goBranchRuns(goRuns: GoRuns, test: string, options: Options) {
+export function goBranchRuns(goRuns: GoRuns, test: string, options: Options, hangs: Hangs) {
   const { runner } = goRuns;
   if (!runner.canNoteBranches(test)) return undefined;
   const runs = goRuns.newRuns();
@@ -22,10 +23,12 @@ export function goBranchRuns(goRuns: GoRuns, test: string, options: Options) {
     run(traced, signal) {
       const variation = { ...traced.variation, codeHooks: true };
       const how = { variation, signal, isTrial: true, notesBranches: true };
-      return runs.runAndDiscard(traced.job, how, (judged) => {
-        const trace = judged.run.branches;
-        return trace && !hasNoVerdict(judged) ? { result: judged.result, trace } : undefined;
-      });
+      const execute = (hangsAfterMs: number | undefined) =>
+        runs.runAndDiscard(traced.job, { ...how, hangsAfterMs }, (judged) => {
+          const trace = judged.run.branches;
+          return trace && !hasNoVerdict(judged) ? { result: judged.result, trace } : undefined;
+        });
+      return hangs.run(execute, traced.hangsAfterMs ?? Infinity);
     },
   } satisfies BranchRuns;
 }

@@ -3,6 +3,7 @@ import type { Job } from "@raft-stress/harness";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import type { ControlRun } from "../../results/cause-count.ts";
 import type { ReduceRequest } from "../../running/reduction.ts";
+import { isHang } from "./hangs.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
 
 /** How many runs without delays must fail too, since "every run" may be a single one. */
@@ -25,7 +26,7 @@ export async function controlRun(
     AbortSignal.timeout(Math.min(Math.ceil(budgetMs), 2 ** 31 - 1)),
   ]);
   if (!(await failsWithoutDelays(experiments, job, signal))) return undefined;
-  const hangs = failure?.kind === "timeout" || failure?.kind === "deadlock";
+  const hangs = isHang(failure);
   const control = await experiments.runInRealTime(job, signal, hangs ? hangingMs : undefined);
   return cancelSignal.aborted ? undefined : control;
 }

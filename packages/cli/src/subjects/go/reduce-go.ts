@@ -5,7 +5,8 @@ import type { ReduceRequest, Reduction } from "../../running/reduction.ts";
 import type { Session } from "../../running/request.ts";
 import { controlRun } from "./control.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
-import { minBudgetMs, prove } from "./shrinking/prove.ts";
+import { prove } from "./shrinking/prove.ts";
+import { minBudgetMs } from "./shrinking/search-failure.ts";
 
 /** With --for, the extra time beyond the budget for recording the run that the report shows. */
 const recordingWithForMs = 10_000;

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describeProgress, describeStopPosition, isUnfinished } from "@raft-stress/go/diagnose";
-import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import { locationsOf } from "@raft-stress/harness/failure";
 import type { CommandFact } from "../../results/facts.ts";
@@ -17,15 +16,17 @@ import {
 import { checkSpace } from "../../running/run-directory.ts";
 import { setLongTimeout } from "../../running/timer.ts";
 import { ExplainedRuns } from "./explained-runs.ts";
+import { Hangs, isHang } from "./hangs.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
 import { busyLoopFacts } from "./run-facts.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
-import type { Trial } from "./shrinking/trials.ts";
+import type { RunTrial, Trial } from "./shrinking/trials.ts";
 import {
   discard,
   hasNoVerdict,
   type JudgedRun,
   outputOf,
+  timeoutOf,
   VirtualRuns,
   type VirtualRunsDependencies,
 } from "./virtual-runs.ts";
@@ -60,6 +61,7 @@ export class VirtualExecutor implements Executor {
   readonly #locating = new Map<Job, (where: string) => void>();
   /** The keys of the warnings for which a log has been saved. */
   readonly #logged = new Set<string>();
+  readonly #hangs = new Map<string, Hangs>();
   readonly #cancelStop: (() => void) | undefined;
 
   constructor(dependencies: VirtualExecutorDependencies) {
@@ -130,6 +132,7 @@ export class VirtualExecutor implements Executor {
     }
     if (run.exitCode !== 0) checkSpace(this.#dependencies.scratch);
     else this.#explained.passed.add(result.job, run);
+    this.hangsOf(test).add(result);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#explained.check(judged) : result;
     if (checked === undefined) return;
@@ -140,31 +143,30 @@ export class VirtualExecutor implements Executor {
     else this.runs.withFiles(judged, checked, onResult);
   }
 
+  hangsOf(test: string): Hangs {
+    const { runner, options } = this.#dependencies;
+    const hangs = this.#hangs.get(test) ?? new Hangs(timeoutOf(runner, test, options));
+    this.#hangs.set(test, hangs);
+    return hangs;
+  }
+
   /** Executes a run only to determine its failure cause; see `Experiments`. */
-  runTrial(job: Job, variation: Variation, signal: AbortSignal): Promise<Trial | undefined> {
+  readonly runTrial: RunTrial = async (job, variation, signal, { endsHangsEarly } = {}) => {
     // Cancel the --for timer, which would cut a trial short.
     this.#cancelStop?.();
-    return this.runs.runAndDiscard(job, { variation, signal, isTrial: true }, (judged) => {
-      const { switches, schedule, virtualMs = 0, variableHashes, earlyCauses } = judged.run;
-      const { failure } = judged.result;
-      const failures = failure ? [failure, ...(failure.further ?? [])] : [];
-      const causes = failures.map(({ cause }) => cause);
-      const lines = failures.map(({ id = {} }) => locationsOf(id)[0] ?? "");
-      const { startOfDayMs } = schedule;
-      const taken = judged.run.planRun?.steps;
-      const trial = {
-        causes,
-        lines,
-        switches,
-        virtualMs,
-        startOfDayMs,
-        taken,
-        fingerprints: variableHashes,
-        earlyCauses,
-      };
-      return hasNoVerdict(judged) ? undefined : trial;
-    });
-  }
+    const execute = (hangsAfterMs: number | undefined) =>
+      this.runs.runAndDiscard(job, { variation, signal, hangsAfterMs, isTrial: true }, (judged) =>
+        hasNoVerdict(judged) ? undefined : { ...judged, hangsAfterMs },
+      );
+    const hangs = this.hangsOf(job.test);
+    const judged = await hangs.run(execute, endsHangsEarly ? 0 : Infinity);
+    if (judged === undefined) return undefined;
+    const { failure } = judged.result;
+    if (judged.hangsAfterMs === undefined || !isHang(failure)) return trialOf(judged);
+    // A deadlock is certain whenever it is found.
+    const hungAfterMs = failure?.kind === "timeout" ? judged.hangsAfterMs : undefined;
+    return { ...trialOf(judged), virtualMs: hangs.fullLimitMs, hungAfterMs };
+  };
 
   /** Executes and explains a run, and passes its files to `onResult`; see `Experiments`. */
   async record(job: Job, options: RecordOptions, onResult: OnResult): Promise<void> {
@@ -217,4 +219,18 @@ export class VirtualExecutor implements Executor {
     const { runner, realTime } = this.#dependencies;
     await Promise.all([runner.close(), realTime.close()]);
   }
+}
+
+function trialOf({ run, result: { failure } }: JudgedRun): Trial {
+  const failures = failure ? [failure, ...(failure.further ?? [])] : [];
+  return {
+    causes: failures.map(({ cause }) => cause),
+    lines: failures.map(({ id = {} }) => locationsOf(id)[0] ?? ""),
+    switches: run.switches,
+    virtualMs: run.virtualMs ?? 0,
+    startOfDayMs: run.schedule.startOfDayMs,
+    taken: run.planRun?.steps,
+    fingerprints: run.variableHashes,
+    earlyCauses: run.earlyCauses,
+  };
 }

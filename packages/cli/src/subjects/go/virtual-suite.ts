@@ -233,7 +233,7 @@ function backend(
       const { go: _, before: __, ...settings } = origin.options;
       return JSON.stringify([origin.codeHash, origin.simulation, settings]);
     },
-    runTrial: (...trial) => executor.runTrial(...trial),
+    runTrial: executor.runTrial,
     record: (...shown) => executor.record(...shown),
     runInRealTime: (...control) => realTime.control(...control),
     budgetMs: (test) => runner.kindOf(test).explainBudgetMs,
@@ -250,7 +250,7 @@ function backend(
     executor,
     reduce: async (request) =>
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
-    branchRuns: (test) => goBranchRuns(goRuns, test, options),
+    branchRuns: (test) => goBranchRuns(goRuns, test, options, executor.hangsOf(test)),
     origin,
     ...(!tests.isLab && { prepareRecording: (...shown) => pages.prepare(...shown) }),
     recordTimeline: (...recorded) => pages.record(...recorded),

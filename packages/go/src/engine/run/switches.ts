@@ -31,6 +31,8 @@ export interface GapLine extends Line {
 }
 
 export interface Stall extends Line {
+  /** Absent in trials stored by 1.8.0. */
+  readonly switchNumber?: number;
   readonly atMs: number;
   readonly delayMs: number;
   /** Without the standard library, innermost first. */
@@ -105,7 +107,8 @@ export class SwitchCollector {
     if (delayMs > 0) this.#delays.count++;
     this.#delays.totalMs += delayMs;
     const stack = delayMs > 0 ? this.#stallStacks.get(`${visit},${key}`) : undefined;
-    if (stack && !this.#hasFailed) this.#stalls.push({ ...position, atMs, delayMs, stack });
+    if (stack && !this.#hasFailed)
+      this.#stalls.push({ ...position, switchNumber: this.#count, atMs, delayMs, stack });
     this.#lines.set(key, {
       ...position,
       lastSwitch: this.#count,

@@ -1,21 +1,14 @@
 // Records the run that a report shows, for report.html.
 import type { ShownEvent } from "@raft-stress/harness";
 import type { RunFailure } from "@raft-stress/harness/failure";
-import {
-  endless,
-  placesOf,
-  type Scope,
-  type Timeline,
-  textOf,
-} from "@raft-stress/harness/timeline";
+import { endless, type Scope, type Timeline, textOf } from "@raft-stress/harness/timeline";
 import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
 import type { Investigation } from "../../../running/reduction.ts";
 import { type GoRuns, repeater } from "../record-timeline.ts";
 import { findAgain, type LoggedCommand } from "./find-again.ts";
+import { keyDelaysOf, shownEventOf } from "./key-delays.ts";
 import { RecordedRun } from "./recorded-run.ts";
 
-/** Of the delays before a failure, the page opens on the last so many. */
-const shownDelays = 3;
 const shownWaits = 2;
 /** Enough to include the panic that ends a hang. */
 const lastEvents = 50;
@@ -83,9 +76,15 @@ export class PageRecorder {
       return { event, atMs, server, topic, text: textOf(entry) };
     });
     const waits = lastWaitsOf(timeline, run.failure!);
-    const evidence = [...waits, ...keyEventsOf(timeline, waits.at(-1)?.event)].toSorted(
-      (a, b) => a.event - b.event,
-    );
+    const delays = await keyDelaysOf({
+      outline: timeline,
+      stalls: run.failure!.stalls ?? [],
+      stuckAt: waits.at(-1)?.event ?? endless,
+      record: async (scope) => (await recorded.record(scope)).timeline,
+    });
+    const end = timeline.entries.find(({ topic }) => topic === "FAIL");
+    const ends = end === undefined ? [] : [shownEventOf(timeline, end)];
+    const evidence = [...waits, ...delays, ...ends].toSorted((a, b) => a.event - b.event);
     const { explanation } = run.failure!;
     // The steps that were read from the stacks of a hang have no events.
     const numbered = explanation && { explanation: { ...explanation, steps: evidence } };
@@ -117,23 +116,4 @@ function lastWaitsOf({ waits = [] }: Timeline, failure: RunFailure): readonly Sh
     .toSorted((a, b) => a.event - b.event)
     .filter((wait, _, all) => wait === all.find(({ place }) => place === wait.place))
     .slice(-shownWaits);
-}
-
-/** A delay after `stuckAt` cannot have caused a hang. */
-function keyEventsOf(timeline: Timeline, stuckAt = endless): readonly ShownEvent[] {
-  const end = timeline.entries.findIndex(({ topic }) => topic === "FAIL");
-  const delays = timeline.entries
-    .slice(0, end)
-    .filter(({ topic, event }) => topic === "SLOW" && event <= stuckAt);
-  return [...delays.slice(-shownDelays), ...timeline.entries.slice(end, end + 1)].map((entry) => {
-    const { event, atMs, server } = entry;
-    const [place] = placesOf(timeline, entry);
-    return {
-      event,
-      atMs,
-      text: textOf(entry),
-      ...(server >= 0 && { server }),
-      ...(place && { place }),
-    };
-  });
 }

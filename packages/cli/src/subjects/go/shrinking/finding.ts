@@ -12,7 +12,7 @@ import { formatPercent } from "../../../results/statistics.ts";
 import { pluralise } from "../../../terminal/text.ts";
 import type { TunedLine } from "./lines/tuning.ts";
 import { clauseOf, namedPlaceOf, type Row, rowOf } from "./lines/wording.ts";
-import type { Rate } from "./trials.ts";
+import type { FailingRun, Rate } from "./trials.ts";
 
 /** Options that reproduce a failure, and seeds that fail under those options. */
 interface Replay {
@@ -65,11 +65,13 @@ export type ExperimentFinding =
   | {
       readonly type: "noPreemption";
       readonly control: Rate;
+      readonly witness: FailingRun;
       readonly start: "any" | "clockSeed" | "timeOfDay";
     }
   | {
       readonly type: "unproven";
       readonly control: Rate;
+      readonly witness?: FailingRun | undefined;
       /** The last line at which the failed run needs a preemption. */
       readonly last: Line | undefined;
       readonly isUnfinished: boolean;
@@ -82,14 +84,14 @@ export type ExperimentFinding =
   | { readonly type: "otherFault" };
 
 /** Converts a finding to the form used by the failure report, the log and the JSON lines. */
-export function proofOf(finding: ExperimentFinding): Omit<Proof, "command"> {
+export function proofOf(finding: ExperimentFinding, hungAfterMs?: number): Omit<Proof, "command"> {
   const counts = ({ failed, runs }: Rate) => ({ failed, runs });
   const lines = "lines" in finding ? finding.lines.map(rowOf) : [];
   const needsNoDelay =
     finding.type === "slowLines" && finding.lines.every(({ delayMs }) => delayMs === 0);
   return {
     type: finding.type,
-    sentence: sentenceOf(finding),
+    sentence: sentenceOf(finding) + earlyEndText(finding, hungAfterMs),
     ...("rate" in finding && finding.rate.runs > 0 && { rate: counts(finding.rate) }),
     ...("rate" in finding && "control" in finding && { control: counts(finding.control) }),
     ...(lines.length > 0 && { lines }),
@@ -100,6 +102,13 @@ export function proofOf(finding: ExperimentFinding): Omit<Proof, "command"> {
       (finding.last !== undefined || finding.control.runs > 0) && { needsPreemption: true }),
     ...("isUnfinished" in finding && { isUnfinished: finding.isUnfinished }),
   };
+}
+
+/** Qualifies the counts of failed runs, if hangs were ended before the time limit. */
+function earlyEndText(finding: ExperimentFinding, hungAfterMs: number | undefined): string {
+  const hasCounts = "rate" in finding || ("control" in finding && finding.control.failed > 1);
+  if (hungAfterMs === undefined || !hasCounts) return "";
+  return `; runs counted as hanging after ${formatDuration(hungAfterMs)}`;
 }
 
 const formatList = (clauses: readonly string[]) => new Intl.ListFormat("en-GB").format(clauses);

@@ -1,7 +1,7 @@
 // `Backend.reduce` for a Go package on the virtual clock.
 
 import type { Variation } from "@raft-stress/go/variation";
-import type { Proof } from "@raft-stress/harness/failure";
+import type { Proof, RunFailure } from "@raft-stress/harness/failure";
 import type { RunResult } from "../../../results/run-result.ts";
 import { runsToConfirm } from "../../../results/statistics.ts";
 import {
@@ -12,25 +12,18 @@ import {
 } from "../../../running/reduction.ts";
 import type { Experiments } from "./experiments.ts";
 import { type ExperimentFinding, proofOf } from "./finding.ts";
-import { findLines } from "./lines/find-lines.ts";
-import { type SearchResult, shrinkPlan } from "./shrink-plan.ts";
-import { readTrials, saveTrials } from "./trial-store.ts";
-import { Trials, type TrialsOptions } from "./trials.ts";
+import { minBudgetMs, type Searched, type SearchOptions, searchFailure } from "./search-failure.ts";
+import type { TrialsOptions } from "./trials.ts";
 
-export interface ProveOptions extends Pick<TrialsOptions, "budgetMs"> {
+export interface ProveOptions extends Pick<SearchOptions, "budgetMs" | "replayedLog" | "notify"> {
   /** Whether the user chose the budget, in which case --for does not shorten it. */
   readonly isBudgetGiven: boolean;
   /** Extra real time beyond the budget, for recording the run that the report shows. */
   readonly recordingMs: number;
-  /** The log that `replay` was given. */
-  readonly replayedLog: string | undefined;
   /** The command that continues the search if the budget is too small. */
   readonly withMoreTime: string;
-  notify(line: string): void;
 }
 
-/** No experiment can finish in less time. */
-export const minBudgetMs = 100;
 /** How many failed runs of a finding are explained before it is attributed to a different bug. */
 const maxShownRuns = 3;
 /** The page of a plain test shows where it hangs, unless its timers have ticked for too long. */
@@ -58,6 +51,8 @@ class Prover {
   readonly #request: ReduceRequest;
   readonly #options: ProveOptions;
   #onProgress: TrialsOptions["onProgress"] = () => {};
+  /** See `Trials.hungAfterMs`. */
+  #hungAfterMs: number | undefined;
 
   constructor(experiments: Experiments, request: ReduceRequest, options: ProveOptions) {
     this.#experiments = experiments;
@@ -68,16 +63,18 @@ class Prover {
   reduce(): Promise<Reduction> {
     const { job, failure, variation, violationAt, outcome, length } = this.#request.run;
     const { seed } = job;
-    return this.#stage(this.#options.budgetMs, async (record) => {
+    return this.#stage(this.#options.budgetMs, async (record, confirmSignal) => {
       // A run with a variation was shrunk by an earlier command (--resume), so it is only recorded.
       if (variation !== undefined)
         return record({ seed, variation, violationAt, proof: failure!.proof });
-      const searched = await search(this.#experiments, this.#request, {
+      const searched = await searchFailure(this.#experiments, this.#request, {
         ...this.#options,
+        confirmSignal,
         onProgress: (stage, runs) => this.#onProgress(stage, runs),
       });
+      this.#hungAfterMs = searched?.trials.hungAfterMs;
       let finding = searched?.finding;
-      if (searched !== undefined && "replay" in searched.finding) {
+      if (searched?.finding !== undefined && "replay" in searched.finding) {
         const refine = this.#refinement(searched);
         const shown = await this.#show(searched.finding, record);
         if (shown !== undefined) return shown.type === "recorded" ? { ...shown, refine } : shown;
@@ -85,15 +82,16 @@ class Prover {
         finding = { type: "otherFault" };
       }
       const proof = finding ? this.#proofFor(finding, seed, {}) : failure!.proof;
+      const stalls = searched?.own?.stalls;
       // Recording a run up to its time limit would take long and show little.
       const isShortHang = failure!.observed?.isPlainTest && length <= maxHangEvents;
-      if (outcome === "timeout" && !isShortHang) return { type: "unrecorded", proof };
-      return record({ seed, violationAt, proof });
+      if (outcome === "timeout" && !isShortHang) return { type: "unrecorded", proof, stalls };
+      return record({ seed, violationAt, proof, stalls });
     });
   }
 
   /** Returns the follow-up search, which uses the budget left over from the first. */
-  #refinement({ refine, trials }: SearchResult & { trials: Trials }): Refine | undefined {
+  #refinement({ refine, trials }: Searched): Refine | undefined {
     if (refine === undefined) return undefined;
     const leftMs = (1 - trials.usedShare) * this.#options.budgetMs;
     return async (shareMs) => {
@@ -108,13 +106,16 @@ class Prover {
     };
   }
 
-  async #stage<T>(budgetMs: number, work: (record: RecordRun) => Promise<T>): Promise<T> {
+  async #stage<T>(
+    budgetMs: number,
+    work: (record: RecordRun, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     const request = this.#request;
     const progress = await request.startProgress(budgetMs);
     this.#onProgress = progress.update;
     const signal = recordingSignal(request.cancelSignal, budgetMs + this.#options.recordingMs);
     const record: RecordRun = (shown) => recordRun(this.#experiments, request, shown, signal);
-    return work(record).finally(progress.stop);
+    return work(record, signal).finally(progress.stop);
   }
 
   /** Records a failed run of a finding. Returns undefined if its runs have another cause. */
@@ -130,7 +131,7 @@ class Prover {
   }
 
   #proofFor(finding: ExperimentFinding, seed: string, variation: Variation): Proof {
-    const proof = proofOf(finding);
+    const proof = proofOf(finding, this.#hungAfterMs);
     const { rate, isUnfinished } = proof;
     const runs = runsToConfirm(rate);
     const command = this.#experiments.command({ ...this.#request.run.job, seed }, variation, runs);
@@ -146,48 +147,13 @@ function recordingSignal(cancelSignal: AbortSignal, limitMs: number): AbortSigna
   return end.signal;
 }
 
-/** Returns undefined if experiments are turned off. */
-async function search(
-  experiments: Experiments,
-  { run: { job, log }, cause, cancelSignal }: ReduceRequest,
-  {
-    budgetMs,
-    onProgress,
-    replayedLog = log,
-    notify,
-  }: ProveOptions & Pick<TrialsOptions, "onProgress">,
-): Promise<(SearchResult & { trials: Trials }) | undefined> {
-  if (budgetMs < minBudgetMs) return undefined;
-  const { capacity } = experiments;
-  const identity = JSON.stringify([experiments.identity, job.test, job.seed]);
-  const stored = replayedLog === undefined ? undefined : readTrials(replayedLog, identity);
-  if (stored === "outdated")
-    notify(
-      "restarting the search: the code, its directory, the options or the environment changed",
-    );
-  const known = stored instanceof Map ? stored : new Map();
-  const parts = { job, cause, budgetMs, cancelSignal, onProgress, capacity, known };
-  const trials = new Trials({ ...parts, runTrial: experiments.runTrial });
-  const plan = experiments.planOf(job);
-  let finding: ExperimentFinding;
-  let refine: SearchResult["refine"];
-  if (!(await trials.begin()))
-    finding = trials.isOver ? { type: "outOfTime", isUnfinished: true } : { type: "notRepeated" };
-  else if (plan === undefined) finding = await findLines(trials, experiments);
-  else
-    ({ finding, refine } = await shrinkPlan(trials, plan, (failedRun) =>
-      findLines(trials, experiments, failedRun),
-    ));
-  if ("isUnfinished" in finding && finding.isUnfinished && log !== undefined)
-    saveTrials(log, identity, known);
-  return { finding, refine, trials };
-}
-
 interface ShownRun {
   readonly seed: string;
   readonly variation?: Variation;
   readonly violationAt?: number | undefined;
   readonly proof: Proof | undefined;
+  /** Replaces the stalls of the original failed run. */
+  readonly stalls?: RunFailure["stalls"];
   /** Whether it differs from the original failed run, and so needs its own log. */
   readonly isNew?: boolean;
 }
@@ -195,12 +161,14 @@ interface ShownRun {
 async function recordRun(
   experiments: Experiments,
   { run, cause, saveLog }: ReduceRequest,
-  { seed, variation, violationAt, proof, isNew }: ShownRun,
+  { seed, variation, violationAt, proof, stalls: marked, isNew }: ShownRun,
   signal: AbortSignal,
 ): Promise<Reduction> {
   const caveat = isNew && variation?.plan ? "; the plan and log shown are still the original" : "";
+  const stalls = isNew ? undefined : (marked ?? run.failure?.stalls);
   let reduction: Reduction = {
     type: "unrecorded",
+    stalls,
     proof: proof && { ...proof, sentence: proof.sentence + caveat },
   };
   const onResult = (rerun: RunResult) => {
@@ -210,7 +178,6 @@ async function recordRun(
       reduction = { type: "notRepeated" };
       return;
     }
-    const stalls = isNew ? undefined : run.failure?.stalls;
     const failure = {
       ...rerun.failure!,
       ...(stalls && { stalls }),

@@ -14,6 +14,8 @@ export interface Trial {
   /** The first source line of each cause, or "". Absent in trials stored by 1.3.0. */
   readonly lines?: readonly string[];
   readonly virtualMs: number;
+  /** If it was only presumed to time out, when it was ended. `virtualMs` is then the limit. */
+  readonly hungAfterMs?: number | undefined;
   readonly startOfDayMs: number | undefined;
   readonly switches: Switches | undefined;
   /** The executed plan steps, with L and F resolved to actual servers. */
@@ -29,6 +31,7 @@ export type RunTrial = (
   job: Job,
   variation: Variation,
   end: AbortSignal,
+  options?: Pick<TrialsOptions, "endsHangsEarly">,
 ) => Promise<Trial | undefined>;
 
 export interface FailingRun {
@@ -72,6 +75,8 @@ export interface TrialsOptions {
   /** The real-time budget for all runs together. */
   readonly budgetMs: number;
   readonly cancelSignal: AbortSignal;
+  /** Whether a run may count as a hang before its time limit; see `Hangs`. */
+  readonly endsHangsEarly?: boolean;
   /** The trials so far, by variation and seed. Those of an earlier search are not repeated. */
   readonly known?: Map<string, Trial>;
   /** Called after each run, with the latest `stage`. */
@@ -99,6 +104,9 @@ export class Trials {
   runs = 0;
   /** The number of trials that `count` has used, including those that were already known. */
   counted = 0;
+  endsHangsEarly: boolean;
+  /** The shortest virtual time after which a trial in use was presumed to hang. */
+  hungAfterMs: number | undefined;
   readonly #options: TrialsOptions;
   #budget: Budget;
   #cause: string;
@@ -109,6 +117,7 @@ export class Trials {
     this.#options = options;
     this.job = options.job;
     this.#cause = options.cause;
+    this.endsHangsEarly = options.endsHangsEarly ?? false;
     this.#budget = this.#newBudget(options.budgetMs);
   }
 
@@ -141,6 +150,25 @@ export class Trials {
     );
     this.#cause = cause ?? this.#cause;
     return cause !== undefined;
+  }
+
+  /**
+   * Repeats a run whose hang was presumed. Returns undefined if it has no verdict. Only `signal`
+   * ends it, and the budget does not.
+   */
+  async failsWithFullLimit({ seed, variation }: FailingRun, signal: AbortSignal) {
+    this.#options.onProgress("confirming the hang with the full time limit", this.runs);
+    const trial = await this.#options.runTrial({ ...this.job, seed }, variation, signal);
+    return trial && this.hasCause(trial);
+  }
+
+  /** Starts again, without the trials that were presumed to hang. */
+  useFullLimit(): void {
+    const { known } = this.#options;
+    for (const [key, trial] of known ?? []) if (trial.hungAfterMs !== undefined) known?.delete(key);
+    this.endsHangsEarly = false;
+    this.hungAfterMs = undefined;
+    this.#seeds = 0;
   }
 
   hasCause(trial: Trial | undefined): trial is Trial {
@@ -205,12 +233,16 @@ export class Trials {
     const key = `${seed} ${JSON.stringify(variation)}`;
     const trial = known?.get(key) ?? (await this.#execute(variation, seed));
     if (trial !== undefined) known?.set(key, trial);
+    if (trial?.hungAfterMs !== undefined)
+      this.hungAfterMs = Math.min(this.hungAfterMs ?? Infinity, trial.hungAfterMs);
     return trial;
   }
 
   async #execute(variation: Variation, seed: string): Promise<Trial | undefined> {
     if (this.isOver) return undefined;
-    const trial = await this.#options.runTrial({ ...this.job, seed }, variation, this.#budget.end);
+    const job = { ...this.job, seed };
+    const options = { endsHangsEarly: this.endsHangsEarly };
+    const trial = await this.#options.runTrial(job, variation, this.#budget.end, options);
     if (trial !== undefined) this.#options.onProgress(this.stage, ++this.runs);
     return trial;
   }

@@ -36,8 +36,15 @@ export async function findLines(
   const control = new Arm(trials, base, trials.newProofSeeds());
   trials.stage = "trying FIFO scheduling";
   await control.extend(proofRuns, ({ failed }) => trials.usedShare > (failed > 1 ? 0.05 : 0.2));
-  const noPreemption = () =>
-    ({ type: "noPreemption", control: control.asControl, start: start.type }) as const;
+  const upTo = (lastSwitch: number): FailingRun => ({
+    ...failedRun,
+    variation: { ...failedRun.variation, probe: { lastSwitch } },
+  });
+  const noPreemption = (): ExperimentFinding => {
+    const [seed] = control.rate.seeds;
+    const witness = seed === undefined ? upTo(0) : { seed, variation: base };
+    return { type: "noPreemption", control: control.asControl, start: start.type, witness };
+  };
   const { failed, runs } = control.asControl;
   if (failed > Math.min(1, runs / 2))
     return (await explainFifoFailure(control, context)) ?? noPreemption();
@@ -49,7 +56,9 @@ export async function findLines(
   if (proven) return proven;
   if (control.asControl.failed > 0 || switches?.count === 0) return noPreemption();
   const last = switches?.lines.find(({ lastSwitch }) => lastSwitch === switches.count);
-  return { type: "unproven", control: control.rate, last, isUnfinished: trials.isSearchOver };
+  const witness = switches && upTo(switches.count);
+  const isUnfinished = trials.isSearchOver;
+  return { type: "unproven", control: control.rate, last, witness, isUnfinished };
 }
 
 function searchContext(

@@ -1,0 +1,119 @@
+// Chooses the experiments for one failure, and their order.
+import type { FailedRun } from "../../../results/tally.ts";
+import type { ReduceRequest } from "../../../running/reduction.ts";
+import { isHang } from "../hangs.ts";
+import type { Experiments } from "./experiments.ts";
+import type { ExperimentFinding } from "./finding.ts";
+import { findLines } from "./lines/find-lines.ts";
+import { bisectOwnDelays, type OwnDelays } from "./own-delays.ts";
+import { type SearchResult, shrinkPlan } from "./shrink-plan.ts";
+import { readTrials, saveTrials } from "./trial-store.ts";
+import { type Trial, Trials, type TrialsOptions } from "./trials.ts";
+
+/** No experiment can finish in less time. */
+export const minBudgetMs = 100;
+/** The stalls of a run with at most so many events are bisected even without a budget. */
+const shortRun = { events: 20_000, budgetMs: 5000 };
+
+export interface SearchOptions extends Pick<TrialsOptions, "budgetMs" | "onProgress"> {
+  /** The log that `replay` was given. */
+  readonly replayedLog: string | undefined;
+  /** Ends the run that confirms a hang. The budget does not, because the result would be lost. */
+  readonly confirmSignal: AbortSignal;
+  notify(line: string): void;
+}
+
+/** Without a budget there is no finding. */
+interface Found extends Partial<SearchResult> {
+  readonly own?: OwnDelays | undefined;
+}
+
+export interface Searched extends Found {
+  readonly trials: Trials;
+}
+
+/** Returns undefined if there are no experiments to make. */
+export async function searchFailure(
+  experiments: Experiments,
+  { run, cause, cancelSignal }: ReduceRequest,
+  options: SearchOptions,
+): Promise<Searched | undefined> {
+  const { job, log, failure, length } = run;
+  const { onProgress, replayedLog = log } = options;
+  const hasBudget = options.budgetMs >= minBudgetMs;
+  const isCheapToBisect = failure?.stalls !== undefined && length <= shortRun.events;
+  if (!hasBudget && !isCheapToBisect) return undefined;
+
+  const { capacity, runTrial } = experiments;
+  const { budgetMs } = hasBudget ? options : shortRun;
+  const identity = JSON.stringify([experiments.identity, job.test, job.seed]);
+  const known = storedTrials(hasBudget ? replayedLog : undefined, identity, options);
+  // The duration of a run with one plan says nothing about that of another.
+  const endsHangsEarly = isHang(failure) && experiments.planOf(job) === undefined;
+  const parts = { job, cause, budgetMs, cancelSignal, onProgress, capacity, known };
+  const trials = new Trials({ ...parts, runTrial, endsHangsEarly });
+  // This run usually passes, and so shows when the others may end.
+  if (endsHangsEarly) await trials.run({ probe: { lastSwitch: 0 } }, job.seed);
+
+  const search = () => (hasBudget ? searchAll(trials, experiments, run) : searchOwn(trials, run));
+  let found = await search();
+  const holds = await holdsWithFullLimit(found, trials, options.confirmSignal);
+  // After Ctrl-C the finding is kept, because its sentence says how hangs were counted.
+  if (holds === undefined) found = { ...found, own: undefined };
+  if (holds === false) {
+    trials.useFullLimit();
+    found = await search();
+  }
+  const { finding } = found;
+  const isUnfinished = finding && "isUnfinished" in finding && finding.isUnfinished;
+  if (isUnfinished && log !== undefined) saveTrials(log, identity, known);
+  return { ...found, trials };
+}
+
+function storedTrials(log: string | undefined, identity: string, { notify }: SearchOptions) {
+  const stored = log === undefined ? undefined : readTrials(log, identity);
+  if (stored === "outdated")
+    notify(
+      "restarting the search: the code, its directory, the options or the environment changed",
+    );
+  return stored instanceof Map ? stored : new Map<string, Trial>();
+}
+
+async function searchOwn(trials: Trials, { failure }: FailedRun): Promise<Found> {
+  const isRepeated = await trials.begin();
+  return isRepeated ? { own: await bisectOwnDelays(trials, failure?.stalls) } : {};
+}
+
+async function searchAll(
+  trials: Trials,
+  experiments: Experiments,
+  { job, failure }: FailedRun,
+): Promise<Found> {
+  const isRepeated = await trials.begin();
+  if (!isRepeated && trials.isOver) return { finding: { type: "outOfTime", isUnfinished: true } };
+  if (!isRepeated) return { finding: { type: "notRepeated" } };
+  const plan = experiments.planOf(job);
+  if (plan !== undefined)
+    return shrinkPlan(trials, plan, (failedRun) => findLines(trials, experiments, failedRun));
+  // A lab's runs are long, and most of its failures need no preemption at all.
+  const bisectsFirst = !experiments.isLab || failure?.stalls !== undefined;
+  const own = bisectsFirst ? await bisectOwnDelays(trials, failure?.stalls) : undefined;
+  return { own, finding: await findLines(trials, experiments) };
+}
+
+/** A delay may only have made the runs so slow that they were taken for hangs. */
+async function holdsWithFullLimit({ finding, own }: Found, trials: Trials, signal: AbortSignal) {
+  // A test can read its deadline, so a shorter limit may make it another run.
+  if (finding?.type === "notRepeated") return !trials.endsHangsEarly;
+  if (trials.hungAfterMs === undefined) return true;
+  const witness = witnessOf(finding) ?? own?.witness;
+  return witness === undefined || trials.failsWithFullLimit(witness, signal);
+}
+
+/** Returns a failing run on which a finding rests. */
+function witnessOf(finding: ExperimentFinding | undefined) {
+  if (finding === undefined) return undefined;
+  if (!("replay" in finding)) return "witness" in finding ? finding.witness : undefined;
+  const { variation, seeds } = finding.replay;
+  return seeds[0] === undefined ? undefined : { variation, seed: seeds[0] };
+}
