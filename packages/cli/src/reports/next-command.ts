@@ -72,11 +72,22 @@ function withBranches(
   const ordered = opensAtBranch(failure)
     ? [first, ...known, ...later]
     : [...known.slice(0, 1), first, ...known];
+  return codeList(ordered, [...branches, ...lateStarts(steps)]);
+}
+
+/** Formats events for --code, each with its line if it has one in `pinned`. */
+function codeList(events: readonly (number | undefined)[], pinned: readonly PinnedLine[]): string {
   const wordFor = (event: number | undefined) => {
-    const branch = branches.find((each) => each.event === event);
-    return branch ? `${event}@${basename(branch.place)}` : event;
+    const line = pinned.find((each) => each.event === event);
+    return line ? `${event}@${basename(line.place)}` : event;
   };
-  return [...new Set(ordered)].slice(0, maxEvents).map(wordFor).join();
+  return [...new Set(events)].slice(0, maxEvents).map(wordFor).join();
+}
+
+function lateStarts(steps: readonly ShownEvent[]): readonly PinnedLine[] {
+  return steps.flatMap(({ event, place, isLateStart }) =>
+    isLateStart && place ? { event, place } : [],
+  );
 }
 
 /** Returns the event of the delay that a plain test's failure needs, or of a late start. */
@@ -93,7 +104,7 @@ function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEv
   // The events are known only if the run was recorded for report.html.
   const events = steps.filter(({ place }) => place !== undefined).map(({ event }) => event);
   const latest = [...new Set(events.reverse())].slice(0, 2);
-  const asked = [...new Set([...delayEvents(steps), ...latest])].join();
+  const asked = codeList([...delayEvents(steps), ...latest], lateStarts(steps));
   const code = asked || (kind === "failed" || kind === "panic" ? "end" : undefined);
   return code === undefined ? "--state end" : `--code ${shellWord(code)} --state end`;
 }

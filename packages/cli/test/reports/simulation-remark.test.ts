@@ -30,3 +30,9 @@ it("mentions stalls if the failure needs any line to be late", () => {
   expect(simulationRemark(cause, shown)?.sentence).toContain("2 failed runs had injected stalls");
   expect(stallRemarks(shown)).toEqual(["at 0.010 s for 20 ms, before queue.go:9"]);
 });
+
+it("does not mention stalls if the run also fails without them", () => {
+  const shown = { failure: { stalls: [{ ...stalls[0], isNeeded: false }] } } as never;
+  expect(simulationRemark(cause, shown)).toBeUndefined();
+  expect(stallRemarks(shown)).toEqual([]);
+});

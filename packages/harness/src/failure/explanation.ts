@@ -38,7 +38,7 @@ export interface ShownEvent {
   readonly place?: string;
   /** The calling line, if `place` is inside a helper function. */
   readonly caller?: string;
-  /** Whether a goroutine takes its first step in this event, after an injected delay. */
+  /** Whether `place` is what a goroutine did after its start was delayed. */
   readonly isLateStart?: boolean;
   /** Whether a replay without this event had no failure up to the time of this one. */
   readonly isCause?: boolean;

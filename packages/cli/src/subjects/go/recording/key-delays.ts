@@ -9,6 +9,7 @@ import {
   type TimelineEntry,
   textOf,
 } from "@raft-stress/harness/timeline";
+import { sourceAt } from "../../../results/proven-sources.ts";
 import { remainingStalls } from "../../../results/stalls.ts";
 
 /** Of the delays that may matter, the last so many are key events. */
@@ -56,8 +57,8 @@ function entryOfLast(stalls: readonly InjectedStall[], delays: readonly Timeline
 }
 
 /**
- * A delay before a goroutine's first step has no code. Returns the event of that step, if the
- * goroutine takes it before the failure.
+ * A delay before a goroutine's first step has no code. Returns what the goroutine then did, if it
+ * ran before the failure.
  */
 async function lateStartOf(delay: TimelineEntry, failedAt: number, run: DelayedRun) {
   if (!isDelayedStart(delay) || run.outline.whyNoCode !== undefined) return undefined;
@@ -65,15 +66,34 @@ async function lateStartOf(delay: TimelineEntry, failedAt: number, run: DelayedR
     const lastEvent = Math.min(delay.event + length, failedAt);
     const windows = [[delay.event, lastEvent]] as const;
     const timeline = await run.record({ windows, code: windows });
-    const step = timeline?.entries.find(
-      ({ topic, goroutine }) => topic === "CODE" && goroutine === delay.goroutine,
-    );
+    if (timeline === undefined) break;
+    const step = firstDecisionOf(delay.goroutine, timeline);
     if (step !== undefined) {
-      const { event, atMs } = step;
-      const text = `g${delay.goroutine} starts late, after its delay in #${delay.event}`;
-      return { ...shownEventOf(run.outline, delay), event, atMs, text, isLateStart: true };
+      const text = `g${delay.goroutine} gets here after its start was delayed in #${delay.event}`;
+      return { ...shownEventOf(timeline, step.entry), place: step.place, text, isLateStart: true };
     }
     if (lastEvent === failedAt) break;
   }
   return undefined;
+}
+
+/**
+ * A goroutine often begins in a wrapper, whose lines say little. Its lateness shows in the case
+ * that its first select takes, or else in its first condition.
+ */
+function firstDecisionOf(goroutine: number | undefined, { entries }: Timeline) {
+  const files = new Map<number, string>();
+  const firstSteps = new Map<string, { entry: TimelineEntry; place: string }>();
+  const checked = new Set<string>();
+  for (const entry of entries.filter((each) => each.goroutine === goroutine)) {
+    const { content } = entry;
+    if (typeof content === "string" || content.kind !== "code") continue;
+    if (content.step === "enter") files.set(content.call, content.function.file);
+    const place = `${files.get(content.call)}:${content.line}`;
+    if (!firstSteps.has(content.step)) firstSteps.set(content.step, { entry, place });
+    if (content.step !== "statement" || checked.has(place)) continue;
+    checked.add(place);
+    if (/^case\b.*<-/.test(sourceAt(place) ?? "")) return { entry, place };
+  }
+  return firstSteps.get("condition") ?? firstSteps.get("statement");
 }

@@ -104,7 +104,8 @@ async function searchAll(
 /** A delay may only have made the runs so slow that they were taken for hangs. */
 async function holdsWithFullLimit({ finding, own }: Found, trials: Trials, signal: AbortSignal) {
   // A test can read its deadline, so a shorter limit may make it another run.
-  if (finding?.type === "notRepeated") return !trials.endsHangsEarly;
+  const isLost = finding ? finding.type === "notRepeated" : own === undefined;
+  if (isLost) return !trials.endsHangsEarly;
   if (trials.hungAfterMs === undefined) return true;
   const witness = witnessOf(finding) ?? own?.witness;
   return witness === undefined || trials.failsWithFullLimit(witness, signal);

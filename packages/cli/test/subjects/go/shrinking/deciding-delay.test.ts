@@ -1,0 +1,41 @@
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../../scripts/programs.mjs";
+import { newDirectory, start } from "../../../support/command.ts";
+
+const cwd = fileURLToPath(new URL("../../../../../go/test/fixtures/delays", import.meta.url));
+
+async function answerToNext(report: string): Promise<string> {
+  const question = /next: .*? (logs .*)/.exec(report)![1]!;
+  return (await start(question.split(" "), { cwd })).stdout;
+}
+
+describe.runIf(has("go")).each(["native", "wasm"])("the deciding delay on %s", (engine) => {
+  async function report(budget: string, ...args: readonly string[]) {
+    const runs = ["--engine", engine, "--seed", "1", "-n", "100", "--bail", "-p", "1"];
+    const output = ["--explain-budget", budget, "-o", join(newDirectory(), "logs")];
+    return (await start(["--go", ".", ...args, ...runs, ...output], { cwd })).stdout;
+  }
+
+  it("is marked without a budget, and next: opens it instead of later stalls", async () => {
+    const stdout = await report("0", "TestLease", "--report", "--schedules", "stalls");
+    expect(stdout).toMatch(/node.go:18, called from node_test.go:12 +<-\sneeded\n.*\d+ more/);
+    expect(await answerToNext(stdout)).toMatch(/n\.mu\.Lock\(\) +SLOW/);
+  });
+
+  it("leads to what a goroutine did after its late start", async () => {
+    const slowStart = ["--slow-lines", "start:node_test.go:25=30ms"];
+    const stdout = await report("0", "TestTick", "--report", ...slowStart);
+    expect(stdout).toMatch(/--code \d+@node.go:27,/);
+    expect(await answerToNext(stdout)).toContain("case <-n.stop:");
+  });
+
+  it("is found for a hang with runs that end early, and keeps its cause", async () => {
+    const stdout = await report("1h", "TestRestart", "--schedules", "stalls");
+    const text = stdout.replace(/\s+/g, " ");
+    expect(text).toContain("still running after 10m");
+    expect(text).toContain("in 0 of 20 otherwise; runs counted as hanging after 2s");
+    expect(text).toContain("node.go:38 n.isUp.Load() is false");
+  });
+});
