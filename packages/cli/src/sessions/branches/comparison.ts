@@ -41,9 +41,9 @@ export function openComparison(command: Command, cause: Cause, shareMs: number) 
   const { job } = cause.shortest;
   const { backend: owner = backend, test = job.test } = backend.partOf?.(job.test) ?? {};
   const source = owner.branchRuns?.(test);
-  const { tally, found } = cause.tests.find((each) => each.tally.test.name === job.test)!;
   if (source === undefined || !isComparable(cause.shortest)) return undefined;
 
+  const { tally, found } = cause.tests.find((each) => each.tally.test.name === job.test)!;
   const { codeHash, simulation, options } = owner.origin;
   // The places of branches are relative to the current directory.
   const code = [codeHash, simulation, process.cwd()];
