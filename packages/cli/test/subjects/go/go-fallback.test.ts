@@ -57,10 +57,10 @@ const canRun = has("linux", "go");
 
 describe.runIf(canRun)("--go without the native engine", () => {
   it("uses WebAssembly if a place is missing, unless --engine native is given", async () => {
-    const env = await goWith("os/dirent_linux.go", (text) =>
-      text.replace("return ModeSymlink", "return (ModeSymlink)"),
+    const env = await goWith("net/http/server.go", (text) =>
+      text.replaceAll("const size =", "const size int ="),
     );
-    const why = /cannot patch the standard library of \S+: in package os, func direntType .*; /;
+    const why = /cannot patch the standard library of \S+: in package net\/http, .*serve.*; /;
     const { stdout, stderr } = await run(small, env);
     expect(stderr).toMatch(new RegExp(`run as WebAssembly, .*${why.source}update raft-stress`));
     expect(stdout).toMatch(/ virtual clock (.*\n)+2 passed, 0 failed$/);
