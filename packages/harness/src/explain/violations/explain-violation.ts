@@ -14,11 +14,12 @@ import {
   incompleteWrite,
   interruptedWrite,
   lastSave,
+  lostWrite,
   restartedWith,
   restartLosses,
   snapshotLoad,
 } from "./restarts.ts";
-import { lastCompaction, snapshotRollback, wrongSnapshot } from "./snapshots.ts";
+import { lastCompaction, snapshotRollback, unappliedSnapshot, wrongSnapshot } from "./snapshots.ts";
 import { explainTraffic } from "./traffic.ts";
 import { explainVote } from "./votes.ts";
 
@@ -70,7 +71,10 @@ const byElections: Explain = (history, _, __, failure) => {
 const byVotes: Explain = (history, server, event, { symptom }) => {
   const { kind, term } = symptom!;
   const suspects = kind === "oneVote" ? restartLosses(history, server, event, term) : [];
-  const facts = kind === "stableStorage" ? lastSave(history, server, event) : suspects.slice(0, 1);
+  const facts =
+    kind === "stableStorage"
+      ? [...lostWrite(history, server, event), ...lastSave(history, server, event)]
+      : suspects.slice(0, 1);
   return explainVote(history, server, symptom!) ?? { suspects, facts };
 };
 
@@ -117,6 +121,12 @@ const byCommits: Explain = (history, server, event, failure) => {
   };
 };
 
+const byApplies: Explain = (history, server, event, failure) => {
+  const found = byCommits(history, server, event, failure);
+  const installs = unappliedSnapshot(history, serversOf(failure)[0] ?? server, event);
+  return { ...found, decisions: [...(found.decisions ?? []), ...installs] };
+};
+
 const byTraffic: Explain = (history, _, __, failure) => explainTraffic(history, failure);
 
 const byDeliveries: Explain = (history, server, event, failure) =>
@@ -146,8 +156,8 @@ const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   commitRule: byCommits,
   durableQuorum: byCommits,
   leaderCompleteness: byCommits,
-  stateMachineSafety: byCommits,
-  differentCommands: byCommits,
+  stateMachineSafety: byApplies,
+  differentCommands: byApplies,
   eventStorm: byTraffic,
   stateTooLarge: (history, server, event) => ({ facts: lastCompaction(history, server, event) }),
   staleRead: explainStaleRead,
@@ -176,7 +186,8 @@ export function explainViolation(
   const { suspects = [], facts = [], decisions = [] } = explain?.(...at, failure) ?? {};
   // These errors corrupt a server so badly that almost any invariant may be the first to fail.
   const earlier = aspect === "economy" ? [] : [...snapshotRollback(...at), ...wrongSnapshot(...at)];
-  const isAboutLogs = explain === byCommits || explain === explainError || kind === "logMatching";
+  const isAboutLogs =
+    [byCommits, byApplies, explainError].some((it) => it === explain) || kind === "logMatching";
   // For this invariant, an earlier anomaly of the same kind is a hint, but not the cause.
   const isHint = kind === "commitBeforeApply";
   const implied = (impliedLogs(history)?.anomalies ?? []).filter(({ isSymptom, entry }) =>

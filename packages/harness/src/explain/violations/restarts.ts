@@ -1,4 +1,5 @@
 // Selects what a server saved, and what it had after a restart.
+import { termIn } from "../../invariants/facts/log.ts";
 import {
   changeAt,
   type EventFinding,
@@ -8,7 +9,7 @@ import {
   type Part,
   stateOf,
 } from "../finding.ts";
-import type { TraceHistory } from "../history.ts";
+import { firstLostIndex, type TraceHistory } from "../history.ts";
 import { Interval } from "../interval.ts";
 
 /** The usual form of a rule: it selects events of a server, up to the failing one. */
@@ -55,6 +56,18 @@ export function restartLosses(history: TraceHistory, server: number, event: numb
 /** Selects the last save before a server's latest start. */
 export const lastSave: Select = (history, server, event) =>
   eventsAt([history.last("save", server, history.bootOf(server, event) - 1)]);
+
+/** Selects the change that wrote the first entry which a server lost in its latest restart. */
+export const lostWrite: Select = (history, server, event) => {
+  const changes = history.changesOf(server).filter(({ entry }) => entry.event <= event);
+  const restart = changes.findLastIndex(({ hasRestarted }) => hasRestarted);
+  const index = restart === -1 ? undefined : firstLostIndex(changes[restart]!);
+  if (index === undefined) return [];
+  const write = changes
+    .slice(0, restart)
+    .findLast(({ before, after }) => termIn(before, index) !== termIn(after, index));
+  return write === undefined || write.hasRestarted ? [] : [changeAt(write.entry, "log")];
+};
 
 /** Selects the last restart if the server's log still begins at the snapshot that it loaded. */
 export const snapshotLoad: Select = (history, server, event) => {

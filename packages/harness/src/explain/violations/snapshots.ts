@@ -37,6 +37,16 @@ export const snapshotRollback: Select = (history, server, event) => {
   return change === undefined || change.hasRestarted ? [] : [changeAt(change.entry, "firstIndex")];
 };
 
+/** Selects a snapshot that a server has installed since its service last applied anything. */
+export const unappliedSnapshot: Select = (history, server, event) => {
+  const lastApply = history.last("apply", server, event - 1)?.event ?? 0;
+  const install = history
+    .changesOf(server)
+    .filter(({ entry, hasRestarted }) => lastApply < entry.event && !hasRestarted)
+    .findLast(({ before, after }) => before.lastApplied < after.firstIndex - 1);
+  return install === undefined ? [] : [changeAt(install.entry, "firstIndex")];
+};
+
 /** Selects the last call of snapshot() on a server whose persisted state is too large. */
 export const lastCompaction: Select = (history, server, event) =>
   eventsAt([history.last("snapshot", server, event)]).map((call) =>

@@ -23,8 +23,8 @@ const observedDistance = 1;
  * Returns the write whose value the check observed, and the change that this write had just read.
  * If that value or the one before it comes from a restart, returns the load and the save instead.
  */
-export function decidingRecords(run: RecordedRun, { ranked }: Slice): readonly ExecutionRecord[] {
-  const byDistance = ranked.toSorted((a, b) => a.distance - b.distance);
+export function decidingRecords(run: RecordedRun, slice: Slice): readonly ExecutionRecord[] {
+  const byDistance = slice.ranked.toSorted((a, b) => a.distance - b.distance);
   const writes = byDistance.filter(({ record }) => isStateWrite(record));
   const [write] = writes;
   if (write === undefined || write.distance >= observedDistance) {
@@ -39,7 +39,7 @@ export function decidingRecords(run: RecordedRun, { ranked }: Slice): readonly E
   const sources =
     overwritten && dependsOnOldValue(run, write.record, field!) ? [write, overwritten] : [write];
   for (const { record } of sources) {
-    const restart = restartOf(run, record, field);
+    const restart = restartOf(run, slice, record, field);
     if (restart.length > 0) return restart;
   }
   const input = recentInput(run, write.record);
@@ -53,10 +53,14 @@ function dependsOnOldValue(run: RecordedRun, write: ExecutionRecord, field: Key)
 }
 
 /** If a write loads a field, returns it with the last save, or with a write that was not saved. */
-function restartOf(run: RecordedRun, load: ExecutionRecord, field: Key | undefined) {
+function restartOf(run: RecordedRun, slice: Slice, load: ExecutionRecord, field: Key | undefined) {
   const boot = run.triggerOf(load);
   if (boot?.kind !== "boot") return [];
-  const unsaved = field && persistentNames.test(field) && unsavedBefore(run, boot, field);
+  // One statement may load several fields.
+  const loaded = [field ?? "", ...(slice.reached.get(boot)?.keys ?? [])];
+  const [unsaved] = loaded
+    .filter((key) => persistentNames.test(key))
+    .flatMap((key) => unsavedBefore(run, boot, key) ?? []);
   if (unsaved) return [unsaved, load];
   const save = run
     .ofServer(load.server)
