@@ -27,6 +27,8 @@ export interface Focus {
   readonly positions: readonly number[];
   /** The position of the entry that a report means by the event, if that is known. */
   readonly anchor?: number | undefined;
+  /** Whether only the anchor matters, as for a pinned line or an injected delay. */
+  readonly isExact?: boolean;
   /** What has a lower rank gets room first. The given events have the ranks 0, 1 and so on. */
   readonly rank: number;
 }
@@ -50,7 +52,7 @@ const justBeforeMs = 20;
 export function chooseCalls(timeline: Timeline, events: readonly number[]): readonly ChosenCall[] {
   const owners = statementsOf(timeline);
   const chosen = new Map<Call, ChosenCall>();
-  for (const focus of fociOf(timeline, events)) {
+  for (const focus of fociOf(timeline, [...new Set(events)])) {
     const position = focus.anchor ?? focus.positions.at(-1)!;
     const outer = outerAt(timeline, position);
     const known = chosen.get(outer);
@@ -79,7 +81,13 @@ function fociOf(timeline: Timeline, events: readonly number[]): readonly Focus[]
     const [main, ...beside] = stepsByCall(timeline, event);
     if (main === undefined) continue;
     const anchor = anchorOf(timeline, event);
-    given.push({ reason: "given", event, positions: main, anchor, rank });
+    const exact = exactAnchorsOf(timeline, event);
+    const focus: Focus = { reason: "given", event, positions: main, anchor, rank };
+    if (exact.length === 0) given.push(focus);
+    for (const each of exact) {
+      const positions = each === anchor ? main : [each];
+      given.push({ ...focus, positions, anchor: each, isExact: true });
+    }
     const add = (reason: Focus["reason"], position: number | undefined, at: number) => {
       if (position !== undefined) others.push({ reason, event, positions: [position], rank: at });
     };
@@ -126,6 +134,14 @@ function isInEndlessLoop(call: Call): boolean {
 }
 
 const loopingCalls = new WeakMap<Call, boolean>();
+
+function exactAnchorsOf(timeline: Timeline, event: number): readonly number[] {
+  return timeline.entries.flatMap((entry, position) => {
+    const isExact = entry.isPinned || (entry.isAnchor && entry.topic === "SLOW");
+    if (entry.event !== event || !isExact) return [];
+    return stepNear(timeline, statementsOf(timeline), position) ?? [];
+  });
+}
 
 /** Returns the step of an event's anchor, or the one at which its goroutine is stalled or waits. */
 function anchorOf(timeline: Timeline, event: number): number | undefined {

@@ -4,6 +4,7 @@ import type { ChosenCall, Focus } from "./chosen-calls.ts";
 import { gapText, isEffect, notesOf, stillWaitsText, unrecordedStartText } from "./code-notes.ts";
 import { latestInput } from "./code-reads.ts";
 import { isLiteral, isPlain, isStub, onlyLogs, roleOf } from "./code-roles.ts";
+import { hasExactAnchor, nearAnchors, type Part, statementsIn } from "./exact-anchors.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
 
 interface ShownStatement {
@@ -67,6 +68,10 @@ const longLoopMs = 100;
 
 /** Fewer statements without a decision or an effect are not worth a remark. */
 const minPlainStatements = 8;
+
+/** The rest of a call on the way to an anchor gets room before any further call does. */
+const distantRank = 0.2;
+const minDistantParts = 3;
 
 /** A block has a heading of two lines, the fields that it read, and an empty line. */
 const framingLines = 4;
@@ -155,8 +160,34 @@ export class Layout {
 
   #addAll(statements: readonly Statement[], context: Context): void {
     const begun = statements.filter(({ start }) => start < context.end);
+    const parts = withLoops(this.#timeline, begun);
+    const near = this.#isBrief ? nearAnchors(parts, context.block.chosen) : undefined;
+    if (near === undefined) {
+      this.#addParts(parts, context);
+      return;
+    }
+    this.#addDistant(parts.slice(0, near.start), context);
+    this.#addParts(parts.slice(near.start, near.end), context);
+    this.#addDistant(parts.slice(near.end), context);
+  }
+
+  /** The calls on the way to an exact anchor are always open, and may be long. */
+  #addDistant(parts: readonly Part[], context: Context): void {
+    const [first] = parts.flatMap(statementsIn);
+    if (first === undefined) return;
+    const key = this.#timeline.entries[first.start]!;
+    const isOpen = parts.length < minDistantParts || this.#offer(key, context.rank + distantRank);
+    if (isOpen) {
+      this.#addParts(parts, context);
+      return;
+    }
+    this.#addRemark(`${parts.length} statements left out`, context);
+    this.#page.isFolded = true;
+  }
+
+  #addParts(parts: readonly Part[], context: Context): void {
     const plain: Statement[] = [];
-    for (const part of withLoops(this.#timeline, begun)) {
+    for (const part of parts) {
       if (this.#isBrief && !("rounds" in part) && isPlain(this.#timeline, part)) {
         plain.push(part);
         continue;
@@ -259,6 +290,7 @@ export class Layout {
     const events = new Set(entries.map(({ event }) => event));
     const isInEvent = chosen.foci.some((focus) => events.has(this.#eventOf(focus)));
     if (call.error !== undefined && isInEvent) return "always";
+    if (hasExactAnchor(chosen, positions)) return "always";
     if (entries.some(this.#isWanted)) return rank;
     const anchored = chosen.foci.find(({ anchor = -1 }) => positions.includes(anchor));
     if (anchored !== undefined) return anchored.rank === 0 || depth === 0 ? "always" : rank;

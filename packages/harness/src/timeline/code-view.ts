@@ -109,7 +109,7 @@ function shownCall(timeline: Timeline, { chosen, items }: Block): ShownCall {
   const { event, atMs, goroutine } = entry;
   return {
     event,
-    given: givenOf(chosen),
+    given: [...new Set(givenOf(chosen))],
     atMs,
     server: nameOf(timeline, entry),
     goroutine,

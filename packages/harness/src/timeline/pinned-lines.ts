@@ -14,9 +14,10 @@ export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]
   const positions = lines.flatMap((line) => stepAtLine(timeline, line) ?? []);
   if (positions.length === 0) return timeline;
   const events = positions.map((position) => timeline.entries[position]!.event);
-  const entries = timeline.entries.map((entry, position) =>
-    events.includes(entry.event) ? { ...entry, isAnchor: positions.includes(position) } : entry,
-  );
+  const entries = timeline.entries.map((entry, position) => {
+    const isPinned = positions.includes(position);
+    return events.includes(entry.event) ? { ...entry, isAnchor: isPinned, isPinned } : entry;
+  });
   return { ...timeline, entries };
 }
 

@@ -37,6 +37,8 @@ export interface TimelineEntry extends Origin {
   readonly detail?: Detail | undefined;
   /** Whether reports mean this entry when they name its event, which may have many others. */
   readonly isAnchor?: boolean | undefined;
+  /** Whether the question names the line of this anchor. An event may have several such lines. */
+  readonly isPinned?: boolean | undefined;
 }
 
 /** One target of a statement that writes. */

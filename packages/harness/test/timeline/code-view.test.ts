@@ -92,6 +92,18 @@ describe("the code as it ran", () => {
     expect(run.view([1]).calls.map(({ text }) => text)).toEqual(["requestVote()"]);
   });
 
+  it("opens every pinned line even without room, and folds the long calls around them", () => {
+    const pinned = { isAnchor: true, isPinned: true };
+    const run = new Run().enter(1, "first", 1).run(1, 2).leave(1);
+    run.at(2).enter(2, "start", 10).run(2, 11, 12, 13, 14, 15, 16);
+    run.enter(3, "load", 30, 2).run(3, 31);
+    run.enter(4, "check", 40, 3).compare(4, 41, 1, 2).amend(pinned).leave(4).run(3, 32);
+    run.enter(5, "recover", 50, 3).compare(5, 51, 2, 1).amend(pinned).leave(5).leave(3).leave(2);
+    const lines = run.rows([1, 2, 2], 5)[1]!.map((row) => row.replace(/ (?!statements).*/, ""));
+    expect(lines).toEqual(["4 statements", "15", "16", ">31", ">>41", ">32", ">>51"]);
+    expect(run.rows([2])[0]![0]).toBe("11");
+  });
+
   it("leaves out the writes of a call in events whose steps are not recorded", () => {
     const run = new Run().enter(1, "apply", 10).run(1, 11).set(11, "applied", 1, 0);
     run.at(200).set(11, "applied", 2, 1);
