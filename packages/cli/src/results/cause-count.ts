@@ -111,7 +111,7 @@ export function addCause(causes: Map<string, CauseCount>, added: CauseCount): vo
 
 /** The maximum number of subtests counted for a cause. Their names may be random. */
 const maxSubtests = 100;
-const maxSeeds = 20;
+const maxSeeds = 40;
 
 /** Adds two counts, keeping the cause of the first. */
 export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCount {

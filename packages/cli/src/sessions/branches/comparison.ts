@@ -23,6 +23,8 @@ import { readGathered, saveGathered } from "./store.ts";
 export const comparisonShare = 1 / 3;
 /** No comparison can finish in less time. */
 const minBudgetMs = 100;
+/** A rare failure needs many runs, so the default budget grows with the command's, up to this. */
+const maxDefaultBudgetMs = 30_000;
 
 interface Parts {
   readonly command: Command;
@@ -51,7 +53,10 @@ export function openComparison(command: Command, cause: Cause, shareMs: number) 
   const { replayedLog } = session.request;
   const stored = replayedLog === undefined ? undefined : readGathered(replayedLog, identity);
   const isGiven = session.options.explainBudget !== undefined;
-  const budgetMs = isGiven ? source.budgetMs : Math.min(source.budgetMs, shareMs);
+  const testedMs = (1000 * tally.real.mean * tally.total) / backend.executor.capacity;
+  const earnedMs = Math.min((testedMs * found.count) / tally.failed, maxDefaultBudgetMs);
+  const defaultMs = Math.min(Math.max(source.budgetMs, earnedMs), shareMs);
+  const budgetMs = isGiven || source.budgetMs === 0 ? source.budgetMs : defaultMs;
   const hasAlwaysFailed = tally.total > 1 && tally.failed === tally.total;
   if (stored === undefined && (hasAlwaysFailed || budgetMs < minBudgetMs)) return undefined;
   const knownSeeds = [...(found.seeds ?? [job.seed])];
@@ -144,7 +149,7 @@ export class CauseComparison {
     const { log } = cause.shortest;
     const needsRuns = this.#differences.length === 0 && !hasEnough(gathered);
     const canResume = needsRuns && log !== undefined && budgetMs > 0 && passing.length > 0;
-    const moreTime = formatDuration(Math.max(6 * budgetMs, 60_000));
+    const moreTime = formatDuration(60_000 * Math.ceil((6 * budgetMs) / 60_000));
     return {
       failing: failing.length,
       passing: passing.length,

@@ -33,6 +33,8 @@ export interface Search {
 }
 
 const wanted = { failing: 20, passing: 100 };
+/** Runs beyond the wanted ones are made anyway. They help with a branch that many passes take. */
+const maxKept = { failing: 40, passing: 300 };
 /** If one of the groups is rare, a search settles for these after so many runs. */
 const sufficient = { failing: 8, passing: 20, runs: 300 };
 /** One command adds at most so many runs, whatever its budget. */
@@ -90,7 +92,7 @@ function nextJob(gathered: Gathered, search: Search, mayForce: boolean): Planned
     hangsAfterMs,
   });
   // The groups grow side by side, because the budget may end at any time.
-  const wantsFailure = runs % 3 === 0 && failing.length < wanted.failing;
+  const wantsFailure = runs % 3 === 0 && failing.length < maxKept.failing;
   const known = wantsFailure ? knownSeeds.shift() : undefined;
   if (known !== undefined) return planned(known, "known");
 
@@ -137,7 +139,7 @@ function keep(gathered: Gathered, planned: PlannedJob, run: TracedRun | undefine
   const sample = { ...run.trace, seed, isForced: planned.origin === "forced" };
   const hasPassed = outcome === "pass" && !isSkipped && excused === undefined;
   const similarPasses = gathered.passing.filter(({ isForced }) => isForced === sample.isForced);
-  if (hasPassed && similarPasses.length < wanted.passing) gathered.passing.push(sample);
-  if (search.hasCause(run) && gathered.failing.length < wanted.failing)
+  if (hasPassed && similarPasses.length < maxKept.passing) gathered.passing.push(sample);
+  if (search.hasCause(run) && gathered.failing.length < maxKept.failing)
     gathered.failing.push(sample);
 }

@@ -8,6 +8,9 @@
 //   it hangs. Its test's own last steps, which lead to the failed assertion, do not count.
 // - A passing run counts until its test gets further than those of the failing runs, or until those
 //   have ended. All that follows, such as the clean-up, is missing from them anyway.
+//
+// A run that fails early has had less time to take a rare branch. So the test for chance gives the
+// passing runs the same spans of time.
 import type { Branch, BranchTrace, BranchVisit } from "@raft-stress/harness/failure";
 import { pValueOfRise } from "../../results/significance.ts";
 
@@ -40,9 +43,9 @@ interface Candidate extends Difference {
 /** The probability of naming any branch although none is related to the failure. */
 const falseAlarmRate = 0.01;
 const minFailingShare = 0.7;
-const minEffect = 0.4;
-/** Branches whose effect is this close to the best one's are ranked by their time alone. */
-const similarEffect = 0.2;
+const minEffect = 0.3;
+/** Branches with this share of the best one's effect are ranked by their time alone. */
+const similarEffect = 0.8;
 const maxBranches = 3;
 /** Fewer passing runs with a forced delay say nothing about its side effects. */
 const minForcedPasses = 5;
@@ -56,6 +59,8 @@ class Run {
   readonly decisions: ReadonlySet<string | undefined>;
   /** The branches that count as evidence. */
   comparable: ReadonlySet<string> = new Set();
+  /** For a passing run, when the failing run that it is paired with has ended. */
+  spanMs = Infinity;
 
   constructor(sample: Sample) {
     this.sample = sample;
@@ -65,6 +70,11 @@ class Run {
 
   takes({ id }: Branch): boolean {
     return this.positions.has(id);
+  }
+
+  takesInSpan({ id }: Branch): boolean {
+    const visit = this.sample.visits[this.positions.get(id) ?? -1];
+    return visit !== undefined && isBefore(this.spanMs)(visit);
   }
 }
 
@@ -82,13 +92,15 @@ export function separatingBranches(
   const visits = all.flatMap(({ sample }) => sample.visits);
   const branches = [...new Map(visits.map(({ branch }) => [branch.id, branch])).values()];
   markComparable(runs, branches);
+  matchSpans(runs);
 
   const varying = branches.filter(
     (branch) => branch.decision !== undefined && !all.every((run) => run.takes(branch)),
   );
   const maxPValue = thresholdFor(varying, runs);
+  const knownDecisions = new Set(varying.filter(isKnown).map(({ decision }) => decision));
   const candidates = varying
-    .filter((branch) => !isKnown(branch))
+    .filter(({ decision }) => !knownDecisions.has(decision))
     .flatMap((branch) => candidateFor(branch, runs) ?? [])
     .filter(({ pValue }) => pValue <= maxPValue);
   return choose(candidates);
@@ -102,7 +114,7 @@ export function separatingBranches(
 function thresholdFor(branches: readonly Branch[], { failing, passing }: Samples<Run>): number {
   const all = [...failing, ...passing];
   const patternOf = (branch: Branch, isTaken: boolean) =>
-    all.map((run) => Number(run.takes(branch) === isTaken)).join("");
+    all.map((run) => Number(isTaken ? run.takesInSpan(branch) : !run.takes(branch))).join("");
   const patterns = new Set(branches.flatMap((it) => [patternOf(it, true), patternOf(it, false)]));
   const lowestPValues = [...patterns].map((pattern) => {
     const count = pattern.replaceAll("0", "").length;
@@ -151,6 +163,14 @@ function markComparable({ failing, passing }: Samples<Run>, branches: readonly B
   }
 }
 
+function matchSpans({ failing, passing }: Samples<Run>): void {
+  const shortestPassMs = Math.min(...passing.map(({ sample }) => sample.endMs));
+  for (const [i, run] of passing.entries()) {
+    const { endMs } = failing[i % failing.length]!.sample;
+    if (endMs < shortestPassMs) run.spanMs = endMs;
+  }
+}
+
 function isAmong(branches: readonly Branch[]) {
   const ids = new Set(branches.map(({ id }) => id));
   return ({ branch }: BranchVisit) => ids.has(branch.id);
@@ -184,6 +204,7 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
   const mayNeedDelays = !isTaken && shareOf(passing, contradicts) > maxSkippingShare;
   if (isUncontrolled && mayNeedDelays) return undefined;
 
+  const counterexamples = passing.filter(isTaken ? (run) => run.takesInSpan(branch) : contradicts);
   const positions = (isTaken ? failing : passing).flatMap(
     (run) => run.positions.get(branch.id) ?? [],
   );
@@ -194,7 +215,7 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
     passing: passing.filter((run) => takes(run) === isTaken).length,
     effect: failingShare - passingShare,
     pValue: pValueOfRise(
-      { failed: passing.filter(contradicts).length, total: passing.length },
+      { failed: counterexamples.length, total: passing.length },
       { failed: failing.filter(supports).length, total: failing.length },
     ),
     position: quantile(positions, 0.5),
@@ -209,12 +230,14 @@ function choose(candidates: readonly Candidate[]): readonly Candidate[] {
     kind === "skipped" &&
     candidates.some((it) => it.kind === "taken" && it.branch.decision === branch.decision);
   const strong = candidates
-    .filter((each) => !isMirror(each) && each.effect >= best - similarEffect)
+    .filter((each) => !isMirror(each) && each.effect >= best * similarEffect)
     .toSorted(byTime);
   // A later branch of the same function is mostly within the first.
   const functionOf = ({ branch }: Candidate) => branch.place.replace(/\d+$/, branch.function);
-  return strong
-    .filter((each) => each === strong.find((other) => functionOf(other) === functionOf(each)))
+  // A run that has left the usual path misses much of it, so a later skip is only a consequence.
+  const leads = strong.filter(({ kind }, i) => kind === "taken" || i === 0);
+  return leads
+    .filter((each) => each === leads.find((other) => functionOf(other) === functionOf(each)))
     .slice(0, maxBranches);
 }
 

@@ -42,6 +42,22 @@ it("names a skipped branch, and finds what the failing run chose instead", () =>
   expect(visitOf(found!, run("select+ select-"))).toBeUndefined();
 });
 
+it("leaves out what failing runs skip after they have left the usual path", () => {
+  const found = named(times(9, "drop+ commit-"), times(50, "drop- commit- commit+"));
+  expect(found).toEqual(["taken drop+ 9 0"]);
+});
+
+it("names a branch that all failing runs need, although most passing runs take it too", () => {
+  const passing = [...times(62, "truncate+"), ...times(38, "truncate-")];
+  expect(named(times(30, "truncate+"), passing)).toEqual(["taken truncate+ 30 62"]);
+});
+
+it("takes into account that passing runs have had more time for a branch", () => {
+  const passing = [...times(8, "cut+@5"), ...times(16, "cut+@70"), ...times(16, "cut-")];
+  expect(named(times(8, "cut+@5", 10), passing)).toEqual(["taken cut+ 8 24"]);
+  expect(named(times(8, "cut+@5"), passing)).toEqual([]);
+});
+
 it("names a choice of the test after which the test goes on as usual", () => {
   const found = named(times(9, "testCoin+ test2"), times(50, "testCoin- test2 test3"));
   expect(found).toEqual(["taken testCoin+ 9 0"]);
