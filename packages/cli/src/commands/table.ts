@@ -60,7 +60,7 @@ export const commands: readonly CommandSpec[] = [
     guide: "debugging",
     description: "Show what happened in the run of a log, replaying it if necessary.",
     flags: {
-      "--code <EVENTS>": "Show the lines that ran in these events, with their values.",
+      "--code <EVENTS>": "Show the lines that ran in these events, such as 7,12@raft.go:80.",
       "--field <NAME>": "Show each write of this field, with its value, line and callers.",
       "--state <EVENT>": "Show the fields of all servers after this event.",
       "--grep <TEXT>": "Show all that mentions this text, or a line such as raft.go:120.",

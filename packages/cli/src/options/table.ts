@@ -349,7 +349,7 @@ const output = {
     "Real time to spend on shrinking each of the five most frequent causes, and with --for " +
       "any other that has a fault plan. The result is a shorter run, a shorter plan or, for Go, " +
       "the lines at which a delay triggers the failure. Part of it is used to compare failing " +
-      "and passing runs. 0 disables both.",
+      "and passing runs. With 0, only the stalls of a short Go run are bisected.",
     { defaultText: "3s; 20s or 30s with --go; 2m for real servers" },
     true,
   ),

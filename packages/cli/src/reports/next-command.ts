@@ -66,7 +66,7 @@ function withBranches(
 ): string {
   const numbered = steps.filter(({ event }) => event > 0);
   const known = failure.observed?.isPlainTest
-    ? delayEvents(numbered)
+    ? [...delayEvents(numbered), ...slowLineEvent(failure, numbered, branches[0]!)]
     : codeEvents(failure, numbered);
   const [first, ...later] = branches.map(({ event }) => event);
   const ordered = opensAtBranch(failure)
@@ -75,13 +75,14 @@ function withBranches(
   return codeList(ordered, [...branches, ...lateStarts(steps)]);
 }
 
-/** Formats events for --code, each with its line if it has one in `pinned`. */
+/** Formats events for --code, each with its lines if it has some in `pinned`. */
 function codeList(events: readonly (number | undefined)[], pinned: readonly PinnedLine[]): string {
-  const wordFor = (event: number | undefined) => {
-    const line = pinned.find((each) => each.event === event);
-    return line ? `${event}@${basename(line.place)}` : event;
+  const wordsFor = (event: number | undefined) => {
+    const lines = pinned.filter((each) => each.event === event);
+    return lines.length > 0 ? lines.map(({ place }) => `${event}@${basename(place)}`) : `${event}`;
   };
-  return [...new Set(events)].slice(0, maxEvents).map(wordFor).join();
+  const words = [...new Set(events)].slice(0, maxEvents).flatMap(wordsFor);
+  return [...new Set(words)].join();
 }
 
 function lateStarts(steps: readonly ShownEvent[]): readonly PinnedLine[] {
@@ -93,6 +94,13 @@ function lateStarts(steps: readonly ShownEvent[]): readonly PinnedLine[] {
 /** Returns the event of the delay that a plain test's failure needs, or of a late start. */
 function delayEvents(steps: readonly ShownEvent[]): readonly number[] {
   return steps.filter((step) => step.isCause || step.isLateStart).map(({ event }) => event);
+}
+
+/** Returns the last delay of a slow line before a branch. Experiments have shown that it matters. */
+function slowLineEvent({ proof }: RunFailure, steps: readonly ShownEvent[], branch: PinnedLine) {
+  if (proof?.type !== "slowLines") return [];
+  const delay = steps.findLast(({ isDelay, event }) => isDelay && event <= branch.event);
+  return delay === undefined ? [] : [delay.event];
 }
 
 /** A plain Go test has no explanation, so its question is about the moment of the failure. */

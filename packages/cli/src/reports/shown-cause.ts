@@ -3,6 +3,7 @@
 
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
+import { mayBeIdle } from "@raft-stress/go/diagnose";
 import type { ClockKind, ShownEvent } from "@raft-stress/harness";
 import {
   type RunComparison,
@@ -36,6 +37,8 @@ export interface ShownCause {
   /** The subtests with their failure counts, highest first. Empty if there is only one subtest. */
   readonly subtests: readonly (readonly [string, number])[];
   readonly comparison: RunComparison | undefined;
+  /** Whether the comparison names a branch. It replaces the clues that are only guesses. */
+  readonly hasBranch: boolean;
   /** The command that continues an unfinished search, if continuing is worthwhile. */
   readonly resume: string | undefined;
   /** The command that shows more of the run, if it has a timeline. */
@@ -76,7 +79,9 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     [...sites, ...steps].some((each) => each.place === place?.split(" (")[0]);
   const headline = withFullPath(texts.headline);
   const { comparison } = cause.shortest;
-  const search = needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
+  const hasBranch = comparison !== undefined && comparison.branches.length > 0;
+  const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
+  const usefulSites = hasBranch ? sites.filter(({ wait = "" }) => !mayBeIdle(wait)) : sites;
   return {
     run,
     failure,
@@ -85,9 +90,10 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     facts,
     steps,
     place: isLocationShown ? undefined : place,
-    sites: sites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
+    sites: usefulSites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
     subtests: subtests.length > 1 ? subtests : [],
     comparison,
+    hasBranch,
     resume: search ?? (failure.explanation ? undefined : comparison?.resume),
     next: clock === "real" ? undefined : nextFor(page, cause, { run, failure, steps }),
   };

@@ -21,8 +21,8 @@ function needsNoStalls({ proof, stalls }: ShownCause["failure"]): boolean {
   return ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");
 }
 
-export function stallRemarks({ failure }: ShownCause): readonly string[] {
-  return needsNoStalls(failure) ? [] : lastStallTexts(failure);
+export function stallRemarks({ failure, hasBranch }: ShownCause): readonly string[] {
+  return needsNoStalls(failure) ? [] : lastStallTexts(failure, { mayGuess: !hasBranch });
 }
 
 /** Returns a sentence, if there is one, and the command of the control run that it mentions. */

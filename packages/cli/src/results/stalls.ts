@@ -16,10 +16,12 @@ export function remainingStalls(stalls: readonly InjectedStall[] = []) {
 }
 
 /** Returns the last stalls that a failure may need, or else those before the test began to hang. */
-export function lastStallTexts({ stalls = [], waitedSinceMs = Infinity }: RunFailure): string[] {
+export function lastStallTexts(failure: RunFailure, { mayGuess = true } = {}): string[] {
+  const { stalls = [], waitedSinceMs = Infinity } = failure;
   const before = stalls.filter(({ atMs }) => Math.floor(atMs) <= waitedSinceMs);
   const suspects = remainingStalls(stalls) ?? stalls.slice(0, Math.max(before.length, maxShown));
-  const shown = suspects.slice(-maxShown);
+  const shown = suspects.slice(-maxShown).filter(({ isNeeded }) => mayGuess || isNeeded);
+  if (shown.length === 0) return [];
   const texts = shown.map((stall) => {
     const text = stallText({ ...stall, callers: stall.callers.slice(0, 2) });
     return stall.isNeeded ? `${text}  <-\u00a0needed` : text;

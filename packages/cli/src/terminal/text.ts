@@ -15,7 +15,7 @@ export function wrap(text: string, width: number, indent = "  "): readonly strin
     if (line.trim() === "") line += word;
     else if (line.length + 1 + word.length <= width) line += ` ${word}`;
     else {
-      lines.push(line);
+      lines.push(line.trimEnd());
       line = `${margin}${indent}${word}`;
     }
   }

@@ -36,3 +36,13 @@ it("does not mention stalls if the run also fails without them", () => {
   expect(simulationRemark(cause, shown)).toBeUndefined();
   expect(stallRemarks(shown)).toEqual([]);
 });
+
+it("lists only a stall that is needed if a branch is named", () => {
+  const remarksOn = (all: object[]) =>
+    stallRemarks({ failure: { stalls: all }, hasBranch: true } as never);
+  expect(remarksOn(stalls)).toEqual([]);
+  expect(remarksOn([...stalls, { ...stalls[0], atMs: 40, isNeeded: true }])).toEqual([
+    expect.stringMatching(/^at 0.040 s .*needed$/),
+    "1 more at the end of the log",
+  ]);
+});

@@ -56,7 +56,8 @@ export function waitSites(all: readonly Goroutine[]): readonly Site[] {
 }
 
 /** A goroutine without work waits in one of these ways, often since the program began. */
-const isIdle = ({ state }: Goroutine) => /^(?:chan receive|select|IO wait|sync\.Cond)/.test(state);
+export const mayBeIdle = (wait: string) => /^(?:chan receive|select|IO wait|sync\.Cond)/.test(wait);
+const isIdle = ({ state }: Goroutine) => mayBeIdle(state);
 
 /** A run in real time has only Go's whole minutes. */
 const blockedMs = ({ state, waitedMs, minutes }: Goroutine) =>

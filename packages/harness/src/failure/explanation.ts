@@ -40,6 +40,8 @@ export interface ShownEvent {
   readonly caller?: string;
   /** Whether `place` is what a goroutine did after its start was delayed. */
   readonly isLateStart?: boolean;
+  /** Whether the event is an injected delay. */
+  readonly isDelay?: boolean;
   /** Whether a replay without this event had no failure up to the time of this one. */
   readonly isCause?: boolean;
 }

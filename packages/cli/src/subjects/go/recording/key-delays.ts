@@ -43,7 +43,7 @@ export async function keyDelaysOf(run: DelayedRun): Promise<readonly ShownEvent[
   if (last === undefined) return [];
 
   const delays = all.slice(0, all.indexOf(last) + 1).slice(-shownDelays);
-  const events = delays.map((entry) => shownEventOf(outline, entry));
+  const events = delays.map((it): ShownEvent => ({ ...shownEventOf(outline, it), isDelay: true }));
   const start = await lateStartOf(last, outline.entries.at(end)!.event, run);
   if (start !== undefined) events.push(start);
   const isNeeded = tested !== undefined && remaining?.at(-1)?.isNeeded;
