@@ -51,9 +51,14 @@ export function pinnedLinesOf(comparison: RunComparison | undefined): readonly P
   return comparison?.branches.flatMap(({ shown }) => shown ?? []) ?? [];
 }
 
-/** The write that has violated an invariant is a fact, so it comes before a correlation. */
-export function opensAtBranch({ property }: RunFailure): boolean {
-  return property === undefined;
+/** A plain test has an explanation only if it is known who holds the lock that it waits for. */
+export function hasKnownBlocker({ observed, explanation }: RunFailure): boolean {
+  return observed?.isPlainTest === true && explanation !== undefined;
+}
+
+/** A violating write or a lock's holder is a fact, so it comes before a correlation. */
+export function opensAtBranch(failure: RunFailure): boolean {
+  return failure.property === undefined && !hasKnownBlocker(failure);
 }
 
 /** For report.html, a branch is a key event if the shown run has it, and otherwise a fact. */

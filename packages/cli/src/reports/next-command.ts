@@ -3,12 +3,14 @@
 import { basename } from "node:path";
 import { isTesterFile } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
-import type { RunFailure, Site } from "@raft-stress/harness/failure";
+import type { RunFailure, SeparatingBranch, Site } from "@raft-stress/harness/failure";
 import type { PinnedLine } from "@raft-stress/harness/timeline";
 import { programCommand } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { FailedRun } from "../results/tally.ts";
 import { opensAtBranch } from "./branch-lines.ts";
+
+type ShownBranch = PinnedLine & Pick<SeparatingBranch, "kind">;
 
 const nearEvents = 5;
 const maxEvents = 3;
@@ -18,10 +20,11 @@ export function nextCommand(
   run: FailedRun,
   failure: RunFailure,
   steps: readonly ShownEvent[],
-  branches: readonly PinnedLine[] = [],
+  separating: readonly SeparatingBranch[] = [],
 ) {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
+  const branches = separating.flatMap(({ kind, shown }) => (shown ? { ...shown, kind } : []));
   if (branches.length > 0)
     return `${logsCommand(log)} --code ${shellWord(withBranches(branches, failure, steps))}`;
   if (failure.observed?.isPlainTest) return `${logsCommand(log)} ${plainQuestion(failure, steps)}`;
@@ -60,13 +63,13 @@ export function nextCommand(
 
 /** The branches take the place of the events that are only guessed to matter. */
 function withBranches(
-  branches: readonly PinnedLine[],
+  branches: readonly ShownBranch[],
   failure: RunFailure,
   steps: readonly ShownEvent[],
 ): string {
   const numbered = steps.filter(({ event }) => event > 0);
   const known = failure.observed?.isPlainTest
-    ? [...delayEvents(numbered), ...slowLineEvent(failure, numbered, branches[0]!)]
+    ? [...delayEvents(numbered), ...eventsBeside(failure, numbered, branches[0]!)]
     : codeEvents(failure, numbered);
   const [first, ...later] = branches.map(({ event }) => event);
   const ordered = opensAtBranch(failure)
@@ -96,11 +99,19 @@ function delayEvents(steps: readonly ShownEvent[]): readonly number[] {
   return steps.filter((step) => step.isCause || step.isLateStart).map(({ event }) => event);
 }
 
-/** Returns the last delay of a slow line before a branch. Experiments have shown that it matters. */
-function slowLineEvent({ proof }: RunFailure, steps: readonly ShownEvent[], branch: PinnedLine) {
-  if (proof?.type !== "slowLines") return [];
+/** Returns the events of a plain test that its first branch does not replace. */
+function eventsBeside(failure: RunFailure, steps: readonly ShownEvent[], branch: ShownBranch) {
+  // A skipped branch is shown where it is first decided, which may be long before it matters.
+  if (branch.kind === "skipped" || !opensAtBranch(failure)) return latestEvents(steps);
+  if (failure.proof?.type !== "slowLines") return [];
   const delay = steps.findLast(({ isDelay, event }) => isDelay && event <= branch.event);
   return delay === undefined ? [] : [delay.event];
+}
+
+/** The events are known only if the run was recorded for report.html. */
+function latestEvents(steps: readonly ShownEvent[]): readonly number[] {
+  const events = steps.filter(({ place }) => place !== undefined).map(({ event }) => event);
+  return [...new Set(events.reverse())].slice(0, 2);
 }
 
 /** A plain Go test has no explanation, so its question is about the moment of the failure. */
@@ -109,10 +120,7 @@ function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEv
   if (kind === "race" && write !== undefined) return `--code end --grep ${shellWord(write.place)}`;
   const close = sites.find(({ role, source }) => role === "closed" && source?.startsWith("close("));
   if (close !== undefined) return `--code end --grep ${shellWord(close.place)}`;
-  // The events are known only if the run was recorded for report.html.
-  const events = steps.filter(({ place }) => place !== undefined).map(({ event }) => event);
-  const latest = [...new Set(events.reverse())].slice(0, 2);
-  const asked = codeList([...delayEvents(steps), ...latest], lateStarts(steps));
+  const asked = codeList([...delayEvents(steps), ...latestEvents(steps)], lateStarts(steps));
   const code = asked || (kind === "failed" || kind === "panic" ? "end" : undefined);
   return code === undefined ? "--state end" : `--code ${shellWord(code)} --state end`;
 }

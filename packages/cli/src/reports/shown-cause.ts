@@ -15,7 +15,6 @@ import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import type { Investigation, Investigations } from "../running/reduction.ts";
-import { pinnedLinesOf } from "./branch-lines.ts";
 import { rewordCause } from "./cause-wording.ts";
 import { nextCommand } from "./next-command.ts";
 
@@ -105,7 +104,7 @@ function nextFor(
   { text, shortest }: Cause,
   shown: Pick<ShownCause, "run" | "failure" | "steps">,
 ): string | undefined {
-  const branches = pinnedLinesOf(shortest.comparison);
+  const branches = shortest.comparison?.branches;
   if (page === undefined) return nextCommand(shown.run, shown.failure, shown.steps, branches);
   const run = failedRun(page.run, page.otherLog ?? shown.run.log);
   const failure = failureOf(run, text);

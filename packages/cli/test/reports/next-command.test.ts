@@ -87,3 +87,18 @@ it("has none for a run without a timeline", () => {
   expect(question({ event: 17 }, [], { external: {} })).toBeUndefined();
   expect(question({ event: 17 }, [], { length: 0 })).toBeUndefined();
 });
+
+it("asks for a branch, and for the events of a plain test that it does not replace", () => {
+  const run = { outcome: "fail", length: 99, log: "a.log" } as FailedRun;
+  const place = "a.go:1";
+  const steps = [step(5, undefined, { place, isDelay: true }), step(90, undefined, { place })];
+  const ask = (kind: string, more: object, places = ["b.go:2"]) => {
+    const failure = { observed: { isPlainTest: true }, ...more } as RunFailure;
+    const branches = places.map((place) => ({ kind, shown: { event: 7, place } }));
+    return nextCommand(run, failure, steps, branches as never)?.replaceAll(/.* |["']/g, "");
+  };
+  expect(ask("taken", {}, ["b.go:2", "c.go:3"])).toBe("7@b.go:2,7@c.go:3");
+  expect(ask("taken", { proof: { type: "slowLines" } })).toBe("7@b.go:2,5");
+  expect(ask("skipped", {})).toBe("7@b.go:2,90,5");
+  expect(ask("taken", { explanation: {} })).toBe("90,7@b.go:2,5");
+});

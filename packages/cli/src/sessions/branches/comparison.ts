@@ -9,6 +9,7 @@ import {
 import { splitPlace } from "@raft-stress/harness/timeline";
 import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
+import { hasKnownBlocker } from "../../reports/branch-lines.ts";
 import { startSearchProgress } from "../../reports/search-progress.ts";
 import { sourceAt } from "../../results/proven-sources.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
@@ -93,7 +94,10 @@ export class CauseComparison {
       if (failsAlways(gathered)) return undefined;
       const logs = [cause.shortest.log, shown.log].filter((log) => log !== undefined);
       saveGathered(new Set(logs), identity, gathered);
-      this.#differences = separatingBranches(gathered, (branch) => guardsCrash(branch, shown));
+      const found = separatingBranches(gathered, (branch) => guardsCrash(branch, shown));
+      // Goroutines that are blocked by a lock skip all that they would have done next.
+      const isBlocked = shown.failure !== undefined && hasKnownBlocker(shown.failure);
+      this.#differences = found.filter(({ kind }) => kind === "taken" || !isBlocked);
       return this.#resultWith(trace);
     } catch (error) {
       // The verdict is valid without a comparison, so the error is only noted.
