@@ -261,10 +261,18 @@ function mainRemarks(cause: Cause, shown: ShownCause): readonly Remark[] {
     text !== proof?.sentence || shown.steps.length === 0 || shown.resume !== undefined;
   return [
     ...sameFailureTexts({ ...cause, otherLines: [] }, shown).map((text) => ["also", text] as const),
+    ...otherTestTexts(cause, shown).map((text) => ["also", text] as const),
     ...notesOf(cause, shown).flatMap((text) => (isShown(text) ? [["note", text] as const] : [])),
     ...(proof?.withGoTest ? [["try", `with plain go test: ${proof.withGoTest}`] as const] : []),
     ...(cause.underLoad > 0 ? [["load", loadLine(cause)] as const] : []),
   ];
+}
+
+/** Plain Go tests that share a helper may fail at its line for unrelated reasons. */
+function otherTestTexts({ tests }: Cause, { run, failure }: ShownCause): readonly string[] {
+  if (!failure.observed?.isPlainTest || failure.kind !== "failed" || tests.length < 2) return [];
+  const others = tests.map(({ tally }) => tally.test.name).filter((name) => name !== run.job.test);
+  return [`in ${joinWithLimit(others, maxNamedTests)}; run a test alone to have it explained`];
 }
 
 function allRemarks(cause: Cause, shown: ShownCause, options: ClosingOptions): readonly Remark[] {

@@ -30,12 +30,12 @@ export function unexplainedFields(timeline: Timeline, lines: readonly PinnedLine
 
 const slashed = (path: string) => `/${path.replaceAll("\\", "/")}`;
 
-/** If the line runs several times in its event, returns the last step that has a new result. */
+/** If the line runs several times in its event, returns the last step with the newest result. */
 export function stepAtLine(timeline: Timeline, { event, place }: PinnedLine): number | undefined {
   const { file, line } = splitPlace(place);
   const owners = statementsOf(timeline);
   const results = new Set<string>();
-  let found: number | undefined;
+  let found: { readonly position: number; readonly result: string } | undefined;
   for (const [position, entry] of timeline.entries.entries()) {
     const step = stepOf(entry);
     const call = owners.get(position)?.call;
@@ -44,7 +44,8 @@ export function stepAtLine(timeline: Timeline, { event, place }: PinnedLine): nu
     const result = step.step === "condition" ? `${step.source} ${step.isTrue}` : "";
     const isNew = !results.has(result);
     results.add(result);
-    if (entry.event === event && (isNew || found === undefined)) found = position;
+    if (entry.event !== event) continue;
+    if (isNew || found === undefined || found.result === result) found = { position, result };
   }
-  return found;
+  return found?.position;
 }

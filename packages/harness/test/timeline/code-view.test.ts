@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { codeView, notesText, type TimelineEntry } from "../../src/timeline/index.ts";
+import { codeView, notesText, stepAtLine, type TimelineEntry } from "../../src/timeline/index.ts";
 
 /** Writes the entries of a run by hand. All functions are in raft.ts. */
 class Run {
@@ -102,6 +102,15 @@ describe("the code as it ran", () => {
     const lines = run.rows([1, 2, 2], 5)[1]!.map((row) => row.replace(/ (?!statements).*/, ""));
     expect(lines).toEqual(["4 statements", "15", "16", ">31", ">>41", ">32", ">>51"]);
     expect(run.rows([2])[0]![0]).toBe("11");
+  });
+
+  it("pins the last execution of a line that has its newest result", () => {
+    const run = new Run().enter(1, "check", 1);
+    for (const value of [9, 0, 1, 8]) run.compare(1, 2, value, 5);
+    const { entries, stacks } = run;
+    const line = { event: 1, place: "raft.ts:2" };
+    const position = stepAtLine({ entries, stacks, hasGroups: false }, line)!;
+    expect(entries[position]!.content).toMatchObject({ operands: [1, 5] });
   });
 
   it("leaves out the writes of a call in events whose steps are not recorded", () => {

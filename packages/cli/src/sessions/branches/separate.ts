@@ -136,7 +136,9 @@ function isStrong(failingShare: number, passingShare: number): boolean {
 
 function markComparable({ failing, passing }: Samples<Run>, branches: readonly Branch[]): void {
   const usual = branches.filter((branch) => shareOf(passing, (run) => run.takes(branch)) >= 0.9);
-  const unreached = usual.filter((branch) => shareOf(failing, (run) => run.takes(branch)) <= 0.2);
+  const unreached = usual.filter(
+    (branch) => shareOf(failing, (run) => !run.takes(branch)) >= minFailingShare,
+  );
   const isUsual = isAmong(usual);
   const isUnreached = isAmong(unreached);
   const isUsualStep = (visit: BranchVisit) => visit.isOfTest && isUsual(visit);

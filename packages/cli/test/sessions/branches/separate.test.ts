@@ -58,6 +58,12 @@ it("takes into account that passing runs have had more time for a branch", () =>
   expect(named(times(8, "cut+@5"), passing)).toEqual([]);
 });
 
+it("leaves out the second round of a test whose runs mostly fail in the first", () => {
+  const both = "test1 async- test2 async+";
+  const failing = [...times(24, "test1 async-"), ...times(9, both)];
+  expect(named(failing, times(100, `${both} testEnd`))).toEqual([]);
+});
+
 it("names a choice of the test after which the test goes on as usual", () => {
   const found = named(times(9, "testCoin+ test2"), times(50, "testCoin- test2 test3"));
   expect(found).toEqual(["taken testCoin+ 9 0"]);
