@@ -18,9 +18,10 @@ import type { FailureHints } from "./failure.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { LibraryRunChecks } from "./libraries/run-checks.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
-import { confirmReading, type StateReading } from "./own-raft/confirmation.ts";
+import type { StateReading } from "./own-raft/confirmation.ts";
 import { StateReports } from "./own-raft/reports.ts";
 import { StateRunChecks } from "./own-raft/run-checks.ts";
+import { readingOfTrial } from "./own-raft/trial.ts";
 import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import type { Routine } from "./routine.ts";
@@ -150,7 +151,7 @@ export function serversReader(
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
         const recorded = recordingOf(new EventSequence(driven, isRecorded), verdict.failure);
-        const stateReading = record.system && confirmReading(states, record.system);
+        const stateReading = readingOfTrial(states, record);
         return { verdict, planRun, cluster: record, ...recorded, stateReading };
       }
       const blackBox = judge(blackBoxCheckers, evidence);

@@ -124,6 +124,11 @@ export function belowFirstPanic<Each extends GoFrame>(frames: readonly Each[]): 
   return frames.slice(frames.findLastIndex(({ name }) => name === "panic") + 1);
 }
 
+/** Returns the bare name of a frame's function, or of the one around a function literal. */
+export function functionOf({ name }: GoFrame): string {
+  return name.split(".").findLast((part) => !/^(?:func|deferwrap|gowrap)?\d+$/.test(part))!;
+}
+
 /** Formats a frame's location, such as `raft.go:12`. */
 export const lineOf = ({ file, line }: Pick<GoFrame, "file" | "line">): string =>
   `${basename(file)}:${line}`;

@@ -269,7 +269,7 @@ describe("the trial run", () => {
   });
 
   it("does not assume that servers which are joined all vote", () => {
-    expect(Object.keys(formed().reading(["AfterFirstStart"]).gaps)).toEqual(["majority"]);
+    expect(Object.keys(formed().reading({ isJoinedByTest: true }).gaps)).toEqual(["majority"]);
   });
 
   it.each(stateInvariants)("keeps all checks although it violates %s", (key) => {

@@ -1,7 +1,11 @@
 // Writes the reports of three servers with a hand-written Raft, as runtime/rafts/own would.
 import type { StateName } from "../../src/raft/state-names.ts";
 import { CheckPass } from "../../src/servers/own-raft/check-pass.ts";
-import { confirmReading, type StateReading } from "../../src/servers/own-raft/confirmation.ts";
+import {
+  confirmReading,
+  type StateReading,
+  type TrialCluster,
+} from "../../src/servers/own-raft/confirmation.ts";
 import { type Element, StateReports, type Write } from "../../src/servers/own-raft/reports.ts";
 
 const fields = {
@@ -105,9 +109,8 @@ export class WrittenStates {
       .update(server, { role: "leader" });
   }
 
-  reading(methods: string[] = []) {
-    const rest = { electionMs: 100, recoveryMs: 1000, hasStaleReads: false, actions: [] };
-    return confirmReading(this.reports, { servers: 3, methods, ...rest })!;
+  reading(cluster: Partial<TrialCluster> = {}) {
+    return confirmReading(this.reports, { servers: 3, isJoinedByTest: false, ...cluster })!;
   }
 
   check(reading: StateReading, skippedInvariants: string[] = []) {

@@ -4,10 +4,11 @@ import { existsSync } from "node:fs";
 import type { Site } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import { formatSeconds } from "@raft-stress/harness/results";
+import { functionOf } from "../../verdict/frames.ts";
 import { siteOf } from "../../verdict/sites.ts";
 import type { Library } from "./library.ts";
 import type { LibraryReport, LibraryReports } from "./reports.ts";
-import { framesOf, functionOf, innermostSite, shownFrames, startSites } from "./sites.ts";
+import { framesOf, innermostSite, shownFrames, startSites } from "./sites.ts";
 import { storeNames } from "./storage.ts";
 import type { ReportedEvent, ReportedStoreFault } from "./translation.ts";
 

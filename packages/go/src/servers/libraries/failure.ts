@@ -1,10 +1,10 @@
 // Describes a violated invariant: what happened, at which lines, and whose code is at fault.
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { RaftEvent } from "../../raft/event.ts";
-import { qualifiedLineOf } from "../../verdict/frames.ts";
+import { functionOf, qualifiedLineOf } from "../../verdict/frames.ts";
 import type { ClusterFailure } from "../failure.ts";
 import { type BlameContext, blame, blameSeparateBootstrap, restartOf } from "./blame.ts";
-import { framesOf, functionOf, shownFrames } from "./sites.ts";
+import { framesOf, shownFrames } from "./sites.ts";
 import { isTermWrite, isVoteWrite } from "./translation.ts";
 
 /** Whether a restart found a partly persisted vote that contradicts no sent message. */

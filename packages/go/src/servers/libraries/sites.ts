@@ -1,6 +1,6 @@
 // The source lines behind the reports of a library.
 import type { Site } from "@raft-stress/harness/failure";
-import { type GoFrame, isGoFrame } from "../../verdict/frames.ts";
+import { functionOf, type GoFrame, isGoFrame } from "../../verdict/frames.ts";
 import { siteOf, sourceLines } from "../../verdict/sites.ts";
 import type { Library } from "./library.ts";
 import { type LibraryReport, reportKinds } from "./reports.ts";
@@ -13,10 +13,6 @@ export function framesOf(report: LibraryReport | undefined): readonly GoFrame[] 
     report?.stack.filter((it) => !isGoFrame(it) && !helpers.test(functionOf(it))) ?? [];
   // Instead of a deferred closure, show the line at which its function returns.
   return frames.filter(({ name }, i) => !name.startsWith(`${frames[i + 1]?.name}.`));
-}
-
-export function functionOf({ name }: GoFrame): string {
-  return name.split(".").findLast((part) => !/^(?:func|deferwrap|gowrap)?\d+$/.test(part))!;
 }
 
 /**

@@ -1,14 +1,12 @@
-import type { RunFailure } from "@raft-stress/harness/failure";
 import type { RaftEvent, SettledState } from "../../raft/event.ts";
+import type { Recording } from "../../raft/recording.ts";
 import { StateChecks } from "../../raft/state-checks.ts";
 import type { StateGaps } from "../../raft/state-invariants.ts";
-import type { EventSequence } from "../event-sequence.ts";
 import type { StateReading } from "./confirmation.ts";
-import { failureOf } from "./failure.ts";
+import { failureOf, type StateFailure } from "./failure.ts";
 import { tracedWrite } from "./field-changes.ts";
 import { WriteHistory } from "./history.ts";
 import type { StateReport, Write } from "./reports.ts";
-import type { FinalState } from "./stall.ts";
 import { StateTranslation } from "./translation.ts";
 
 export interface PassSettings {
@@ -19,6 +17,20 @@ export interface PassSettings {
   readonly skippedInvariants: readonly string[];
 }
 
+/** Places the writes among the other events of a run, which depend on the kind of test. */
+interface WriteSequence {
+  /** Returns the number of the write's event. */
+  begin(write: Write): number;
+  readonly recording: Recording | undefined;
+}
+
+/** A server at the end of a run. */
+export interface FinalState {
+  readonly latest: Write;
+  /** As the server numbers its log; undefined if that is not certain. */
+  readonly lastIndex: number | undefined;
+}
+
 /** See mostServers in runtime/cluster. */
 const maxServers = 10;
 
@@ -27,14 +39,14 @@ export class CheckPass {
   readonly gaps: StateGaps;
   readonly checks: StateChecks;
   readonly history = new WriteHistory();
-  failure: RunFailure | undefined;
+  failure: StateFailure | undefined;
   readonly #reading: StateReading;
-  readonly #sequence: EventSequence | undefined;
+  readonly #sequence: WriteSequence | undefined;
   readonly #translation: StateTranslation;
   readonly #events = new Map<Write, number>();
   #taken = 0;
 
-  constructor({ reading, servers, skippedInvariants }: PassSettings, sequence?: EventSequence) {
+  constructor({ reading, servers, skippedInvariants }: PassSettings, sequence?: WriteSequence) {
     this.#reading = reading;
     this.#sequence = sequence;
     this.gaps = { ...reading.gaps };

@@ -1,7 +1,6 @@
 // Decides from the trial run which fields behave like those of Figure 2. It must not rely on the
 // invariants, because a broken Raft may violate them even without a fault.
 import type { StateGaps } from "../../raft/state-invariants.ts";
-import type { System } from "../record.ts";
 import { isNobody, StateImage } from "./image.ts";
 import type { LogConventions } from "./numbering.ts";
 import type { Element, FieldPaths, StateReports, Write } from "./reports.ts";
@@ -15,6 +14,13 @@ export interface StateReading {
   readonly gaps: StateGaps;
   /** Undefined if the log cannot be read. */
   readonly log?: LogConventions | undefined;
+}
+
+/** What the test knows about the cluster of a trial run. */
+export interface TrialCluster {
+  readonly servers: number;
+  /** Whether the test itself bootstraps or joins the servers. */
+  readonly isJoinedByTest: boolean;
 }
 
 /** A settled state. */
@@ -31,28 +37,31 @@ interface Sample extends Write {
 const maxSampledElements = 200;
 
 /** Returns undefined if no server has reported its state. */
-export function confirmReading(reports: StateReports, system: System): StateReading | undefined {
+export function confirmReading(
+  reports: StateReports,
+  cluster: TrialCluster,
+): StateReading | undefined {
   const { root, fields } = reports;
   if (root === "") return undefined;
   const samples = samplesOf(reports);
   const founders = foundersIn(samples);
   const whyNoRole = reports.all.some(({ kind }) => kind === "several")
     ? severalNodes
-    : roleProblem(samples, fields, system.servers, founders);
+    : roleProblem(samples, fields, cluster.servers, founders);
   if (whyNoRole !== undefined) return { root, fields, gaps: { role: whyNoRole } };
 
   const gaps: StateGaps = {};
-  const whyNoVote = voteProblem(samples, fields, system.servers);
+  const whyNoVote = voteProblem(samples, fields, cluster.servers);
   if (whyNoVote !== undefined) gaps.vote = whyNoVote;
   const log = logConventions(samples, reports);
   if (typeof log === "string") gaps.log = log;
-  const isJoined = system.methods.includes("AfterFirstStart") || founders.size > 0;
-  if (isJoined && system.servers > 1)
+  const isJoined = cluster.isJoinedByTest || founders.size > 0;
+  if (isJoined && cluster.servers > 1)
     gaps.majority = "the servers join the cluster one by one, so its voters are unknown";
   if (typeof log === "string") return { root, fields, gaps };
 
   // If the trial has compacted a log, the runs need not learn how.
-  const translation = new StateTranslation(system.servers, { ...gaps }, log);
+  const translation = new StateTranslation(cluster.servers, { ...gaps }, log);
   for (const report of reports.all) translation.take(report);
   const { compactedDummies } = translation.numbering!;
   return { root, fields, gaps, log: { ...log, compactedDummies } };

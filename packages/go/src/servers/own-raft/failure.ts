@@ -1,14 +1,17 @@
 // Describes a violation in a hand-written Raft, with the lines that wrote the state.
 import type { ShownEvent } from "@raft-stress/harness";
-import type { Evidence } from "@raft-stress/harness/failure";
+import type { Evidence, NewFailure } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { StateName } from "../../raft/state-names.ts";
-import { lineOf } from "../../verdict/frames.ts";
+import { functionOf, lineOf } from "../../verdict/frames.ts";
 import { stackSites } from "../../verdict/sites.ts";
-import type { ClusterFailure } from "../failure.ts";
-import { functionOf } from "../libraries/sites.ts";
 import type { StateReading } from "./confirmation.ts";
 import type { NumberedWrite, WriteHistory } from "./history.ts";
+
+export type StateFailure = NewFailure & {
+  /** Whether the server has restarted without something that it needed. */
+  readonly isByRestart: boolean;
+};
 
 const namesByPart: Readonly<Record<string, StateName>> = {
   role: "Role",
@@ -24,7 +27,7 @@ export function failureOf(
   { details, message }: InvariantViolation,
   history: WriteHistory,
   reading: StateReading,
-): ClusterFailure {
+): StateFailure {
   const reason = message.slice(`${details.property}: `.length);
   const last = details.evidence.at(-1)!;
   const culprit = writeBehind(last, history)!;
@@ -34,7 +37,8 @@ export function failureOf(
   // number, so that an accepted failure survives edits.
   let component = callsOf(culprit)[0];
   let cause = component === undefined ? details.cause : `${details.cause} in ${component}`;
-  if (isRestart || lost !== undefined) {
+  const isByRestart = isRestart || lost !== undefined;
+  if (isByRestart) {
     component = lost === undefined ? "restart" : `restart (lost ${lost})`;
     cause = `${details.cause} by a ${component}`;
   }
@@ -55,7 +59,7 @@ export function failureOf(
     explanation: { sentence: reason, facts, steps: steps.sort((a, b) => a.event - b.event) },
     observed: { field: name && reading.fields[name], hasCode: true },
     sites: isRestart ? [] : stackSites(culprit.write.stack),
-    suspectDisks: isRestart || lost !== undefined ? [{ server: details.server!, sinceMs: 0 }] : [],
+    isByRestart,
   };
 }
 

@@ -1,4 +1,4 @@
-import { functionOf } from "../libraries/sites.ts";
+import { functionOf } from "../../verdict/frames.ts";
 import type { StateImage } from "./image.ts";
 import type { Write } from "./reports.ts";
 

@@ -2,10 +2,12 @@
 import { parseSteps } from "../../plans/text.ts";
 import { gapTexts, type StateGaps } from "../../raft/state-invariants.ts";
 import type { EventSequence } from "../event-sequence.ts";
+import type { ClusterFailure } from "../failure.ts";
 import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
 import type { ClusterRecord } from "../record.ts";
 import { clusterLanguage } from "../steps.ts";
 import { CheckPass, type PassSettings } from "./check-pass.ts";
+import type { StateFailure } from "./failure.ts";
 import type { StateReports, Write } from "./reports.ts";
 import { stallLines } from "./stall.ts";
 
@@ -18,6 +20,10 @@ function gapsOfPlan(plan: string): StateGaps {
   if (verbs.some((verb) => membershipVerbs.includes(verb)))
     return { majority: "the voters are unknown in plans with membership changes" };
   return {};
+}
+
+function withSuspectDisk({ isByRestart, ...failure }: StateFailure): ClusterFailure {
+  return { ...failure, suspectDisks: isByRestart ? [{ server: failure.server!, sinceMs: 0 }] : [] };
 }
 
 /** Checks the reports of one run as they arrive, and once more if its events are to be shown. */
@@ -56,7 +62,7 @@ export class StateRunChecks implements RaftRunChecks {
     const isComplete = gaps.role === undefined;
     return {
       ...common,
-      failure,
+      failure: failure && withSuspectDisk(failure),
       events: history.all.length,
       checkCounts: checks.checkCounts(),
       ...(isComplete && gaps.log === undefined && { counts: checks.counts }),

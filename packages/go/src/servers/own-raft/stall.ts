@@ -1,19 +1,11 @@
 // Says what the servers' states show about a cluster that makes no progress.
 import type { StatePart } from "@raft-stress/harness/failure";
 import { formatSeconds } from "@raft-stress/harness/results";
-import { lineOf } from "../../verdict/frames.ts";
-import { functionOf } from "../libraries/sites.ts";
+import { functionOf, lineOf } from "../../verdict/frames.ts";
 import type { ClusterRecord } from "../record.ts";
 import { isCutOff } from "../routine.ts";
+import type { FinalState } from "./check-pass.ts";
 import type { NumberedWrite, WriteHistory } from "./history.ts";
-import type { Write } from "./reports.ts";
-
-/** A running server at the end of a run. */
-export interface FinalState {
-  readonly latest: Write;
-  /** As the server numbers its log; undefined if that is not certain. */
-  readonly lastIndex: number | undefined;
-}
 
 /** Returns one line for each server, and then what has stopped changing. */
 export function stallLines(

@@ -1,0 +1,15 @@
+import type { ClusterRecord } from "../record.ts";
+import { confirmReading, type StateReading } from "./confirmation.ts";
+import type { StateReports } from "./reports.ts";
+
+/** Returns what the trial run of real servers has shown about their own Raft, if they have one. */
+export function readingOfTrial(
+  reports: StateReports,
+  { system }: ClusterRecord,
+): StateReading | undefined {
+  if (system === undefined) return undefined;
+  return confirmReading(reports, {
+    servers: system.servers,
+    isJoinedByTest: system.methods.includes("AfterFirstStart"),
+  });
+}
