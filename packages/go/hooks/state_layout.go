@@ -19,7 +19,7 @@ type StateRequest struct {
 	}
 }
 
-// StateLayout is described in src/servers/own-raft/layout.ts.
+// StateLayout is described in src/raft/state-layout.ts.
 type StateLayout struct {
 	Root    string                `json:"root"`
 	Paths   map[string][][]string `json:"paths"`

@@ -1,10 +1,10 @@
 import { dayMs } from "../engine/run/variation.ts";
 import { plainProfile } from "../kind/plain.ts";
 import type { TestKind } from "../kind/test-kind.ts";
+import { withStateHooks } from "../raft/observer/instrumentation.ts";
 import { membershipChanges } from "./actions.ts";
 import { clusterPlanOf } from "./generator.ts";
 import { usesLibrary, withLibraryHooks } from "./libraries/instrumentation.ts";
-import { withStateHooks } from "./own-raft/instrumentation.ts";
 import { type ServerFacts, serversReader } from "./reader.ts";
 import { clusterFileIn, mayStartItself, withDriver } from "./sources.ts";
 import { isTrialPlan } from "./steps.ts";

@@ -1,11 +1,11 @@
+export type { StateReading } from "../raft/observer/confirmation.ts";
+export type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 export { isTestFileError, testFileError } from "./checkers.ts";
 export { type CoveredEvent, type WorkloadCounts, workloadCounts } from "./coverage.ts";
 export { failsUnderOtherLeader } from "./history.ts";
 export type { BinaryFacts } from "./libraries/instrumentation.ts";
 export { LogComparison, shownLine } from "./log-lines.ts";
 export { readingLines, unusedNameLines, whyNoReading } from "./own-raft/advice.ts";
-export type { StateReading } from "./own-raft/confirmation.ts";
-export type { OwnRaftFacts } from "./own-raft/instrumentation.ts";
 export { otherFailureNote } from "./reader.ts";
 export { type Routine, routineOf } from "./routine.ts";
 export { busyLoopIn, waitsIn } from "./waits.ts";

@@ -1,12 +1,13 @@
 // Writes the reports of three servers with a hand-written Raft, as runtime/rafts/own would.
-import type { StateName } from "../../src/raft/state-names.ts";
-import { CheckPass } from "../../src/servers/own-raft/check-pass.ts";
+
+import { CheckPass } from "../../src/raft/observer/check-pass.ts";
 import {
   confirmReading,
   type StateReading,
   type TrialCluster,
-} from "../../src/servers/own-raft/confirmation.ts";
-import { type Element, StateReports, type Write } from "../../src/servers/own-raft/reports.ts";
+} from "../../src/raft/observer/confirmation.ts";
+import { type Element, StateReports, type Write } from "../../src/raft/observer/reports.ts";
+import type { StateName } from "../../src/raft/state-names.ts";
 
 const fields = {
   CurrentTerm: "currentTerm",

@@ -2,7 +2,7 @@
 
 // Observes the state of a hand-written Raft. The files of this directory and of ../common form one
 // package, which the overlay adds to the user's module. hooks/state_writes.go inserts the calls,
-// and src/servers/own-raft/reports.ts reads the reports.
+// and src/raft/observer/reports.ts reads the reports.
 
 package raft
 

@@ -1,10 +1,11 @@
 // Tells the user which fields of a hand-written Raft are read, and how to correct that.
+
+import type { StateReading } from "../../raft/observer/confirmation.ts";
+import type { OwnRaftFacts } from "../../raft/observer/instrumentation.ts";
+import { severalNodes } from "../../raft/observer/translation.ts";
 import { gapTexts, isCheckedWith, stateInvariants } from "../../raft/state-invariants.ts";
 import type { StateLayout } from "../../raft/state-layout.ts";
 import { type StateName, stateNames, statePairsIn } from "../../raft/state-names.ts";
-import type { StateReading } from "./confirmation.ts";
-import type { OwnRaftFacts } from "./instrumentation.ts";
-import { severalNodes } from "./translation.ts";
 
 const requiredNames: readonly StateName[] = [
   "CurrentTerm",

@@ -1,14 +1,14 @@
 // Checks Raft's invariants on the states that the servers of a run have reported.
 import { parseSteps } from "../../plans/text.ts";
+import { CheckPass, type PassSettings } from "../../raft/observer/check-pass.ts";
+import type { StateFailure } from "../../raft/observer/failure.ts";
+import type { StateReports, Write } from "../../raft/observer/reports.ts";
 import { gapTexts, type StateGaps } from "../../raft/state-invariants.ts";
 import type { EventSequence } from "../event-sequence.ts";
 import type { ClusterFailure } from "../failure.ts";
 import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
 import type { ClusterRecord } from "../record.ts";
 import { clusterLanguage } from "../steps.ts";
-import { CheckPass, type PassSettings } from "./check-pass.ts";
-import type { StateFailure } from "./failure.ts";
-import type { StateReports, Write } from "./reports.ts";
 import { stallLines } from "./stall.ts";
 
 const membershipVerbs = ["add", "addLearner", "remove"];

@@ -1,11 +1,11 @@
 // Says what the servers' states show about a cluster that makes no progress.
 import type { StatePart } from "@raft-stress/harness/failure";
 import { formatSeconds } from "@raft-stress/harness/results";
+import type { FinalState } from "../../raft/observer/check-pass.ts";
+import type { NumberedWrite, WriteHistory } from "../../raft/observer/history.ts";
 import { functionOf, lineOf } from "../../verdict/frames.ts";
 import type { ClusterRecord } from "../record.ts";
 import { isCutOff } from "../routine.ts";
-import type { FinalState } from "./check-pass.ts";
-import type { NumberedWrite, WriteHistory } from "./history.ts";
 
 /** Returns one line for each server, and then what has stopped changing. */
 export function stallLines(

@@ -1,6 +1,6 @@
+import { confirmReading, type StateReading } from "../../raft/observer/confirmation.ts";
+import type { StateReports } from "../../raft/observer/reports.ts";
 import type { ClusterRecord } from "../record.ts";
-import { confirmReading, type StateReading } from "./confirmation.ts";
-import type { StateReports } from "./reports.ts";
 
 /** Returns what the trial run of real servers has shown about their own Raft, if they have one. */
 export function readingOfTrial(

@@ -1,8 +1,8 @@
 // Collects the reports of runtime/rafts/own, and those of the driver that concern their checks.
 import type { RaftView } from "@raft-stress/harness/invariants";
 import type { Value } from "@raft-stress/harness/timeline";
-import type { StateName } from "../../raft/state-names.ts";
 import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
+import type { StateName } from "../state-names.ts";
 
 /** An element of the server's slice. A field that it lacks is 0. */
 export interface Element {

@@ -1,7 +1,7 @@
 // Gives the entries of a server's slice the indices of the paper, which begin at 1.
 import { formatSeconds } from "@raft-stress/harness/results";
-import type { LogChange } from "../../raft/event.ts";
 import { lineOf } from "../../verdict/frames.ts";
+import type { LogChange } from "../event.ts";
 import type { StateImage } from "./image.ts";
 import type { Element, Write } from "./reports.ts";
 

@@ -1,6 +1,6 @@
 // Decides from the trial run which fields behave like those of Figure 2. It must not rely on the
 // invariants, because a broken Raft may violate them even without a fault.
-import type { StateGaps } from "../../raft/state-invariants.ts";
+import type { StateGaps } from "../state-invariants.ts";
 import { isNobody, StateImage } from "./image.ts";
 import type { LogConventions } from "./numbering.ts";
 import type { Element, FieldPaths, StateReports, Write } from "./reports.ts";

@@ -2,9 +2,9 @@
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Evidence, NewFailure } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
-import type { StateName } from "../../raft/state-names.ts";
 import { functionOf, lineOf } from "../../verdict/frames.ts";
 import { stackSites } from "../../verdict/sites.ts";
+import type { StateName } from "../state-names.ts";
 import type { StateReading } from "./confirmation.ts";
 import type { NumberedWrite, WriteHistory } from "./history.ts";
 

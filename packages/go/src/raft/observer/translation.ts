@@ -1,6 +1,6 @@
 // Translates the reports of a hand-written Raft into RaftEvents.
-import type { RaftEvent, SettledState } from "../../raft/event.ts";
-import type { StateGaps } from "../../raft/state-invariants.ts";
+import type { RaftEvent, SettledState } from "../event.ts";
+import type { StateGaps } from "../state-invariants.ts";
 import { isNobody, StateImage } from "./image.ts";
 import { Loading } from "./loading.ts";
 import { type LogConventions, LogNumbering, UncertainLog } from "./numbering.ts";

@@ -14,8 +14,8 @@ import {
   isBuiltFromFiles,
   isOtherLocalCode,
 } from "../../engine/build/packages.ts";
-import type { StateLayout } from "../../raft/state-layout.ts";
-import { statePairsIn } from "../../raft/state-names.ts";
+import type { StateLayout } from "../state-layout.ts";
+import { statePairsIn } from "../state-names.ts";
 import { layoutSource } from "./layout.ts";
 
 /** What the build of a binary has shown about its own Raft. */

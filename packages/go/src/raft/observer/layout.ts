@@ -1,4 +1,4 @@
-import type { StateLayout } from "../../raft/state-layout.ts";
+import type { StateLayout } from "../state-layout.ts";
 
 /** Returns the source of the variable that runtime/rafts/own/fields.go reads. */
 export function layoutSource(layout: StateLayout): string {

@@ -1,7 +1,7 @@
-import type { RaftEvent, SettledState } from "../../raft/event.ts";
-import type { Recording } from "../../raft/recording.ts";
-import { StateChecks } from "../../raft/state-checks.ts";
-import type { StateGaps } from "../../raft/state-invariants.ts";
+import type { RaftEvent, SettledState } from "../event.ts";
+import type { Recording } from "../recording.ts";
+import { StateChecks } from "../state-checks.ts";
+import type { StateGaps } from "../state-invariants.ts";
 import type { StateReading } from "./confirmation.ts";
 import { failureOf, type StateFailure } from "./failure.ts";
 import { tracedWrite } from "./field-changes.ts";

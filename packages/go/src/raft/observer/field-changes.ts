@@ -9,7 +9,7 @@ import {
   type TraceWrite,
   type Value,
 } from "@raft-stress/harness/timeline";
-import type { StateName } from "../../raft/state-names.ts";
+import type { StateName } from "../state-names.ts";
 import type { StateReading } from "./confirmation.ts";
 import type { StateImage } from "./image.ts";
 import type { Element, Write } from "./reports.ts";
