@@ -6,9 +6,6 @@
 export { evidenceLines } from "./failure/evidence.ts";
 // `Property`, `propertyKeys` and `properties` are aliases that release a6089d0 exported.
 export {
-  extentInGo,
-  type GoInput,
-  goInputs,
   type Invariant,
   type Invariant as Property,
   invariantKeys,
@@ -16,6 +13,7 @@ export {
   invariants,
   invariants as properties,
 } from "./failure/invariant-catalogue.ts";
+export { extentInGo, type GoInput, goInputs } from "./failure/invariant-inputs.ts";
 export {
   isLibrary,
   registerSourceMap,

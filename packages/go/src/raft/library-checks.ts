@@ -5,6 +5,7 @@ import {
   type InvariantKey,
   InvariantViolation,
   invariantKeys,
+  invariantsWith,
   MessageMonitor,
   type Moment,
   type PaperCall,
@@ -22,11 +23,7 @@ import type {
   PersistedState,
   RaftEvent,
 } from "./event.ts";
-import {
-  invariantsFor,
-  invariantsNeedingKnownLog,
-  type LibraryTraits,
-} from "./library-invariants.ts";
+import { inputsOf, type LibraryTraits } from "./library-invariants.ts";
 import { DurabilityObligations } from "./obligations.ts";
 import { ServerView } from "./server-view.ts";
 
@@ -49,6 +46,7 @@ export class LibraryChecks implements CheckedRun {
   trace: CheckedRun["trace"] = { state() {} };
   readonly #traits: LibraryTraits;
   readonly #checked: readonly InvariantKey[];
+  readonly #checkedAfterFailedWrite: readonly InvariantKey[];
   readonly #report: ViolationReport;
   readonly #checks: Checks;
   readonly #messages: MessageMonitor;
@@ -64,7 +62,8 @@ export class LibraryChecks implements CheckedRun {
 
   constructor(servers: number, traits: LibraryTraits, report: ViolationReport) {
     this.#traits = traits;
-    this.#checked = invariantsFor(traits);
+    this.#checked = invariantsWith(inputsOf(traits));
+    this.#checkedAfterFailedWrite = invariantsWith(inputsOf(traits), ["knownLog"]);
     this.#report = report;
     const checks = new ComparableChecks(this, servers, false);
     checks.observeLibrary();
@@ -89,7 +88,8 @@ export class LibraryChecks implements CheckedRun {
       (step) => step.event > (this.#damagedAt.get(step.server ?? -1) ?? Infinity),
     );
     if (!this.#checked.includes(key) || this.#damagedAt.has(server) || isAboutDamaged) return;
-    if (this.#views[server]!.hasStorageFailed && invariantsNeedingKnownLog.includes(key)) return;
+    if (this.#views[server]!.hasStorageFailed && !this.#checkedAfterFailedWrite.includes(key))
+      return;
     // A heartbeat may raise the term while another goroutine stores entries that it has accepted.
     if (key === "staleRequests" && type !== "replySent") return;
     this.#report(thrown);

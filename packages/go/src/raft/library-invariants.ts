@@ -1,4 +1,4 @@
-import { type InvariantKey, invariants } from "@raft-stress/harness/invariants";
+import { type InvariantInput, invariants, invariantsWith } from "@raft-stress/harness/invariants";
 
 /** The ways in which Raft libraries differ, as far as the checks are concerned. */
 export interface LibraryTraits {
@@ -11,55 +11,26 @@ export interface LibraryTraits {
   readonly membersChangeWhen: "appended" | "applied";
 }
 
-/**
- * Voter Majority replaces Election Quorum and Durable Quorum, which assume a fixed membership.
- * Candidates Yield, Server States and Log Terms are omitted because libraries violate them
- * harmlessly: during a leadership transfer, or by persisting entries before their term.
- */
-const commonInvariants: readonly InvariantKey[] = [
-  "electionSafety",
-  "oneVote",
-  "electionRestriction",
-  "monotoneTerm",
-  "messageTerms",
-  "staleRequests",
-  "stableStorage",
-  "logMatching",
-  "entryOrigin",
-  "sentEntries",
-  "leaderAppendOnly",
-  "logTruncation",
-  "acknowledgedEntries",
-  "commitRule",
-  "leaderCompleteness",
-  "stateMachineSafety",
-  "monotoneCommit",
-  "snapshotConsistency",
-  "voterMajority",
-];
-
-/** Returns the invariants that are checked in a library. */
-export function invariantsFor(traits: LibraryTraits): readonly InvariantKey[] {
-  const keys = [...commonInvariants];
-  if (traits.doesIo) keys.push("writeAhead");
-  if (traits.membersChangeWhen === "appended") keys.push("memberChanges", "logMembers");
-  return keys;
+/** Returns what the hooks in a library supply. */
+export function inputsOf(traits: LibraryTraits): readonly InvariantInput[] {
+  const inputs: InvariantInput[] = [
+    "role",
+    "vote",
+    "log",
+    "knownLog",
+    "logEvents",
+    "handling",
+    "members",
+  ];
+  if (traits.doesIo) inputs.push("savedVote");
+  if (traits.membersChangeWhen === "appended") inputs.push("appendedMembers");
+  return inputs;
 }
 
 /** Returns the names of the invariants that are checked only in other libraries. */
 export function uncheckedFor(traits: LibraryTraits): readonly string[] {
-  const checked = invariantsFor(traits);
-  return invariantsFor({ doesIo: true, membersChangeWhen: "appended" })
+  const checked = invariantsWith(inputsOf(traits));
+  return invariantsWith(inputsOf({ doesIo: true, membersChangeWhen: "appended" }))
     .filter((key) => !checked.includes(key))
     .map((key) => invariants[key].name);
 }
-
-/**
- * The invariants that assume that a server knows its log, which may be false after a failed write.
- */
-export const invariantsNeedingKnownLog: readonly InvariantKey[] = [
-  "electionRestriction",
-  "leaderAppendOnly",
-  "logTruncation",
-  "logMembers",
-];

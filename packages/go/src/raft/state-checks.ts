@@ -12,7 +12,7 @@ import { ComparableChecks } from "./comparable-checks.ts";
 import type { LogChange, RaftEvent, SettledState } from "./event.ts";
 import { ServerView } from "./server-view.ts";
 import { StateElections } from "./state-elections.ts";
-import { isCheckedWith, type StateGaps, stateInvariants } from "./state-invariants.ts";
+import { checkedWith, type StateGaps, stateInvariants } from "./state-invariants.ts";
 
 const emptyState = { term: 0, votedFor: undefined, snapshot: { index: 0, term: 0 }, entries: [] };
 
@@ -52,14 +52,15 @@ export class StateChecks implements CheckedRun {
   /** Called by all checks for each violation. */
   fail(thrown: unknown): void {
     if (!(thrown instanceof InvariantViolation)) throw thrown;
-    const key = stateInvariants.find((each) => each === thrown.details.symptom?.kind)!;
-    if (isCheckedWith(this.#gaps, key)) this.#report(thrown);
+    const kind = thrown.details.symptom?.kind;
+    if (checkedWith(this.#gaps).some((key) => key === kind)) this.#report(thrown);
   }
 
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
   checkCounts(): readonly number[] {
     const counts = this.#checks.checkCounts();
-    return invariantKeys.map((key, i) => (isCheckedWith(this.#gaps, key) ? counts[i]! : 0));
+    const checked = checkedWith(this.#gaps);
+    return invariantKeys.map((key, i) => (checked.includes(key) ? counts[i]! : 0));
   }
 
   /** Returns a server's latest settled state, without its vote. */

@@ -1,40 +1,27 @@
-// The invariants that can be checked on states alone, and what each of them needs.
-import { type InvariantKey, invariants } from "@raft-stress/harness/invariants";
+// The inputs that the observer of state supplies, and the gaps in them.
+import { type InvariantKey, invariants, invariantsWith } from "@raft-stress/harness/invariants";
 
-/** `role` includes the term, `log` the commit index, and `majority` means that all servers vote. */
-type StateInput = "role" | "vote" | "log" | "majority";
+const uncertainInputs = ["role", "vote", "log", "majority"] as const;
+/** The log is read from the server's own memory. */
+const supplied = [...uncertainInputs, "knownLog"] as const;
 
-const inputsByInvariant = new Map<InvariantKey, readonly StateInput[]>([
-  ["electionSafety", ["role"]],
-  ["oneVote", ["role", "vote"]],
-  ["electionQuorum", ["role", "vote", "majority"]],
-  ["electionRestriction", ["role", "vote", "log"]],
-  ["monotoneTerm", ["role"]],
-  ["stableStorage", ["role", "vote"]],
-  ["logMatching", ["role", "log"]],
-  ["leaderAppendOnly", ["role", "log"]],
-  ["logTruncation", ["role", "log"]],
-  ["leaderCompleteness", ["role", "log"]],
-  ["commitRule", ["role", "log", "majority"]],
-  ["durableQuorum", ["role", "log", "majority"]],
-  ["stateMachineSafety", ["role", "log"]],
-]);
-
-export const stateInvariants: readonly InvariantKey[] = [...inputsByInvariant.keys()];
+export const stateInvariants = invariantsWith(supplied);
 
 /** For each input that is missing or uncertain, the reason. It continues "because ...". */
-export type StateGaps = Partial<Record<StateInput, string>>;
+export type StateGaps = Partial<Record<(typeof uncertainInputs)[number], string>>;
 
-export function isCheckedWith(gaps: StateGaps, key: InvariantKey): boolean {
-  return inputsByInvariant.get(key)?.every((input) => gaps[input] === undefined) ?? false;
+export function checkedWith(gaps: StateGaps): readonly InvariantKey[] {
+  const missing = uncertainInputs.filter((input) => gaps[input] !== undefined);
+  return invariantsWith(supplied, missing);
 }
 
 /** Returns for each gap which checks are off, and why. */
 export function gapTexts(gaps: StateGaps): readonly string[] {
   if (gaps.role !== undefined) return [`Raft's invariants, because ${gaps.role}`];
   return Object.entries(gaps).map(([input, why]) => {
+    const checked = checkedWith({ [input]: why });
     const names = stateInvariants
-      .filter((key) => !isCheckedWith({ [input]: why }, key))
+      .filter((key) => !checked.includes(key))
       .map((key) => invariants[key].name);
     if (input === "majority") names.push("Stable Storage for the votes of followers");
     return `${names.join(", ")}, because ${why}`;

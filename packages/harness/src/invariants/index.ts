@@ -1,13 +1,17 @@
 /** The invariants, for implementations that run outside the simulation. */
 export type { Members, RaftReply, RaftRequest, RaftView } from "@raft-stress/raft/api";
 export {
-  extentInGo,
-  type GoInput,
-  goInputs,
   type InvariantKey,
   invariantKeys,
   invariants,
 } from "../failure/invariant-catalogue.ts";
+export {
+  extentInGo,
+  type GoInput,
+  goInputs,
+  type InvariantInput,
+  invariantsWith,
+} from "../failure/invariant-inputs.ts";
 export type { ViolationDetails } from "../sim/errors.ts";
 export { InvariantViolation } from "../sim/errors.ts";
 export { Digest } from "./facts/digest.ts";

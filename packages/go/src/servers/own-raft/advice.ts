@@ -3,7 +3,7 @@
 import type { StateReading } from "../../raft/observer/confirmation.ts";
 import type { OwnRaftFacts } from "../../raft/observer/instrumentation.ts";
 import { severalNodes } from "../../raft/observer/translation.ts";
-import { gapTexts, isCheckedWith, stateInvariants } from "../../raft/state-invariants.ts";
+import { checkedWith, gapTexts } from "../../raft/state-invariants.ts";
 import type { StateLayout } from "../../raft/state-layout.ts";
 import { type StateName, stateNames, statePairsIn } from "../../raft/state-names.ts";
 
@@ -29,7 +29,7 @@ export function readingLines(
   const gaps = reading?.gaps ?? { role: whyNoReading(binaries) };
   const lines = gapTexts(gaps).map((text) => `not checking ${text}`);
   if (reading !== undefined && gaps.role === undefined) {
-    const count = stateInvariants.filter((key) => isCheckedWith(gaps, key)).length;
+    const count = checkedWith(gaps).length;
     const paths = [...requiredNames, "SnapshotIndex" as const].flatMap(
       (it) => reading.fields[it] ?? [],
     );
