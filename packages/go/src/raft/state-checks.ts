@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import {
   type CheckedRun,
   type Checks,
@@ -64,12 +65,15 @@ export class StateChecks implements CheckedRun {
   }
 
   /** Returns a server's latest settled state, without its vote. */
-  viewOf(server: number): ServerView | undefined {
-    return this.#views[server];
+  viewOf(server: number): ServerView {
+    const view = this.#views[server];
+    assert(view !== undefined, "a server's first settled state must be the one that it has loaded");
+    return view;
   }
 
   take(event: RaftEvent): void {
-    const record = this.#checks.records[event.server]!;
+    const record = this.#checks.records[event.server];
+    assert(record !== undefined, "a state must be that of a server of the cluster");
     if (event.type === "unsettled") {
       record.mayHaveUnseenEntries ||= event.hasChangedLog || event.isLoading;
       this.#elections.seen(event);
@@ -84,18 +88,15 @@ export class StateChecks implements CheckedRun {
     const view = new ServerView({ ...emptyState, term: state.term });
     this.#updateLog(view, state);
     this.#views[record.server] = view;
-    // The monitor compares this vote with the one from before the crash. It must see no other,
-    // because it would take each for one that was sent.
-    view.votedFor = this.#elections.restarted(state);
+    this.#elections.restarted(state);
     this.#elections.seen(state);
     record.beginObserved();
     this.#checkState(record, state.log);
-    view.votedFor = undefined;
   }
 
   #updated(record: ServerRecord, state: SettledState): void {
     const { server, term, votedFor, log } = state;
-    const view = this.#views[server]!;
+    const view = this.viewOf(server);
     const wasLeader = view.leads(term);
     // One update may commit entries and then replace them with a snapshot.
     const compactsNewCommits = log !== undefined && log.baseIndex > view.commitIndex;
@@ -155,12 +156,14 @@ export class StateChecks implements CheckedRun {
     );
     for (let next = committed.lastIndex + 1; next <= index; next++)
       committed.append(newest!.termAt(next) ?? term, { ...now, server, commitTerm: term });
-    return committed.termAt(index)!;
+    const lastTerm = committed.termAt(index);
+    assert(lastTerm !== undefined, "a snapshot must end at a committed entry");
+    return lastTerm;
   }
 
   /** `record` still has the log from before the change. */
   #checkDeletion(record: ServerRecord, log: LogChange): void {
-    const view = this.#views[record.server]!;
+    const view = this.viewOf(record.server);
     if (
       log.baseIndex > record.commitIndex &&
       !record.holds(log.baseIndex, view.termAt(log.baseIndex))
@@ -191,7 +194,7 @@ export class StateChecks implements CheckedRun {
   #checkState(record: ServerRecord, log: LogChange | undefined): void {
     const { logMatching } = this.#checks;
     const { server } = record;
-    const view = this.#views[server]!;
+    const view = this.viewOf(server);
     // What a disk lacks shows at the next restart.
     if (log !== undefined) record.markPersisted();
     this.#states.check(record, view);

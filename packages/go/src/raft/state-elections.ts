@@ -91,8 +91,8 @@ export class StateElections {
     this.#checkVotesKept(campaign);
   }
 
-  /** Must precede `seen`. Returns the vote of the server's term, if it has kept that. */
-  restarted({ server, term, votedFor }: SettledState): number | undefined {
+  /** Must precede `seen`. */
+  restarted({ server, term, votedFor }: SettledState): void {
     const { oneVote, now } = this.#checks;
     const before = this.#latest.get(server);
     const hasKeptVote = oneVote.of(server, term) === votedFor;
@@ -107,7 +107,6 @@ export class StateElections {
       vote.loss = { ...now, term };
       this.#checkVotesKept(campaign);
     }
-    return hasKeptVote ? votedFor : undefined;
   }
 
   #checkVotesKept({ candidate, term, votes, election }: Campaign): void {

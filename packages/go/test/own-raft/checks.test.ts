@@ -328,3 +328,9 @@ describe("a vote that names no known candidate", () => {
     expect(run.check(reading).gaps).toEqual({});
   });
 });
+
+it("takes a lost report for an error of its own, not for a violation", () => {
+  const run = formed().update(1, { log: [1, 1] });
+  run.reports.all.length -= 2;
+  expect(() => run.update(1, { log: [1, 1, 1] }).check(reading)).toThrow("must continue the log");
+});

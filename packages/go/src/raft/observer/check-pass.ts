@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import type { RaftEvent, SettledState } from "../event.ts";
 import type { Recording } from "../recording.ts";
 import { StateChecks } from "../state-checks.ts";
@@ -77,14 +78,14 @@ export class CheckPass {
 
   finalStates(): readonly FinalState[] {
     return [...this.#translation.images.values()]
-      .map((image) => ({ latest: image.latest!, lastIndex: this.#translation.lastIndexOf(image) }))
+      .map((image) => ({ latest: image.state, lastIndex: this.#translation.lastIndexOf(image) }))
       .sort((a, b) => a.latest.server - b.latest.server);
   }
 
   #number(write: Write): void {
     // The timeline ends with the state that violates an invariant.
     if (this.failure !== undefined) return;
-    const image = this.#translation.images.get(write.server)!;
+    const image = this.#translation.imageOf(write.server);
     const event = this.#sequence?.begin(write) ?? this.history.all.length + 1;
     const isStart = image.latest === undefined;
     const beginsUpdate = image.update.parts.size === 0;
@@ -101,7 +102,9 @@ export class CheckPass {
 
   #check(event: RaftEvent, write: Write): void {
     if (this.failure !== undefined) return;
-    this.checks.events = this.#events.get(write)!;
+    const number = this.#events.get(write);
+    assert(number !== undefined, "a write must be numbered before it is checked");
+    this.checks.events = number;
     this.checks.nowUs = write.atMs * 1000;
     this.checks.take(event);
     if (event.type === "settled") this.#draw(event);
@@ -111,7 +114,7 @@ export class CheckPass {
   #draw({ server, role, votedFor }: SettledState): void {
     const trace = this.#sequence?.recording?.trace;
     if (trace === undefined) return;
-    const view = this.checks.viewOf(server)!;
+    const view = this.checks.viewOf(server);
     const unknownLog = this.gaps.log !== undefined && {
       firstIndex: 1,
       lastIndex: 0,

@@ -1,4 +1,5 @@
 // Describes a violation in a hand-written Raft, with the lines that wrote the state.
+import assert from "node:assert/strict";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Evidence, NewFailure } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
@@ -29,9 +30,11 @@ export function failureOf(
   reading: StateReading,
 ): StateFailure {
   const reason = message.slice(`${details.property}: `.length);
-  const last = details.evidence.at(-1)!;
-  const culprit = writeBehind(last, history)!;
-  const isRestart = history.updateAt(last.server!, last.event).some(({ isStart }) => isStart);
+  const last = details.evidence.at(-1);
+  assert(last?.server !== undefined, "a violation must end with an event of a server");
+  const culprit = writeBehind(last, history);
+  assert(culprit !== undefined, "that event must be a write");
+  const isRestart = history.updateAt(last.server, last.event).some(({ isStart }) => isStart);
   const lost = details.symptom?.lost;
   // The code that loads a state is rarely the code that has failed to save it. The id has no line
   // number, so that an accepted failure survives edits.

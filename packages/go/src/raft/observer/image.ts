@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import type { StatePart } from "@raft-stress/harness/failure";
 import type { Element, Write } from "./reports.ts";
 
@@ -23,6 +24,12 @@ export class StateImage {
   readonly elements: Element[] = [];
   update = newUpdate();
 
+  /** Like `latest`, where the first reading must have arrived. */
+  get state(): Write {
+    assert(this.latest !== undefined, "a node must be read before its state settles");
+    return this.latest;
+  }
+
   /** Returns the parts that a write changes. The first reading changes all. */
   partsChangedBy(write: Write): readonly StatePart[] {
     const { latest, elements } = this;
@@ -38,6 +45,7 @@ export class StateImage {
 
   apply(write: Write): void {
     const { latest, elements, update } = this;
+    assert(write.from <= elements.length, "a write must continue the log that is known");
     const parts = this.partsChangedBy(write);
     for (const part of parts) update.parts.add(part);
     if (parts.includes("votedFor")) update.hasVoted = write.assignsVote === true;

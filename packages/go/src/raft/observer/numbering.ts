@@ -65,7 +65,7 @@ export class LogNumbering {
   /** Returns how an update has changed the log. Throws UncertainLog. */
   changeOf(image: StateImage, isFirst: boolean): LogChange {
     const { dummies, indexShift, hasHashes } = this.#conventions;
-    const { server, snapshot, atMs } = image.latest!;
+    const { server, snapshot, atMs } = image.state;
     const before = isFirst ? undefined : this.#ranges.get(server);
     const range = this.#rangeOf(image, before);
     const { first, baseIndex } = range;
@@ -99,7 +99,7 @@ export class LogNumbering {
 
   /** Returns the last index as the server numbers it; undefined if that is uncertain. */
   ownLastIndexOf(image: StateImage, isFirst: boolean): number | undefined {
-    const before = isFirst ? undefined : this.#ranges.get(image.latest!.server);
+    const before = isFirst ? undefined : this.#ranges.get(image.state.server);
     // The server is within a compaction or a truncation.
     if (!isFirst && image.update.beforeCut !== undefined) return undefined;
     try {
@@ -112,7 +112,7 @@ export class LogNumbering {
 
   #rangeOf(image: StateImage, before: LogRange | undefined): LogRange {
     const { elements } = image;
-    const covered = this.#coveredBy(image.latest!.snapshot);
+    const covered = this.#coveredBy(image.state.snapshot);
     const first =
       this.#conventions.indexShift === undefined
         ? this.#firstByPosition(image, covered, before)

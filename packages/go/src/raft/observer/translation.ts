@@ -1,4 +1,5 @@
 // Translates the reports of a hand-written Raft into RaftEvents.
+import assert from "node:assert/strict";
 import type { RaftEvent, SettledState } from "../event.ts";
 import type { StateGaps } from "../state-invariants.ts";
 import { isNobody, StateImage } from "./image.ts";
@@ -48,6 +49,7 @@ export class StateTranslation {
     log: LogConventions | undefined,
     listener?: Listener,
   ) {
+    assert(log ?? gaps.log ?? gaps.role, "a log without conventions must be a gap");
     this.#servers = servers;
     this.gaps = gaps;
     this.numbering = log && new LogNumbering(log);
@@ -78,25 +80,31 @@ export class StateTranslation {
     }
   }
 
+  imageOf(server: number): StateImage {
+    const image = this.images.get(server);
+    assert(image !== undefined, "a node must be announced before its state is reported");
+    return image;
+  }
+
   /** Returns the last index as the server numbers it; undefined if that is uncertain. */
   lastIndexOf(image: StateImage): number | undefined {
-    const isFirst = this.#loading.has(image.latest!.server);
+    const isFirst = this.#loading.has(image.state.server);
     return this.gaps.log === undefined ? this.numbering!.ownLastIndexOf(image, isFirst) : undefined;
   }
 
   #started(server: number): void {
     const crashed = this.images.get(server);
-    if (crashed?.update.hasVoted) this.#blankVotes.add(crashed.latest!.vote);
+    if (crashed?.update.hasVoted) this.#blankVotes.add(crashed.state.vote);
     this.images.set(server, new StateImage());
     this.#loading.begin(server);
   }
 
   #wrote(write: Write): void {
     const { server, term, role } = write;
-    const image = this.images.get(server)!;
+    const image = this.imageOf(server);
     if (releasesState(write, image)) this.#closed.add(image);
     if (this.#loading.has(server) && this.#loading.isEndedBy(write, image)) {
-      this.#loading.end(image.latest!);
+      this.#loading.end(image.state);
       this.#emitSettled(image, true);
     }
     this.#listener?.write(write);
@@ -117,8 +125,8 @@ export class StateTranslation {
   }
 
   #settled(server: number): void {
-    const image = this.images.get(server)!;
-    const write = image.latest!;
+    const image = this.imageOf(server);
+    const write = image.state;
     if (this.#loading.has(server)) {
       this.#loading.settled(write);
       return;
@@ -131,7 +139,7 @@ export class StateTranslation {
 
   #emitSettled(image: StateImage, isFirst: boolean): void {
     if (this.#closed.has(image)) return;
-    const write = image.latest!;
+    const write = image.state;
     const { hasVoted, parts } = image.update;
     const log = this.#logChangeOf(image, isFirst);
     const votedFor = this.#candidateOf(write);
@@ -159,8 +167,8 @@ export class StateTranslation {
     try {
       const { parts } = image.update;
       const change = parts.has("log") ? this.numbering!.changeOf(image, isFirst) : undefined;
-      if (parts.has("commitIndex") && image.latest!.role === "leader")
-        this.numbering!.confirmCommit(image.latest!);
+      if (parts.has("commitIndex") && image.state.role === "leader")
+        this.numbering!.confirmCommit(image.state);
       return change;
     } catch (error) {
       if (!(error instanceof UncertainLog)) throw error;

@@ -99,7 +99,8 @@ export class StateMonitor {
     const { server } = record;
     if (record.boots > 1) {
       const { currentTerm } = view;
-      const vote = checks.oneVote.find(server, currentTerm);
+      // A vote that was only seen in memory may never have been sent, so it may be lost.
+      const vote = checks.hasOnlyStates ? undefined : checks.oneVote.find(server, currentTerm);
       const leader = checks.electionSafety.of(currentTerm);
       checks.stableStorage.restarted(record, view, vote, leader);
       if (view.lastIndex > checks.committed.lastIndex)
