@@ -30,29 +30,20 @@ type change struct {
 	entries []entry
 }
 
-var (
-	reported    scalars
-	reportedLog []entry
-	// The address of the log's first element at the last reading.
-	logAddress uintptr
-)
-
-// readChange returns nil if there is nothing to report.
-func readChange(flags int) *change {
-	root := reflect.ValueOf(node)
+func (n *node) read(flags int) change {
+	root := reflect.ValueOf(n.root)
 	now := change{scalars: readScalars(root), assignsVote: flags&assignsVote != 0}
 	if log := partOf(root, "Log"); log.Kind() == reflect.Slice {
-		now.from = firstDifference(log, flags&overwritesEntries != 0)
+		now.from = n.firstDifference(log, flags&overwritesEntries != 0)
 		for i := now.from; i < log.Len(); i++ {
 			now.entries = append(now.entries, readEntry(log.Index(i)))
 		}
 	}
-	isSameLog := now.from == len(reportedLog) && len(now.entries) == 0
-	// Voting for the candidate of an earlier term again does not change the field.
-	if now.scalars == reported && isSameLog && !now.assignsVote {
-		return nil
-	}
-	return &now
+	return now
+}
+
+func (n *node) differsFrom(now change) bool {
+	return now.scalars != n.reported || now.from != len(n.reportedLog) || len(now.entries) > 0
 }
 
 func readScalars(root reflect.Value) scalars {
@@ -79,15 +70,15 @@ func readScalars(root reflect.Value) scalars {
 
 // firstDifference reads only the former last entry after an append, so that the cost of a write
 // does not grow with the log.
-func firstDifference(log reflect.Value, mayBeOverwritten bool) int {
-	known := len(reportedLog)
-	isExtended := !mayBeOverwritten && log.Pointer() == logAddress && log.Len() >= known
-	logAddress = log.Pointer()
-	if isExtended && known > 0 && readEntry(log.Index(known-1)) == reportedLog[known-1] {
+func (n *node) firstDifference(log reflect.Value, mayBeOverwritten bool) int {
+	known := len(n.reportedLog)
+	isExtended := !mayBeOverwritten && log.Pointer() == n.logAddress && log.Len() >= known
+	n.logAddress = log.Pointer()
+	if isExtended && known > 0 && readEntry(log.Index(known-1)) == n.reportedLog[known-1] {
 		return known
 	}
 	same := 0
-	for same < min(known, log.Len()) && readEntry(log.Index(same)) == reportedLog[same] {
+	for same < min(known, log.Len()) && readEntry(log.Index(same)) == n.reportedLog[same] {
 		same++
 	}
 	return same
@@ -122,10 +113,10 @@ func roleOf(value string) string {
 	return "follower"
 }
 
-func (c *change) report(site int32, line int) {
-	reported = c.scalars
-	reportedLog = append(reportedLog[:c.from], c.entries...)
-	r := newReport("write").number("site", int64(site)).number("line", int64(line)).
+func (n *node) report(c change, site int32, line int) {
+	n.reported = c.scalars
+	n.reportedLog = append(n.reportedLog[:c.from], c.entries...)
+	r := newReport("write", n.number).number("site", int64(site)).number("line", int64(line)).
 		number("term", c.term).text("vote", c.vote).
 		text("role", roleOf(c.role)).json("roleValue", c.role).
 		text("roleConstant", layout.constants[c.role]).

@@ -44,7 +44,7 @@ func partOf(owner reflect.Value, part string) reflect.Value {
 		}
 		if !foundParts[part] {
 			foundParts[part] = true
-			newReport("field").text("part", part).text("root", layout.root).
+			newReport("field", raftStressServer).text("part", part).text("root", layout.root).
 				text("path", strings.Join(path, ".")).send()
 		}
 		return unwrap(value)

@@ -7,7 +7,6 @@
 package raft
 
 import (
-	"reflect"
 	"runtime"
 	"syscall"
 )
@@ -16,6 +15,8 @@ import (
 const (
 	modeTrial     = "1"
 	modeConfirmed = "2"
+	// The nodes are in a process that is no server, such as that of a test.
+	modeInProcess = "3"
 )
 
 // What a statement may do besides changing a value. hooks/state_writes.go has the same flags.
@@ -26,17 +27,18 @@ const (
 
 var (
 	mode, _    = syscall.Getenv("RAFT_STRESS_STATE")
-	isObserved = raftStressServer >= 0 && (mode == modeTrial || mode == modeConfirmed)
-	// node points to the struct that has the state.
-	node      any
-	nodesSeen int
+	isServer   = raftStressServer >= 0
+	isObserved = isServer && (mode == modeTrial || mode == modeConfirmed) ||
+		!isServer && mode == modeInProcess
+	// The receiver of the latest method, which is usually that of the next one too.
+	entered any
 )
 
 // Enter is the first statement of each method of the struct that has the state.
 //
 //go:norace
 func Enter(receiver any) {
-	if isObserved && receiver != node {
+	if isObserved && receiver != entered {
 		unnoticed(func() { adopt(receiver) })
 	}
 }
@@ -51,11 +53,24 @@ func Made(literal any) any {
 //
 //go:norace
 func Wrote(line, flags int) {
-	if isObserved && node != nil {
+	if isObserved && len(nodes) > 0 {
+		// A hook does not know whose field the statement has written.
 		unnoticed(func() {
-			if change := readChange(flags); change != nil {
-				beginUpdate()
-				change.report(raftStressSite(), line)
+			hasChanges := false
+			for _, n := range nodes {
+				if reading := n.read(flags); n.differsFrom(reading) {
+					hasChanges = true
+					n.beginUpdate()
+					n.report(reading, raftStressSite(), line)
+				}
+			}
+			if hasChanges || flags&assignsVote == 0 {
+				return
+			}
+			// Voting for the candidate of an earlier term again does not change the field.
+			if n := nodeInUse(); n != nil {
+				n.beginUpdate()
+				n.report(n.read(flags), raftStressSite(), line)
 			}
 		})
 	}
@@ -71,39 +86,4 @@ func unnoticed(observe func()) {
 	observe()
 	end()
 	runtime.RaftStressEndLogging()
-}
-
-func adopt(receiver any) {
-	if reflect.ValueOf(receiver).IsNil() {
-		return
-	}
-	// Each role may have its own struct, all pointing to one state.
-	isSameNode := node != nil && termAddress(node) != 0 && termAddress(node) == termAddress(receiver)
-	if isSameNode {
-		return
-	}
-	node = receiver
-	nodesSeen++
-	// A constructor may call methods of a value, and then return a copy.
-	if hasSettled || nodesSeen > 2 {
-		isObserved = false
-		runtime.RaftStressOnInput = nil
-		syscall.RaftStressSetRole(int(raftStressServer)+1, syscall.RaftStressUnknownRole, 0)
-		newReport("several").send()
-		return
-	}
-	if nodesSeen == 1 {
-		newReport("process").send()
-	}
-	beginUpdate()
-	if change := readChange(overwritesEntries); change != nil {
-		change.report(raftStressSite(), unknownLine)
-	}
-}
-
-func termAddress(root any) uintptr {
-	if term := partOf(reflect.ValueOf(root), "CurrentTerm"); term.CanAddr() {
-		return term.UnsafeAddr()
-	}
-	return 0
 }

@@ -15,9 +15,9 @@ type report []byte
 
 var reportBuffer report
 
-func newReport(kind string) report {
+func newReport(kind string, server int32) report {
 	r := append(reportBuffer[:0], `["raft",{"kind":"`+kind+`"`...)
-	return r.number("server", int64(raftStressServer))
+	return r.number("server", int64(server))
 }
 
 func (r report) json(name, value string) report {

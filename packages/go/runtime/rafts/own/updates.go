@@ -19,11 +19,6 @@ type update struct {
 	locks int
 }
 
-var (
-	updates    []update
-	hasSettled bool
-)
-
 func (u update) isFinished(awaitsInput bool) bool {
 	held := u.goroutine.Locks()
 	hasUnlocked := held < u.locks
@@ -33,76 +28,85 @@ func (u update) isFinished(awaitsInput bool) bool {
 	return held == 0 && hasUnlocked
 }
 
-func updateOf(goroutine runtime.RaftStressHandle) int {
-	return slices.IndexFunc(updates, func(u update) bool { return u.goroutine == goroutine })
+// ownUpdate returns the position of the running goroutine's update, or -1.
+//
+//go:norace
+func (n *node) ownUpdate() int {
+	running := runtime.RaftStressRunning()
+	for i := range n.updates {
+		if n.updates[i].goroutine == running {
+			return i
+		}
+	}
+	return -1
 }
 
 // beginUpdate is called before a write is reported.
-func beginUpdate() {
+func (n *node) beginUpdate() {
 	running := runtime.RaftStressRunning()
-	if len(updates) > 0 {
-		dropFinishedUpdates()
-		if len(updates) == 0 {
-			settle()
+	if len(n.updates) > 0 {
+		n.dropFinishedUpdates()
+		if len(n.updates) == 0 {
+			n.settle()
 		}
 	}
-	if i := updateOf(running); i >= 0 {
-		updates[i].locks = min(updates[i].locks, running.Locks())
+	if i := n.ownUpdate(); i >= 0 {
+		n.updates[i].locks = min(n.updates[i].locks, running.Locks())
 	} else {
-		updates = append(updates, update{goroutine: running, locks: running.Locks()})
+		n.updates = append(n.updates, update{goroutine: running, locks: running.Locks()})
 	}
 	runtime.RaftStressOnInput = onInput
 }
 
 // dropFinishedUpdates keeps that of the running goroutine.
-func dropFinishedUpdates() {
+func (n *node) dropFinishedUpdates() {
 	running := runtime.RaftStressRunning()
-	updates = slices.DeleteFunc(updates, func(u update) bool {
+	n.updates = slices.DeleteFunc(n.updates, func(u update) bool {
 		return u.goroutine != running && u.isFinished(u.goroutine.IsIdle())
 	})
 }
 
 //go:norace
 func onInput(exits bool) {
-	running := runtime.RaftStressRunning()
-	for i := range updates {
-		if updates[i].goroutine == running {
-			unnoticed(func() { endUpdate(exits) })
-			return
+	for _, n := range nodes {
+		if n.ownUpdate() >= 0 {
+			unnoticed(func() { n.endUpdate(exits) })
 		}
 	}
 }
 
-func endUpdate(exits bool) {
-	i := updateOf(runtime.RaftStressRunning())
-	if i < 0 || !exits && !updates[i].isFinished(true) {
+func (n *node) endUpdate(exits bool) {
+	i := n.ownUpdate()
+	if i < 0 || !exits && !n.updates[i].isFinished(true) {
 		return
 	}
-	updates = slices.Delete(updates, i, i+1)
-	dropFinishedUpdates()
-	if len(updates) > 0 {
+	n.updates = slices.Delete(n.updates, i, i+1)
+	n.dropFinishedUpdates()
+	if len(n.updates) > 0 {
 		return
 	}
 	// A constructor may have loaded the state through an alias, which has no hook.
-	if !hasSettled {
-		if change := readChange(overwritesEntries); change != nil {
-			change.report(unknownSite, unknownLine)
+	if !n.hasSettled {
+		if reading := n.read(overwritesEntries); n.differsFrom(reading) {
+			n.report(reading, unknownSite, unknownLine)
 		}
 	}
-	settle()
+	n.settle()
 }
 
-func settle() {
-	hasSettled = true
-	runtime.RaftStressOnInput = nil
-	newReport("settled").send()
+func (n *node) settle() {
+	n.hasSettled = true
+	if !slices.ContainsFunc(nodes, func(each *node) bool { return len(each.updates) > 0 }) {
+		runtime.RaftStressOnInput = nil
+	}
+	newReport("settled", n.number).send()
 	if mode != modeConfirmed {
 		return
 	}
 	// The driver aims faults at the leader.
 	role := syscall.RaftStressNotLeader
-	if roleOf(reported.role) == "leader" {
+	if roleOf(n.reported.role) == "leader" {
 		role = syscall.RaftStressLeader
 	}
-	syscall.RaftStressSetRole(int(raftStressServer)+1, role, uint64(reported.term))
+	syscall.RaftStressSetRole(int(n.number)+1, role, uint64(n.reported.term))
 }

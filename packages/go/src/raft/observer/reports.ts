@@ -14,6 +14,7 @@ export interface Element {
 /** The state after one statement, with the numbers that the server itself uses. */
 interface WrittenState {
   readonly kind: "write";
+  /** The number of the node; see runtime/rafts/own/nodes.go. */
   readonly server: number;
   readonly term: number;
   /** In JSON, so that IDs of all types can be compared. */
@@ -41,9 +42,9 @@ export interface Write extends WrittenState {
 }
 
 /**
- * - `process`: a new process has made its Raft. A write with the first reading follows.
+ * - `process`: a process has made a Raft. A write with the first reading follows.
  * - `settled`: no goroutine of the server is within an update any more.
- * - `several`: the process has made a second Raft.
+ * - `several`: a server's process has made a second Raft.
  * - `damaged`: the driver has damaged the server's files.
  */
 interface Signal {
