@@ -31,6 +31,7 @@ func placeServer(p *Package) {
 				f.names(function.Recv)[0], results[len(results)-2], results[len(results)-1])
 			if !f.IsTester {
 				f.handlers = append(f.handlers, p.handlersOf(signature.Recv().Type())...)
+				f.nodes = p.raftLayout()
 			}
 		case name == "Kill" || name == "Stop" && member(signature.Recv().Type(), "PutCommand") != nil:
 			f.begin("kill", function.Body, "raftStressKill(%s)", f.names(function.Recv)[0])
@@ -42,6 +43,15 @@ func placeServer(p *Package) {
 	for i, f := range p.files {
 		placeReceives(f, i)
 	}
+}
+
+// raftLayout returns nil if no struct of the package resembles a Raft.
+func (p *Package) raftLayout() *StateLayout {
+	raft := findState(newModule([]*Package{p}), &StateRequest{}, (*stateSearch).score)
+	if raft == nil {
+		return nil
+	}
+	return &raft.layout
 }
 
 // isSave reports whether a method of Persister saves the state of Raft.

@@ -10,7 +10,7 @@ import {
   windowAt,
 } from "@raft-stress/harness/timeline";
 import type { RunEnd } from "../engine/run/runner.ts";
-import type { StateLayout } from "../raft/state-layout.ts";
+import { raftLayoutOf, type StateLayout } from "../raft/state-layout.ts";
 import { CodeTimeline } from "../recorder/code-timeline.ts";
 import { stateOfNode } from "../recorder/node-states.ts";
 import type { Mark } from "../recorder/timeline-recorder.ts";
@@ -69,7 +69,8 @@ export class PlainTimeline {
     const { recorder } = this.#code;
     const call = failure?.kind === "failed" ? this.#firstFailure : undefined;
     recorder.addEnd(run, output, failure, call ?? recorder.panicOf(output, failure));
-    return { ...this.#code.result(), unobservedTopics, lastEvent: call && run.lastEvent };
+    const layout = this.#layout && raftLayoutOf(this.#layout);
+    return { ...this.#code.result(), layout, unobservedTopics, lastEvent: call && run.lastEvent };
   }
 
   #addState({ event, atMs }: Origin, server: number, fields: Value): void {

@@ -10,6 +10,7 @@ import {
   withHelpers,
 } from "../engine/build/instrumentation.ts";
 import type { GoPackage } from "../engine/build/packages.ts";
+import type { StateLayout } from "../raft/state-layout.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { planSources } from "./plans/sources.ts";
 import type { PlanSupport } from "./plans/tests.ts";
@@ -26,6 +27,12 @@ export interface LabFacts {
   readonly plans: PlanSupport;
   /** The RPCs of its Raft. */
   readonly handlers?: readonly Handler[];
+  /** Where its Raft has its state. */
+  readonly nodeLayout?: StateLayout | undefined;
+}
+
+interface LabFile extends ChangedFile, Partial<Pick<LabFacts, "plans" | "handlers">> {
+  readonly nodes?: StateLayout;
 }
 
 export const noLab: LabFacts = { isLab: false, hooks: [], plans: { tests: [], lacks: {} } };
@@ -75,8 +82,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
   async function apply(place: PlaceHooks, whyNoPlans?: string): Promise<Instrumented> {
     const hasPlans = plans !== undefined && whyNoPlans === undefined;
     const request = { folders: directories, planTests: hasPlans ? plans.tests : {} };
-    const found: readonly (ChangedFile & Partial<Pick<LabFacts, "plans" | "handlers">>)[] =
-      await place(request);
+    const found: readonly LabFile[] = await place(request);
     const names = found.flatMap(({ hooks }) => hooks.map(({ name }) => name));
     const missing = missingNetworkHooks(names);
     if (hasPlans && missing.length > 0)
@@ -93,6 +99,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
       hooks: [...new Set(names)].sort(),
       plans: found.find((file) => file.plans)?.plans ?? none,
       handlers: found.flatMap(({ handlers = [] }) => handlers),
+      nodeLayout: found.find((file) => file.nodes)?.nodes,
     };
     return { overlay, placed };
   }

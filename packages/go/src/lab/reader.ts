@@ -1,11 +1,13 @@
 // Reads the reports of one run of a lab, and judges it.
 
 import type { Verdict } from "@raft-stress/harness/failure";
+import type { RaftLayout } from "@raft-stress/harness/timeline";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { describePlan } from "../plans/describe.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
+import { raftLayoutOf } from "../raft/state-layout.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
 import { RecordCollector } from "../recorder/collector.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
@@ -25,6 +27,7 @@ export interface LabFindings extends KindFindings {
    * if they were too large.
    */
   readonly notes?: Uint8Array;
+  readonly layout?: RaftLayout | undefined;
   /** Only if the job asks for them. */
   readonly calls?: readonly ListedCall[] | undefined;
 }
@@ -70,7 +73,10 @@ function withLateViolation(verdict: Verdict, evidence: LabEvidence): Verdict {
 /** These reports name objects by their addresses, which depend on what logging has allocated. */
 const addressReports = /^\["(?:make|made|kill|save|getState|received|snapshot|message)"/;
 
-export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<LabFindings> {
+export function labReader(
+  request: ReadRequest,
+  { hooks, nodeLayout }: LabFacts,
+): RunReader<LabFindings> {
   const { context, plan, isRecorded, skippedInvariants } = request;
   const records = new RecordCollector();
   let violation: FoundViolation | undefined;
@@ -115,6 +121,13 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
       const failure = hasTimeline &&
         verdict.failure && { ...verdict.failure, observed: { hasCode: true } };
+      const layout = nodeLayout && raftLayoutOf(nodeLayout);
+      const recorded = timeline?.finish(
+        run,
+        output,
+        verdict.failure,
+        plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
+      );
       return {
         verdict: withPlan(labLanguage, failure ? { ...verdict, failure } : verdict, plan, planRun),
         violation,
@@ -125,12 +138,8 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         gaps: reports.gaps(),
         fault: reports.fault,
         calls: reports.listedCalls,
-        timeline: timeline?.finish(
-          run,
-          output,
-          verdict.failure,
-          plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
-        ),
+        timeline: recorded && { ...recorded, layout },
+        layout,
         entries: timeline ? [] : reports.entries(run.virtualMs ?? 0),
         ...records.result(violation),
       };

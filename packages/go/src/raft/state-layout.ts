@@ -1,3 +1,4 @@
+import type { RaftLayout } from "@raft-stress/harness/timeline";
 import type { StateName } from "./state-names.ts";
 
 type FieldPath = readonly string[];
@@ -17,4 +18,18 @@ export interface StateLayout {
   readonly members?: readonly FieldPath[];
   /** The fields of an entry that hold its command. */
   readonly commands?: readonly string[];
+}
+
+/** Returns the layout in the form that timelines and explanations use for every language. */
+export function raftLayoutOf({ paths }: StateLayout): RaftLayout {
+  return {
+    role: paths.Role,
+    currentTerm: paths.CurrentTerm,
+    votedFor: paths.VotedFor,
+    commitIndex: paths.CommitIndex,
+    log: paths.Log,
+    snapshotIndex: paths.SnapshotIndex,
+    entryTerm: paths.EntryTerm,
+    entryIndex: paths.EntryIndex,
+  };
 }

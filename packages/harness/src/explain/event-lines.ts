@@ -1,8 +1,9 @@
 import type { Action, StatePart } from "../failure/action.ts";
 import { rpcKindOf } from "../invariants/facts/figure2.ts";
 import type { StateDetail } from "../sim/trace.ts";
+import { isFieldOf } from "../timeline/layout.ts";
 import { splitPlace, type TimelineEntry } from "../timeline/timeline.ts";
-import { bareKey, type Change, hasParts } from "../timeline/values.ts";
+import { type Change, hasParts } from "../timeline/values.ts";
 import type { StateChange, TraceHistory } from "./history.ts";
 
 export interface SourceLine {
@@ -17,15 +18,8 @@ type Stack = readonly SourceLine[];
 
 type Entry = TimelineEntry & { readonly lines: Stack };
 
-/** The usual names of the fields that inspect() reports. */
-const fieldPatterns: Readonly<Record<StatePart, RegExp>> = {
-  role: /role|^_?stat(?:e|us)$|^_?isLeader$/i,
-  currentTerm: /^_?(?:cur(?:rent)?_?)?term$/i,
-  votedFor: /^_?vote(?:d_?for)?$/i,
-  commitIndex: /commit(?:ted)?(?:_?Index|Idx)?$/i,
-  lastApplied: /applied/i,
-  log: /log$|entries|^_?(?:snapshot|lastIncluded)_?(?:Index|Term)$/i,
-};
+/** A snapshot changes the log that inspect() reports, too. */
+const partsOfLog = ["log", "snapshotIndex", "snapshotTerm"] as const;
 
 const isIndex = (key: string) => key.startsWith("[");
 
@@ -92,7 +86,8 @@ export class EventLines {
 
   /** Recognizes the field by its name, or else by the value that inspect() reports. */
   #writeOf(part: StatePart): Stack | undefined {
-    const isNamed = (key: string) => fieldPatterns[part].test(bareKey(key));
+    const parts = part === "log" ? partsOfLog : [part];
+    const isNamed = (key: string) => parts.some((each) => isFieldOf(each, key));
     const { before, after } = this.#stateChange ?? {};
     if (part === "log") {
       const named = this.#entriesWith(({ path }) => path.slice(1).some(isNamed));
@@ -105,7 +100,7 @@ export class EventLines {
     const named = this.#entriesWith((it) => isField(it) && isNamed(it.path.at(-1)!));
     if (before?.[part] === after?.[part]) return after ? undefined : named.at(-1)?.lines;
     // lastApplied often gets the value of commitIndex in the same event.
-    const isOther = (key: string) => !isNamed(key) && fieldPatterns.lastApplied.test(key);
+    const isOther = (key: string) => !isNamed(key) && isFieldOf("lastApplied", key);
     const equal = this.#entriesWith(
       (it) => isField(it) && it.value === after?.[part] && !isOther(it.path.at(-1)!),
     );

@@ -4,6 +4,7 @@ export * from "./code-step.ts";
 export * from "./code-view.ts";
 export type { StateDetail } from "./detail.ts";
 export * from "./excerpt.ts";
+export * from "./layout.ts";
 export { firstClient } from "./names.ts";
 export * from "./of-trace.ts";
 export { type PinnedLine, stepAtLine, unexplainedFields, withPinnedLines } from "./pinned-lines.ts";

@@ -3,6 +3,7 @@
 import type { Members } from "@raft-stress/raft/api";
 import type { CodeStep, Operand } from "./code-step.ts";
 import type { Detail, PacketDetail, StateDetail } from "./detail.ts";
+import type { RaftLayout } from "./layout.ts";
 import { machineName, type Position } from "./names.ts";
 import type { Scope } from "./scope.ts";
 import type { Change, Value } from "./values.ts";
@@ -200,6 +201,8 @@ export interface Timeline {
   readonly hasGroups: boolean;
   /** Whether it has numbered objects, which any goroutine may use. */
   readonly hasObjects?: boolean | undefined;
+  /** In Go, if the package has a Raft. */
+  readonly layout?: RaftLayout | undefined;
   /** Why a Go run was recorded without the hooks in its code. */
   readonly whyNoCode?: string | undefined;
   /** Says which fields could not be observed. */

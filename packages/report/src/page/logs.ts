@@ -1,10 +1,10 @@
 // The servers' logs in the form of Figure 7 of the Raft paper.
 import {
-  bareKey,
   formatPath,
-  hasParts,
-  type Path,
+  logPathIn,
+  numberOf,
   partsOf,
+  type RaftLayout,
   type Value,
   valueAt,
 } from "@raft-stress/harness/timeline";
@@ -35,39 +35,25 @@ export function reportedLog({
   return { firstIndex, terms, commitIndex };
 }
 
-const snapshotIndexName =
-  /^(?:last_?inc\w*|(?:last)?snap\w*)(?:index|idx)$|^(?:log)?(?:base|offset)|^index0$/i;
-const named = (owner: Value | undefined, name: RegExp) =>
-  partsOf(owner).find(([key]) => name.test(key))?.[1];
-
 /**
- * Finds the log among a server's fields by their usual names. `initial` are its fields after its
- * first start, which show whether a log begins with a placeholder. Returns undefined if in doubt.
+ * Reads the log from a server's fields. `initial` are its fields after its first start, which show
+ * whether a log begins with a placeholder. Returns undefined if in doubt.
  */
-export function logInFields(fields: Value, initial: Value | undefined): Log | undefined {
-  const below = (path: Path): Path[] => {
-    const value = valueAt(fields, path);
-    if (!hasParts(value) || Array.isArray(value) || path.length > 3) return [path];
-    return Object.keys(value).flatMap((key) => (key.startsWith("[") ? [] : below([...path, key])));
-  };
-  const paths = below([]);
-  const path = paths.find((each) => {
-    const list = valueAt(fields, each);
-    if (!Array.isArray(list) || !/log|entries/i.test(each.slice(1).join())) return false;
-    return list.every((entry) => typeof named(entry, /term/i) === "number");
-  });
+export function logInFields(
+  fields: Value,
+  initial: Value | undefined,
+  layout: RaftLayout | undefined,
+): Log | undefined {
+  const path = logPathIn(fields, layout);
   if (path === undefined || valueAt(initial, path) === undefined) return undefined;
-  const numberOf = (name: RegExp) =>
-    paths
-      .filter((each) => each[0] === path[0] && name.test(bareKey(each.at(-1)!)))
-      .map((each) => valueAt(fields, each))
-      .find((value) => typeof value === "number");
+  const nodeIn = (objects: Value | undefined) => valueAt(objects, path.slice(0, 1));
   const list = valueAt(fields, path) as readonly Value[];
-  const [base, commitIndex] = [
-    numberOf(snapshotIndexName) ?? 0,
-    numberOf(/^commit\w*(?:index|idx)$/i),
-  ];
-  const lastIndex = named(list.at(-1), /index$|idx$/i);
+  const snapshotIndex = numberOf("snapshotIndex", nodeIn(fields), layout) ?? 0;
+  // A field that begins at 1 has the first index of the log, not the last one of the snapshot.
+  const isFirstIndex = numberOf("snapshotIndex", nodeIn(initial), layout) === 1;
+  const base = isFirstIndex ? snapshotIndex - 1 : snapshotIndex;
+  const commitIndex = numberOf("commitIndex", nodeIn(fields), layout);
+  const lastIndex = numberOf("entryIndex", list.at(-1), layout);
   const hasPlaceholder = partsOf(valueAt(initial, path)).length > 0;
   const start =
     typeof lastIndex === "number"
@@ -77,7 +63,7 @@ export function logInFields(fields: Value, initial: Value | undefined): Log | un
   if (typeof lastIndex !== "number" && base <= 0 && (commitIndex ?? 0) >= start + list.length)
     return undefined;
   const skipped = hasPlaceholder && start <= Math.max(base, 0) ? 1 : 0;
-  const terms = list.slice(skipped).map((entry) => named(entry, /term/i) as number);
+  const terms = list.slice(skipped).map((entry) => numberOf("entryTerm", entry, layout));
   return { firstIndex: start + skipped, terms, commitIndex, source: formatPath(path) };
 }
 

@@ -21,6 +21,7 @@ export function ServerTable({ model, states, position }: TableProps) {
       ? logInFields(
           states.find((each) => each.server === server)?.fields ?? {},
           model.initialFields,
+          model.layout,
         )
       : reportedLog(state?.shown),
   );

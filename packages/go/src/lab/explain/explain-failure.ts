@@ -42,7 +42,7 @@ const shortStep = 48;
 export function explainFailure(
   verdict: TimedVerdict,
   run: Pick<RunEnd, "stacks" | "virtualMs" | "startMs"> &
-    Pick<LabFindings, "notes" | "entries" | "unreadable">,
+    Pick<LabFindings, "notes" | "entries" | "unreadable" | "layout">,
   output: string,
   baselineStacks?: string,
 ): TimedVerdict {
@@ -66,6 +66,7 @@ export function explainFailure(
     failure,
     run: new RecordedRun(records, labels, run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0)),
     entries: run.entries ?? [],
+    layout: run.layout,
     crash,
     processes,
     startMs: run.startMs,

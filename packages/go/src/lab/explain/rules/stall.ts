@@ -1,5 +1,5 @@
 // Finds where a cluster stalls, or sends too many requests.
-import type { Explanation } from "@raft-stress/harness/explain";
+import { isFieldOf } from "@raft-stress/harness/timeline";
 import { type Key, partsOf } from "../../../recorder/code.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
@@ -20,27 +20,14 @@ import { addTo, fieldsOf } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import { labelOf, logPositionFields } from "./raft.ts";
 
-type Part = NonNullable<Explanation["stalled"]>["part"];
-
-/** The names that labs give to the state of Figure 2. */
-const stateNames: Readonly<Record<Part, RegExp>> = {
-  currentTerm: /^(?:cur\w*)?term$/i,
-  votedFor: /^vote\w*for$/i,
-  role: /^(?:cur\w*|server|node|raft)?(?:role|state|status|identity)$|^isleader$/i,
-  commitIndex: /^commit/i,
-  lastApplied: /applied/i,
-  nextIndex: /^next/i,
-  log: /^(?:logs?|\w*entries)$/i,
-};
-
 /** Finds the conditions that keep a server's field from changing, and its last assignment. */
 export function stalledField(evidence: RunEvidence): Clues {
-  const { run, failure } = evidence;
+  const { run, failure, layout } = evidence;
   const { server, part, peer } = failure.explanation?.stalled ?? {};
   const last = run.ofServer(labelOf(evidence, server) ?? null).at(-1);
   if (part === undefined || !last?.server) return {};
   const isWanted = (key: Key) =>
-    stateNames[part].test(partsOf(key)[1] ?? "") || (part === "lastApplied" && key === "apply()");
+    isFieldOf(part, partsOf(key)[1] ?? "", layout) || (part === "lastApplied" && key === "apply()");
   // A server must start an election on its own, so its message handling is irrelevant.
   const isIdle = part === "currentTerm";
   const isRelevant = (record: ExecutionRecord) => {

@@ -1,5 +1,6 @@
 import type { ShownEvent, TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import type { RaftLayout } from "@raft-stress/harness/timeline";
 import type { Key } from "../../../recorder/code.ts";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
@@ -15,6 +16,7 @@ export interface RunEvidence {
   readonly failure: RunFailure;
   readonly run: RecordedRun;
   readonly entries: readonly TraceEntry[];
+  readonly layout?: RaftLayout | undefined;
   readonly startMs?: number | undefined;
   /** The process and the goroutine that panicked or called log.Fatal. */
   readonly crash?: readonly [number, Goroutine] | undefined;
