@@ -37,7 +37,7 @@ export class StateChecks implements CheckedRun {
   readonly #elections: StateElections;
   readonly #views: ServerView[] = [];
 
-  /** The caller may add to `gaps` during the run. */
+  /** The caller may change `gaps` during the run. */
   constructor(servers: number, gaps: StateGaps, report: ViolationReport) {
     this.#gaps = gaps;
     this.#report = report;

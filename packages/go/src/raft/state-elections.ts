@@ -19,6 +19,8 @@ interface Campaign {
   /** Whether its role has been leader, even if that state has not settled. */
   mayHaveWon?: boolean;
   election?: Moment;
+  /** Whether all servers were known to be voters at the election. */
+  needsMajority?: boolean;
 }
 
 /**
@@ -87,6 +89,7 @@ export class StateElections {
     const { electionQuorum, now } = this.#checks;
     const campaign = this.#campaignOf(leader, term);
     campaign.election = now;
+    campaign.needsMajority = this.#gaps.majority === undefined;
     electionQuorum.electedWith(leader, term, campaign.votes);
     this.#checkVotesKept(campaign);
   }
@@ -109,7 +112,7 @@ export class StateElections {
     }
   }
 
-  #checkVotesKept({ candidate, term, votes, election }: Campaign): void {
+  #checkVotesKept({ candidate, term, votes, election, needsMajority }: Campaign): void {
     if (election === undefined) return;
     const { records, stableStorage } = this.#checks;
     const lost = [...votes.keys()]
@@ -117,7 +120,7 @@ export class StateElections {
       .sort((a, b) => votes.get(a)!.loss!.event - votes.get(b)!.loss!.event);
     const voters = new Set([candidate, ...votes.keys()]);
     const hasMajority = 2 * (voters.size - lost.length) > records.length;
-    const isMajorityLost = this.#gaps.majority === undefined && !hasMajority;
+    const isMajorityLost = needsMajority && this.#gaps.majority === undefined && !hasMajority;
     // Whoever the voters are, a leader that forgets its own vote may be elected twice in its term.
     const voter = isMajorityLost ? lost.at(-1) : lost.find((each) => each === candidate);
     if (voter === undefined) return;

@@ -268,10 +268,6 @@ describe("the trial run", () => {
     expect(run.reading().gaps).toEqual({});
   });
 
-  it("does not assume that servers which are joined all vote", () => {
-    expect(Object.keys(formed().reading({ isJoinedByTest: true }).gaps)).toEqual(["majority"]);
-  });
-
   it.each(stateInvariants)("keeps all checks although it violates %s", (key) => {
     expect(violations[key]!(formed()).reading().gaps).toEqual({});
   });

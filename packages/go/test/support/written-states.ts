@@ -1,12 +1,9 @@
 // Writes the reports of three servers with a hand-written Raft, as runtime/rafts/own would.
 
 import { CheckPass } from "../../src/raft/observer/check-pass.ts";
-import {
-  confirmReading,
-  type StateReading,
-  type TrialCluster,
-} from "../../src/raft/observer/confirmation.ts";
+import { confirmReading, type StateReading } from "../../src/raft/observer/confirmation.ts";
 import { type Element, StateReports, type Write } from "../../src/raft/observer/reports.ts";
+import type { TrialCluster } from "../../src/raft/observer/voters.ts";
 import type { StateName } from "../../src/raft/state-names.ts";
 
 const fields = {
@@ -53,7 +50,11 @@ export class WrittenStates {
       if (path)
         this.reports.take({ kind: "field", part: part as StateName, root: "Raft", path }, 0);
     for (const server of [0, 1, 2]) this.start(server);
-    this.reports.take({ kind: "formed" }, 0);
+  }
+
+  form() {
+    this.reports.take({ kind: "formed" }, this.nowMs);
+    return this;
   }
 
   start(server: number, loaded: Changes = {}) {
@@ -111,7 +112,12 @@ export class WrittenStates {
   }
 
   reading(cluster: Partial<TrialCluster> = {}) {
-    return confirmReading(this.reports, { servers: 3, isJoinedByTest: false, ...cluster })!;
+    return confirmReading(this.reports, {
+      servers: 3,
+      isJoinedByTest: false,
+      failover: "untried",
+      ...cluster,
+    })!;
   }
 
   check(reading: StateReading, skippedInvariants: string[] = []) {
@@ -137,5 +143,6 @@ export function formed({ initial = {}, otherFields = {}, log = [1] as Log, commi
     .update(0, { log })
     .update(1, { log })
     .update(2, { term: 1, log })
-    .update(0, { commit });
+    .update(0, { commit })
+    .form();
 }

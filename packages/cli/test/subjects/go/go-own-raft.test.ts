@@ -62,6 +62,21 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(exitCode, text).toBe(0);
   });
 
+  it("needs a majority once its joined servers have formed a cluster", async () => {
+    const failed = "if !hasReplied {";
+    const directory = copyOfExample(
+      "replication.go",
+      failed,
+      `${failed} r.commitIndex = r.lastIndex()`,
+    );
+    appendFileSync(
+      join(directory, "cluster_test.go"),
+      "func (RaftStressCluster) AfterFirstStart(context.Context, int) error { return nil }",
+    );
+    const { text } = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"));
+    expect(text).toMatch(/the servers are joined.* Durable Quorum is violated/);
+  });
+
   const mutants = repetition<typeof serverMutants>({
     usual: serverMutants.filter(({ name }) => /^(?:vote-not|truncates|commits-old)/.test(name)),
     nightly: serverMutants,

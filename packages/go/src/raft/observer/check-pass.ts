@@ -7,6 +7,7 @@ import type { StateReading } from "./confirmation.ts";
 import { failureOf, type StateFailure } from "./failure.ts";
 import { tracedWrite } from "./field-changes.ts";
 import { WriteHistory } from "./history.ts";
+import { stillJoining } from "./joining.ts";
 import type { StateReport, Write } from "./reports.ts";
 import { StateTranslation } from "./translation.ts";
 
@@ -52,6 +53,7 @@ export class CheckPass {
     this.#sequence = sequence;
     this.gaps = { ...reading.gaps };
     const records = this.gaps.majority === undefined ? servers : maxServers;
+    if (reading.isJoined) this.gaps.majority ??= stillJoining;
     this.checks = new StateChecks(records, this.gaps, (violation) => {
       if (skippedInvariants.includes(violation.details.property)) return;
       this.failure ??= failureOf(violation, this.history, reading);

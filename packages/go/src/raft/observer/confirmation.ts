@@ -1,10 +1,12 @@
 // Decides from the trial run which fields behave like those of Figure 2. It must not rely on the
 // invariants, because a broken Raft may violate them even without a fault.
 import type { StateGaps } from "../state-invariants.ts";
-import { isNobody, StateImage } from "./image.ts";
+import { isNobody } from "./image.ts";
 import type { LogConventions } from "./numbering.ts";
 import type { Element, FieldPaths, StateReports, Write } from "./reports.ts";
+import { electionsIn, hasVoter, type Sample, samplesOf } from "./samples.ts";
 import { StateTranslation, severalNodes } from "./translation.ts";
+import { foundersIn, joiningProblem, learnerProblem, type TrialCluster } from "./voters.ts";
 
 /** How the state of a hand-written Raft is read. */
 export interface StateReading {
@@ -12,29 +14,11 @@ export interface StateReading {
   readonly root: string;
   readonly fields: FieldPaths;
   readonly gaps: StateGaps;
+  /** Whether the servers become voters one by one; see joining.ts. */
+  readonly isJoined?: boolean;
   /** Undefined if the log cannot be read. */
   readonly log?: LogConventions | undefined;
 }
-
-/** What the test knows about the cluster of a trial run. */
-export interface TrialCluster {
-  readonly servers: number;
-  /** Whether the test itself bootstraps or joins the servers. */
-  readonly isJoinedByTest: boolean;
-}
-
-/** A settled state. */
-interface Sample extends Write {
-  /** Undefined once the log has been cut, after which a position may mean another index. */
-  readonly elements: readonly Element[] | undefined;
-  /** The same server's sample before this one. */
-  readonly previous: Sample | undefined;
-  readonly hasVoted: boolean;
-  readonly hasCommitted: boolean;
-}
-
-/** Enough to learn the conventions, and a bound on the time for it. */
-const maxSampledElements = 200;
 
 /** Returns undefined if no server has reported its state. */
 export function confirmReading(
@@ -44,7 +28,7 @@ export function confirmReading(
   const { root, fields } = reports;
   if (root === "") return undefined;
   const samples = samplesOf(reports);
-  const founders = foundersIn(samples);
+  const founders = foundersIn(samples, cluster.servers);
   const whyNoRole = reports.all.some(({ kind }) => kind === "several")
     ? severalNodes
     : roleProblem(samples, fields, cluster.servers, founders);
@@ -55,45 +39,17 @@ export function confirmReading(
   if (whyNoVote !== undefined) gaps.vote = whyNoVote;
   const log = logConventions(samples, reports);
   if (typeof log === "string") gaps.log = log;
-  const isJoined = cluster.isJoinedByTest || founders.size > 0;
-  if (isJoined && cluster.servers > 1)
-    gaps.majority = "the servers join the cluster one by one, so its voters are unknown";
-  if (typeof log === "string") return { root, fields, gaps };
+  const isJoined = cluster.servers > 1 && (cluster.isJoinedByTest || founders.size > 0);
+  let whyNoMajority = whyNoVote === undefined ? learnerProblem(samples, cluster) : undefined;
+  if (isJoined) whyNoMajority ??= joiningProblem(samples, cluster);
+  if (whyNoMajority !== undefined) gaps.majority = whyNoMajority;
+  if (typeof log === "string") return { root, fields, gaps, isJoined };
 
   // If the trial has compacted a log, the runs need not learn how.
   const translation = new StateTranslation(cluster.servers, { ...gaps }, log);
   for (const report of reports.all) translation.take(report);
   const { compactedDummies } = translation.numbering!;
-  return { root, fields, gaps, log: { ...log, compactedDummies } };
-}
-
-function samplesOf({ all }: StateReports): readonly Sample[] {
-  const samples: Sample[] = [];
-  const images = new Map<number, StateImage>();
-  const cutLogs = new Set<number>();
-  for (const report of all) {
-    if (report.kind === "process") images.set(report.server, new StateImage());
-    if (report.kind === "write") images.get(report.server)!.apply(report);
-    if (report.kind !== "settled") continue;
-    const image = images.get(report.server)!;
-    const { latest, elements, update } = image;
-    const isCut = update.beforeCut !== undefined && latest!.commit > 0;
-    if (isCut || elements.length > maxSampledElements) cutLogs.add(report.server);
-    samples.push({
-      ...latest!,
-      elements: cutLogs.has(report.server) ? undefined : [...elements],
-      previous: samples.findLast(({ server }) => server === report.server),
-      hasVoted: update.hasVoted,
-      hasCommitted: update.parts.has("commitIndex"),
-    });
-    image.settle();
-  }
-  return samples;
-}
-
-/** Returns the first state of each leader in each of its terms. */
-function electionsIn(samples: readonly Sample[]): readonly Sample[] {
-  return samples.filter(({ role, previous }) => role === "leader" && previous?.role !== "leader");
+  return { root, fields, gaps, isJoined, log: { ...log, compactedDummies } };
 }
 
 /**
@@ -108,33 +64,6 @@ function initialStateIn({ all }: StateReports): Write {
     else if (followers.has(write.server) || write.term > 0) return write;
   }
   return writes[0]!;
-}
-
-function hasVoter(samples: readonly Sample[], { server, term, vote }: Sample): boolean {
-  if (isNobody(vote)) return false;
-  return samples.some(
-    (other) => other.server !== server && other.term === term && other.vote === vote,
-  );
-}
-
-/** Returns the servers that began as clusters of their own. */
-function foundersIn(samples: readonly Sample[]): ReadonlySet<number> {
-  const isAlone = (election: Sample) => {
-    // Term 0 has no election, although every new server is a follower in it.
-    if (election.term === 0) return true;
-    const earlier = samples.slice(0, samples.indexOf(election));
-    const hasFollower = earlier.some(
-      ({ server, term, role }) =>
-        server !== election.server && term === election.term && role === "follower",
-    );
-    // A candidate that merely counts its votes wrongly has still asked for them.
-    return election.term <= 1 && !hasFollower && !hasVoter(samples, election);
-  };
-  return new Set(
-    electionsIn(samples)
-      .filter(isAlone)
-      .map(({ server }) => server),
-  );
 }
 
 function roleProblem(

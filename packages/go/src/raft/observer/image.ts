@@ -11,6 +11,8 @@ export interface Update {
   from: number;
   /** The last write that has added elements. */
   append?: Write;
+  /** The last write that has changed the commit index. */
+  commit?: Write;
   /** The log just before it first became shorter or got another snapshot index. */
   beforeCut?: { readonly elements: readonly Element[]; readonly snapshot: number };
 }
@@ -54,6 +56,7 @@ export class StateImage {
       update.beforeCut ??= { elements: [...elements], snapshot: latest.snapshot };
     update.from = Math.min(update.from, write.from);
     if (write.entries.length > 0) update.append = write;
+    if (parts.includes("commitIndex")) update.commit = write;
     elements.length = write.from;
     for (const element of write.entries) elements.push(element);
     this.latest = write;

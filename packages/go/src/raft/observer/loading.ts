@@ -1,6 +1,6 @@
 import { functionOf } from "../../verdict/frames.ts";
 import type { StateImage } from "./image.ts";
-import type { Write } from "./reports.ts";
+import { linesOf, type Write } from "./reports.ts";
 
 /**
  * Decides when a process has loaded its state. That may be long after its constructor, in several
@@ -60,5 +60,3 @@ const handlerName = /AppendEntr|RequestVote|Heartbeat|^(?:handle|on|process)(?:A
 /** A server that persists nothing learns its term from a message, perhaps at a new line. */
 const isInHandler = ({ stack }: Write) =>
   stack.some((frame) => handlerName.test(functionOf(frame)));
-
-const linesOf = ({ stack }: Write) => stack.map(({ name, line }) => `${name}:${line}`).join();

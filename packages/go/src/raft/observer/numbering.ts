@@ -110,6 +110,13 @@ export class LogNumbering {
     }
   }
 
+  /** Returns undefined if the log lacks the entry, or if that is uncertain. */
+  termAt({ latest, elements, update }: StateImage, index: number): number | undefined {
+    const range = latest && this.#ranges.get(latest.server);
+    if (range === undefined || update.beforeCut !== undefined) return undefined;
+    return elements[index - range.first]?.term;
+  }
+
   #rangeOf(image: StateImage, before: LogRange | undefined): LogRange {
     const { elements } = image;
     const covered = this.#coveredBy(image.state.snapshot);

@@ -41,6 +41,10 @@ export interface Write extends WrittenState {
   readonly stack: readonly GoFrame[];
 }
 
+/** Identifies the stack of a write, across servers. */
+export const linesOf = ({ stack }: Write) =>
+  stack.map(({ name, line }) => `${name}:${line}`).join();
+
 /**
  * - `process`: a process has made a Raft. A write with the first reading follows.
  * - `settled`: no goroutine of the server is within an update any more.

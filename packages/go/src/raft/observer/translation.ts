@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { RaftEvent, SettledState } from "../event.ts";
 import type { StateGaps } from "../state-invariants.ts";
 import { isNobody, StateImage } from "./image.ts";
+import { Joining, stillJoining } from "./joining.ts";
 import { Loading } from "./loading.ts";
 import { type LogConventions, LogNumbering, UncertainLog } from "./numbering.ts";
 import type { StateReport, Write } from "./reports.ts";
@@ -23,7 +24,7 @@ const unattributedVote =
 const shutdownFunction = /\.(?:close|stop|shutdown)(?:\.func\d+)?$/i;
 
 export class StateTranslation {
-  /** Grows when the run does something that makes a check uncertain. */
+  /** Grows when the run makes a check uncertain. Only the gap `stillJoining` can end. */
   readonly gaps: StateGaps;
   readonly numbering: LogNumbering | undefined;
   /** By server, the fields of its latest process. */
@@ -31,6 +32,7 @@ export class StateTranslation {
   readonly #servers: number;
   readonly #listener: Listener | undefined;
   readonly #loading = new Loading();
+  readonly #joining: Joining;
   /** The servers by their Raft IDs. */
   readonly #owners = new Map<string, number>();
   /**
@@ -51,6 +53,7 @@ export class StateTranslation {
   ) {
     assert(log ?? gaps.log ?? gaps.role, "a log without conventions must be a gap");
     this.#servers = servers;
+    this.#joining = new Joining(servers);
     this.gaps = gaps;
     this.numbering = log && new LogNumbering(log);
     this.#listener = listener;
@@ -71,6 +74,8 @@ export class StateTranslation {
         if (this.images.size < this.#servers)
           this.gaps.role ??= "the state of some servers was not found";
         for (const [server, { latest }] of this.images) this.#members.set(server, latest?.members);
+        this.#joining.formed();
+        this.#endJoiningIfOver();
         break;
       case "several":
         this.gaps.role ??= severalNodes;
@@ -131,8 +136,10 @@ export class StateTranslation {
       this.#loading.settled(write);
       return;
     }
-    if (write.members !== (this.#members.get(server) ?? write.members))
-      this.gaps.majority ??= "the number of a server's peers changed during a run";
+    const hasOtherPeers = write.members !== (this.#members.get(server) ?? write.members);
+    const mayNeedMajority = this.gaps.majority === undefined || this.#isJoining();
+    if (hasOtherPeers && mayNeedMajority)
+      this.gaps.majority = "the number of a server's peers changed during a run";
     if (this.#votesForItself(image)) this.#owners.set(write.vote, server);
     this.#emitSettled(image, false);
   }
@@ -140,7 +147,7 @@ export class StateTranslation {
   #emitSettled(image: StateImage, isFirst: boolean): void {
     if (this.#closed.has(image)) return;
     const write = image.state;
-    const { hasVoted, parts } = image.update;
+    const { hasVoted, parts, commit } = image.update;
     const log = this.#logChangeOf(image, isFirst);
     const votedFor = this.#candidateOf(write);
     const isBlank = isNobody(write.vote) || this.#blankVotes.has(write.vote);
@@ -160,6 +167,26 @@ export class StateTranslation {
     };
     image.settle();
     this.#listener?.event(state, write);
+    if (this.#isJoining() && !isFirst) this.#followJoining(state, commit);
+  }
+
+  #isJoining(): boolean {
+    return this.gaps.majority === stillJoining;
+  }
+
+  #followJoining(state: SettledState, commit: Write | undefined): void {
+    if (this.gaps.vote === undefined) this.#joining.settled(state);
+    if (commit?.role === "leader" && this.gaps.log === undefined) {
+      const hasEntry = (image: StateImage) =>
+        this.numbering!.termAt(image, state.commitIndex) === state.term;
+      const copies = [...this.images.values()].filter(hasEntry).length;
+      if (copies > 0) this.#joining.committed({ write: commit, copies });
+    }
+    this.#endJoiningIfOver();
+  }
+
+  #endJoiningIfOver(): void {
+    if (this.#isJoining() && this.#joining.isOver()) delete this.gaps.majority;
   }
 
   #logChangeOf(image: StateImage, isFirst: boolean) {

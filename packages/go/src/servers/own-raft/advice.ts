@@ -36,6 +36,8 @@ export function readingLines(
     lines.unshift(
       `checking ${count} invariants on these fields of ${reading.root}: ${paths.join(", ")}`,
     );
+    if (reading.isJoined && gaps.majority === undefined)
+      lines.push("the servers are joined, so quorums are checked once a run shows that they vote");
   }
   const mayBeMisread =
     gaps.role !== severalNodes && (gaps.role ?? gaps.vote ?? gaps.log) !== undefined;
