@@ -47,6 +47,7 @@ func placeRecorder(packages []*Package, request *RecorderRequest) {
 			}
 			if raft != nil && raft.isReadable() {
 				declareNodes(f, raft)
+				noteLifecycle(f, raft)
 			}
 		}
 	}
@@ -160,6 +161,30 @@ func uses(f *File, root ast.Node, variable *types.Var) (found bool) {
 		return !found
 	})
 	return found
+}
+
+// src/kind/plain-timeline.ts tells the starts from the stops.
+var lifecycleMethod = regexp.MustCompile(`(?i)^(stop|kill|shutdown|close|(re)?start|run)$`)
+
+// noteLifecycle notes the calls that stop a node, or may start it again. A stopped node usually
+// keeps its role, so its fields do not show this.
+func noteLifecycle(f *File, raft *stateSearch) {
+	for _, declaration := range f.tree.Decls {
+		method, ok := declaration.(*ast.FuncDecl)
+		if !ok || method.Body == nil || !lifecycleMethod.MatchString(method.Name.Name) {
+			continue
+		}
+		receiver := objectReceiver(f, method)
+		if receiver == nil || hasSmallStack(f, method) {
+			continue
+		}
+		// The Start of the course's interface proposes a command, and returns its index and term.
+		isProposal := method.Type.Results.NumFields() > 2
+		name := typeNameOf(receiver.Type())
+		if name != nil && name.Pos() == raft.root.Obj().Pos() && !isProposal {
+			f.begin("lifecycle", method.Body, `raftStressNote("begin", %q)`, method.Name.Name)
+		}
+	}
 }
 
 // declareNodes names the types of a Raft for the runtime, if the file declares that Raft.

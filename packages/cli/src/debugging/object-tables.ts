@@ -37,8 +37,8 @@ export function objectsByType(holders: readonly ServerState[], field = ""): Obje
   }));
 }
 
-/** Splits the objects of a type into tables. */
-export function columnsOf({ states }: ObjectsOfType): readonly (readonly ServerState[])[] {
+/** Splits the objects of a type, or the nodes of child processes, into tables. */
+export function columnsOf(states: readonly ServerState[]): readonly (readonly ServerState[])[] {
   const tables = Math.ceil(states.length / maxColumns);
   return Array.from({ length: tables }, (_, i) =>
     states.slice(i * maxColumns, (i + 1) * maxColumns),

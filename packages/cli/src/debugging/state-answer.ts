@@ -18,7 +18,14 @@ import { listLine, wrap } from "../terminal/text.ts";
 import { waitLines, waitsJson } from "./goroutines.ts";
 import { columnsOf, objectsByType, withoutObjects } from "./object-tables.ts";
 import type { Question } from "./question.ts";
-import { firstLines, lastRequests, matchingRows, stateTable } from "./state-table.ts";
+import {
+  firstLines,
+  lastRequests,
+  matchingRows,
+  stateTable,
+  type TableFormat,
+} from "./state-table.ts";
+import { asStopped, stoppedNodes } from "./stopped-nodes.ts";
 
 interface StateFormat {
   readonly isJson: boolean;
@@ -41,7 +48,8 @@ export function stateLines(
   const isSearch = (field ?? grep) !== undefined;
   const hasWaits = !isSearch && timeline.waits !== undefined;
   const position = endOfEvent(timeline, event);
-  const all = actorsAt(timeline, position, event).filter((state) => isChosen(servers, state));
+  const actors = actorsAt(timeline, position, event);
+  const all = actors.filter((state) => isChosen(servers, state));
   if (all.length === 0 && !timeline.hasObjects)
     throw new UserError(`logs: no server has started at event ${event}`);
   if (isSearch && matchingRows(timeline, all, { field, grep }).length === 0) return undefined;
@@ -49,6 +57,7 @@ export function stateLines(
   const entry = timeline.entries.find((it) => it.event === event) ?? timeline.entries[position];
   const atMs = entry?.atMs ?? 0;
   const isWhole = format.isWhole || isSearch;
+  const stopped = stoppedNodes(timeline, position, actors.map(withoutObjects));
   if (format.isJson)
     return tablesOf(timeline, all, { field, grep }, isWhole).flatMap(({ states, rows }) =>
       states.map((state, i) => {
@@ -62,6 +71,7 @@ export function stateLines(
           atMs,
           server: state.name,
           down: state.isDown,
+          ...(stopped.has(state.name) && { stopped: true }),
           fields,
           ...waiting,
         });
@@ -71,20 +81,50 @@ export function stateLines(
   const size = isWhole ? "whole" : sharedSize;
   const activityOf = (states: readonly ServerState[]) =>
     format.sharesScreen ? lastRequests(timeline, states, position) : [];
-  const owners = all
-    .map(withoutObjects)
-    .filter(({ server }) => server >= 0 || !timeline.hasObjects);
-  const lines = tablesOf(timeline, owners, { field, grep }, isWhole).flatMap(({ states, rows }) => [
-    "",
-    ...stateTable(states, rows, format.width, size, activityOf(states)),
-  ]);
+  const table = { width: format.width, size, layout: timeline.layout } as const;
+  const columnOf = (node: ServerState) =>
+    stopped.has(node.name) ? asStopped(timeline, node) : node;
+  const nodes = all.map(withoutObjects).map(columnOf);
+  const lines = nodeTables(timeline, nodes, { field, grep }, isWhole).flatMap(
+    ({ states, rows }) => [
+      "",
+      ...stateTable(states, rows, table, activityOf(states)),
+      ...(rows.length === 0 ? ["(no fields are recorded at this event)"] : []),
+    ],
+  );
   const room = roomForObjects[size] - lines.length;
-  return [
-    `After event ${event}, at ${formatSeconds(atMs)}`,
+  const body = [
     ...(size === "brief" ? firstLines(lines) : lines),
-    ...objectLines(timeline, position, all, { field, grep }, { width: format.width, size, room }),
+    ...all
+      .filter(({ name }) => stopped.has(name))
+      .map(({ name }) => `${name} is stopped: ${stopped.get(name)}`),
+    ...objectLines(timeline, position, all, { field, grep }, table, room),
     ...(hasWaits ? waitLines(timeline, all, event, size === "brief") : []),
   ];
+  const heading = `After event ${event}, at ${formatSeconds(atMs)}`;
+  if (body.length === 0) return [`${heading}, no object or waiting goroutine is recorded.`];
+  return [heading, ...body];
+}
+
+/** Each child process of a plain test is a group of its own, but their nodes belong side by side. */
+function nodeTables(
+  timeline: Timeline,
+  nodes: readonly ServerState[],
+  query: Query,
+  isWhole: boolean,
+) {
+  if (!timeline.hasObjects) return tablesOf(timeline, nodes, query, isWhole);
+  const servers = nodes.filter(({ server }) => server >= 0);
+  const starts = timeline.entries.filter(
+    ({ server, detail }) => server < 0 && detail?.kind === "start",
+  );
+  const children = nodes.filter(
+    ({ server, group }) => server < 0 && starts.some((it) => it.group === group),
+  );
+  const ofChildren = columnsOf(children)
+    .map((states) => ({ states, rows: matchingRows(timeline, states, query) }))
+    .filter(({ rows }) => rows.length > 0 || !isWhole);
+  return [...tablesOf(timeline, servers, query, isWhole), ...ofChildren];
 }
 
 /** The goroutines of a plain test may wait although it has no fields. */
@@ -113,7 +153,8 @@ function objectLines(
   position: number,
   holders: readonly ServerState[],
   { field, grep }: Query,
-  { width, size, room }: { width: number; size: keyof typeof roomForObjects; room: number },
+  format: TableFormat,
+  room: number,
 ): readonly string[] {
   const query = { field: field?.replace(/#\d+/, ""), grep };
   const lines: string[] = [];
@@ -127,13 +168,13 @@ function objectLines(
     (a, b) => written.lastIndexOf(b.type) - written.lastIndexOf(a.type),
   );
   for (const objects of all) {
-    const tables = columnsOf(objects).flatMap((states) => {
+    const tables = columnsOf(objects.states).flatMap((states) => {
       const rows = matchingRows(timeline, states, query);
-      return rows.length === 0 ? [] : ["", ...stateTable(states, rows, width, size, [])];
+      return rows.length === 0 ? [] : ["", ...stateTable(states, rows, format, [])];
     });
     if (lines.length + tables.length <= room) lines.push(...tables);
     else leftOut.push(objects.type);
   }
   const rest = listLine("other objects, which --field TYPE shows", leftOut);
-  return [...lines, ...rest.flatMap((line) => wrap(line, width))];
+  return [...lines, ...rest.flatMap((line) => wrap(line, format.width))];
 }

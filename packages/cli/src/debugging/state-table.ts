@@ -11,6 +11,7 @@ import {
   nameResolver,
   type Path,
   type Query,
+  type RaftLayout,
   rowsBelow,
   type ServerState,
   type StateRow,
@@ -19,6 +20,7 @@ import {
   type Value,
 } from "@raft-stress/harness/timeline";
 import { listLine, wrap } from "../terminal/text.ts";
+import { logLabels, rowsByIndex, shortEntry } from "./log-rows.ts";
 
 const minCellWidth = 16;
 const labelWidth = 32;
@@ -69,16 +71,30 @@ export function firstLines(lines: readonly string[]): readonly string[] {
   ];
 }
 
+export interface TableFormat {
+  readonly width: number;
+  readonly size: keyof typeof maxRows;
+  readonly layout: RaftLayout | undefined;
+}
+
 /** A `whole` table has all elements and values in full, and a `brief` one no elements. */
 export function stateTable(
   states: readonly ServerState[],
   rows: readonly StateRow[],
-  width: number,
-  size: keyof typeof maxRows,
+  { width, size, layout }: TableFormat,
   activity: readonly string[][],
 ): readonly string[] {
   const isWhole = size === "whole";
   const cellWidth = Math.max(minCellWidth, Math.floor((width - labelWidth) / states.length) - 2);
+  const logs = logLabels(states, layout);
+  const shortTexts = ({ path, values }: StateRow) => {
+    const isEntry = logs.has(formatPath(path.slice(0, -1)));
+    return values.map((value) =>
+      isEntry && value !== undefined
+        ? shortEntry(value, cellWidth, layout)
+        : shorten(textOf(value), cellWidth),
+    );
+  };
   const unread: string[] = [];
   /** By their values, the labels of the objects and lists that take several rows. */
   const expanded = new Map<string, string>();
@@ -91,12 +107,13 @@ export function stateTable(
     }
     if (texts.every(({ length }) => length <= cellWidth)) return [[label, ...texts]];
     if (isElement(path) || !values.some(hasParts)) {
-      if (!isWhole) return [[label, ...texts.map((text) => shorten(text, cellWidth))]];
+      if (!isWhole) return [[label, ...shortTexts({ path, values })]];
       const owners = (text: string) =>
         states.flatMap(({ name }, i) => (texts[i] === text ? name : []));
       return [...new Set(texts)].map((text) => `${label}  ${owners(text).join(" ")}: ${text}`);
     }
-    const parts = rowsBelow(states, path);
+    const byIndex = logs.has(label) ? rowsByIndex({ path, values }, layout) : undefined;
+    const parts = byIndex ?? rowsBelow(states, path);
     const isList = parts.some((part) => isElement(part.path));
     // An object that has several names would otherwise fill the table once for each.
     const twin = expanded.get(texts.join("\n"));

@@ -207,6 +207,39 @@ describe("the hooks of a plain Go test", { tags: "ci" }, () => {
     },
   );
 
+  it.runIf(has("linux", "go"))("show nodes in idle processes, and stopped ones", async () => {
+    const cwd = copyOfFixture();
+    const source = `package recorded
+import ("os"; "os/exec"; "testing"; "time")
+func (n *Node) Stop() {}
+func TestStops(t *testing.T) {
+	nodes := twoLeaders()
+	if lifetime, err := time.ParseDuration(os.Getenv("LIFETIME")); err == nil {
+		time.Sleep(lifetime)
+		return
+	}
+	nodes[0].Stop()
+	var child *exec.Cmd
+	for _, lifetime := range []string{"1h", "1s", "1h"} {
+		child = exec.Command(os.Args[0], "-test.run=TestStops")
+		child.Env = append(os.Environ(), "LIFETIME="+lifetime)
+		child.Start()
+	}
+	for range 1000 {
+		time.Sleep(10 * time.Millisecond)
+	}
+	child.Process.Kill()
+	t.Fatal("too many leaders")
+}`;
+    writeFileSync(join(cwd, "stops_test.go"), source);
+    await run(cwd, ...oneRun, "TestStops", "--no-report", "-o", "logs");
+    const { text } = await run(cwd, "logs", "logs/TestStops_0.log", "--state", "end");
+    expect(text).toContain("Node.role was Leader Leader\n");
+    expect(text).toContain("S0 is stopped: Stop() is called");
+    expect(text).toContain("P1/test P2/test (stopped) P3/test (stopped)\n");
+    expect(text).toContain("Node.role Leader was Leader was Leader\n");
+  });
+
   it.runIf(has("linux", "go"))("compare a constant as a value of a type parameter", async () => {
     const cwd = newDirectory();
     writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");

@@ -13,11 +13,14 @@ import type { RunEnd } from "../engine/run/runner.ts";
 import { raftLayoutOf, type StateLayout } from "../raft/state-layout.ts";
 import { CodeTimeline } from "../recorder/code-timeline.ts";
 import { stateOfNode } from "../recorder/node-states.ts";
+import type { ExecutionRecord } from "../recorder/records.ts";
 import type { Mark } from "../recorder/timeline-recorder.ts";
 import type { WantedRecords } from "../recorder/wanted-records.ts";
 
 const unobservedTopics =
-  "SEND RECV ANSW REPL DROP CALL RETN PROP APPL CMIT SAVE PERS DISK SNAP KILL FALT HEAL".split(" ");
+  "SEND RECV ANSW REPL DROP CALL RETN PROP APPL CMIT SAVE PERS DISK SNAP FALT HEAL".split(" ");
+
+const keyOf = ({ group, server }: Origin) => `${group} ${server}`;
 
 /**
  * Adds the nodes of a Raft, and the call that has failed the test. The timeline goes on after that
@@ -28,6 +31,8 @@ export class PlainTimeline {
   readonly #layout: StateLayout | undefined;
   /** By node, its latest role and term. */
   readonly #states = new Map<number, string>();
+  /** By `keyOf`, what has last happened to each node of any process. */
+  readonly #nodes = new Map<string, "start" | "stop">();
   #firstFailure: Mark | undefined;
 
   constructor(scope: Scope, layout: StateLayout | undefined) {
@@ -47,18 +52,35 @@ export class PlainTimeline {
     const { recorder } = this.#code;
     const record = recorder.parse(part, atMs, event);
     if (record === undefined) return;
-    if (record.process !== 0) recorder.showGroups();
+    if (record.process !== 0 && record.kind !== "+exit") recorder.showGroups();
     const origin = this.#code.take(record);
     if (origin === undefined) return;
     // Tests of assertions fail a T of their own, which has no name.
     if (record.kind === "+fail" && record.test !== "" && record.process === 0)
       this.#firstFailure ??= recorder.mark(origin);
+    this.#followNodes(record, origin);
+  }
+
+  #followNodes(record: ExecutionRecord, origin: Origin): void {
     if (record.kind === "+node") {
-      const server = record.object["#node"]!;
+      // A child process has one node, which needs no number.
+      const server = record.object["#node"] ?? testerEntry;
       const text = `a new ${record.object["#object"]} is used for the first time`;
-      const entry = entryAt({ ...origin, server }, "BOOT", text);
-      recorder.add({ ...entry, detail: { kind: "start", servers: [server] } });
+      this.#changeNode({ ...origin, server }, "start", text);
+    } else if (record.kind === "begin" && this.#nodes.has(keyOf(origin))) {
+      const kind = /start|run/i.test(record.method) ? "start" : "stop";
+      this.#changeNode(origin, kind, `${record.method}() is called`);
+    } else if (record.kind === "+exit" && this.#nodes.has(keyOf(origin))) {
+      this.#changeNode({ ...origin, goroutine: undefined }, "stop", "its process has ended");
+      this.#code.recorder.restart(origin);
     }
+  }
+
+  #changeNode(origin: Origin, kind: "start" | "stop", text: string): void {
+    if (this.#nodes.get(keyOf(origin)) === kind) return;
+    this.#nodes.set(keyOf(origin), kind);
+    const entry = entryAt(origin, kind === "start" ? "BOOT" : "KILL", text);
+    this.#code.recorder.add({ ...entry, detail: { kind, servers: [origin.server] } });
   }
 
   wantedAt(event: number): WantedRecords {

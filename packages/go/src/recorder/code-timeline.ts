@@ -48,6 +48,8 @@ export class CodeTimeline {
     if (record.kind === "+cut" && origin.stack !== undefined) this.#cutStacks.add(origin.stack);
     if (record.kind === "+delay")
       this.recorder.add({ ...entryAt(origin, "SLOW", delayText(record)), isAnchor: true });
+    // Outside a lab, this is the start or the stop of a node, not the operation of a client.
+    if (record.kind === "begin") return origin;
     const found = isFromTesting(record) ? undefined : this.#contents.of(record);
     if (found !== undefined) this.recorder.add(entryAt(origin, ...found));
     return origin;

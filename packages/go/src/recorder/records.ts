@@ -77,7 +77,7 @@ interface Fields {
   handle: { call: number; message: Value };
   answer: { call: number; message: Value };
   return: { call: number; hasReply: boolean; message: Value };
-  /** Entry to and return from a clerk's method. */
+  /** Entry to and return from a clerk's method. Outside a lab, a node is started or stopped. */
   begin: { method: string; args: readonly Value[] };
   end: { results: readonly Value[] };
   /** `Start` returns. */
@@ -173,6 +173,8 @@ interface Fields {
   "+cut": unknown;
   /** A node of a Raft is used for the first time. */
   "+node": { object: ObjectName };
+  /** The process has ended. Only the native engine writes this. */
+  "+exit": unknown;
   /** A test logs a message, or fails. */
   "+log": { text: string };
   "+fail": { test: string };
@@ -225,6 +227,7 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   "+set": ["object", "site", "...values"],
   "+cut": [],
   "+node": ["object"],
+  "+exit": [],
   "+log": ["text"],
   "+fail": ["test"],
   "+delay": ["delayNs"],

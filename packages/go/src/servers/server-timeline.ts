@@ -37,8 +37,8 @@ export class ServerTimeline {
   add(part: Buffer, atMs: number, engineEvent: number): void {
     const { recorder } = this.#code;
     const record = recorder.parse(part, atMs, eventAt(this.#numbering, engineEvent));
-    // The trace has the servers' output, including that of a crash.
-    if (record === undefined || record.kind === "+output") return;
+    // The trace has the servers' exits and their output, including that of a crash.
+    if (record === undefined || record.kind === "+output" || record.kind === "+exit") return;
     const server = this.#numbering.servers.get(record.process);
     if (server === undefined || atMs > this.#numbering.endMs) return;
     if (this.#processes.get(server) !== record.process) {

@@ -240,7 +240,7 @@ export function longWaitEnd({ entries, scope }: Timeline, call: Call, after: num
   const later = entries.slice(after, next && next + 1).filter(({ event }) => event <= lastEvent);
   const isStop = ({ topic, server, detail }: TimelineEntry) =>
     topic === "FAIL" ||
-    (topic === "KILL" && server === since.server) ||
+    (topic === "KILL" && detail?.kind !== "stop" && server === since.server) ||
     (detail?.kind === "crash" && detail.servers.includes(since.server));
   const end = later.find(isStop) ?? later.at(-1);
   return end && end.atMs - since.atMs >= longWaitMs ? end : undefined;

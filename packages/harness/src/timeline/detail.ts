@@ -100,6 +100,15 @@ interface CommandDetail extends Position {
 
 /** A change that the test made to the cluster, with the servers that it affects. */
 export interface FaultDetail {
-  readonly kind: "start" | "crash" | "connect" | "disconnect" | "pause" | "resume" | "links";
+  /** After `stop`, unlike after `crash`, a server keeps its fields. */
+  readonly kind:
+    | "start"
+    | "stop"
+    | "crash"
+    | "connect"
+    | "disconnect"
+    | "pause"
+    | "resume"
+    | "links";
   readonly servers: readonly number[];
 }

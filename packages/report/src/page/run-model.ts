@@ -162,6 +162,7 @@ export function faultsAt(spans: readonly Span[], server: number, atMs: number): 
 const changes: Readonly<Record<string, Partial<LaneState>>> = {
   start: { isUp: true },
   crash: { isUp: false, isPaused: false, shown: undefined },
+  stop: { isUp: false },
   connect: { isConnected: true },
   disconnect: { isConnected: false },
   pause: { isPaused: true },

@@ -172,6 +172,11 @@ func (table *raftStressObjectTable) add(t *abi.Type, address uintptr) int32 {
 	table.count++
 	table.all[table.count] = object
 	*table.search(address, t, address) = table.count
+	if object.isNode && !isTest {
+		// The host must learn of this node even if its process is idle in the recorded events.
+		(&raftStressNote{}).writeAbout("+node", table.count, 0)
+		raftStressEndNote()
+	}
 	return table.count
 }
 

@@ -160,10 +160,22 @@ func raftStressRemove(slot uint32) {
 	shared.ended.add(dead.pid)
 	shared.names.unbindAll(dead.number)
 	raftStressAnnounceEnd(dead)
+	raftStressNoteExit(dead.number)
 	raftStressRemindOthers()
 	if !raftStressTurn.waiters.empty() {
 		shared.processes[raftStressSelf.slot].remind()
 	}
+}
+
+// raftStressNoteExit may be called by the scheduler, so its note is that of no goroutine.
+func raftStressNoteExit(number int32) {
+	if !raftStressHasTimeline() || raftStressObjects == nil {
+		return
+	}
+	raftStressPut(`["+exit",`)
+	raftStressPutInt(int64(number))
+	raftStressPut(",0,null,[]")
+	raftStressEndNote()
 }
 
 // raftStressReap frees the slot of a child that has ended, and returns its number and the kernel's.
