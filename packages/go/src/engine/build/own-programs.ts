@@ -10,9 +10,11 @@ function sourceDirectory(name: string): string {
   return fileURLToPath(new URL(`../../../${name}`, import.meta.url));
 }
 
-/** Returns the sources of the program in this directory of the package. */
+/** Returns the sources of the program in this directory of the package, without its tests. */
 export function programSources(name: string): readonly string[] {
-  const files = readdirSync(sourceDirectory(name)).sort();
+  const files = readdirSync(sourceDirectory(name))
+    .filter((file) => /^go\.mod$|(?<!_test)\.go$/.test(file))
+    .sort();
   return files.map((file) => readFileSync(join(sourceDirectory(name), file), "utf8"));
 }
 

@@ -1,0 +1,8 @@
+package labgob
+
+import (
+	"encoding/gob"
+	"io"
+)
+
+func NewEncoder(w io.Writer) *gob.Encoder { return gob.NewEncoder(w) }

@@ -1,0 +1,28 @@
+// Runs the Go tests in packages/go/hooks.
+import { join } from "node:path";
+import { execa } from "execa";
+import { expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
+import { waitLimitMs } from "../../../scripts/time-limits.mjs";
+import { hookSources } from "../src/engine/build/hooks.ts";
+
+async function goTest(...args: readonly string[]) {
+  // scripts/go-checks.mjs runs vet.
+  const flags = ["-vet=off", `-timeout=${waitLimitMs}ms`];
+  const { exitCode, all } = await execa("go", ["test", ...flags, ...args], {
+    cwd: join(import.meta.dirname, "../hooks"),
+    env: { CGO_ENABLED: "0" },
+    all: true,
+    reject: false,
+  });
+  expect(exitCode, all).toBe(0);
+}
+
+it.runIf(has("go"))("the hooks pass their Go tests", () => goTest());
+
+it("the cache key of the hooks does not depend on their tests", () => {
+  const sources = hookSources().join("");
+  expect(sources).toContain("module raft-stress/hooks");
+  expect(sources).toContain("func main()");
+  expect(sources).not.toContain("func TestGolden(");
+});
