@@ -47,7 +47,7 @@ func TestGolden(t *testing.T) {
 	for _, c := range goldenCases {
 		t.Run(c.directory+"/"+c.variant, func(t *testing.T) {
 			request := c.request(exports)
-			changed := instrument(request)
+			changed := instrument(parse(request.Folders), request)
 			checkTypes(t, request.Folders, changed, exports)
 			suffix := "." + c.variant + ".golden"
 			outputs := map[string]string{}

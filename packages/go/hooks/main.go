@@ -58,7 +58,7 @@ func main() {
 	var request Request
 	err := json.NewDecoder(os.Stdin).Decode(&request)
 	if err == nil {
-		err = json.NewEncoder(os.Stdout).Encode(instrument(request))
+		err = json.NewEncoder(os.Stdout).Encode(instrument(parse(request.Folders), request))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -66,9 +66,8 @@ func main() {
 	}
 }
 
-func instrument(request Request) []ChangedFile {
+func instrument(packages []*Package, request Request) []ChangedFile {
 	changed := []ChangedFile{}
-	packages := parse(request.Folders)
 	changed = append(changed, placePlan(packages, request.PlanTests)...)
 	if request.State != nil {
 		placeState(packages, request.State)

@@ -113,15 +113,8 @@ func placeState(packages []*Package, request *StateRequest) {
 	hooks := newStateHooks(search)
 	for _, f := range m.files {
 		f.pkg.helper = "state"
-		before := len(f.hooks)
 		if search.isReadable() {
-			ast.Inspect(f.tree, func(node ast.Node) bool {
-				hooks.place(f, node)
-				return true
-			})
-		}
-		if len(f.hooks) > before {
-			f.insert(f.tree.Name.End(), "; import raftStressState %q", request.Observer)
+			hooks.placeIn(f, request.Observer)
 		}
 		if f.contains(hooks.root.Pos()) {
 			f.placed("layout", f.tree)
@@ -159,6 +152,17 @@ func typeNameOf(t types.Type) *types.TypeName {
 		return declared.Obj()
 	}
 	return nil
+}
+
+func (h *stateHooks) placeIn(f *File, observer string) {
+	before := len(f.hooks)
+	ast.Inspect(f.tree, func(node ast.Node) bool {
+		h.place(f, node)
+		return true
+	})
+	if len(f.hooks) > before {
+		f.insert(f.tree.Name.End(), "; import raftStressState %q", observer)
+	}
 }
 
 func (h *stateHooks) place(f *File, node ast.Node) {
