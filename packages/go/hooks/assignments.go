@@ -85,22 +85,8 @@ func (w labWrites) noteBefore(f *File, node ast.Node) {
 
 // assignmentNotes returns the hooks for the fields that a statement assigns or deletes.
 func assignmentNotes(f *File, statement ast.Stmt, raft typeSet) (hooks string) {
-	how, targets := "set", targetsOf(statement)
-	call := callIn(statement)
-	if call != nil && isBuiltIn(f, call, "delete") && len(call.Args) == 2 {
-		how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
-	}
-	if target, value := storedBy(call); target != nil {
-		// To read it again would be a data race.
-		if owner := ownerOf(f, target, raft); owner != "" && isPure(f, target) {
-			text, indices := withoutIndices(target)
-			known := "nil"
-			if value != nil && isPure(f, value) && isState(f.pkg.info.TypeOf(value)) {
-				known = types.ExprString(value)
-			}
-			hooks += fmt.Sprintf(`; raftStressNote("set", "set", %q, %q, %s)`,
-				owner, text, strings.Join(append([]string{known}, indices...), ", "))
-		}
+	for _, each := range f.pkg.writesOfStatement(statement, anySetter) {
+		hooks += storeNote(f, each, raft)
 	}
 	if list, field := appendedArray(f.pkg, statement); list != nil && isPure(f, list) {
 		if owner, text := ownerOf(f, list, raft), types.ExprString(list); owner == "object" {
@@ -108,13 +94,30 @@ func assignmentNotes(f *File, statement ast.Stmt, raft typeSet) (hooks string) {
 			hooks += fmt.Sprintf("%[1]s[len(%[1]s)-1].%[2]s, len(%[1]s)-1)", text, field)
 		}
 	}
-	for _, target := range targets {
-		if owner := ownerOf(f, target, raft); owner != "" {
+	for _, each := range f.pkg.writesOfStatement(statement, anyAssignment|deletes) {
+		if owner := ownerOf(f, each.target, raft); owner != "" {
 			hooks += fmt.Sprintf(`; raftStressNote%s("set", %q, %q, %s)`,
-				wholeIfShort(f.pkg.info.TypeOf(target)), how, owner, described(f, target, targets))
+				wholeIfShort(f.pkg.info.TypeOf(each.target)), each.operation(), owner,
+				described(f, each.target, targetsOf(statement)))
 		}
 	}
 	return hooks
+}
+
+// storeNote shows the argument of a store, because to read its target would be a data race.
+func storeNote(f *File, store write, raft typeSet) string {
+	owner := ownerOf(f, store.target, raft)
+	if !isPlainStore(store) || owner == "" || !isPure(f, store.target) {
+		return ""
+	}
+	known := "nil"
+	isSum := strings.HasPrefix(lastName(store.call.Fun), "Add")
+	if !isSum && isPure(f, store.value) && isState(f.pkg.info.TypeOf(store.value)) {
+		known = types.ExprString(store.value)
+	}
+	text, indices := withoutIndices(store.target)
+	return fmt.Sprintf(`; raftStressNote("set", "set", %q, %q, %s)`,
+		owner, text, strings.Join(append([]string{known}, indices...), ", "))
 }
 
 // noteDecode notes the field that a call decodes.
@@ -130,22 +133,23 @@ func noteDecode(f *File, call *ast.CallExpr, raft typeSet) {
 	}
 }
 
-var atomicWrite = regexp.MustCompile(`^(Store|Add)(Int|Uint)(32|64)$`)
+var integerStore = regexp.MustCompile(`^(Store|Add)(Int|Uint)(32|64)$`)
 
-// storedBy returns x for atomic.StoreInt32(&x, v), atomic.AddInt32(&x, 1) and x.Store(v), with v.
-func storedBy(call *ast.CallExpr) (target, value ast.Expr) {
-	if call == nil || !is[*ast.SelectorExpr](call.Fun) {
-		return nil, nil
+// isPlainStore accepts the setters that a lab notes. Without types, x.Add(d) may be that of a time.
+func isPlainStore(set write) bool {
+	name := lastName(set.call.Fun)
+	return name == "Store" && len(set.call.Args) == 1 ||
+		integerStore.MatchString(name) && len(set.call.Args) == 2
+}
+
+// storedBy returns the target of a plain store, and nil for any other call.
+func (p *Package) storedBy(call *ast.CallExpr) ast.Expr {
+	for _, each := range p.writesOf(call, anySetter) {
+		if isPlainStore(each) {
+			return each.target
+		}
 	}
-	switch name := lastName(call.Fun); {
-	case name == "Store" && len(call.Args) == 1:
-		return call.Fun.(*ast.SelectorExpr).X, call.Args[0]
-	case atomicWrite.MatchString(name) && len(call.Args) == 2 && name[0] == 'S':
-		return withoutAddress(call.Args[0]), call.Args[1]
-	case atomicWrite.MatchString(name) && len(call.Args) == 2:
-		return withoutAddress(call.Args[0]), nil
-	}
-	return nil, nil
+	return nil
 }
 
 // wholeIfShort returns "Whole" for a short array of numbers, such as the groups of the shards.
@@ -296,11 +300,6 @@ func isPure(f *File, expression ast.Expr) bool {
 			!strings.Contains(types.ExprString(e.Index), types.ExprString(e.X))
 	}
 	return false
-}
-
-func isBuiltIn(f *File, call *ast.CallExpr, name string) bool {
-	function, _ := call.Fun.(*ast.Ident)
-	return lastName(call.Fun) == name && is[*types.Builtin](f.pkg.info.Uses[function])
 }
 
 // isState leaves out timers, channels and other values that a note cannot show.

@@ -223,7 +223,7 @@ func (d *describer) describeLiteral(literal *ast.CompositeLit) {
 }
 
 func (d *describer) describeCall(call *ast.CallExpr) {
-	stored, _ := storedBy(call)
+	stored := d.pkg.storedBy(call)
 	switch name := lastName(call.Fun); {
 	case stored != nil:
 		d.describeWrite(stored, call.Args[len(call.Args)-1])
@@ -318,19 +318,16 @@ func (d *describer) effectsIn(root ast.Node, after token.Pos) keySet {
 		if node == nil || node.Pos() < after {
 			return true
 		}
+		for _, target := range targetsOf(node) {
+			write(target)
+		}
 		switch n := node.(type) {
-		case *ast.AssignStmt:
-			for _, target := range n.Lhs {
-				write(target)
-			}
-		case *ast.IncDecStmt:
-			write(n.X)
 		case *ast.SendStmt:
 			if messageOf(d.pkg.info.TypeOf(n.Chan)) != nil {
 				effects["apply()"] = true
 			}
 		case *ast.CallExpr:
-			if stored, _ := storedBy(n); stored != nil {
+			if stored := d.pkg.storedBy(n); stored != nil {
 				write(stored)
 			} else if name := lastName(n.Fun); name == "Call" || name == "Start" || name == "Snapshot" {
 				effects[name+"()"] = true

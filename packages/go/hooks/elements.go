@@ -26,17 +26,6 @@ func tablesIn(p *Package) map[types.Object]bool {
 	return tables
 }
 
-// targetsOf returns what a statement assigns.
-func targetsOf(node ast.Node) []ast.Expr {
-	switch s := node.(type) {
-	case *ast.AssignStmt:
-		return s.Lhs
-	case *ast.IncDecStmt:
-		return []ast.Expr{s.X}
-	}
-	return nil
-}
-
 // indexedField returns b for a.b[c], and otherwise nil.
 func indexedField(node ast.Node) *ast.Ident {
 	if element, ok := node.(*ast.IndexExpr); ok && is[*ast.SelectorExpr](element.X) {

@@ -23,14 +23,6 @@ type writeSite struct {
 	Constant string `json:"constant,omitempty"`
 }
 
-// An objectWrite is one target of a statement.
-type objectWrite struct {
-	possibleWrite
-	operation string
-	// To read its target again would be a data race.
-	isAtomic bool
-}
-
 type objectWrites struct {
 	// The local variables that a function literal uses, and that goroutines may therefore share.
 	captured map[types.Object]bool
@@ -130,70 +122,22 @@ func embeddedPointer(f *File, selection *types.Selection) (selectors string) {
 	return selectors
 }
 
-func (w objectWrites) writesIn(f *File, statement ast.Stmt) (noted []objectWrite) {
-	var all []objectWrite
-	for i, target := range targetsOf(statement) {
-		write := objectWrite{possibleWrite: possibleWrite{target: target}, operation: "set"}
-		if s, ok := statement.(*ast.AssignStmt); ok && s.Tok == token.ASSIGN {
-			write.value = s.Rhs[i%len(s.Rhs)]
-		}
-		all = append(all, write)
-	}
-	if call := callIn(statement); call != nil {
-		all = append(all, writesByCall(f, call)...)
-	}
-	for _, write := range all {
-		if w.hasNote(f, write.target) {
-			noted = append(noted, write)
+func (w objectWrites) writesIn(f *File, statement ast.Stmt) (noted []write) {
+	for _, each := range f.pkg.writesOfStatement(statement, anyWrite) {
+		isSelected := each.is(anyAssignment|deletes) ||
+			each.is(anySetter) && f.pkg.isAtomic(each.call) ||
+			each.is(passes) && isShallow(each.target)
+		if isSelected && w.hasNote(f, each.target) {
+			noted = append(noted, each)
 		}
 	}
 	return noted
 }
 
-func writesByCall(f *File, call *ast.CallExpr) (writes []objectWrite) {
-	if isBuiltIn(f, call, "delete") && len(call.Args) == 2 {
-		element := &ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}
-		return []objectWrite{{possibleWrite: possibleWrite{target: element}, operation: "delete"}}
-	}
-	name := lastName(call.Fun)
-	if !writer.MatchString(name) && !atomicSetter.MatchString(name) {
-		return nil
-	}
-	if target := atomicTarget(f, call); target != nil {
-		write := objectWrite{possibleWrite: possibleWrite{target: target}, isAtomic: true}
-		if !strings.HasPrefix(name, "Compare") {
-			write.operation = "set"
-		}
-		return []objectWrite{write}
-	}
-	for _, argument := range call.Args {
-		if target := withoutAddress(argument); writer.MatchString(name) && isShallow(target) {
-			writes = append(writes, objectWrite{possibleWrite: possibleWrite{target: target}})
-		}
-	}
-	return writes
-}
-
-// atomicTarget returns x for atomic.AddInt32(&x, 1) and for x.Add(1), and otherwise nil.
-func atomicTarget(f *File, call *ast.CallExpr) ast.Expr {
-	selector, ok := call.Fun.(*ast.SelectorExpr)
-	if !ok || len(call.Args) == 0 {
-		return nil
-	}
-	function := f.pkg.info.Uses[selector.Sel]
-	if function == nil || function.Pkg() == nil || function.Pkg().Path() != "sync/atomic" {
-		return nil
-	}
-	if f.pkg.info.Selections[selector] != nil {
-		return selector.X
-	}
-	return withoutAddress(call.Args[0])
-}
-
 func (w objectWrites) hooksAfter(f *File, statement ast.Stmt) (hooks string) {
 	for _, write := range w.writesIn(f, statement) {
-		site := writeSite{Target: types.ExprString(write.target), Operation: write.operation}
-		if constant := constantIn(f, write.value); constant != nil {
+		site := writeSite{Target: types.ExprString(write.target), Operation: write.operation()}
+		if constant := constantIn(f, write.value); constant != nil && write.is(assigns) {
 			site.Constant = constant.Name()
 		}
 		object := objectOf(f, write.target)
@@ -204,10 +148,10 @@ func (w objectWrites) hooksAfter(f *File, statement ast.Stmt) (hooks string) {
 		}
 		// An element of a local slice or map may belong to the method's receiver.
 		isLocal := object == "nil" || object[0] == '&' && strings.Contains(site.Target, "[")
-		if isLocal && !is[*ast.Ident](write.target) && write.operation != "" {
+		if isLocal && !is[*ast.Ident](write.target) && write.operation() != "" {
 			hooks += "; " + wrote
 		}
-		if object == "nil" && write.operation == "" {
+		if object == "nil" && write.operation() == "" {
 			continue
 		}
 		var values []string
@@ -237,13 +181,14 @@ func keepsObject(object string, statement ast.Stmt) bool {
 }
 
 // valueAfter returns an expression for what a write has left in its target, or "".
-func valueAfter(f *File, write objectWrite) string {
+func valueAfter(f *File, write write) string {
 	t := f.pkg.info.TypeOf(write.target)
 	text := types.ExprString(write.target)
 	switch {
-	case write.operation != "set" || !isKnown(t) || !isSmall(t):
+	case write.operation() != "set" || !isKnown(t) || !isSmall(t):
 		return ""
-	case write.isAtomic && !is[*types.Pointer](t.Underlying()):
+	// To read an atomic value again would be a data race.
+	case write.is(anySetter) && !is[*types.Pointer](t.Underlying()):
 		return "&" + text
 	case isState(t) || isShallow(write.target):
 		return text
@@ -261,7 +206,7 @@ func (w objectWrites) noteBefore(f *File, node ast.Node) {
 		noted := keySet{"": true}
 		for _, write := range w.writesIn(f, statement) {
 			// An object needs its number before a field refers to it.
-			if name, ok := write.value.(*ast.Ident); ok && isOwnObject(f, name) {
+			if name, ok := write.value.(*ast.Ident); ok && write.is(assigns) && isOwnObject(f, name) {
 				f.insertFirst(statement.Pos(), `raftStressNote("+before", `+name.Name+"); ")
 			}
 			object := objectOf(f, write.target)

@@ -91,7 +91,7 @@ func (m *module) add(f *File) {
 		case *ast.Ident:
 			m.declare(f.pkg.info.Defs[n])
 		}
-		for _, write := range writesOf(node) {
+		for _, write := range stateWritesOf(f.pkg, node) {
 			if field := fieldIn(f.pkg, write.target); field != nil {
 				m.written[field.Pos()] = true
 			}

@@ -8,7 +8,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"regexp"
 	"strings"
 )
 
@@ -18,61 +17,12 @@ const (
 	overwritesEntries
 )
 
-// A possibleWrite is an expression that a statement or a call may change.
-type possibleWrite struct {
-	target ast.Expr
-	// Nil if it is unknown.
-	value ast.Expr
-	// Whether the elements of a slice may change.
-	isInPlace bool
-}
-
-var (
-	atomicSetter = regexp.MustCompile(`^(Store|Swap|Add|CompareAndSwap|CAS|Inc)`)
-	decoderName  = regexp.MustCompile(`(?i)decode|unmarshal`)
-)
-
-func writesOf(node ast.Node) (writes []possibleWrite) {
-	switch n := node.(type) {
-	case *ast.IncDecStmt:
-		return []possibleWrite{{target: n.X}}
-	case *ast.AssignStmt:
-		for i, target := range n.Lhs {
-			if !is[*ast.Ident](target) {
-				writes = append(writes, possibleWrite{target: target, value: n.Rhs[i%len(n.Rhs)]})
-			}
+// stateWritesOf leaves out the writes of plain variables, which cannot change the state.
+func stateWritesOf(p *Package, node ast.Node) (writes []write) {
+	for _, each := range p.writesOf(node, anyAssignment|setsReceiver|fills|lends) {
+		if each.is(fills) || !is[*ast.Ident](each.target) {
+			writes = append(writes, each)
 		}
-	case *ast.CallExpr:
-		return writesOfCall(n)
-	}
-	return writes
-}
-
-func writesOfCall(call *ast.CallExpr) (writes []possibleWrite) {
-	name := lastName(call.Fun)
-	if atomicFunction.MatchString(name) && strings.HasPrefix(name, "Load") {
-		return nil
-	}
-	var value ast.Expr
-	if method, ok := call.Fun.(*ast.SelectorExpr); ok && atomicSetter.MatchString(name) {
-		if len(call.Args) > 0 {
-			value = call.Args[len(call.Args)-1]
-		}
-		if !is[*ast.Ident](method.X) {
-			writes = append(writes, possibleWrite{target: method.X, value: value})
-		}
-	}
-	for i, argument := range call.Args {
-		if name == "copy" && i == 0 || decoderName.MatchString(name) {
-			writes = append(writes, possibleWrite{target: argument, isInPlace: true})
-		}
-		inspectOwn(argument, func(part ast.Node) {
-			address, ok := part.(*ast.UnaryExpr)
-			if !ok || address.Op != token.AND || !is[*ast.SelectorExpr](address.X) {
-				return
-			}
-			writes = append(writes, possibleWrite{target: address.X, value: value})
-		})
 	}
 	return writes
 }
@@ -244,7 +194,7 @@ func (h *stateHooks) hookFor(f *File, statement ast.Stmt) string {
 	isWrite := false
 	flags := 0
 	inspectOwn(statement, func(node ast.Node) {
-		for _, write := range writesOf(node) {
+		for _, write := range stateWritesOf(f.pkg, node) {
 			if more, ok := h.flagsOf(f.pkg, write); ok {
 				isWrite = true
 				flags |= more
@@ -259,7 +209,7 @@ func (h *stateHooks) hookFor(f *File, statement ast.Stmt) string {
 	return fmt.Sprintf("raftStressState.Wrote(%d, %d)", line, flags)
 }
 
-func (h *stateHooks) flagsOf(p *Package, write possibleWrite) (flags int, isState bool) {
+func (h *stateHooks) flagsOf(p *Package, write write) (flags int, isState bool) {
 	if field := fieldIn(p, write.target); field != nil {
 		flags, isState = h.fields[field.Pos()]
 	} else if element, ok := write.target.(*ast.IndexExpr); ok {
@@ -272,7 +222,7 @@ func (h *stateHooks) flagsOf(p *Package, write possibleWrite) (flags int, isStat
 		flags &^= assignsVote
 	}
 	hasIndex := strings.Contains(types.ExprString(write.target), "[")
-	if write.isInPlace || hasIndex {
+	if write.is(fills) || hasIndex {
 		flags |= overwritesEntries
 	}
 	return flags, isState

@@ -6,18 +6,13 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"regexp"
 	"strings"
 )
 
 // The runtime compares the server's fields here, and so learns which line has changed them.
 const wrote = `raftStressNote("+wrote")`
 
-// The functions of Go and its library that write through an argument or their receiver.
-var writer = regexp.MustCompile(`^(copy|clear|delete|Copy|Decode|Unmarshal|Ints|Strings|Reverse|` +
-	`Shuffle|Stable|(Add|And|Or|Store)(U?[iI]nt\d+)?|(Sort|Slice|Delete|Swap|CompareAndSwap)\w*)$`)
-
-// callsWriter reports whether a statement or an expression calls one of these, outside its blocks.
+// callsWriter reports whether a statement or an expression calls a writer, outside its blocks.
 func callsWriter(f *File, node ast.Node) (found bool) {
 	if node == nil {
 		return false
@@ -197,7 +192,7 @@ func (w writeNoter) hooksAfter(statement ast.Stmt) (hooks string) {
 	hooks = w.notes.hooksAfter(w.f, statement)
 	// To append to a part of a list overwrites the rest of it.
 	call, info := callIn(statement), w.f.pkg.info
-	isHidden := hooks == "" && call != nil && isBuiltIn(w.f, call, "append") && w.isShared(call)
+	isHidden := hooks == "" && call != nil && w.f.pkg.isBuiltIn(call, "append") && w.isShared(call)
 	for _, target := range targetsOf(statement) {
 		isNoted := w.notes.hasNote(w.f, target)
 		root, _ := rootOf(target)
@@ -226,10 +221,10 @@ func (w writeNoter) isShared(expression ast.Expr) bool {
 	case *ast.CompositeLit:
 		return len(e.Elts) > 0
 	case *ast.CallExpr:
-		if isBuiltIn(w.f, e, "append") {
+		if w.f.pkg.isBuiltIn(e, "append") {
 			return w.isShared(e.Args[0])
 		}
-		return !isBuiltIn(w.f, e, "make")
+		return !w.f.pkg.isBuiltIn(e, "make")
 	case *ast.Ident:
 		return !w.unshared[w.f.pkg.info.Uses[e]]
 	}
