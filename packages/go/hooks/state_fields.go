@@ -65,10 +65,16 @@ type module struct {
 	// The source of each field's type. The types of the standard library are not loaded.
 	typeTexts map[token.Pos]string
 	written   map[token.Pos]bool
+	// The fields that a method writes through its receiver.
+	maintained map[token.Pos]bool
 }
 
 func newModule(packages []*Package) *module {
-	m := &module{typeTexts: map[token.Pos]string{}, written: map[token.Pos]bool{}}
+	m := &module{
+		typeTexts:  map[token.Pos]string{},
+		written:    map[token.Pos]bool{},
+		maintained: map[token.Pos]bool{},
+	}
 	for _, p := range packages {
 		p.check(packages)
 		for _, f := range p.files {
@@ -82,8 +88,13 @@ func newModule(packages []*Package) *module {
 
 func (m *module) add(f *File) {
 	m.files = append(m.files, f)
+	receivers := map[types.Object]bool{}
 	ast.Inspect(f.tree, func(node ast.Node) bool {
 		switch n := node.(type) {
+		case *ast.FuncDecl:
+			if receiver := objectReceiver(f, n); receiver != nil {
+				receivers[receiver] = true
+			}
 		case *ast.Field:
 			for _, name := range n.Names {
 				m.typeTexts[name.Pos()] = types.ExprString(n.Type)
@@ -94,6 +105,9 @@ func (m *module) add(f *File) {
 		for _, write := range stateWritesOf(f.pkg, node) {
 			if field := fieldIn(f.pkg, write.target); field != nil {
 				m.written[field.Pos()] = true
+				if root, _ := rootOf(write.target); receivers[f.pkg.info.Uses[root]] {
+					m.maintained[field.Pos()] = true
+				}
 			}
 		}
 		return true

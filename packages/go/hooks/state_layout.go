@@ -74,12 +74,22 @@ func (s *stateSearch) resemblesRaft() bool {
 func (s *stateSearch) score() (score int) {
 	for _, part := range figure2Parts {
 		if s.has(part) {
-			score += 1000 - len(s.found[part.name][0])
+			path := s.found[part.name][0]
+			score += s.weight(path) - len(path)
 		} else if guess := s.layout.Guesses[part.name]; guess != "" {
 			score += 1 - strings.Count(guess, ".")
 		}
 	}
 	return score
+}
+
+// weight tells a node, whose methods change its state, from a copy of that state, such as a status
+// or etcd's Ready, which others fill in. Two parts of a node outweigh all five of a copy.
+func (s *stateSearch) weight(path fieldPath) int {
+	if s.maintained[path.leaf().Pos()] {
+		return 1000
+	}
+	return 300
 }
 
 func (s *stateSearch) search() {
@@ -230,8 +240,9 @@ func (s *stateSearch) searchRole() {
 
 func (s *stateSearch) searchLog() {
 	for _, path := range s.paths {
-		// As in etcd, such a log has two parts, and neither is complete.
-		if nameKey(path.leaf().Name()) == "unstable" {
+		// As in etcd, such a log has two parts, and neither is complete. A number only marks a
+		// place in a whole log.
+		if nameKey(path.leaf().Name()) == "unstable" && !s.isNumber(path.leaf()) {
 			return
 		}
 	}

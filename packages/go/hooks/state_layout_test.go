@@ -1,0 +1,24 @@
+package main
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestNodeIsPreferredToItsCopy(t *testing.T) {
+	const source = `package raft
+		type Entry struct{ Term int }
+		type HardState struct{ Term, Vote, Commit int }
+		type Ready struct{ HardState; Role string; Entries []Entry }
+		type Node struct{ hard HardState; role string; log []Entry; unstable %s }
+		func (rd *Ready) IsEmpty() bool { return rd.Entries == nil }
+		func (n *Node) step() { n.hard.Term++; n.hard.Vote++; n.hard.Commit++; n.role = ""; n.log = nil }
+		func (n *Node) ready(rd *Ready) { rd.HardState = n.hard; rd.Role = n.role; rd.Entries = n.log }`
+	for unstable, want := range map[string]string{"int": "Node [log]", "[]Entry": "Node []"} {
+		folder := Folder{Name: "raft", Sources: []Source{{Text: fmt.Sprintf(source, unstable)}}}
+		search := findState(newModule(parse([]Folder{folder})), &StateRequest{}, (*stateSearch).score)
+		if got := fmt.Sprint(search.layout.Root, " ", search.found[logPart.name]); got != want {
+			t.Errorf("with the field `unstable %s`: got %s, want %s", unstable, got, want)
+		}
+	}
+}
