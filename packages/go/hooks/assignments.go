@@ -86,9 +86,9 @@ func (w labWrites) noteBefore(f *File, node ast.Node) {
 // assignmentNotes returns the hooks for the fields that a statement assigns or deletes.
 func assignmentNotes(f *File, statement ast.Stmt, raft typeSet) (hooks string) {
 	for _, each := range f.pkg.writesOfStatement(statement, anySetter) {
-		hooks += storeNote(f, each, raft)
+		hooks += storeNote(f, each, targetsOf(statement), raft)
 	}
-	if list, field := appendedArray(f.pkg, statement); list != nil && isPure(f, list) {
+	if list, field := appendedArray(f.pkg, statement); list != nil && canRepeat(f, list, nil) {
 		if owner, text := ownerOf(f, list, raft), types.ExprString(list); owner == "object" {
 			hooks += fmt.Sprintf(`; raftStressNoteWhole("set", "set", %q, %q, `, owner, text+"[]."+field)
 			hooks += fmt.Sprintf("%[1]s[len(%[1]s)-1].%[2]s, len(%[1]s)-1)", text, field)
@@ -105,14 +105,15 @@ func assignmentNotes(f *File, statement ast.Stmt, raft typeSet) (hooks string) {
 }
 
 // storeNote shows the argument of a store, because to read its target would be a data race.
-func storeNote(f *File, store write, raft typeSet) string {
+func storeNote(f *File, store write, assigned []ast.Expr, raft typeSet) string {
 	owner := ownerOf(f, store.target, raft)
-	if !isPlainStore(store) || owner == "" || !isPure(f, store.target) {
+	if !isPlainStore(store) || owner == "" || !canRepeat(f, store.target, assigned) {
 		return ""
 	}
 	known := "nil"
 	isSum := strings.HasPrefix(lastName(store.call.Fun), "Add")
-	if !isSum && isPure(f, store.value) && isState(f.pkg.info.TypeOf(store.value)) {
+	isChanged := f.pkg.mayChange(f.pkg.placesOfValue(store.value), store.target)
+	if !isSum && !isChanged && canPass(f, store.value) && isState(f.pkg.info.TypeOf(store.value)) {
 		known = types.ExprString(store.value)
 	}
 	text, indices := withoutIndices(store.target)
@@ -249,10 +250,9 @@ func rootOf(expression ast.Expr) (root *ast.Ident, isField bool) {
 }
 
 // described returns the arguments of a note: the text of a target, its value or nil, and the values
-// of the indices that are empty in the text. The note evaluates them again, so they must have no
-// effects, and must not depend on what the statement assigns.
+// of the indices that are empty in the text.
 func described(f *File, target ast.Expr, targets []ast.Expr) string {
-	if !isPure(f, target) || dependsOnAnother(target, targets) {
+	if !canRepeat(f, target, targets) {
 		return fmt.Sprintf("%q, nil", types.ExprString(target))
 	}
 	value := "nil"
@@ -280,28 +280,6 @@ func withoutIndices(expression ast.Expr) (text string, indices []string) {
 	return types.ExprString(expression), nil
 }
 
-// isPure reports whether an expression has no effects, and names no list within its own index.
-func isPure(f *File, expression ast.Expr) bool {
-	switch e := expression.(type) {
-	case *ast.Ident:
-		return true
-	case *ast.BasicLit:
-		return !strings.Contains(e.Value, "\n")
-	case *ast.SelectorExpr:
-		return isPure(f, e.X)
-	case *ast.StarExpr:
-		return isPure(f, e.X)
-	case *ast.ParenExpr:
-		return isPure(f, e.X)
-	case *ast.BinaryExpr:
-		return isPure(f, e.X) && isPure(f, e.Y)
-	case *ast.IndexExpr:
-		return isPure(f, e.X) && isPure(f, e.Index) &&
-			!strings.Contains(types.ExprString(e.Index), types.ExprString(e.X))
-	}
-	return false
-}
-
 // isState leaves out timers, channels and other values that a note cannot show.
 func isState(t types.Type) bool {
 	if t == nil {
@@ -312,19 +290,6 @@ func isState(t types.Type) bool {
 		return t.Info()&(types.IsBoolean|types.IsInteger|types.IsString) != 0
 	case *types.Slice, *types.Struct, *types.Map:
 		return true
-	}
-	return false
-}
-
-func dependsOnAnother(target ast.Expr, targets []ast.Expr) bool {
-	text := types.ExprString(target)
-	for _, other := range targets {
-		name := types.ExprString(other)
-		for _, after := range []string{".", "[", "]", " ", ")"} {
-			if other != target && strings.Contains(text, name+after) {
-				return true
-			}
-		}
 	}
 	return false
 }

@@ -53,6 +53,11 @@ func (f *File) placed(name string, at ast.Node) {
 
 func (f *File) contains(at token.Pos) bool { return f.tree.Pos() <= at && at < f.tree.End() }
 
+func (f *File) textOf(node ast.Node) string {
+	from := f.pkg.positions.Position(node.Pos()).Offset
+	return f.Text[from : from+int(node.End()-node.Pos())]
+}
+
 // replace replaces a token of this length. The new text must have no line break.
 func (f *File) replace(at token.Pos, length int, text string) {
 	f.edits = append(f.edits, edit{f.pkg.positions.File(at).Offset(at), length, text, 0})
@@ -124,6 +129,10 @@ func (f *File) edited() string {
 	var text strings.Builder
 	done := 0
 	for _, each := range f.edits {
+		// An expression that has been moved loses the hooks within it.
+		if each.offset < done {
+			continue
+		}
 		text.WriteString(f.Text[done:each.offset])
 		text.WriteString(each.text)
 		done = each.offset + each.length

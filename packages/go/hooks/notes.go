@@ -35,7 +35,7 @@ func placeNotes(p *Package) {
 			noteStatements(f, node)
 			noteElements(f, node, tables)
 			noteSends(f, node, isApplied)
-			noteEncoded(f, node)
+			noteEncoded(f, node, known)
 			labelTimer(f, node)
 			return !isTrifle
 		})
@@ -207,8 +207,7 @@ func noteHistory(f *File, statement ast.Stmt) {
 	}
 	// The expression moves to a statement of its own, so that it is evaluated once.
 	history := call.Args[1]
-	from := f.pkg.positions.Position(history.Pos()).Offset
-	text := f.Text[from : from+int(history.End()-history.Pos())]
+	text := f.textOf(history)
 	if strings.Contains(text, "\n") {
 		return
 	}

@@ -142,7 +142,7 @@ func (w objectWrites) hooksAfter(f *File, statement ast.Stmt) (hooks string) {
 		}
 		object := objectOf(f, write.target)
 		// The statement may have changed what the target's text refers to.
-		isChanged := dependsOnAnother(write.target, targetsOf(statement))
+		isChanged := f.pkg.mayMove(write.target, targetsOf(statement))
 		if object == "" || isChanged && !keepsObject(object, statement) {
 			object = "nil"
 		}
@@ -193,7 +193,6 @@ func valueAfter(f *File, write write) string {
 	case isState(t) || isShallow(write.target):
 		return text
 	}
-	// After n.next.next = nil in a ring, that expression may panic.
 	return ""
 }
 
@@ -225,16 +224,4 @@ func isOwnObject(f *File, variable *ast.Ident) bool {
 	name := typeNameOf(t)
 	return pointsToStruct(t) && name != nil && name.Pkg() == f.pkg.types &&
 		is[*types.Var](f.pkg.info.Uses[variable])
-}
-
-func hasEffects(f *File, statement ast.Stmt) (found bool) {
-	inspectOwn(statement, func(node ast.Node) {
-		switch n := node.(type) {
-		case *ast.CallExpr:
-			found = found || f.pkg.info.Types[n.Fun].IsValue()
-		case *ast.UnaryExpr:
-			found = found || n.Op == token.ARROW
-		}
-	})
-	return found
 }

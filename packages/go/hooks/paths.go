@@ -56,7 +56,7 @@ func (s stepper) noteConditions(node ast.Node) {
 	case *ast.ValueSpec:
 		values = n.Values
 	}
-	for _, value := range values {
+	for _, value := range fromLastEffect(s.File, values) {
 		c, ok := value.(*ast.BinaryExpr)
 		if ok && s.info.TypeOf(c) == types.Typ[types.Bool] {
 			// A comparison that is the only result may explain a failure, like its caller's condition.
@@ -65,6 +65,17 @@ func (s stepper) noteConditions(node ast.Node) {
 			s.noteCondition(c, 0, false)
 		}
 	}
+}
+
+// fromLastEffect leaves out the values that a call follows. Go's compiler reads their variables
+// after that call, and a hook would read them before it.
+func fromLastEffect(f *File, values []ast.Expr) []ast.Expr {
+	for i := len(values) - 1; i > 0; i-- {
+		if hasEffects(f, values[i]) {
+			return values[i:]
+		}
+	}
+	return values
 }
 
 // caseText returns the condition under which a switch with a tag takes a case.
@@ -96,6 +107,10 @@ var routine = regexp.MustCompile(`(?i)^[\w.]*(killed\(\)|debug\w*)( [=!>]=? \w+)
 
 // noteCondition notes each part of a condition, so that the last note shows which one decided.
 func (s stepper) noteCondition(condition ast.Expr, lastLine int, explains bool) {
+	// A switch without a tag compares its cases with true, so a case may be an interface.
+	if t := s.info.TypeOf(condition); t != nil && types.IsInterface(t) && !is[*types.TypeParam](t) {
+		return
+	}
 	parts := partsOf(condition)
 	explains = explains && !s.isQuiet &&
 		(len(parts) > 1 || !routine.MatchString(types.ExprString(parts[0])))
@@ -136,7 +151,7 @@ func (s stepper) noteCondition(condition ast.Expr, lastLine int, explains bool) 
 // conversion that they need. It returns "" if there is none.
 func (s stepper) comparison(condition ast.Expr) (hook, convert string) {
 	c, ok := condition.(*ast.BinaryExpr)
-	if !ok || accepted[c.Op] == 0 {
+	if !ok || accepted[c.Op] == 0 || hasUntypedShift(s.File, c.X) || hasUntypedShift(s.File, c.Y) {
 		return "", ""
 	}
 	x, y := s.info.TypeOf(c.X), s.info.TypeOf(c.Y)
@@ -161,6 +176,9 @@ func (s stepper) comparison(condition ast.Expr) (hook, convert string) {
 		return "", ""
 	case both(types.IsString):
 		convert = "raftStressString"
+	// Go's compiler may copy another type into its interface before it makes the call on the right.
+	case hasEffects(s.File, c.Y) && !is[*ast.CallExpr](c.X):
+		return "", ""
 	case both(types.IsBoolean):
 		convert = "bool"
 	case !isKnown(x) || !isKnown(y) || !types.Identical(x, y) || !isSmall(x) || basicInfo(x) != 0 ||

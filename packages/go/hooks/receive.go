@@ -55,6 +55,8 @@ type receives struct {
 	number int
 	// The type for which the receivers are declared; nil before.
 	message *types.TypeName
+	// How the file refers to that type.
+	messageName string
 	// The nodes that contain the current one, outermost first.
 	outer []ast.Node
 }
@@ -100,6 +102,7 @@ func (r *receives) isApplyChannel(channel ast.Expr) bool {
 		r.insert(r.tree.Name.End(), "; import raftStressApi %q", r.pkg.pathTo(message.Pkg()))
 		name = "raftStressApi." + name
 	}
+	r.messageName = name
 	r.appendix += strings.NewReplacer(
 		"#", fmt.Sprint(r.number), "MESSAGE", name, "TESTER", fmt.Sprint(r.IsTester)).Replace(receivers)
 	r.placed("receivers", r.tree.Name)
@@ -150,6 +153,13 @@ func (r *receives) reportAfter(channel, variable ast.Expr, opening token.Pos) {
 	r.insert(body.Lbrace+1, " var %s interface{};", kept)
 	r.insert(channel.Pos(), " raftStressKeep%d(&%s, ", r.number, kept)
 	r.insert(channel.End(), ")")
-	r.insert(opening+1, " raftStressReceived(%s, %s, %t);", kept, types.ExprString(variable),
-		r.IsTester)
+	message := types.ExprString(variable)
+	if !canRepeat(r.File, variable, nil) {
+		message = fmt.Sprint("raftStress", variable.Pos())
+		r.insert(body.Lbrace+1, " var %s %s;", message, r.messageName)
+		text := r.textOf(variable)
+		r.replace(variable.Pos(), len(text), message)
+		r.insert(opening+1, " %s = %s;", text, message)
+	}
+	r.insert(opening+1, " raftStressReceived(%s, %s, %t);", kept, message, r.IsTester)
 }

@@ -148,7 +148,7 @@ func (s stepper) noteBeginning(node ast.Node) {
 	}
 	switch n := node.(type) {
 	case *ast.ForStmt:
-		round(n.Body, s.shown(append(changedBy(n.Init), changedBy(n.Post)...)...))
+		round(n.Body, s.shown(loopVariables(n)...))
 	case *ast.RangeStmt:
 		round(n.Body, s.shown(n.Key, n.Value))
 	case *ast.CommClause:

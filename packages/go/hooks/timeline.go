@@ -4,6 +4,7 @@ package main
 
 import (
 	"go/ast"
+	"go/token"
 	"go/types"
 	"strconv"
 	"strings"
@@ -50,12 +51,17 @@ func noteSends(f *File, node ast.Node, hasNote func(*File, *ast.SendStmt) bool) 
 	}
 	for _, statement := range statementsIn(node) {
 		if send, ok := statement.(*ast.SendStmt); ok && canPrecede(node, send) && !hasNote(f, send) {
-			noteValue(f, send, "+send", send.Chan, send.Value)
+			value := send.Value
+			// The value may be valid only after the call that returns the channel.
+			if hasEffects(f, send.Chan) && !is[*ast.Ident](value) {
+				value = nil
+			}
+			noteValue(f, send, "+send", send.Chan, value)
 		}
 	}
 }
 
-func noteEncoded(f *File, node ast.Node) {
+func noteEncoded(f *File, node ast.Node, known *variables) {
 	for _, statement := range statementsIn(node) {
 		if !canPrecede(node, statement) {
 			continue
@@ -63,23 +69,39 @@ func noteEncoded(f *File, node ast.Node) {
 		inspectOwn(statement, func(part ast.Node) {
 			call, ok := part.(*ast.CallExpr)
 			if ok && lastName(call.Fun) == "Encode" && len(call.Args) == 1 {
-				root, _ := rootOf(withoutAddress(call.Args[0]))
-				if variable := f.pkg.info.Uses[root]; variable != nil && variable.Pos() < statement.Pos() &&
-					isShallow(withoutAddress(call.Args[0])) {
-					noteValue(f, statement, "+encode", call.Args[0], withoutAddress(call.Args[0]))
-				} else {
-					noteValue(f, statement, "+encode", call.Args[0], call)
+				value := withoutAddress(call.Args[0])
+				if !known.canReadBefore(statement, value) {
+					value = nil
 				}
+				noteValue(f, statement, "+encode", call.Args[0], value)
 			}
 		})
 	}
 }
 
-// noteValue evaluates the value a second time, so it leaves it out unless that has no effect.
+// canReadBefore accepts a and a.b, unless a condition in the statement may keep a from being nil.
+// A receiver is taken to be valid.
+func (v *variables) canReadBefore(statement ast.Stmt, value ast.Expr) bool {
+	root, isField := rootOf(value)
+	variable := v.info.Uses[root]
+	if variable == nil || variable.Pos() >= statement.Pos() || !isShallow(value) {
+		return false
+	}
+	isGuarded := false
+	inspectOwn(statement, func(node ast.Node) {
+		if e, ok := node.(*ast.BinaryExpr); ok && (e.Op == token.LAND || e.Op == token.LOR) {
+			isGuarded = isGuarded || e.OpPos < value.Pos()
+		}
+	})
+	mayBeNil := isField && pointsToStruct(variable.Type()) && !v.receivers[variable]
+	return !isGuarded || !mayBeNil
+}
+
+// noteValue evaluates the value before its statement. It leaves out a nil or impure one.
 func noteValue(f *File, statement ast.Stmt, kind string, subject, value ast.Expr) {
 	text := "raftStressNote(" + strconv.Quote(kind) + ", " + strconv.Quote(types.ExprString(subject))
 	known := f.pkg.info.Types[value]
-	if isPure(f, value) && known.Value == nil && isSmall(known.Type) {
+	if canPass(f, value) && known.Value == nil && isSmall(known.Type) {
 		text += ", " + types.ExprString(value)
 	}
 	f.placed("noteValue", statement)
@@ -98,7 +120,7 @@ func noteTesterWrites(f *File, function *ast.FuncDecl) {
 	}
 }
 
-// isShallow accepts a and a.b, which can be read before the conditions that guard them.
+// isShallow accepts a and a.b.
 func isShallow(expression ast.Expr) bool {
 	field, isField := expression.(*ast.SelectorExpr)
 	return is[*ast.Ident](expression) || isField && is[*ast.Ident](field.X)

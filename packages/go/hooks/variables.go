@@ -172,6 +172,16 @@ func changedBy(statement ast.Stmt) (targets []ast.Expr) {
 	return targets
 }
 
+// loopVariables leaves out targets such as a[i], which need not be valid when a round begins.
+func loopVariables(loop *ast.ForStmt) (names []ast.Expr) {
+	for _, target := range append(changedBy(loop.Init), changedBy(loop.Post)...) {
+		if is[*ast.Ident](target) {
+			names = append(names, target)
+		}
+	}
+	return names
+}
+
 var filler = wholeName(`copy|Decode|Ints|Sort|Slice`)
 
 // shown returns the texts of the targets that a hook can read, unless they have their own notes.
@@ -183,8 +193,7 @@ func (s stepper) shown(targets ...ast.Expr) (texts []string) {
 			continue
 		}
 		hasNote := isField && s.writes.hasNote(s.File, target)
-		isReadable := root == target ||
-			s.isPart(target) && !dependsOnAnother(target, targets) && !hasNote
+		isReadable := root == target || s.isPart(target) && canRepeat(s.File, target, targets) && !hasNote
 		if text := types.ExprString(target); isReadable && !seen[text] {
 			texts, seen[text] = append(texts, text), true
 		}
@@ -194,7 +203,7 @@ func (s stepper) shown(targets ...ast.Expr) (texts []string) {
 
 // isPart accepts a.b[c], unless it has a map, whose lookup is a call that can be preempted.
 func (s stepper) isPart(target ast.Expr) bool {
-	isPart := isPure(s.File, target) && isSmall(s.info.TypeOf(target))
+	isPart := isSmall(s.info.TypeOf(target))
 	inspectOwn(target, func(node ast.Node) {
 		if element, ok := node.(*ast.IndexExpr); ok {
 			t := s.info.TypeOf(element.X)
