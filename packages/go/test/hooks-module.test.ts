@@ -18,7 +18,13 @@ async function goTest(...args: readonly string[]) {
   expect(exitCode, all).toBe(0);
 }
 
-it.runIf(has("go"))("the hooks pass their Go tests", () => goTest());
+it.runIf(has("go"))("the hooks pass their Go tests", { tags: "ci" }, () => goTest());
+
+it.runIf(has("go", "go-language-tests"))(
+  "Go's tests of the language pass with hooks",
+  { tags: "nightly" },
+  () => goTest("-run=TestLanguage", "-language"),
+);
 
 it("the cache key of the hooks does not depend on their tests", () => {
   const sources = hookSources().join("");
