@@ -106,7 +106,7 @@ export function stateLines(
   return [heading, ...body];
 }
 
-/** Each child process of a plain test is a group of its own, but their nodes belong side by side. */
+/** Each child process of a plain test is its own group, but their nodes belong side by side. */
 function nodeTables(
   timeline: Timeline,
   nodes: readonly ServerState[],

@@ -36,7 +36,8 @@ it.runIf(has("go"))("reports and settles each node of a process by itself", { ta
   const lines = reportsOfFixture().flatMap((report) => {
     if (report.kind === "field" || report.kind === "formed") return [];
     if (report.kind !== "write") return `S${report.server} ${report.kind}`;
-    return `S${report.server} ${report.assignsVote ? `vote ${report.vote}` : `term ${report.term}`}`;
+    const change = report.assignsVote ? `vote ${report.vote}` : `term ${report.term}`;
+    return `S${report.server} ${change}`;
   });
   expect(lines).toEqual([
     ...["S0 process", "S0 term 0", "S1 process", "S1 term 0", "S0 settled", "S1 settled"],

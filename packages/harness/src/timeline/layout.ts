@@ -77,7 +77,7 @@ export function numberOf(
     .find((value) => typeof value === "number");
 }
 
-/** Returns the path of the list of entries in a server's objects, beginning with the node's name. */
+/** Returns the path of the entries in a server's objects, beginning with the node's name. */
 export function logPathIn(objects: Value, layout?: RaftLayout): Path | undefined {
   const hasTerm = (entry: Value) => numberOf("entryTerm", entry, layout) !== undefined;
   return partsOf(objects)
