@@ -47,7 +47,7 @@ func placeRecorder(packages []*Package, request *RecorderRequest) {
 			}
 			if raft != nil && raft.isReadable() {
 				declareNodes(f, raft)
-				noteLifecycle(f, raft)
+				followNodes(f, raft)
 			}
 		}
 	}
@@ -163,28 +163,36 @@ func uses(f *File, root ast.Node, variable *types.Var) (found bool) {
 	return found
 }
 
-// src/kind/plain-timeline.ts tells the starts from the stops.
-var lifecycleMethod = regexp.MustCompile(`(?i)^(stop|kill|shutdown|close|(re)?start|run)$`)
-
-// noteLifecycle notes the calls that stop a node, or may start it again. A stopped node usually
-// keeps its role, so its fields do not show this.
-func noteLifecycle(f *File, raft *stateSearch) {
+// followNodes adds to the methods of a Raft what those of other objects do not need.
+func followNodes(f *File, raft *stateSearch) {
 	for _, declaration := range f.tree.Decls {
 		method, ok := declaration.(*ast.FuncDecl)
-		if !ok || method.Body == nil || !lifecycleMethod.MatchString(method.Name.Name) {
+		if !ok || method.Body == nil || hasSmallStack(f, method) {
 			continue
 		}
 		receiver := objectReceiver(f, method)
-		if receiver == nil || hasSmallStack(f, method) {
+		if receiver == nil {
 			continue
 		}
-		// The Start of the course's interface proposes a command, and returns its index and term.
-		isProposal := method.Type.Results.NumFields() > 2
-		name := typeNameOf(receiver.Type())
-		if name != nil && name.Pos() == raft.root.Obj().Pos() && !isProposal {
+		// The types were checked again after the search, so only their positions are the same.
+		if name := typeNameOf(receiver.Type()); name == nil || name.Pos() != raft.root.Obj().Pos() {
+			continue
+		}
+		f.begin("keepOnHeap", method.Body, "raftStressKeepOnHeap(%s)", f.names(method.Recv)[0])
+		// A stopped node usually keeps its role, so its fields do not show that.
+		if startsOrStops(method) {
 			f.begin("lifecycle", method.Body, `raftStressNote("begin", %q)`, method.Name.Name)
 		}
 	}
+}
+
+// src/kind/plain-timeline.ts tells the starts from the stops.
+var lifecycleName = regexp.MustCompile(`(?i)^(stop|kill|shutdown|close|(re)?start|run)$`)
+
+func startsOrStops(method *ast.FuncDecl) bool {
+	// The Start of the course's interface proposes a command, and returns its index and term.
+	isProposal := method.Type.Results.NumFields() > 2
+	return lifecycleName.MatchString(method.Name.Name) && !isProposal
 }
 
 // declareNodes names the types of a Raft for the runtime, if the file declares that Raft.

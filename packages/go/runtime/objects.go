@@ -23,3 +23,13 @@ func raftStressEnterObject(receiver interface{}) uint64 {
 }
 
 func raftStressLeaveObject(before uint64) { runtime.RaftStressLeaveObject(before) }
+
+// raftStressHeap stays nil, which the compiler does not know.
+var raftStressHeap *interface{}
+
+// raftStressKeepOnHeap makes a node escape, because a struct on a stack gets no number.
+func raftStressKeepOnHeap(node interface{}) {
+	if raftStressHeap != nil {
+		*raftStressHeap = node
+	}
+}

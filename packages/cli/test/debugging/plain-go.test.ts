@@ -213,12 +213,14 @@ describe("the hooks of a plain Go test", { tags: "ci" }, () => {
 import ("os"; "os/exec"; "testing"; "time")
 func (n *Node) Stop() {}
 func TestStops(t *testing.T) {
-	nodes := twoLeaders()
 	if lifetime, err := time.ParseDuration(os.Getenv("LIFETIME")); err == nil {
+		var onStack Node
+		onStack.log = &storage{}
+		onStack.Lead()
 		time.Sleep(lifetime)
 		return
 	}
-	nodes[0].Stop()
+	twoLeaders()[0].Stop()
 	var child *exec.Cmd
 	for _, lifetime := range []string{"1h", "1s", "1h"} {
 		child = exec.Command(os.Args[0], "-test.run=TestStops")
