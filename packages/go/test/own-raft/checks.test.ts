@@ -268,10 +268,6 @@ describe("the trial run", () => {
     expect(run.reading().gaps).toEqual({});
   });
 
-  it("does not assume that servers which are joined all vote", () => {
-    expect(Object.keys(formed().reading(["AfterFirstStart"]).gaps)).toEqual(["majority"]);
-  });
-
   it.each(stateInvariants)("keeps all checks although it violates %s", (key) => {
     expect(violations[key]!(formed()).reading().gaps).toEqual({});
   });
@@ -327,4 +323,10 @@ describe("a vote that names no known candidate", () => {
       .restart(2, { term: 2, vote: 2, log: [1] });
     expect(run.check(reading).gaps).toEqual({});
   });
+});
+
+it("takes a lost report for an error of its own, not for a violation", () => {
+  const run = formed().update(1, { log: [1, 1] });
+  run.reports.all.length -= 2;
+  expect(() => run.update(1, { log: [1, 1, 1] }).check(reading)).toThrow("must continue the log");
 });

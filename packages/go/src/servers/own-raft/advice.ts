@@ -1,10 +1,11 @@
 // Tells the user which fields of a hand-written Raft are read, and how to correct that.
-import { gapTexts, isCheckedWith, stateInvariants } from "../../raft/state-invariants.ts";
+
+import type { StateReading } from "../../raft/observer/confirmation.ts";
+import type { OwnRaftFacts } from "../../raft/observer/instrumentation.ts";
+import { severalNodes } from "../../raft/observer/translation.ts";
+import { checkedWith, gapTexts } from "../../raft/state-invariants.ts";
 import type { StateLayout } from "../../raft/state-layout.ts";
 import { type StateName, stateNames, statePairsIn } from "../../raft/state-names.ts";
-import type { StateReading } from "./confirmation.ts";
-import type { OwnRaftFacts } from "./instrumentation.ts";
-import { severalNodes } from "./translation.ts";
 
 const requiredNames: readonly StateName[] = [
   "CurrentTerm",
@@ -28,13 +29,15 @@ export function readingLines(
   const gaps = reading?.gaps ?? { role: whyNoReading(binaries) };
   const lines = gapTexts(gaps).map((text) => `not checking ${text}`);
   if (reading !== undefined && gaps.role === undefined) {
-    const count = stateInvariants.filter((key) => isCheckedWith(gaps, key)).length;
+    const count = checkedWith(gaps).length;
     const paths = [...requiredNames, "SnapshotIndex" as const].flatMap(
       (it) => reading.fields[it] ?? [],
     );
     lines.unshift(
       `checking ${count} invariants on these fields of ${reading.root}: ${paths.join(", ")}`,
     );
+    if (reading.isJoined && gaps.majority === undefined)
+      lines.push("the servers are joined, so quorums are checked once a run shows that they vote");
   }
   const mayBeMisread =
     gaps.role !== severalNodes && (gaps.role ?? gaps.vote ?? gaps.log) !== undefined;

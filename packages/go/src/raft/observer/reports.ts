@@ -1,8 +1,8 @@
 // Collects the reports of runtime/rafts/own, and those of the driver that concern their checks.
 import type { RaftView } from "@raft-stress/harness/invariants";
 import type { Value } from "@raft-stress/harness/timeline";
-import type { StateName } from "../../raft/state-names.ts";
 import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
+import type { StateName } from "../state-names.ts";
 
 /** An element of the server's slice. A field that it lacks is 0. */
 export interface Element {
@@ -14,6 +14,7 @@ export interface Element {
 /** The state after one statement, with the numbers that the server itself uses. */
 interface WrittenState {
   readonly kind: "write";
+  /** The number of the node; see runtime/rafts/own/nodes.go. */
   readonly server: number;
   readonly term: number;
   /** In JSON, so that IDs of all types can be compared. */
@@ -40,10 +41,14 @@ export interface Write extends WrittenState {
   readonly stack: readonly GoFrame[];
 }
 
+/** Identifies the stack of a write, across servers. */
+export const linesOf = ({ stack }: Write) =>
+  stack.map(({ name, line }) => `${name}:${line}`).join();
+
 /**
- * - `process`: a new process has made its Raft. A write with the first reading follows.
+ * - `process`: a process has made a Raft. A write with the first reading follows.
  * - `settled`: no goroutine of the server is within an update any more.
- * - `several`: the process has made a second Raft.
+ * - `several`: a server's process has made a second Raft.
  * - `damaged`: the driver has damaged the server's files.
  */
 interface Signal {

@@ -1,14 +1,14 @@
-import type { RunFailure } from "@raft-stress/harness/failure";
-import type { RaftEvent, SettledState } from "../../raft/event.ts";
-import { StateChecks } from "../../raft/state-checks.ts";
-import type { StateGaps } from "../../raft/state-invariants.ts";
-import type { EventSequence } from "../event-sequence.ts";
+import assert from "node:assert/strict";
+import type { RaftEvent, SettledState } from "../event.ts";
+import type { Recording } from "../recording.ts";
+import { StateChecks } from "../state-checks.ts";
+import type { StateGaps } from "../state-invariants.ts";
 import type { StateReading } from "./confirmation.ts";
-import { failureOf } from "./failure.ts";
+import { failureOf, type StateFailure } from "./failure.ts";
 import { tracedWrite } from "./field-changes.ts";
 import { WriteHistory } from "./history.ts";
+import { stillJoining } from "./joining.ts";
 import type { StateReport, Write } from "./reports.ts";
-import type { FinalState } from "./stall.ts";
 import { StateTranslation } from "./translation.ts";
 
 export interface PassSettings {
@@ -19,6 +19,20 @@ export interface PassSettings {
   readonly skippedInvariants: readonly string[];
 }
 
+/** Places the writes among the other events of a run, which depend on the kind of test. */
+interface WriteSequence {
+  /** Returns the number of the write's event. */
+  begin(write: Write): number;
+  readonly recording: Recording | undefined;
+}
+
+/** A server at the end of a run. */
+export interface FinalState {
+  readonly latest: Write;
+  /** As the server numbers its log; undefined if that is not certain. */
+  readonly lastIndex: number | undefined;
+}
+
 /** See mostServers in runtime/cluster. */
 const maxServers = 10;
 
@@ -27,18 +41,19 @@ export class CheckPass {
   readonly gaps: StateGaps;
   readonly checks: StateChecks;
   readonly history = new WriteHistory();
-  failure: RunFailure | undefined;
+  failure: StateFailure | undefined;
   readonly #reading: StateReading;
-  readonly #sequence: EventSequence | undefined;
+  readonly #sequence: WriteSequence | undefined;
   readonly #translation: StateTranslation;
   readonly #events = new Map<Write, number>();
   #taken = 0;
 
-  constructor({ reading, servers, skippedInvariants }: PassSettings, sequence?: EventSequence) {
+  constructor({ reading, servers, skippedInvariants }: PassSettings, sequence?: WriteSequence) {
     this.#reading = reading;
     this.#sequence = sequence;
     this.gaps = { ...reading.gaps };
     const records = this.gaps.majority === undefined ? servers : maxServers;
+    if (reading.isJoined) this.gaps.majority ??= stillJoining;
     this.checks = new StateChecks(records, this.gaps, (violation) => {
       if (skippedInvariants.includes(violation.details.property)) return;
       this.failure ??= failureOf(violation, this.history, reading);
@@ -65,14 +80,14 @@ export class CheckPass {
 
   finalStates(): readonly FinalState[] {
     return [...this.#translation.images.values()]
-      .map((image) => ({ latest: image.latest!, lastIndex: this.#translation.lastIndexOf(image) }))
+      .map((image) => ({ latest: image.state, lastIndex: this.#translation.lastIndexOf(image) }))
       .sort((a, b) => a.latest.server - b.latest.server);
   }
 
   #number(write: Write): void {
     // The timeline ends with the state that violates an invariant.
     if (this.failure !== undefined) return;
-    const image = this.#translation.images.get(write.server)!;
+    const image = this.#translation.imageOf(write.server);
     const event = this.#sequence?.begin(write) ?? this.history.all.length + 1;
     const isStart = image.latest === undefined;
     const beginsUpdate = image.update.parts.size === 0;
@@ -89,7 +104,9 @@ export class CheckPass {
 
   #check(event: RaftEvent, write: Write): void {
     if (this.failure !== undefined) return;
-    this.checks.events = this.#events.get(write)!;
+    const number = this.#events.get(write);
+    assert(number !== undefined, "a write must be numbered before it is checked");
+    this.checks.events = number;
     this.checks.nowUs = write.atMs * 1000;
     this.checks.take(event);
     if (event.type === "settled") this.#draw(event);
@@ -99,7 +116,7 @@ export class CheckPass {
   #draw({ server, role, votedFor }: SettledState): void {
     const trace = this.#sequence?.recording?.trace;
     if (trace === undefined) return;
-    const view = this.checks.viewOf(server)!;
+    const view = this.checks.viewOf(server);
     const unknownLog = this.gaps.log !== undefined && {
       firstIndex: 1,
       lastIndex: 0,

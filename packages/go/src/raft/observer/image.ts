@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import type { StatePart } from "@raft-stress/harness/failure";
 import type { Element, Write } from "./reports.ts";
 
@@ -10,6 +11,8 @@ export interface Update {
   from: number;
   /** The last write that has added elements. */
   append?: Write;
+  /** The last write that has changed the commit index. */
+  commit?: Write;
   /** The log just before it first became shorter or got another snapshot index. */
   beforeCut?: { readonly elements: readonly Element[]; readonly snapshot: number };
 }
@@ -22,6 +25,12 @@ export class StateImage {
   latest: Write | undefined;
   readonly elements: Element[] = [];
   update = newUpdate();
+
+  /** Like `latest`, where the first reading must have arrived. */
+  get state(): Write {
+    assert(this.latest !== undefined, "a node must be read before its state settles");
+    return this.latest;
+  }
 
   /** Returns the parts that a write changes. The first reading changes all. */
   partsChangedBy(write: Write): readonly StatePart[] {
@@ -38,6 +47,7 @@ export class StateImage {
 
   apply(write: Write): void {
     const { latest, elements, update } = this;
+    assert(write.from <= elements.length, "a write must continue the log that is known");
     const parts = this.partsChangedBy(write);
     for (const part of parts) update.parts.add(part);
     if (parts.includes("votedFor")) update.hasVoted = write.assignsVote === true;
@@ -46,6 +56,7 @@ export class StateImage {
       update.beforeCut ??= { elements: [...elements], snapshot: latest.snapshot };
     update.from = Math.min(update.from, write.from);
     if (write.entries.length > 0) update.append = write;
+    if (parts.includes("commitIndex")) update.commit = write;
     elements.length = write.from;
     for (const element of write.entries) elements.push(element);
     this.latest = write;

@@ -1,7 +1,9 @@
 // Translates the reports of a hand-written Raft into RaftEvents.
-import type { RaftEvent, SettledState } from "../../raft/event.ts";
-import type { StateGaps } from "../../raft/state-invariants.ts";
+import assert from "node:assert/strict";
+import type { RaftEvent, SettledState } from "../event.ts";
+import type { StateGaps } from "../state-invariants.ts";
 import { isNobody, StateImage } from "./image.ts";
+import { Joining, stillJoining } from "./joining.ts";
 import { Loading } from "./loading.ts";
 import { type LogConventions, LogNumbering, UncertainLog } from "./numbering.ts";
 import type { StateReport, Write } from "./reports.ts";
@@ -22,7 +24,7 @@ const unattributedVote =
 const shutdownFunction = /\.(?:close|stop|shutdown)(?:\.func\d+)?$/i;
 
 export class StateTranslation {
-  /** Grows when the run does something that makes a check uncertain. */
+  /** Grows when the run makes a check uncertain. Only the gap `stillJoining` can end. */
   readonly gaps: StateGaps;
   readonly numbering: LogNumbering | undefined;
   /** By server, the fields of its latest process. */
@@ -30,6 +32,7 @@ export class StateTranslation {
   readonly #servers: number;
   readonly #listener: Listener | undefined;
   readonly #loading = new Loading();
+  readonly #joining: Joining;
   /** The servers by their Raft IDs. */
   readonly #owners = new Map<string, number>();
   /**
@@ -48,7 +51,9 @@ export class StateTranslation {
     log: LogConventions | undefined,
     listener?: Listener,
   ) {
+    assert(log ?? gaps.log ?? gaps.role, "a log without conventions must be a gap");
     this.#servers = servers;
+    this.#joining = new Joining(servers);
     this.gaps = gaps;
     this.numbering = log && new LogNumbering(log);
     this.#listener = listener;
@@ -69,6 +74,8 @@ export class StateTranslation {
         if (this.images.size < this.#servers)
           this.gaps.role ??= "the state of some servers was not found";
         for (const [server, { latest }] of this.images) this.#members.set(server, latest?.members);
+        this.#joining.formed();
+        this.#endJoiningIfOver();
         break;
       case "several":
         this.gaps.role ??= severalNodes;
@@ -78,25 +85,31 @@ export class StateTranslation {
     }
   }
 
+  imageOf(server: number): StateImage {
+    const image = this.images.get(server);
+    assert(image !== undefined, "a node must be announced before its state is reported");
+    return image;
+  }
+
   /** Returns the last index as the server numbers it; undefined if that is uncertain. */
   lastIndexOf(image: StateImage): number | undefined {
-    const isFirst = this.#loading.has(image.latest!.server);
+    const isFirst = this.#loading.has(image.state.server);
     return this.gaps.log === undefined ? this.numbering!.ownLastIndexOf(image, isFirst) : undefined;
   }
 
   #started(server: number): void {
     const crashed = this.images.get(server);
-    if (crashed?.update.hasVoted) this.#blankVotes.add(crashed.latest!.vote);
+    if (crashed?.update.hasVoted) this.#blankVotes.add(crashed.state.vote);
     this.images.set(server, new StateImage());
     this.#loading.begin(server);
   }
 
   #wrote(write: Write): void {
     const { server, term, role } = write;
-    const image = this.images.get(server)!;
+    const image = this.imageOf(server);
     if (releasesState(write, image)) this.#closed.add(image);
     if (this.#loading.has(server) && this.#loading.isEndedBy(write, image)) {
-      this.#loading.end(image.latest!);
+      this.#loading.end(image.state);
       this.#emitSettled(image, true);
     }
     this.#listener?.write(write);
@@ -117,22 +130,24 @@ export class StateTranslation {
   }
 
   #settled(server: number): void {
-    const image = this.images.get(server)!;
-    const write = image.latest!;
+    const image = this.imageOf(server);
+    const write = image.state;
     if (this.#loading.has(server)) {
       this.#loading.settled(write);
       return;
     }
-    if (write.members !== (this.#members.get(server) ?? write.members))
-      this.gaps.majority ??= "the number of a server's peers changed during a run";
+    const hasOtherPeers = write.members !== (this.#members.get(server) ?? write.members);
+    const mayNeedMajority = this.gaps.majority === undefined || this.#isJoining();
+    if (hasOtherPeers && mayNeedMajority)
+      this.gaps.majority = "the number of a server's peers changed during a run";
     if (this.#votesForItself(image)) this.#owners.set(write.vote, server);
     this.#emitSettled(image, false);
   }
 
   #emitSettled(image: StateImage, isFirst: boolean): void {
     if (this.#closed.has(image)) return;
-    const write = image.latest!;
-    const { hasVoted, parts } = image.update;
+    const write = image.state;
+    const { hasVoted, parts, commit } = image.update;
     const log = this.#logChangeOf(image, isFirst);
     const votedFor = this.#candidateOf(write);
     const isBlank = isNobody(write.vote) || this.#blankVotes.has(write.vote);
@@ -152,6 +167,26 @@ export class StateTranslation {
     };
     image.settle();
     this.#listener?.event(state, write);
+    if (this.#isJoining() && !isFirst) this.#followJoining(state, commit);
+  }
+
+  #isJoining(): boolean {
+    return this.gaps.majority === stillJoining;
+  }
+
+  #followJoining(state: SettledState, commit: Write | undefined): void {
+    if (this.gaps.vote === undefined) this.#joining.settled(state);
+    if (commit?.role === "leader" && this.gaps.log === undefined) {
+      const hasEntry = (image: StateImage) =>
+        this.numbering!.termAt(image, state.commitIndex) === state.term;
+      const copies = [...this.images.values()].filter(hasEntry).length;
+      if (copies > 0) this.#joining.committed({ write: commit, copies });
+    }
+    this.#endJoiningIfOver();
+  }
+
+  #endJoiningIfOver(): void {
+    if (this.#isJoining() && this.#joining.isOver()) delete this.gaps.majority;
   }
 
   #logChangeOf(image: StateImage, isFirst: boolean) {
@@ -159,8 +194,8 @@ export class StateTranslation {
     try {
       const { parts } = image.update;
       const change = parts.has("log") ? this.numbering!.changeOf(image, isFirst) : undefined;
-      if (parts.has("commitIndex") && image.latest!.role === "leader")
-        this.numbering!.confirmCommit(image.latest!);
+      if (parts.has("commitIndex") && image.state.role === "leader")
+        this.numbering!.confirmCommit(image.state);
       return change;
     } catch (error) {
       if (!(error instanceof UncertainLog)) throw error;
