@@ -55,6 +55,12 @@ func raftStressCodeAt(pc uintptr) raftStressCode {
 	if raftStressHasPrefix(name, "runtime.gc") {
 		return raftStressQuietCode
 	}
+	// How deep a key of a sync.Map lies depends on its hash, which for a reflect.Type is that of an
+	// address in the binary. So each method has one point of its own, and only Range has more.
+	if raftStressHasPrefix(name, "internal/sync.(*HashTrieMap") &&
+		!raftStressHasSuffix(name, ".iter") {
+		return raftStressQuietCode
+	}
 	for _, prefix := range &raftStressInnerPackages {
 		if raftStressHasPrefix(name, prefix) {
 			return raftStressInnerCode

@@ -10,6 +10,13 @@ const usesFile: Edit = {
   begin: "if f != nil && f.file != nil && !f.stdoutOrErr { raftStressPoint() }",
 };
 
+/** See `raftStressCodeAt` in callers.go. Before Go 1.24, a sync.Map was not a tree. */
+const mapPoints = Object.fromEntries(
+  "Load Store Clear LoadOrStore LoadAndDelete Delete Swap CompareAndSwap CompareAndDelete"
+    .split(" ")
+    .map((method) => [`(*Map) ${method}`, { ...point, since: 24 }]),
+);
+
 const inBubble = (test: string) => `func raftStressIsInBubble(gp *g) bool { return ${test} }`;
 
 export const orderChanges: Changes = {
@@ -72,6 +79,7 @@ export const orderChanges: Changes = {
     "(*Cond) Signal": point,
     "(*Cond) Broadcast": point,
     "(*Once) Do": point,
+    ...mapPoints,
   },
   "sync/atomic": {
     // The compiler replaces calls to functions such as AddInt32 with machine instructions, so each
