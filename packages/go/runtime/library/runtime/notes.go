@@ -18,6 +18,9 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 	if !RaftStressHasNotes() || !raftStressIsNoted(kind) {
 		return
 	}
+	if (kind == "leave" || kind == "+wrote") && raftStressIsBetweenWindows() {
+		return
+	}
 	note := raftStressNote{kind, isWhole, values, getfp()}
 	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
 	systemstack(func() {

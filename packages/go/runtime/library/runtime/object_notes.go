@@ -48,6 +48,15 @@ func RaftStressLeaveObject(before uint64) {
 	own.receiver = int32(before)
 }
 
+// raftStressIsBetweenWindows reports whether a timeline outside a lab needs no conditions and steps
+// in this event. That is so for nearly all of a long run, so hooks test it first.
+//
+//go:nosplit
+func raftStressIsBetweenWindows() bool {
+	const classes = raftStressWriteNotes | raftStressPathNotes | raftStressStepNotes
+	return raftStressKnownWish()&classes == 0 && raftStressHasTimeline() && !raftStressIsLab()
+}
+
 // writeOutsideLab handles any note of a plain test or a real server.
 func (note *raftStressNote) writeOutsideLab() {
 	wanted := raftStressWantedNotes()

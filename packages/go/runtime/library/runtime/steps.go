@@ -34,6 +34,10 @@ func RaftStressBeginCall(site string, args []any) uint64 {
 //
 //go:nosplit
 func RaftStressEndCall(site string, outer uint64, results []any) {
+	if raftStressIsBetweenWindows() {
+		getg().raftStress.calls = outer
+		return
+	}
 	if getg()._panic != nil {
 		results = nil
 	}
@@ -69,6 +73,9 @@ func RaftStressValueAt(address any) (value any) {
 //go:nosplit
 //go:noinline
 func RaftStressCompare(accepted int, site, text string, lastLine int, a, b int64) {
+	if raftStressIsBetweenWindows() {
+		return
+	}
 	result := a < b && accepted&1 != 0 || a == b && accepted&2 != 0 || a > b && accepted&4 != 0
 	RaftStressCondition(site, text, lastLine, result, a, b)
 }
@@ -79,6 +86,9 @@ func RaftStressCompare(accepted int, site, text string, lastLine int, a, b int64
 //go:nosplit
 //go:noinline
 func RaftStressCondition(site, text string, lastLine int, result bool, a, b any) {
+	if raftStressIsBetweenWindows() {
+		return
+	}
 	values := [...]any{text, lastLine, a, b}
 	count, kind := 2, "false"
 	if a != nil || b != nil {
