@@ -70,8 +70,9 @@ type raftStressGoroutine struct {
 	startDelayNs int64
 	// The address of the lock that it took last, or waits for.
 	lock uintptr
-	// The bytes that it has allocated since time last passed for that.
-	workBytes int64
+	// The bytes that it has allocated since time last passed for that. Those of its earlier turns may
+	// be kept apart; see work_linux.go.
+	workBytes, earlierBytes int32
 	// How often all goroutines had waited when that count began.
 	workWaits uint64
 	// Its nested logging statements, their steps since it last blocked, and the address of the read

@@ -101,6 +101,9 @@ func raftStressNow() int64 {
 	return int64(raftStressState.nowNs) + 5000*int64(raftStressState.turns)
 }
 
+// WebAssembly charges all work at the allocation that completes a megabyte.
+func raftStressChargeEarlierWork(*raftStressGoroutine) {}
+
 // WebAssembly has no file watchers.
 func raftStressHasWatchers() bool { return false }
 func raftStressWakeWatchers()     {}

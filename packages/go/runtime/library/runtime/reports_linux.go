@@ -16,6 +16,7 @@ const (
 	raftStressSwitchText
 	raftStressRefusal
 	raftStressLoopSample
+	raftStressChargedTurn
 )
 
 // The turns of goroutines since the previous report are sent in the upper 24 bits of the kind.

@@ -25,15 +25,16 @@ func raftStressCountWork(gp *g, waits uint64) {
 	work, own := &raftStressWork, &gp.raftStress
 	left := raftStressBytesLeft()
 	if work.running != nil {
-		work.running.raftStress.workBytes = raftStressWorkBytes - *left
+		work.running.raftStress.workBytes = int32(raftStressWorkBytes - *left)
 	}
 	work.running = gp
 	// Logging moves variables to the heap, so small allocations must not add up over a whole run. The
 	// clients of a lab may never all wait, but encoding their messages lets time pass.
 	if own.workWaits != waits || raftStressTesterFiles != "" {
-		own.workBytes, own.workWaits = 0, waits
+		own.workBytes, own.earlierBytes, own.workWaits = 0, 0, waits
 	}
-	*left = raftStressWorkBytes - own.workBytes
+	raftStressChargeEarlierWork(own)
+	*left = raftStressWorkBytes - int64(own.workBytes)
 }
 
 // raftStressBytesLeft returns what can be allocated until raftStressCompute is called. The type of
@@ -57,6 +58,7 @@ func raftStressPauseCosts(isPaused bool) {
 func raftStressCompute(mp *m) {
 	if gp := mp.curg; gp == getg() && !raftStressFreeWork.isActive {
 		raftStressSpend(raftStressWorkNs)
+		gp.raftStress.earlierBytes = 0
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt
 	}

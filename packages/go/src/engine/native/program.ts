@@ -45,6 +45,7 @@ export interface NativeTask {
   readonly isRace: boolean;
   readonly violationAt: number | undefined;
   readonly breakAt: EngineJob["breakAt"];
+  readonly chargedTurns: EngineJob["chargedTurns"];
 }
 
 /** A message from the main thread: a reason to stop the run, or the answer to its query. */
@@ -69,6 +70,9 @@ const notesQuery = "\x05";
 const verdictQuery = "\x04";
 /** The first byte of a query that precedes the change of a file; see writes_linux.go. */
 const pathQuery = "\x06";
+/** The query for the next of a job's `chargedTurns`; see work_linux.go. */
+const chargeQuery = "\x07";
+const unreachedTurn = 2 ** 31 - 1;
 
 /** The exit status of a program in which Go has found a data race. */
 const raceStatus = 66;
@@ -143,6 +147,7 @@ class Program {
   readonly #reached = new Set<number>();
   #watchdog: Watchdog | undefined;
   #reports = 0;
+  #givenTurns = 0;
   /** The report whose violation stopped the run; 0 for none. */
   #violationAt = 0;
   /** The report of the first violation, even if the run continues after it. */
@@ -213,12 +218,21 @@ class Program {
     } else if (query === notesQuery) {
       const { classes = 0, until = 0 } = this.#reader.wantedNotes?.(this.#stream.event) ?? {};
       this.#answer(classes, until);
+    } else if (query === chargeQuery) {
+      this.#answer(this.#nextChargedTurn());
     } else if (query === debuggerQuery) {
       this.#awaitDebugger(virtualMs);
     } else {
       this.#watchdog!.isPaused = true;
       this.#port.postMessage({ kind: "start", text: query } satisfies WorkerMessage);
     }
+  }
+
+  /** With 0, the run counts its own work. */
+  #nextChargedTurn(): number {
+    const { chargedTurns } = this.#task;
+    if (chargedTurns === undefined) return 0;
+    return chargedTurns[this.#givenTurns++] ?? unreachedTurn;
   }
 
   /** Without a path, the run only asks what its processes have written so far. */
@@ -369,6 +383,7 @@ class Program {
       ...this.#stream.switches.result(),
       ...(this.#stream.stacks.length > 0 && { stacks: `${Buffer.concat(this.#stream.stacks)}` }),
       hottestLoop: this.#stream.hottestLoop(),
+      chargedTurns: this.#stream.chargedTurns,
       reached: [...this.#reached],
     };
   }

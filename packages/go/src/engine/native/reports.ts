@@ -17,6 +17,7 @@ const kinds = {
   switch: 8,
   refusal: 9,
   loop: 10,
+  chargedTurn: 11,
 } as const;
 const headBytes = 16;
 /** Marks a kind whose upper 24 bits count the turns of goroutines since the previous report. */
@@ -29,7 +30,7 @@ const maxLength = 2 ** 29;
 /** Reports whether a report header is valid. */
 function isHeader(kind: number, length: number): boolean {
   if (kind === kinds.end) return length === 64;
-  if (kind === kinds.refusal) return length === 4;
+  if (kind === kinds.refusal || kind === kinds.chargedTurn) return length === 4;
   if (kind === kinds.numbers && length % 4 !== 0) return false;
   return kind >= kinds.text && kind <= kinds.loop && length >= 0 && length < maxLength;
 }
@@ -62,6 +63,7 @@ export class ReportStream {
   #eventOfReport = 0;
   readonly switches = new SwitchCollector();
   readonly stacks: Buffer[] = [];
+  readonly chargedTurns: number[] = [];
   /** The estimated iteration count of each loop, by source line. */
   readonly #iterations = new Map<string, number>();
   /** The latest end report. A program that exits while it prints stacks sends two. */
@@ -157,6 +159,7 @@ export class ReportStream {
         else if (kind === kinds.switch) this.switches.add(text(), virtualMs);
         else if (kind === kinds.refusal) this.limitErrno = words[start >> 2];
         else if (kind === kinds.loop) this.#loop(bytes(), virtualMs);
+        else if (kind === kinds.chargedTurn) this.chargedTurns.push(words[start >> 2]!);
         else this.whyRealTime = text();
       }
       offset = end;

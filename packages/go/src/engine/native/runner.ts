@@ -58,6 +58,7 @@ export class NativeRunner extends BaseRunner {
       isTrial: job.isTrial ?? false,
       violationAt: job.violationAt,
       breakAt: job.breakAt,
+      chargedTurns: job.chargedTurns,
       isRace: tests.hasRaceDetector,
     };
     const { port1, port2 } = new MessageChannel();

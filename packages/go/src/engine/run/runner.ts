@@ -62,6 +62,8 @@ export interface EngineJob {
    * machine. On the `slow` one it takes four times as long.
    */
   readonly machine?: "fast" | "slow" | undefined;
+  /** With code hooks, those of the run without them. Otherwise the run counts its own work. */
+  readonly chargedTurns?: EngineRun["chargedTurns"];
   /**
    * Where a native run waits for a debugger: at the last report up to an event, after a record of
    * its timeline, at the first report from a time on, at the first violation or test failure, or at
@@ -154,6 +156,8 @@ export interface EngineRun {
   readonly lastEvent?: number;
   /** The loop with the most iterations. Only native programs report it. */
   readonly hottestLoop?: HotLoop | undefined;
+  /** The turns of goroutines in which time passed for their earlier work; see work_linux.go. */
+  readonly chargedTurns?: readonly number[] | undefined;
   readonly traceHash?: string;
   /** The output has its own hash, because a run with more logging is still the same run. */
   readonly outputHash?: string | undefined;
