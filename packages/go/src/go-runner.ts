@@ -81,6 +81,11 @@ export class GoRunner {
     return this.#engine.files.warnings;
   }
 
+  /** These change whenever one of the user's files that runs get does. */
+  get fileVersions(): readonly string[] {
+    return [...this.#engine.files.entries.values()].map(({ version }) => version);
+  }
+
   get hasRaceDetector(): boolean {
     return this.#options.tests.hasRaceDetector;
   }

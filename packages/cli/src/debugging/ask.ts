@@ -8,8 +8,10 @@ import { logRequest, readHeader } from "../sessions/replay/log-request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";
 import { answer, caveats, type Format } from "./answer.ts";
-import { codeAnswer, codeTimeline } from "./code-question.ts";
+import { codeAnswer, codeTimeline, maxShortRun } from "./code-question.ts";
+import { LongRun } from "./long-run.ts";
 import { type LoggedRun, type LoggedTimeline, loggedRun } from "./of-log.ts";
+import { Progress } from "./progress.ts";
 import {
   asksAboutCode,
   namesEvent,
@@ -49,13 +51,26 @@ export async function ask(
     }
     return run;
   };
-  const record = async (scope: Scope) => (await open()).record(scope);
+  const isGo = header.options.go !== undefined;
+  // Only a Go run can take so long that a reader without a terminal would suspect a hang.
+  const showsProgress = !log.chosen.options.quiet && (isGo || process.stderr.isTTY);
+  const progress = new Progress(showsProgress ? notify : () => {});
+  const record = async (scope: Scope) => {
+    const opened = await open();
+    progress.activity = `replaying the run to record ${subjectOf(scope)}`;
+    return opened.record(scope);
+  };
+  let long: LongRun | undefined;
+  const recordPart = (part: Question): Promise<LoggedTimeline> => {
+    if (long !== undefined) return long.timelineFor(part);
+    return (part.code ? codeTimeline : timelineFor)(part, record, header.events);
+  };
   const parts = partsOf(question);
   const sharesScreen = parts.length > 1 && (question.around ?? question.code) !== undefined;
-  const answerPart = async (part: Question): Promise<readonly string[]> => {
-    const recorded = part.code
-      ? codeTimeline(part, record, header.events)
-      : timelineFor(part, record, header.events);
+  const answerPart = async (
+    part: Question,
+    recorded = recordPart(part),
+  ): Promise<readonly string[]> => {
     const timeline: LoggedTimeline = await recorded.catch((error: unknown) => {
       const hasLines = log.lines.length > 0 && (question.state ?? question.field) === undefined;
       if (!(error instanceof UserError) || !hasLines) throw error;
@@ -71,42 +86,57 @@ export async function ask(
     warn(`${shown}; these are the entries around it`);
     return answerPart({ ...part, code: undefined, around: part.code[0] });
   };
-  const answerAll = async () => {
-    const answers: (readonly string[])[] = [];
-    for (const part of parts)
-      answers.push(answers[0] && !format.isJson ? [""] : [], await answerPart(part));
+  const answerAll = async (first: Promise<LoggedTimeline>) => {
+    const answers = [await answerPart(parts[0]!, first)];
+    for (const part of parts.slice(1))
+      answers.push(format.isJson ? [] : [""], await answerPart(part));
     return answers.flat();
   };
   const askOther = (file: string, why: string) => {
     notify(`${why}, so this answer is about another run with the same failure: ${file}`);
+    progress.stop();
     return ask({ ...log, file }, question, format, output, signal);
   };
   try {
     // The lines of a TypeScript log may answer even if its run cannot be opened.
-    const opened = header.options.go === undefined ? undefined : await open();
+    const opened = isGo ? await open() : undefined;
+    progress.activity = "replaying the run to compare it with the log";
+    const outline = (header.events ?? 0) > maxShortRun ? await opened?.outline?.() : undefined;
+    long = outline && new LongRun(question, outline, record);
+    // This recording also shows whether hooks change the run. An error counts only if it is used.
+    const first = recordPart(parts[0]!);
+    await Promise.allSettled([first]);
+    signal.throwIfAborted();
+    progress.activity = "looking for the failure with the hooks that record your code";
     const other = await opened?.substitute?.(log.file, {
       asksAboutCode: asksAboutCode(question),
       asksAboutState: question.state !== undefined,
     });
-    if (other === undefined) return await answerAll();
+    if (other === undefined) return await answerAll(first);
     if (other.log === undefined) {
       warn(
         "the failure was not found again with the hooks that record your code; " +
           "to search for longer, run the test with --code-hooks",
       );
-      return await answerAll();
+      return await answerAll(first);
     }
     const needsOther = other.hasOwnStates ? question.code !== undefined : needsCodeHooks(question);
     // The number of an event means something else in another run.
     if (needsOther && !namesEvent(question)) return await askOther(other.log, other.why);
     warn(`${other.log} has the same failure with all of your code, but other events`);
-    return await answerAll();
+    return await answerAll(first);
   } finally {
+    progress.stop();
     await run?.close?.();
   }
 }
 
-/** Entries, code and states each need a recording of their own. */
+function subjectOf({ windows, code, query }: Scope): string {
+  if (code !== undefined) return "its code";
+  return windows.length === 0 && query !== undefined ? "what matches" : "its events";
+}
+
+/** Entries, code and states each have an answer of their own. */
 function partsOf(question: Question): readonly Question[] {
   const { state, around, topics, code } = question;
   const hasEntries = (around ?? topics) !== undefined || (state ?? code) === undefined;

@@ -1,6 +1,7 @@
 // Decides which events `logs --code` is about, and records their steps.
 import {
   codeView,
+  type EventWindow,
   hasWholeCalls,
   isChosen,
   matcher,
@@ -21,12 +22,12 @@ import { callJson, callLines, readSources, whyNoSource } from "./code-answer.ts"
 import { eventOf, lastEventOf, type Question } from "./question.ts";
 
 /** The events that are recorded before and after one that is asked for. A long call needs more. */
-const margins = { before: [100, 800, 6400], after: 20 };
+export const margins = { before: [100, 800, 6400], after: 20 };
 /** A call may wait from one event to another, so nearer ones are recorded as one stretch. */
 const maxGap = 400;
 
 /** Of a run with at most so many events, all writes are recorded, to say where fields were set. */
-const maxShortRun = 3000;
+export const maxShortRun = 3000;
 
 /** The lines of an answer. Only the decisions of the first event may fill the screen. */
 const screen = { alone: { room: 42, roomForFirst: 54 }, besideState: { room: 30 } };
@@ -34,29 +35,21 @@ const screen = { alone: { room: 42, roomForFirst: 54 }, besideState: { room: 30 
 /** A search shows the calls of this many events. */
 const maxFound = 4;
 
-interface CodeTimeline extends Timeline {
+export interface CodeTimeline extends Timeline {
   readonly asked?: readonly number[];
 }
 
 /** `length` is the number of events according to the log. */
 export async function codeTimeline<Recorded extends Timeline>(
-  { code = [], pinned = [], field, grep, servers }: Question,
+  question: Question,
   record: (scope: Scope) => Promise<Recorded>,
   length = 0,
 ): Promise<Recorded & CodeTimeline> {
-  let asked = code.filter((it) => it !== "end");
-  if ((field ?? grep) !== undefined || code.includes("end")) {
-    const query = (field ?? grep) === undefined ? undefined : { field, grep, servers };
-    const found = await record({ windows: [], query });
-    asked = code.map((moment) => eventOf(found, moment));
-    if (query) asked = lastMatches(found, query, asked[0]!);
-  }
+  const { pinned = [] } = question;
+  const asked = await askedEvents(question, record);
   let timeline: Recorded | undefined;
   for (const before of margins.before) {
-    const windows = windowsAround(asked, Math.max(before, maxGap), margins.after).map(
-      ([first, last]) =>
-        [Math.max(Math.min(...asked.filter((it) => it >= first)) - before, 0), last] as const,
-    );
+    const windows = codeWindows(asked, before);
     const query = length <= maxShortRun ? { topics: ["SETS"] } : undefined;
     const wider = await record({ windows, code: windows, query });
     if (wider.cutAt !== undefined) break;
@@ -72,6 +65,25 @@ export async function codeTimeline<Recorded extends Timeline>(
     if (withWrites.cutAt === undefined) timeline = withWrites;
   }
   return { ...timeline, asked };
+}
+
+/** A search and `end` need a recording. */
+export async function askedEvents(
+  { code = [], field, grep, servers }: Question,
+  record: (scope: Scope) => Promise<Timeline>,
+): Promise<readonly number[]> {
+  const query = (field ?? grep) === undefined ? undefined : { field, grep, servers };
+  if (query === undefined && code.every((moment) => moment !== "end")) return code;
+  const found = await record({ windows: [], query });
+  const events = code.map((moment) => eventOf(found, moment));
+  return query ? lastMatches(found, query, events[0]!) : events;
+}
+
+export function codeWindows(asked: readonly number[], before: number): readonly EventWindow[] {
+  return windowsAround(asked, Math.max(before, maxGap), margins.after).map(
+    ([first, last]) =>
+      [Math.max(Math.min(...asked.filter((it) => it >= first)) - before, 0), last] as const,
+  );
 }
 
 /** Returns the last events up to `end` that match, and prefers those in which something changed. */

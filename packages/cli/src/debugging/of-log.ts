@@ -1,8 +1,6 @@
 // Records the timeline of the run in a log.
 
-import { statSync } from "node:fs";
 import { type Scope, type Timeline, wholeRun } from "@raft-stress/harness/timeline";
-import { builtFile } from "../bundles.ts";
 import type { LogHeader } from "../results/log-file.ts";
 import { hasSameHashes } from "../results/run-result.ts";
 import type { OpenRequest } from "../running/request.ts";
@@ -13,7 +11,7 @@ import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { readCached, writeCached } from "./cache.ts";
 
 /** The run in a log. */
-export interface LoggedRun extends Pick<Recorder, "substitute"> {
+export interface LoggedRun extends Pick<Recorder, "substitute" | "outline"> {
   /** Throws UserError unless a replay is the same run as that in the log. */
   record(scope: Scope): Promise<LoggedTimeline>;
   close?(): Promise<void>;
@@ -49,8 +47,7 @@ export async function loggedRun(
   const subject = checkedRun(header, recorder);
   const isSlow = realMs >= cached.minRunMs && events <= realMs * cached.maxEventsPerMs;
   if (!isSlow || recorder.inputs === undefined) return subject;
-  const build = statSync(builtFile("cli", "command.cjs")).mtimeMs;
-  const key = [header, recorder.inputs(), process.cwd(), build];
+  const key = [header, recorder.inputs()];
   let whole = readCached(key);
   if (whole === undefined && (await recorder.fitsCache?.()) === false) return subject;
   return {
@@ -59,7 +56,6 @@ export async function loggedRun(
       // The steps of a whole run would be too many.
       if (scope.code !== undefined) return subject.record(scope);
       if (whole === undefined) {
-        if (process.stderr.isTTY) opened.output.notify("raft-stress: recording the run ...");
         whole = await subject.record({ ...wholeRun, waits: true });
         try {
           writeCached(key, whole);
@@ -77,6 +73,7 @@ export async function loggedRun(
 function checkedRun(header: LogHeader, recorder: Recorder): LoggedRun {
   return {
     close: async () => recorder.close?.(),
+    outline: async () => recorder.outline?.(),
     substitute: async (...asked) => recorder.substitute?.(...asked),
     async record(scope) {
       const { result, origin, timeline } = await recorder.record(scope);

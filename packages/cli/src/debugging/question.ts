@@ -27,7 +27,7 @@ export interface Question extends Omit<Query, "around"> {
 export type Moment = number | "end";
 
 /** The events that are recorded on each side of a moment, at first. Most have few entries. */
-const firstMargin = 400;
+export const firstMargin = 400;
 
 const hookTopics = ["SETS", "COND", "CHAN", "LINE"];
 const codeTopics = [...hookTopics, "SLOW"];

@@ -59,7 +59,9 @@ export interface Recorder {
   inputs?(): unknown;
   /** Whether a whole recording is small enough to be cached. */
   fitsCache?(): Promise<boolean>;
-  /** Returns undefined unless the question would be better answered by another run. */
+  /** Returns the landmarks of a plain Go test, if its run can be repeated. */
+  outline?(): Promise<Timeline | undefined>;
+  /** After a recording, returns the run that would answer the question better, if there is one. */
   substitute?(
     log: string,
     question: { readonly asksAboutCode: boolean; readonly asksAboutState: boolean },

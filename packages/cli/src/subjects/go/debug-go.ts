@@ -3,7 +3,6 @@
 import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
-import type { Variation } from "@raft-stress/go/variation";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeconds, shownPath } from "@raft-stress/harness/results";
 import { endless, placesOf } from "@raft-stress/harness/timeline";
@@ -131,7 +130,7 @@ async function hooksFor(goRuns: GoRuns, opened: OpenRequest, result: RunResult, 
   if (!recorded.isPlainTest) return undefined;
   const noCode = await recorded.whyNoCode();
   if (noCode !== undefined) opened.output.notify(`raft-stress: ${noCode.why}`);
-  return { codeHooks: noCode === undefined };
+  return recorded.jobWith(noCode === undefined);
 }
 
 /**
@@ -142,12 +141,12 @@ async function stopIn(
   event: number,
   run: Repeat,
   failure: RunFailure | undefined,
-  variation: Variation | undefined,
+  hooks: Partial<GoJob> | undefined,
 ): Promise<Partial<GoJob>> {
   // The window starts well before the event, because a handler may answer long after it began.
   const recordsWindow = {
     ...recording({ windows: [[Math.max(event - 5000, 0), Math.min(event + 500, endless)]] }),
-    ...(variation && { variation }),
+    ...hooks,
   };
   const recorded = await run(recordsWindow);
   const timeline = timelineOf(recorded);

@@ -11,6 +11,7 @@ import { hashesOf } from "../../process/sources.ts";
 import { openGo, sourcesOfModule } from "../go-suite.ts";
 import { type GoRuns, type GoSuite, repeater } from "../record-timeline.ts";
 import { findAgain, foundEarlier } from "./find-again.ts";
+import { KeptReplays } from "./kept-replays.ts";
 import { RecordedRun } from "./recorded-run.ts";
 
 /** The package is compiled only if a recording is needed. */
@@ -22,7 +23,7 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
   const plan = given.options.plan ?? header.plan;
   const opened = { ...given, isQuestion: true, options: { ...given.options, plan } };
   let suite: GoSuite | undefined;
-  let opening: Promise<{ goRuns: GoRuns; run: RecordedRun }> | undefined;
+  let opening: Promise<{ goRuns: GoRuns; run: RecordedRun; kept: KeptReplays }> | undefined;
 
   async function openSuite() {
     suite = await openGo(opened, go);
@@ -32,10 +33,12 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
         `logs: '${go}' does not run on the virtual clock here, so no replay is exact`,
       );
     await suite.select();
-    const repeat = await repeater(goRuns, opened.options, { job }, signal);
+    const kept = new KeptReplays(header, goRuns, opened);
+    const repeat = kept.around(await repeater(goRuns, opened.options, { job }, signal));
+    const isChangedByHooks = kept.earlierSearch() !== undefined;
     const hasCodeHooks = opened.options.codeHooks;
-    const original = { test, traceHash, outputHash, hasCodeHooks, repeat };
-    return { goRuns, run: new RecordedRun(goRuns, original) };
+    const original = { test, traceHash, outputHash, hasCodeHooks, isChangedByHooks, repeat };
+    return { goRuns, run: new RecordedRun(goRuns, original), kept };
   }
 
   function open() {
@@ -52,19 +55,23 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
     // Outside a lab, the number of events does not limit how much is written.
     fitsCache: async () => (await open()).goRuns.tests.isLab,
     close: async () => suite?.close(),
+    outline: async () => (await open()).run.outline(),
     async substitute(log, { asksAboutCode, asksAboutState }) {
-      const { goRuns, run } = await open();
+      const { goRuns, run, kept } = await open();
       // Real servers report their states without code hooks.
       const needsHooks = asksAboutCode || (asksAboutState && run.isPlainTest);
       if (!needsHooks) return undefined;
-      const noCode = await run.whyNoCode();
+      // The first recording of a plain test has tried the hooks, unless its run is not repeatable.
+      const noCode = run.isPlainTest ? run.knownNoCode : await run.whyNoCode();
       if (cause === undefined || !noCode?.hasOtherRuns) return undefined;
       // Otherwise the recording says what has changed since the log was written.
       if (!(await run.isRepeatable())) return undefined;
       const sought = { job, cause, log, runsToShowFix };
-      const found =
-        foundEarlier(goRuns, sought) ?? (await findAgain(goRuns, opened, sought, signal))?.log;
+      let found = foundEarlier(goRuns, sought);
+      if (found === undefined && kept.earlierSearch() !== "notFound")
+        found = (await findAgain(goRuns, opened, sought, signal))?.log;
       signal.throwIfAborted();
+      kept.keepSearch(found === undefined ? "notFound" : "found");
       return { why: noCode.why, log: found, hasOwnStates: !run.isPlainTest };
     },
     async record(scope) {
@@ -72,6 +79,11 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       const run = await recorded.record(scope);
       signal.throwIfAborted();
       if (run.corruption !== undefined) throw new Error(run.corruption);
+      if (run.stopped === "memory" && run.traceHash !== header.traceHash)
+        throw new UserError(
+          "logs: the run cannot be repeated exactly, because it reaches the memory limit at " +
+            "another event each time; the log has its output and its stacks",
+        );
       const { verdict, variableHashes, traceHash = "", events = run.wakeUps ?? 0 } = run;
       const hashes = { variableHashes, traceHash, outputHash: run.outputHash };
       const result = { job, ...verdict, ...hashes, events, seconds: 0, realMs: 0 };

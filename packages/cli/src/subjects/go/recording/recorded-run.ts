@@ -23,6 +23,8 @@ export interface OriginalRun {
   readonly outputHash: string | undefined;
   /** Whether it was made with --code-hooks. */
   readonly hasCodeHooks: boolean;
+  /** Whether the hooks are known to change it. */
+  readonly isChangedByHooks?: boolean;
   readonly repeat: Repeat;
 }
 
@@ -41,7 +43,11 @@ export class RecordedRun {
   readonly #original: OriginalRun;
   readonly #isLab: boolean;
   readonly #needsNumbering: boolean;
-  /** Repetitions without records, with code hooks and without. */
+  /** An outline saves a replay, but may make the race detector find another race. */
+  readonly #tracesOutline: boolean;
+  /** Undefined until a repetition has had hooks. */
+  #hooks: { readonly noCode: NoCode | undefined } | undefined;
+  /** Repetitions with at most an outline, with code hooks and without. */
   readonly #traced = new Map<boolean, Promise<Repetition>>();
   /** A log does not say whether its run was on the fast machine. */
   #machine: Pick<GoJob, "machine"> | undefined;
@@ -51,18 +57,37 @@ export class RecordedRun {
     this.#needsNumbering = runner.kindOf(original.test).numbersEventsLater === true;
     this.#isLab = tests.isLab && !this.#needsNumbering;
     this.isPlainTest = !this.#isLab && !this.#needsNumbering;
+    this.#tracesOutline = this.isPlainTest && !runner.hasRaceDetector;
+    if (original.isChangedByHooks) this.#hooks = { noCode: changedRun };
   }
 
   /** Builds the hooks and tries them. Returns undefined if the run's code can be recorded. */
   async whyNoCode(): Promise<NoCode | undefined> {
     if (this.#isLab) return undefined;
-    let hooked: Repetition;
+    if (this.#hooks === undefined) await this.#tryHooks(() => this.#trace(true));
+    return this.#hooks!.noCode;
+  }
+
+  /** Like `whyNoCode`, but only from the repetitions so far. */
+  get knownNoCode(): NoCode | undefined {
+    return this.#hooks?.noCode;
+  }
+
+  /** Learns from the first repetition with hooks. Returns it, unless they do not compile. */
+  async #tryHooks(repeat: () => Promise<Repetition>): Promise<Repetition | undefined> {
     try {
-      hooked = await this.#trace(true);
+      const hooked = await repeat();
+      this.#hooks ??= { noCode: await this.#whyUnusable(hooked) };
+      return hooked;
     } catch (error) {
       if (!(error instanceof CannotCompile)) throw error;
-      return { why: `your code cannot be recorded: ${whyNotCompiled(error)}`, hasOtherRuns: false };
+      const why = `your code cannot be recorded: ${whyNotCompiled(error)}`;
+      this.#hooks = { noCode: { why, hasOtherRuns: false } };
+      return undefined;
     }
+  }
+
+  async #whyUnusable(hooked: Repetition): Promise<NoCode | undefined> {
     if (this.#original.hasCodeHooks) return undefined;
     const same = await this.#asOriginal(hooked);
     if (same !== undefined) return undefined;
@@ -76,6 +101,23 @@ export class RecordedRun {
     return this.#hasSameTrace(await this.#trace(this.#original.hasCodeHooks));
   }
 
+  /** Returns the landmarks of a plain test, if its run can be repeated. */
+  async outline(): Promise<Timeline | undefined> {
+    if (!this.isPlainTest) return undefined;
+    const traced = await this.#trace(this.#original.hasCodeHooks);
+    if (!this.#hasSameTrace(traced)) return undefined;
+    const { hasCodeHooks } = this.#original;
+    return traced.timeline ?? (await this.#recordWith(hasCodeHooks, { windows: [] })).timeline;
+  }
+
+  /** Returns what a job needs to be the original run, with or without hooks. */
+  async jobWith(codeHooks: boolean): Promise<Partial<GoJob>> {
+    const variation = { codeHooks };
+    const addsHooks = this.isPlainTest && codeHooks && !this.#original.hasCodeHooks;
+    if (!addsHooks) return { variation };
+    return { variation, chargedTurns: (await this.#trace(false)).chargedTurns };
+  }
+
   /** The caller must compare the trace hash and the output hash with the original's. */
   async record(scope: Scope): Promise<GoRun> {
     const { hasCodeHooks } = this.#original;
@@ -87,9 +129,17 @@ export class RecordedRun {
       const run = await this.#trace(hasCodeHooks);
       return { ...run, timeline: timelineOf(run) };
     }
-    const noCode = await this.whyNoCode();
-    if (noCode !== undefined) return this.#recordWithoutCode(scope, noCode.why);
-    const run = await this.#recordWith(true, scope);
+    if (this.isPlainTest && !hasCodeHooks) {
+      const plain = await this.#trace(false);
+      if (!this.#hasSameTrace(plain)) return plain;
+    }
+    // Real servers need a trace with hooks anyway. For a plain test, this recording tries them.
+    const known = this.isPlainTest ? this.#hooks?.noCode : await this.whyNoCode();
+    if (known !== undefined) return this.#recordWithoutCode(scope, known.why);
+    const run = await this.#tryHooks(() => this.#recordWith(true, scope));
+    const { noCode } = this.#hooks!;
+    if (run === undefined || noCode !== undefined)
+      return this.#recordWithoutCode(scope, noCode!.why);
     const same = await this.#asOriginal(run);
     if (same !== undefined) return same;
     if (hasCodeHooks || run.stopped === "closed") return run;
@@ -115,15 +165,20 @@ export class RecordedRun {
 
   async #recordWith(codeHooks: boolean, scope: Scope): Promise<Repetition> {
     const traced = this.#needsNumbering ? await this.#trace(codeHooks) : undefined;
-    const job = { ...recording(scope), numbering: traced?.numbering, variation: { codeHooks } };
-    const run = await this.#repeat(job);
+    const job = { ...recording(scope), numbering: traced?.numbering };
+    const run = await this.#repeat({ ...job, ...(await this.jobWith(codeHooks)) });
     return { ...run, timeline: timelineOf(run) };
   }
 
   #trace(codeHooks: boolean): Promise<Repetition> {
-    if (!this.#traced.has(codeHooks))
-      this.#traced.set(codeHooks, this.#repeat({ isTraced: true, variation: { codeHooks } }));
+    if (!this.#traced.has(codeHooks)) this.#traced.set(codeHooks, this.#newTrace(codeHooks));
     return this.#traced.get(codeHooks)!;
+  }
+
+  async #newTrace(codeHooks: boolean): Promise<Repetition> {
+    const hasOutline = this.#tracesOutline && codeHooks === this.#original.hasCodeHooks;
+    const job = hasOutline ? recording({ windows: [] }) : { isTraced: true };
+    return this.#repeat({ ...job, ...(await this.jobWith(codeHooks)) });
   }
 
   async #repeat(job: Partial<GoJob>): Promise<Repetition> {
@@ -134,6 +189,9 @@ export class RecordedRun {
       this.#machine = {};
       return usual;
     }
+    // The fast machine does ten times the work, and only ever replaces these failures.
+    const kind = usual.verdict.failure?.kind;
+    if (kind !== "failed" && kind !== "timeout") return usual;
     const fast = await repeat({ ...job, machine: "fast" });
     if (!this.#hasSameTrace(fast)) return usual;
     this.#machine = { machine: "fast" };
