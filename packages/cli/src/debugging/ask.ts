@@ -57,7 +57,7 @@ export async function ask(
   const progress = new Progress(showsProgress ? notify : () => {});
   const record = async (scope: Scope) => {
     const opened = await open();
-    progress.activity = `replaying the run to record ${subjectOf(scope)}`;
+    progress.activity = `recording ${subjectOf(scope)}`;
     return opened.record(scope);
   };
   let long: LongRun | undefined;
@@ -132,8 +132,8 @@ export async function ask(
 }
 
 function subjectOf({ windows, code, query }: Scope): string {
-  if (code !== undefined) return "its code";
-  return windows.length === 0 && query !== undefined ? "what matches" : "its events";
+  if (code !== undefined) return "the code of the run";
+  return windows.length === 0 && query !== undefined ? "what matches in the run" : "the run";
 }
 
 /** Entries, code and states each have an answer of their own. */
