@@ -15,7 +15,7 @@ import { CodeSteps, type PathIn } from "./code-steps.ts";
 import { GoroutineWaits } from "./goroutine-waits.ts";
 import { type Attribution, Origins } from "./origins.ts";
 import { type ExecutionRecord, recordParser } from "./records.ts";
-import { noRecords, type WantedRecords, wantedRecords } from "./wanted-records.ts";
+import { noRecords, type WantedRecords, wantedRecords, wantsAny } from "./wanted-records.ts";
 
 /** The runtime asks again after so many events, and so learns when the timeline is full. */
 const eventsPerQuery = 500;
@@ -102,6 +102,8 @@ export class TimelineRecorder {
   wantedAt(event: number): WantedRecords {
     if (!this.isRecording || this.#builder.isFull) return noRecords;
     if (this.#wanted.until <= event) this.#wanted = wantedRecords(this.scope, event);
+    // The run waits for each answer, and cannot fill the timeline between its windows.
+    if (!wantsAny(this.#wanted)) return this.#wanted;
     const { classes, until } = this.#wanted;
     return { classes, until: Math.min(until, event + eventsPerQuery) };
   }

@@ -23,6 +23,9 @@ const classTopics = [
 const waits = 1 << classTopics.length;
 const [steps, laterSteps] = [2 * waits, 4 * waits];
 
+/** Reports whether a run writes more than the few records that every scope has. */
+export const wantsAny = ({ classes }: WantedRecords) => (classes & ~laterSteps) !== 0;
+
 /** Returns the window that has an event or follows it, and the event at which that changes. */
 function nextWindow(windows: readonly EventWindow[], event: number) {
   const position = windows.findIndex(([, last]) => event <= last);
