@@ -44,7 +44,7 @@ describe.runIf(has("linux", "go"))("through the command", { tags: "ci" }, () => 
     edit(log, /^real milliseconds: .*/m, "real milliseconds: 60000");
     const question = "--code end --state end";
     const first = await ask(log, question);
-    expect(first.stdout).toMatch(/label = "first".*server.served +20000/s);
+    expect(first.stdout).toMatch(/label = "first".*ready to run +serve/s);
     expect(first.replays).toBe(2);
     expect(await ask(log, question)).toEqual({ ...first, replays: 0 });
     expect((await ask(log, "--state 5000")).replays).toBe(1);
