@@ -5,6 +5,8 @@ import type { RunResult } from "../results/run-result.ts";
 export interface TracedJob extends Pick<RunResult, "job" | "variation"> {
   /** If the cause is a hang, the virtual time after which a run may be counted as one. */
   readonly hangsAfterMs?: number | undefined;
+  /** Whether it must be the same run as one that has been made without hooks. */
+  readonly isRepetition?: boolean;
 }
 
 export interface TracedRun {

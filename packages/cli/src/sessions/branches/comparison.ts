@@ -140,7 +140,7 @@ export class CauseComparison {
   async #traceOf({ job, variation, length, failure }: FailedRun, signal: AbortSignal) {
     const { source, test } = this.#parts;
     const run = await source.run(
-      { job: { ...job, test }, ...(variation && { variation }) },
+      { job: { ...job, test }, isRepetition: true, ...(variation && { variation }) },
       signal,
     );
     const isSame = run?.result.events === length && run.result.failure?.kind === failure?.kind;

@@ -89,6 +89,7 @@ function nextJob(gathered: Gathered, search: Search, mayForce: boolean): Planned
   const planned = (seed: string, origin: PlannedJob["origin"]): PlannedJob => ({
     job: { ...job, seed },
     origin,
+    isRepetition: origin === "known",
     hangsAfterMs,
   });
   // The groups grow side by side, because the budget may end at any time.

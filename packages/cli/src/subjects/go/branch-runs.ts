@@ -1,6 +1,6 @@
 // Runs a plain Go test with the hooks that record its code, which then note only its branches.
 import type { Options } from "../../options/table.ts";
-import type { BranchRuns } from "../../running/branch-runs.ts";
+import type { BranchRuns, TracedJob } from "../../running/branch-runs.ts";
 import type { Hangs } from "./hangs.ts";
 import type { GoRuns } from "./record-timeline.ts";
 import { hasNoVerdict } from "./virtual-runs.ts";
@@ -16,13 +16,25 @@ export function goBranchRuns(goRuns: GoRuns, test: string, options: Options, han
   const runs = goRuns.newRuns();
   // --slow-lines repeats a failure that has been explained already.
   const defaultMs = options.slowLines ? 0 : runner.kindOf(test).explainBudgetMs;
+  // Most tests allocate too little to have charged turns, and then one plain replay is enough.
+  let isCharged: boolean | undefined;
+  async function chargedTurnsOf(traced: TracedJob, signal: AbortSignal) {
+    const { job, variation, isRepetition, hangsAfterMs } = traced;
+    if (!isRepetition || variation?.codeHooks || options.codeHooks) return undefined;
+    if (isCharged === false) return undefined;
+    const how = { variation, signal, isTrial: true, hangsAfterMs };
+    const turns = await runs.runAndDiscard(job, how, ({ run }) => run.chargedTurns);
+    isCharged ??= turns !== undefined && turns.length > 0;
+    return turns;
+  }
   return {
     budgetMs: options.explainBudget ?? defaultMs,
     recordsTests: true,
     seedLike,
-    run(traced, signal) {
+    async run(traced, signal) {
+      const chargedTurns = await chargedTurnsOf(traced, signal);
       const variation = { ...traced.variation, codeHooks: true };
-      const how = { variation, signal, isTrial: true, notesBranches: true };
+      const how = { variation, signal, isTrial: true, notesBranches: true, chargedTurns };
       const execute = (hangsAfterMs: number | undefined) =>
         runs.runAndDiscard(traced.job, { ...how, hangsAfterMs }, (judged) => {
           const trace = judged.run.branches;
