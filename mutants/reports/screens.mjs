@@ -66,7 +66,8 @@ export async function answerTo(report, cwd) {
   const args = ["logs", ...words.map((word) => word.replaceAll("'", ""))];
   const { stdout, stderr, status } = await command(cwd, args);
   if (status !== 0) throw new Error(`${args.join(" ")} ended with status ${status}: ${stderr}`);
-  return stderr + stdout;
+  // The number of progress lines depends on the machine's speed.
+  return stderr.replaceAll(/^.* so far\) \.\.\.\n/gm, "") + stdout;
 }
 
 /**

@@ -26,7 +26,9 @@ async function next(command: string, cwd: string, env = {}) {
   const args = ["logs", log!, ...words(question!)];
   const { stdout, stderr, exitCode } = await start(args, { cwd, env });
   expect(exitCode, `${question}\n${stderr}`).toBe(0);
-  expect(`${stderr}\n${stdout}`.trim().split("\n").length, stdout).toBeLessThanOrEqual(60);
+  // The number of progress lines depends on the machine's speed.
+  const warnings = stderr.replaceAll(/^.* so far\) \.\.\.\n?/gm, "");
+  expect(`${warnings}\n${stdout}`.trim().split("\n").length, stdout).toBeLessThanOrEqual(60);
   return { report, question: question!, answer: stdout };
 }
 
@@ -52,6 +54,24 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     const { answer } = await next("--raft raft.ts TestInitialElection2A -n 1", cwd);
     expect(answer).toMatch(/args.lastLogIndex > lastIndex.* no: 0 > 0$/m);
     expect(answer).not.toContain("inspect");
+  });
+
+  it("shows a snapshot that was installed but not applied", async () => {
+    const restore = "this.#options.stateMachine.restore(data);\n      this";
+    const cwd = copyOf("examples/existing", "node.ts", restore, "\n      this");
+    const report = await failure("--raft raft.ts TestSnapshotInstallCrash2D -n 5", cwd);
+    expect(report).toMatch(/moved the start of its log from index \d+ to \d+ +node\.ts:/);
+  });
+
+  it("shows the write of an entry that a restart has lost", async () => {
+    const cwd = copyOf(
+      "examples/lab-style",
+      "log.ts",
+      "this.ends.length = this.entries.length;",
+      "",
+    );
+    const report = await failure("--raft raft.ts TestPersist22C -n 5", cwd);
+    expect(report).toMatch(/replaced its entry (\d+) of term .* restarted without entry \1 /s);
   });
 
   it("shows the wrong majority of an adapted Raft", async () => {
