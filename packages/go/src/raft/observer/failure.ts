@@ -1,14 +1,18 @@
 // Describes a violation in a hand-written Raft, with the lines that wrote the state.
+import assert from "node:assert/strict";
 import type { ShownEvent } from "@raft-stress/harness";
-import type { Evidence } from "@raft-stress/harness/failure";
+import type { Evidence, NewFailure } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
-import type { StateName } from "../../raft/state-names.ts";
-import { lineOf } from "../../verdict/frames.ts";
+import { functionOf, lineOf } from "../../verdict/frames.ts";
 import { stackSites } from "../../verdict/sites.ts";
-import type { ClusterFailure } from "../failure.ts";
-import { functionOf } from "../libraries/sites.ts";
+import type { StateName } from "../state-names.ts";
 import type { StateReading } from "./confirmation.ts";
 import type { NumberedWrite, WriteHistory } from "./history.ts";
+
+export type StateFailure = NewFailure & {
+  /** Whether the server has restarted without something that it needed. */
+  readonly isByRestart: boolean;
+};
 
 const namesByPart: Readonly<Record<string, StateName>> = {
   role: "Role",
@@ -24,17 +28,20 @@ export function failureOf(
   { details, message }: InvariantViolation,
   history: WriteHistory,
   reading: StateReading,
-): ClusterFailure {
+): StateFailure {
   const reason = message.slice(`${details.property}: `.length);
-  const last = details.evidence.at(-1)!;
-  const culprit = writeBehind(last, history)!;
-  const isRestart = history.updateAt(last.server!, last.event).some(({ isStart }) => isStart);
+  const last = details.evidence.at(-1);
+  assert(last?.server !== undefined, "a violation must end with an event of a server");
+  const culprit = writeBehind(last, history);
+  assert(culprit !== undefined, "that event must be a write");
+  const isRestart = history.updateAt(last.server, last.event).some(({ isStart }) => isStart);
   const lost = details.symptom?.lost;
   // The code that loads a state is rarely the code that has failed to save it. The id has no line
   // number, so that an accepted failure survives edits.
   let component = callsOf(culprit)[0];
   let cause = component === undefined ? details.cause : `${details.cause} in ${component}`;
-  if (isRestart || lost !== undefined) {
+  const isByRestart = isRestart || lost !== undefined;
+  if (isByRestart) {
     component = lost === undefined ? "restart" : `restart (lost ${lost})`;
     cause = `${details.cause} by a ${component}`;
   }
@@ -55,7 +62,7 @@ export function failureOf(
     explanation: { sentence: reason, facts, steps: steps.sort((a, b) => a.event - b.event) },
     observed: { field: name && reading.fields[name], hasCode: true },
     sites: isRestart ? [] : stackSites(culprit.write.stack),
-    suspectDisks: isRestart || lost !== undefined ? [{ server: details.server!, sinceMs: 0 }] : [],
+    isByRestart,
   };
 }
 

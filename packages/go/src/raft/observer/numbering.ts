@@ -1,7 +1,7 @@
 // Gives the entries of a server's slice the indices of the paper, which begin at 1.
 import { formatSeconds } from "@raft-stress/harness/results";
-import type { LogChange } from "../../raft/event.ts";
 import { lineOf } from "../../verdict/frames.ts";
+import type { LogChange } from "../event.ts";
 import type { StateImage } from "./image.ts";
 import type { Element, Write } from "./reports.ts";
 
@@ -65,7 +65,7 @@ export class LogNumbering {
   /** Returns how an update has changed the log. Throws UncertainLog. */
   changeOf(image: StateImage, isFirst: boolean): LogChange {
     const { dummies, indexShift, hasHashes } = this.#conventions;
-    const { server, snapshot, atMs } = image.latest!;
+    const { server, snapshot, atMs } = image.state;
     const before = isFirst ? undefined : this.#ranges.get(server);
     const range = this.#rangeOf(image, before);
     const { first, baseIndex } = range;
@@ -99,7 +99,7 @@ export class LogNumbering {
 
   /** Returns the last index as the server numbers it; undefined if that is uncertain. */
   ownLastIndexOf(image: StateImage, isFirst: boolean): number | undefined {
-    const before = isFirst ? undefined : this.#ranges.get(image.latest!.server);
+    const before = isFirst ? undefined : this.#ranges.get(image.state.server);
     // The server is within a compaction or a truncation.
     if (!isFirst && image.update.beforeCut !== undefined) return undefined;
     try {
@@ -110,9 +110,16 @@ export class LogNumbering {
     }
   }
 
+  /** Returns undefined if the log lacks the entry, or if that is uncertain. */
+  termAt({ latest, elements, update }: StateImage, index: number): number | undefined {
+    const range = latest && this.#ranges.get(latest.server);
+    if (range === undefined || update.beforeCut !== undefined) return undefined;
+    return elements[index - range.first]?.term;
+  }
+
   #rangeOf(image: StateImage, before: LogRange | undefined): LogRange {
     const { elements } = image;
-    const covered = this.#coveredBy(image.latest!.snapshot);
+    const covered = this.#coveredBy(image.state.snapshot);
     const first =
       this.#conventions.indexShift === undefined
         ? this.#firstByPosition(image, covered, before)
