@@ -6,8 +6,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"go/token"
-	"go/types"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -52,7 +50,8 @@ func observeAllFields(m *module) {
 	if len(m.structs) == 0 {
 		return
 	}
-	hooks := stateHooks{m.structs[0].Obj(), map[token.Pos]int{}, map[*types.TypeName]bool{}}
+	hooks := newStateHooks()
+	hooks.addRoot(m.structs[0].Obj())
 	for field := range m.written {
 		hooks.fields[field] = 0
 	}

@@ -21,8 +21,8 @@ type goldenCase struct {
 	// The golden files are testdata/DIRECTORY/PACKAGE/FILE.VARIANT.golden.
 	directory, variant string
 	// The keys of the placers, by the name of their package.
-	helpers                        map[string][]string
-	hasPlan, hasState, hasRecorder bool
+	helpers                                  map[string][]string
+	hasPlan, hasState, hasTrial, hasRecorder bool
 	// Every statement has a step, and these would hide the other hooks.
 	showsSteps bool
 }
@@ -30,6 +30,7 @@ type goldenCase struct {
 func inRaft(helper string) map[string][]string { return map[string][]string{"raft": {helper}} }
 
 var goldenCases = []goldenCase{
+	{directory: "candidates", variant: "state", hasState: true, hasTrial: true},
 	{directory: "lab", variant: "server", hasPlan: true, helpers: map[string][]string{
 		"labgob": {"codec"}, "labrpc": {"network"}, "raft": {"server"},
 	}},
@@ -77,7 +78,7 @@ func (c goldenCase) request(exports map[string]string) (request Request) {
 		request.PlanTests = map[string][]string{raft: {"TestPlanX"}}
 	}
 	if c.hasState {
-		request.State = &StateRequest{Observer: observerPath}
+		request.State = &StateRequest{Observer: observerPath, HasTrial: c.hasTrial}
 	}
 	if c.hasRecorder {
 		request.Recorder = recorderRequest(request.Folders, exports)

@@ -202,7 +202,7 @@ func declareNodes(f *File, raft *stateSearch) {
 		return
 	}
 	nameOf := func(t *types.TypeName) string { return t.Pkg().Name() + "." + t.Name() }
-	onPath := newStateHooks(raft).fields
+	onPath := stateHooksOf(raft).fields
 	var parts []string
 	for _, each := range raft.structs {
 		for i, fields := 0, structOf(each); i < fields.NumFields(); i++ {

@@ -17,6 +17,8 @@ type StateRequest struct {
 		Own    string
 		Values []string
 	}
+	// Whether a trial run can choose among candidates.
+	HasTrial bool
 }
 
 // StateLayout is described in src/raft/state-layout.ts.
@@ -27,6 +29,9 @@ type StateLayout struct {
 	roleValues
 	Members  [][]string `json:"members,omitempty"`
 	Commands []string   `json:"commands,omitempty"`
+	// Only with a trial run.
+	Candidates []NodeCandidate `json:"candidates,omitempty"`
+	Nameable   []string        `json:"nameable,omitempty"`
 }
 
 // A stateSearch examines one struct.
@@ -42,18 +47,28 @@ type stateSearch struct {
 var figure2Parts = []statePart{termPart, rolePart, votePart, commitPart, logPart}
 
 // findState returns nil if no struct resembles a Raft.
-func findState(m *module, request *StateRequest, score func(*stateSearch) int) (best *stateSearch) {
+func findState(m *module, request *StateRequest, score func(*stateSearch) int) *stateSearch {
+	if ranked := rankStates(m, request, score); len(ranked) > 0 {
+		return ranked[0]
+	}
+	return nil
+}
+
+// rankStates returns the structs that resemble a Raft, the best first.
+func rankStates(m *module, request *StateRequest, score func(*stateSearch) int) []*stateSearch {
+	var ranked []*stateSearch
 	for _, root := range m.structs {
 		if root.NumMethods() == 0 {
 			continue
 		}
 		s := &stateSearch{module: m, StateRequest: request, root: root, paths: m.pathsFrom(root)}
 		s.search()
-		if s.resemblesRaft() && (best == nil || score(s) > score(best)) {
-			best = s
+		if s.resemblesRaft() {
+			ranked = append(ranked, s)
 		}
 	}
-	return best
+	sort.SliceStable(ranked, func(i, j int) bool { return score(ranked[i]) > score(ranked[j]) })
+	return ranked
 }
 
 func (s *stateSearch) has(part statePart) bool { return len(s.found[part.name]) > 0 }
@@ -92,11 +107,15 @@ func (s *stateSearch) weight(path fieldPath) int {
 	return 300
 }
 
-func (s *stateSearch) search() {
+func (s *stateSearch) reset() {
 	s.found = map[string][]fieldPath{}
 	s.layout = StateLayout{
 		Root: s.root.Obj().Name(), Paths: map[string][][]string{}, Guesses: map[string]string{},
 	}
+}
+
+func (s *stateSearch) search() {
+	s.reset()
 	for _, part := range []statePart{termPart, votePart, commitPart} {
 		s.choose(part, s.candidates(part, s.mutablePaths()))
 	}
@@ -147,8 +166,11 @@ func (s *stateSearch) rank(part statePart, path fieldPath) int {
 	if part.name == rolePart.name && hasLeader(s.constantsOf(path.leaf())) {
 		return len(part.usual)
 	}
+	if part.name == rolePart.name && s.hasRoleTypes(path.leaf().Type()) {
+		return len(part.usual)
+	}
 	if part.name == "SnapshotIndex" && vagueOffsetName.MatchString(nameKey(path.leaf().Name())) {
-		if s.isBesideLog(path) {
+		if s.has(logPart) && s.isBesideLog(path) {
 			return len(part.usual)
 		}
 	}
@@ -230,21 +252,27 @@ func (s *stateSearch) searchRole() {
 	if _, isKnown := s.rolesOf(guessed.leaf(), nil); isKnown {
 		return
 	}
-	values := ":LEADER:CANDIDATE"
-	// Roles are usually declared in the order follower, candidate, leader.
-	if constants := s.constantsOf(guessed.leaf()); len(constants) >= 3 {
-		values = ":" + constants[2].Name() + ":" + constants[1].Name()
+	values := s.guessedRoles(guessed.leaf())
+	if values == nil {
+		values = []string{"LEADER", "CANDIDATE"}
 	}
-	s.layout.Guesses[rolePart.name] += values
+	s.layout.Guesses[rolePart.name] += ":" + strings.Join(values, ":")
 }
 
-func (s *stateSearch) searchLog() {
+func (s *stateSearch) hasSplitLog() bool {
 	for _, path := range s.paths {
 		// As in etcd, such a log has two parts, and neither is complete. A number only marks a
 		// place in a whole log.
 		if nameKey(path.leaf().Name()) == "unstable" && !s.isNumber(path.leaf()) {
-			return
+			return true
 		}
+	}
+	return false
+}
+
+func (s *stateSearch) searchLog() {
+	if s.hasSplitLog() {
+		return
 	}
 	var logs []fieldPath
 	for _, path := range s.candidates(logPart, s.mutablePaths()) {
@@ -258,8 +286,10 @@ func (s *stateSearch) searchLog() {
 		}
 		return
 	}
-	s.choose(logPart, logs)
-	fields := s.entryPaths(logs[0])
+	s.chooseLog(logs)
+}
+
+func (s *stateSearch) chooseEntry(fields []fieldPath) {
 	s.choose(entryTermPart, s.candidates(entryTermPart, fields))
 	s.choose(entryIndexPart, s.candidates(entryIndexPart, fields))
 	for _, path := range fields {
@@ -267,6 +297,11 @@ func (s *stateSearch) searchLog() {
 			s.layout.Commands = append(s.layout.Commands, path.String())
 		}
 	}
+}
+
+func (s *stateSearch) chooseLog(logs []fieldPath) {
+	s.choose(logPart, logs)
+	s.chooseEntry(s.entryPaths(logs[0]))
 	snapshot := snapshotPart(s.has(entryIndexPart))
 	starts := s.candidates(snapshot, s.mutablePaths())
 	// A field beside the entries changes together with them.

@@ -12,12 +12,14 @@ type statePart struct {
 	// As in --go-names.
 	name string
 	// A field with a usual name is read, the first pattern being the best. One that only resembles
-	// the part is suggested to the user.
+	// the part is read only if a trial run supports that.
 	usual     []*regexp.Regexp
 	resembles *regexp.Regexp
 	// Matches the paths of copies, and of other things with the same names.
 	excluded *regexp.Regexp
-	hasType  func(*module, *types.Var) bool
+	// Words in a resembling name that make it something else, which a trial run cannot tell apart.
+	lookalikes string
+	hasType    func(*module, *types.Var) bool
 }
 
 func endings(patterns ...string) (compiled []*regexp.Regexp) {
@@ -39,33 +41,37 @@ var (
 	inCopyOrSnapshot = regexp.MustCompile(copyWords + `|snap`)
 
 	termPart = statePart{
-		name:      "CurrentTerm",
-		usual:     endings(`(current|curr?)term`, `(my|election)?term(num|number|id)?`),
-		resembles: regexp.MustCompile(`term|epoch|ballot|generation|round|view|era$`),
-		excluded:  inCopyOrSnapshot,
-		hasType:   (*module).isNumber,
+		name:       "CurrentTerm",
+		usual:      endings(`(current|curr?)term`, `(my|election)?term(num|number|id)?`),
+		resembles:  regexp.MustCompile(`term|epoch|ballot|generation|round|view|era$`),
+		lookalikes: `log|entry|vote|commit|appl|includ|lead|conf`,
+		excluded:   inCopyOrSnapshot,
+		hasType:    (*module).isNumber,
 	}
 	votePart = statePart{
-		name:      "VotedFor",
-		usual:     endings(`(last)?voted?for(id|node|peer)?`, `(last|current|my)?voted?(to|id)?`),
-		resembles: regexp.MustCompile(`vot|ballot|chosen|support|backed`),
-		excluded:  inCopyOrSnapshot,
-		hasType:   (*module).isID,
+		name:       "VotedFor",
+		usual:      endings(`(last)?voted?for(id|node|peer)?`, `(last|current|my)?voted?(to|id)?`),
+		resembles:  regexp.MustCompile(`vot|ballot|chosen|support|backed`),
+		lookalikes: `votes$|votes(rec|grant)|voters|count|term|time|pre`,
+		excluded:   inCopyOrSnapshot,
+		hasType:    (*module).isID,
 	}
 	rolePart = statePart{
 		name: "Role",
 		usual: endings(`(current|curr?|node|raft|server|my)?(role|state)`,
 			`(current|curr?|node|raft|server)?(status|mode|type)`, `isleader`),
-		resembles: regexp.MustCompile(`role|state|status|mode|lead|master|primary`),
-		excluded:  inCopyOrSnapshot,
-		hasType:   (*module).mayBeRole,
+		resembles:  regexp.MustCompile(`role|state|status|mode|lead|master|primary`),
+		lookalikes: `(leader|master|primary)(id|addr)|transfer|term|vote|index|count|date|time`,
+		excluded:   inCopyOrSnapshot,
+		hasType:    (*module).mayBeRole,
 	}
 	commitPart = statePart{
-		name:      "CommitIndex",
-		usual:     endings(`commit`+indexWord, `(last)?commit(t?ed)?(log)?(index|idx|length|len)?`),
-		resembles: regexp.MustCompile(`commit|decided|stable`),
-		excluded:  inCopyOrSnapshot,
-		hasType:   (*module).isNumber,
+		name:       "CommitIndex",
+		usual:      endings(`commit`+indexWord, `(last)?commit(t?ed)?(log)?(index|idx|length|len)?`),
+		resembles:  regexp.MustCompile(`commit|decided|stable`),
+		lookalikes: `term|conf|lead|next|uncommit`,
+		excluded:   inCopyOrSnapshot,
+		hasType:    (*module).isNumber,
 	}
 	logPart = statePart{
 		name:      "Log",
@@ -94,6 +100,12 @@ var (
 		`|log\.?(offset|base|start|first)|` + indexWord + `offset`
 	// These mean the log's start only beside its entries.
 	vagueOffsetName = regexp.MustCompile(`^(offset|base|first|start)$`)
+
+	// A store may keep entries that the snapshot covers, so its first index is of no use.
+	storeSnapshotPart = statePart{
+		name: "SnapshotIndex", usual: endings(snapshotNames), excluded: inCopy,
+		hasType: (*module).isNumber,
+	}
 
 	membersName = endings(`\w*(peers|members|voters|nodes|servers|peerids|peeraddrs)|cluster`)[0]
 	// Such collections fill up as the peers are contacted.

@@ -105,6 +105,27 @@ func (m *module) rolesOf(field *types.Var, given []string) (roleValues, bool) {
 	return values, len(given) > 0 || hasLeader(constants) || mayHoldName && len(constants) == 0
 }
 
+// guessedRoles returns the constants of a leader and a candidate, or nil. Roles are usually
+// declared in the order follower, candidate, leader.
+func (m *module) guessedRoles(field *types.Var) []string {
+	constants := m.constantsOf(field)
+	if len(constants) < 3 {
+		return nil
+	}
+	return []string{constants[2].Name(), constants[1].Name()}
+}
+
+// hasRoleTypes reports whether an interface has one implementation for each role.
+func (m *module) hasRoleTypes(role types.Type) bool {
+	roles := keySet{}
+	for _, each := range m.implementations(role) {
+		if match := roleConstant.FindStringSubmatch(nameKey(each.Obj().Name())); match != nil {
+			roles[match[1]] = true
+		}
+	}
+	return len(roles) == 3
+}
+
 func (m *module) hasLeaderType(role types.Type) bool {
 	for _, each := range m.implementations(role) {
 		if strings.Contains(nameKey(each.Obj().Name()), "leader") {

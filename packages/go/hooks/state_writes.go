@@ -47,39 +47,83 @@ func fieldIn(p *Package, target ast.Expr) *types.Var {
 
 // stateHooks knows which writes concern the state.
 type stateHooks struct {
-	root *types.TypeName
+	// The structs that may have the state, each with its position among the candidates.
+	roots map[*types.TypeName]int
 	// The flags for each field on a path to the state.
 	fields map[token.Pos]int
 	// The types of these fields, which may be written through a pointer.
 	types map[*types.TypeName]bool
+	// The number of candidates for the vote.
+	votes  int
+	stores map[*logStore]bool
 }
 
 func placeState(packages []*Package, request *StateRequest) {
 	m := newModule(packages)
-	search := findState(m, request, (*stateSearch).score)
-	if search == nil {
+	ranked := rankStates(m, request, (*stateSearch).score)
+	if len(ranked) == 0 {
 		return
 	}
-	hooks := newStateHooks(search)
+	search := ranked[0]
+	hooks := newStateHooks()
+	if request.HasTrial {
+		search.layout.Candidates = nodeCandidates(ranked)
+		search.layout.Nameable = search.nameableParts()
+		for _, node := range search.layout.Candidates {
+			hooks.addCandidate(node)
+		}
+	} else if search.isReadable() {
+		hooks = stateHooksOf(search)
+	}
 	for _, f := range m.files {
 		f.pkg.helper = "state"
-		if search.isReadable() {
-			hooks.placeIn(f, request.Observer)
-		}
-		if f.contains(hooks.root.Pos()) {
+		hooks.placeIn(f, request.Observer)
+		if f.contains(search.root.Obj().Pos()) {
 			f.placed("layout", f.tree)
 			f.state = &search.layout
 		}
 	}
 }
 
-func newStateHooks(search *stateSearch) *stateHooks {
-	root := search.root.Obj()
-	h := &stateHooks{root, map[token.Pos]int{}, map[*types.TypeName]bool{root: true}}
-	for part, paths := range search.found {
+func newStateHooks() *stateHooks {
+	return &stateHooks{
+		roots: map[*types.TypeName]int{}, fields: map[token.Pos]int{},
+		types: map[*types.TypeName]bool{}, stores: map[*logStore]bool{},
+	}
+}
+
+// stateHooksOf is for the fields that the names alone have chosen.
+func stateHooksOf(search *stateSearch) *stateHooks {
+	h := newStateHooks()
+	h.addRoot(search.root.Obj())
+	h.addFields(search.found)
+	return h
+}
+
+func (h *stateHooks) addCandidate(node NodeCandidate) {
+	h.addRoot(node.search.root.Obj())
+	for _, candidates := range node.Parts {
+		for _, each := range candidates {
+			h.addFields(each.found)
+			if each.store != nil {
+				h.stores[each.store] = true
+			}
+		}
+	}
+}
+
+func (h *stateHooks) addRoot(root *types.TypeName) {
+	position := len(h.roots)
+	h.roots[root] = position
+	h.types[root] = true
+}
+
+func (h *stateHooks) addFields(found map[string][]fieldPath) {
+	for part, paths := range found {
 		flags := 0
 		if part == votePart.name {
 			flags = assignsVote
+			h.votes++
 		}
 		for _, path := range paths {
 			for _, field := range path {
@@ -90,7 +134,6 @@ func newStateHooks(search *stateSearch) *stateHooks {
 			}
 		}
 	}
-	return h
 }
 
 // typeNameOf returns nil unless t is a named type, or a pointer to one.
@@ -106,6 +149,9 @@ func typeNameOf(t types.Type) *types.TypeName {
 
 func (h *stateHooks) placeIn(f *File, observer string) {
 	before := len(f.hooks)
+	for store := range h.stores {
+		store.placeIn(f)
+	}
 	ast.Inspect(f.tree, func(node ast.Node) bool {
 		h.place(f, node)
 		return true
@@ -141,19 +187,33 @@ func (h *stateHooks) place(f *File, node ast.Node) {
 
 func (h *stateHooks) placeEnter(f *File, method *ast.FuncDecl) {
 	receiver := method.Recv.List[0].Type
-	if is[*ast.StarExpr](receiver) && typeNameOf(f.pkg.info.TypeOf(receiver)) == h.root {
-		f.begin("enter", method.Body, "raftStressState.Enter(%s)", f.names(method.Recv)[0])
+	position, isRoot := h.roots[typeNameOf(f.pkg.info.TypeOf(receiver))]
+	if !isRoot || !is[*ast.StarExpr](receiver) {
+		return
 	}
+	hook := fmt.Sprintf("raftStressState.Enter(%s)", f.names(method.Recv)[0])
+	if len(h.roots) > 1 {
+		hook = fmt.Sprintf("if raftStressState.Root == %d { %s }", position, hook)
+	}
+	f.begin("enter", method.Body, "%s", hook)
 }
 
 // placeMade skips an empty literal, which may only assert that the type has an interface.
 func (h *stateHooks) placeMade(f *File, address *ast.UnaryExpr) {
 	literal, ok := address.X.(*ast.CompositeLit)
-	if !ok || len(literal.Elts) == 0 || typeNameOf(f.pkg.info.TypeOf(literal)) != h.root {
+	if !ok || len(literal.Elts) == 0 {
+		return
+	}
+	position, isRoot := h.roots[typeNameOf(f.pkg.info.TypeOf(literal))]
+	if !isRoot {
 		return
 	}
 	f.placed("made", address)
-	f.insert(address.Pos(), "raftStressState.Made(")
+	if len(h.roots) > 1 {
+		f.insert(address.Pos(), "raftStressState.MadeAs(%d, ", position)
+	} else {
+		f.insert(address.Pos(), "raftStressState.Made(")
+	}
 	f.insertFirst(address.End(), ").(*"+types.ExprString(literal.Type)+")")
 }
 
@@ -193,12 +253,20 @@ func (h *stateHooks) placeWrote(f *File, statement ast.Stmt) {
 func (h *stateHooks) hookFor(f *File, statement ast.Stmt) string {
 	isWrite := false
 	flags := 0
+	voteFlags := ""
 	inspectOwn(statement, func(node ast.Node) {
 		for _, write := range stateWritesOf(f.pkg, node) {
-			if more, ok := h.flagsOf(f.pkg, write); ok {
-				isWrite = true
-				flags |= more
+			more, isState := h.flagsOf(f.pkg, write)
+			if !isState {
+				continue
 			}
+			if more&assignsVote != 0 && h.votes > 1 {
+				more &^= assignsVote
+				name := fieldIn(f.pkg, write.target).Name()
+				voteFlags += fmt.Sprintf("|raftStressState.VoteFlag(%q)", name)
+			}
+			isWrite = true
+			flags |= more
 		}
 	})
 	if !isWrite {
@@ -206,7 +274,7 @@ func (h *stateHooks) hookFor(f *File, statement ast.Stmt) string {
 	}
 	f.placed("wrote", statement)
 	line := f.pkg.positions.Position(statement.Pos()).Line
-	return fmt.Sprintf("raftStressState.Wrote(%d, %d)", line, flags)
+	return fmt.Sprintf("raftStressState.Wrote(%d, %d%s)", line, flags, voteFlags)
 }
 
 func (h *stateHooks) flagsOf(p *Package, write write) (flags int, isState bool) {

@@ -38,3 +38,14 @@ func Caller(int) (uintptr, string, int, bool)                  { return 0, "", 0
 func Enter(any)            {}
 func Made(literal any) any { return literal }
 func Wrote(int, int)       {}
+
+var Root, Store int
+
+func MadeAs(_ int, literal any) any  { return literal }
+func VoteFlag(string) int            { return 0 }
+func BeginAppend(_, entries any) any { return entries }
+func EndAppend(any, *error)          {}
+func BeginDelete() bool              { return true }
+func EndDelete(bool)                 {}
+func StoreVersion() int              { return 0 }
+func SawLast(any, int, any, *error)  {}
