@@ -68,6 +68,8 @@ type StateEvent =
   | Event<"members", { members: Members }>
   /** A write to the log has returned an error, so the server may not know its own log. */
   | Event<"storageFailed">
+  /** Between these two, the server's log may differ from what was observed. */
+  | Event<"logInDoubt" | "logKnown">
   /** The server is down, and will restart with lost or altered data. */
   | Event<"damaged">;
 

@@ -17,6 +17,8 @@ import { checkedWith, type StateGaps, stateInvariants } from "./state-invariants
 
 const emptyState = { term: 0, votedFor: undefined, snapshot: { index: 0, term: 0 }, entries: [] };
 
+const storeInDoubt = "a check depended on entries that a store may have deleted or restored unseen";
+
 const commandOf = (hash: number) => `data hash ${hash.toString(16)}`;
 
 /**
@@ -36,6 +38,8 @@ export class StateChecks implements CheckedRun {
   readonly #states: StateMonitor;
   readonly #elections: StateElections;
   readonly #views: ServerView[] = [];
+  /** The servers whose logs may differ from their views. */
+  readonly #doubted = new Set<number>();
 
   /** The caller may change `gaps` during the run. */
   constructor(servers: number, gaps: StateGaps, report: ViolationReport) {
@@ -54,7 +58,14 @@ export class StateChecks implements CheckedRun {
   fail(thrown: unknown): void {
     if (!(thrown instanceof InvariantViolation)) throw thrown;
     const kind = thrown.details.symptom?.kind;
-    if (checkedWith(this.#gaps).some((key) => key === kind)) this.#report(thrown);
+    const isAmong = (keys: readonly string[]) => keys.some((key) => key === kind);
+    if (!isAmong(checkedWith(this.#gaps))) return;
+    const needsLog = !isAmong(checkedWith({ log: storeInDoubt }));
+    const { server } = thrown.details;
+    assert(server !== undefined, "a violation must accuse a server");
+    // The monitors have recorded the doubtful log, so their later findings are unreliable too.
+    if (needsLog && this.#doubted.has(server)) this.#gaps.log = storeInDoubt;
+    else this.#report(thrown);
   }
 
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
@@ -77,8 +88,13 @@ export class StateChecks implements CheckedRun {
     if (event.type === "unsettled") {
       record.mayHaveUnseenEntries ||= event.hasChangedLog || event.isLoading;
       this.#elections.seen(event);
+    } else if (event.type === "logInDoubt") {
+      this.#doubted.add(event.server);
+      record.mayHaveUnseenEntries = true;
+    } else if (event.type === "logKnown") {
+      this.#doubted.delete(event.server);
     } else if (event.type === "settled") {
-      record.mayHaveUnseenEntries = false;
+      record.mayHaveUnseenEntries = this.#doubted.has(event.server);
       if (event.isFirst) this.#loaded(record, event);
       else this.#updated(record, event);
     }
@@ -174,6 +190,8 @@ export class StateChecks implements CheckedRun {
     let first = log.from;
     while (first <= view.lastIndex && view.termAt(first) === record.termAt(first)) first++;
     if (first > record.lastIndex) return;
+    // The entries may have gone much earlier, as in a crash.
+    if (this.#doubted.has(record.server)) return;
     this.counts.truncations++;
     this.#checks.logTruncation.deleted(record, first, view.currentTerm);
   }

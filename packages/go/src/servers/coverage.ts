@@ -64,7 +64,8 @@ export function eventCoverage(
     const { elections, truncations, snapshotsInstalled } = raftRun.counts;
     add("elections", elections);
     add("truncations", truncations, "run TestClusterLeaderChurn");
-    add("snapshotsInstalled", snapshotsInstalled, raftRun.snapshotAdvice);
+    if (snapshotsInstalled !== undefined)
+      add("snapshotsInstalled", snapshotsInstalled, raftRun.snapshotAdvice);
   } else if (has("Leads")) {
     const changes = leaders.filter(({ server }, i) => i > 0 && server !== leaders[i - 1]!.server);
     add("leaderChanges", changes.length);

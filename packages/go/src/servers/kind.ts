@@ -1,6 +1,7 @@
 import { dayMs } from "../engine/run/variation.ts";
 import { plainProfile } from "../kind/plain.ts";
 import type { TestKind } from "../kind/test-kind.ts";
+import { choiceText } from "../raft/observer/candidates.ts";
 import { withStateHooks } from "../raft/observer/instrumentation.ts";
 import { membershipChanges } from "./actions.ts";
 import { clusterPlanOf } from "./generator.ts";
@@ -55,6 +56,7 @@ export const serversKind: TestKind<ServerFacts> = {
   profile: () => plainProfile,
   environment: ({ plan, skipsFinalChecks, stopsLivelockEarly }, known) => ({
     RAFT_STRESS_STATE: stateModeOf(plan, known),
+    ...(known.fieldChoice && { RAFT_STRESS_FIELDS: choiceText(known.fieldChoice) }),
     ...(plan !== undefined && { RAFT_STRESS_PLAN: padPlan(plan) }),
     RAFT_STRESS_HASTY: skipsFinalChecks ? "2" : stopsLivelockEarly ? "1" : "0",
   }),

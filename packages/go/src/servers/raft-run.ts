@@ -25,7 +25,12 @@ export interface RaftRun {
   readonly tornVote?: RunFailure | undefined;
   readonly events?: number;
   readonly checkCounts?: readonly number[];
-  readonly counts?: Readonly<Record<"elections" | "truncations" | "snapshotsInstalled", number>>;
+  readonly counts?: {
+    readonly elections: number;
+    readonly truncations: number;
+    /** Undefined if snapshots are not observed. */
+    readonly snapshotsInstalled: number | undefined;
+  };
   /** The servers whose stores have lost confirmed data; undefined if that cannot be seen. */
   readonly serversWithLostState?: readonly number[] | undefined;
   /** Whether any membership had a learner. */

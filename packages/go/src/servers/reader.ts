@@ -8,6 +8,7 @@ import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { PlanCollector, type PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
 import { uncheckedFor } from "../raft/library-invariants.ts";
+import type { FieldChoice } from "../raft/observer/candidates.ts";
 import type { StateReading } from "../raft/observer/confirmation.ts";
 import { StateReports } from "../raft/observer/reports.ts";
 import { eventNumbering, type Moment } from "../recorder/event-numbering.ts";
@@ -37,6 +38,8 @@ export interface ServerFacts {
   readonly usualWaits?: ReadonlySet<string>;
   /** Only if the servers have their own Raft. */
   readonly stateReading?: StateReading | undefined;
+  /** The candidates for that Raft's state that are read; undefined for the first ones. */
+  readonly fieldChoice?: FieldChoice | undefined;
   readonly routine?: Routine;
 }
 

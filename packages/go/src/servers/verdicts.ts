@@ -1,3 +1,4 @@
+export { chooseFields } from "../raft/observer/candidates.ts";
 export type { StateReading } from "../raft/observer/confirmation.ts";
 export type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 export { isTestFileError, testFileError } from "./checkers.ts";
@@ -5,7 +6,7 @@ export { type CoveredEvent, type WorkloadCounts, workloadCounts } from "./covera
 export { failsUnderOtherLeader } from "./history.ts";
 export type { BinaryFacts } from "./libraries/instrumentation.ts";
 export { LogComparison, shownLine } from "./log-lines.ts";
-export { readingLines, unusedNameLines, whyNoReading } from "./own-raft/advice.ts";
+export { layoutIn, readingLines, unusedNameLines, whyNoReading } from "./own-raft/advice.ts";
 export { otherFailureNote } from "./reader.ts";
 export { type Routine, routineOf } from "./routine.ts";
 export { busyLoopIn, waitsIn } from "./waits.ts";

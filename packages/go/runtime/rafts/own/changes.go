@@ -33,7 +33,9 @@ type change struct {
 func (n *node) read(flags int) change {
 	root := reflect.ValueOf(n.root)
 	now := change{scalars: readScalars(root), assignsVote: flags&assignsVote != 0}
-	if log := partOf(root, "Log"); log.Kind() == reflect.Slice {
+	if layout.store != 0 {
+		announceStore()
+	} else if log := partOf(root, "Log"); log.Kind() == reflect.Slice {
 		now.from = n.firstDifference(log, flags&overwritesEntries != 0)
 		for i := now.from; i < log.Len(); i++ {
 			now.entries = append(now.entries, readEntry(log.Index(i)))

@@ -7,6 +7,7 @@ package raft
 
 import (
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -23,6 +24,10 @@ type stateLayout struct {
 	members [][]string
 	// The fields of an entry that hold its command.
 	commands []string
+	// The number of the store that has the log, or 0. The path of the log is then the store's type.
+	store int
+	// The parts whose fields are guesses.
+	guessed []string
 }
 
 type fieldKey struct {
@@ -42,14 +47,23 @@ func partOf(owner reflect.Value, part string) reflect.Value {
 		if !value.IsValid() {
 			continue
 		}
-		if !foundParts[part] {
-			foundParts[part] = true
-			newReport("field", raftStressServer).text("part", part).text("root", layout.root).
-				text("path", strings.Join(path, ".")).send()
-		}
+		reportField(part, path)
 		return unwrap(value)
 	}
 	return reflect.Value{}
+}
+
+func reportField(part string, path []string) {
+	if foundParts[part] {
+		return
+	}
+	foundParts[part] = true
+	r := newReport("field", raftStressServer).text("part", part).text("root", layout.root).
+		text("path", strings.Join(path, "."))
+	if slices.Contains(layout.guessed, part) {
+		r = r.json("isGuess", "true")
+	}
+	r.send()
 }
 
 func follow(value reflect.Value, path []string) reflect.Value {
@@ -138,6 +152,10 @@ func jsonOfPeer(peer reflect.Value) string {
 		field := peer.Field(i)
 		if strings.EqualFold(name, "id") {
 			return jsonOf(field)
+		}
+		// A vote may be kept together with its term.
+		if strings.HasSuffix(strings.ToLower(name), "term") {
+			continue
 		}
 		if field.CanInt() || field.CanUint() || field.Kind() == reflect.String {
 			fields = append(fields, quote(name)+":"+jsonOf(field))

@@ -1,6 +1,8 @@
 // Decides from the trial run which fields behave like those of Figure 2. It must not rely on the
 // invariants, because a broken Raft may violate them even without a fault.
 import type { StateGaps } from "../state-invariants.ts";
+import type { Figure2Part } from "../state-layout.ts";
+import { isUnsupportedGuess } from "./guesses.ts";
 import { isNobody } from "./image.ts";
 import type { LogConventions } from "./numbering.ts";
 import type { Element, FieldPaths, StateReports, Write } from "./reports.ts";
@@ -18,38 +20,62 @@ export interface StateReading {
   readonly isJoined?: boolean;
   /** Undefined if the log cannot be read. */
   readonly log?: LogConventions | undefined;
+  /** Whether the log is behind a store. `fields.Log` is then the name of its type. */
+  readonly hasStore?: boolean;
+  /** The parts for which another field might close a gap. */
+  readonly suspects?: readonly Figure2Part[];
 }
+
+interface Problem {
+  /** Continues "because ...". */
+  readonly why: string;
+  readonly suspects: readonly Figure2Part[];
+}
+
+const problem = (why: string, ...suspects: Figure2Part[]): Problem => ({ why, suspects });
 
 /** Returns undefined if no server has reported its state. */
 export function confirmReading(
   reports: StateReports,
   cluster: TrialCluster,
 ): StateReading | undefined {
-  const { root, fields } = reports;
+  const { root, fields, hasStore } = reports;
   if (root === "") return undefined;
   const samples = samplesOf(reports);
   const founders = foundersIn(samples, cluster.servers);
+  const guessProblem = (...parts: Figure2Part[]) => {
+    const guessed = parts.filter((part) => reports.guessed.has(part));
+    const suspects = guessed.filter((part) => isUnsupportedGuess(part, samples));
+    if (suspects.length === 0) return undefined;
+    const names = suspects.map((part) => fields[part]).join(" and ");
+    return problem(`${names} did not behave as in Figure 2 in the trial run`, ...suspects);
+  };
   const whyNoRole = reports.all.some(({ kind }) => kind === "several")
-    ? severalNodes
-    : roleProblem(samples, fields, cluster.servers, founders);
-  if (whyNoRole !== undefined) return { root, fields, gaps: { role: whyNoRole } };
+    ? problem(severalNodes)
+    : (roleProblem(samples, fields, cluster.servers, founders) ??
+      guessProblem("Role", "CurrentTerm"));
+  if (whyNoRole !== undefined)
+    return { root, fields, gaps: { role: whyNoRole.why }, suspects: whyNoRole.suspects };
 
   const gaps: StateGaps = {};
-  const whyNoVote = voteProblem(samples, fields, cluster.servers);
-  if (whyNoVote !== undefined) gaps.vote = whyNoVote;
-  const log = logConventions(samples, reports);
-  if (typeof log === "string") gaps.log = log;
+  const whyNoVote = voteProblem(samples, fields, cluster.servers) ?? guessProblem("VotedFor");
+  if (whyNoVote !== undefined) gaps.vote = whyNoVote.why;
+  let log = logConventions(samples, reports);
+  if (!("why" in log)) log = guessProblem("Log", "CommitIndex") ?? log;
+  if ("why" in log) gaps.log = log.why;
   const isJoined = cluster.servers > 1 && (cluster.isJoinedByTest || founders.size > 0);
   let whyNoMajority = whyNoVote === undefined ? learnerProblem(samples, cluster) : undefined;
   if (isJoined) whyNoMajority ??= joiningProblem(samples, cluster);
   if (whyNoMajority !== undefined) gaps.majority = whyNoMajority;
-  if (typeof log === "string") return { root, fields, gaps, isJoined };
+  const suspects = [...(whyNoVote?.suspects ?? []), ...("why" in log ? log.suspects : [])];
+  const reading = { root, fields, gaps, isJoined, hasStore, suspects };
+  if ("why" in log) return reading;
 
   // If the trial has compacted a log, the runs need not learn how.
   const translation = new StateTranslation(cluster.servers, { ...gaps }, log);
   for (const report of reports.all) translation.take(report);
   const { compactedDummies } = translation.numbering!;
-  return { root, fields, gaps, isJoined, log: { ...log, compactedDummies } };
+  return { ...reading, log: { ...log, compactedDummies } };
 }
 
 /**
@@ -71,11 +97,12 @@ function roleProblem(
   fields: FieldPaths,
   servers: number,
   founders: ReadonlySet<number>,
-): string | undefined {
+): Problem | undefined {
   if (new Set(samples.map(({ server }) => server)).size < servers)
-    return "only some servers showed their state in the trial run";
+    return problem("only some servers showed their state in the trial run");
   const elections = electionsIn(samples);
-  if (elections.length === 0) return `${fields.Role} showed no leader in the trial run`;
+  if (elections.length === 0)
+    return problem(`${fields.Role} showed no leader in the trial run`, "Role");
   const isFollowed = ({ server, term }: Sample) =>
     samples.some((it) => it.server !== server && it.term === term && it.role === "follower");
   const isPlausible = (election: Sample) =>
@@ -86,18 +113,26 @@ function roleProblem(
     (it) => it.role === "leader" && it.term !== it.previous!.term,
   );
   if (!elections.some(isPlausible) || changesWhileLeading.length > 2 * elections.length)
-    return `${fields.CurrentTerm} did not behave like a term in the trial run`;
+    return problem(
+      `${fields.CurrentTerm} did not behave like a term in the trial run`,
+      "CurrentTerm",
+      "Role",
+    );
   const isReversed = ofLeaders.some(
     (it) => it.role === "candidate" && it.term === it.previous!.term,
   );
   if (isReversed && elections.every(({ previous }) => previous?.role !== "candidate"))
-    return `in the trial run, ${fields.Role} went from leader to candidate, and never back`;
-  if (founders.size > 1) return "several servers begin as leaders of their own clusters";
+    return problem(
+      `in the trial run, ${fields.Role} went from leader to candidate, and never back`,
+      "Role",
+    );
+  if (founders.size > 1)
+    return problem("several servers begin as leaders of their own clusters", "Role");
   return undefined;
 }
 
 function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: number) {
-  if (fields.VotedFor === undefined) return "no field for the vote was found";
+  if (fields.VotedFor === undefined) return problem("no field for the vote was found", "VotedFor");
   const candidacies = samples.filter(
     ({ role, hasVoted, vote }) => role !== "follower" && hasVoted && !isNobody(vote),
   );
@@ -106,21 +141,30 @@ function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: nu
   const isShared = new Set(ownVotes.values()).size < ownVotes.size;
   const isVotedFor = (candidacy: Sample) => servers === 1 || hasVoter(samples, candidacy);
   if (!isShared && candidacies.some(isVotedFor)) return undefined;
-  return `${fields.VotedFor} did not show who voted for a candidate in the trial run`;
+  const why = `${fields.VotedFor} did not show who voted for a candidate in the trial run`;
+  return problem(why, "VotedFor");
 }
 
-/** Returns the reason if the log cannot be read. */
 function logConventions(
   samples: readonly Sample[],
   reports: StateReports,
-): LogConventions | string {
-  const { fields } = reports;
-  if (fields.Log === undefined) return "no slice with the entries of the log was found";
-  if (fields.CommitIndex === undefined) return "no field for the commit index was found";
-  const unconfirmed = `${fields.Log} and ${fields.CommitIndex} did not agree in the trial run`;
+): LogConventions | Problem {
+  const { fields, hasStore } = reports;
+  if (fields.Log === undefined)
+    return problem("no slice or store with the entries of the log was found", "Log");
+  const unreadable = reports.all.find((report) => report.kind === "unreadableStore");
+  // With a wrong commit index, a snapshot looks like a hole in the log.
+  if (unreadable !== undefined) return problem(unreadable.why, "Log", "CommitIndex");
+  if (fields.CommitIndex === undefined)
+    return problem("no field for the commit index was found", "CommitIndex");
+  const unconfirmed = problem(
+    `${fields.Log} and ${fields.CommitIndex} did not agree in the trial run`,
+    "Log",
+    "CommitIndex",
+  );
   const logs = samples.flatMap(({ elements }) => (elements?.length ? [elements] : []));
   const initial = initialStateIn(reports);
-  const hasInitialElement = initial.from + initial.entries.length > 0;
+  const hasInitialElement = !hasStore && initial.from + initial.entries.length > 0;
   const dummies = hasInitialElement && logs.some(([first]) => first!.term <= 0) ? 1 : 0;
   const commits = samples.filter(
     ({ role, hasCommitted, elements, term }) =>
@@ -128,7 +172,7 @@ function logConventions(
   );
   // The first writes are sequential, so some commit reaches the end of the leader's log.
   const commitShift = Math.min(...commits.map((it) => it.elements!.length - dummies - it.commit));
-  if (Math.abs(commitShift) > 1) return unconfirmed;
+  if (Math.abs(commitShift) > (hasStore ? 0 : 1)) return unconfirmed;
   const lengthsOf = (server: number) =>
     samples.filter((it) => it.server === server).map((it) => it.from + it.entries.length);
   const servers = [...new Set(samples.map(({ server }) => server))];
@@ -139,7 +183,8 @@ function logConventions(
     indexShift: fields.EntryIndex === undefined ? undefined : indexShiftOf(logs, dummies),
     commitShift,
     initialCommit: initial.commit,
-    initialSnapshot: fields.SnapshotIndex === undefined ? undefined : initial.snapshot,
+    // The copy of a store is never compacted.
+    initialSnapshot: fields.SnapshotIndex === undefined || hasStore ? undefined : initial.snapshot,
     hasHashes: haveEqualHashes(reports),
   };
 }

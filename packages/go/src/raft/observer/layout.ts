@@ -1,4 +1,9 @@
-import type { StateLayout } from "../state-layout.ts";
+import {
+  type FieldCandidate,
+  figure2Parts,
+  type NodeCandidate,
+  type StateLayout,
+} from "../state-layout.ts";
 
 /** Returns the source of the variable that runtime/rafts/own/fields.go reads. */
 export function layoutSource(layout: StateLayout): string {
@@ -6,13 +11,45 @@ export function layoutSource(layout: StateLayout): string {
 
 var layout = stateLayout{
 	root:      ${goLiteral(layout.root)},
-	paths:     map[string][][]string${goLiteral(layout.paths)},
+	members:   [][]string${goLiteral(layout.members ?? [])},
+${partsSource(layout)}
+}
+${layout.candidates ? candidatesSource(layout.candidates) : ""}`;
+}
+
+function partsSource(layout: StateLayout | FieldCandidate): string {
+  return `	paths:     map[string][][]string${goLiteral(layout.paths)},
 	roles:     map[string]string${goLiteral(layout.roles ?? {})},
 	constants: map[string]string${goLiteral(layout.constants ?? {})},
-	members:   [][]string${goLiteral(layout.members ?? [])},
-	commands:  []string${goLiteral(layout.commands ?? [])},
+	commands:  []string${goLiteral(layout.commands ?? [])},`;
+}
+
+/** The candidates are allocated unnoticed, so that their number does not change a run. */
+function candidatesSource(candidates: readonly NodeCandidate[]): string {
+  return `
+func init() {
+	if isObserved {
+		unnoticed(func() { choose([]nodeCandidate{${candidates.map(nodeSource).join(", ")}}) })
+	}
 }
 `;
+}
+
+function nodeSource({ root, members = [], parts }: NodeCandidate): string {
+  const lists = figure2Parts.map((part) => `{${parts[part].map(fieldSource).join(", ")}}`);
+  return `{
+	root:    ${goLiteral(root)},
+	members: [][]string${goLiteral(members)},
+	parts:   [][]stateLayout{${lists.join(", ")}},
+}`;
+}
+
+function fieldSource(field: FieldCandidate): string {
+  return `{
+${partsSource(field)}
+	store:     ${field.store ?? 0},
+	guessed:   []string${goLiteral(field.isGuess ? Object.keys(field.paths) : [])},
+}`;
 }
 
 function goLiteral(value: string | object): string {

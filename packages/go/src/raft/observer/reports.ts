@@ -3,6 +3,8 @@ import type { RaftView } from "@raft-stress/harness/invariants";
 import type { Value } from "@raft-stress/harness/timeline";
 import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
 import type { StateName } from "../state-names.ts";
+import type { StoreCall } from "./stored-log.ts";
+import { StoredLogs } from "./stored-logs.ts";
 
 /** An element of the server's slice. A field that it lacks is 0. */
 export interface Element {
@@ -50,22 +52,32 @@ export const linesOf = ({ stack }: Write) =>
  * - `settled`: no goroutine of the server is within an update any more.
  * - `several`: a server's process has made a second Raft.
  * - `damaged`: the driver has damaged the server's files.
+ * - `logInDoubt`, `logKnown`: whether the server's store may differ from the log of its writes.
  */
 interface Signal {
-  readonly kind: "process" | "settled" | "several" | "damaged";
+  readonly kind: "process" | "settled" | "several" | "damaged" | "logInDoubt" | "logKnown";
   readonly server: number;
 }
 
-export type StateReport = Write | Signal | { readonly kind: "formed" };
+/** The calls of a store do not add up to a log. `why` continues "because ...". */
+interface UnreadableStore {
+  readonly kind: "unreadableStore";
+  readonly server: number;
+  readonly why: string;
+}
+
+export type StateReport = Write | Signal | UnreadableStore | { readonly kind: "formed" };
 
 export type SentReport =
   | (WrittenState & { readonly site: number; readonly line: number })
+  | (StoreCall & { readonly kind: "store"; readonly server: number; readonly site?: number })
   | Exclude<StateReport, Write>
   | {
       readonly kind: "field";
       readonly part: StateName;
       readonly root: string;
       readonly path: string;
+      readonly isGuess?: true;
     };
 
 /** The path of each field that was read, such as `storage.entries`. */
@@ -78,6 +90,9 @@ export class StateReports {
   readonly all: StateReport[] = [];
   root = "";
   readonly fields: FieldPaths = {};
+  /** The parts whose fields need the support of the trial run; see guesses.ts. */
+  readonly guessed = new Set<StateName>();
+  #storedLogs: StoredLogs | undefined;
   readonly #framesOf: (server: number, site: number) => readonly GoFrame[];
   readonly #stacks = new WeakMap<readonly GoFrame[], readonly GoFrame[]>();
 
@@ -89,15 +104,30 @@ export class StateReports {
     return this.all.length >= maxReports;
   }
 
+  /** Whether the log is behind a store. `fields.Log` is then the name of its type. */
+  get hasStore(): boolean {
+    return this.#storedLogs !== undefined;
+  }
+
   take(report: SentReport, atMs: number, engineEvent?: number): void {
     if (this.isFull) return;
     if (report.kind === "field") {
       this.root = report.root;
       this.fields[report.part] ??= report.path;
+      if (report.isGuess) this.guessed.add(report.part);
+    } else if (report.kind === "store") {
+      const stack = report.site ? this.#stackOf(this.#framesOf(report.server, report.site), 0) : [];
+      this.#storedLogs ??= new StoredLogs(this.fields, (made) => this.all.push(made));
+      this.#storedLogs.called(report.server, report, { atMs, engineEvent, stack });
     } else if (report.kind === "write") {
       const stack = this.#stackOf(this.#framesOf(report.server, report.site), report.line);
-      this.all.push(Object.assign(report, { atMs, engineEvent, stack }));
-    } else this.all.push(report);
+      this.#add(Object.assign(report, { atMs, engineEvent, stack }));
+    } else this.#add(report);
+  }
+
+  #add(report: StateReport): void {
+    if (this.#storedLogs === undefined) this.all.push(report);
+    else this.#storedLogs.take(report);
   }
 
   /** A hook runs at the end of its statement, so it says at which line that begins. */

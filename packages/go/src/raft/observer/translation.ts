@@ -80,6 +80,15 @@ export class StateTranslation {
       case "several":
         this.gaps.role ??= severalNodes;
         break;
+      case "logInDoubt":
+      case "logKnown": {
+        const { kind, server } = report;
+        this.#listener?.event({ type: kind, server }, this.imageOf(server).state);
+        break;
+      }
+      case "unreadableStore":
+        this.gaps.log ??= report.why;
+        break;
       case "damaged":
         this.gaps.role ??= "a server's files were damaged, after which its state is arbitrary";
     }

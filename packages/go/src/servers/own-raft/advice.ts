@@ -2,20 +2,11 @@
 
 import type { StateReading } from "../../raft/observer/confirmation.ts";
 import type { OwnRaftFacts } from "../../raft/observer/instrumentation.ts";
-import { severalNodes } from "../../raft/observer/translation.ts";
 import { checkedWith, gapTexts } from "../../raft/state-invariants.ts";
 import type { StateLayout } from "../../raft/state-layout.ts";
 import { type StateName, stateNames, statePairsIn } from "../../raft/state-names.ts";
 
-const requiredNames: readonly StateName[] = [
-  "CurrentTerm",
-  "VotedFor",
-  "Role",
-  "CommitIndex",
-  "Log",
-];
-
-const layoutIn = (binaries: readonly OwnRaftFacts[]) =>
+export const layoutIn = (binaries: readonly OwnRaftFacts[]) =>
   binaries.findLast(({ stateLayout }) => stateLayout)?.stateLayout;
 
 /** Returns the lines to print once, after the trial run. `names` is the value of --go-names. */
@@ -30,23 +21,37 @@ export function readingLines(
   const lines = gapTexts(gaps).map((text) => `not checking ${text}`);
   if (reading !== undefined && gaps.role === undefined) {
     const count = checkedWith(gaps).length;
-    const paths = [...requiredNames, "SnapshotIndex" as const].flatMap(
-      (it) => reading.fields[it] ?? [],
-    );
-    lines.unshift(
-      `checking ${count} invariants on these fields of ${reading.root}: ${paths.join(", ")}`,
-    );
+    lines.unshift(`checking ${count} invariants on ${sourcesOf(reading)}`);
     if (reading.isJoined && gaps.majority === undefined)
       lines.push("the servers are joined, so quorums are checked once a run shows that they vote");
   }
-  const mayBeMisread =
-    gaps.role !== severalNodes && (gaps.role ?? gaps.vote ?? gaps.log) !== undefined;
-  if (layout !== undefined && mayBeMisread)
+  if (layout !== undefined && wouldNameHelp(reading, layout, names))
     lines.push(
       `if the struct ${layout.root} has what is missing, correct this option and pass it: ` +
         `--go-names ${completeOption(layout, names)}`,
     );
   return lines;
+}
+
+function sourcesOf({ root, fields, hasStore, gaps }: StateReading): string {
+  const names: StateName[] = ["CurrentTerm"];
+  if (gaps.vote === undefined) names.push("VotedFor");
+  names.push("Role");
+  if (gaps.log === undefined) names.push("CommitIndex", "Log", "SnapshotIndex");
+  const paths = names.flatMap((name) => (name === "Log" && hasStore ? [] : (fields[name] ?? [])));
+  const store = hasStore && gaps.log === undefined ? `; and on the calls of ${fields.Log}` : "";
+  return `these fields of ${root}: ${paths.join(", ")}${store}`;
+}
+
+/** A name helps with a part that some field could be, or for which the user's name was wrong. */
+function wouldNameHelp(
+  reading: StateReading | undefined,
+  { nameable = [] }: StateLayout,
+  names: string | undefined,
+): boolean {
+  const suspects = reading === undefined ? (["CurrentTerm", "Role"] as const) : reading.suspects;
+  const open = [...nameable, ...statePairsIn(names).map(({ name }) => name)];
+  return suspects?.some((part) => open.includes(part)) ?? false;
 }
 
 /** Continues "because ...", for servers that have reported no state. */
@@ -64,14 +69,20 @@ export function whyNoReading(binaries: readonly OwnRaftFacts[]): string {
   return `the servers called no method of *${layout.root} in the trial run`;
 }
 
-function completeOption({ paths, guesses }: StateLayout, names: string | undefined): string {
+function completeOption(
+  { paths, guesses, nameable, candidates }: StateLayout,
+  names: string | undefined,
+): string {
   const given = statePairsIn(names);
+  const hasStore = candidates?.[0]?.parts.Log.some(({ store }) => store !== undefined);
   const pairs = stateNames.flatMap((name) => {
+    // To name a slice would rule out the stores.
+    if (name === "Log" && hasStore) return [];
     const found = paths[name]?.[0]?.join(".");
     if (found !== undefined)
       return given.find((it) => it.name === name)?.text ?? `${name}=${found}`;
     if (guesses[name] !== undefined) return `${name}=${guesses[name]}`;
-    return requiredNames.includes(name) ? `${name}=FIELD` : [];
+    return nameable?.some((part) => part === name) ? `${name}=FIELD` : [];
   });
   return pairs.join();
 }

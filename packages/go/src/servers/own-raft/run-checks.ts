@@ -60,12 +60,16 @@ export class StateRunChecks implements RaftRunChecks {
     const { gaps, checks, history, failure } = this.#pass;
     if (this.#reports.isFull) gaps.role ??= "a run has too many events";
     const isComplete = gaps.role === undefined;
+    const snapshotsInstalled = this.#reports.hasStore
+      ? undefined
+      : checks.counts.snapshotsInstalled;
     return {
       ...common,
       failure: failure && withSuspectDisk(failure),
       events: history.all.length,
       checkCounts: checks.checkCounts(),
-      ...(isComplete && gaps.log === undefined && { counts: checks.counts }),
+      ...(isComplete &&
+        gaps.log === undefined && { counts: { ...checks.counts, snapshotsInstalled } }),
       ownRaft: { isRead: history.all.length > 0, gaps: gapTexts(gaps), notes: this.#pass.notes() },
       stallLines: isComplete && record.end !== undefined ? this.#stallLines(record) : [],
     };

@@ -5,8 +5,10 @@ import { type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
 import { type ClusterFile, type System, trialPlan, trialPlanWith } from "@raft-stress/go/cluster";
 import {
   busyLoopIn,
+  chooseFields,
   failsUnderOtherLeader,
   isTestFileError,
+  layoutIn,
   type Routine,
   routineOf,
   type StateReading,
@@ -56,7 +58,13 @@ export async function runClusterTrial(
   const plan = workloads ? trialPlanWith(workloads) : trialPlan;
   let errorMessage = "";
   const warnings: TrialWarning[] = [];
-  let untilFault: ClusterTrial | undefined;
+  let untilFault: { trial: ClusterTrial; seed: string } | undefined;
+  const withFields = (trial: ClusterTrial, seed: string) =>
+    withChosenFields(
+      trial,
+      runner,
+      async () => (await runOnce(runner, scratch, test, seed, plan)).run,
+    );
   for (const seed of seeds) {
     const { run, output, result } = await runOnce(runner, scratch, test, seed, plan);
     refuseRealTime(file, run);
@@ -72,7 +80,7 @@ export async function runClusterTrial(
         (!isFirstMajority() || waits.some(({ heldLock }) => heldLock))) ||
       (record.end?.kind === "none" && failsUnderOtherLeader(record));
     if (isBug || (failure === undefined && record.end !== undefined)) {
-      return trialOf(run, output, warnings);
+      return withFields(trialOf(run, output, warnings), seed);
     }
     const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
     const where = failure && !isTestFileError(failure) ? save(result, output) : "";
@@ -89,13 +97,28 @@ export async function runClusterTrial(
         text: `a trial run failed after it had ${fault}: ${text}${hint}`,
         kind: "flakyTests",
       });
-      untilFault = trialOf(run, output, warnings);
+      untilFault = { trial: trialOf(run, output, warnings), seed };
       // Another seed may give a complete trial, but that is not worth waiting for a limit again.
       if (run.stopped !== undefined) break;
     }
   }
-  if (untilFault !== undefined) return untilFault;
+  if (untilFault !== undefined) return withFields(untilFault.trial, untilFault.seed);
   throw new UserError(errorMessage, exitCodes.notLoaded);
+}
+
+/** Repeats the trial with other candidates for a Raft's state, and tells the runner the best. */
+async function withChosenFields(
+  trial: ClusterTrial,
+  runner: GoRunner,
+  repeat: () => Promise<GoRun>,
+): Promise<ClusterTrial> {
+  const candidates = layoutIn(runner.binaries)?.candidates ?? [];
+  const { choice, reading } = await chooseFields(candidates, trial.stateReading, async (each) => {
+    runner.learn({ fieldChoice: each });
+    return (await repeat()).stateReading;
+  });
+  runner.learn({ fieldChoice: choice });
+  return { ...trial, stateReading: reading };
 }
 
 const votersHint =
