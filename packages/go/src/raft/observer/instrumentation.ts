@@ -37,6 +37,7 @@ export function withStateHooks(
   const others = packages.filter(isOtherLocalCode).map((each) => hookedPackage(each, []));
   const state = {
     observer: `${module.path}/${observerName}`,
+    hasTrial: true,
     names: Object.fromEntries(statePairsIn(names).map((pair) => [pair.name, pair])),
   };
   const sources = observerSources();
