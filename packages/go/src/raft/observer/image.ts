@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { StatePart } from "@raft-stress/harness/failure";
-import type { Element, Write } from "./reports.ts";
+import type { Element, Write } from "./report-types.ts";
 
 /** What a server has done since its state last settled. */
 export interface Update {

@@ -3,7 +3,7 @@ import { formatSeconds } from "@raft-stress/harness/results";
 import { lineOf } from "../../verdict/frames.ts";
 import type { LogChange } from "../event.ts";
 import type { StateImage } from "./image.ts";
-import type { Element, Write } from "./reports.ts";
+import type { Element, Write } from "./report-types.ts";
 
 /** How a Raft numbers its log. The trial run shows this. */
 export interface LogConventions {

@@ -1,72 +1,16 @@
 // Collects the reports of runtime/rafts/own, and those of the driver that concern their checks.
-import type { RaftView } from "@raft-stress/harness/invariants";
-import type { Value } from "@raft-stress/harness/timeline";
+
 import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
 import type { StateName } from "../state-names.ts";
+import type { FieldPaths, StateReport, Write, WrittenState } from "./report-types.ts";
 import type { StoreCall } from "./stored-log.ts";
 import { StoredLogs } from "./stored-logs.ts";
 
-/** An element of the server's slice. A field that it lacks is 0. */
-export interface Element {
-  readonly term: number;
-  readonly index: number;
-  readonly hash: number;
-}
-
-/** The state after one statement, with the numbers that the server itself uses. */
-interface WrittenState {
-  readonly kind: "write";
-  /** The number of the node; see runtime/rafts/own/nodes.go. */
-  readonly server: number;
-  readonly term: number;
-  /** In JSON, so that IDs of all types can be compared. */
-  readonly vote: string;
-  /** Whether the statement assigns the vote something other than a constant. */
-  readonly assignsVote?: true;
-  readonly role: RaftView["role"];
-  readonly roleValue: Value;
-  /** Empty if the value has no name. */
-  readonly roleConstant: string;
-  readonly commit: number;
-  readonly snapshot: number;
-  /** A number that changes with the membership. */
-  readonly members: number;
-  /** The elements replace those of the slice from this position on. */
-  readonly from: number;
-  readonly entries: readonly Element[];
-}
-
-export interface Write extends WrittenState {
-  readonly atMs: number;
-  readonly engineEvent?: number | undefined;
-  /** The statement and its callers. Empty if no hook has seen the statement. */
-  readonly stack: readonly GoFrame[];
-}
+export type { Element, FieldPaths, StateReport, Write } from "./report-types.ts";
 
 /** Identifies the stack of a write, across servers. */
 export const linesOf = ({ stack }: Write) =>
   stack.map(({ name, line }) => `${name}:${line}`).join();
-
-/**
- * - `process`: a process has made a Raft. A write with the first reading follows.
- * - `settled`: no goroutine of the server is within an update any more.
- * - `several`: a server's process has made a second Raft.
- * - `damaged`: the driver has damaged the server's files.
- * - `logInDoubt`, `logKnown`: whether the server's store may differ from the log of its writes.
- */
-interface Signal {
-  readonly kind: "process" | "settled" | "several" | "damaged" | "logInDoubt" | "logKnown";
-  readonly server: number;
-}
-
-/** The calls of a store do not add up to a log. `why` continues "because ...". */
-interface UnreadableStore {
-  readonly kind: "unreadableStore";
-  readonly server: number;
-  readonly why: string;
-}
-
-export type StateReport = Write | Signal | UnreadableStore | { readonly kind: "formed" };
 
 export type SentReport =
   | (WrittenState & { readonly site: number; readonly line: number })
@@ -79,9 +23,6 @@ export type SentReport =
       readonly path: string;
       readonly isGuess?: true;
     };
-
-/** The path of each field that was read, such as `storage.entries`. */
-export type FieldPaths = Partial<Record<StateName, string>>;
 
 /** Limits memory use. Only a livelock produces more reports. */
 const maxReports = 500_000;

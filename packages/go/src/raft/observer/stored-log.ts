@@ -4,7 +4,7 @@
 // It outlives the server's processes. After a deletion or a restart, it may be longer than the log:
 // its end is in doubt until an append or the store's last index shows where the log ends.
 import { UncertainLog } from "./numbering.ts";
-import type { Element } from "./reports.ts";
+import type { Element } from "./report-types.ts";
 
 /**
  * - `open`: a process has started.

@@ -5,7 +5,7 @@
 // have compacted is in doubt too. Once it acts as if it had that entry, it gets the committed ones.
 import assert from "node:assert/strict";
 import { UncertainLog } from "./numbering.ts";
-import type { Element, FieldPaths, StateReport, Write } from "./reports.ts";
+import type { Element, FieldPaths, StateReport, Write } from "./report-types.ts";
 import { type StoreCall, StoredLog } from "./stored-log.ts";
 
 type Place = Pick<Write, "atMs" | "engineEvent" | "stack">;
