@@ -30,7 +30,7 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
     const sources = [{ path: join("/src", "main.go"), text }];
     const folders = [{ name: "main", importPath: "kv", directory: "/src", sources, helpers: [] }];
     const names = Object.fromEntries(statePairsIn(list).map((pair) => [pair.name, pair]));
-    const request = { folders, state: { observer: "kv/state", names } };
+    const request = { folders, state: { observer: "kv/state", names, hasTrial: true } };
     const [file] = await placeHooks(request, settings);
     return file as ChangedFile & { state: StateLayout };
   }
@@ -100,7 +100,9 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
 
   it("is found with the option that the warning prints", async () => {
     const guessed = await hooked(unusual);
-    expect(guessed.text).not.toContain("raftStressState");
+    const { Role, Log } = guessed.state.candidates![0]!.parts;
+    expect(Role).toMatchObject([{ isGuess: true, roles: { 1: "candidate", 2: "leader" } }]);
+    expect(Log).toMatchObject([{ isGuess: true, paths: { EntryTerm: [["Epoch"]] } }]);
     const option = readingLines(undefined, [{ stateLayout: guessed.state }], undefined)
       .at(-1)!
       .split(" ")
@@ -109,6 +111,14 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
     expect(pathsOf(state)).toBe("Replica epoch mode journal");
     expect(state.roles).toEqual({ 1: "candidate", 2: "leader" });
     expect(unusedNameLines([{ stateLayout: state }], option)).toEqual([]);
+  });
+
+  it("gets no advice about names if no field could be what is missing", async () => {
+    const { state } = await hooked(`type Node struct{ term, commit, n int; role string }
+      func (n *Node) f() { n.term++; n.commit++; n.n++; n.role = "" }`);
+    const gaps = { vote: "it is missing", log: "it is missing" };
+    const reading = { root: "Node", fields: {}, gaps, suspects: ["VotedFor", "Log"] as const };
+    expect(readingLines(reading, [{ stateLayout: state }], undefined).join()).not.toContain("--go");
   });
 
   it("warns of a name that does not exist", async () => {

@@ -58,7 +58,7 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
   it.for([[], ["-r"]])("with its own Raft is only asked for its role: %#", async (mode) => {
     const lines = [
       "raft-stress: not checking Raft's invariants, because no role was found in Server",
-      expect.stringMatching(/ --go-names \S*,Role=leads,/),
+      expect.stringMatching(/ --go-names \S*,Role=FIELD,/),
     ];
     expect(await run([...argsOf(withOwnRaft), ...mode])).toEqual({ ...clean, lines });
   });

@@ -9,6 +9,7 @@ import { has, pathOf } from "../../../../../scripts/programs.mjs";
 import { repetition } from "../../../../../scripts/tiers.mjs";
 import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
 import { serverMutants, writeServerMutant } from "../../../../go/test/support/server-mutants.ts";
+import { hideState } from "../../../../go/test/support/stored-server.ts";
 import { newDirectory, start } from "../../support/command.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -51,6 +52,22 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(exitCode, text).toBe(0);
     expect(text.match(/checking \d+ invariants/g)).toEqual(["checking 13 invariants"]);
     expect(text).not.toMatch(/Log Matching|One Vote per Term|define Leads/);
+  });
+
+  it("is checked although its names mislead and its log is behind a store", async () => {
+    const directory = newDirectory();
+    cpSync(example, directory, { recursive: true });
+    hideState(directory);
+    const correct = await run(directory, tests);
+    expect(correct.text).toMatch(/checking 13 invariants .* epoch, backed, .* calls of LogStore/);
+    expect(correct.text).not.toContain("--go-names");
+    expect(correct.exitCode, correct.text).toBe(0);
+
+    const env = { FAULT: "commits-alone" };
+    const { text, cwd } = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"), env);
+    expect(text).toContain("Durable Quorum is violated");
+    const replayed = await start(["replay", "logs"], { cwd, env });
+    expect(replayed.stdout).toContain("Durable Quorum is violated");
   });
 
   it("loses the checks of quorums in a plan that changes the membership", async () => {
@@ -153,7 +170,9 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
 
   it("with unusual names gets the invariants through the printed option", async () => {
     const server = fileOf("packages/go/test/fixtures/cluster");
-    const [, names = ""] = /--go-names (\S+)/.exec((await run(server, plan("wait:10"))).text) ?? [];
+    const [, printed = ""] =
+      /--go-names (\S+)/.exec((await run(server, plan("wait:10"))).text) ?? [];
+    const names = printed.replace("Role=FIELD", "Role=rules");
     const args = ["TestClusterPowerLoss", "-n", "30", "--bail", "--go-names", names];
     const env = { FAULT: "no-folder-sync" };
     const { text, cwd } = await run(server, args, env);
