@@ -46,6 +46,7 @@ func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 	return raftStressQuietCode, 0
 }
 
+//go:linkname raftStressStackHash
 func raftStressStackHash() (hash uint64) {
 	pc, sp := raftStressOwnFrame()
 	frame := raftStressFrame{pc, getg().stack.hi - sp}

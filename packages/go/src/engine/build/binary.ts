@@ -34,7 +34,14 @@ export async function cachedBinary(binary: Binary): Promise<string> {
   const { target, program, packages, startedBy } = binary;
   const tested = program ? undefined : binary.directory;
   const isRace = target.flags.includes("-race");
-  const instrumentation = binary.instrument({ packages, isRace, tested, startedBy });
+  const goMinorVersion = target.settings.minorVersion;
+  const instrumentation = binary.instrument({
+    packages,
+    isRace,
+    goMinorVersion,
+    tested,
+    startedBy,
+  });
   const file = cachedFile([
     target,
     [...target.settings.overlay],
@@ -56,16 +63,20 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     };
     const patch = (change: PackagePatch, overlay: Overlay) =>
       patchPackage(target, binary.directory, change, overlay);
-    const build = async ({ overlay, placed }: Instrumented) => ({
-      findings: await compile(binary, library, overlay, workDirectory),
-      placed,
+    const build = async (changes: Instrumented): Promise<{ findings: string; placed: object }> => {
+      const { overlay, placed, fallback } = changes;
+      try {
+        return { findings: await compile(binary, library, overlay, workDirectory), placed };
+      } catch (error) {
+        if (!fallback || !(error instanceof HooksDoNotCompile)) throw error;
+        return build(await fallback(whyNotCompiled(error)));
+      }
+    };
+    const { fallback } = instrumentation;
+    const { findings, placed } = await build({
+      ...(await instrumentation.apply(place, patch)),
+      fallback: fallback && ((why) => fallback(place, why, patch)),
     });
-    const { findings, placed } = await build(await instrumentation.apply(place, patch)).catch(
-      async (error) => {
-        if (!instrumentation.fallback || !(error instanceof HooksDoNotCompile)) throw error;
-        return build(await instrumentation.fallback(place, whyNotCompiled(error), patch));
-      },
-    );
     if (isFirst) await markLibrary(target, binary.directory, library, workDirectory);
     renameSync(join(workDirectory, outputName), file);
     writeInCache(hooksFile(file), JSON.stringify(placed), workDirectory);

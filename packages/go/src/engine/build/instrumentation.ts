@@ -9,6 +9,7 @@ import type { GoPackage } from "./packages.ts";
 export interface Build {
   readonly packages: readonly GoPackage[];
   readonly isRace: boolean;
+  readonly goMinorVersion?: number;
   /** The directory of the package under test, or undefined when a program is built. */
   readonly tested: string | undefined;
   /** When a program is built, the `Instrumented.placed` value of the test binary that spawns it. */
@@ -27,6 +28,8 @@ export interface Instrumented {
   readonly overlay: Overlay;
   /** Describes what was added. It is cached as JSON with the binary. */
   readonly placed: object;
+  /** For the result of a fallback: still fewer changes, if it does not compile either. */
+  readonly fallback?: ((why: string) => Promise<Instrumented>) | undefined;
 }
 
 export interface Instrumentation {

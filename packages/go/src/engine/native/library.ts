@@ -13,6 +13,7 @@ import {
   returning,
 } from "../build/changes.ts";
 import { type GoSettings, replaceableRoot } from "../build/go-tool.ts";
+import { inputEdits } from "../build/inputs.ts";
 import { loggingChanges, raceLoggingChanges } from "../build/logging.ts";
 import { orderChanges } from "../build/orders.ts";
 import type { Overlay } from "../build/overlay.ts";
@@ -30,8 +31,6 @@ const simulatedSyscallEdits = (rest: string): readonly Edit[] => [
   ),
   after("runtime_exitsyscall()", "if isSync { raftStressSynced(trap, r1) }"),
 ];
-
-const awaitsInput: Edit = { begin: "raftStressAwaitInput(false)" };
 
 /** The functions whose names begin with raftStress are in runtime/library. */
 export const libraryChanges: Changes = {
@@ -67,15 +66,7 @@ export const libraryChanges: Changes = {
     // Go calls this after it has printed the stacks of a crash.
     printDebugLog: { begin: "raftStressAfterStacks()" },
 
-    // See inputs_linux.go.
-    chanrecv1: awaitsInput,
-    chanrecv2: awaitsInput,
-    timeSleep: awaitsInput,
-    notifyListWait: awaitsInput,
-    goexit1: { begin: "raftStressAwaitInput(true)" },
-    "selectgo(cas0, order0, pc0, nsends, nrecvs, block)": {
-      begin: "raftStressSelecting(nsends, nrecvs, block)",
-    },
+    ...inputEdits,
 
     // Time passes when no goroutine can run.
     beforeIdle: { from: "return nil, false", to: "return nil, raftStressIdle()" },

@@ -12,7 +12,13 @@ import {
   withRealPaths,
   writeRealPaths,
 } from "../run/output.ts";
-import { type CreateReader, collectReached, type Report, type RunReader } from "../run/reader.ts";
+import {
+  type CreateReader,
+  collectReached,
+  notesTo,
+  type Report,
+  type RunReader,
+} from "../run/reader.ts";
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
 import { type EnvVariables, encodeVariables } from "../run/variables.ts";
 import { BreakFinder } from "./break-point.ts";
@@ -170,7 +176,7 @@ class Program {
     this.#stream = new ReportStream(
       (report, virtualMs, event) => this.#take(report, virtualMs, event),
       (query, virtualMs) => this.#handleQuery(query, virtualMs),
-      reader,
+      { ...reader, note: notesTo(reader, sourcesOf(task.layout)) },
     );
   }
 

@@ -1,4 +1,5 @@
 // The engine does not interpret what instrumented code reports. It passes the reports to a reader.
+import { type SourcePaths, withRealPaths } from "./output.ts";
 import type { ReaderFindings, RunEnd } from "./runner.ts";
 
 /** A JSON array. Frequent reports are sent as numbers instead. */
@@ -20,9 +21,19 @@ export interface RunReader<Result extends ReaderFindings = ReaderFindings> {
   isVolatile?(report: string): boolean;
   /** Whether a report names source files, whose paths must be rewritten to the user's files. */
   hasSourcePaths?(report: string): boolean;
+  /** The same for a note. */
+  noteHasSourcePaths?(part: Buffer): boolean;
   /** For a debugger: the id of the request whose handler begins or ends with this report. */
   handlerOf?(report: Report): { readonly id: number; readonly begins: boolean } | undefined;
   finish(end: RunEnd, output: string): Result;
+}
+
+/** Returns the function that passes a run's notes to its reader. */
+export function notesTo(reader: RunReader, sources: SourcePaths): NonNullable<RunReader["note"]> {
+  return (part, virtualMs, event) => {
+    const read = reader.noteHasSourcePaths?.(part) ? withRealPaths(part, sources) : part;
+    reader.note?.(read, virtualMs, event);
+  };
 }
 
 /** Creates a reader from `RunSetup.reading`. */

@@ -1,6 +1,7 @@
 // The standard library patches that only the WebAssembly engine needs. The functions whose names
 // begin with raftStress are in runtime/library.
 import { after, before, type Changes, type Edit, returning } from "../build/changes.ts";
+import { inputEdits } from "../build/inputs.ts";
 import { virtualBinary } from "./host/paths.ts";
 
 const ownFrame = (results: string) =>
@@ -64,6 +65,7 @@ export const wasmChanges: Changes = {
     ],
     notetsleepg: { from: "scheduleTimeoutEvent(delay)", to: "scheduleTimeoutEvent(deadline)" },
 
+    ...inputEdits,
     schedule: { begin: "raftStressShare()" },
     handleEvent: [
       { begin: "if raftStressResume() { return }" },

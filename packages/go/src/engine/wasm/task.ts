@@ -7,7 +7,7 @@ import {
   withRealPaths,
   writeRealPaths,
 } from "../run/output.ts";
-import { collectReached, type RunReader } from "../run/reader.ts";
+import { collectReached, notesTo, type RunReader } from "../run/reader.ts";
 import type { RunEnd } from "../run/runner.ts";
 import { InstancePool } from "./host/instances.ts";
 import { type RunRequest, WasmMachine } from "./host/machine.ts";
@@ -58,7 +58,7 @@ async function execute(task: WasmTask, reader: RunReader) {
   try {
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
-      note: (part, virtualMs, event) => reader.note?.(part, virtualMs, event),
+      note: notesTo(reader, task.sources),
       wantedNotes: (event) => reader.wantedNotes?.(event)?.classes ?? 0,
       report(report, virtualMs, event) {
         collectReached(report, reached);
