@@ -27,7 +27,7 @@ func placeServer(p *Package) {
 			f.begin("save", function.Body, "raftStressSave(%s)", f.names(function.Recv)[0])
 		case name == "GetState" && returnsState(signature):
 			results := f.names(function.Type.Results)
-			f.begin("getState", function.Body, "defer raftStressState(%s, &%s, &%s)()",
+			f.begin("getState", function.Body, "defer raftStressGetState(%s, &%s, &%s)()",
 				f.names(function.Recv)[0], results[len(results)-2], results[len(results)-1])
 			if !f.IsTester {
 				f.handlers = append(f.handlers, p.handlersOf(signature.Recv().Type())...)

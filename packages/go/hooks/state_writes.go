@@ -71,6 +71,9 @@ func placeState(packages []*Package, request *StateRequest) {
 			f.state = &search.layout
 		}
 	}
+	if search.isReadable() {
+		hooks.placeInTests(packages, request.Observer)
+	}
 }
 
 func newStateHooks(search *stateSearch) *stateHooks {
