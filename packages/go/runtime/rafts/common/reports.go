@@ -1,4 +1,4 @@
-//go:build go1.21
+//go:build go1.21 && linux
 
 // Reports from inside a Raft library; src/servers/libraries/reports.ts reads them. The files of
 // this folder are added to the library's own package. The build constraint allows generics even if
@@ -10,9 +10,8 @@ package raft
 
 import (
 	"runtime"
-	"strconv"
 	"syscall"
-	"unsafe"
+	_ "unsafe"
 )
 
 // The kinds of reports.
@@ -71,8 +70,6 @@ const (
 // servers write such entries independently, and may list the members in different orders.
 const raftStressMembershipEntry = 0
 
-const raftStressMaxNumber = 1<<31 - 1
-
 type raftStressMessage struct {
 	kind, term, index, logTerm, commit uint64
 	accepts                            bool
@@ -82,35 +79,12 @@ type raftStressMessage struct {
 var (
 	// The number of this server, or -1 in a process that is no server.
 	raftStressServer = raftStressMachineOf(int32(syscall.RaftStressProcess())) - 1
-	raftStressSites  = map[uint64]int32{}
 	raftStressNodes  int
 	raftStressBuffer []int32
-	// Paths are not put on the heap, because their lengths would then affect the run.
-	raftStressText [8192]byte
 )
 
 //go:linkname raftStressMachineOf runtime.raftStressMachineOf
 func raftStressMachineOf(process int32) int32
-
-//go:linkname raftStressStackHash runtime.raftStressStackHash
-func raftStressStackHash() uint64
-
-//go:linkname raftStressPin runtime.procPin
-func raftStressPin() int
-
-//go:linkname raftStressUnpin runtime.procUnpin
-func raftStressUnpin()
-
-// raftStressAtomically protects shared data until its result is called. Otherwise an allocation
-// could let another goroutine run. The caller must not block meanwhile.
-func raftStressAtomically() func() {
-	raftStressPin()
-	show := raftStressHide()
-	return func() {
-		show()
-		raftStressUnpin()
-	}
-}
 
 // raftStressIsObserved is called when a node starts, and reports whether its hooks are active.
 // `succeeds` says that the node takes the place of one that the process has stopped.
@@ -182,60 +156,4 @@ func (m raftStressMessage) report(kind int32, peer, handling uint64) {
 		values[len(values)-1] = 1
 	}
 	raftStressReport(kind, append(values, m.entryTerms...)...)
-}
-
-// raftStressSite returns a number for the current call stack, and describes a new one to the host.
-func raftStressSite() int32 {
-	hash := raftStressStackHash()
-	site := raftStressSites[hash]
-	if site != 0 {
-		return site
-	}
-	var lines raftStressStackLines
-	var found [len(lines)]runtime.Frame
-	stack := make([]uintptr, len(lines))
-	depth := runtime.Callers(4, stack)
-	frames := runtime.CallersFrames(stack[:depth])
-	for level := range found[:depth] {
-		found[level], _ = frames.Next()
-		lines[level].file = found[level].File
-		lines[level].number = found[level].Line
-	}
-	site = raftStressSitesByLines[lines]
-	if site == 0 {
-		site = int32(len(raftStressSitesByLines) + 1)
-		raftStressSitesByLines[lines] = site
-		for level, frame := range found[:depth] {
-			raftStressDescribe(int(site), level, frame)
-		}
-	}
-	raftStressSites[hash] = site
-	return site
-}
-
-// The number of a site is part of the trace hash, so it must not depend on what is inlined.
-var raftStressSitesByLines = map[raftStressStackLines]int32{}
-
-type raftStressStackLines [8]struct {
-	file   string
-	number int
-}
-
-func raftStressDescribe(site, level int, frame runtime.Frame) {
-	defer raftStressAtomically()()
-	text := append(raftStressText[:0], "frame\t"...)
-	for _, number := range [...]int{int(raftStressServer), site, level, frame.Line} {
-		text = append(strconv.AppendInt(text, int64(number), 10), '\t')
-	}
-	text = append(append(append(text, frame.Function...), '\t'), frame.File...)
-	runtime.RaftStressReport(unsafe.String(&text[0], len(text)))
-}
-
-// raftStressHash returns a positive number that identifies a name or a command (FNV-1a).
-func raftStressHash[Bytes ~string | ~[]byte](bytes Bytes) uint64 {
-	hash := uint32(2166136261)
-	for i := 0; i < len(bytes); i++ {
-		hash = (hash ^ uint32(bytes[i])) * 16777619
-	}
-	return 1 + uint64(hash)%raftStressMaxNumber
 }

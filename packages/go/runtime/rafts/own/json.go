@@ -5,7 +5,6 @@
 package raft
 
 import (
-	"runtime"
 	"strconv"
 	"unsafe"
 )
@@ -45,7 +44,7 @@ func (r report) entries(entries []entry) report {
 
 func (r report) send() {
 	reportBuffer = append(r, "}]"...)
-	runtime.RaftStressReport(unsafe.String(&reportBuffer[0], len(reportBuffer)))
+	raftStressSendText(unsafe.String(&reportBuffer[0], len(reportBuffer)))
 }
 
 func quote(text string) string {

@@ -20,7 +20,7 @@ export interface BinaryFacts {
   readonly cgoPackages?: readonly string[];
 }
 
-const commonFiles = ["common/reports.go", "common/race.go", "common/norace.go"];
+const commonFiles = ["common/reports.go", "common/sites.go", "common/race.go", "common/norace.go"];
 
 export function usesLibrary({ packages }: Build): boolean {
   const paths = libraries.flatMap(({ importPath, formerPaths }) => [importPath, ...formerPaths]);
