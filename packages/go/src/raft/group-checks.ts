@@ -65,6 +65,11 @@ export class RaftGroupChecks implements CheckedRun {
     if (!isAfterKill) this.#report(thrown);
   }
 
+  /** See `ElectionQuorum.isDeposed`. */
+  useRoles(isDeposed: (server: number, term: number) => boolean): void {
+    this.#checks.electionQuorum.isDeposed = isDeposed;
+  }
+
   /** These checks build no violations, because one that lacks inputs may fail at every event. */
   turnOff(names: readonly string[]): void {
     for (const name of names) this.#off.add(name);

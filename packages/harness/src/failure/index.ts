@@ -35,6 +35,13 @@ export {
 export { isRunnerSummary, lastError, lastErrorLine } from "./last-error.ts";
 export { currentCheckouts, normalised, remasked, setCheckouts } from "./mask.ts";
 export type { Proof } from "./proof.ts";
-export type { FailureKind, InjectedStall, NewFailure, RunFailure, Site } from "./run-failure.ts";
+export type {
+  FailureKind,
+  InjectedStall,
+  NewFailure,
+  RunFailure,
+  Site,
+  StateEvidence,
+} from "./run-failure.ts";
 export { checkedFields } from "./symptom.ts";
 export { type TimedVerdict, type Verdict, verdict } from "./verdict.ts";

@@ -85,6 +85,12 @@ export interface Observation {
   readonly isPlainTest?: boolean | undefined;
 }
 
+/** What the state of a Go test's nodes shows about its failure. */
+export interface StateEvidence extends Explanation {
+  /** The first invariant that the state violates; absent if it only shows a server's role. */
+  readonly property?: string | undefined;
+}
+
 /** Why a run did not pass, for every kind of test. Plain data, which runs.json stores. */
 export interface RunFailure {
   /** Absent in results that were stored before 1.4.0. */
@@ -145,6 +151,7 @@ export interface RunFailure {
   readonly statements?: readonly string[];
   /** The events that led to the failure, if they were found. */
   readonly explanation?: Explanation;
+  readonly state?: StateEvidence | undefined;
   /** The source lines that are relevant to the failure, the innermost first. */
   readonly sites?: readonly Site[];
   /** The stalls of a Go run up to its failure, oldest first. */

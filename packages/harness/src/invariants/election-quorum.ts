@@ -15,6 +15,8 @@ export class ElectionQuorum extends Check {
   readonly invariant = invariants.electionQuorum;
   /** Becomes false at the first reply to RequestVote that has no boolean `voteGranted`. */
   areVotesReadable = true;
+  /** Whether a Go server is known not to lead a term. It changes only the wording. */
+  isDeposed: ((server: number, term: number) => boolean) | undefined = undefined;
   private readonly oneVote: OneVote;
 
   constructor(facts: RunFacts, oneVote: OneVote) {
@@ -71,13 +73,14 @@ export class ElectionQuorum extends Check {
     // A candidate may send a leader's messages, for example if its old heartbeat timer is still
     // running.
     const record = this.facts.records[leader]!;
-    const isLeader = record.hasInspect || (record.claimsToLead() ?? true);
+    const claimsToLead = record.hasInspect || (record.claimsToLead() ?? true);
+    const isLeader = claimsToLead && !this.isDeposed?.(leader, term);
     const acted = isLeader ? "leads" : `${sign} in`;
     this.violated(
       leader,
       `S${leader} ${acted} term ${term} with the votes of ${voters.length} of ${servers} servers ` +
         `(${names})` +
-        (isLeader ? "" : ", when getState() returned isLeader false"),
+        (claimsToLead ? "" : ", when getState() returned isLeader false"),
       [
         evidence(
           request,
