@@ -18,6 +18,8 @@ export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
    * The tests in which assertions are checked. `on` requires compiling with `observesAssertions`.
    */
   readonly assertions?: AssertionMode | undefined;
+  /** Whether a violation in the nodes' state fails a run. It requires compiling with the same. */
+  readonly checksState?: boolean | undefined;
   /** The lab's names for the paper's RPCs and fields, such as `LeaderCommit=Committed`. */
   readonly names?: string | undefined;
   /** Whether the user's -run pattern selects subtests. */
@@ -41,6 +43,8 @@ export interface GoJob extends EngineJob {
   readonly hangsAfterMs?: number | undefined;
   /** Whether to return the calls between a lab's servers. */
   readonly listsCalls?: boolean;
+  /** Whether a failure gets the evidence of the nodes' state. A plain test needs code hooks. */
+  readonly observesState?: boolean;
   /** Overrides the runner's `skippedInvariants`. */
   readonly skippedInvariants?: readonly string[] | undefined;
 }

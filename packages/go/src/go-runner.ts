@@ -11,7 +11,8 @@ import { wholeOutput } from "./engine/run/output.ts";
 import type { RunSetup } from "./engine/run/runner.ts";
 import { WasmRunner } from "./engine/wasm/runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
-import type { KindFindings, RecordedBinaries, TestKind } from "./kind/test-kind.ts";
+import { observingEnvironment } from "./kind/state.ts";
+import type { KindFindings, RecordedBinaries, StateUse, TestKind } from "./kind/test-kind.ts";
 import {
   createReader,
   instrumentWith,
@@ -189,7 +190,7 @@ export class GoRunner {
   }
 
   async #newEngine(hooked: RecordedBinaries, race: boolean): Promise<BaseRunner> {
-    const { directory, tags, names, onCompileHooks } = this.#options;
+    const { directory, tags, names, checksState, onCompileHooks } = this.#options;
     const { engine, coverage, hasDebugInformation: debug, goMinorVersion } = this.#options.tests;
     const { observesAssertions = false } = this.#options.tests;
     if (hooked !== "none" && goMinorVersion < minRecordedGo)
@@ -198,7 +199,9 @@ export class GoRunner {
     const request = { directory, tags, names, engine, race, debug, cover, observesAssertions };
     const hooks = hooked === "all" && { codeHooks: true, onCompile: () => onCompileHooks?.() };
     const isSameBinary = !hooks && race === this.hasRaceDetector;
-    const tests = isSameBinary ? this.#options.tests : await compileTests({ ...request, ...hooks });
+    const tests = isSameBinary
+      ? this.#options.tests
+      : await compileTests({ ...request, ...hooks, checksState });
     if (hooks) this.learn({ nodeLayout: tests.nodeLayout });
     const instrument = instrumentWith(observesAssertions, names, hooked !== "none");
     const Runner = engine === "wasm" ? WasmRunner : NativeRunner;
@@ -228,7 +231,9 @@ export class GoRunner {
     const { directory, args = [], selectsSubtests = false } = this.#options;
     const [kind, { plan }] = [this.kindOf(test), variation];
     const limit = this.#options.formatLimit?.(timeoutMs) ?? `${timeoutMs}ms`;
+    const stateUse = this.#stateUseOf(job);
     const reading: ReaderConfig = {
+      stateUse,
       checkouts: currentCheckouts(),
       known: this.#known,
       directory,
@@ -251,11 +256,17 @@ export class GoRunner {
     };
     const environment = {
       ...(plan !== undefined && { RAFT_STRESS_PLAN: plan }),
+      ...(stateUse && observingEnvironment),
       ...kind.environment?.(variation, this.#known),
       RAFT_STRESS_NAMES: this.#layout,
     };
     const profile = { ...kind.profile(test, plan), fileOfLine: this.#fileOfLine };
     return { profile, environment, reading };
+  }
+
+  #stateUseOf({ observesState }: Partial<GoJob>): StateUse | undefined {
+    if (this.#options.checksState) return "verdict";
+    return observesState ? "evidence" : undefined;
   }
 
   /** Makes all current runs print their stacks and exit, because the deadline has passed. */

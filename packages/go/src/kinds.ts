@@ -2,13 +2,14 @@
 
 import { setCheckouts } from "@raft-stress/harness/failure";
 import { type AssertionFacts, withAssertionHooks } from "./assertions/instrumentation.ts";
-import type { Instrument } from "./engine/build/instrumentation.ts";
+import type { Build, Instrument } from "./engine/build/instrumentation.ts";
 import type { RunReader } from "./engine/run/reader.ts";
 import { type AssertionMode, readerWithAssertions } from "./kind/assertions.ts";
 import { plainKind, scheduleHooks } from "./kind/plain.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./kind/test-kind.ts";
-import type { LabFacts } from "./lab/instrumentation.ts";
+import { isLabBuild, type LabFacts } from "./lab/instrumentation.ts";
 import { labKind } from "./lab/kind.ts";
+import { type OwnRaftFacts, withStateHooks } from "./raft/observer/instrumentation.ts";
 import { type RecorderFacts, withCodeHooks } from "./recorder/instrumentation.ts";
 import { serversKind } from "./servers/kind.ts";
 import type { ServerFacts } from "./servers/reader.ts";
@@ -17,7 +18,7 @@ import { logCallsIn } from "./verdict/log-calls.ts";
 import type { VerdictContext } from "./verdict/outcome.ts";
 
 /** What the kinds have learned about a package. */
-export type PackageFacts = LabFacts & ServerFacts & AssertionFacts & RecorderFacts;
+export type PackageFacts = LabFacts & ServerFacts & AssertionFacts & RecorderFacts & OwnRaftFacts;
 
 /** From the most general to the most specific. */
 export const kinds: readonly TestKind<PackageFacts>[] = [plainKind, labKind, serversKind];
@@ -33,17 +34,27 @@ export function instrumentWith(
   observesAssertions = false,
   names?: string,
   codeHooks = false,
+  checksState = false,
 ): Instrument {
   return (unnamed) => {
     const build = { ...unnamed, names };
     const { tested } = build;
-    const all = kinds.reduce((inner, kind) => kind.instrument(build, inner), scheduleHooks(build));
+    const own = kinds.reduce((inner, kind) => kind.instrument(build, inner), scheduleHooks(build));
+    // A lab has no second binary, so its observer is always there, and idle until it is asked for.
+    const needsObserver = isLabBuild(build) || (tested !== undefined && (codeHooks || checksState));
+    const all = needsObserver && !isForServers(build) ? withStateHooks(build, own) : own;
     const isDefault =
       tested !== undefined &&
       kinds.some((kind) => kind.judgesAssertions && kind.addedTests(tested).length > 0);
     const judged = observesAssertions || isDefault ? withAssertionHooks(build, all) : all;
     return codeHooks ? withCodeHooks(build, judged) : judged;
   };
+}
+
+/** Real servers decide themselves which of their binaries get the observer. */
+function isForServers({ tested, startedBy }: Build): boolean {
+  if (tested !== undefined) return serversKind.addedTests(tested).length > 0;
+  return (startedBy as ServerFacts | undefined)?.clusterTests !== undefined;
 }
 
 /** A `ReadRequest` without functions, so that it can be sent to a worker thread. */

@@ -38,6 +38,7 @@ export interface CommandOptions {
   slowLines: List;
   maxStall: Duration;
   startTime: string;
+  checkState: boolean;
   codeHooks: boolean;
   coverprofile: string;
 

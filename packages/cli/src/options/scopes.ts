@@ -105,6 +105,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   }),
   plan: scope("run", ["go"], general, refusedCheck),
   workloads: scope("run", ["go"], general, refusedCheck),
+  checkState: scope("run", ["go"], general, refusedCheck),
   assertions: scope("run", ["go"], general, refusedCheck),
   schedules: scope("run", ["go"], general, refusedCheck),
   slowLines: scope("run", ["go"], general, refusedCheck),

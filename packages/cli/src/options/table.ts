@@ -174,6 +174,10 @@ const go = {
     "Whether a failed assertion of the Antithesis SDK fails a simulated Go test. auto: only in " +
       "the tests of real servers.",
   ),
+  checkState: toggle(
+    "Check Raft's invariants on the fields of the nodes in every run of a Go lab or a plain Go " +
+      "test, and fail a run that violates one.",
+  ),
   schedules: option<string>({
     argument: "LIST",
     defaultText: "a mix",

@@ -51,14 +51,14 @@ export function pinnedLinesOf(comparison: RunComparison | undefined): readonly P
   return comparison?.branches.flatMap(({ shown }) => shown ?? []) ?? [];
 }
 
-/** A plain test has an explanation only if it is known who holds the lock that it waits for. */
-export function hasKnownBlocker({ observed, explanation }: RunFailure): boolean {
-  return observed?.isPlainTest === true && explanation !== undefined;
+/** Unless it violates an invariant, a plain test's explanation says who holds a lock it needs. */
+export function hasKnownBlocker({ observed, explanation, property }: RunFailure): boolean {
+  return observed?.isPlainTest === true && explanation !== undefined && property === undefined;
 }
 
 /** A violating write or a lock's holder is a fact, so it comes before a correlation. */
 export function opensAtBranch(failure: RunFailure): boolean {
-  return failure.property === undefined && !hasKnownBlocker(failure);
+  return failure.property === undefined && !failure.state && !hasKnownBlocker(failure);
 }
 
 /** For report.html, a branch is a key event if the shown run has it, and otherwise a fact. */

@@ -88,7 +88,16 @@ export function causeBlock(
   ];
   const space = brief.lines - hardWrap(headline, width).length - head.length - tail.length;
   const evidence = evidenceLines(shown, plan, width, isBrief ? space : undefined);
-  return [headline, ...head, ...evidence, ...tail];
+  return [headline, ...head, ...evidence, ...stateLines(shown, width), ...tail];
+}
+
+function stateLines({ failure: { state } }: ShownCause, width: number): readonly string[] {
+  if (state === undefined) return [];
+  return [
+    ...hardWrap(`  ${state.sentence}`, width),
+    ...state.facts.flatMap((fact) => hardWrap(`  - ${fact}`, width)),
+    ...stepLines(state.steps, width - 2, false).map((line) => `  ${line}`),
+  ];
 }
 
 /** Returns undefined if the log is not that of the run that the experiments have found. */

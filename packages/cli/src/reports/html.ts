@@ -109,15 +109,17 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     recorded && steps.length === 0
       ? [...landmarkEvents(recorded, failure.observed?.value)]
       : steps.map((step) => (step.isCause ? withSource(step) : step));
-  for (const branch of branches.events)
-    keyEvents.splice(keyEvents.findLastIndex(({ event }) => event < branch.event) + 1, 0, branch);
-  const opening = opensAtBranch(failure) ? branches.events[0] : undefined;
+  const { state } = failure;
+  for (const added of [...branches.events, ...(state?.steps.toReversed() ?? [])])
+    keyEvents.splice(keyEvents.findLastIndex(({ event }) => event < added.event) + 1, 0, added);
+  const opening = opensAtBranch(failure) ? branches.events[0] : state?.steps.at(-1);
   return {
     ...(isInLibrary && { title: headline }),
     sentence,
     facts: [
       ...(remark ? [`${remark.sentence} ${remark.command ?? ""}`.trim()] : []),
       ...others,
+      ...(state ? [state.sentence, ...state.facts] : []),
       ...branches.facts,
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),

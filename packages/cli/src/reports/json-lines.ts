@@ -9,6 +9,7 @@ import { assertionSummary } from "../results/qualifications/assertions.ts";
 import { coveredSummary } from "../results/qualifications/covered.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
+import { stateSummary } from "../results/qualifications/state-checks.ts";
 import type { RunFinished, RunResult } from "../results/run-result.ts";
 import {
   acceptedCauses,
@@ -106,6 +107,12 @@ function retriedCases(result: RunResult): readonly object[] | undefined {
   return nonEmpty(flaky.map((each) => ({ test: caseName(each), ...failureFields(each.retried) })));
 }
 
+const plain = (step: object) => ({ ...step, action: undefined });
+
+function stateFields({ state }: Partial<RunFailure> = {}): object | undefined {
+  return state && { ...state, steps: state.steps.map(plain) };
+}
+
 function failureFields(failure: RunFailure | undefined): object {
   if (failure === undefined) return {};
   const { atMs, evidence, explanation } = failure;
@@ -117,7 +124,6 @@ function failureFields(failure: RunFailure | undefined): object {
     statements: undefined,
     formerly: undefined,
   };
-  const plain = (step: object) => ({ ...step, action: undefined });
   const { field, value, isStall } = failure.observed ?? {};
   return {
     ...failure,
@@ -125,6 +131,7 @@ function failureFields(failure: RunFailure | undefined): object {
     observed: (field ?? value ?? isStall) === undefined ? undefined : { field, value, isStall },
     further: failure.further?.map(failureFields),
     evidence: evidence?.map(plain),
+    state: stateFields(failure),
     explanation: explanation && {
       ...explanation,
       stalled: undefined,
@@ -178,6 +185,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
       ...(skipped > 0 && { skipped }),
       flaky: tally.tests[i]!.flaky?.count,
       lostChecks: lostCheckCounts(tally, test.name),
+      stateChecks: stateSummary(tally, test.name),
       mean: round(seconds.mean, 4),
       sd: round(seconds.deviation, 4),
       ...(cases.size > 0 && { cases: casesOf(tally.tests[i]!).map(caseFields) }),
@@ -216,9 +224,12 @@ function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally)
 }
 
 /** `merge` writes no lines for runs, so the summary must say why they failed. */
-function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly object[] {
+function causeFields(
+  tally: Tally,
+  { replayCommand, explained }: ClosingOptions,
+): readonly object[] {
   return causesOf(tally).map(
-    ({ text, count, tests, shortest: { job, failure, log, control, comparison } }) => ({
+    ({ key, text, count, tests, shortest: { job, failure, log, control, comparison } }) => ({
       cause: text,
       id: failure?.id,
       reason: failure?.reason,
@@ -226,6 +237,7 @@ function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly 
       stalled: stalledRuns(tests) || undefined,
       control,
       comparison,
+      state: stateFields(explained?.get(key)?.page?.run.failure ?? failure),
       tests: tests.map(({ tally: { test }, found }) => ({
         ...testFields(test),
         failed: found.count,

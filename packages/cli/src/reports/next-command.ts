@@ -25,6 +25,9 @@ export function nextCommand(
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
   const branches = separating.flatMap(({ kind, shown }) => (shown ? { ...shown, kind } : []));
+  const writes = stateSteps(failure);
+  if (writes.length > 0)
+    return `${logsCommand(log)} --code ${shellWord(withWrites(writes, branches, failure, steps))}`;
   if (branches.length > 0)
     return `${logsCommand(log)} --code ${shellWord(withBranches(branches, failure, steps))}`;
   if (failure.observed?.isPlainTest) return `${logsCommand(log)} ${plainQuestion(failure, steps)}`;
@@ -59,6 +62,30 @@ export function nextCommand(
   const isNear = ({ server, event }: ShownEvent) =>
     server !== undefined && Math.abs(event - step.event) <= nearEvents;
   return command("", numbered.filter(isNear).map(serverOf));
+}
+
+/** Returns the events that a Go test's state has shown, the latest first. */
+function stateSteps({ state, observed, property, explanation }: RunFailure): readonly ShownEvent[] {
+  const isVerdict = observed?.isPlainTest && property !== undefined;
+  return (isVerdict ? explanation : state)?.steps.toReversed() ?? [];
+}
+
+/** The violating write comes first. The events that explain the failure itself keep a place. */
+function withWrites(
+  writes: readonly ShownEvent[],
+  branches: readonly ShownBranch[],
+  failure: RunFailure,
+  steps: readonly ShownEvent[],
+): string {
+  const [last, ...earlier] = writes.map(({ event }) => event);
+  const numbered = steps.filter(({ event }) => event > 0);
+  const { isPlainTest } = failure.observed ?? {};
+  const own = isPlainTest ? delayEvents(numbered) : codeEvents(failure, numbered);
+  const branch = branches.slice(0, 1).map(({ event }) => event);
+  const { event, place } = writes[0]!;
+  // One event of a plain test may have the calls of several nodes.
+  const pinned = isPlainTest && place ? [{ event, place }, ...branches] : branches;
+  return codeList([last, ...branch, ...own, ...earlier], pinned);
 }
 
 /** The branches take the place of the events that are only guessed to matter. */

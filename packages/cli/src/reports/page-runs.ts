@@ -30,6 +30,7 @@ const maxCodeLines = 200;
 
 const stepsOf = ({ run: { failure }, pinned = [] }: Investigation) => [
   ...(failure?.explanation?.steps ?? failure?.evidence ?? []),
+  ...(failure?.state?.steps ?? []),
   ...pinned,
 ];
 

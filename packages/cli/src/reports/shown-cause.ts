@@ -57,7 +57,10 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const recorded = investigation?.run;
   const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
   const page = investigation?.page;
-  const own = failureOf(run, cause.text);
+  const found = failureOf(run, cause.text);
+  // The state of a plain test is observed when it is recorded for the page.
+  const state = page?.run.failure?.state;
+  const own = state ? { ...found, state } : found;
   const failure = page?.note ? { ...own, notes: [...(own.notes ?? []), page.note] } : own;
   const { explanation, evidence = [], sites = [], source } = failure;
   const counts = cause.tests.map(({ found }) => found).reduce(mergeCauseCounts).subtests ?? {};

@@ -30,6 +30,8 @@ import type { QualificationKind } from "./qualification.ts";
  * - `operations`: the name of a workload. `runs` counts its operations with the outcome in `key`.
  * - `assertion`: the location of the assertion `key`. `runs` counts the runs that satisfied it.
  * - `notCovered`: something that a passing run of real servers has not checked or simulated.
+ * - `stateChecked`: empty. `runs` counts the runs whose state --check-state has checked.
+ * - `stateGap`, `stateUnchecked`: why it has checked a run only in part, or not at all.
  * - `stopped`: how far a run got before --for stopped it, such as `after 3.0 s`.
  * - `unfinished`: like `stopped`, for a long run, and kept until --resume finishes it. `key` is
  *   its iteration, and `rank` is minus its CPU milliseconds.
@@ -66,6 +68,9 @@ export type FactKind =
   | "operations"
   | "assertion"
   | "notCovered"
+  | "stateChecked"
+  | "stateGap"
+  | "stateUnchecked"
   | "lostCheck"
   | "unknownRunner"
   | "unknownTest"

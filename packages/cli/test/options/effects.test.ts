@@ -159,6 +159,7 @@ const effects: Record<OptionName, Effect | string> = {
   engine: { group: "wasm", value: "wasm", shows: ({ header }) => /^engine: wasm/m.test(header) },
   plan: "subjects/go/go-short-plans",
   workloads: "subjects/go/go-server-workloads",
+  checkState: "subjects/go/go-state",
   assertions: "subjects/go/go-assertions",
   schedules: {
     group: "main",

@@ -6,11 +6,15 @@ import {
 } from "../engine/build/instrumentation.ts";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { ScheduleProfile } from "../engine/run/schedule.ts";
+import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
+import { plainCluster } from "../raft/observer/test-cluster.ts";
+import { isStateNote } from "../raft/observer/test-reports.ts";
 import { BranchRecords } from "../recorder/branch-trace.ts";
 import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import { judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { PlainTimeline } from "./plain-timeline.ts";
+import { checkCountsWith, ObservedState } from "./state.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
 
 export const plainProfile: ScheduleProfile = {
@@ -41,22 +45,31 @@ export const scheduleHooks: Instrument = ({ packages }) => {
   };
 };
 
-function plainReader(
-  { context, scope, notesBranches }: ReadRequest,
-  { nodeLayout }: RecorderFacts,
-): RunReader<KindFindings> {
-  const timeline = scope && new PlainTimeline(scope, nodeLayout);
+type PlainFacts = RecorderFacts & OwnRaftFacts;
+
+function plainReader(request: ReadRequest, known: PlainFacts): RunReader<KindFindings> {
+  const { context, scope, notesBranches } = request;
+  const state = new ObservedState(request, known);
+  const timeline = scope && new PlainTimeline(scope, known.nodeLayout);
   const branches = notesBranches ? new BranchRecords() : undefined;
   return {
     take: () => false,
-    note: (part, virtualMs, event = 0) => (timeline ?? branches)?.add(part, virtualMs, event),
+    note(part, virtualMs, event = 0) {
+      if (isStateNote(part)) state.reports.take(part, virtualMs, event);
+      else (timeline ?? branches)?.add(part, virtualMs, event);
+    },
+    noteHasSourcePaths: isStateNote,
     wantedNotes: (event) => timeline?.wantedAt(event),
     finish(run, output) {
-      const verdict = judge([...stopCheckers, ...endCheckers], { run, output, context });
+      const own = judge([...stopCheckers, ...endCheckers], { run, output, context });
+      const findings = state.judge(own, (reports) => plainCluster(reports, run.idleMs ?? 0));
+      const { verdict } = findings;
       const { failure } = verdict;
       const isRepeatable = run.stopped === undefined && run.traceHash !== undefined;
       const observed = { hasCode: true, isPlainTest: true };
       return {
+        ...findings,
+        checkCounts: checkCountsWith(findings),
         verdict:
           failure && isRepeatable ? { ...verdict, failure: { ...failure, observed } } : verdict,
         ...(run.lastEvent !== undefined && { events: run.lastEvent }),
@@ -67,8 +80,8 @@ function plainReader(
   };
 }
 
-/** Any Go test. It is judged by its output and its exit status alone. */
-export const plainKind: TestKind<RecorderFacts> = {
+/** Any Go test. By default, it is judged by its output and its exit status alone. */
+export const plainKind: TestKind<PlainFacts> = {
   addedTests: () => [],
   instrument: (_, inner) => inner,
   recordedBinaries: () => "all",

@@ -9,6 +9,7 @@ import type { EnvVariables } from "../engine/run/variables.ts";
 import type { Variation } from "../engine/run/variation.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import type { Gap } from "../raft/calls.ts";
+import type { StateCheck } from "../raft/observer/test-checks.ts";
 import type { FoundViolation } from "../raft/violation.ts";
 import type { EventNumbering } from "../recorder/event-numbering.ts";
 import type { VerdictContext } from "../verdict/outcome.ts";
@@ -52,6 +53,9 @@ export interface TestKind<Known = unknown> {
 /** A lab always has its hooks. The driver of real servers needs none. */
 export type RecordedBinaries = "none" | "programs" | "all";
 
+/** Whether a violation in the state only adds to a run's failure, or fails the run. */
+export type StateUse = "evidence" | "verdict";
+
 export interface ReadRequest {
   readonly context: VerdictContext;
   readonly plan: string | undefined;
@@ -67,6 +71,8 @@ export interface ReadRequest {
   /** Whether to return the calls between a lab's servers. */
   readonly listsCalls?: boolean | undefined;
   readonly skippedInvariants: readonly string[];
+  /** Undefined if the state of a lab or a plain test is not observed. */
+  readonly stateUse?: StateUse | undefined;
   /** Undefined if assertions are not checked. */
   readonly assertions?: AssertionReports | undefined;
 }
@@ -80,6 +86,8 @@ export interface KindFindings {
   readonly checkCounts?: readonly number[];
   /** Why some invariants could not be checked in this run. */
   readonly gaps?: readonly Gap[];
+  /** Only if the state of a lab or a plain test decides the verdict. */
+  readonly stateCheck?: StateCheck;
   /** An internal error of the checks, after which nothing was checked. */
   readonly fault?: string | undefined;
   /** The number of its last event, if its events have numbers. */

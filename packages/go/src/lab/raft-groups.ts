@@ -71,6 +71,8 @@ export class RaftGroups {
   applyOrder = { isEnabled: true, mayRefuseSnapshots: false };
   /** The names of the invariants that the user has turned off. */
   skippedInvariants: readonly string[] = [];
+  /** Whether the state shows that a former leader does not lead a term. It knows no groups. */
+  isDeposed: ((server: number, term: number) => boolean) | undefined;
   readonly #report: ViolationReport;
   readonly #isRecorded: boolean;
   /** The running instances by the name of their server. */
@@ -205,6 +207,7 @@ export class RaftGroups {
       gaps: new Set(),
     };
     Object.assign(group.checks.applyOrder, this.applyOrder);
+    group.checks.useRoles((...claim) => this.all.length === 1 && !!this.isDeposed?.(...claim));
     group.checks.turnOff(this.skippedInvariants);
     for (const [method, gap] of this.#otherMethods) this.markUnreadable(group, method, gap);
     this.all.push(group);

@@ -3,10 +3,14 @@
 import type { Verdict } from "@raft-stress/harness/failure";
 import type { RaftLayout } from "@raft-stress/harness/timeline";
 import type { RunReader } from "../engine/run/reader.ts";
+import { checkCountsWith, ObservedState } from "../kind/state.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { describePlan } from "../plans/describe.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
+import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
+import { labCluster } from "../raft/observer/test-cluster.ts";
+import { isStateNote } from "../raft/observer/test-reports.ts";
 import { raftLayoutOf } from "../raft/state-layout.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
 import { RecordCollector } from "../recorder/collector.ts";
@@ -17,6 +21,7 @@ import type { LabFacts } from "./instrumentation.ts";
 import { labLanguage } from "./plans/steps.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
+import { deposalBefore, withRoles } from "./roles.ts";
 import { LabTimeline } from "./timeline/lab-timeline.ts";
 
 export interface LabFindings extends KindFindings {
@@ -75,9 +80,11 @@ const addressReports = /^\["(?:make|made|kill|save|getState|received|snapshot|me
 
 export function labReader(
   request: ReadRequest,
-  { hooks, nodeLayout }: LabFacts,
+  known: LabFacts & OwnRaftFacts,
 ): RunReader<LabFindings> {
   const { context, plan, isRecorded, skippedInvariants } = request;
+  const { hooks, nodeLayout } = known;
+  const state = new ObservedState(request, known);
   const records = new RecordCollector();
   let violation: FoundViolation | undefined;
   let lateViolation: FoundViolation | undefined;
@@ -88,6 +95,8 @@ export function labReader(
     else violation ??= foundViolation(found, reports.events);
   }, isRecorded);
   reports.groups.skippedInvariants = skippedInvariants;
+  reports.groups.isDeposed = (server, term) =>
+    deposalBefore(state.reports.states, { server, term, event: Infinity }) !== undefined;
   if (request.listsCalls) reports.listedCalls = [];
   reports.groups.applyOrder = {
     // Part X checks the order itself, and promises to accept what the lab's tester accepts.
@@ -102,8 +111,11 @@ export function labReader(
       timeline?.afterReport(report, violation !== undefined);
       return violation !== undefined;
     },
-    note: (part, virtualMs, event = reports.events) =>
-      (timeline ?? records).add(part, virtualMs, event),
+    note(part, virtualMs, event = reports.events) {
+      if (!isStateNote(part)) (timeline ?? records).add(part, virtualMs, event);
+      else if (violation === undefined) state.reports.take(part, virtualMs, event);
+    },
+    noteHasSourcePaths: isStateNote,
     wantedNotes: (event) => timeline?.wantedAt(event),
     isVolatile: (report) => addressReports.test(report),
     handlerOf(report) {
@@ -114,10 +126,16 @@ export function labReader(
     finish(run, output) {
       const planRun = reports.plan.result();
       const evidence = { run, output, context, violation, planRun };
-      const verdict = withLateViolation(judge(checkers, evidence), {
+      const own = withLateViolation(judge(checkers, evidence), {
         ...evidence,
         violation: lateViolation,
       });
+      const groups = reports.groups.all.map(({ names }) => names.length);
+      const findings = state.judge(own, (observed) => labCluster(observed, groups));
+      const hasRoles = violation !== undefined && groups.length === 1;
+      const verdict = hasRoles
+        ? withRoles(findings.verdict, state.reports.states)
+        : findings.verdict;
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
       const failure = hasTimeline &&
         verdict.failure && { ...verdict.failure, observed: { hasCode: true } };
@@ -129,14 +147,15 @@ export function labReader(
         plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
       );
       return {
+        ...findings,
         verdict: withPlan(labLanguage, failure ? { ...verdict, failure } : verdict, plan, planRun),
         violation,
         planRun,
         events: run.lastEvent ?? reports.events,
-        checkCounts: reports.checkCounts(),
+        checkCounts: checkCountsWith(findings, reports.checkCounts()),
         unreadable: [...reports.unreadable],
         gaps: reports.gaps(),
-        fault: reports.fault,
+        fault: reports.fault ?? findings.fault,
         calls: reports.listedCalls,
         timeline: recorded && { ...recorded, layout },
         layout,

@@ -102,6 +102,9 @@ function hasSavedNothing(tally: Tally): boolean {
   const counts = checkCountsOf(tally);
   const isChecked = (key: keyof typeof invariants) => counts[invariantKeys.indexOf(key)]! > 0;
   const hasRealServers = tally.facts.of("covered").length > 0;
+  // A plain Go test shows only its state.
+  const hasMessages = tally.tests.some(({ rpcs }) => rpcs.max > 0);
+  if (tally.facts.of("stateChecked").length > 0 && !hasMessages) return false;
   return (
     isChecked("electionQuorum") && !isChecked("writeAhead") && tally.passed > 0 && !hasRealServers
   );

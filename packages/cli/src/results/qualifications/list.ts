@@ -16,6 +16,7 @@ import { unsatisfiedAssertions } from "./assertions.ts";
 import { idleWorkloads, serverChecksOff, testsWithoutFault } from "./covered.ts";
 import { gapLines, invariantsOffLines } from "./invariants.ts";
 import { lostCheckLines } from "./lost-checks.ts";
+import { stateLimits, stateNeverChecked } from "./state-checks.ts";
 import {
   excusedLine,
   fastMachineLine,
@@ -40,6 +41,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     ...invariantsOffLines(tally, skipped),
     ...gapLines(tally, skipped),
     ...serverChecksOff(tally),
+    ...stateNeverChecked(tally),
     ...lostCheckLines(tally),
   ],
   skippedInvariants: (_, skipped) => listLine("Turned off by --skip-invariants", skipped),
@@ -52,7 +54,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     ...unsatisfiedAssertions(tally),
   ],
   notExercised: (tally) => [...idleWorkloads(tally), ...untriggeredEvents(tally)],
-  limits: onlyStated,
+  limits: stateLimits,
   skippedTests: (tally) => [
     ...skippedTests(tally),
     ...testList("Skipped by test.skip", declaredSkips(tally)),

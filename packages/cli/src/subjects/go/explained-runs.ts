@@ -9,6 +9,7 @@ import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { PassedRuns } from "./passed-runs.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
+import { mayHaveStateEvidence, withStateEvidence } from "./state-evidence.ts";
 import {
   discard,
   hasNoVerdict,
@@ -117,9 +118,10 @@ export class ExplainedRuns {
       discard(judged);
       return this.record(job, { ...options, isRace: true });
     }
-    const result = explained
+    const described = explained
       ? { ...judged.result, failure: explained }
       : await this.#explain(judged, judged);
+    const result = await this.#withState(judged, described, options);
     if (this.#closing.signal.aborted) return void discard(judged);
     const { entries = [] } = judged.run;
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
@@ -139,6 +141,31 @@ export class ExplainedRuns {
       ...judged,
       result: { ...result, ...(annotated && { failure: annotated }), entries, servers },
     };
+  }
+
+  /** Observes the state of a lab in a run of its own, so that it cannot change the verdict. */
+  async #withState(
+    first: JudgedRun,
+    result: RunResult,
+    { variation, signal }: Omit<RecordOptions, "isRace">,
+  ): Promise<RunResult> {
+    const { layout, stateCheck, violationAt } = first.run;
+    if (!layout || stateCheck || !mayHaveStateEvidence(result)) return result;
+    const machine = result.onFastMachine ? "fast" : undefined;
+    const options = { variation, signal, violationAt, machine, observesState: true } as const;
+    const observe = (isRecorded: boolean) =>
+      this.#runs.runAndDiscard(result.job, { ...options, isRecorded }, (judged) => judged);
+    const isReworded = ({ run, result: { failure } }: JudgedRun) =>
+      run.traceHash === result.traceHash &&
+      failure?.kind === "violation" &&
+      failure.reason !== first.result.failure?.reason;
+    const observed = await observe(false);
+    if (!isReworded(observed)) return withStateEvidence(result, observed.run);
+    // The explanation has assumed a role that the server did not have.
+    const recorded = await observe(true);
+    if (!isReworded(recorded)) return result;
+    const { failure } = await this.#explain({ ...first, result: recorded.result }, recorded);
+    return { ...result, failure: failure! };
   }
 
   async #repeat(first: JudgedRun): Promise<RunResult | undefined> {
@@ -188,6 +215,8 @@ export class ExplainedRuns {
     // For real servers, the checks have already described what each goroutine is waiting for.
     if (recorded.cluster && result.failure.kind === "failed") return result;
     if (recorded.cluster && result.failure.kind === "violation") return result;
+    // So have the checks of state, with the writes behind a violation.
+    if (result.failure.kind === "violation" && result.failure.explanation) return result;
     const mayBeBlocked =
       !!recorded.notes && ["failed", "timeout", "deadlock"].includes(result.failure.kind ?? "");
     const baseline = mayBeBlocked ? await this.#baselineStacks(result.job.test) : undefined;

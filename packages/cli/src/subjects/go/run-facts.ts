@@ -20,6 +20,7 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
     rank: gap.advice ? -gap.inputs.length : gap.inputs.length,
   }));
   for (const text of uncheckedWith(gaps)) facts.push({ kind: "unchecked", text });
+  facts.push(...stateFacts(run));
   if (fault !== undefined) {
     // The error, and the line that threw it.
     const [error, place = ""] = fault.split(/\n\s*/);
@@ -41,6 +42,24 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
     if (found) facts.push({ kind: "slowed", key: formatSlowLines([given]), text: sourceOf(found) });
   }
   return facts;
+}
+
+const stateParts: Readonly<Record<string, string>> = {
+  vote: "votes",
+  log: "logs",
+  majority: "quorums",
+};
+
+function stateFacts({ stateCheck: check }: GoRun): readonly CommandFact[] {
+  if (check === undefined) return [];
+  if (check.type === "unchecked") return [{ kind: "stateUnchecked", text: `because ${check.why}` }];
+  const gaps = Object.entries(check.gaps).map(
+    ([part, why]): CommandFact => ({
+      kind: "stateGap",
+      text: `without ${stateParts[part] ?? part}, because ${why}`,
+    }),
+  );
+  return [{ kind: "stateChecked", text: "" }, ...gaps];
 }
 
 /** A loop with fewer iterations per CPU millisecond than this is not the bottleneck. */

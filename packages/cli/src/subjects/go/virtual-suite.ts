@@ -89,7 +89,13 @@ export async function openVirtual(
     const engine = options.engine === "auto" ? undefined : options.engine;
     const request = { directory, tags, race, engine, cover, debug, names: options.goNames };
     const observesAssertions = options.assertions === "on";
-    const compiling = compileTests({ ...request, observesAssertions, onCompile: onCompileTests });
+    const checksState = options.checkState;
+    const compiling = compileTests({
+      ...request,
+      observesAssertions,
+      checksState,
+      onCompile: onCompileTests,
+    });
     const tests = await withProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap), "checksOff");
     for (const line of scheduleWarnings(options, tests.isLab)) notify(line, "noEffect");
@@ -109,6 +115,7 @@ export async function openVirtual(
       onCompileHooks: () => announce("compiling again, with the hooks that record your code ..."),
       onBusyLoop: (loop) => announce(busyLoopLine(loop)),
       assertions: options.assertions,
+      checksState,
       onReplace,
       names: options.goNames,
       outputLimitBytes: options.logLimit,

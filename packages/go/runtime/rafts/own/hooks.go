@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-// The values of RAFT_STRESS_STATE; see src/servers/kind.ts.
+// The values of RAFT_STRESS_STATE; see src/servers/kind.ts and src/kind/state.ts.
 const (
 	modeTrial     = "1"
 	modeConfirmed = "2"
@@ -45,6 +45,7 @@ func Enter(receiver any) {
 
 // Made wraps a literal of that struct, because its first method may be called much later.
 func Made(literal any) any {
+	numberInTimeline(literal)
 	Enter(literal)
 	return literal
 }

@@ -1,14 +1,14 @@
 //go:build go1.21
 
 // Keeps the nodes of a process. A server has one, which is reported under the server's number. Any
-// other process may have many, which are numbered in the order of their first use.
+// other process may have many; see tests.go.
 
 package raft
 
 import (
 	"reflect"
 	"runtime"
-	"syscall"
+	"slices"
 )
 
 // A node is one Raft. It is observed from its literal or its first method until the process ends.
@@ -28,17 +28,24 @@ type node struct {
 	// See updates.go.
 	updates    []update
 	hasSettled bool
+
+	// See tests.go.
+	label       int32
+	id, idField string
 }
 
 var nodes []*node
 
 func adopt(receiver any) {
-	if reflect.ValueOf(receiver).IsNil() {
+	if reflect.ValueOf(receiver).IsNil() || replaced[receiver] {
 		return
 	}
 	entered = receiver
+	if slices.ContainsFunc(nodes, func(n *node) bool { return n.root == receiver }) {
+		return
+	}
 	for _, n := range nodes {
-		if n.owns(receiver) {
+		if n.sharesStateWith(receiver) {
 			return
 		}
 	}
@@ -53,10 +60,7 @@ func adopt(receiver any) {
 	}
 }
 
-func (n *node) owns(receiver any) bool {
-	if receiver == n.root {
-		return true
-	}
+func (n *node) sharesStateWith(receiver any) bool {
 	// Each role may have its own struct, all pointing to one state.
 	address := termAddress(n.root)
 	return address != 0 && address == termAddress(receiver)
@@ -72,7 +76,7 @@ func termAddress(root any) uintptr {
 // nodeForNew returns nil for the second Raft of a server.
 func nodeForNew(root any) *node {
 	if !isServer {
-		return addNode(int32(len(nodes)), root)
+		return nodeOfTest(root)
 	}
 	if len(nodes) == 0 {
 		return addNode(raftStressServer, root)
@@ -97,7 +101,9 @@ func addNode(number int32, root any) *node {
 func giveUp() {
 	isObserved = false
 	runtime.RaftStressOnInput = nil
-	syscall.RaftStressSetRole(int(raftStressServer)+1, syscall.RaftStressUnknownRole, 0)
+	if isServer {
+		withdrawRole()
+	}
 	newReport("several", raftStressServer).send()
 }
 

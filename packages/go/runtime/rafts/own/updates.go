@@ -9,7 +9,6 @@ package raft
 import (
 	"runtime"
 	"slices"
-	"syscall"
 )
 
 // An update is the work of one goroutine, from its first write to the state until it is finished.
@@ -95,18 +94,13 @@ func (n *node) endUpdate(exits bool) {
 }
 
 func (n *node) settle() {
+	n.reportID()
 	n.hasSettled = true
 	if !slices.ContainsFunc(nodes, func(each *node) bool { return len(each.updates) > 0 }) {
 		runtime.RaftStressOnInput = nil
 	}
 	newReport("settled", n.number).send()
-	if mode != modeConfirmed {
-		return
+	if mode == modeConfirmed {
+		shareRole(roleOf(n.reported.role) == "leader", n.reported.term)
 	}
-	// The driver aims faults at the leader.
-	role := syscall.RaftStressNotLeader
-	if roleOf(n.reported.role) == "leader" {
-		role = syscall.RaftStressLeader
-	}
-	syscall.RaftStressSetRole(int(n.number)+1, role, uint64(n.reported.term))
 }

@@ -1,4 +1,4 @@
-// Adds the hooks that observe a hand-written Raft to a server's binary.
+// Adds the hooks that observe a hand-written Raft to a binary.
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { moduleFile } from "../../engine/arguments.ts";
@@ -7,6 +7,7 @@ import {
   type Build,
   hookedPackage,
   type Instrumentation,
+  type Instrumented,
 } from "../../engine/build/instrumentation.ts";
 import {
   type GoModule,
@@ -26,14 +27,18 @@ export interface OwnRaftFacts {
   readonly whyUnobserved?: string;
 }
 
+/** The runtime of an older Go sends no notes. */
+const minGo = 23;
+
 const observerName = "raftStressState";
 
 export function withStateHooks(
-  { packages, names }: Build,
+  { packages, names, goMinorVersion = minGo }: Build,
   inner: Instrumentation,
 ): Instrumentation {
   const module = mainModuleOf(packages);
-  if (module === undefined) return inner;
+  if (module === undefined) return withoutHooks(inner, "the package is in no module");
+  if (goMinorVersion < minGo) return withoutHooks(inner, `that needs Go 1.${minGo} or newer`);
   const others = packages.filter(isOtherLocalCode).map((each) => hookedPackage(each, []));
   const state = {
     observer: `${module.path}/${observerName}`,
@@ -59,9 +64,26 @@ export function withStateHooks(
       return { overlay, placed: { ...placed, stateLayout } satisfies OwnRaftFacts };
     },
     async fallback(place, why, patch) {
-      const { overlay, placed } = await inner.apply(place, patch);
-      return { overlay, placed: { ...placed, whyUnobserved: why } satisfies OwnRaftFacts };
+      const { apply, fallback } = withoutHooks(inner, why);
+      return {
+        ...(await apply(place, patch)),
+        fallback: fallback && ((next) => fallback(place, next, patch)),
+      };
     },
+  };
+}
+
+function withoutHooks(inner: Instrumentation, whyUnobserved: string): Instrumentation {
+  const marked = ({ overlay, placed }: Instrumented) => ({
+    overlay,
+    placed: { ...placed, whyUnobserved } satisfies OwnRaftFacts,
+  });
+  const { fallback } = inner;
+  return {
+    ...inner,
+    identity: [inner.identity, whyUnobserved],
+    apply: (...given) => inner.apply(...given).then(marked),
+    ...(fallback && { fallback: (...given) => fallback(...given).then(marked) }),
   };
 }
 

@@ -5,6 +5,7 @@ import { endless, type Scope, type Timeline, textOf } from "@raft-stress/harness
 import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
 import type { Investigation } from "../../../running/reduction.ts";
 import { type GoRuns, repeater } from "../record-timeline.ts";
+import { mayHaveStateEvidence, withStateEvidence } from "../state-evidence.ts";
 import { findAgain, type LoggedCommand } from "./find-again.ts";
 import { keyDelaysOf, shownEventOf } from "./key-delays.ts";
 import { RecordedRun } from "./recorded-run.ts";
@@ -75,6 +76,9 @@ export class PageRecorder {
       const { event, atMs, server, topic } = entry;
       return { event, atMs, server, topic, text: textOf(entry) };
     });
+    const servers = serversIn(entries);
+    // A violation has its own events.
+    if (run.failure!.kind === "violation") return { ...run, entries, servers };
     const waits = lastWaitsOf(timeline, run.failure!);
     const delays = await keyDelaysOf({
       outline: timeline,
@@ -89,7 +93,17 @@ export class PageRecorder {
     // The steps that were read from the stacks of a hang have no events.
     const numbered = explanation && { explanation: { ...explanation, steps: evidence } };
     const failure = { ...run.failure!, evidence, ...numbered };
-    return { ...run, failure, entries, servers: serversIn(entries) };
+    const outlined = { ...run, failure, entries, servers };
+    return servers > 1 ? this.#withState(outlined, signal) : outlined;
+  }
+
+  /** The binary that has recorded the nodes also has the observer of their state. */
+  async #withState(run: RunResult, signal: AbortSignal): Promise<RunResult> {
+    const { options } = this.#opened;
+    if (options.checkState || !mayHaveStateEvidence(run)) return run;
+    const repeat = await repeater(this.#goRuns, options, run, signal);
+    const observed = await repeat({ observesState: true, variation: { codeHooks: true } });
+    return withStateEvidence(run, observed);
   }
 }
 

@@ -1,0 +1,42 @@
+// Says in which tests --check-state has checked the state, and why not in the others.
+import { pluralise } from "../../terminal/text.ts";
+import { type CommandFact, distinct, type FactKind, runsOf } from "../facts.ts";
+import type { QualificationText } from "../qualification.ts";
+import type { Tally } from "../tally.ts";
+import { testList } from "./tests.ts";
+
+const testsOf = (facts: readonly CommandFact[]) => facts.flatMap(({ test }) => test ?? []);
+
+export function stateCheckedLines({ facts, tests }: Tally): readonly string[] {
+  const checked = testsOf(facts.of("stateChecked"));
+  if (checked.length > 1 && checked.length === tests.length) return ["State checked: all tests"];
+  return testList("State checked", checked).map(({ text }) => text);
+}
+
+/** Most packages also have unit tests, so only a command that has checked nothing lacks a check. */
+export function stateNeverChecked({ facts }: Tally): readonly string[] {
+  const isOff = facts.of("stateUnchecked").length > 0 && facts.of("stateChecked").length === 0;
+  return isOff ? ["--check-state has checked no run"] : [];
+}
+
+export function stateLimits({ facts }: Tally): readonly QualificationText[] {
+  const lines = (heading: string, all: readonly CommandFact[]) =>
+    distinct(all).flatMap(({ text }) => {
+      const same = all.filter((each) => each.text === text);
+      return testList(`${heading} in ${pluralise(runsOf(same), "run")}, ${text}`, testsOf(same));
+    });
+  return [
+    ...lines("State not checked", facts.of("stateUnchecked")),
+    ...lines("State partly checked", facts.of("stateGap")),
+  ];
+}
+
+/** Returns the field `stateChecks` of a test in the JSON summary. */
+export function stateSummary({ facts }: Tally, test: string) {
+  const ofTest = (kind: FactKind) => facts.of(kind).filter((each) => each.test === test);
+  const reasons = (kind: FactKind) => ofTest(kind).map(({ text, runs }) => ({ why: text, runs }));
+  const checked = runsOf(ofTest("stateChecked"));
+  const unchecked = reasons("stateUnchecked");
+  if (checked === 0 && unchecked.length === 0) return undefined;
+  return { checked, partly: reasons("stateGap"), unchecked };
+}

@@ -1,0 +1,25 @@
+// Adds what the nodes' state shows to the failed run of a report.
+import type { GoRun } from "@raft-stress/go";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import type { RunResult } from "../../results/run-result.ts";
+
+/** The race detector may find other races in a run that is observed. */
+export function mayHaveStateEvidence({ failure, traceHash }: RunResult): boolean {
+  return failure !== undefined && failure.kind !== "race" && traceHash !== undefined;
+}
+
+/** `observed` is a repetition with the observer. It counts only if it is the same run. */
+export function withStateEvidence(result: RunResult, observed: GoRun): RunResult {
+  const { failure, traceHash } = result;
+  if (failure === undefined || observed.traceHash !== traceHash) return result;
+  if (observed.fault !== undefined)
+    return { ...result, failure: withFault(failure, observed.fault) };
+  const state = observed.verdict.failure?.state;
+  return state === undefined ? result : { ...result, failure: { ...failure, state } };
+}
+
+function withFault(failure: RunFailure, fault: string): RunFailure {
+  const [error] = fault.split("\n");
+  const note = `raft-stress could not check the state of this run; please report this: ${error}`;
+  return { ...failure, notes: [...(failure.notes ?? []), note] };
+}

@@ -1,0 +1,84 @@
+// The state of the nodes in labs and plain Go tests, through the command.
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, start } from "../../support/command.ts";
+import { change } from "../../support/plan-faults.ts";
+import { fileOf } from "../../support/rafts.ts";
+
+const fixture = fileOf("packages/go/test/fixtures/node-state");
+
+async function run(directory: string, ...more: string[]) {
+  const cwd = newDirectory();
+  const args = ["--go", directory, "-n", "1", "--seed", "1", "--json", "lines.json", ...more];
+  const { stdout } = await start(args, { cwd });
+  const lines = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n");
+  return { cwd, text: stdout.replaceAll(/\s+/g, " "), summary: JSON.parse(lines.at(-1)!) };
+}
+
+describe.runIf(has("linux", "go"))("the state as evidence", () => {
+  it.each(["native", "wasm"])("names the first violation of a plain test on %s", async (engine) => {
+    const { text, summary } = await run(fixture, "TestAgreement", "--engine", engine);
+    expect(text).toContain("The state first violates Election Restriction");
+    expect(text).toMatch(/next: .* --code "?\d+@node\.go:38\b/);
+    expect(summary.causes).toMatchObject([
+      {
+        cause: expect.stringContaining("the replicas disagree"),
+        state: { property: "Election Restriction" },
+      },
+    ]);
+  });
+
+  it("does not say that a lab's candidate leads", async () => {
+    const lab = newDirectory();
+    cpSync(fileOf("examples/go-lab"), lab, { recursive: true });
+    const lateHeartbeat = "rf.campaign(); if rf.nextIndex != nil { rf.sendToAll() }";
+    change(join(lab, "raft/raft.go"), "rf.campaign()", lateHeartbeat);
+    const { text } = await run(join(lab, "raft"), "TestManyElections2A", "-n", "40", "--bail");
+    expect(text).toMatch(/S\d sent AppendEntries in term \d+/);
+    expect(text).toMatch(/The state shows that S\d was a candidate/);
+    expect(text).not.toContain("leads term");
+  });
+});
+
+describe.runIf(has("linux", "go"))("--check-state", () => {
+  it("fails the runs with a violation, and says why others are not checked", async () => {
+    const { cwd, text, summary } = await run(fixture, "--check-state", "--no-report", "-o", "out");
+    const checked = (failed: number) => ({ failed, stateChecks: { checked: 1, partly: [] } });
+    const unchecked = (why: string) => ({
+      failed: 0,
+      stateChecks: { checked: 0, unchecked: [{ why: expect.stringContaining(why), runs: 1 }] },
+    });
+    const byName = Object.fromEntries(summary.tests.map((it: { test: string }) => [it.test, it]));
+    expect(byName).toMatchObject({
+      TestRestart: checked(0),
+      TestUnnoticed: checked(1),
+      TestAgreement: checked(1),
+      TestWithoutTime: unchecked("unit test"),
+      TestByHand: unchecked("sets a node's state"),
+      TestShrinking: unchecked("membership"),
+      TestSecondCluster: unchecked("new cluster"),
+      TestTwoGroups: unchecked("one Raft group"),
+    });
+    expect(text).toContain("State checked: TestAgreement, TestRace, TestRestart, TestUnnoticed");
+    expect(text).toContain("in 1 run, because the membership may change: TestShrinking");
+
+    const { stdout } = await start(["replay", "out/TestUnnoticed_1.log", "--no-report"], { cwd });
+    expect(stdout).toContain("Election Restriction is violated");
+    expect(stdout).toContain("S1 has restarted as the node that logs calls S3");
+  });
+
+  it("checks a correct lab with restarts and snapshots", async () => {
+    const lab = fileOf("examples/go-lab/raft");
+    const { summary } = await run(lab, "TestSnapshotAllCrash2D", "--check-state");
+    expect(summary.tests).toMatchObject([{ failed: 0, stateChecks: { checked: 1, partly: [] } }]);
+  });
+
+  it.runIf(has("cc"))("neither hides nor causes a data race", async () => {
+    const tests = ["TestRace", "TestTwoGroups"];
+    const { summary } = await run(fixture, ...tests, "--check-state", "-r", "--no-report");
+    expect(summary.failed).toBe(1);
+    expect(summary.causes[0].cause).toMatch(/data race/i);
+  });
+});

@@ -1,0 +1,91 @@
+//go:build go1.21
+
+// Observes the nodes of a lab or a plain test. Their reports are sent as notes, so a run has the
+// same events and trace hash whether it is observed or not. src/raft/observer/test-reports.ts
+// reads them.
+
+package raft
+
+import (
+	"reflect"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+)
+
+// Each write reads all nodes. The recorder numbers as many; see library/runtime/objects.go.
+const maxNodes = 32
+
+var (
+	noteBuffer []byte
+	// The nodes of a lab whose servers have restarted. Their goroutines may go on.
+	replaced = map[any]bool{}
+)
+
+func init() {
+	if !isServer {
+		raftStressSendText = sendNote
+	}
+}
+
+func sendNote(text string) {
+	noteBuffer = strconv.AppendInt(append(noteBuffer[:0], 1), int64(syscall.RaftStressProcess()), 10)
+	noteBuffer = append(append(noteBuffer, '\t'), text...)
+	runtime.RaftStressSendNote(noteBuffer)
+}
+
+// nodeOfTest returns nil if the nodes cannot be told apart, or are too many.
+func nodeOfTest(root any) *node {
+	label, me, isLab := runtime.RaftStressLabServer(root)
+	if len(nodes) == maxNodes || isLab && label == 0 {
+		return nil
+	}
+	if !isLab {
+		return addNode(int32(len(nodes)), root)
+	}
+	if i := slices.IndexFunc(nodes, func(n *node) bool { return n.number == me }); i >= 0 {
+		if nodes[i].label >= label {
+			return nil
+		}
+		replaced[nodes[i].root] = true
+		nodes = slices.Delete(nodes, i, i+1)
+	}
+	n := addNode(me, root)
+	n.label = label
+	return n
+}
+
+// numberInTimeline makes the recorder of a plain test number the nodes in the observer's order.
+func numberInTimeline(root any) {
+	if _, _, isLab := runtime.RaftStressLabServer(nil); !isLab && !isServer {
+		runtime.RaftStressLeaveObject(runtime.RaftStressEnterObject(root))
+	}
+}
+
+// reportID lets the host recognise the restart of a plain test's node. A constructor may set the ID
+// late.
+func (n *node) reportID() {
+	if isServer || n.label != 0 {
+		return
+	}
+	root := unwrap(reflect.ValueOf(n.root))
+	if !n.hasSettled {
+		n.idField = idFieldOf(root.Type())
+	}
+	if id := jsonOf(unwrap(fieldOf(root, n.idField))); id != n.id {
+		n.id = id
+		newReport("id", n.number).text("id", id).send()
+	}
+}
+
+func idFieldOf(root reflect.Type) string {
+	for i := 0; i < root.NumField(); i++ {
+		switch name := root.Field(i).Name; strings.ToLower(name) {
+		case "id", "me", "myid", "selfid", "localid", "nodeid", "serverid":
+			return name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,68 @@
+// Applies the observer of state to a run of a lab or a plain test.
+import type { StateEvidence, Verdict } from "@raft-stress/harness/failure";
+import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
+import { checkCluster, type StateCheck } from "../raft/observer/test-checks.ts";
+import type { TestCluster } from "../raft/observer/test-cluster.ts";
+import { TestReports } from "../raft/observer/test-reports.ts";
+import type { KindFindings, ReadRequest, StateUse } from "./test-kind.ts";
+
+/** See modeInProcess in runtime/rafts/own/hooks.go. */
+export const observingEnvironment = { RAFT_STRESS_STATE: "3" };
+
+export type StateFindings = Pick<KindFindings, "verdict" | "stateCheck" | "fault">;
+
+export class ObservedState {
+  readonly reports = new TestReports();
+  readonly #request: ReadRequest;
+  readonly #whyUnobserved: string | undefined;
+
+  constructor(request: ReadRequest, { stateLayout, whyUnobserved }: OwnRaftFacts) {
+    this.#request = request;
+    if (whyUnobserved !== undefined) this.#whyUnobserved = whyUnobserved.replace(/^because /, "");
+    else if (!stateLayout?.paths.Role || !stateLayout.paths.CurrentTerm)
+      this.#whyUnobserved =
+        "no struct with a term and a role is observed (raft-stress help go-state)";
+  }
+
+  judge(
+    verdict: Verdict,
+    clusterOf: (reports: TestReports) => TestCluster | string,
+  ): StateFindings {
+    const { stateUse, skippedInvariants } = this.#request;
+    if (stateUse === undefined) return { verdict };
+    try {
+      // The facts are those of the first binary, but the run may be of one with more hooks.
+      const whyEmpty = this.reports.states.all.length === 0 ? this.#whyUnobserved : undefined;
+      const stateCheck = checkCluster(whyEmpty ?? clusterOf(this.reports), skippedInvariants);
+      return {
+        verdict: withViolation(verdict, stateCheck, stateUse),
+        ...(stateUse === "verdict" && { stateCheck }),
+      };
+    } catch (error) {
+      // An error of ours must not be blamed on the Raft.
+      return { verdict, fault: error instanceof Error ? error.stack : String(error) };
+    }
+  }
+}
+
+function withViolation(verdict: Verdict, check: StateCheck, use: StateUse): Verdict {
+  const violation = check.type === "checked" ? check.violation : undefined;
+  if (violation?.explanation === undefined) return verdict;
+  const { failure } = verdict;
+  const failures = failure === undefined ? [] : [failure, ...(failure.further ?? [])];
+  // A race may be what has corrupted the state.
+  if (failures.some(({ kind }) => kind === "race")) return verdict;
+  if (use === "verdict" && failure?.kind !== "violation")
+    return { outcome: "fail", failure: violation };
+  if (failure === undefined || failure.property === violation.property) return verdict;
+  const { property, source, explanation } = violation;
+  const sentence = `The state first violates ${property} (${source}): ${explanation.sentence}`;
+  const state: StateEvidence = { ...explanation, sentence, property };
+  return { ...verdict, failure: { ...failure, state } };
+}
+
+/** Adds the counts of the checks of state to those of a lab's messages. */
+export function checkCountsWith({ stateCheck }: StateFindings, counts: readonly number[] = []) {
+  if (stateCheck?.type !== "checked") return counts;
+  return stateCheck.checkCounts.map((count, i) => count + (counts[i] ?? 0));
+}
