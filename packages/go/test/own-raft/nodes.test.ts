@@ -11,7 +11,9 @@ function withoutPatchedLibrary(source: string): string {
   const text = source
     .replace(/^package raft/m, "package main")
     .replaceAll(/\w+\.(?=RaftStress)/g, "");
-  return text.replaceAll(/^\t"(\w+)"$/gm, (line, name) => (text.includes(`${name}.`) ? line : ""));
+  return text.replaceAll(/^(?:\t|import )"(\w+)"$/gm, (line, name) =>
+    text.includes(`${name}.`) ? line : "",
+  );
 }
 
 function reportsOfFixture(): readonly SentReport[] {
@@ -20,7 +22,9 @@ function reportsOfFixture(): readonly SentReport[] {
   const add = (name: string, text: string) =>
     writeFileSync(join(cwd, name), withoutPatchedLibrary(text));
   const observer = join(import.meta.dirname, "../../runtime/rafts/own");
-  for (const name of readdirSync(observer)) add(name, readFileSync(join(observer, name), "utf8"));
+  // The test runs on any system.
+  for (const name of readdirSync(observer))
+    add(name.replace("_linux", ""), readFileSync(join(observer, name), "utf8"));
   const paths = { CurrentTerm: [["term"]], VotedFor: [["vote"]], Role: [["role"]] };
   add("layout.go", layoutSource({ root: "Node", paths, guesses: {}, roles: {}, constants: {} }));
   add("go.mod", "module nodes\n\ngo 1.21\n");
@@ -29,7 +33,8 @@ function reportsOfFixture(): readonly SentReport[] {
   return output
     .trim()
     .split("\n")
-    .map((line) => JSON.parse(line)[1]);
+    .map((line) => JSON.parse(line.split("\t")[1]!)[1])
+    .filter(({ kind }) => kind !== "id");
 }
 
 it.runIf(has("go"))("reports and settles each node of a process by itself", { tags: "ci" }, () => {
