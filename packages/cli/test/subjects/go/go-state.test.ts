@@ -19,7 +19,7 @@ async function run(directory: string, ...more: string[]) {
 
 describe.runIf(has("linux", "go"))("the state as evidence", () => {
   it.each(["native", "wasm"])("names the first violation of a plain test on %s", async (engine) => {
-    const { text, summary } = await run(fixture, "TestAgreement", "--engine", engine);
+    const { text, summary } = await run(fixture, "TestAgreement", "--report", "--engine", engine);
     expect(text).toContain("The state first violates Election Restriction");
     expect(text).toMatch(/next: .* --code "?\d+@node\.go:38\b/);
     expect(summary.causes).toMatchObject([
@@ -44,7 +44,7 @@ describe.runIf(has("linux", "go"))("the state as evidence", () => {
 
 describe.runIf(has("linux", "go"))("--check-state", () => {
   it("fails the runs with a violation, and says why others are not checked", async () => {
-    const { cwd, text, summary } = await run(fixture, "--check-state", "--no-report", "-o", "out");
+    const { cwd, text, summary } = await run(fixture, "--check-state", "-o", "out");
     const checked = (failed: number) => ({ failed, stateChecks: { checked: 1, partly: [] } });
     const unchecked = (why: string) => ({
       failed: 0,
@@ -64,7 +64,7 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
     expect(text).toContain("State checked: TestAgreement, TestRace, TestRestart, TestUnnoticed");
     expect(text).toContain("in 1 run, because the membership may change: TestShrinking");
 
-    const { stdout } = await start(["replay", "out/TestUnnoticed_1.log", "--no-report"], { cwd });
+    const { stdout } = await start(["replay", "out/TestUnnoticed_1.log"], { cwd });
     expect(stdout).toContain("Election Restriction is violated");
     expect(stdout).toContain("S1 has restarted as the node that logs calls S3");
   });
@@ -77,7 +77,7 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
 
   it.runIf(has("cc"))("neither hides nor causes a data race", async () => {
     const tests = ["TestRace", "TestTwoGroups"];
-    const { summary } = await run(fixture, ...tests, "--check-state", "-r", "--no-report");
+    const { summary } = await run(fixture, ...tests, "--check-state", "-r");
     expect(summary.failed).toBe(1);
     expect(summary.causes[0].cause).toMatch(/data race/i);
   });

@@ -97,11 +97,13 @@ function isByHand(before: Write, { stack, role }: Write): boolean {
   return isSetter || (isInternal && role === "leader" && before.role !== "leader");
 }
 
-const lifecycleName = /^(?:(?:re)?start|stop|kill|crash|shutdown|close|reset|recover)$/i;
+const lifecycleName = /^(?:(?:re)?start|stop|kill|crash|shutdown|close|recover)$/i;
 
 function isReset(before: Write, write: Write): boolean {
   const hasEntries = ({ from, entries }: Write) => from + entries.length > 1;
-  const losesState = write.term < before.term || (hasEntries(before) && !hasEntries(write));
+  const losesTerm = write.term < before.term;
+  if (losesTerm && write.stack.some(({ file }) => file.endsWith("_test.go"))) return true;
+  const losesState = losesTerm || (hasEntries(before) && !hasEntries(write));
   return losesState && write.stack.some((frame) => lifecycleName.test(functionOf(frame)));
 }
 
