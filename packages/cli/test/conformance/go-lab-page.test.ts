@@ -36,7 +36,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     writeFileSync(join(cwd, "raft", "count_test.go"), counter);
   });
 
-  it("executes a violating seed 5 times before any experiment, and once for the page", async () => {
+  it("executes a violating seed 5 times, then once for its state and once for the page", async () => {
     const block = await blockOf(["--explain-budget=0", "--stats"]);
     const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(block)!;
     const EXECUTIONS = join(cwd, "executions");
@@ -44,7 +44,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     const args = ["--go", "raft", test!, "--seed", seed!, "-n", "1", "--explain-budget=0"];
     expect((await start([...args, "--report"], { cwd, env: { EXECUTIONS } })).exitCode).toBe(1);
     const seeds = readFileSync(EXECUTIONS, "utf8").split("\n");
-    expect(seeds.filter((each) => each === seed)).toHaveLength(6);
+    expect(seeds.filter((each) => each === seed)).toHaveLength(7);
   });
 
   it("shows no variable of raft-stress with --coverage", async () => {
