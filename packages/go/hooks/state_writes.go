@@ -83,6 +83,9 @@ func placeState(packages []*Package, request *StateRequest) {
 			f.state = &search.layout
 		}
 	}
+	if search.isReadable() && !request.HasTrial {
+		hooks.placeInTests(packages, request.Observer)
+	}
 }
 
 func newStateHooks() *stateHooks {

@@ -47,7 +47,8 @@ export const serversKind: TestKind<ServerFacts> = {
     const hooked = withLibraryHooks(build, withClusterDriver);
     // The package's other tests must not pay for hooks that only servers need.
     const isOnlyDriver = build.tested !== undefined && !mayStartItself(build.tested);
-    return usesLibrary(build) || isOnlyDriver ? hooked : withStateHooks(build, hooked);
+    if (usesLibrary(build) || isOnlyDriver) return hooked;
+    return withStateHooks(build, hooked, { hasTrial: true });
   },
   recordedBinaries: (directory) => (mayStartItself(directory) ? "all" : "programs"),
   numbersEventsLater: true,
