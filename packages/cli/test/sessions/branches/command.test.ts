@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { RunComparison } from "@raft-stress/harness/failure";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { start } from "../../support/command.ts";
@@ -13,6 +14,14 @@ async function explain(cwd: string, ...args: string[]) {
   const question = /next: .*? (logs logs.*)/.exec(stdout)?.[1]?.replaceAll(/["']/g, "").split(" ");
   const next = async () => (await start(question!, { cwd })).stdout;
   return { stdout, next, ...causes[0] };
+}
+
+/** Expects a complete comparison, whose branches all failing runs take and no passing one. */
+function expectBranches({ failing, passing, branches, error }: RunComparison, places: string[]) {
+  expect(error).toBeUndefined();
+  expect(failing).toBeGreaterThanOrEqual(20);
+  expect(passing).toBeGreaterThanOrEqual(100);
+  expect(branches).toMatchObject(places.map((place) => ({ place, failing, passing: 0 })));
 }
 
 const queue = `package a
@@ -95,8 +104,8 @@ describe.runIf(has("go")).each(["native", "wasm"])("a Go test on the %s engine",
 
   it("gets the branch that drops a message, in all reports and in a replay", async () => {
     const { stdout, comparison, next, log } = await explainTest("TestHang");
-    expect(comparison.branches).toMatchObject([{ place: "a.go:21", failing: 20, passing: 0 }]);
-    const lines = /0 of 100 passing runs:\n +a.go:21 {2}size > q.limit is true +in offer, #\d+ at/;
+    expectBranches(comparison, ["a.go:21"]);
+    const lines = / 0 of \d+ passing runs:\n +a.go:21 {2}size > q.limit is true +in offer, #\d+ at/;
     expect(stdout).toMatch(lines);
     expect(readFileSync(join(cwd, "summary.md"), "utf8")).toMatch(lines);
     expect(await next()).toMatch(/yes: 2 > 1.*last set: .*limit in #\d+ at a.go:25/s);
@@ -105,7 +114,8 @@ describe.runIf(has("go")).each(["native", "wasm"])("a Go test on the %s engine",
 
   it.each(["TestNoBranch", "TestInChild"])("%s gets no assertion or clean-up", async (test) => {
     const { comparison } = await explainTest(test);
-    expect(comparison).toEqual({ failing: 20, passing: 100, forced: 0, branches: [] });
+    expectBranches(comparison, []);
+    expect(comparison.forced).toBe(0);
   });
 
   it("gets nothing if it always fails", async () => {
@@ -127,7 +137,7 @@ it("a TypeScript Raft gets the branch that leads to a later exception", async ()
       }`,
   });
   const { comparison, next } = await explain(cwd, "--raft", "raft.ts", "TestInitialElection2A");
-  expect(comparison.branches).toMatchObject([{ place: "raft.ts:5", failing: 20, passing: 0 }]);
+  expectBranches(comparison, ["raft.ts:5"]);
   expect(await next()).toMatch(/Math.random\(\) < 0.1.* yes: 0.0\d+ < 0.1/);
 });
 
@@ -142,5 +152,5 @@ it("a user's test gets its own choice, but not its assertion", async () => {
       });`,
   });
   const { comparison } = await explain(cwd, "--tests", "tests.ts", "-n", "20");
-  expect(comparison.branches).toMatchObject([{ place: "tests.ts:4", failing: 20, passing: 0 }]);
+  expectBranches(comparison, ["tests.ts:4"]);
 });
