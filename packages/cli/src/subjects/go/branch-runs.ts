@@ -19,8 +19,8 @@ export function goBranchRuns(goRuns: GoRuns, test: string, options: Options, han
   // Most tests allocate too little to have charged turns, and then one plain replay is enough.
   let isCharged: boolean | undefined;
   async function chargedTurnsOf(traced: TracedJob, signal: AbortSignal) {
-    const { job, variation, isRepetition, hangsAfterMs } = traced;
-    if (!isRepetition || variation?.codeHooks || options.codeHooks) return undefined;
+    const { job, variation = {}, isRepetition, hangsAfterMs } = traced;
+    if (!isRepetition || variation.codeHooks || options.codeHooks) return undefined;
     if (isCharged === false) return undefined;
     const how = { variation, signal, isTrial: true, hangsAfterMs };
     const turns = await runs.runAndDiscard(job, how, ({ run }) => run.chargedTurns);
