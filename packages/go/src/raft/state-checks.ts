@@ -62,7 +62,7 @@ export class StateChecks implements CheckedRun {
     if (!isAmong(checkedWith(this.#gaps))) return;
     const needsLog = !isAmong(checkedWith({ log: storeInDoubt }));
     const { server } = thrown.details;
-    assert(server !== undefined, "a violation must accuse a server");
+    assert(server !== undefined, "a violation must name a server");
     // The monitors have recorded the doubtful log, so their later findings are unreliable too.
     if (needsLog && this.#doubted.has(server)) this.#gaps.log = storeInDoubt;
     else this.#report(thrown);
