@@ -8,7 +8,7 @@ import type { RunReader } from "../engine/run/reader.ts";
 import type { ScheduleProfile } from "../engine/run/schedule.ts";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { plainCluster } from "../raft/observer/test-cluster.ts";
-import { isStateNote } from "../raft/observer/test-reports.ts";
+import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
 import { BranchRecords } from "../recorder/branch-trace.ts";
 import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import { judge } from "../verdict/checker.ts";
@@ -58,7 +58,7 @@ function plainReader(request: ReadRequest, known: PlainFacts): RunReader<KindFin
       if (isStateNote(part)) state.reports.take(part, virtualMs, event);
       else (timeline ?? branches)?.add(part, virtualMs, event);
     },
-    noteHasSourcePaths: isStateNote,
+    noteHasSourcePaths: isFrameNote,
     wantedNotes: (event) => timeline?.wantedAt(event),
     finish(run, output) {
       const own = judge([...stopCheckers, ...endCheckers], { run, output, context });

@@ -10,7 +10,7 @@ import type { PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { labCluster } from "../raft/observer/test-cluster.ts";
-import { isStateNote } from "../raft/observer/test-reports.ts";
+import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
 import { raftLayoutOf } from "../raft/state-layout.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
 import { RecordCollector } from "../recorder/collector.ts";
@@ -115,7 +115,7 @@ export function labReader(
       if (!isStateNote(part)) (timeline ?? records).add(part, virtualMs, event);
       else if (violation === undefined) state.reports.take(part, virtualMs, event);
     },
-    noteHasSourcePaths: isStateNote,
+    noteHasSourcePaths: isFrameNote,
     wantedNotes: (event) => timeline?.wantedAt(event),
     isVolatile: (report) => addressReports.test(report),
     handlerOf(report) {

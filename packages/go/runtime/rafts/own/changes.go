@@ -17,11 +17,6 @@ type scalars struct {
 	vote, role                      string
 }
 
-type entry struct {
-	term, index int64
-	hash        uint32
-}
-
 type change struct {
 	scalars
 	assignsVote bool
@@ -31,11 +26,11 @@ type change struct {
 }
 
 func (n *node) read(flags int) change {
-	root := reflect.ValueOf(n.root)
+	root := unwrap(reflect.ValueOf(n.root))
 	now := change{scalars: readScalars(root), assignsVote: flags&assignsVote != 0}
 	if layout.store != 0 {
 		announceStore()
-	} else if log := partOf(root, "Log"); log.Kind() == reflect.Slice {
+	} else if log := parts().log.of(root); log.Kind() == reflect.Slice {
 		now.from = n.firstDifference(log, flags&overwritesEntries != 0)
 		for i := now.from; i < log.Len(); i++ {
 			now.entries = append(now.entries, readEntry(log.Index(i)))
@@ -49,54 +44,26 @@ func (n *node) differsFrom(now change) bool {
 }
 
 func readScalars(root reflect.Value) scalars {
+	p := parts()
 	now := scalars{
-		term:     numberOf(partOf(root, "CurrentTerm")),
-		commit:   numberOf(partOf(root, "CommitIndex")),
-		snapshot: numberOf(partOf(root, "SnapshotIndex")),
-		vote:     jsonOf(partOf(root, "VotedFor")),
+		term:     numberOf(p.term.of(root)),
+		commit:   numberOf(p.commit.of(root)),
+		snapshot: numberOf(p.snapshot.of(root)),
+		vote:     jsonOf(p.vote.of(root)),
 	}
-	if role := partOf(root, "Role"); role.Kind() == reflect.Struct {
+	if role := p.role.of(root); role.Kind() == reflect.Struct {
 		// Each role has its own type.
 		now.role = quote(role.Type().Name())
 	} else {
 		now.role = jsonOf(role)
 	}
-	for _, path := range layout.members {
+	for _, path := range p.members {
 		members := unwrap(follow(root, path))
 		if members.Kind() == reflect.Slice || members.Kind() == reflect.Map {
 			now.members += int64(members.Len())
 		}
 	}
 	return now
-}
-
-// firstDifference reads only the former last entry after an append, so that the cost of a write
-// does not grow with the log.
-func (n *node) firstDifference(log reflect.Value, mayBeOverwritten bool) int {
-	known := len(n.reportedLog)
-	isExtended := !mayBeOverwritten && log.Pointer() == n.logAddress && log.Len() >= known
-	n.logAddress = log.Pointer()
-	if isExtended && known > 0 && readEntry(log.Index(known-1)) == n.reportedLog[known-1] {
-		return known
-	}
-	same := 0
-	for same < min(known, log.Len()) && readEntry(log.Index(same)) == n.reportedLog[same] {
-		same++
-	}
-	return same
-}
-
-func readEntry(element reflect.Value) entry {
-	element = unwrap(element)
-	var hash uint64
-	for _, name := range layout.commands {
-		hash = 31*hash + hashOf(fieldOf(element, name), 0)
-	}
-	return entry{
-		term:  numberOf(partOf(element, "EntryTerm")),
-		index: numberOf(partOf(element, "EntryIndex")),
-		hash:  uint32(hash),
-	}
 }
 
 // roleOf takes every other value, such as that of a pre-candidate, to mean a follower.

@@ -7,7 +7,6 @@ package raft
 
 import (
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -36,60 +35,40 @@ type fieldKey struct {
 }
 
 var (
-	fieldIndexes = map[fieldKey]int{}
-	foundParts   = map[string]bool{}
+	fieldIndexes   = map[fieldKey]int{}
+	exportedFields = map[reflect.Type][]int{}
 )
 
-// partOf returns the zero Value if the part does not exist, or not yet.
-func partOf(owner reflect.Value, part string) reflect.Value {
-	for _, path := range layout.paths[part] {
-		value := follow(owner, path)
-		if !value.IsValid() {
-			continue
-		}
-		reportField(part, path)
-		return unwrap(value)
-	}
-	return reflect.Value{}
-}
-
-func reportField(part string, path []string) {
-	if foundParts[part] {
-		return
-	}
-	foundParts[part] = true
-	r := newReport("field", raftStressServer).text("part", part).text("root", layout.root).
-		text("path", strings.Join(path, "."))
-	if slices.Contains(layout.guessed, part) {
-		r = r.json("isGuess", "true")
-	}
-	r.send()
-}
-
-func follow(value reflect.Value, path []string) reflect.Value {
-	for _, name := range path {
-		value = fieldOf(unwrap(value), name)
-	}
-	return value
-}
-
-func fieldOf(owner reflect.Value, name string) reflect.Value {
-	if owner.Kind() != reflect.Struct {
-		return reflect.Value{}
-	}
-	key := fieldKey{owner.Type(), name}
+// fieldIndex returns -1 if the struct has no such field.
+func fieldIndex(owner reflect.Type, name string) int {
+	key := fieldKey{owner, name}
 	index, isKnown := fieldIndexes[key]
 	if !isKnown {
 		index = owner.NumField() - 1
-		for index >= 0 && key.owner.Field(index).Name != name {
+		for index >= 0 && owner.Field(index).Name != name {
 			index--
 		}
 		fieldIndexes[key] = index
 	}
-	if index < 0 {
-		return reflect.Value{}
+	return index
+}
+
+func fieldOf(owner reflect.Value, name string) reflect.Value {
+	once := step{name: name}
+	return once.fieldOf(owner)
+}
+
+func exportedFieldsOf(owner reflect.Type) []int {
+	fields, isKnown := exportedFields[owner]
+	if !isKnown {
+		for i := 0; i < owner.NumField(); i++ {
+			if owner.Field(i).IsExported() {
+				fields = append(fields, i)
+			}
+		}
+		exportedFields[owner] = fields
 	}
-	return owner.Field(index)
+	return fields
 }
 
 // unwrap returns what a pointer, an interface or an atomic type holds; the zero Value for nil.
@@ -179,11 +158,9 @@ func hashOf(value reflect.Value, depth int) (hash uint64) {
 	case value.Kind() == reflect.Pointer:
 		return hashOf(value.Elem(), depth+1)
 	case value.Kind() == reflect.Struct:
-		for i := 0; i < value.NumField(); i++ {
-			// Encoders leave unexported fields out.
-			if value.Type().Field(i).IsExported() {
-				hash = 31*hash + hashOf(value.Field(i), depth+1)
-			}
+		// Encoders leave unexported fields out.
+		for _, i := range exportedFieldsOf(value.Type()) {
+			hash = 31*hash + hashOf(value.Field(i), depth+1)
 		}
 	}
 	return hash

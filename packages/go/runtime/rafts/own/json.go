@@ -15,16 +15,16 @@ type report []byte
 var reportBuffer report
 
 func newReport(kind string, server int32) report {
-	r := append(reportBuffer[:0], `["raft",{"kind":"`+kind+`"`...)
-	return r.number("server", int64(server))
+	r := append(append(reportBuffer[:0], `["raft",{"kind":"`...), kind...)
+	return append(r, '"').number("server", int64(server))
 }
 
 func (r report) json(name, value string) report {
-	r = append(r, `,"`+name+`":`...)
-	return append(r, value...)
+	r = append(append(r, `,"`...), name...)
+	return append(append(r, `":`...), value...)
 }
 
-func (r report) text(name, value string) report { return r.json(name, quote(value)) }
+func (r report) text(name, value string) report { return appendQuoted(r.json(name, ""), value) }
 
 func (r report) number(name string, value int64) report {
 	return strconv.AppendInt(r.json(name, ""), value, 10)
@@ -47,9 +47,11 @@ func (r report) send() {
 	raftStressSendText(unsafe.String(&reportBuffer[0], len(reportBuffer)))
 }
 
-func quote(text string) string {
+func quote(text string) string { return string(appendQuoted(make([]byte, 0, 64), text)) }
+
+func appendQuoted(to []byte, text string) []byte {
 	const digits = "0123456789abcdef"
-	quoted := append(make([]byte, 0, 64), '"')
+	quoted := append(to, '"')
 	for _, c := range []byte(text) {
 		switch {
 		case c == '"' || c == '\\':
@@ -60,5 +62,5 @@ func quote(text string) string {
 			quoted = append(quoted, c)
 		}
 	}
-	return string(append(quoted, '"'))
+	return append(quoted, '"')
 }

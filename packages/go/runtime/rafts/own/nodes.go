@@ -22,8 +22,9 @@ type node struct {
 	// What the host knows of the state; see changes.go.
 	reported    scalars
 	reportedLog []entry
-	// The address of the log's first element at the last reading.
+	// The address and the bytes of the log's elements at the last reading; see log.go.
 	logAddress uintptr
+	logMemory  []byte
 
 	// See updates.go.
 	updates    []update
@@ -67,7 +68,7 @@ func (n *node) sharesStateWith(receiver any) bool {
 }
 
 func termAddress(root any) uintptr {
-	if term := partOf(reflect.ValueOf(root), "CurrentTerm"); term.CanAddr() {
+	if term := parts().term.of(reflect.ValueOf(root)); term.CanAddr() {
 		return term.UnsafeAddr()
 	}
 	return 0

@@ -88,7 +88,7 @@ func EndAppend(entries any, err *error) {
 			storeReport("failed").send()
 			return
 		}
-		reportField("Log", layout.paths["Log"][0])
+		parts().log.report(0)
 		site := raftStressSite()
 		passed := readEntries(entries)
 		storeReport("appended").number("site", int64(site)).entries(passed).send()

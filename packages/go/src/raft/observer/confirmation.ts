@@ -70,12 +70,21 @@ export function confirmReading(
   const suspects = [...(whyNoVote?.suspects ?? []), ...("why" in log ? log.suspects : [])];
   const reading = { root, fields, gaps, isJoined, hasStore, suspects };
   if ("why" in log) return reading;
+  return { ...reading, log: withCompaction(log, reports, cluster.servers) };
+}
 
-  // If the trial has compacted a log, the runs need not learn how.
-  const translation = new StateTranslation(cluster.servers, { ...gaps }, log);
-  for (const report of reports.all) translation.take(report);
-  const { compactedDummies } = translation.numbering!;
-  return { ...reading, log: { ...log, compactedDummies } };
+/** If the trial has compacted a log without indices, the runs need not learn how. */
+function withCompaction(log: LogConventions, { all }: StateReports, servers: number) {
+  const { indexShift, initialSnapshot = Infinity } = log;
+  if (indexShift !== undefined) return log;
+  if (!all.some((it) => it.kind === "write" && it.snapshot > initialSnapshot)) return log;
+  const translation = new StateTranslation(servers, {}, log);
+  for (const report of all) {
+    translation.take(report);
+    const { compactedDummies } = translation.numbering!;
+    if (compactedDummies !== undefined) return { ...log, compactedDummies };
+  }
+  return log;
 }
 
 /**
@@ -173,11 +182,11 @@ function logConventions(
   // The first writes are sequential, so some commit reaches the end of the leader's log.
   const commitShift = Math.min(...commits.map((it) => it.elements!.length - dummies - it.commit));
   if (Math.abs(commitShift) > (hasStore ? 0 : 1)) return unconfirmed;
-  const lengthsOf = (server: number) =>
-    samples.filter((it) => it.server === server).map((it) => it.from + it.entries.length);
-  const servers = [...new Set(samples.map(({ server }) => server))];
+  const hasEntries = (server: number) =>
+    samples.some((it) => it.server === server && it.length > dummies);
+  const servers = samples.filter((it) => it.previous === undefined).map(({ server }) => server);
   // A queue that only the leader fills is not the log.
-  if (servers.some((server) => lengthsOf(server).every((it) => it <= dummies))) return unconfirmed;
+  if (!servers.every(hasEntries)) return unconfirmed;
   return {
     dummies,
     indexShift: fields.EntryIndex === undefined ? undefined : indexShiftOf(logs, dummies),
@@ -193,7 +202,7 @@ function logConventions(
 function indexShiftOf(logs: readonly (readonly Element[])[], dummies: number): number | undefined {
   const shifts = new Set<number>();
   for (const log of logs)
-    for (const [i, { index }] of log.slice(dummies).entries()) shifts.add(i + 1 - index);
+    for (let i = dummies; i < log.length; i++) shifts.add(i - dummies + 1 - log[i]!.index);
   return shifts.size === 1 ? [...shifts][0] : undefined;
 }
 

@@ -60,7 +60,7 @@ function copiesPrecedeCommits(samples: Samples): boolean {
   const commits = samples.filter((it) => it.role === "leader" && it.hasCommitted && it.elements);
   const lead = smallestLeadIn(commits);
   const wasCopied = ({ commit }: Sample, earlier: Samples) =>
-    earlier.some((other) => lengthOf(other) >= commit + lead);
+    earlier.some((other) => other.length >= commit + lead);
   return usually(commits, samples, wasCopied);
 }
 
@@ -68,11 +68,9 @@ function copiesPrecedeCommits(samples: Samples): boolean {
 function entriesPrecedeCommits(samples: Samples): boolean {
   const uncut = samples.filter(({ elements, commit }) => elements !== undefined && commit > 0);
   const lead = smallestLeadIn(uncut.filter((it) => it.role === "leader" && it.hasCommitted));
-  return uncut.some((it) => lengthOf(it) > it.commit + Math.max(0, lead));
+  return uncut.some((it) => it.length > it.commit + Math.max(0, lead));
 }
-
-const lengthOf = ({ from, entries }: Sample) => from + entries.length;
 
 /** Returns by how much the length of a log exceeds the commit index if all of it is committed. */
 const smallestLeadIn = (commits: Samples) =>
-  Math.min(...commits.map((it) => lengthOf(it) - it.commit));
+  Math.min(...commits.map((it) => it.length - it.commit));

@@ -3,7 +3,10 @@ import { isNobody, StateImage } from "./image.ts";
 import type { Element, StateReports, Write } from "./reports.ts";
 
 /** A settled state. */
-export interface Sample extends Write {
+export interface Sample
+  extends Pick<Write, "server" | "term" | "vote" | "role" | "commit" | "members"> {
+  /** The number of elements in the slice. */
+  readonly length: number;
   /** Undefined once the log has been cut, after which a position may mean another index. */
   readonly elements: readonly Element[] | undefined;
   /** The same server's sample before this one. */
@@ -20,6 +23,7 @@ const maxSampledElements = 200;
 export function samplesOf({ all }: StateReports): readonly Sample[] {
   const samples: Sample[] = [];
   const images = new Map<number, StateImage>();
+  const latestSamples: Sample[] = [];
   const cutLogs = new Set<number>();
   let isFormed = false;
   for (const report of all) {
@@ -28,17 +32,27 @@ export function samplesOf({ all }: StateReports): readonly Sample[] {
     if (report.kind === "write") images.get(report.server)!.apply(report);
     if (report.kind !== "settled") continue;
     const image = images.get(report.server)!;
-    const { latest, elements, update } = image;
-    const isCut = update.beforeCut !== undefined && latest!.commit > 0;
-    if (isCut || elements.length > maxSampledElements) cutLogs.add(report.server);
-    samples.push({
-      ...latest!,
-      elements: cutLogs.has(report.server) ? undefined : [...elements],
-      previous: samples.findLast(({ server }) => server === report.server),
+    const { state, elements, update } = image;
+    const { server } = report;
+    const isCut = update.beforeCut !== undefined && state.commit > 0;
+    if (isCut || elements.length > maxSampledElements) cutLogs.add(server);
+    // Spreading the state would make this several times slower.
+    const sample: Sample = {
+      server,
+      term: state.term,
+      vote: state.vote,
+      role: state.role,
+      commit: state.commit,
+      members: state.members,
+      length: elements.length,
+      elements: cutLogs.has(server) ? undefined : [...elements],
+      previous: latestSamples[server],
       hasVoted: update.hasVoted,
       hasCommitted: update.parts.has("commitIndex"),
       isFormed,
-    });
+    };
+    samples.push(sample);
+    latestSamples[server] = sample;
     image.settle();
   }
   return samples;

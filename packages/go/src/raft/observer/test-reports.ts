@@ -6,6 +6,12 @@ import { type SentReport, StateReports } from "./reports.ts";
 /** No execution record has this byte, because JSON escapes it. */
 export const isStateNote = (note: Buffer) => note[0] === 1;
 
+const closingBracket = "]".charCodeAt(0);
+
+/** Reports whether a note describes a call site. All others are JSON arrays. */
+export const isFrameNote = (note: Buffer) =>
+  isStateNote(note) && note[note.length - 1] !== closingBracket;
+
 interface IdReport {
   readonly kind: "id";
   readonly server: number;
@@ -22,11 +28,12 @@ export class TestReports {
   #process = 0;
 
   take(note: Buffer, atMs: number, event: number): void {
-    const [process, text = "", ...fields] = note.toString("utf8", 1).split("\t");
-    this.#process = Number(process);
+    const whole = note.toString("utf8", 1);
+    const text = whole.slice(whole.indexOf("\t") + 1);
+    this.#process = Number.parseInt(whole, 10);
     this.hasChildProcesses ||= this.#process !== 0;
-    if (text === "frame") {
-      this.#addFrame(fields);
+    if (isFrameNote(note)) {
+      this.#addFrame(text.split("\t").slice(1));
       return;
     }
     const report: SentReport | IdReport = JSON.parse(text)[1];
