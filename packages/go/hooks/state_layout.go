@@ -309,6 +309,10 @@ func (s *stateSearch) chooseLog(logs []fieldPath) {
 		return s.isBesideLog(starts[i]) && !s.isBesideLog(starts[j])
 	})
 	s.choose(snapshot, starts)
+	// Only the existence of this field matters, so its writes need no hooks.
+	if ends := s.candidates(logEndPart, s.mutablePaths()); len(ends) > 0 {
+		s.layout.Paths[logEndPart.name] = [][]string{ends[0].names()}
+	}
 }
 
 func (s *stateSearch) entryPaths(log fieldPath) []fieldPath {

@@ -82,7 +82,7 @@ var (
 	}
 	entryTermPart = statePart{
 		name:      "EntryTerm",
-		usual:     endings(`term`, `(log|entry)term|term(num|number|id|received)`),
+		usual:     endings(`term`, `(log|entry|command)term|term(num|number|id|received)`),
 		resembles: termPart.resembles,
 		excluded:  inCopyOrSnapshot,
 		hasType:   (*module).isNumber,
@@ -90,6 +90,14 @@ var (
 	entryIndexPart = statePart{
 		name:     "EntryIndex",
 		usual:    endings(`(log|entry)?` + indexWord),
+		excluded: inCopyOrSnapshot,
+		hasType:  (*module).isNumber,
+	}
+
+	// With such a field, a slice may keep stale entries beyond the end of the log.
+	logEndPart = statePart{
+		name:     "LogEnd",
+		usual:    endings(`(last|next)(log)?` + indexWord + `|logs?\.?(len|length|size|count|end)`),
 		excluded: inCopyOrSnapshot,
 		hasType:  (*module).isNumber,
 	}

@@ -11,7 +11,7 @@ import (
 
 var roleConstant = regexp.MustCompile(
 	`^(?:raft|node|server|peer|role|state|status|mode|type|st|[ks])*` +
-		`(leader|candidate|follower)(?:role|state|status|mode|type|node)?$`)
+		`(leader|candidate|follower)s?(?:role|state|status|mode|type|node)?$`)
 
 // roleNamed returns "" for a constant that is no role.
 func roleNamed(constant *types.Const) string {

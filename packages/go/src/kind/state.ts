@@ -1,6 +1,7 @@
 // Applies the observer of state to a run of a lab or a plain test.
 import type { StateEvidence, Verdict } from "@raft-stress/harness/failure";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
+import { whyNoNode, whyUnrecognisedLog } from "../raft/observer/missing-fields.ts";
 import { checkCluster, type StateCheck } from "../raft/observer/test-checks.ts";
 import type { TestCluster } from "../raft/observer/test-cluster.ts";
 import { TestReports } from "../raft/observer/test-reports.ts";
@@ -15,13 +16,12 @@ export class ObservedState {
   readonly reports = new TestReports();
   readonly #request: ReadRequest;
   readonly #whyUnobserved: string | undefined;
+  readonly #whyNoLog: string | undefined;
 
   constructor(request: ReadRequest, { stateLayout, whyUnobserved }: OwnRaftFacts) {
     this.#request = request;
-    if (whyUnobserved !== undefined) this.#whyUnobserved = whyUnobserved.replace(/^because /, "");
-    else if (!stateLayout?.paths.Role || !stateLayout.paths.CurrentTerm)
-      this.#whyUnobserved =
-        "no struct with a term and a role is observed (raft-stress help go-state)";
+    this.#whyUnobserved = whyUnobserved?.replace(/^because /, "") ?? whyNoNode(stateLayout);
+    this.#whyNoLog = whyUnrecognisedLog(stateLayout);
   }
 
   judge(
@@ -36,12 +36,17 @@ export class ObservedState {
       const stateCheck = checkCluster(whyEmpty ?? clusterOf(this.reports), skippedInvariants);
       return {
         verdict: withViolation(verdict, stateCheck, stateUse),
-        ...(stateUse === "verdict" && { stateCheck }),
+        ...(stateUse === "verdict" && { stateCheck: this.#withAdvice(stateCheck) }),
       };
     } catch (error) {
       // An error of ours must not be blamed on the Raft.
       return { verdict, fault: error instanceof Error ? error.stack : String(error) };
     }
+  }
+
+  #withAdvice(check: StateCheck): StateCheck {
+    if (check.type === "unchecked" || this.#whyNoLog === undefined) return check;
+    return { ...check, gaps: { ...check.gaps, log: this.#whyNoLog } };
   }
 }
 

@@ -76,6 +76,8 @@ const ambiguousMessages: Gap = {
  * not recognised is reported as a gap.
  */
 export class RaftReports {
+  /** The first event in which a request of a killed server has arrived. */
+  killedRequestEvent: number | undefined;
   readonly #groups: RaftGroups;
   readonly #repetitions: RepetitionDetector;
   /** Whether the server that starts next has no saved state. */
@@ -287,6 +289,7 @@ export class RaftReports {
     if (call === undefined) {
       const group = this.#callsOfKilled.get(id);
       if (group !== undefined && stage === stages.arrived) {
+        this.killedRequestEvent ??= this.events;
         this.#groups.addGap(group, killedServerRequests);
         this.#groups
           .syncClock(group)

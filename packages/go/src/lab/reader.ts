@@ -9,7 +9,6 @@ import { describePlan } from "../plans/describe.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
-import { labCluster } from "../raft/observer/test-cluster.ts";
 import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
 import { raftLayoutOf } from "../raft/state-layout.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
@@ -22,6 +21,7 @@ import { labLanguage } from "./plans/steps.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
 import { deposalBefore, withRoles } from "./roles.ts";
+import { checkedLabCluster } from "./state-cluster.ts";
 import { LabTimeline } from "./timeline/lab-timeline.ts";
 
 export interface LabFindings extends KindFindings {
@@ -131,7 +131,9 @@ export function labReader(
         violation: lateViolation,
       });
       const groups = reports.groups.all.map(({ names }) => names.length);
-      const findings = state.judge(own, (observed) => labCluster(observed, groups));
+      const findings = state.judge(own, (observed) =>
+        checkedLabCluster(observed, groups, reports.killedRequestEvent),
+      );
       const hasRoles = violation !== undefined && groups.length === 1;
       const verdict = hasRoles
         ? withRoles(findings.verdict, state.reports.states)

@@ -115,7 +115,8 @@ export class StateChecks implements CheckedRun {
     const view = this.viewOf(server);
     const wasLeader = view.leads(term);
     // One update may commit entries and then replace them with a snapshot.
-    const compactsNewCommits = log !== undefined && log.baseIndex > view.commitIndex;
+    const compactsNewCommits =
+      log !== undefined && log.baseIndex > this.#checks.committed.lastIndex;
     const staysLeader = wasLeader && state.role === "leader";
     if (staysLeader && compactsNewCommits && state.commitIndex <= view.lastIndex) {
       view.commitIndex = Math.max(view.commitIndex, state.commitIndex);
@@ -210,14 +211,23 @@ export class StateChecks implements CheckedRun {
   }
 
   #checkState(record: ServerRecord, log: LogChange | undefined): void {
-    const { logMatching } = this.#checks;
-    const { server } = record;
-    const view = this.viewOf(server);
+    const view = this.viewOf(record.server);
     // What a disk lacks shows at the next restart.
     if (log !== undefined) record.markPersisted();
+    // The monitor would not see a change before an entry that stays, and would misname its effect.
+    const { lastIndex, lastTerm } = record;
+    const changesEarlier = log !== undefined && log.from < lastIndex && lastIndex <= view.lastIndex;
+    const keepsLast = changesEarlier && view.termAt(lastIndex) === lastTerm;
+    if (keepsLast) this.#checkEntries(record.server, log);
     this.#states.check(record, view);
     record.finishObservedEvent();
-    // The monitor compares only terms, and only from the end of the log.
+    if (!keepsLast) this.#checkEntries(record.server, log);
+  }
+
+  /** The monitor compares only terms, and only from the end of the log. */
+  #checkEntries(server: number, log: LogChange | undefined): void {
+    const { logMatching } = this.#checks;
+    const view = this.viewOf(server);
     for (const [i, { term, hash }] of log?.entries.entries() ?? []) {
       const index = log!.from + i;
       const entry = logMatching.entrySeen(server, index, term, view.termAt(index - 1), "in log");

@@ -31,6 +31,9 @@ func (n *node) read(flags int) change {
 	if layout.store != 0 {
 		announceStore()
 	} else if log := parts().log.of(root); log.Kind() == reflect.Slice {
+		if end := &parts().logEnd; len(end.paths) > 0 {
+			end.report(0)
+		}
 		now.from = n.firstDifference(log, flags&overwritesEntries != 0)
 		for i := now.from; i < log.Len(); i++ {
 			now.entries = append(now.entries, readEntry(log.Index(i)))

@@ -89,8 +89,8 @@ func (p *part) report(path int) {
 }
 
 type stateParts struct {
-	term, vote, role, commit, snapshot, log part
-	members                                 [][]step
+	term, vote, role, commit, snapshot, log, logEnd part
+	members                                         [][]step
 	// These begin at an entry.
 	entryTerm, entryIndex part
 	commands              []step
@@ -115,6 +115,7 @@ func newParts() *stateParts {
 		commit:     named("CommitIndex"),
 		snapshot:   named("SnapshotIndex"),
 		log:        named("Log"),
+		logEnd:     named("LogEnd"),
 		members:    pathsOf(layout.members),
 		entryTerm:  named("EntryTerm"),
 		entryIndex: named("EntryIndex"),

@@ -195,6 +195,7 @@ function logConventions(
     // The copy of a store is never compacted.
     initialSnapshot: fields.SnapshotIndex === undefined || hasStore ? undefined : initial.snapshot,
     hasHashes: haveEqualHashes(reports),
+    endField: fields.LogEnd,
   };
 }
 

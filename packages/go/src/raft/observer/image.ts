@@ -15,9 +15,18 @@ export interface Update {
   commit?: Write;
   /** The log just before it first became shorter or got another snapshot index. */
   beforeCut?: { readonly elements: readonly Element[]; readonly snapshot: number };
+  /** The last position at which it has changed the term of an element. */
+  lastOverwritten?: number;
+  /** By how much it has raised the commit index. */
+  commitChange: number;
 }
 
-const newUpdate = (): Update => ({ parts: new Set(), hasVoted: false, from: Infinity });
+const newUpdate = (): Update => ({
+  parts: new Set(),
+  hasVoted: false,
+  from: Infinity,
+  commitChange: 0,
+});
 
 /** A copy of the fields of one process, which follows its writes. */
 export class StateImage {
@@ -57,6 +66,12 @@ export class StateImage {
     update.from = Math.min(update.from, write.from);
     if (write.entries.length > 0) update.append = write;
     if (parts.includes("commitIndex")) update.commit = write;
+    update.commitChange += write.commit - (latest?.commit ?? 0);
+    const end = Math.min(elements.length, write.from + write.entries.length);
+    for (let i = write.from; i < end; i++) {
+      if (elements[i]!.term === write.entries[i - write.from]!.term) continue;
+      update.lastOverwritten = Math.max(update.lastOverwritten ?? 0, i);
+    }
     elements.length = write.from;
     for (const element of write.entries) elements.push(element);
     this.latest = write;

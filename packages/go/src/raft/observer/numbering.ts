@@ -18,6 +18,8 @@ export interface LogConventions {
   readonly initialSnapshot: number | undefined;
   /** Whether an entry's command has the same hash on all servers. */
   readonly hasHashes: boolean;
+  /** A field that may say where the log ends within its slice. */
+  readonly endField?: string | undefined;
   /** Like `dummies`, for a compacted log without indices; undefined until one has been seen. */
   readonly compactedDummies?: number | undefined;
 }
@@ -67,6 +69,7 @@ export class LogNumbering {
     const { dummies, indexShift, hasHashes } = this.#conventions;
     const { server, snapshot, atMs } = image.state;
     const before = isFirst ? undefined : this.#ranges.get(server);
+    if (before !== undefined) this.#confirmSlice(image, before);
     const range = this.#rangeOf(image, before);
     const { first, baseIndex } = range;
     const covered = this.#coveredBy(snapshot);
@@ -95,6 +98,22 @@ export class LogNumbering {
       return { term, hash: hasCommand ? hash : undefined };
     });
     return { baseIndex, from, entries };
+  }
+
+  /** Throws UncertainLog if an update shows that the slice is not simply the log. */
+  #confirmSlice({ elements, update }: StateImage, before: LogRange): void {
+    const { endField, dummies } = this.#conventions;
+    const { beforeCut, commitChange, lastOverwritten = Infinity } = update;
+    if (beforeCut === undefined) {
+      const keepsTail = before.first + lastOverwritten < before.lastIndex;
+      if (keepsTail && endField !== undefined)
+        throw new UncertainLog(`a log's slice may keep stale entries beyond ${endField}`);
+      return;
+    }
+    const removed = beforeCut.elements.length - elements.length;
+    const losesFront = update.from === 0 && endsWith(beforeCut.elements, elements.slice(dummies));
+    if (losesFront && removed > 0 && commitChange === -removed)
+      throw new UncertainLog("the commit index counts from the latest snapshot");
   }
 
   /** Returns the last index as the server numbers it; undefined if that is uncertain. */

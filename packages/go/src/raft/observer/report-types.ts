@@ -62,5 +62,8 @@ interface UnreadableStore {
 
 export type StateReport = Write | Signal | UnreadableStore | { readonly kind: "formed" };
 
-/** The path of each field that was read, such as `storage.entries`. */
-export type FieldPaths = Partial<Record<StateName, string>>;
+/**
+ * The path of each field that was read, such as `storage.entries`. `LogEnd` is one that may say
+ * where the log ends within its slice.
+ */
+export type FieldPaths = Partial<Record<StateName | "LogEnd", string>>;

@@ -1,7 +1,6 @@
 // Collects the reports of runtime/rafts/own, and those of the driver that concern their checks.
 
 import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
-import type { StateName } from "../state-names.ts";
 import type { FieldPaths, StateReport, Write, WrittenState } from "./report-types.ts";
 import type { StoreCall } from "./stored-log.ts";
 import { StoredLogs } from "./stored-logs.ts";
@@ -18,7 +17,7 @@ export type SentReport =
   | Exclude<StateReport, Write>
   | {
       readonly kind: "field";
-      readonly part: StateName;
+      readonly part: keyof FieldPaths;
       readonly root: string;
       readonly path: string;
       readonly isGuess?: true;
@@ -32,7 +31,7 @@ export class StateReports {
   root = "";
   readonly fields: FieldPaths = {};
   /** The parts whose fields need the support of the trial run; see guesses.ts. */
-  readonly guessed = new Set<StateName>();
+  readonly guessed = new Set<keyof FieldPaths>();
   #storedLogs: StoredLogs | undefined;
   readonly #framesOf: (server: number, site: number) => readonly GoFrame[];
   readonly #stacks = new WeakMap<readonly GoFrame[], readonly GoFrame[]>();
