@@ -19,6 +19,7 @@ import {
 } from "./options/table.ts";
 import { describeError } from "./terminal/error-text.ts";
 import { exitCodes } from "./terminal/exit-codes.ts";
+import { isEndingAfterSignal } from "./terminal/interrupt.ts";
 import { exit, watchForClosedPipe } from "./terminal/output.ts";
 
 type Perform = (command: Command, isHelp?: boolean) => Promise<void>;
@@ -153,7 +154,10 @@ function exitWithError(error: unknown): void {
   exit(exitCode);
 }
 
-watchForClosedPipe(() => process.exit(exitCodes.brokenPipe));
+watchForClosedPipe(() => {
+  // Ctrl-C also ends a reader such as `tee`, but the report files must still be written.
+  if (!isEndingAfterSignal()) process.exit(exitCodes.brokenPipe);
+});
 process.on("uncaughtException", exitWithError);
 // Node would exit with status 0 if the command waited for something that can no longer happen.
 process.once("beforeExit", () => {

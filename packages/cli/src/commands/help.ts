@@ -4,9 +4,10 @@ import { nearestNames } from "../options/nearest.ts";
 import { scopes } from "../options/scopes.ts";
 import { flagsOf, optionNames, optionTable } from "../options/table.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { findPage, manualPages } from "../terminal/manual.ts";
+import { describeLink, findPage, manualPages } from "../terminal/manual.ts";
+import { createPaints, wantsColour } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
-import { wrap } from "../terminal/text.ts";
+import { textWidth, wrap } from "../terminal/text.ts";
 import { searchHelp } from "./help-search.ts";
 import { commands, nameOf } from "./table.ts";
 
@@ -14,10 +15,22 @@ import { commands, nameOf } from "./table.ts";
 export async function run([topic = "index"]: readonly string[]): Promise<number> {
   const file = findPage(topic);
   if (file === undefined) return showMatches(topic);
-  const text = readFileSync(file, "utf8");
+  const source = readFileSync(file, "utf8");
+  const isFormatted = process.stdout.isTTY && file.endsWith(".md");
+  const text = isFormatted ? await formatPage(source, file) : source;
   if (!(await showInPager(text))) process.stdout.write(text);
   process.stderr.write(`raft-stress: this is ${file}\n`);
   return exitCodes.passed;
+}
+
+async function formatPage(markdown: string, file: string): Promise<string> {
+  const { formatMarkdown } = await import("../terminal/markdown.ts");
+  return formatMarkdown(markdown, {
+    // In a container or under `script`, a terminal may have no size.
+    width: Math.max(20, textWidth(process.stdout.columns || 80)),
+    paint: createPaints(wantsColour("auto", true)),
+    describeLink: (target) => describeLink(target, file, commands.map(nameOf)),
+  });
 }
 
 function showMatches(word: string): number {

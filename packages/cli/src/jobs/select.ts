@@ -272,11 +272,24 @@ function noTestError(word: string, tests: readonly TestInfo[]): UserError {
       `no test matches '${word}': write --tests before each test file, and --raft before a Raft`,
       exitCodes.noTest,
     );
-  const hint =
-    similar.length > 0
-      ? `nearest: ${similar.join(", ")}`
-      : "'raft-stress list' with the same options prints all tests";
-  return new UserError(`no test matches '${word}'; ${hint}`, exitCodes.noTest);
+  return new NoTestError(word, similar);
+}
+
+/** A word matches no test. */
+export class NoTestError extends UserError {
+  readonly word: string;
+  /** The names of tests that resemble it. */
+  readonly similar: readonly string[];
+
+  constructor(word: string, similar: readonly string[]) {
+    const hint =
+      similar.length > 0
+        ? `nearest: ${similar.join(", ")}`
+        : "'raft-stress list' with the same options prints all tests";
+    super(`no test matches '${word}'; ${hint}`, exitCodes.noTest);
+    this.word = word;
+    this.similar = similar;
+  }
 }
 
 /** Returns a line for each test, in the columns of `list`. */

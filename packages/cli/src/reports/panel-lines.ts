@@ -103,6 +103,9 @@ function drawBar(fraction: number, space: number, failed: boolean, paint: Paints
  */
 const frameMs = { virtual: 100, real: 400 } as const;
 
+/** Leaves ten rows, or up to half of a small screen, for the causes above the panel. */
+const rowsForPanel = (rows: number) => Math.max(rows - 10, Math.ceil(rows / 2));
+
 /** Shows the live panel on stderr. Other lines are printed above it. */
 export function startPanel(view: ProgressView, paint: Paints, clock: ClockKind): Ora {
   const stream = process.stderr;
@@ -117,7 +120,7 @@ export function startPanel(view: ProgressView, paint: Paints, clock: ClockKind):
     suffixText() {
       frame++;
       const workers = workerLines(view, columns());
-      const size = { columns: columns(), rows: (stream.rows ?? 24) - workers.length };
+      const size = { columns: columns(), rows: rowsForPanel(stream.rows ?? 24) - workers.length };
       const rows = testLines(view, size, frame, paint);
       return [totalLine(view, columns() - 3, paint), ...rows, ...workers].join("\n");
     },

@@ -14,9 +14,11 @@ import { createPaints } from "../terminal/output.ts";
 import { namesOf, textWidth, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { runLine, startLine } from "./json-lines.ts";
-import { failureLine, startProgress } from "./progress.ts";
+import { NewCauses } from "./new-causes.ts";
+import { failureLine, progressKind, startProgress } from "./progress.ts";
 import { type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
 import type { RunRecorder } from "./run-recorder.ts";
+import { totalExpected } from "./view.ts";
 import { withRunInWarnings } from "./warnings.ts";
 
 /** Prints and stores the results of the runs, except their logs. */
@@ -68,6 +70,20 @@ export function startReporting(
   const stopProgress = startProgress(view, options, output);
   // Preload these modules during the first runs. They are needed only at the end.
   void Promise.all([import("./table.ts"), import("./closing.ts")]);
+  const progress = progressKind(options, () => {});
+  // The panel counts each test's failures. More lines about them would scroll the causes away.
+  const keepsCausesVisible = progress === "panel" && output.columns !== undefined;
+  const isOnlyRun = totalExpected(view) === 1 && !options.loop;
+  const newCauses = new NewCauses(tally);
+  const announceFailure = (run: RunFinished) => {
+    const failures = known.unaccepted(run.test, run.result);
+    const causeLines = newCauses.add(failures, output.columns);
+    if (keepsCausesVisible && causeLines.length === 0) return;
+    const line = failureLine(tally, run, paint.red);
+    if (line !== undefined) output.print(line);
+    if (progress === "none" || isOnlyRun) return;
+    for (const each of causeLines) output.print(paint.bold(each));
+  };
   let comment: string | undefined;
   let runsEndedMs = 0;
   let tableMs = startedMs;
@@ -103,10 +119,10 @@ export function startReporting(
       files.json?.write(runLine({ ...run, isAccepted, replay }));
       // The JSON line is written first: after a kill, --resume can remove a line, but not add one.
       record.add(run);
-      const line = options.quiet || isAccepted ? undefined : failureLine(tally, run, paint.red);
-      if (line !== undefined) output.print(line);
+      if (outcome !== "pass" && !isAccepted && !options.quiet) announceFailure(run);
     },
     onRound() {
+      if (keepsCausesVisible && !newCauses.isEmpty) return;
       if (performance.now() - tableMs < roundTableEveryMs) return;
       tableMs = performance.now();
       void tableText(tally, goal, session).then(output.print);

@@ -352,6 +352,19 @@ export interface Cause {
 /** Matches the Go source location at the start of a cause. */
 const testLine = /^[^\s:]+\.go:\d+(?=: )/;
 
+export function isLab(tests: readonly TestTally[]): boolean {
+  return tests.some(({ checkCounts }) => checkCounts.length > 0);
+}
+
+/** Returns the `Cause.key` under which the failures of different tests are reported together. */
+export function causeKey(test: TestInfo, cause: string, isInLab: boolean): string {
+  // In a lab, one Raft bug makes the same check fail wherever a test calls it. In other packages,
+  // identical messages such as "unexpected error" are usually unrelated.
+  const text = isInLab ? cause.replace(testLine, "") : cause;
+  // Test files in two packages may have the same name.
+  return text.includes("_test.go:") ? `${test.prefix ?? ""}${text}` : text;
+}
+
 /** The number of causes that are shrunk and explained in full. */
 export const explainedCauses = 5;
 
@@ -362,18 +375,14 @@ export const explainedCauses = 5;
  */
 export function causesOf(totals: Pick<Tally, "tests">): readonly Cause[] {
   const tests = rowsOf(totals);
-  // In a lab, one Raft bug makes the same check fail wherever a test calls it. In other packages,
-  // identical messages such as "unexpected error" are usually unrelated.
-  const isLab = tests.some(({ checkCounts }) => checkCounts.length > 0);
+  const isInLab = isLab(tests);
   const successors = successorsOf(tests.flatMap(({ causes }) => [...causes.values()]));
   const groups = new Map<string, Cause["tests"]>();
   for (const tally of tests) {
     for (const found of tally.causes.values()) {
       if (found.acceptedFor !== undefined) continue;
       const cause = successors.get(found.cause) ?? found.cause;
-      const text = isLab ? cause.replace(testLine, "") : cause;
-      // Test files in two packages may have the same name.
-      const key = text.includes("_test.go:") ? `${tally.test.prefix ?? ""}${text}` : text;
+      const key = causeKey(tally.test, cause, isInLab);
       groups.set(key, [...(groups.get(key) ?? []), { tally, found }]);
     }
   }

@@ -122,6 +122,11 @@ export interface Executor {
    */
   stopAndLocate?(): Promise<readonly CurrentRun[]>;
   /**
+   * Ends the runs in progress, whose results nobody waits for, so that their threads are free to
+   * explain failures. Afterwards, only runs on the virtual clock can be started.
+   */
+  abandonRuns?(): Promise<void>;
+  /**
    * Returns the facts since the last call that were not part of any result: those from runs without
    * a result, and those found after a run's result was reported.
    */

@@ -105,6 +105,9 @@ function joinExecutors(parts: readonly Part[], partOf: PartOf): Executor {
       executors.flatMap(([executor, part]) =>
         (executor.takeFacts?.() ?? []).map((fact) => factOfPart(fact, part)),
       ),
+    async abandonRuns() {
+      await Promise.all(executors.map(([executor]) => executor.abandonRuns?.()));
+    },
     async close() {
       await Promise.all(executors.map(([executor]) => executor.close()));
     },

@@ -16,6 +16,8 @@ export interface ReduceRequest {
   readonly failsAlways?: boolean;
   /** With --for, this cause's share of the real time. --explain-budget overrides it. */
   readonly shareMs: number;
+  /** After Ctrl-C, the limit of the budget, even of one from --explain-budget. */
+  readonly maxBudgetMs?: number | undefined;
   /** The part of the budget that it may use, if a comparison of runs follows. */
   readonly budgetShare?: number;
   /** Cancels the reduction, which then returns its best result so far. */

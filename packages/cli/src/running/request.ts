@@ -48,6 +48,10 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly packageNames?: readonly PackageNames[] | undefined;
   /** The names of the tests to run first. */
   readonly first?: ReadonlySet<string>;
+  /** Of the selected tests, only those with these names run. */
+  readonly only?: ReadonlySet<string> | undefined;
+  /** Returns sentences about the selection, which are printed before the runs. */
+  selectionNotices?(tests: readonly TestInfo[]): readonly string[];
   /** Called when all results are reported. */
   finished?(end: FinishedSession): void;
   /** Returns the sentence that `replay` prints about its run. Undefined for other commands. */

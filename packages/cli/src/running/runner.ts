@@ -266,7 +266,7 @@ export class Runner {
     if (options.clock !== "real" && loss.event > 0 && hungInEvent(loss, timeoutMs)) {
       const settings = { stopAtEvent: loss.event, archive: true, checkDeterminism: false };
       // Try several times, because another run may crash the process during the repetition.
-      for (let tries = 0; repeated === undefined && tries < maxTries; tries++)
+      for (let tries = 0; repeated === undefined && tries < maxTries && !this.#ended; tries++)
         await this.#options.executor.run({ jobs: [job], settings }, (results) => {
           repeated = results[0]?.[1];
         });

@@ -16,7 +16,6 @@ import {
 } from "../results/tally.ts";
 import {
   type Investigation,
-  type Investigations,
   minShareMs,
   type Reduction,
   type Refine,
@@ -30,25 +29,35 @@ const minOtherShareMs = 5000;
 /** The real time for recording the fields that report.html shows. */
 const timelinesMs = { usual: 120_000, withFor: 10_000 };
 
+export interface ExplainOptions {
+  /** Receives the recorded runs, keyed by `Cause.key`. A cause that it has is not shrunk again. */
+  readonly found: Map<string, Investigation>;
+  readonly cancelSignal: AbortSignal;
+  /** After Ctrl-C, the real time for all searches together. It overrides any larger budget. */
+  readonly searchMs?: number;
+  /** Called after each cause. */
+  onReduced(): void;
+}
+
 /**
  * Shrinks the failures of the causes that are explained in full and, if --for leaves time, the
  * plans of the others. The shrunk runs replace those in the tally, so that `merge` can show them.
- * `onReduced` is called after each cause.
  */
 export async function explain(
   command: Command,
-  cancelSignal: AbortSignal,
-  onReduced: () => void,
-): Promise<Investigations> {
+  { found, cancelSignal, searchMs, onReduced }: ExplainOptions,
+): Promise<void> {
   const { session, tally, backend, saveLog } = command;
   const { options, output } = session;
-  const found = new Map<string, Investigation>();
+  const isHurried = searchMs !== undefined;
   // Without a time limit, shrinking every cause could take much longer than finding it.
+  const shrinksAllPlans = options.for !== undefined && !isHurried;
   const causes = causesOf(tally).filter(
     ({ shortest }, i) =>
-      i < explainedCauses || (options.for !== undefined && shortest.failure?.plan !== undefined),
+      i < explainedCauses || (shrinksAllPlans && shortest.failure?.plan !== undefined),
   );
-  announce(causes, session);
+  const maxBudgetMs = isHurried ? searchMs / causes.length : undefined;
+  if (!isHurried) announce(causes, session);
   // Lift Node's limit on listeners, because each search adds some that are needed until the end.
   setMaxListeners(0, cancelSignal);
   const endMs = performance.now() + (options.for ?? Number.POSITIVE_INFINITY) / 2;
@@ -69,13 +78,14 @@ export async function explain(
   const postponed: [Cause, Refine][] = [];
   for (const [i, cause] of causes.entries()) {
     if (cancelSignal.aborted || (i >= mainCauses && shareOf(1) < minOtherShareMs)) break;
+    if (found.has(cause.key)) continue;
     const fairMs = shareOf(causes.length - i);
     const runs = runsToShowFix(cause, session);
     const { log } = cause.shortest;
     // A replay of this log may continue the search, and then needs the count.
     if (log !== undefined && runs !== undefined) addRunsToShowFix(log, runs);
     const shareMs = Math.max(fairMs, i < mainCauses ? minShareMs : minOtherShareMs);
-    const comparing = openComparison(command, cause, shareMs);
+    const comparing = openComparison(command, cause, shareMs, maxBudgetMs);
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
@@ -83,6 +93,7 @@ export async function explain(
         ({ tally }) => tally.test.name === cause.shortest.job.test && tally.failed === tally.total,
       ),
       shareMs,
+      maxBudgetMs,
       budgetShare: comparing ? 1 - comparisonShare : 1,
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
@@ -103,14 +114,16 @@ export async function explain(
     const better = await refine(shareOf(postponed.length - i));
     if (better !== undefined) keep(cause, better);
   }
-  if (!options.report) return found;
+  if (!options.report) return;
   const limit = AbortSignal.timeout(
     options.for === undefined ? timelinesMs.usual : timelinesMs.withFor,
   );
   const signal = AbortSignal.any([cancelSignal, limit]);
   const line = "raft-stress: recording the servers' fields for report.html (Ctrl-C skips it) ...";
-  const notice = setTimeout(() => process.stderr.isTTY && output.notify(line), 2000);
-  for (const [key, investigation] of found) {
+  const isAnnounced = process.stderr.isTTY && !isHurried;
+  const notice = setTimeout(() => isAnnounced && output.notify(line), 2000);
+  for (const [key, { whyNoTimeline: _interrupted, ...investigation }] of found) {
+    if (investigation.timeline !== undefined) continue;
     const linesIn: LinesIn = async (page) => {
       if (!compared.has(key)) return [];
       const { cause, comparing } = compared.get(key)!;
@@ -122,7 +135,6 @@ export async function explain(
     found.set(key, await recorded(investigation, backend, found.size, linesIn, signal));
   }
   clearTimeout(notice);
-  return found;
 }
 
 /** Returns where the run of a page differs from passing runs. */

@@ -41,10 +41,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
   const interruption = watchForInterrupts();
   const suite = await open(opened);
   try {
-    const { first = new Set(), finished } = request;
-    const tests = (await suite.select()).toSorted(
-      (a, b) => Number(first.has(b.name)) - Number(first.has(a.name)),
-    );
+    const tests = await testsToRun(suite, request);
     const session = await openSession(suite.opened, tests, suite.subject);
     const { options } = session;
     if (options.dryRun) return dryRun(session);
@@ -61,8 +58,8 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const reason = await executeRuns(command, reporting, interruption);
     session.acceptance?.mark(command.tally);
     record.reason = reason;
-    const cancel = new AbortController();
-    interruption.onSignal(() => cancel.abort());
+    // There are no runs left to stop, and the results are still reported.
+    interruption.onSignal(() => {});
     const isInterrupted = reason === "interrupted";
     const { backend, tally } = command;
     // This must come first, because an edit during the runs is an unmet requirement.
@@ -70,13 +67,14 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const unmet = unmetAfterRuns(command);
     const packageDirectory = suite.sourceDirectory;
     let explained: Investigations = new Map();
-    if (hasFailed(tally) && backend.reduce && !isInterrupted && !isBareReplay(options)) {
+    const mayExplain = !isInterrupted || interruption.isCtrlC;
+    if (hasFailed(tally) && backend.reduce && mayExplain && !isBareReplay(options)) {
       // Save the results now, because the command may be killed during minutes of experiments.
       record.write();
       await reporting.writeDrafts(reason, { unmet, packageDirectory });
       if (subject.shrinksSlowly) await writeReport(command, explained);
-      const { explain } = await import("./explain.ts");
-      explained = await explain(command, cancel.signal, () => record.write());
+      const { explainUntilStopped } = await import("./explain-stage.ts");
+      explained = await explainUntilStopped(command, interruption, () => record.write());
       // The experiments may have written files, too.
       record.code = code.atEnd();
     }
@@ -90,7 +88,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     await reporting.finish(reason, { ...ending, unmet, status });
     await closed;
     const failed = session.tests.filter((_, i) => tally.tests[i]!.failed > 0);
-    finished?.({
+    request.finished?.({
       failed: new Set(failed.map(({ name }) => name)),
       seed: session.seed,
       sources: suite.sources?.() ?? [],
@@ -100,6 +98,16 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     await suite.close();
     interruption.ignore();
   }
+}
+
+async function testsToRun(suite: Suite, request: SessionRequest): Promise<Session["tests"]> {
+  const { first = new Set(), only } = request;
+  const selected = await suite.select();
+  for (const notice of request.selectionNotices?.(selected) ?? [])
+    suite.opened.output.notify(`raft-stress: ${notice}`);
+  return selected
+    .filter(({ name }) => only?.has(name) ?? true)
+    .toSorted((a, b) => Number(first.has(b.name)) - Number(first.has(a.name)));
 }
 
 function unmetAfterRuns({ session, goal, tally }: Command): readonly UnmetRequirement[] {

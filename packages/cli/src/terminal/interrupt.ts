@@ -16,18 +16,32 @@ export type InterruptWatcher = ReturnType<typeof watchForInterrupts>;
  */
 const duplicateSignalMs = (signal: string) => (signal === "SIGINT" ? 20 : 1000);
 
+/** How long the handler of a second signal may delay the exit, in real milliseconds. */
+const lastOutputMs = 2000;
+
+let hasHadSignal = false;
+
+/** Reports whether the command is already ending because of a signal. */
+export const isEndingAfterSignal = (): boolean => hasHadSignal;
+
 /** Handles SIGINT, SIGTERM and SIGHUP. The second signal ends the process at once. */
 export function watchForInterrupts() {
   let exitCode: number | undefined;
   let stop: (() => void) | undefined;
+  let hurry: (() => void) | undefined;
   let stoppedMs = 0;
   const handlers = Object.entries(signals).map(([signal, code]) => {
     const handler = () => {
       if (exitCode !== undefined && performance.now() - stoppedMs < duplicateSignalMs(signal))
         return;
-      if (exitCode !== undefined || !stop) process.exit(exitCode ?? code);
-      exitCode = code;
-      stop();
+      const isFirst = exitCode === undefined;
+      const react = isFirst ? stop : hurry;
+      exitCode ??= code;
+      if (react === undefined) process.exit(exitCode);
+      if (!isFirst) setTimeout(() => process.exit(exitCode), lastOutputMs).unref();
+      hasHadSignal = true;
+      hurry = undefined;
+      react();
       stoppedMs = performance.now();
     };
     process.on(signal, handler);
@@ -38,11 +52,19 @@ export function watchForInterrupts() {
     get exitCode(): number | undefined {
       return exitCode;
     },
+    /** Whether the first signal was SIGINT. */
+    get isCtrlC(): boolean {
+      return exitCode === signals.SIGINT;
+    },
     /**
      * Sets the handler for the first signal. Until this is called, a signal terminates the process.
      */
     onSignal(given: () => void) {
       stop = given;
+    },
+    /** After the first signal, lets the next one cancel work, so that results are still printed. */
+    onSecondSignal(given: () => void) {
+      hurry = given;
     },
     /** Restores the default handling, unless the command is about to end with a signal's status. */
     ignore() {

@@ -1,6 +1,6 @@
 // Finds the pages of the manual, which every kind of installation contains.
 import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
 
@@ -19,6 +19,21 @@ export function manualPages(): ReadonlyMap<string, string> {
     schema: "packages/cli/dist/config.schema.json",
   });
   return new Map([...guides, ...others].map(([name, file]) => [name!, join(root, file!)]));
+}
+
+/** Returns the command, path or URL for a link in a page; undefined if it stays in that page. */
+export function describeLink(
+  target: string,
+  page: string,
+  commands: readonly string[],
+): string | undefined {
+  if (target.startsWith("#")) return undefined;
+  if (URL.canParse(target)) return target;
+  const file = join(dirname(page), target.replace(/#.*/, ""));
+  const [topic = relative(root, file)] = [...manualPages()].find(([, it]) => it === file) ?? [];
+  if (findPage(topic) === undefined) return topic;
+  // Without the extension, `help replay` describes the command.
+  return commands.includes(topic) ? `help ${topic}.md` : `help ${topic}`;
 }
 
 /** Accepts the name of a page, or the target of a link in a page. */

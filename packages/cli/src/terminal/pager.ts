@@ -6,10 +6,9 @@ export async function showInPager(input: string): Promise<boolean> {
   if (!process.stdout.isTTY || PAGER === "") return false;
   // The pager handles Ctrl-C itself.
   process.on("SIGINT", () => {});
-  const options = { input, stdout: "inherit", env: { LESS }, reject: false } as const;
-  const { exitCode } = await execa(PAGER ?? "less", PAGER ? [] : ["-R"], {
-    ...options,
-    shell: PAGER !== undefined,
-  });
+  // Without -R, less shows colour codes as text.
+  const env = { LESS: `-R ${LESS}` };
+  const options = { input, stdout: "inherit", env, reject: false } as const;
+  const { exitCode } = await execa(PAGER ?? "less", { ...options, shell: PAGER !== undefined });
   return exitCode === 0;
 }

@@ -51,6 +51,8 @@ interface ProcessStat {
   readonly state: string;
   /** The id of the process group. */
   readonly group: number;
+  /** The id of the process group that its terminal has in the foreground. */
+  readonly foregroundGroup: number;
   /** The start time of the process, in clock ticks since boot. */
   readonly startedAt: string;
 }
@@ -61,7 +63,12 @@ export function processStat(pid: number | string): ProcessStat | undefined {
     const text = readFileSync(`/proc/${pid}/stat`, "latin1");
     // Split after the last parenthesis, because the program's name may contain any character.
     const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-    return { state: fields[0]!, group: Number(fields[2]), startedAt: fields[19]! };
+    return {
+      state: fields[0]!,
+      group: Number(fields[2]),
+      foregroundGroup: Number(fields[5]),
+      startedAt: fields[19]!,
+    };
   } catch {
     return undefined;
   }

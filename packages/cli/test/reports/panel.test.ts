@@ -1,4 +1,4 @@
-// Tests the panel on a real terminal: a test can read the screen of tmux.
+// Tests the panel, keys and help on a real terminal: a test can read the screen of tmux.
 
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -7,6 +7,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { bin, fixtures, newDirectory } from "../support/command.ts";
+import { fileOf } from "../support/rafts.ts";
 
 /** Each test has its own terminal, so that no key or output of an earlier one arrives late. */
 let server: string;
@@ -41,7 +42,7 @@ function type(command: string): void {
 
 const command = `RAFT_STRESS_SEED=3 RAFT_STRESS_EXPLAIN_BUDGET=1ms '${process.execPath}' '${bin}'`;
 
-describe.runIf(has("tmux", "coreutils"))("the panel", () => {
+describe.runIf(has("tmux", "coreutils"))("the terminal", () => {
   let cwd: string;
 
   beforeEach(async () => {
@@ -65,7 +66,7 @@ describe.runIf(has("tmux", "coreutils"))("the panel", () => {
   });
   afterEach(() => void spawnSync("tmux", ["-L", server, "kill-server"]));
 
-  it("shows the total and each test, and is replaced by the table", async () => {
+  it("shows a panel with the total and each test, and then the table", async () => {
     // The last runs wait until the panel has been read.
     const script = "test {iter} -lt 4 || until test -e seen; do sleep 0.05; done";
     type(`clear; ${command} --shell --exec '${script}' TestFirst TestSecond -n 5 -p 2`);
@@ -99,7 +100,41 @@ describe.runIf(has("tmux", "coreutils"))("the panel", () => {
     await shows(/^status 130$/m);
   });
 
-  it("is not shown on a dumb terminal", async () => {
+  it("keeps a cause above the panel at 80 × 24, and explains it after Ctrl-C", async () => {
+    tmux("resize-window", "-x", "80", "-y", "24");
+    type(
+      `clear; ${command} --raft '${fileOf("examples/lab-style-buggy/raft.ts")}' Figure8U 2B 2A -l -o logs`,
+    );
+    await shows(/^\d+ tests × .*^Cause: Election Quorum.*Tests ━.*… \d+ more/ms);
+    tmux("send-keys", "C-c");
+    await shows(/^\d+ passed, \d+ failed\n+ready>/m);
+    expect(tmux("capture-pane", "-pJ", "-S", "-")).toContain("raft.ts:18");
+  });
+
+  it("gives keys to --watch only in the foreground, and gets its mode back", async () => {
+    const tests = `import { test } from "raft-stress/test";
+      test("passes", { servers: 3 }, async () => {});
+      test("fails", { servers: 3 }, async () => { throw new Error("wrong"); });`;
+    writeFileSync(join(cwd, "t.ts"), tests);
+    const watch = `${command} --tests t.ts -n 1 --watch`;
+    type(`clear; (${watch}; echo status $?; stty -a | tr ' ' '\\n' | grep icanon) &`);
+    await shows(/q to quit/);
+    type("clear; jobs; fg");
+    await shows(/Running/);
+    tmux("send-keys", "f");
+    await shows(/0 passed, 1 failed\s+.*\n.*q to quit\s*$/);
+    tmux("send-keys", "r");
+    await shows(/1 passed, 1 failed\s+.*\n.*q to quit\s*$/);
+    tmux("send-keys", "q");
+    await shows(/^status 1\nicanon$/m);
+  });
+
+  it("shows a formatted page of the manual, also if the pager is missing", async () => {
+    type(`clear; PAGER=no-such-pager ${command} help terminal`);
+    await shows(/^Reading the manual\n─+$/m);
+  });
+
+  it("has no panel on a dumb terminal", async () => {
     type(`clear; TERM=dumb ${command} 2A -n 20 -p 2`);
     const text = await shows(/60 passed, 0 failed/);
     expect(text).not.toContain("Tests ━");

@@ -4,9 +4,11 @@ import { describe, expect, it } from "vitest";
 import { completeOptions } from "../../src/options/complete.ts";
 import { runSettings } from "../../src/options/settings.ts";
 import { runLine, startLine, summaryLine } from "../../src/reports/json-lines.ts";
+import { NewCauses } from "../../src/reports/new-causes.ts";
 import { testLines, totalLine } from "../../src/reports/panel-lines.ts";
 import { failureLine, heartbeatLine } from "../../src/reports/progress.ts";
 import { renderTable } from "../../src/reports/table.ts";
+import { causesOfRun } from "../../src/results/cause-count.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { goalOf } from "../../src/running/goal.ts";
 import { createPaints } from "../../src/terminal/output.ts";
@@ -74,6 +76,26 @@ describe("the line for a failed run", () => {
       "Failed test TestInitialElection2A - c.log",
       "Failed test TestReElection2A - d.log",
     ]);
+  });
+});
+
+describe("the line for a new cause", () => {
+  function announce(causes: readonly string[], columns?: number): readonly string[] {
+    const newCauses = new NewCauses(emptyTally(someTests));
+    return causes.flatMap((cause, i) => {
+      const [found] = causesOfRun(finished({ outcome: "fail", cause }).result);
+      return newCauses.add([{ test: someTests[i % 2]!, found: found! }], columns);
+    });
+  }
+
+  it("is printed once for all tests, and fits into one row", () => {
+    const lines = announce(["no leader is elected", "no leader is elected", "two\nlong lines"], 20);
+    expect(lines).toEqual(["Cause: no leader is…", "Cause: two long lin…"]);
+  });
+
+  it("is not printed for very many causes", () => {
+    const lines = announce(Array.from({ length: 50 }, (_, i) => `cause ${i}`));
+    expect(lines.slice(20)).toEqual(["More than 20 causes; further ones are not announced"]);
   });
 });
 

@@ -18,10 +18,10 @@ it.each([
   const session = { options: { for: forMs, quiet: true }, request: {} };
   const backend = { reduce: async () => ({ type: "unrecorded" }) };
   let reduced = 0;
-  await explain(
-    { session, tally, backend } as never,
-    new AbortController().signal,
-    () => reduced++,
-  );
+  await explain({ session, tally, backend } as never, {
+    found: new Map(),
+    cancelSignal: new AbortController().signal,
+    onReduced: () => reduced++,
+  });
   expect(reduced).toBe(expected);
 });

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
@@ -12,6 +12,7 @@ import {
   fixtures,
   logsIn,
   newDirectory,
+  printed,
   secondSignal,
   start,
   until,
@@ -181,6 +182,60 @@ describe("a command that is stopped", () => {
     const { exitCode, stdout } = await child;
     expect(exitCode).toBe(143);
     expect(stdout).toContain("(interrupted)");
+  });
+});
+
+describe("a loop with failures", () => {
+  const buggy = ["--raft", fileOf("examples/lab-style-buggy/raft.ts"), "TestFigure8Unreliable2C"];
+
+  it.each([
+    { signal: "SIGINT", status: 130, hasSource: true },
+    { signal: "SIGTERM", status: 143, hasSource: false },
+  ] as const)("has source lines after $signal: $hasSource", async (expected) => {
+    const child = start([...buggy, "-l", "--json", "-"]);
+    await printed(child, /Cause: Election Quorum/);
+    child.kill(expected.signal);
+    const { exitCode, stdout, stderr } = await child;
+    expect(exitCode).toBe(expected.status);
+    expect(stderr.includes("raft.ts:18")).toBe(expected.hasSource);
+    expect(JSON.parse(stdout.split("\n").at(-1)!)).toMatchObject({ interrupted: true });
+  });
+
+  it("prints its results at a second signal, although the explanation hangs", async () => {
+    const cwd = project({
+      "raft.mjs": raftThat(`
+        if (hostFiles.read("state") === "hang") {
+          hostFiles.create("hangs");
+          for (;;);
+        }`),
+      state: "",
+    });
+    const args = ["TestInitialElection2A", "--raft", "raft.mjs", "-l", "-T", "9h", "--json", "-"];
+    const child = start(args, { cwd, env: { NODE_OPTIONS: hostFiles } });
+    await printed(child, /Cause:/);
+    writeFileSync(join(cwd, "state"), "hang");
+    await until(() => existsSync(join(cwd, "hangs")));
+    rmSync(join(cwd, "hangs"));
+    child.kill("SIGINT");
+    // The only thread is in an endless run, so the explanation begins only if that was ended.
+    await until(() => existsSync(join(cwd, "hangs")));
+    child.kill("SIGINT");
+    const { exitCode, stderr } = await child;
+    expect(exitCode).toBe(130);
+    expect(stderr).not.toContain("stopped explaining");
+    expect(stderr).toMatch(/\n0 passed, \d+ failed$/);
+  });
+
+  it("still writes its page if Ctrl-C has also ended the reader of its output", async () => {
+    const cwd = newDirectory();
+    const child = start([...buggy, "-l", "--json", "-", "--report", "-o", "logs"], { cwd });
+    await printed(child, /Cause:/);
+    child.kill("SIGINT");
+    await printed(child, /press Ctrl-C again/);
+    child.stdout.destroy();
+    child.stderr.destroy();
+    expect((await child).exitCode).toBe(130);
+    expect(existsSync(join(cwd, "logs", "report.html"))).toBe(true);
   });
 });
 

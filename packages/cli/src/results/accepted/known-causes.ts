@@ -88,9 +88,14 @@ export class KnownCauses {
     }
   }
 
+  /** Returns the failures of a failed run that no entry accepts. */
+  unaccepted(index: number, result: RunResult) {
+    return this.#failures(index, result).filter(({ test, found }) => !this.#entryOf(test, found));
+  }
+
   /** Reports whether all failures of a failed run are accepted. */
   isAccepted(index: number, result: RunResult): boolean {
-    return this.#failures(index, result).every(({ test, found }) => this.#entryOf(test, found));
+    return this.unaccepted(index, result).length === 0;
   }
 
   /** Reports whether to keep the log of a run that `tally` has not counted yet. */

@@ -38,8 +38,13 @@ interface Parts {
   readonly budgetMs: number;
 }
 
-/** Returns undefined if there is nothing to compare. See `ReduceRequest` for `shareMs`. */
-export function openComparison(command: Command, cause: Cause, shareMs: number) {
+/** Returns undefined if there is nothing to compare. See `ReduceRequest` for the times. */
+export function openComparison(
+  command: Command,
+  cause: Cause,
+  shareMs: number,
+  maxBudgetMs = Infinity,
+) {
   const { backend, session } = command;
   const { job } = cause.shortest;
   const { backend: owner = backend, test = job.test } = backend.partOf?.(job.test) ?? {};
@@ -57,7 +62,8 @@ export function openComparison(command: Command, cause: Cause, shareMs: number) 
   const testedMs = (1000 * tally.real.mean * tally.total) / backend.executor.capacity;
   const earnedMs = Math.min((testedMs * found.count) / tally.failed, maxDefaultBudgetMs);
   const defaultMs = Math.min(Math.max(source.budgetMs, earnedMs), shareMs);
-  const budgetMs = isGiven || source.budgetMs === 0 ? source.budgetMs : defaultMs;
+  const wantedMs = isGiven || source.budgetMs === 0 ? source.budgetMs : defaultMs;
+  const budgetMs = Math.min(wantedMs, maxBudgetMs);
   const hasAlwaysFailed = tally.total > 1 && tally.failed === tally.total;
   if (stored === undefined && (hasAlwaysFailed || budgetMs < minBudgetMs)) return undefined;
   const knownSeeds = [...(found.seeds ?? [job.seed])];

@@ -343,6 +343,10 @@ export class RemoteExecutor implements Executor {
     return [...this.#options.local.currentRuns(), ...this.#workers.currentRuns()];
   }
 
+  async abandonRuns(): Promise<void> {
+    await this.#options.local.abandonRuns?.();
+  }
+
   async close(): Promise<void> {
     if (this.#isClosing) return;
     this.#isClosing = true;

@@ -21,17 +21,19 @@ export async function reduceGo(
   const { job, log } = request.run;
   const defaultMs = Math.min(experiments.budgetMs(job.test), request.shareMs);
   // --plan and --slow-lines replay a failure that is already shrunk, so they get no budget.
-  const budgetMs = slowLines || isTrialPlan(plan) ? 0 : (explainBudget ?? (plan ? 0 : defaultMs));
+  const wantedMs = slowLines || isTrialPlan(plan) ? 0 : (explainBudget ?? (plan ? 0 : defaultMs));
+  const budgetMs = Math.min(wantedMs, request.maxBudgetMs ?? Infinity);
+  const isHurried = request.maxBudgetMs !== undefined;
   const replay = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
   // A replay needs no control run, and one in real time could not honour --start-time.
-  const needsControl = budgetMs >= minBudgetMs && !replayedLog && !startTime;
+  const needsControl = budgetMs >= minBudgetMs && !replayedLog && !startTime && !isHurried;
   const controlling = needsControl ? controlRun(experiments, request, budgetMs) : undefined;
   const proving = prove(experiments, request, {
     budgetMs: budgetMs * (request.budgetShare ?? 1),
     recordingMs: options.for === undefined ? Number.POSITIVE_INFINITY : recordingWithForMs,
     isBudgetGiven: explainBudget !== undefined,
     replayedLog,
-    withMoreTime: `${replay} --explain-budget ${formatDuration(Math.max(6 * budgetMs, 60_000))}`,
+    withMoreTime: `${replay} --explain-budget ${formatDuration(Math.max(6 * wantedMs, 60_000))}`,
     notify: (line) => output.notify(`raft-stress: ${line}`),
   });
   const [reduction, control] = await Promise.all([proving, controlling]);

@@ -213,6 +213,14 @@ export class VirtualExecutor implements Executor {
     return Promise.all(located);
   }
 
+  async abandonRuns(): Promise<void> {
+    const { runner, realTime } = this.#dependencies;
+    // Otherwise a stopped run would be judged, and repeated as a failure.
+    for (const job of this.#active.keys()) this.#locating.set(job, () => {});
+    runner.stopLate();
+    await realTime.close();
+  }
+
   async close(): Promise<void> {
     this.#cancelStop?.();
     this.#explained.close();

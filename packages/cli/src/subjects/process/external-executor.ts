@@ -241,6 +241,10 @@ export class ExternalExecutor implements Executor {
     ];
   }
 
+  abandonRuns(): Promise<void> {
+    return this.close();
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#checkTimer);

@@ -43,7 +43,7 @@ function copyOf(directory: string): string {
 /** Leaves out what depends on the order and the speed of the runs. */
 const summary = (stdout: string) =>
   stdout
-    .replace(/^(?:Failed test|\d+ runs in|.*overloaded machine).*\n/gm, "")
+    .replace(/^(?:Failed test|Cause:|\d+ runs in|.*overloaded machine).*\n/gm, "")
     .replace(/\S+_\d+\.(?:log|artifacts)|first in run \d+/g, "");
 
 const store = () => {

@@ -47,7 +47,7 @@ interface InvestigatedRun {
 
 export async function reduceBuiltIn(
   executor: RunExecutor,
-  { run, cause, cancelSignal, saveLog, budgetShare = 1 }: ReduceRequest,
+  { run, cause, cancelSignal, saveLog, budgetShare = 1, maxBudgetMs = Infinity }: ReduceRequest,
   budgetMs: number,
 ): Promise<Reduction> {
   const { job, length: events, failure, outcome } = run;
@@ -60,7 +60,7 @@ export async function reduceBuiltIn(
   const found = await investigate(
     untilCancelled(executor, cancelSignal),
     failed,
-    budgetShare * budgetMs,
+    budgetShare * Math.min(budgetMs, maxBudgetMs),
   );
   if (found === undefined || cancelSignal.aborted) return { type: "unrecorded" };
   if (failureFor(found.run, cause) === undefined) return { type: "notRepeated" };

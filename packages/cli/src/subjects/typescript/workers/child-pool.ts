@@ -104,6 +104,13 @@ export class ChildPool implements Executor {
     return this.#currentRuns;
   }
 
+  /** Kills the process, because a run may never end. The next batch starts a new one. */
+  async abandonRuns(): Promise<void> {
+    if (this.#active.size === 0) return;
+    this.#process.kill("SIGKILL");
+    await once(this.#process, "close");
+  }
+
   async close(): Promise<void> {
     this.#isClosing = true;
     if (this.#process.exitCode !== null || this.#process.signalCode !== null) return;

@@ -1,0 +1,69 @@
+// Decides how much is explained after a signal. Ctrl-C is the usual end of a long command, so it
+// only shortens this stage. Other signals come from programs that will not wait, and skip it.
+import type { Investigation, Investigations } from "../running/reduction.ts";
+import type { Command } from "../running/suite.ts";
+import { errorReason } from "../terminal/exit-codes.ts";
+import type { InterruptWatcher } from "../terminal/interrupt.ts";
+import { type ExplainOptions, explain } from "./explain.ts";
+
+/** Real milliseconds after Ctrl-C. */
+interface Limits {
+  /** For the searches of all causes together. */
+  readonly searchMs: number;
+  /** For the whole stage, because the repetition of a run may hang. */
+  readonly totalMs: number;
+}
+
+const afterStoppedRuns: Limits = { searchMs: 10_000, totalMs: 60_000 };
+const afterStoppedSearch: Limits = { searchMs: 0, totalMs: 10_000 };
+
+/** Explains the failures as far as signals allow. `onReduced` is called after each cause. */
+export async function explainUntilStopped(
+  command: Command,
+  interruption: InterruptWatcher,
+  onReduced: () => void,
+): Promise<Investigations> {
+  const found = new Map<string, Investigation>();
+  const results = { found, onReduced };
+  if (interruption.exitCode !== undefined) {
+    await explainAfterCtrlC(command, interruption, results, afterStoppedRuns);
+    return found;
+  }
+  const cancel = new AbortController();
+  interruption.onSignal(() => cancel.abort());
+  await explain(command, { ...results, cancelSignal: cancel.signal });
+  // Go's failures have their source lines already. Others get them only when they are recorded.
+  if (!command.subject.shrinksSlowly)
+    await explainAfterCtrlC(command, interruption, results, afterStoppedSearch);
+  return found;
+}
+
+/** Does nothing unless the command has had Ctrl-C. */
+async function explainAfterCtrlC(
+  command: Command,
+  interruption: InterruptWatcher,
+  results: Pick<ExplainOptions, "found" | "onReduced">,
+  { searchMs, totalMs }: Limits,
+): Promise<void> {
+  if (!interruption.isCtrlC) return;
+  const { options, output } = command.session;
+  const cancel = new AbortController();
+  interruption.onSecondSignal(() => cancel.abort());
+  const giveUp = (why: string) => {
+    if (cancel.signal.aborted) return;
+    output.notify(`raft-stress: stopped explaining (${why}); replay a log for its full report`);
+    cancel.abort();
+  };
+  if (!options.quiet)
+    output.notify("raft-stress: explaining the failures; press Ctrl-C again to exit now ...");
+  const timer = setTimeout(giveUp, totalMs, `it took more than ${totalMs / 1000} s`);
+  try {
+    await command.backend.executor.abandonRuns?.();
+    await explain(command, { ...results, searchMs, cancelSignal: cancel.signal });
+  } catch (error) {
+    // A terminal sends Ctrl-C to all its processes, so it may have ended a build that is needed.
+    giveUp(errorReason(error));
+  } finally {
+    clearTimeout(timer);
+  }
+}
