@@ -6,16 +6,10 @@ import { errorReason } from "../terminal/exit-codes.ts";
 import type { InterruptWatcher } from "../terminal/interrupt.ts";
 import { type ExplainOptions, explain } from "./explain.ts";
 
-/** Real milliseconds after Ctrl-C. */
-interface Limits {
-  /** For the searches of all causes together. */
-  readonly searchMs: number;
-  /** For the whole stage, because the repetition of a run may hang. */
-  readonly totalMs: number;
-}
-
-const afterStoppedRuns: Limits = { searchMs: 10_000, totalMs: 60_000 };
-const afterStoppedSearch: Limits = { searchMs: 0, totalMs: 10_000 };
+/** The real time for the searches of all causes together, if Ctrl-C has stopped the runs. */
+const shortSearchMs = 10_000;
+/** The real time for the whole stage after Ctrl-C, because the repetition of a run may hang. */
+const totalMs = 60_000;
 
 /** Explains the failures as far as signals allow. `onReduced` is called after each cause. */
 export async function explainUntilStopped(
@@ -26,7 +20,7 @@ export async function explainUntilStopped(
   const found = new Map<string, Investigation>();
   const results = { found, onReduced };
   if (interruption.exitCode !== undefined) {
-    await explainAfterCtrlC(command, interruption, results, afterStoppedRuns);
+    await explainAfterCtrlC(command, interruption, { ...results, searchMs: shortSearchMs });
     return found;
   }
   const cancel = new AbortController();
@@ -34,7 +28,7 @@ export async function explainUntilStopped(
   await explain(command, { ...results, cancelSignal: cancel.signal });
   // Go's failures have their source lines already. Others get them only when they are recorded.
   if (!command.subject.shrinksSlowly)
-    await explainAfterCtrlC(command, interruption, results, afterStoppedSearch);
+    await explainAfterCtrlC(command, interruption, { ...results, searchMs: 0 });
   return found;
 }
 
@@ -42,8 +36,7 @@ export async function explainUntilStopped(
 async function explainAfterCtrlC(
   command: Command,
   interruption: InterruptWatcher,
-  results: Pick<ExplainOptions, "found" | "onReduced">,
-  { searchMs, totalMs }: Limits,
+  work: Omit<ExplainOptions, "cancelSignal">,
 ): Promise<void> {
   if (!interruption.isCtrlC) return;
   const { options, output } = command.session;
@@ -54,12 +47,14 @@ async function explainAfterCtrlC(
     output.notify(`raft-stress: stopped explaining (${why}); replay a log for its full report`);
     cancel.abort();
   };
+  // The next line overwrites the ^C that the terminal has echoed.
+  if (process.stderr.isTTY) process.stderr.write("\r");
   if (!options.quiet)
     output.notify("raft-stress: explaining the failures; press Ctrl-C again to exit now ...");
   const timer = setTimeout(giveUp, totalMs, `it took more than ${totalMs / 1000} s`);
   try {
     await command.backend.executor.abandonRuns?.();
-    await explain(command, { ...results, searchMs, cancelSignal: cancel.signal });
+    await explain(command, { ...work, cancelSignal: cancel.signal });
   } catch (error) {
     // A terminal sends Ctrl-C to all its processes, so it may have ended a build that is needed.
     giveUp(errorReason(error));

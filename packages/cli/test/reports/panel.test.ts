@@ -102,9 +102,8 @@ describe.runIf(has("tmux", "coreutils"))("the terminal", () => {
 
   it("keeps a cause above the panel at 80 × 24, and explains it after Ctrl-C", async () => {
     tmux("resize-window", "-x", "80", "-y", "24");
-    type(
-      `clear; ${command} --raft '${fileOf("examples/lab-style-buggy/raft.ts")}' Figure8U 2B 2A -l -o logs`,
-    );
+    const buggy = fileOf("examples/lab-style-buggy/raft.ts");
+    type(`clear; ${command} --raft '${buggy}' Figure8U 2B 2A -l -o logs`);
     await shows(/^\d+ tests × .*^Cause: Election Quorum.*Tests ━.*… \d+ more/ms);
     tmux("send-keys", "C-c");
     await shows(/^\d+ passed, \d+ failed\n+ready>/m);
