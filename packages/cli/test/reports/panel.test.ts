@@ -116,6 +116,8 @@ describe.runIf(has("tmux", "coreutils"))("the terminal", () => {
       test("fails", { servers: 3 }, async () => { throw new Error("wrong"); });`;
     writeFileSync(join(cwd, "t.ts"), tests);
     const watch = `${command} --tests t.ts -n 1 --watch`;
+    // Node restores the mode that it found at its start, which must not be that of a line editor.
+    type("set +o emacs");
     type(`clear; (${watch}; echo status $?; stty -a | tr ' ' '\\n' | grep icanon) &`);
     await shows(/q to quit/);
     type("clear; jobs; fg");
