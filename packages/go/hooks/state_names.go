@@ -67,7 +67,7 @@ var (
 	}
 	commitPart = statePart{
 		name:       "CommitIndex",
-		usual:      endings(`commit`+indexWord, `(last)?commit(t?ed)?(log)?(index|idx|length|len)?`),
+		usual:      endings(`commit`+indexWord, `(last|highest)?commit(t?ed)?(log)?(index|idx|length|len)?`),
 		resembles:  regexp.MustCompile(`commit|decided|stable`),
 		lookalikes: `term|conf|lead|next|uncommit`,
 		excluded:   inCopyOrSnapshot,
@@ -82,7 +82,7 @@ var (
 	}
 	entryTermPart = statePart{
 		name:      "EntryTerm",
-		usual:     endings(`term`, `(log|entry|command)term|term(num|number|id|received)`),
+		usual:     endings(`term`, `(log|entry|command|election)term|term(num|number|id|received)`),
 		resembles: termPart.resembles,
 		excluded:  inCopyOrSnapshot,
 		hasType:   (*module).isNumber,

@@ -135,7 +135,8 @@ func (c *cluster) powerOn(s *server) {
 // compile, the real go tool is running, and has the errors.
 func (c *cluster) refuseForeign(s *server, command *exec.Cmd, method string) {
 	if filepath.Base(command.Path) == "go" {
-		time.AfterFunc(20*time.Second, func() { command.Process.Kill() })
+		// With an empty cache, the tool first compiles the standard library and the dependencies.
+		time.AfterFunc(2*time.Minute, func() { command.Process.Kill() })
 		command.Wait()
 	}
 	c.fail("mistake", s.id, fmt.Sprintf("%s must start a Go program of this module that compiles, "+

@@ -78,7 +78,7 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     observed: { value: (lost ?? first)[0]!.input.key },
     atMs,
     ...(promoted && {
-      notes: [`this was read in the final check, with S${promoted.server} as the new leader`],
+      notes: [`this was read in the final check, through S${promoted.server}`],
     }),
     // A disk can only have lost a write that had been sent.
     suspectDisks: [{ sinceMs: Math.min(...writes.map(({ callMs }) => callMs)) }],

@@ -128,7 +128,7 @@ export interface ClusterRecord {
   /** When processes have started, and when `Leads` has returned true. */
   starts?: Omit<LogLine, "text">[];
   leaders?: Omit<LogLine, "text">[];
-  /** When the final checks made each server the leader, to read all keys through it. */
+  /** When the final checks began to read all keys through a server that leads, or forwards. */
   promotions?: Omit<LogLine, "text">[];
   system?: System;
   /** By their ids, in the order of their calls. */

@@ -57,6 +57,7 @@ it.runIf(has("go"))("reports and settles each node of a process by itself", { ta
   expect(lines).toEqual([
     ...["S0 process", "S0 term 0", "S1 process", "S1 term 0", "S0 settled", "S1 settled"],
     ...["S0 term 5", "S1 term 7", "S1 vote 0", "S1 settled", "S0 vote 1", "S0 settled"],
+    ...["S0 term 8", "S0 term 9", "S0 settled"],
   ]);
 });
 

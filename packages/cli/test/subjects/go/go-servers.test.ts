@@ -196,7 +196,7 @@ describe.runIf(has("go"))("a small server", () => {
   it("is read under each leader at the end", async () => {
     const plan = [...withPlan("write:L:2 wait:100"), "-n", "1"];
     const { stdout, stderr, exitCode } = await run(plan, "empty-replica");
-    expect(flat(stdout), stderr).toMatch(/write is missing .* with S2 as the new leader/);
+    expect(flat(stdout), stderr).toMatch(/write is missing .* final check, through S2/);
     expect(exitCode).toBe(1);
   });
 

@@ -30,17 +30,24 @@ type RaftStressHandle uintptr
 
 func RaftStressRunning() RaftStressHandle { return RaftStressHandle(unsafe.Pointer(getg())) }
 
-// Locks returns the number of mutexes that the goroutine holds.
-func (handle RaftStressHandle) Locks() (count int) {
+// RaftStressLocks describes a set of mutexes. The sum of their addresses tells sets apart.
+type RaftStressLocks struct {
+	Count int
+	Sum   uintptr
+}
+
+// Locks returns the mutexes that the goroutine holds.
+func (handle RaftStressHandle) Locks() (held RaftStressLocks) {
 	id := guintptr(handle).ptr().goid
 	for row := range raftStressHolds {
 		for i := range raftStressHolds[row] {
 			if hold := &raftStressHolds[row][i]; hold.lock != 0 && hold.goid == id {
-				count++
+				held.Count++
+				held.Sum += uintptr(hold.lock)
 			}
 		}
 	}
-	return count
+	return held
 }
 
 // IsIdle reports whether the goroutine is blocked, but not by a lock, a send or the simulation.

@@ -15,16 +15,17 @@ import (
 type update struct {
 	goroutine runtime.RaftStressHandle
 	// The fewest locks that it held at a write. An event loop holds none.
-	locks int
+	locks runtime.RaftStressLocks
 }
 
 func (u update) isFinished(awaitsInput bool) bool {
 	held := u.goroutine.Locks()
-	hasUnlocked := held < u.locks
+	// It may hold another lock by now, as a gob.Decoder does while it waits for the next message.
+	hasUnlocked := held.Count <= u.locks.Count && held != u.locks
 	if awaitsInput {
-		return held == 0 || hasUnlocked
+		return held.Count == 0 || hasUnlocked
 	}
-	return held == 0 && hasUnlocked
+	return held.Count == 0 && hasUnlocked
 }
 
 // ownUpdate returns the position of the running goroutine's update, or -1.
@@ -49,10 +50,11 @@ func (n *node) beginUpdate() {
 			n.settle()
 		}
 	}
-	if i := n.ownUpdate(); i >= 0 {
-		n.updates[i].locks = min(n.updates[i].locks, running.Locks())
-	} else {
-		n.updates = append(n.updates, update{goroutine: running, locks: running.Locks()})
+	held := running.Locks()
+	if i := n.ownUpdate(); i < 0 {
+		n.updates = append(n.updates, update{goroutine: running, locks: held})
+	} else if held.Count <= n.updates[i].locks.Count {
+		n.updates[i].locks = held
 	}
 	runtime.RaftStressOnInput = onInput
 }

@@ -69,8 +69,12 @@ function entryOf(reading: StateReading, { term, index }: Element): Value {
 function objectOf({ fields }: StateReading, values: Partial<Record<StateName, Value>>): Parts {
   const root: Record<string, Value> = {};
   for (const [name, value] of Object.entries(values)) {
-    const keys = fields[name as StateName]?.split(".");
-    if (keys === undefined) continue;
+    const path = fields[name as StateName];
+    if (path === undefined) continue;
+    const keys = path.split(".");
+    // The role may be the type of a value that has the other fields.
+    const hasFields = Object.values(fields).some((other) => other.startsWith(`${path}.`));
+    if (name === "Role" && hasFields) keys.push("(type)");
     let owner = root;
     for (const key of keys.slice(0, -1)) {
       owner[key] ??= {};

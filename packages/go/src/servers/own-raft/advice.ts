@@ -28,7 +28,7 @@ export function readingLines(
   if (layout !== undefined && wouldNameHelp(reading, layout, names))
     lines.push(
       `if the struct ${layout.root} has what is missing, correct this option and pass it: ` +
-        `--go-names ${completeOption(layout, names)}`,
+        `--go-names ${completeOption(layout, names, reading)}`,
     );
   return lines;
 }
@@ -72,6 +72,7 @@ export function whyNoReading(binaries: readonly OwnRaftFacts[]): string {
 function completeOption(
   { paths, guesses, nameable, candidates }: StateLayout,
   names: string | undefined,
+  reading: StateReading | undefined,
 ): string {
   const given = statePairsIn(names);
   const hasStore = candidates?.[0]?.parts.Log.some(({ store }) => store !== undefined);
@@ -81,7 +82,10 @@ function completeOption(
     const found = paths[name]?.[0]?.join(".");
     if (found !== undefined)
       return given.find((it) => it.name === name)?.text ?? `${name}=${found}`;
-    if (guesses[name] !== undefined) return `${name}=${guesses[name]}`;
+    const guess = guesses[name];
+    const isSuspect = reading?.suspects?.some((part) => part === name);
+    const isRefuted = isSuspect && reading?.fields[name] === guess;
+    if (guess !== undefined) return `${name}=${isRefuted ? "FIELD" : guess}`;
     return nameable?.some((part) => part === name) ? `${name}=FIELD` : [];
   });
   return pairs.join();

@@ -90,7 +90,7 @@ export async function runClusterTrial(
     const text = `${failure.headline ?? failure.cause}${where}`;
     const fault = faultBeforeFailure(run);
     if (fault === undefined) {
-      warnings.push({ text: `a trial run without faults failed: ${text}`, kind: "flakyTests" });
+      warnings.push({ text: `a trial run failed: ${text}`, kind: "flakyTests" });
     } else if (untilFault === undefined) {
       const hint = record.end?.kind === "majority" ? `\n  ${votersHint}` : "";
       warnings.push({

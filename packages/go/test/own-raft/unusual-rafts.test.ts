@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { checkedLabCluster } from "../../src/lab/state-cluster.ts";
+import { tracedWrite } from "../../src/raft/observer/field-changes.ts";
+import { StateImage } from "../../src/raft/observer/image.ts";
 import { whyNoNode, whyUnrecognisedLog } from "../../src/raft/observer/missing-fields.ts";
 import { checkCluster } from "../../src/raft/observer/test-checks.ts";
 import { formed } from "../support/written-states.ts";
@@ -67,4 +69,11 @@ it("advises names only for fields that may be the missing ones", () => {
   expect(whyNoNode(guessed)).toContain("--go-names Role=state:LEADER:CANDIDATE");
   expect(whyUnrecognisedLog(layout)).toBeUndefined();
   expect(whyUnrecognisedLog(guessed)).toContain("--go-names Log=logs,EntryTerm=FIELD");
+});
+
+it("shows a role that is the type of the value with the term", () => {
+  const run = formed({ otherFields: { Role: "node", CurrentTerm: "node.term" } });
+  const write = run.reports.all.find((report) => report.kind === "write")!;
+  const { changes } = tracedWrite(run.reading(), new StateImage(), write);
+  expect(JSON.stringify(changes)).toMatch(/\(type\).*"follower".*"term"/);
 });
