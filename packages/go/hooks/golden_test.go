@@ -31,6 +31,7 @@ func inRaft(helper string) map[string][]string { return map[string][]string{"raf
 
 var goldenCases = []goldenCase{
 	{directory: "candidates", variant: "state", hasState: true, hasTrial: true},
+	{directory: "embedded", variant: "state", hasState: true},
 	{directory: "lab", variant: "server", hasPlan: true, helpers: map[string][]string{
 		"labgob": {"codec"}, "labrpc": {"network"}, "raft": {"server"},
 	}},

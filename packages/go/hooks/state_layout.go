@@ -91,6 +91,9 @@ func (s *stateSearch) score() (score int) {
 		if s.has(part) {
 			path := s.found[part.name][0]
 			score += s.weight(path) - len(path)
+		} else if part.name == logPart.name && s.hasSplitLog() {
+			// Otherwise a struct that reaches only the stable part, such as etcd's Config, would win.
+			score += maintainedWeight
 		} else if guess := s.layout.Guesses[part.name]; guess != "" {
 			score += 1 - strings.Count(guess, ".")
 		}
@@ -98,13 +101,15 @@ func (s *stateSearch) score() (score int) {
 	return score
 }
 
+const maintainedWeight, copyWeight = 1000, 300
+
 // weight tells a node, whose methods change its state, from a copy of that state, such as a status
 // or etcd's Ready, which others fill in. Two parts of a node outweigh all five of a copy.
 func (s *stateSearch) weight(path fieldPath) int {
 	if s.maintained[path.leaf().Pos()] {
-		return 1000
+		return maintainedWeight
 	}
-	return 300
+	return copyWeight
 }
 
 func (s *stateSearch) reset() {
@@ -124,10 +129,27 @@ func (s *stateSearch) search() {
 	for _, part := range figure2Parts {
 		s.guess(part, s.mutablePaths())
 	}
+	s.searchMembers()
+}
+
+func (s *stateSearch) searchMembers() {
+	var lists []fieldPath
+	hasLatest := map[*types.Var]bool{}
+	isCommitted := func(path fieldPath) bool { return strings.Contains(path.key(), "commit") }
 	for _, path := range s.paths {
 		isConnections := connectionType.MatchString(s.typeTexts[path.leaf().Pos()])
 		isOwn := path.depth() <= 1 && path.firstInterface() == nil
-		if isOwn && membersName.MatchString(path.key()) && !isConnections {
+		// Only a leader need keep the progress of its peers, and only a test asks no other node.
+		isProgress := !s.HasTrial && progressName.MatchString(path.key())
+		isList := isProgress || membersName.MatchString(path.key())
+		if isOwn && isList && !isConnections {
+			lists = append(lists, path)
+			hasLatest[path.leaf()] = hasLatest[path.leaf()] || !isCommitted(path)
+		}
+	}
+	for _, path := range lists {
+		// The committed copy of a configuration fills up although the membership stays the same.
+		if !isCommitted(path) || !hasLatest[path.leaf()] {
 			s.layout.Members = append(s.layout.Members, path.names())
 		}
 	}

@@ -22,3 +22,19 @@ func TestNodeIsPreferredToItsCopy(t *testing.T) {
 		}
 	}
 }
+
+func TestNodeWithSplitLogIsPreferredToItsSettings(t *testing.T) {
+	const source = `package raft
+		type Entry struct{ Term int }
+		type Storage struct{ term, vote, commit int; entries []Entry }
+		type Config struct{ storage *Storage; mode string }
+		type Node struct{ term, vote, commit int; role string; unstable []Entry }
+		func (s *Storage) save() { s.term++; s.vote++; s.commit++; s.entries = nil }
+		func (c *Config) validate() { c.mode = "" }
+		func (n *Node) step() { n.term++; n.vote++; n.commit++; n.role = ""; n.unstable = nil }`
+	folder := Folder{Name: "raft", Sources: []Source{{Text: source}}}
+	search := findState(newModule(parse([]Folder{folder})), &StateRequest{}, (*stateSearch).score)
+	if search.layout.Root != "Node" {
+		t.Errorf("got %s, want Node", search.layout.Root)
+	}
+}

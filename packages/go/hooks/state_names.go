@@ -115,7 +115,8 @@ var (
 		hasType: (*module).isNumber,
 	}
 
-	membersName = endings(`\w*(peers|members|voters|nodes|servers|peerids|peeraddrs)|cluster`)[0]
+	membersName  = endings(`\w*(peers|members|voters|nodes|servers|peerids|peeraddrs)|cluster`)[0]
+	progressName = endings(`prs|progress`)[0]
 	// Such collections fill up as the peers are contacted.
 	connectionType = regexp.MustCompile(`(?i)client|conn`)
 	commandName    = regexp.MustCompile(`^(command|cmd|data|payload|op|operation|key|value)$`)

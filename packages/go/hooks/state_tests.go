@@ -1,6 +1,25 @@
 package main
 
-import "strings"
+import (
+	"go/types"
+	"strings"
+)
+
+// nodeAround returns the struct that embeds the state and does the work, if there is one. Only that
+// has the ID by which a test's restarted node is recognised.
+func nodeAround(state *stateSearch, ranked []*stateSearch) *stateSearch {
+	for _, outer := range ranked {
+		if !outer.isReadable() || outer.root.NumMethods() <= state.root.NumMethods() {
+			continue
+		}
+		field := outer.found[rolePart.name][0][0]
+		isEmbedded := field.Embedded() && types.Identical(field.Type(), state.root)
+		if isEmbedded && outer.found[termPart.name][0][0] == field {
+			return outer
+		}
+	}
+	return state
+}
 
 // placeInTests reveals a test that sets the state by hand, after which no invariant need hold.
 func (h *stateHooks) placeInTests(packages []*Package, observer string) {

@@ -56,6 +56,8 @@ type stateHooks struct {
 	// The number of candidates for the vote.
 	votes  int
 	stores map[*logStore]bool
+	// The variables that point to a number or a string of the state.
+	aliases map[types.Object]bool
 }
 
 func placeState(packages []*Package, request *StateRequest) {
@@ -73,6 +75,7 @@ func placeState(packages []*Package, request *StateRequest) {
 			hooks.addCandidate(node)
 		}
 	} else if search.isReadable() {
+		search = nodeAround(search, ranked)
 		hooks = stateHooksOf(search)
 	}
 	for _, f := range m.files {
@@ -92,6 +95,7 @@ func newStateHooks() *stateHooks {
 	return &stateHooks{
 		roots: map[*types.TypeName]int{}, fields: map[token.Pos]int{},
 		types: map[*types.TypeName]bool{}, stores: map[*logStore]bool{},
+		aliases: map[types.Object]bool{},
 	}
 }
 
@@ -170,6 +174,8 @@ func (h *stateHooks) place(f *File, node ast.Node) {
 		if n.Body != nil && n.Recv.NumFields() == 1 {
 			h.placeEnter(f, n)
 		}
+	case *ast.BlockStmt:
+		h.addAliases(f.pkg, n)
 	case *ast.UnaryExpr:
 		h.placeMade(f, n)
 	case *ast.IfStmt:
@@ -185,6 +191,28 @@ func (h *stateHooks) place(f *File, node ast.Node) {
 	}
 	for _, statement := range statementsIn(node) {
 		h.placeWrote(f, statement)
+	}
+}
+
+// addAliases finds `p := (*uint32)(&r.role)`, which prepares an atomic store. Without a hook after
+// that store, the write would be attributed to whichever statement has the next hook.
+func (h *stateHooks) addAliases(p *Package, block *ast.BlockStmt) {
+	for _, statement := range block.List {
+		definition, ok := statement.(*ast.AssignStmt)
+		if !ok || definition.Tok != token.DEFINE {
+			continue
+		}
+		name, _ := definition.Lhs[0].(*ast.Ident)
+		variable := p.info.Defs[name]
+		if variable == nil || !is[*types.Pointer](variable.Type()) {
+			continue
+		}
+		for _, field := range addressedFields(definition.Rhs[0]) {
+			_, isState := h.flagsOf(p, write{kind: lends, target: field})
+			if isState && basicInfo(pointee(variable.Type())) != 0 {
+				h.aliases[variable] = true
+			}
+		}
 	}
 }
 
@@ -258,6 +286,9 @@ func (h *stateHooks) hookFor(f *File, statement ast.Stmt) string {
 	flags := 0
 	voteFlags := ""
 	inspectOwn(statement, func(node ast.Node) {
+		if name, ok := node.(*ast.Ident); ok && h.aliases[f.pkg.info.Uses[name]] {
+			isWrite = true
+		}
 		for _, write := range stateWritesOf(f.pkg, node) {
 			more, isState := h.flagsOf(f.pkg, write)
 			if !isState {

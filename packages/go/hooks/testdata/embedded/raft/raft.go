@@ -1,0 +1,35 @@
+// The node embeds its state, stores its role through a pointer, and has two configurations.
+package raft
+
+import "sync/atomic"
+
+type Role uint32
+
+const (
+	Follower Role = iota
+	Candidate
+	Leader
+)
+
+type core struct {
+	term, commitIndex int
+	role              Role
+}
+
+func (c *core) become(role Role) {
+	address := (*uint32)(&c.role)
+	atomic.StoreUint32(address, uint32(role))
+}
+
+type Config struct{ Members []string }
+
+type Node struct {
+	core
+	id                string
+	latest, committed Config
+	prs               map[string]int
+}
+
+func (n *Node) campaign() { n.term++ }
+
+func (n *Node) commit() { n.commitIndex++ }
