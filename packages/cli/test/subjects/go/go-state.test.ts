@@ -50,19 +50,28 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
       failed: 0,
       stateChecks: { checked: 0, unchecked: [{ why: expect.stringContaining(why), runs: 1 }] },
     });
+    const cut = (why: string) => ({
+      failed: 0,
+      stateChecks: { checked: 1, partly: [{ why: expect.stringContaining(why), runs: 1 }] },
+    });
     const byName = Object.fromEntries(summary.tests.map((it: { test: string }) => [it.test, it]));
     expect(byName).toMatchObject({
       TestRestart: checked(0),
       TestUnnoticed: checked(1),
       TestAgreement: checked(1),
       TestWithoutTime: unchecked("unit test"),
-      TestByHand: unchecked("sets a node's state"),
-      TestShrinking: unchecked("membership"),
-      TestSecondCluster: unchecked("new cluster"),
+      TestByHand: cut("sets a node's state"),
+      TestShrinking: cut("membership"),
+      TestSecondCluster: cut("new cluster"),
       TestTwoGroups: unchecked("one Raft group"),
     });
-    expect(text).toContain("State checked: TestAgreement, TestRace, TestRestart, TestUnnoticed");
-    expect(text).toContain("in 1 run, because the membership may change: TestShrinking");
+    expect(text).toContain(
+      "State checked: TestAgreement, TestByHand, TestRace, TestRestart, TestSecondCluster, " +
+        "TestShrinking, TestUnnoticed",
+    );
+    expect(text).toContain(
+      "in 1 run, without later events, because the membership may change: TestShrinking",
+    );
 
     const { stdout } = await start(["replay", "out/TestUnnoticed_1.log"], { cwd });
     expect(stdout).toContain("Election Restriction is violated");

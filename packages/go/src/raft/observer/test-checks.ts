@@ -14,7 +14,7 @@ export type StateCheck =
   | { readonly type: "unchecked"; readonly why: string }
   | {
       readonly type: "checked";
-      readonly gaps: StateGaps;
+      readonly gaps: StateGaps & { readonly "later events"?: string };
       /** In the order of `invariantKeys`. */
       readonly checkCounts: readonly number[];
       readonly violation: NewFailure | undefined;
@@ -27,7 +27,8 @@ export function checkCluster(
   if (typeof cluster === "string") return { type: "unchecked", why: cluster };
   const pass = new CheckPass({ ...cluster, skippedInvariants });
   pass.advance(cluster.reports);
-  const { gaps, checks, failure, history } = pass;
+  const { checks, failure, history } = pass;
+  const gaps = { ...pass.gaps, ...(cluster.whyCut && { "later events": cluster.whyCut }) };
   const violation = failure && inTimeline(failure, history, cluster);
   return { type: "checked", gaps, checkCounts: checks.checkCounts(), violation };
 }
