@@ -142,7 +142,8 @@ func (s *stateSearch) searchMembers() {
 		// Only a leader need keep the progress of its peers, and only a test asks no other node.
 		isProgress := !s.HasTrial && progressName.MatchString(path.key())
 		isList := isProgress || membersName.MatchString(path.key())
-		if isOwn && isList && !isConnections {
+		isObservers := strings.HasSuffix(path.key(), "observers")
+		if isOwn && isList && !isObservers && !isConnections {
 			lists = append(lists, path)
 			hasLatest[path.leaf()] = hasLatest[path.leaf()] || !isCommitted(path)
 		}

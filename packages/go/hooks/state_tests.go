@@ -5,6 +5,17 @@ import (
 	"strings"
 )
 
+// nodeInTests returns nil if no struct can be observed. A storage may outscore its node, because it
+// has all parts except the role.
+func nodeInTests(ranked []*stateSearch) *stateSearch {
+	for i, s := range ranked {
+		if s.isReadable() && (i == 0 || s.maintained[s.found[rolePart.name][0].leaf().Pos()]) {
+			return nodeAround(s, ranked)
+		}
+	}
+	return nil
+}
+
 // nodeAround returns the struct that embeds the state and does the work, if there is one. Only that
 // has the ID by which a test's restarted node is recognised.
 func nodeAround(state *stateSearch, ranked []*stateSearch) *stateSearch {

@@ -74,8 +74,8 @@ func placeState(packages []*Package, request *StateRequest) {
 		for _, node := range search.layout.Candidates {
 			hooks.addCandidate(node)
 		}
-	} else if search.isReadable() {
-		search = nodeAround(search, ranked)
+	} else if node := nodeInTests(ranked); node != nil {
+		search = node
 		hooks = stateHooksOf(search)
 	}
 	for _, f := range m.files {

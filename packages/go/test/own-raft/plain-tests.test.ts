@@ -70,6 +70,12 @@ describe("quorums", () => {
     expect(judged(withLateVotes("follow")).majority).toContain("may be a learner");
   });
 
+  it("may be unknown among more than ten nodes", () => {
+    const run = new WrittenStates();
+    for (let node = 3; node <= 10; node++) run.start(node);
+    expect(judged(later(run).elect(0, 1, 10)).majority).toContain("may be a learner");
+  });
+
   it("do not count the candidates of another group", () => {
     const run = later(new WrittenStates().start(3).start(4)).elect(0, 1, 1);
     run.campaign(3, 1).campaign(4, 1);
@@ -104,6 +110,15 @@ describe("logs", () => {
     for (const server of [0, 1]) run.update(server, { log: [1, 1] });
     return run.update(0, { commit: 2 });
   }
+
+  it.each([0, 1])("may begin at a later index, with %i dummy entries", (dummies) => {
+    const initial = { commit: 5, snapshot: 5, log: [{ term: 1, index: 5 }].slice(0, dummies) };
+    const log = [...initial.log, { term: 1, index: 6 }];
+    const run = later(formed({ initial, otherFields: { EntryIndex: "Index" }, log, commit: 6 }));
+    expect(judged(run.update(1, { commit: 6 }))).toEqual({});
+    run.update(0, { log: [...log, { term: 1, index: 7 }], commit: 7 });
+    expect(judged(run)).toEqual({ violated: "Durable Quorum" });
+  });
 
   it("may be bootstrapped alike, but not prepared differently", () => {
     expect(judged(prepared([1]))).toEqual({});

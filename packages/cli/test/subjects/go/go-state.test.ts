@@ -21,7 +21,7 @@ describe.runIf(has("linux", "go"))("the state as evidence", () => {
   it.each(["native", "wasm"])("names the first violation of a plain test on %s", async (engine) => {
     const { text, summary } = await run(fixture, "TestAgreement", "--report", "--engine", engine);
     expect(text).toContain("The state first violates Election Restriction");
-    expect(text).toMatch(/next: .* --code "?\d+@node\.go:38\b/);
+    expect(text).toMatch(/next: .* --code "?\d+@node\.go:44\b/);
     expect(summary.causes).toMatchObject([
       {
         cause: expect.stringContaining("the replicas disagree"),

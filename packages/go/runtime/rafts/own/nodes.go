@@ -31,8 +31,9 @@ type node struct {
 	hasSettled bool
 
 	// See tests.go.
-	label       int32
-	id, idField string
+	label  int32
+	id     string
+	idPath []step
 }
 
 var nodes []*node

@@ -72,20 +72,30 @@ func (n *node) reportID() {
 	}
 	root := unwrap(reflect.ValueOf(n.root))
 	if !n.hasSettled {
-		n.idField = idFieldOf(root.Type())
+		n.idPath = idPathOf(root.Type())
 	}
-	if id := jsonOf(unwrap(fieldOf(root, n.idField))); id != n.id {
+	if n.idPath == nil {
+		return
+	}
+	if id := jsonOf(unwrap(follow(root, n.idPath))); id != n.id {
 		n.id = id
 		newReport("id", n.number).text("id", id).send()
 	}
 }
 
-func idFieldOf(root reflect.Type) string {
-	for i := 0; i < root.NumField(); i++ {
-		switch name := root.Field(i).Name; strings.ToLower(name) {
-		case "id", "me", "myid", "selfid", "localid", "nodeid", "serverid":
-			return name
+// idPathOf prefers a field of the node itself to one of a struct that it embeds.
+func idPathOf(root reflect.Type) (path []step) {
+	var best []int
+	for _, field := range reflect.VisibleFields(root) {
+		switch strings.ToLower(field.Name) {
+		case "id", "me", "myid", "selfid", "localid", "nodeid", "nid", "serverid":
+			if best == nil || len(field.Index) < len(best) {
+				best = field.Index
+			}
 		}
 	}
-	return ""
+	for i := range best {
+		path = append(path, step{name: root.FieldByIndex(best[:i+1]).Name})
+	}
+	return path
 }

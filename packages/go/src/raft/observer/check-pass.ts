@@ -52,7 +52,7 @@ export class CheckPass {
     this.#reading = reading;
     this.#sequence = sequence;
     this.gaps = { ...reading.gaps };
-    const records = this.gaps.majority === undefined ? servers : maxServers;
+    const records = this.gaps.majority === undefined ? servers : Math.max(servers, maxServers);
     if (reading.isJoined) this.gaps.majority ??= stillJoining;
     this.checks = new StateChecks(records, this.gaps, (violation) => {
       if (skippedInvariants.includes(violation.details.property)) return;

@@ -34,10 +34,14 @@ interface Problem {
 
 const problem = (why: string, ...suspects: Figure2Part[]): Problem => ({ why, suspects });
 
-/** Returns undefined if no server has reported its state. */
+/**
+ * Returns undefined if no server has reported its state. With `allowsOffset`, a new log may begin
+ * at any index, and the caller must say that reports number its entries differently.
+ */
 export function confirmReading(
   reports: StateReports,
   cluster: TrialCluster,
+  { allowsOffset = false } = {},
 ): StateReading | undefined {
   const { root, fields, hasStore } = reports;
   if (root === "") return undefined;
@@ -60,7 +64,7 @@ export function confirmReading(
   const gaps: StateGaps = {};
   const whyNoVote = voteProblem(samples, fields, cluster.servers) ?? guessProblem("VotedFor");
   if (whyNoVote !== undefined) gaps.vote = whyNoVote.why;
-  let log = logConventions(samples, reports);
+  let log = logConventions(samples, reports, allowsOffset);
   if (!("why" in log)) log = guessProblem("Log", "CommitIndex") ?? log;
   if ("why" in log) gaps.log = log.why;
   const isJoined = cluster.servers > 1 && (cluster.isJoinedByTest || founders.size > 0);
@@ -157,6 +161,7 @@ function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: nu
 function logConventions(
   samples: readonly Sample[],
   reports: StateReports,
+  allowsOffset: boolean,
 ): LogConventions | Problem {
   const { fields, hasStore } = reports;
   if (fields.Log === undefined)
@@ -174,14 +179,19 @@ function logConventions(
   const logs = samples.flatMap(({ elements }) => (elements?.length ? [elements] : []));
   const initial = initialStateIn(reports);
   const hasInitialElement = !hasStore && initial.from + initial.entries.length > 0;
-  const dummies = hasInitialElement && logs.some(([first]) => first!.term <= 0) ? 1 : 0;
+  const isDummy = ({ term, index }: Element) =>
+    term <= 0 || (allowsOffset && index > 1 && index === initial.commit);
+  const dummies = hasInitialElement && logs.some(([first]) => isDummy(first!)) ? 1 : 0;
   const commits = samples.filter(
     ({ role, hasCommitted, elements, term }) =>
       role === "leader" && hasCommitted && elements?.at(-1)?.term === term,
   );
   // The first writes are sequential, so some commit reaches the end of the leader's log.
   const commitShift = Math.min(...commits.map((it) => it.elements!.length - dummies - it.commit));
-  if (Math.abs(commitShift) > (hasStore ? 0 : 1)) return unconfirmed;
+  const indexShift = fields.EntryIndex === undefined ? undefined : indexShiftOf(logs, dummies);
+  // In TinyKV, a new node has committed index 5, and its first entry has index 6.
+  const isOffset = allowsOffset && indexShift === commitShift && indexShift === -initial.commit;
+  if (!isOffset && Math.abs(commitShift) > (hasStore ? 0 : 1)) return unconfirmed;
   const hasEntries = (server: number) =>
     samples.some((it) => it.server === server && it.length > dummies);
   const servers = samples.filter((it) => it.previous === undefined).map(({ server }) => server);
@@ -189,7 +199,7 @@ function logConventions(
   if (!servers.every(hasEntries)) return unconfirmed;
   return {
     dummies,
-    indexShift: fields.EntryIndex === undefined ? undefined : indexShiftOf(logs, dummies),
+    indexShift,
     commitShift,
     initialCommit: initial.commit,
     // The copy of a store is never compacted.

@@ -48,6 +48,9 @@ function inTimeline(
     ...(step.place && placeOf(history.all[step.event - 1]!.write)),
   }));
   const facts = [...explanation.facts, ...renamings(steps, history, cluster)];
+  const firstIndex = 1 - (cluster.reading.log?.commitShift ?? 0);
+  if (firstIndex > 2)
+    facts.push(`this report numbers entries from 1, and the server from ${firstIndex}`);
   return {
     ...failure,
     event: eventOf(event),

@@ -109,7 +109,8 @@ function plainReadingOf(states: StateReports, servers: number): StateReading | s
 }
 
 function readingOf(states: StateReports, servers: number): StateReading | string {
-  const reading = confirmReading(states, { servers, isJoinedByTest: false, failover: "untried" });
+  const cluster = { servers, isJoinedByTest: false, failover: "untried" } as const;
+  const reading = confirmReading(states, cluster, { allowsOffset: true });
   if (reading === undefined) return "no field of the state was found";
   const { log, gaps, fields } = reading;
   if (gaps.role !== undefined) return "a run does not confirm the fields for the role and the term";

@@ -27,9 +27,20 @@ type Node struct {
 	core
 	id                string
 	latest, committed Config
+	observers         []func()
 	prs               map[string]int
 }
 
 func (n *Node) campaign() { n.term++ }
 
 func (n *Node) commit() { n.commitIndex++ }
+
+type Entry struct{ Term int }
+
+// Storage has more parts than the node, but no role.
+type Storage struct {
+	term, vote, commit int
+	entries            []Entry
+}
+
+func (s *Storage) clear() { s.term, s.vote, s.commit, s.entries = 0, 0, 0, nil }
