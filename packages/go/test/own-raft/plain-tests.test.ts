@@ -5,7 +5,7 @@ import { plainCluster } from "../../src/raft/observer/test-cluster.ts";
 import { formed, WrittenStates } from "../support/written-states.ts";
 
 /** `ids` has the ID of each node. */
-function judged({ reports }: WrittenStates, ids = "abcdefghijk") {
+function judged({ reports }: WrittenStates, ids = "abcdefghijk"): Record<string, unknown> {
   const observed = { states: reports, ids: new Map([...ids].entries()), hasChildProcesses: false };
   const check = checkCluster(plainCluster(observed, 1000), []);
   if (check.type === "unchecked") return { unchecked: check.why };
@@ -116,8 +116,10 @@ describe("logs", () => {
     const log = [...initial.log, { term: 1, index: 6 }];
     const run = later(formed({ initial, otherFields: { EntryIndex: "Index" }, log, commit: 6 }));
     expect(judged(run.update(1, { commit: 6 }))).toEqual({});
+    run.restart(3, { term: 1, commit: 6, snapshot: 6, log: log.slice(1) });
+    run.update(3, { role: "follower" });
     run.update(0, { log: [...log, { term: 1, index: 7 }], commit: 7 });
-    expect(judged(run)).toEqual({ violated: "Durable Quorum" });
+    expect(judged(run, "abcc")).toEqual({ violated: "Durable Quorum" });
   });
 
   it("may be bootstrapped alike, but not prepared differently", () => {

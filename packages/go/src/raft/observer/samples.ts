@@ -24,6 +24,7 @@ export function samplesOf({ all }: StateReports): readonly Sample[] {
   const samples: Sample[] = [];
   const images = new Map<number, StateImage>();
   const latestSamples: Sample[] = [];
+  const snapshots: number[] = [];
   const cutLogs = new Set<number>();
   let isFormed = false;
   for (const report of all) {
@@ -34,7 +35,10 @@ export function samplesOf({ all }: StateReports): readonly Sample[] {
     const image = images.get(report.server)!;
     const { state, elements, update } = image;
     const { server } = report;
-    const isCut = update.beforeCut !== undefined && state.commit > 0;
+    // A server may compact only what it has stored, so that its slice is first cut by a restart.
+    const hasNewSnapshot = state.snapshot > (snapshots[server] ?? Infinity);
+    snapshots[server] = state.snapshot;
+    const isCut = (update.beforeCut !== undefined || hasNewSnapshot) && state.commit > 0;
     if (isCut || elements.length > maxSampledElements) cutLogs.add(server);
     // Spreading the state would make this several times slower.
     const sample: Sample = {
