@@ -14,7 +14,7 @@ export type StateCheck =
   | { readonly type: "unchecked"; readonly why: string }
   | {
       readonly type: "checked";
-      readonly gaps: StateGaps;
+      readonly gaps: StateGaps & { readonly "later events"?: string };
       /** In the order of `invariantKeys`. */
       readonly checkCounts: readonly number[];
       readonly violation: NewFailure | undefined;
@@ -27,7 +27,8 @@ export function checkCluster(
   if (typeof cluster === "string") return { type: "unchecked", why: cluster };
   const pass = new CheckPass({ ...cluster, skippedInvariants });
   pass.advance(cluster.reports);
-  const { gaps, checks, failure, history } = pass;
+  const { checks, failure, history } = pass;
+  const gaps = { ...pass.gaps, ...(cluster.whyCut && { "later events": cluster.whyCut }) };
   const violation = failure && inTimeline(failure, history, cluster);
   return { type: "checked", gaps, checkCounts: checks.checkCounts(), violation };
 }
@@ -47,6 +48,9 @@ function inTimeline(
     ...(step.place && placeOf(history.all[step.event - 1]!.write)),
   }));
   const facts = [...explanation.facts, ...renamings(steps, history, cluster)];
+  const firstIndex = 1 - (cluster.reading.log?.commitShift ?? 0);
+  if (firstIndex > 2)
+    facts.push(`this report numbers entries from 1, and the server from ${firstIndex}`);
   return {
     ...failure,
     event: eventOf(event),
