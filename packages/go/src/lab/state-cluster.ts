@@ -17,9 +17,9 @@ export function checkedLabCluster(
     (report) => report.kind === "write" && (report.engineEvent ?? 0) >= killedRequestEvent,
   );
   if (end < 0) return cluster;
-  const cut = {
+  return {
+    ...cluster,
     reports: cluster.reports.slice(0, end),
     whyCut: "the tester delivers requests of killed servers",
   };
-  return { ...cluster, ...cut };
 }

@@ -9,7 +9,7 @@ function judged({ reports }: WrittenStates, ids = "abcdefghijk"): Record<string,
   const observed = { states: reports, ids: new Map([...ids].entries()), hasChildProcesses: false };
   const check = checkCluster(plainCluster(observed, 1000), []);
   if (check.type === "unchecked") return { unchecked: check.why };
-  return { ...check.gaps, violated: check.violation?.property };
+  return { ...check.gaps, whyCut: check.whyCut, violated: check.violation?.property };
 }
 
 function later(run: WrittenStates) {
@@ -19,7 +19,7 @@ function later(run: WrittenStates) {
 
 const running = () => later(formed()).update(1, { commit: 1 });
 const commitsAlone = (run: WrittenStates) => run.update(0, { log: [1, 1], commit: 2 });
-const cutBecause = (why: string) => ({ "later events": expect.stringContaining(why) });
+const cutBecause = (why: string) => ({ whyCut: expect.stringContaining(why) });
 
 describe("a test that interferes", () => {
   it("is checked up to there", () => {

@@ -59,6 +59,8 @@ function stateFacts({ stateCheck: check }: GoRun): readonly CommandFact[] {
       text: `without ${stateParts[part] ?? part}, because ${why}`,
     }),
   );
+  if (check.whyCut !== undefined)
+    gaps.push({ kind: "stateGap", text: `without later events, because ${check.whyCut}` });
   return [{ kind: "stateChecked", text: "" }, ...gaps];
 }
 

@@ -15,6 +15,8 @@ export function whyNoNode(layout: StateLayout | undefined): string | undefined {
 /** Continues "because ...". Undefined unless some slice may be a log that was not recognised. */
 export function whyUnrecognisedLog(layout: StateLayout | undefined): string | undefined {
   if (layout?.guesses.Log === undefined) return undefined;
+  // A nested slice is usually a part of some store, and naming it would not help.
+  if (layout.guesses.Log.includes(".")) return undefined;
   return `no log was recognised in ${layout.root} ${adviceOn(["Log", "EntryTerm"], layout)}`;
 }
 

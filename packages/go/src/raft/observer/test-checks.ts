@@ -14,7 +14,9 @@ export type StateCheck =
   | { readonly type: "unchecked"; readonly why: string }
   | {
       readonly type: "checked";
-      readonly gaps: StateGaps & { readonly "later events"?: string };
+      readonly gaps: StateGaps;
+      /** Why the later events of the run were not checked. */
+      readonly whyCut: string | undefined;
       /** In the order of `invariantKeys`. */
       readonly checkCounts: readonly number[];
       readonly violation: NewFailure | undefined;
@@ -27,10 +29,10 @@ export function checkCluster(
   if (typeof cluster === "string") return { type: "unchecked", why: cluster };
   const pass = new CheckPass({ ...cluster, skippedInvariants });
   pass.advance(cluster.reports);
-  const { checks, failure, history } = pass;
-  const gaps = { ...pass.gaps, ...(cluster.whyCut && { "later events": cluster.whyCut }) };
+  const { gaps, checks, failure, history } = pass;
+  const { whyCut } = cluster;
   const violation = failure && inTimeline(failure, history, cluster);
-  return { type: "checked", gaps, checkCounts: checks.checkCounts(), violation };
+  return { type: "checked", gaps, whyCut, checkCounts: checks.checkCounts(), violation };
 }
 
 /** The checks number each write, whereas an event of the run may have many. */

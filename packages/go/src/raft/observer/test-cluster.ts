@@ -4,22 +4,22 @@
 import { confirmReading, type StateReading } from "./confirmation.ts";
 import { type StateReport, StateReports } from "./reports.ts";
 import { samplesOf } from "./samples.ts";
+import { groupOfLeaders, isQuorumCertain } from "./test-electorate.ts";
 import {
-  type Course,
   changingMembers,
   isByLeader,
   isWrite,
+  type RunPrefix,
   severalGroups,
   untilEmptyRestart,
   untilInterference,
   untilMembersChange,
   withRestarts,
-} from "./test-course.ts";
-import { groupOfLeaders, isQuorumCertain } from "./test-electorate.ts";
+} from "./test-prefix.ts";
 import type { TestReports } from "./test-reports.ts";
 
 /** In its reports, a restarted node has the number of the one that it replaces. */
-export interface TestCluster extends Course {
+export interface TestCluster extends RunPrefix {
   readonly servers: number;
   readonly reading: StateReading;
   /** By the node of a plain test, its server. */
@@ -61,12 +61,12 @@ export function plainCluster(
   const whole = { reports: states.all, whyCut: states.isFull ? tooManyWrites : undefined };
   const { servers, serverOfNode, ...merged } = withRestarts(untilInterference(whole), ids);
   const hasRestarts = serverOfNode.length > servers;
-  const course = untilMembersChange(hasRestarts ? untilEmptyRestart(merged, servers) : merged);
-  const { reports, whyCut } = course;
+  const prefix = untilMembersChange(hasRestarts ? untilEmptyRestart(merged, servers) : merged);
+  const { reports, whyCut } = prefix;
   const problem = isBrief(reports, idleMs) ? unitTest : leaderProblem(reports);
   const reading = problem ?? plainReadingOf(withReports(states, reports), servers);
   if (typeof reading === "string") return whyCut ?? reading;
-  return { ...course, servers, reading, serverOfNode };
+  return { ...prefix, servers, reading, serverOfNode };
 }
 
 function withReports({ root, fields }: StateReports, reports: readonly StateReport[]) {

@@ -2,7 +2,7 @@
 import { isNobody } from "./image.ts";
 import { linesOf, type StateReport, type Write } from "./reports.ts";
 import { electionsIn, type Sample } from "./samples.ts";
-import { isByLeader, isWrite } from "./test-course.ts";
+import { isByLeader, isWrite } from "./test-prefix.ts";
 
 /** Disjoint sets of servers. */
 class Groups {

@@ -5,7 +5,7 @@ import type { StateReport, Write } from "./reports.ts";
 import { StateTranslation } from "./translation.ts";
 
 /** The beginning of a run. */
-export interface Course {
+export interface RunPrefix {
   readonly reports: readonly StateReport[];
   /** Why the later reports are left out. It continues "because ...". */
   readonly whyCut?: string | undefined;
@@ -20,7 +20,7 @@ export const isByLeader = (report: StateReport): report is Write =>
   isWrite(report) && report.role === "leader" && report.term > 0;
 
 /** Also leaves out how a node releases its state when it stops for good. */
-export function untilInterference({ reports: given, whyCut }: Course): Course {
+export function untilInterference({ reports: given, whyCut }: RunPrefix): RunPrefix {
   const reports: StateReport[] = [];
   const previous = new Map<number, Write>();
   const released = new Set<number>();
@@ -85,7 +85,7 @@ function isReset(before: Write, write: Write): boolean {
 }
 
 /** Takes a new node with the ID of an earlier one for a restart of the same server. */
-export function withRestarts(given: Course, ids: ReadonlyMap<number, string>) {
+export function withRestarts(given: RunPrefix, ids: ReadonlyMap<number, string>) {
   const reports: StateReport[] = [];
   const serverOfNode: number[] = [];
   /** By server. */
@@ -121,18 +121,18 @@ const unnamedNode = "a node starts after the first election, and no field for it
 const sharedId = "two running nodes have one ID";
 
 /** What seemed to be a restart of the server may have been the start of another group. */
-function beforeSuccessor<Cut extends Course>(course: Cut, server: number): Cut {
-  const { reports } = course;
+function beforeSuccessor<Cut extends RunPrefix>(prefix: Cut, server: number): Cut {
+  const { reports } = prefix;
   const starts = reports.filter((it) => it.kind === "process" && it.server === server);
-  return { ...course, reports: reports.slice(0, reports.indexOf(starts[1]!)) };
+  return { ...prefix, reports: reports.slice(0, reports.indexOf(starts[1]!)) };
 }
 
 /** Followers are left out, because one that is starting or stopping may have no peers. */
-export function untilMembersChange(course: Course): Course {
+export function untilMembersChange(prefix: RunPrefix): RunPrefix {
   /** By server, its latest write and the position of its update's first one. */
   const updates = new Map<number, { readonly start: number; readonly latest: Write }>();
   let members: number | undefined;
-  for (const [i, report] of course.reports.entries()) {
+  for (const [i, report] of prefix.reports.entries()) {
     if (!("server" in report)) continue;
     const update = updates.get(report.server);
     if (isWrite(report)) updates.set(report.server, { start: update?.start ?? i, latest: report });
@@ -140,12 +140,12 @@ export function untilMembersChange(course: Course): Course {
     if (report.kind !== "settled" || update?.latest.role !== "leader") continue;
     members ??= update.latest.members;
     if (update.latest.members !== members)
-      return { reports: course.reports.slice(0, update.start), whyCut: changingMembers };
+      return { reports: prefix.reports.slice(0, update.start), whyCut: changingMembers };
   }
-  return course;
+  return prefix;
 }
 
-export function untilEmptyRestart(course: Course, servers: number): Course {
+export function untilEmptyRestart(prefix: RunPrefix, servers: number): RunPrefix {
   const used = new Set<number>();
   /** By server, the position of its latest start. */
   const starts = new Map<number, number>();
@@ -161,13 +161,13 @@ export function untilEmptyRestart(course: Course, servers: number): Course {
       else if (event.isFirst && used.has(event.server)) emptyStarts.push(starts.get(event.server)!);
     },
   });
-  for (const [i, report] of course.reports.entries()) {
+  for (const [i, report] of prefix.reports.entries()) {
     if (report.kind === "process") starts.set(report.server, i);
     translation.take(report);
   }
-  if (emptyStarts.length === 0) return course;
+  if (emptyStarts.length === 0) return prefix;
   return {
-    reports: course.reports.slice(0, Math.min(...emptyStarts)),
+    reports: prefix.reports.slice(0, Math.min(...emptyStarts)),
     whyCut: "a node restarts without any state, so it may belong to a new cluster",
   };
 }
