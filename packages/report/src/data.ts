@@ -9,6 +9,8 @@ export interface ReportData {
   readonly version: string;
   /** What was under test. */
   readonly subject: string;
+  /** The seed of the command. */
+  readonly seed?: string;
   /** Milliseconds since 1970. */
   readonly createdAtMs: number;
   readonly tests: readonly TestRow[];
@@ -29,7 +31,9 @@ export interface TestHistory {
     readonly commit: string | undefined;
     /** The time of the first nightly run at this commit, in ISO 8601. */
     readonly at: string;
+    /** Does not include the accepted failures. */
     readonly failed: number;
+    readonly accepted?: number;
     readonly total: number;
   }[];
 }
@@ -50,6 +54,8 @@ export interface CodeRow {
 
 /** One cause of failures, over all tests. */
 export interface CauseReport {
+  /** Identifies the cause in the pages of all shards. */
+  readonly key?: string;
   /** The title in the list of causes. The default is `sentence`. */
   readonly title?: string;
   /** What went wrong, in a sentence. */
@@ -98,3 +104,11 @@ export interface RunData extends Partial<Timeline> {
   /** The files that `stacks` and `code` name. */
   readonly sources?: Readonly<Record<string, string>>;
 }
+
+/** A run whose entries are still compressed. */
+export type PackedRun = Omit<RunData, "entries"> & { readonly packed: string };
+
+export type PageCause = Omit<CauseReport, "run"> & { readonly run?: PackedRun };
+
+export type PageData = Omit<ReportData, "causes"> & { readonly causes: readonly PageCause[] };
+

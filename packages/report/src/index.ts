@@ -1,2 +1,2 @@
-export type { ReportData, RunData } from "./data.ts";
-export { renderReport } from "./render.ts";
+export type { PageCause, PageData, ReportData, RunData } from "./data.ts";
+export { packReport, parsePage, renderPage, renderReport } from "./render.ts";

@@ -1,22 +1,36 @@
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import type { ReportData } from "./data.ts";
+import type { PageData, ReportData } from "./data.ts";
 
 /** The page without data. The build creates it from src/page. */
 const template = new URL("../dist/page.html", import.meta.url);
 
-/**
- * Returns the report as one HTML file that needs no network. Runs are compressed. The page unpacks
- * a run when it is shown.
- */
+const dataStart = '<script type="application/json" id="report">';
+
+/** Returns the report as one HTML file that needs no network. */
 export function renderReport(data: ReportData): string {
+  return renderPage(packReport(data));
+}
+
+/** Compresses the runs. The page unpacks a run when it is shown. */
+export function packReport(data: ReportData): PageData {
   const causes = data.causes.map(({ run, ...cause }) => {
     if (run === undefined) return cause;
     const packed = gzipSync(JSON.stringify(run.entries)).toString("base64");
     return { ...cause, run: { ...run, entries: undefined, packed } };
   });
+  return { ...data, causes };
+}
+
+export function renderPage(data: PageData): string {
   // Without this, `</script>` in the data would end the script element.
-  const json = JSON.stringify({ ...data, causes }).replaceAll("<", "\\u003c");
-  const element = `<script type="application/json" id="report">${json}</script>`;
+  const json = JSON.stringify(data).replaceAll("<", "\\u003c");
+  const element = `${dataStart}${json}</script>`;
   return readFileSync(template, "utf8").replace("<!-- data -->", () => element);
+}
+
+/** Returns the data of a page. Throws SyntaxError if the text is not a whole page. */
+export function parsePage(html: string): PageData {
+  const start = html.indexOf(dataStart) + dataStart.length;
+  return JSON.parse(html.slice(start, html.indexOf("</script>", start)));
 }

@@ -1,9 +1,11 @@
+import { returnLine } from "../results/history/returns.ts";
 import { existsSync } from "node:fs";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { changeLine } from "../results/history/changes.ts";
 import { readHistory } from "../results/history/file.ts";
 import {
   type CommitRate,
+  hasEverFailed,
   ratesOf,
   type SubjectHistory,
   type TestRates,
@@ -29,11 +31,11 @@ export async function run([given]: readonly string[], { options }: ChosenOptions
 }
 
 function subjectLines(
-  { subject, nights, tests, changes }: SubjectHistory,
+  { subject, nights, tests, changes, returned }: SubjectHistory,
   width: number,
   paint: Paints,
 ): readonly string[] {
-  const failing = tests.filter(({ commits }) => commits.some(({ failed }) => failed > 0));
+  const failing = tests.filter(hasEverFailed);
   const clean = tests.length - failing.length;
   const last = nights.at(-1)!;
   const heading = [
@@ -41,17 +43,19 @@ function subjectLines(
     pluralise(nights.length, "nightly run"),
     nights.length === 1 ? dateOf(last) : `${dateOf(nights[0]!)} to ${dateOf(last)}`,
   ];
+  const news = [
+    ...changes.map((each) => ({ at: each.now.at, text: changeLine(each) })),
+    ...returned.map((each) => ({ at: each.now.at, text: returnLine(each) })),
+  ].toSorted((a, b) => a.at.localeCompare(b.at));
   return [
     paint.bold(heading.join(" · ")),
     "",
     ...failing.flatMap((test) => [test.test, ...table(test), ""]),
     ...(clean > 0
-      ? [`${pluralise(clean, "test")} never failed, or had only accepted failures`, ""]
+      ? [`${pluralise(clean, "test")} never failed`, ""]
       : []),
-    ...changes.flatMap((change) =>
-      wrap(`${dateOf(change.now.at)}  ${changeLine(change)}`, width).map(paint.red),
-    ),
-    ...(changes.length > 0 ? [""] : []),
+    ...news.flatMap(({ at, text }) => wrap(`${dateOf(at)}  ${text}`, width).map(paint.red)),
+    ...(news.length > 0 ? [""] : []),
   ];
 }
 
@@ -65,8 +69,9 @@ function table({ commits }: TestRates): readonly string[] {
 
 function cells({ commit, at, nights, failed, accepted, total }: CommitRate): readonly string[] {
   const name = commit === undefined ? "-" : shortCommit(commit);
-  const rate = formatRate(failed, total) + (accepted ? `, without ${accepted} accepted` : "");
-  return [name, dateOf(at), `${nights}`, `${failed}`, `${total}`, rate];
+  const all = failed + (accepted ?? 0);
+  const count = accepted ? `${all} (${accepted} accepted)` : `${all}`;
+  return [name, dateOf(at), `${nights}`, count, `${total}`, formatRate(all, total)];
 }
 
 /** Returns the date of an ISO time: `2026-12-18`. */

@@ -17,7 +17,7 @@ import {
 import { showInPager } from "../terminal/pager.ts";
 import { readText } from "../terminal/text-file.ts";
 
-type GivenFlags = Partial<Readonly<Record<keyof Question, string>>>;
+type GivenFlags = Partial<Readonly<Record<keyof Question | "commit", string>>>;
 
 /** Width of the output to a file or a pipe. */
 const pipeColumns = 200;
@@ -29,16 +29,21 @@ const minColumnWidth = 24;
 const maxRows = 3;
 
 /** Answers a question about the run in a log. Returns the exit status. */
-export function run(
+export async function run(
   [file]: readonly string[],
   chosen: ChosenOptions,
   given: GivenFlags,
 ): Promise<number> {
-  return untilInterrupted((signal) => show(file!, chosen, given, signal));
+  const log = file!;
+  if (!existsSync(log)) throw new UserError(`logs: there is no file '${log}'`);
+  const answer = (path: string, used: ChosenOptions) =>
+    untilInterrupted((signal) => show(path, used, given, signal));
+  if (given.commit === undefined) return answer(log, chosen);
+  const { atCommit } = await import("../sessions/replay/at-commit.ts");
+  return atCommit({ revision: given.commit, log, chosen, hasOutput: false }, answer);
 }
 
 async function show(file: string, chosen: ChosenOptions, given: GivenFlags, signal: AbortSignal) {
-  if (!existsSync(file)) throw new UserError(`logs: there is no file '${file}'`);
   const text = findLog(readText(file));
   if (text === undefined)
     throw new UserError(`logs: '${file}' is not the log of a run: it has no header`);
@@ -55,11 +60,12 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
     isWhole || json !== undefined || Object.values(question).some((it) => it !== undefined);
   const logged = parseTrace(text);
   let lines = isAsked ? [] : formatColumns(logged, width, paint);
+  let advice: string | undefined;
   if (lines.length === 0) {
     const { ask } = await import("../debugging/ask.ts");
     const format = { isJson: json !== undefined, isWhole, width, paint };
     const log = { file, lines: logged, chosen: { ...chosen, options, notices: [] } };
-    lines = await ask(log, question, format, output, signal);
+    ({ lines, advice } = await ask(log, question, format, output, signal));
   }
   const shown = lines.join("\n");
   const isShort = !process.stdout.isTTY || lines.length <= (process.stdout.rows ?? 24);
@@ -69,6 +75,8 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
     output.print(shown);
   // Wait until the output is read, because `exit` would cut off a slow reader such as a pager.
   await new Promise((resolve) => process.stdout.write("", resolve));
+  // It comes last, or a long answer would push it off the screen.
+  if (advice !== undefined) output.notify(advice);
   return 0;
 }
 

@@ -1,3 +1,5 @@
+import type { FoundShard } from "../reports/merged-page.ts";
+import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
@@ -10,26 +12,21 @@ import { printResults } from "../reports/reporting.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { recordNightlyRun } from "../results/history/changes.ts";
-import { raceOf } from "../results/history/file.ts";
+import { isComparable, type NightlyRun, raceOf, readHistory } from "../results/history/file.ts";
 import {
   readShard,
   replaySeed,
   replayTest,
   type ShardedCommand,
-  type ShardRecord,
 } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
-import { mergeTallies } from "../results/tally.ts";
+import { hasFailed, mergeTallies } from "../results/tally.ts";
 import { differingFiles, fileList } from "../results/tested-files.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../running/conclusion.ts";
 import { goalOf } from "../running/goal.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { namesOf } from "../terminal/text.ts";
-
-interface FoundShard extends ShardRecord {
-  readonly directory: string;
-}
 
 /**
  * Prints the results of all shards as those of one command, and returns its exit status. Throws
@@ -74,12 +71,13 @@ export async function run(
     strict: options.strict || distinct.some((shard) => shard.plan.demands?.strict),
     skipInvariants: plan.skippedInvariants,
   });
+  const night = { subject, race: raceOf(first!.options), commit, code, seed };
   const historyReport =
     options.history === undefined
       ? undefined
       : recordNightlyRun(
           options.history,
-          { subject, race: raceOf(first!.options), commit, code, seed },
+night,
           tally,
           isIncomplete(unmet) || missing.length > 0,
         );
@@ -107,9 +105,23 @@ export async function run(
   const isReal = subject.startsWith("--exec ") || subject.includes(", real clock");
   const clock = isReal ? "real" : "virtual";
   const shown = { options: { ...options, ...first!.options, clock }, output } as const;
-  await printResults(tally, ending, shown, files, options.quiet ? undefined : heading);
+  let report: string | undefined;
+  if (options.report && hasFailed(tally)) {
+    const { writeMergedPage } = await import("../reports/merged-page.ts");
+    const session = { subject: subjectName, seed, options: shown.options };
+    const history = failureRates(options.history, night);
+    const parts = { session, tally, history, replayCommand: ending.replayCommand };
+    report = await writeMergedPage(parts, distinct, output.notify);
+  }
+  await printResults(tally, { ...ending, report }, shown, files, options.quiet ? undefined : heading);
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
   return status;
+}
+
+function failureRates(file: string | undefined, night: Omit<NightlyRun, "at">) {
+  if (file === undefined) return undefined;
+  const [series] = ratesOf(readHistory(file).filter((entry) => isComparable(entry, night)));
+  return series?.tests.filter(hasEverFailed);
 }
 
 function strictestClaim(shards: readonly FoundShard[]) {

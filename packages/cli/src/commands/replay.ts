@@ -1,3 +1,6 @@
+import { createOutput } from "../terminal/output.ts";
+import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
+import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
 import { existsSync, statSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { type ChosenOptions, forSubject, noEffect } from "../options/applicable.ts";
@@ -13,15 +16,45 @@ import {
 } from "../sessions/replay/log-request.ts";
 import { runTests } from "../sessions/run-tests.ts";
 import { subjectFor } from "../subjects/choose.ts";
-import { UserError } from "../terminal/exit-codes.ts";
+import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 
 /** Repeats the run of a log or a seed, or runs several logs as a suite. Returns the exit status. */
 export async function run(
   args: readonly string[],
   chosen: ChosenOptions,
-  flags: DebugOptions = {},
+  { commit: revision, ...flags }: DebugOptions & { readonly commit?: string } = {},
 ): Promise<number> {
-  const isDebugged = flags.breakAt !== undefined || flags.step;
+  const [log = ""] = args;
+  const isOneLog = args.length === 1 && existsSync(log) && !namesSeveralLogs(args);
+  if (revision === undefined)
+    return isOneLog ? replayLog(log, chosen, flags) : replay(args, chosen, flags);
+  if (!isOneLog)
+    throw new UserError(`replay: --commit needs a single log file, got '${args.join(" ")}'`);
+  const { atCommit } = await import("../sessions/replay/at-commit.ts");
+  return atCommit({ revision, log, chosen, hasOutput: true }, (path, inCopy) =>
+    replayLog(path, inCopy, flags),
+  );
+}
+
+/** Names the log's commit if its code or its test cannot be loaded any more. */
+async function replayLog(log: string, chosen: ChosenOptions, flags: DebugOptions) {
+  const header = readHeader(log);
+  try {
+    const status = await replay([log], chosen, flags);
+    // A debugger makes no report, which would have the advice.
+    const advice = asksForDebugger(flags) && commitAdvice(header, log, false);
+    if (advice) createOutput(chosen.options).notify(advice);
+    return status;
+  } catch (error) {
+    const isNotLoaded = error instanceof UserError && error.exitCode === exitCodes.notLoaded;
+    throw withAdvice(error, commitAdvice(header, log, isNotLoaded));
+  }
+}
+
+const asksForDebugger = ({ breakAt, step }: DebugOptions) => breakAt !== undefined || step;
+
+async function replay(args: readonly string[], chosen: ChosenOptions, flags: DebugOptions) {
+  const isDebugged = asksForDebugger(flags);
   if (namesSeveralLogs(args)) {
     if (isDebugged) throw new UserError("replay: --break-at and --step need a single log");
     return (await import("../sessions/replay/kept-logs.ts")).runKeptLogs(args, chosen);
@@ -54,7 +87,7 @@ async function requestOf(
   if (existsSync(first)) {
     if (test !== undefined)
       throw new UserError(`replay: the log already names its test, got '${test}'; ${usage}`);
-    return { ...(await logRequest(readHeader(first), chosen, first)), replayedLog: first };
+    return requestOfLog(first, chosen);
   }
   if (!parseSeed(first))
     throw new UserError(`replay: '${first}' is neither a file nor a seed; ${usage}`);
@@ -68,4 +101,18 @@ async function requestOf(
     patterns: [test],
     directory: process.cwd(),
   };
+}
+
+async function requestOfLog(log: string, chosen: ChosenOptions) {
+  const header = readHeader(log);
+  const request = await logRequest(header, chosen, log);
+  const comment: SessionRequest["comment"] = (run, origin) => {
+    const text = request.comment?.(run, origin);
+    if (text === undefined) return undefined;
+    const isEdited = hasOtherCode(header, origin);
+    if (!isEdited && compareWithLog(header, run.result, origin).isSameRun) return text;
+    const advice = commitAdvice(header, log, isEdited);
+    return advice === undefined ? text : `${text}\n${advice}`;
+  };
+  return { ...request, comment, replayedLog: log };
 }

@@ -38,6 +38,7 @@ export const commands: readonly CommandSpec[] = [
       "--break-at [EVENT]":
         "Stop in a debugger before this event. For Go, the default is to stop at the failure.",
       "--step": "Print a TypeScript run event by event, with what changed.",
+      "--commit <COMMIT>": "Use the code of this Git commit, in a temporary copy.",
     },
     options: {
       raft: "Use this Raft instead of the one in the log.",
@@ -67,6 +68,7 @@ export const commands: readonly CommandSpec[] = [
       "--around <EVENT>": "Show only the 20 events before and after this one.",
       "--servers <LIST>": "Show only these servers, such as 0,2.",
       "--topics <LIST>": "Show only these topics, such as VOTE,LEAD; all leaves nothing out.",
+      "--commit <COMMIT>": "Use the code of this Git commit, in a temporary copy.",
     },
     options: { json: "Write the answer as JSON lines. If FILE is -, they go to stdout." },
   },
@@ -76,6 +78,8 @@ export const commands: readonly CommandSpec[] = [
     description: "Combine the results of all shards (--shard).",
     options: {
       go: "Look for the accepted-failures file in this package, too.",
+      output: "The directory for report.html (default: a new one, named after the time).",
+      report: "Do not write report.html.",
       until: "The same as --require.",
       stats: "Add failure rates and percentiles to the table.",
       timing: "Add real, user and system time to the table.",

@@ -1,4 +1,5 @@
 // Answers a question about a log from replays of its run, or else from the log's own lines.
+import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { checkReportFiles } from "../options/report-names.ts";
@@ -26,14 +27,20 @@ interface Log {
   readonly chosen: ChosenOptions;
 }
 
-/** Returns the lines of the answer, and prints its caveats. Throws UserError if there is none. */
+interface Answer {
+  readonly lines: readonly string[];
+  /** How to ask the code that wrote the log, if the answer is not from that. */
+  readonly advice: string | undefined;
+}
+
+/** Returns the answer, and prints its caveats. Throws UserError if there is none. */
 export async function ask(
   log: Log,
   question: Question,
   format: Format,
   output: Output,
   signal: AbortSignal,
-): Promise<readonly string[]> {
+): Promise<Answer> {
   checkReportFiles(log.chosen.options);
   const notify = (text: string) => output.notify(`raft-stress: ${text}`);
   const said = new Set<string>();
@@ -51,14 +58,23 @@ export async function ask(
     }
     return run;
   };
+  let hasMismatch = false;
+  const noteMismatch = (error: unknown): never => {
+    // No commit makes a run in real time repeatable.
+    hasMismatch = header.options.clock !== "real" && header.traceHash !== undefined;
+    throw error;
+  };
+  const advice = () => (hasMismatch ? commitAdvice(header, log.file, true) : undefined);
   const isGo = header.options.go !== undefined;
   // Only a Go run can take so long that a reader without a terminal would suspect a hang.
   const showsProgress = !log.chosen.options.quiet && (isGo || process.stderr.isTTY);
   const progress = new Progress(showsProgress ? notify : () => {});
   const record = async (scope: Scope) => {
-    const opened = await open();
+    const opened = await open().catch(noteMismatch);
     progress.activity = `recording ${subjectOf(scope)}`;
-    return opened.record(scope);
+    const timeline = await opened.record(scope).catch(noteMismatch);
+    if (timeline.isEdited) hasMismatch = true;
+    return timeline;
   };
   let long: LongRun | undefined;
   const recordPart = (part: Question): Promise<LoggedTimeline> => {
@@ -90,16 +106,18 @@ export async function ask(
     const answers = [await answerPart(parts[0]!, first)];
     for (const part of parts.slice(1))
       answers.push(format.isJson ? [] : [""], await answerPart(part));
-    return answers.flat();
+    return { lines: answers.flat(), advice: advice() };
   };
   const askOther = (file: string, why: string) => {
     notify(`${why}, so this answer is about another run with the same failure: ${file}`);
     progress.stop();
+    // The other log gets its own advice.
+    hasMismatch = false;
     return ask({ ...log, file }, question, format, output, signal);
   };
   try {
     // The lines of a TypeScript log may answer even if its run cannot be opened.
-    const opened = isGo ? await open() : undefined;
+    const opened = isGo ? await open().catch(noteMismatch) : undefined;
     progress.activity = "replaying the run to compare it with the log";
     const outline = (header.events ?? 0) > maxShortRun ? await opened?.outline?.() : undefined;
     long = outline && new LongRun(question, outline, record);
@@ -125,6 +143,8 @@ export async function ask(
     if (needsOther && !namesEvent(question)) return await askOther(other.log, other.why);
     warn(`${other.log} has the same failure with all of your code, but other events`);
     return await answerAll(first);
+  } catch (error) {
+    throw withAdvice(error, advice());
   } finally {
     progress.stop();
     await run?.close?.();

@@ -5,7 +5,7 @@ import type { LogHeader } from "../results/log-file.ts";
 import { hasSameHashes } from "../results/run-result.ts";
 import type { OpenRequest } from "../running/request.ts";
 import type { Recorder } from "../running/subject.ts";
-import { compareWithLog } from "../sessions/replay/comparison.ts";
+import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { readCached, writeCached } from "./cache.ts";
@@ -90,10 +90,13 @@ function checkedRun(header: LogHeader, recorder: Recorder): LoggedRun {
 function compare(...compared: Parameters<typeof compareWithLog>): boolean {
   const { isSameRun, sentence } = compareWithLog(...compared);
   const [header, , origin] = compared;
-  if (isSameRun)
-    return !!header.sourceHash && header.sourceHash !== (origin.sourceHash ?? origin.codeHash);
+  if (isSameRun) return hasOtherCode(header, origin);
+  const remedy =
+    header.commit === undefined
+      ? "The log names no commit. Restore the code that wrote it or pass --commit, or run the test"
+      : "For an answer about this code, run the test";
   throw new UserError(
-    `logs: the replay differs from the run in the log. ${sentence}\nRestore the code that wrote ` +
-      "the log, or run the test again and ask its new log.",
+    `logs: the replay differs from the run in the log. ${sentence}\n${remedy} again and ask its ` +
+      "new log.",
   );
 }

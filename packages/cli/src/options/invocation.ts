@@ -1,3 +1,4 @@
+import { commitCopy } from "../terminal/commit-copy.ts";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -9,6 +10,8 @@ import { flagOf, isExternal, type OptionName, type Options, optionTable } from "
 
 /** Returns the shell command that starts this program from the current directory. */
 export function programCommand(): string {
+  const copy = commitCopy();
+  if (copy !== undefined) return copy.program;
   // By default, Windows PowerShell refuses the scripts that npm installs for commands.
   const runsScripts = userShell() !== "powershell";
   if (process.env.npm_command === "exec" && runsScripts) return "npx raft-stress";
@@ -101,7 +104,7 @@ export function describeOption(options: Partial<Options>, name: OptionName): str
 
 /**
  * Returns a function that builds the command line to repeat a run. It replays the log if the seed
- * is not enough: for a command with `{iter}`, or one that runs in another `directory`.
+ * is not enough: for a command with `{iter}`, or one that runs in another `directory` or commit.
  */
 export function replayCommandFor(
   options: Partial<Options>,
@@ -112,7 +115,8 @@ export function replayCommandFor(
   const [program, code] = [programCommand(), formatOptions(settingsOf(options, ["code", "setup"]))];
   const rest = formatOptions(settingsOf(settings, ["run"]));
   const [start, end] = isExternal(options) ? [code + rest, ""] : ["", code + rest];
-  const needsLog = options.exec?.includes("{iter}") || directory !== process.cwd();
+  const isElsewhere = directory !== process.cwd() || commitCopy() !== undefined;
+  const needsLog = options.exec?.includes("{iter}") || isElsewhere;
   return (test, seed, log) =>
     log !== undefined && needsLog
       ? replayOfLog(log)
@@ -124,7 +128,13 @@ export function replayCommandFor(
 }
 
 export function replayOfLog(log: string): string {
-  return `${programCommand()} replay ${shellWord(log)}`;
+  return commandForLog("replay", log);
+}
+
+/** A command that is printed under --commit stays at that commit. */
+export function commandForLog(name: "logs" | "replay", log: string): string {
+  const copy = commitCopy();
+  return `${programCommand()} ${name} ${shellWord(log)}${copy ? ` --commit ${copy.name}` : ""}`;
 }
 
 /** Returns the command line that runs a test on a user's Raft. */

@@ -135,7 +135,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   require: scope("command", any, judging, check),
   strict: scope("command", any, judging, check),
 
-  output: scope("command", any, reporting),
+  output: scope("command", any, judging),
   resume: scope("command", any, oneSubject, notInSuite),
   verbose: scope("process", any, [...executing, "step", "logs"]),
   archive: scope("process", any, reporting),
@@ -143,7 +143,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   timing: scope("process", any, judging),
   stats: scope("command", any, judging),
   coverage: scope("run", [...script, ...anyGo], oneSubject, { ...notInSuite, roleIn: ["go"] }),
-  report: scope("command", any, reporting),
+  report: scope("command", any, judging),
   explainBudget: scope("command", simulated, reporting),
   json: scope("command", any, [...judging, "logs"]),
   junit: scope("command", any, judging),

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { ReportData } from "@raft-stress/report";
+import type { PageData, ReportData } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { TestRates } from "../results/history/rates.ts";
@@ -21,21 +21,26 @@ import { shownCause } from "./shown-cause.ts";
 import { simulationRemark, stallRemarks } from "./simulation-remark.ts";
 
 export interface ReportParts {
-  readonly session: Session;
+  readonly session: Pick<Session, "subject" | "seed" | "options">;
   readonly tally: Tally;
   readonly investigations: Investigations;
   /** The directory of the logs. */
   readonly directory: string;
-  replayCommand(test: string, seed: string): string;
+  replayCommand(test: string, seed: string, log?: string): string;
   /** Failure rates over commits; only with --history. */
   readonly history: readonly TestRates[] | undefined;
 }
 
 /** Writes `report.html` beside the logs. Returns its path; undefined if it cannot be written. */
 export async function writeReportFile(parts: ReportParts): Promise<string | undefined> {
-  const { renderReport } = await import("@raft-stress/report");
-  const path = join(parts.directory, "report.html");
-  const report = renderReport(reportData(parts));
+  const { packReport } = await import("@raft-stress/report");
+  return writePage(join(parts.directory, "report.html"), packReport(reportData(parts)));
+}
+
+/** Returns the path; undefined if the page cannot be written. */
+export async function writePage(path: string, data: PageData): Promise<string | undefined> {
+  const { renderPage } = await import("@raft-stress/report");
+  const report = renderPage(data);
   try {
     replaceOwnFile(path, report, isReport);
   } catch (error) {
@@ -56,6 +61,7 @@ export function reportData(parts: ReportParts): ReportData {
     command: ["raft-stress", ...process.argv.slice(2).map((word) => shellWord(word))].join(" "),
     version: `raft-stress ${ownVersion()}, Node ${process.versions.node}`,
     subject: session.subject,
+    seed: session.seed,
     createdAtMs: Date.now(),
     tests: rowsOf(tally).map(({ test, failed, total }) => ({ test: test.name, failed, total })),
     causes: causesOf(tally).map((cause) => causeData(cause, parts)),
@@ -114,6 +120,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     keyEvents.splice(keyEvents.findLastIndex(({ event }) => event < added.event) + 1, 0, added);
   const opening = opensAtBranch(failure) ? branches.events[0] : state?.steps.at(-1);
   return {
+    key: cause.key,
     ...(isInLibrary && { title: headline }),
     sentence,
     facts: [
@@ -150,7 +157,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     commands: [
       {
         label: "replay",
-        line: proof?.command ?? parts.replayCommand(job.test, found?.run.job.seed ?? job.seed),
+        line: proof?.command ?? parts.replayCommand(job.test, found?.run.job.seed ?? job.seed, found?.log ?? path),
       },
       ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
       ...(shown.next ? [{ label: "next", line: shown.next }] : []),

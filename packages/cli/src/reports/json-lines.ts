@@ -1,3 +1,4 @@
+import { returnLine } from "../results/history/returns.ts";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
@@ -196,7 +197,8 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
 
 const nonEmpty = <T>(items: readonly T[]) => (items.length > 0 ? items : undefined);
 
-function historyFields({ isFirst, isRepeat, isOmitted, changes }: HistoryReport): object {
+function historyFields(report: HistoryReport): object {
+  const { isFirst, isRepeat, isOmitted, changes, returned = [] } = report;
   return {
     compared: !isFirst && !isRepeat,
     complete: !isOmitted,
@@ -209,6 +211,15 @@ function historyFields({ isFirst, isRepeat, isOmitted, changes }: HistoryReport)
       before: { ...change.before, nights: change.nights, commit: change.since },
       text: changeLine(change),
     })),
+    ...(returned.length > 0 && {
+      returned: returned.map((each) => ({
+        test: each.now.test,
+        cause: each.cause,
+        lastSeen: each.lastSeen.commit,
+        lastAbsent: each.without.at(-1)!.commit,
+        text: returnLine(each),
+      })),
+    }),
   };
 }
 

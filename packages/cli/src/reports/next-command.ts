@@ -5,7 +5,7 @@ import { isTesterFile } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { RunFailure, SeparatingBranch, Site } from "@raft-stress/harness/failure";
 import type { PinnedLine } from "@raft-stress/harness/timeline";
-import { programCommand } from "../options/invocation.ts";
+import { commandForLog } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { FailedRun } from "../results/tally.ts";
 import { opensAtBranch } from "./branch-lines.ts";
@@ -204,4 +204,4 @@ function racingWrite({ sites = [], plan, notes }: RunFailure): string | undefine
   return plan || notes?.[0] ? undefined : sites.find(isRecorded)?.place;
 }
 
-export const logsCommand = (log: string): string => `${programCommand()} logs ${shellWord(log)}`;
+export const logsCommand = (log: string): string => commandForLog("logs", log);

@@ -1,3 +1,5 @@
+import { commitForLog, type LoggedCommit } from "./log-commits.ts";
+import { withUserPaths } from "../terminal/commit-copy.ts";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { SimulationIdentity } from "@raft-stress/go";
@@ -44,6 +46,8 @@ export interface LogHeader {
   readonly directoryInCheckout?: string | undefined;
   /** The `sourceHash` of the origin or, for TypeScript, its `codeHash`. */
   readonly sourceHash?: string | undefined;
+  /** Undefined outside Git, for the built-in code, and in logs up to version 1.8.0. */
+  readonly commit?: LoggedCommit | undefined;
   /** The version of raft-stress. */
   readonly version?: string | undefined;
   /** The fault plan that the seed has generated. */
@@ -78,6 +82,7 @@ export function formatLogHeader(
   const isScript = !isExternal(origin.options);
   const race = isScript ? undefined : others.race;
   const json = JSON.stringify({ ...others, race, timeoutMs: timeout, ...result.variation });
+  const commit = commitForLog(origin.options, directory);
   const fields: Readonly<Record<string, string | number | undefined>> = {
     test: job.test,
     iteration: job.iteration,
@@ -106,6 +111,7 @@ export function formatLogHeader(
       `${process.versions.v8}, ${process.platform} ${process.arch}`,
     directory,
     "directory in checkout": pathInCheckout(directory),
+    commit: commit && commit.hash + (commit.isDirty ? "-dirty" : ""),
     flags: process.argv
       .slice(2)
       .map((word) => shellWord(word))
@@ -132,7 +138,7 @@ export function formatLogHeader(
   const lines = Object.entries(fields)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}: ${String(value).replaceAll("\n", " ")}`);
-  return [firstLine, ...lines, "", ""].join("\n");
+  return withUserPaths([firstLine, ...lines, "", ""].join("\n"));
 }
 
 export function isLog(path: string): boolean {
@@ -188,6 +194,7 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     directory: fields.get("directory") ?? ".",
     directoryInCheckout: fields.get("directory in checkout"),
     sourceHash: fields.get(external === undefined ? "code hash" : "source hash"),
+    commit: parseCommit(fields.get("commit")),
     version: /^raft-stress ([^,]+)/.exec(fields.get("versions") ?? "")?.[1],
     plan: fields.get("generated plan"),
     runsToShowFix: runsToShowFix || undefined,
@@ -198,6 +205,12 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     events: Number(fields.get("events")) || undefined,
     realMs: Number(fields.get("real milliseconds")) || undefined,
   };
+}
+
+/** Only a hash is accepted, because it becomes a part of commands. */
+function parseCommit(text = ""): LoggedCommit | undefined {
+  const [, hash, dirty] = /^([0-9a-f]{40,64})(-dirty)?$/.exec(text) ?? [];
+  return hash === undefined ? undefined : { hash, isDirty: dirty !== undefined };
 }
 
 /** Throws SyntaxError if the line of JSON is not what `formatLogHeader` writes. */

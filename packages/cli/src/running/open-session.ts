@@ -1,3 +1,4 @@
+import { resetCommits } from "../results/log-commits.ts";
 import { resolve } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
@@ -20,6 +21,7 @@ const adversarial = "adversarial scheduling";
 /** Checks the options of a request. Throws UserError. */
 export async function openRequest(request: SessionRequest): Promise<OpenRequest> {
   const { options } = request;
+  resetCommits();
   const output = createOutput(options, checkReportFiles(options));
   const settings = runSettings(options, process.env.RAFT_LOG);
   const directory = options.output ?? options.resume;

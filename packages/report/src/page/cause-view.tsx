@@ -1,9 +1,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { CodeRow } from "../data.ts";
+import type { CodeRow, PageCause } from "../data.ts";
 import { secondsText } from "./diagram-parts.tsx";
 import { scrollable } from "./layout.tsx";
 import type { Route } from "./location.ts";
-import type { KeyEvent, PageCause } from "./run-model.ts";
+import type { KeyEvent } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
 import { withoutDirectory } from "./source-view.tsx";
 import { useKeys } from "./use-keys.ts";

@@ -6,22 +6,25 @@ export function HistoryView({ tests }: { readonly tests: readonly TestHistory[] 
     <section class="history">
       <h2>Failure rates over commits</h2>
       {tests.map(({ test, commits }) => {
-        const highest = Math.max(...commits.map(({ failed, total }) => failed / total));
+        const rates = commits.map(({ failed, accepted = 0, total }) => (failed + accepted) / total);
+        const widthOf = (rate: number) => ({ width: `${(100 * rate) / Math.max(...rates)}%` });
         return (
           <table key={test}>
             <caption>{test}</caption>
             <tbody>
-              {commits.map(({ commit, at, failed, total }) => (
+              {commits.map(({ commit, at, failed, accepted = 0, total }) => (
                 <tr key={at}>
                   <td>{at.slice(0, 10)}</td>
                   <td>
                     <code>{commit?.slice(0, 7)}</code>
                   </td>
                   <td>
-                    {failed} of {total}
+                    {failed + accepted} of {total}
+{accepted > 0 && ` (${accepted} accepted)`}
                   </td>
                   <td>
-                    <div style={{ width: `${(100 * failed) / total / highest}%` }} />
+                    <div style={widthOf(failed / total)} />
+{accepted > 0 && <div class="accepted" style={widthOf(accepted / total)} />}
                   </td>
                 </tr>
               ))}

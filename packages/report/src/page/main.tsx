@@ -1,9 +1,10 @@
+import type { PageData } from "../data.ts";
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { CauseView } from "./cause-view.tsx";
 import { HistoryView } from "./history-view.tsx";
 import { formatRoute, parseRoute, type Route } from "./location.ts";
-import { type PageData, readPage } from "./run-model.ts";
+import { readPage } from "./run-model.ts";
 
 const data = readPage();
 

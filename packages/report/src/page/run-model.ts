@@ -10,7 +10,7 @@ import {
   textOf,
   wholeRun,
 } from "@raft-stress/harness/timeline";
-import type { CauseReport, ReportData, RunData } from "../data.ts";
+import type { CauseReport, PackedRun, PageData } from "../data.ts";
 import { type DiagramMessage, messagesOf, packetOf } from "./messages.ts";
 
 /** The state of a server, as far as it is known. */
@@ -59,13 +59,6 @@ export interface LaneState extends Instant {
   readonly isPaused: boolean;
   readonly shown: ShownState | undefined;
 }
-
-/** A run whose entries are still compressed. */
-export type PackedRun = Omit<RunData, "entries"> & { readonly packed: string };
-
-export type PageCause = Omit<CauseReport, "run"> & { readonly run?: PackedRun };
-
-export type PageData = Omit<ReportData, "causes"> & { readonly causes: readonly PageCause[] };
 
 export function readPage(): PageData {
   return JSON.parse(document.getElementById("report")!.textContent) as PageData;

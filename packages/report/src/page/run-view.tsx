@@ -1,3 +1,4 @@
+import type { PackedRun } from "../data.ts";
 import {
   endOfEvent,
   placesOf,
@@ -19,7 +20,6 @@ import {
   type KeyEvent,
   loadRun,
   modelOf,
-  type PackedRun,
   type RunModel,
 } from "./run-model.ts";
 import { type FieldChoice, Selection } from "./selection.tsx";

@@ -1,3 +1,4 @@
+import { type ReturnedCause, returnedCauses, returnLine } from "./returns.ts";
 import { markUnwritten } from "../../terminal/output.ts";
 import { pluralise, shortCommit } from "../../terminal/text.ts";
 import { type Counts, pValueOfRise } from "../significance.ts";
@@ -120,7 +121,11 @@ export function sumCounts(nights: readonly Counts[]): Counts {
 }
 
 /** Describes the result of --history, with a sentence for each change. */
-export function historyLines({
+export function historyLines(report: HistoryReport): readonly string[] {
+  return [...verdictLines(report), ...(report.returned ?? []).map(returnLine)];
+}
+
+function verdictLines({
   isFirst,
   isRepeat,
   isOmitted,
@@ -146,7 +151,8 @@ export function changeLine(change: Change): string {
     const seen =
       since === undefined ? "in earlier nightly runs" : `up to commit ${shortCommit(since)}`;
     const others = otherTests === 0 ? "" : ` and ${pluralise(otherTests, "other test")}`;
-    return `New cause in ${test}${others}: ${newCause} (not seen ${seen})`;
+    const unless = accepted > 0 ? ", unless it was accepted" : "";
+    return `New cause in ${test}${others}: ${newCause} (not seen ${seen}${unless})`;
   }
   const without = accepted > 0 ? `, without ${accepted} accepted failures` : "";
   const last = since === undefined ? "" : `, up to commit ${shortCommit(since)}`;
@@ -172,6 +178,8 @@ export interface HistoryReport {
   /** Whether the results are omitted from the history, because the command is incomplete. */
   readonly isOmitted?: boolean;
   readonly changes: readonly Change[];
+  /** Unlike `changes`, these do not affect the exit status. */
+  readonly returned?: readonly ReturnedCause[];
 }
 
 /**
@@ -199,5 +207,8 @@ export function recordNightlyRun(
       earlier.every((each) => repeated.has(runsKey(each))) && { isRepeat: true }),
     isOmitted,
     changes: changesOf(history, current),
+    returned: returnedCauses(current, (test) =>
+      earlier.filter((entry) => entry.test === test && !repeated.has(runsKey(entry))),
+    ),
   };
 }

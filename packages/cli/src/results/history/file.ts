@@ -41,6 +41,10 @@ export interface HistoryEntry {
   readonly causes: readonly string[];
   /** The remaining fingerprint fields for each cause. Absent in entries from 1.2.0 and earlier. */
   readonly details?: readonly Omit<Occurrence, "cause">[];
+  /** The number of runs with each cause, if there are several. Absent up to 1.8.0. */
+  readonly counts?: readonly number[];
+  /** The causes of the accepted failures. Absent up to 1.8.0. */
+  readonly acceptedCauses?: readonly Occurrence[];
   /** For a test reported by the runner of --exec, the name of its command's row. */
   readonly command?: string;
 }
@@ -65,8 +69,11 @@ export function historyEntries(
     .filter(({ total }) => total > 0)
     .map((tally) => {
       const failed = unacceptedRuns(tally);
-      const found = [...tally.causes.values()]
-        .filter(({ acceptedFor }) => acceptedFor === undefined)
+      const all = [...tally.causes.values()];
+      const unaccepted = all.filter(({ acceptedFor }) => acceptedFor === undefined);
+      const found = unaccepted.map((each) => occurrenceOf(tally.test, each));
+      const acceptedCauses = all
+        .filter(({ acceptedFor }) => acceptedFor !== undefined)
         .map((each) => occurrenceOf(tally.test, each));
       const { command } = tally.test;
       return {
@@ -79,6 +86,8 @@ export function historyEntries(
         total: tally.total,
         causes: found.map(({ cause }) => cause),
         ...(found.length > 0 && { details: found.map(({ cause, ...rest }) => rest) }),
+        ...(found.length > 1 && { counts: unaccepted.map(({ count }) => count) }),
+        ...(acceptedCauses.length > 0 && { acceptedCauses }),
       };
     });
 }

@@ -1,3 +1,4 @@
+import { type ReturnedCause, returnedCauses } from "./returns.ts";
 import { Baseline, type Change, sumCounts } from "./changes.ts";
 import type { HistoryEntry } from "./file.ts";
 
@@ -25,6 +26,7 @@ export interface SubjectHistory {
   readonly tests: readonly TestRates[];
   /** All new causes and increased failure rates, oldest first. */
   readonly changes: readonly Change[];
+  readonly returned: readonly ReturnedCause[];
   /** The times of all nightly runs, oldest first. */
   readonly nights: readonly string[];
 }
@@ -42,13 +44,17 @@ export function ratesOf(history: readonly HistoryEntry[]): readonly SubjectHisto
   return [...groupBy(history, seriesOf)].map(([subject, lines]) => {
     const nights = [...groupBy(lines, ({ at }) => at)];
     const earlier = new Baseline();
+    const byTest = groupBy(lines, ({ test }) => test);
     return {
       subject,
       nights: nights.map(([at]) => at),
-      tests: [...groupBy(lines, ({ test }) => test)].map(([test, found]) => ({
+      tests: [...byTest].map(([test, found]) => ({
         test,
         commits: byCommit(found),
       })),
+      returned: nights.flatMap(([at, current]) =>
+        returnedCauses(current, (test) => byTest.get(test)!.filter((entry) => entry.at < at)),
+      ),
       changes: nights.flatMap(([, current]) => {
         const changes = earlier.changes(current);
         for (const entry of current) earlier.add(entry);
@@ -56,6 +62,11 @@ export function ratesOf(history: readonly HistoryEntry[]): readonly SubjectHisto
       }),
     };
   });
+}
+
+/** Accepted failures count, because accepting a failure does not fix it. */
+export function hasEverFailed({ commits }: TestRates): boolean {
+  return commits.some(({ failed, accepted = 0 }) => failed + accepted > 0);
 }
 
 function groupBy<T>(items: readonly T[], key: (item: T) => string): Map<string, T[]> {

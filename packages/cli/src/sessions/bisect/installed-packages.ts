@@ -1,4 +1,4 @@
-// Copies a `node_modules` into the work tree of `bisect`. Links would be cheaper, but compilers,
+// Copies a `node_modules` into a temporary work tree. Links would be cheaper, but compilers,
 // test runners and package managers write there, and would change the user's installation.
 import {
   accessSync,
@@ -26,7 +26,7 @@ export function copyPackages(installed: string, copy: string, retarget: Retarget
     );
   } catch (error) {
     throw new UserError(
-      `bisect: '${installed}' cannot be copied: ${errorReasonWithPath(error)}; set TMPDIR to a ` +
+      `'${installed}' cannot be copied: ${errorReasonWithPath(error)}; set TMPDIR to a ` +
         "directory that can hold it",
       exitCodes.notLoaded,
     );

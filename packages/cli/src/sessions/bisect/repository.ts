@@ -19,11 +19,14 @@ export function git(
 export class Repository {
   /** The top directory of the user's checkout. */
   readonly root: string;
-  readonly #gitDirectory: string;
+  readonly gitDirectory: string;
+  /** The command or option with which error messages begin. */
+  readonly purpose: string;
 
-  private constructor(root: string, gitDirectory: string) {
+  private constructor(root: string, gitDirectory: string, purpose: string) {
+    this.purpose = purpose;
     this.root = root;
-    this.#gitDirectory = gitDirectory;
+    this.gitDirectory = gitDirectory;
   }
 
   /**
@@ -31,27 +34,27 @@ export class Repository {
    * the environment, so that neither Git nor a test modifies the repository by accident. Throws
    * UserError.
    */
-  static async open(directory: string): Promise<Repository> {
+  static async open(directory: string, purpose = "bisect"): Promise<Repository> {
     const found = await git(directory, ["rev-parse", "--show-toplevel", "--absolute-git-dir"]);
     if (found.code === "ENOENT")
-      throw new UserError("bisect needs Git: install it, or add it to PATH", exitCodes.notLoaded);
+      throw new UserError(`${purpose} needs Git: install it, or add it to PATH`, exitCodes.notLoaded);
     if (found.failed)
-      throw new UserError(`bisect: '${directory}' is not in a Git repository: ${found.stderr}`);
+      throw new UserError(`${purpose}: '${directory}' is not in a Git repository: ${found.stderr}`);
     for (const name of Object.keys(await withoutRepository())) delete process.env[name];
     const [root, gitDirectory] = found.stdout.split("\n");
-    return new Repository(root!, gitDirectory!);
+    return new Repository(root!, gitDirectory!, purpose);
   }
 
   /** Runs Git on the repository. Ctrl-C does not interrupt it: its process is detached. */
   git(...args: readonly string[]) {
-    return git(this.root, ["--git-dir", this.#gitDirectory, ...args], { detached: true });
+    return git(this.root, ["--git-dir", this.gitDirectory, ...args], { detached: true });
   }
 
   /** Returns the full hash of a commit. Throws UserError if it does not exist. */
   async commit(name: string): Promise<string> {
     const { stdout, failed } = await this.git("rev-parse", "--verify", `${name}^{commit}`);
     if (!failed) return stdout;
-    throw new UserError(`bisect: there is no commit '${name}'${await this.#adviceIfShallow()}`);
+    throw new UserError(`${this.purpose}: there is no commit '${name}'${await this.#adviceIfShallow()}`);
   }
 
   /** Returns the newest common ancestors of two commits. Throws UserError if there is none. */

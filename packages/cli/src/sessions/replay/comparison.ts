@@ -89,18 +89,22 @@ export function sameCauses({ cause }: LogHeader, { failure }: RunResult): readon
   });
 }
 
+export function hasOtherCode({ sourceHash }: LogHeader, origin: TestedVersion): boolean {
+  return !!sourceHash && sourceHash !== (origin.sourceHash ?? origin.codeHash);
+}
+
 /** Returns what is known to have changed since the log was written. */
 export function reasonsToDiffer(
   header: LogHeader,
   result: RunResult,
   origin: TestedVersion,
 ): readonly string[] {
-  const { sourceHash, options, version = ownVersion() } = header;
+  const { options, version = ownVersion() } = header;
   const hasNewVersion = !isExternal(options) && version !== ownVersion();
   // Another version may bundle the same TypeScript differently.
   const change = hasNewVersion ? "the code may have changed" : "the code has changed";
   return [
-    ...(sourceHash && sourceHash !== (origin.sourceHash ?? origin.codeHash) ? [change] : []),
+    ...(hasOtherCode(header, origin) ? [change] : []),
     ...(hasNewVersion ? [`the log is from raft-stress ${version}`] : []),
     ...simulationDifferences(header, result, origin.simulation),
   ];

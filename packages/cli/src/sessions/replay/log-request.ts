@@ -1,4 +1,5 @@
 // Turns a log into the request that repeats its run.
+import { commitCopy } from "../../terminal/commit-copy.ts";
 import { statSync } from "node:fs";
 import { normalize, relative } from "node:path";
 import { patternFor } from "../../jobs/select.ts";
@@ -83,7 +84,7 @@ export async function logRequest(
   const reasons = changed.map((name) => `${flagOf(name)} differs`);
   return {
     patterns: [catalogue ? patternFor(header.test, catalogue) : header.test],
-    options,
+    options: withTestedPaths(options),
     given,
     notices: [
       ...notices,
@@ -106,6 +107,14 @@ export async function logRequest(
       return isOnlyPass && !compareWithLog(header, result, origin).isSameRun ? otherRun : undefined;
     },
   };
+}
+
+/** With --commit, a command that names the checkout must not run or build the code there. */
+function withTestedPaths(options: Options): Options {
+  const copy = commitCopy();
+  if (copy === undefined) return options;
+  const { exec, before } = options;
+  return { ...options, exec: exec && copy.redirect(exec), before: before && copy.redirect(before) };
 }
 
 const otherRun = "One run that is not the log's own does not show that the failure is fixed";

@@ -1,5 +1,7 @@
 // Finds the files that a log names. The log may be from another checkout or machine.
 
+import { commitCopy, testedPath } from "../../terminal/commit-copy.ts";
+import { codePath } from "../../results/log-commits.ts";
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import type { LogHeader } from "../../results/log-file.ts";
@@ -20,7 +22,7 @@ export interface LogPaths {
  */
 export function logPaths(header: LogHeader, log: string | undefined, isKept = false): LogPaths {
   const { directory, directoryInCheckout } = header;
-  const cwd = process.cwd();
+  const cwd = commitCopy()?.userDirectory ?? process.cwd();
   const depth = directoryInCheckout === "." ? 0 : directoryInCheckout?.split("/").length;
   const loggedRoot = resolve(directory, "../".repeat(depth ?? 0));
   const [current, storedIn] = [checkoutOf(cwd), log && checkoutOf(dirname(log))];
@@ -40,22 +42,29 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
     // As a last resort, the leading directories are removed one by one.
     const parts = original.split(/[\\/]/);
     const suffixes = parts.map((_, start) => join(checkout ?? cwd, ...parts.slice(start)));
-    const local = [...(isExact || !checkout ? mapped : []), resolve(path), ...suffixes];
+    const local = [...(isExact || !checkout ? mapped : []), resolve(cwd, path), ...suffixes];
     const isInPlace = checkout
       ? isBelow(directory, checkout)
       : isBelow(isKept ? cwd : (log ?? cwd), loggedRoot);
     const hasMoved = prefersLocal && (isExact || !isInPlace);
-    return (hasMoved ? [...local, original] : [original, ...local]).find(isValid) ?? original;
+    const candidates = hasMoved ? [...local, original] : [original, ...local];
+    return candidates.find((each) => isValid(testedPath(each))) ?? original;
   };
-  const shown = (path: string) => relative(cwd, path) || ".";
+  const shown = (path: string) => relative(".", testedPath(path)) || ".";
   // No file identifies a command's directory, so it changes only if that is certain or necessary.
   const mayMove = checkout !== undefined && depth !== undefined;
   const stays = existsSync(directory) && !mayMove && (!isKept || isBelow(cwd, directory));
   return {
     file: (path) => shown(find(path, existsSync)),
     goPackage: (path) => shown(find(path, hasGoFiles)),
-    workingDirectory: stays ? directory : mayMove ? find(".", existsSync) : cwd,
+    workingDirectory: testedPath(stays ? directory : mayMove ? find(".", existsSync) : cwd),
   };
+}
+
+/** Returns the root of the checkout whose code a replay tests, even if that code is deleted. */
+export function testedCheckout(header: LogHeader, log: string): string | undefined {
+  const path = logPaths(header, log).file(codePath(header.options) ?? ".");
+  return checkoutOf(path) ?? checkoutOf(".") ?? checkoutOf(dirname(log));
 }
 
 /** If the package of a log is gone, returns where it is now. Throws UserError if it is nowhere. */

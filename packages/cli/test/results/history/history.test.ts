@@ -203,7 +203,7 @@ it("--history exits with status 6 for a new cause, and `history` shows it", asyn
 it("says how many accepted failures a rate does not include", async () => {
   const cwd = newDirectory();
   appendHistory(join(cwd, "nights"), [night(1, { failed: 1, accepted: 5 })]);
-  expect((await start(["history", "nights"], { cwd })).stdout).toContain(", without 5 accepted");
+  expect((await start(["history", "nights"], { cwd })).stdout).toContain(" (5 accepted)");
 });
 
 it("rejects a file that cannot be written before anything runs", async () => {

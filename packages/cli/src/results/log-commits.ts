@@ -1,0 +1,70 @@
+// Finds the commit for the header of a log. Git is asked only when the first log is written, so a
+// command that passes starts no process for it.
+import { statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { Options } from "../options/table.ts";
+import { checkoutOf, isBelow } from "../terminal/checkout.ts";
+import { commitCopy } from "../terminal/commit-copy.ts";
+import { askGit } from "../terminal/git.ts";
+
+export interface LoggedCommit {
+  readonly hash: string;
+  /** Whether the tested files may have differed from the commit's. */
+  readonly isDirty: boolean;
+}
+
+/** Returns the path whose repository has the tested code; undefined if all of it is built in. */
+export function codePath({ raft, kv, go, tests, exec }: Partial<Options>): string | undefined {
+  return exec === undefined ? (raft ?? kv ?? go ?? tests?.[0]) : ".";
+}
+
+let startMs = Date.now();
+/** A suite of logs may test several repositories. */
+const byPath = new Map<string, LoggedCommit | undefined>();
+
+/** Call this before the tested code is loaded, which --watch does many times. */
+export function resetCommits(nowMs = Date.now()): void {
+  startMs = nowMs;
+  byPath.clear();
+}
+
+  /** The paths in `options` are relative to `directory`. Returns undefined without Git. */
+export function commitForLog(options: Partial<Options>, directory: string): LoggedCommit | undefined {
+    const given = codePath(options);
+    if (given === undefined) return undefined;
+    const path = resolve(directory, given);
+    if (!byPath.has(path))
+      byPath.set(path, findCommit(checkoutOf(path), namedFiles(options, directory)));
+    return byPath.get(path);
+  }
+
+function findCommit(root: string | undefined, files: readonly string[]): LoggedCommit | undefined {
+    if (root === undefined) return undefined;
+    const copy = commitCopy();
+    if (root === copy?.root) return { hash: copy.commit, isDirty: false };
+    const answer = askGit(root, "rev-parse", "HEAD", "--git-path", "logs/HEAD");
+    const [hash, reflog] = answer?.split("\n") ?? [];
+    if (hash === undefined || reflog === undefined) return undefined;
+    const movedMs = statSync(resolve(root, reflog), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (movedMs <= startMs)
+      return { hash, isDirty: hasChanges(root) || hasUntracked(root, files) };
+    // The user has committed, stashed or switched during the runs, so the earlier state is unknown.
+    const atStart = askGit(root, "rev-parse", `HEAD@{${Math.floor(startMs / 1000)}}`);
+    return { hash: atStart ?? hash, isDirty: true };
+}
+
+/** Reports whether tracked files differ from HEAD. */
+export function hasChanges(root: string): boolean {
+  return askGit(root, "status", "--porcelain", "--untracked-files=no") !== "";
+}
+
+/** Only these count if they are untracked, because logs and other output usually are. */
+function namedFiles({ raft, kv, go, tests = [] }: Partial<Options>, directory: string) {
+  const names = [raft, kv, go && join(go, "*.go"), ...tests];
+  return names.flatMap((name) => (name ? resolve(directory, name) : []));
+}
+
+function hasUntracked(root: string, files: readonly string[]): boolean {
+  const patterns = files.filter((file) => isBelow(file, root)).map((file) => `:(glob)${file}`);
+  return patterns.length > 0 && Boolean(askGit(root, "ls-files", "--others", "--", ...patterns));
+}
