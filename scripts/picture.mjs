@@ -19,8 +19,6 @@ const browser = await chromium.launch({ executablePath });
 const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
 await page.goto(pathToFileURL(join(root, logs, "report.html")).href);
 await page.locator(".diagram").waitFor();
-// The key event before the failure has the faulty line.
-await page.keyboard.press("p");
 // The lists are scrolled in later frames.
 await page.waitForTimeout(500);
 await page.screenshot({ path: join(root, "docs", "report.png") });

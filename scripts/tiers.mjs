@@ -17,7 +17,7 @@ export const ciFiles = [
   // They start many commands.
   "cli/test/{clone,install,released,api/installed,api/stopping}",
   "cli/test/results/rules-and-exceptions",
-  "cli/test/commands/{accept,init,kept-logs,merge,printed-commands,replay-settings}",
+  "cli/test/commands/{accept,at-commit,init,kept-logs,merge,printed-commands,replay-settings}",
   "cli/test/options/{effects,skip-invariants}",
   "cli/test/results/{accepted/earlier-versions,full-disk,history/history}",
   "cli/test/{reports/panel,running/conclusion,terminal/interrupt,transcripts/transcripts}",

@@ -84,10 +84,14 @@ jobs:
           key: raft-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: raft-
       - name: merge
-        run: node_modules/.bin/raft-stress merge shards/* --history history.jsonl --junit junit.xml
+        run: >-
+          node_modules/.bin/raft-stress merge shards/* --history history.jsonl --junit junit.xml -o all
       - uses: actions/upload-artifact@v7
         if: always()
         with: { name: junit, path: junit.xml, overwrite: true }
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with: { name: report, path: all/report.html, if-no-files-found: ignore, overwrite: true }
       - uses: actions/cache/save@v6
         if: always()
         with:

@@ -131,10 +131,13 @@ jobs:
           key: history-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: history-
       - name: merge
-        run: raft-stress merge shards/* --history history.jsonl --junit junit.xml
+        run: raft-stress merge shards/* --history history.jsonl --junit junit.xml -o all
       - uses: actions/upload-artifact@v7
         if: always()
         with: { name: junit, path: junit.xml, overwrite: true }
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with: { name: report, path: all/report.html, if-no-files-found: ignore, overwrite: true }
       - uses: actions/cache/save@v6
         if: always()
         with:

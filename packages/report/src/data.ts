@@ -81,8 +81,8 @@ export interface CauseReport {
   readonly tests: readonly TestRow[];
   /** The events that led to the failure, oldest first. */
   readonly keyEvents: readonly (Explanation["steps"][number] & { readonly source?: string })[];
-  /** The position of the key event that is selected at first, if it is not the usual one. */
-  readonly opensAt?: number;
+  /** The event with which the `next` command begins, and its line if it names one. */
+  readonly opensAt?: { readonly event: number; readonly place?: string };
   /** Command lines to copy. */
   readonly commands: readonly { readonly label: string; readonly line: string }[];
   /** The recorded run that has the key events. */
@@ -101,6 +101,8 @@ export interface RunData extends Partial<Timeline> {
   readonly entries: Timeline["entries"];
   /** By key event, the lines that ran in its calls. */
   readonly code?: Readonly<Record<number, readonly RanLine[]>>;
+  /** By key event, the lines of getters, each with the line that used its value. */
+  readonly getters?: Readonly<Record<number, Readonly<Record<string, string>>>>;
   /** The files that `stacks` and `code` name. */
   readonly sources?: Readonly<Record<string, string>>;
 }
@@ -111,4 +113,3 @@ export type PackedRun = Omit<RunData, "entries"> & { readonly packed: string };
 export type PageCause = Omit<CauseReport, "run"> & { readonly run?: PackedRun };
 
 export type PageData = Omit<ReportData, "causes"> & { readonly causes: readonly PageCause[] };
-

@@ -1,10 +1,12 @@
 // The page on a laptop: the room of its panes, the keyboard, and accessibility.
+
 import { TimelineBuilder, wholeRun } from "@raft-stress/harness/timeline";
 import axe from "axe-core";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../scripts/time-limits.mjs";
+import type { CauseReport } from "../src/data.ts";
 import { renderReport } from "../src/index.ts";
 
 const markup = "<img src=x onerror=alert(1)>";
@@ -46,7 +48,7 @@ function runOf(count: number, file: string) {
   return { ...builder.result(), servers: count, sources: { [file]: source }, code: { 3: ran } };
 }
 
-function reportOf(servers: number, file: string): string {
+function reportOf(servers: number, file: string, more: Partial<CauseReport>): string {
   const tests = [{ test: "TestVote", failed: 1, total: 2 }];
   const keyEvents = [{ event: 3, atMs: 3, text: "the term is raised", isCause: true }];
   const commands = [{ label: "replay", line: "raft-stress replay TestVote.log" }];
@@ -62,7 +64,7 @@ function reportOf(servers: number, file: string): string {
       { test: "TestVote", commits: [{ commit: "3f2a1b0", at: "2026", failed: 1, total: 2 }] },
     ],
     causes: [
-      { ...cause, sentence: "with a run", run: runOf(servers, file) },
+      { ...cause, sentence: "with a run", run: runOf(servers, file), ...more },
       { ...cause, sentence: "only output", output: "--- FAIL" },
     ],
   });
@@ -75,7 +77,11 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
   });
   afterAll(() => browser?.close());
 
-  async function open(servers = 7, file = "raft.go"): Promise<Page> {
+  async function open(
+    servers = 7,
+    file = "raft.go",
+    more: Partial<CauseReport> = {},
+  ): Promise<Page> {
     const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
     const errors: Error[] = [];
     onTestFinished(async () => {
@@ -84,7 +90,7 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
     });
     page.setDefaultTimeout(waitLimitMs);
     page.on("pageerror", (error) => errors.push(error));
-    await page.setContent(reportOf(servers, file));
+    await page.setContent(reportOf(servers, file, more));
     await page.locator(".code .current").waitFor();
     return page;
   }
@@ -102,7 +108,7 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
       ({ top, bottom }) => top >= code.y && bottom <= code.y + code.height,
     );
     expect(visible.length).toBeGreaterThanOrEqual(20);
-    for (const name of ["Failure", "Source", "Diagram", "Events", "Logs", "Fields"]) {
+    for (const name of ["Failure", "Source", "Diagram", "Details"]) {
       const { y, height } = await boxOf(page, name);
       expect(height, name).toBeGreaterThan(120);
       expect(y + height, name).toBeLessThanOrEqual(768);
@@ -125,6 +131,7 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
   it("cuts no term or role in a narrow pane, and shows what is selected whole", async () => {
     const page = await open();
     await page.getByRole("separator", { name: "Width of the left side" }).press("End");
+    await page.getByRole("tab", { name: "Fields" }).click();
     const cellsOf = (name: string) => page.locator(`tr:has(th[title="Raft.${name}"]) td button`);
     const areCut = (name: string) =>
       cellsOf(name).evaluateAll((all) => all.map((cell) => cell.scrollWidth > cell.clientWidth));
@@ -137,9 +144,56 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
     await expect.poll(selection).toContain(`Raft.command of S6 at #3: "${longText}"`);
   });
 
+  it("shows 16 key events and the commands at once, however many facts there are", async () => {
+    const keyEvents = Array.from({ length: 16 }, (_, i) => ({ event: 3, atMs: 3, text: `${i}` }));
+    const commands = ["next", "replay", "log"].map((label) => ({ label, line: longText }));
+    const facts = Array.from({ length: 40 }, (_, i) => `fact ${i}`);
+    const page = await open(7, "raft.go", { keyEvents, commands, facts });
+    const areVisible = await page.locator(".key-events li, .commands dd").evaluateAll((all) =>
+      all.map((row) => {
+        const { x, top, bottom } = row.getBoundingClientRect();
+        const isAt = (y: number) => row.contains(row.ownerDocument.elementFromPoint(x + 9, y));
+        return isAt(top + 2) && isAt(bottom - 2);
+      }),
+    );
+    expect(areVisible).toEqual(Array(19).fill(true));
+  });
+
+  it.each([
+    { opensAt: { event: 3 }, line: "10" },
+    { opensAt: { event: 3, place: "raft.go:20" }, line: "20" },
+    // A line of a getter, and an event that is no key event.
+    { opensAt: { event: 3, place: "raft.go:30" }, line: "38" },
+    { opensAt: { event: 2 }, line: "40" },
+  ])("opens at line $line for $opensAt", async ({ opensAt, line }) => {
+    const step = { event: 3, atMs: 3, text: "" };
+    const placed = [10, 20, 30].map((at) => ({ ...step, place: `raft.go:${at}` }));
+    const keyEvents = [...placed, { ...step, event: 4, place: "raft.go:50" }];
+    const run = { ...runOf(3, "raft.go"), getters: { 3: { "raft.go:30": "raft.go:38" } } };
+    const page = await open(3, "raft.go", { keyEvents, opensAt, run });
+    expect(await page.locator(".code .current").getAttribute("data-line")).toBe(line);
+    expect(await page.locator(".selection").textContent()).toContain(`#${opensAt.event} `);
+  });
+
+  it("switches tabs and searches with the keyboard", async () => {
+    const page = await open();
+    const panel = () => page.getByRole("tabpanel").getAttribute("aria-label");
+    await page.getByRole("separator", { name: "Height of the source" }).focus();
+    const titles = { Tab: "Events", ArrowLeft: "Logs", Home: "Events", ArrowRight: "Fields" };
+    for (const [key, title] of Object.entries(titles)) {
+      await page.keyboard.press(key);
+      await expect.poll(panel).toBe(title);
+      expect(await page.locator(":focus").textContent()).toBe(title);
+    }
+    await page.keyboard.type("/FAIL\nj");
+    await expect.poll(panel).toBe("Events");
+    expect(await page.getByLabel("search events").inputValue()).toBe("FAIL");
+    await expect.poll(() => page.locator(".selection").textContent()).toContain("it fails");
+  });
+
   it("moves a border with the keyboard and the mouse", async () => {
     const page = await open();
-    const width = async () => (await boxOf(page, "Source")).width;
+    const width = async () => (await boxOf(page, "Failure")).width;
     const initial = await width();
     const border = page.getByRole("separator", { name: "Width of the left side" });
     await border.press("ArrowRight");
@@ -155,7 +209,7 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
 
   it("gives the room of a collapsed pane to others, also after another cause", async () => {
     const page = await open();
-    const height = async () => (await boxOf(page, "Fields")).height;
+    const height = async () => (await boxOf(page, "Failure")).height;
     const initial = await height();
     await page.getByRole("button", { name: "Diagram" }).press("Enter");
     await page.locator("nav").getByText("only output").click();
@@ -168,7 +222,8 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
   it("shows only the test in a run without servers", async () => {
     const page = await open(0);
     const textsOf = (selector: string) => page.locator(selector).allTextContents();
-    expect(await textsOf("h3")).toEqual(["Source", "Failure", "Diagram", "Events", "Fields"]);
+    expect(await textsOf("h3")).toEqual(["Failure", "Diagram", "Source"]);
+    expect(await textsOf("[role=tab]")).toEqual(["Events", "Fields"]);
     expect(await textsOf(".name:not(.key)")).toEqual(["test"]);
     expect(await textsOf(".fields .changed")).toEqual(["123457"]);
     expect(await textsOf(".legend, [aria-pressed]")).toEqual([]);

@@ -365,6 +365,7 @@ describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
 
   it("goes from a value to its write and the caller, with the keyboard", async () => {
     const page = await openLab();
+    await page.getByRole("tab", { name: "Fields" }).press("Enter");
     const changed = page.locator(".fields tr:has(.changed) th");
     expect(await changed.allTextContents()).toEqual(["commitIndex"]);
     await page.locator(".fields tr", { hasText: "votedFor" }).getByText("0").press("Enter");

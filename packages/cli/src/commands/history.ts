@@ -1,4 +1,3 @@
-import { returnLine } from "../results/history/returns.ts";
 import { existsSync } from "node:fs";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { changeLine } from "../results/history/changes.ts";
@@ -10,6 +9,7 @@ import {
   type SubjectHistory,
   type TestRates,
 } from "../results/history/rates.ts";
+import { returnLine } from "../results/history/returns.ts";
 import { formatRate } from "../results/statistics.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput, createPaints, type Paints } from "../terminal/output.ts";
@@ -51,9 +51,7 @@ function subjectLines(
     paint.bold(heading.join(" · ")),
     "",
     ...failing.flatMap((test) => [test.test, ...table(test), ""]),
-    ...(clean > 0
-      ? [`${pluralise(clean, "test")} never failed`, ""]
-      : []),
+    ...(clean > 0 ? [`${pluralise(clean, "test")} never failed`, ""] : []),
     ...news.flatMap(({ at, text }) => wrap(`${dateOf(at)}  ${text}`, width).map(paint.red)),
     ...(news.length > 0 ? [""] : []),
   ];

@@ -1,5 +1,3 @@
-import type { FoundShard } from "../reports/merged-page.ts";
-import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
@@ -7,18 +5,15 @@ import { checkReportFiles } from "../options/report-names.ts";
 import { settingsOf } from "../options/scopes.ts";
 import { formatShard, rangesOf } from "../options/shard.ts";
 import { shellWord } from "../options/shell.ts";
+import type { FoundShard } from "../reports/merged-page.ts";
 import { openReportFiles } from "../reports/report-files.ts";
 import { printResults } from "../reports/reporting.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { recordNightlyRun } from "../results/history/changes.ts";
 import { isComparable, type NightlyRun, raceOf, readHistory } from "../results/history/file.ts";
-import {
-  readShard,
-  replaySeed,
-  replayTest,
-  type ShardedCommand,
-} from "../results/runs-record.ts";
+import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
+import { readShard, replaySeed, replayTest, type ShardedCommand } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import { hasFailed, mergeTallies } from "../results/tally.ts";
 import { differingFiles, fileList } from "../results/tested-files.ts";
@@ -75,12 +70,7 @@ export async function run(
   const historyReport =
     options.history === undefined
       ? undefined
-      : recordNightlyRun(
-          options.history,
-night,
-          tally,
-          isIncomplete(unmet) || missing.length > 0,
-        );
+      : recordNightlyRun(options.history, night, tally, isIncomplete(unmet) || missing.length > 0);
   const status = exitStatus(tally, unmet, historyReport);
   for (const line of [...warningLines(tally, "atOnce"), ...warningLines(tally, "afterRuns")])
     output.notify(`raft-stress: ${line}`);
@@ -113,7 +103,13 @@ night,
     const parts = { session, tally, history, replayCommand: ending.replayCommand };
     report = await writeMergedPage(parts, distinct, output.notify);
   }
-  await printResults(tally, { ...ending, report }, shown, files, options.quiet ? undefined : heading);
+  await printResults(
+    tally,
+    { ...ending, report },
+    shown,
+    files,
+    options.quiet ? undefined : heading,
+  );
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
   return status;
 }

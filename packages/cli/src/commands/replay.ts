@@ -1,12 +1,11 @@
-import { createOutput } from "../terminal/output.ts";
-import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
-import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
 import { existsSync, statSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { type ChosenOptions, forSubject, noEffect } from "../options/applicable.ts";
 import type { DebugOptions } from "../options/break-at.ts";
 import { notDebuggable } from "../options/break-at.ts";
 import type { SessionRequest } from "../running/request.ts";
+import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
+import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
 import {
   logRequest,
   oneRun,
@@ -17,6 +16,7 @@ import {
 import { runTests } from "../sessions/run-tests.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { createOutput } from "../terminal/output.ts";
 
 /** Repeats the run of a log or a seed, or runs several logs as a suite. Returns the exit status. */
 export async function run(

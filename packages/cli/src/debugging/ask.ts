@@ -1,10 +1,11 @@
 // Answers a question about a log from replays of its run, or else from the log's own lines.
-import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
+
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { checkReportFiles } from "../options/report-names.ts";
 import type { TraceLine } from "../results/log-file.ts";
 import { openRequest } from "../running/open-session.ts";
+import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
 import { logRequest, readHeader } from "../sessions/replay/log-request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";

@@ -125,7 +125,8 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
     ...size,
     isWanted,
   });
-  if (asked.length === 0) return `the log itself does not have the code of event ${question.code![0]}`;
+  if (asked.length === 0)
+    return `the log itself does not have the code of event ${question.code![0]}`;
   if (timeline.whyNoCode !== undefined) return `the code of event ${asked[0]} is not recorded`;
   if (view.calls.length === 0) return `no line of your code was seen to run in event ${asked[0]}`;
   const sources = readSources();

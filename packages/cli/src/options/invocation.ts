@@ -1,8 +1,8 @@
-import { commitCopy } from "../terminal/commit-copy.ts";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
+import { commitCopy } from "../terminal/commit-copy.ts";
 import { pickOptions, settingsOf } from "./scopes.ts";
 import { shellWord, userShell } from "./shell.ts";
 import type { OptionSpec } from "./spec.ts";

@@ -15,6 +15,7 @@ import type { Cause, FailedRun, TestTally } from "../results/tally.ts";
 import { stoppedByFailures } from "../running/goal.ts";
 import { processors } from "../running/machine-load.ts";
 import type { Investigation } from "../running/reduction.ts";
+import { commitCopy } from "../terminal/commit-copy.ts";
 import { pluralise } from "../terminal/text.ts";
 import { branchLines } from "./branch-lines.ts";
 import type { ClosingOptions } from "./closing.ts";
@@ -71,7 +72,10 @@ export function causeBlock(
   const { job, log, external } = run;
   const bySeed = options.replayCommand(job.test, job.seed);
   const fix = fixCheckText(cause, shown, options, bySeed);
-  const replay = (isBrief && replayByLog(shown)) || proof?.command;
+  // With --commit, only a command that names the log tests the same code.
+  const isInCopy = commitCopy() !== undefined;
+  const showsExact = !isBrief && !isInCopy && userShell() === "posix";
+  const replay = ((isBrief || isInCopy) && replayByLog(shown)) || proof?.command;
   const tail = [
     ...siteLines(shown, width),
     ...stallRemarks(shown).flatMap((text) => labelledLines("stall", text, width)),
@@ -83,7 +87,7 @@ export function causeBlock(
     ...(shown.next ? [`  next:   ${shown.next}`] : []),
     `  replay: ${replay ?? options.replayCommand(job.test, job.seed, log)}`,
     ...(shown.resume && !(isBrief && isProven) ? [`  resume: ${shown.resume}`] : []),
-    ...(external && !isBrief && userShell() === "posix" ? [`  exact:  ${external.command}`] : []),
+    ...(external && showsExact ? [`  exact:  ${external.command}`] : []),
     ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
   ];
   const space = brief.lines - hardWrap(headline, width).length - head.length - tail.length;
@@ -101,7 +105,7 @@ function stateLines({ failure: { state } }: ShownCause, width: number): readonly
 }
 
 /** Returns undefined if the log is not that of the run that the experiments have found. */
-function replayByLog({ run: { log, variation }, failure: { proof } }: ShownCause) {
+export function replayByLog({ run: { log, variation }, failure: { proof } }: ShownCause) {
   if (log === undefined || (proof?.rate !== undefined && variation === undefined)) return undefined;
   const runs = runsToConfirm(proof?.rate);
   return replayOfLog(log) + (runs > 1 ? ` -n ${runs}` : "");

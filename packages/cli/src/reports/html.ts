@@ -12,8 +12,8 @@ import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
-import { branchesForPage, opensAtBranch } from "./branch-lines.ts";
-import { notesOf, otherRunTexts, sameFailureTexts, sizeText } from "./cause-block.ts";
+import { branchesForPage } from "./branch-lines.ts";
+import { notesOf, otherRunTexts, replayByLog, sameFailureTexts, sizeText } from "./cause-block.ts";
 import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
 import { remarks } from "./remarks.ts";
@@ -26,7 +26,7 @@ export interface ReportParts {
   readonly investigations: Investigations;
   /** The directory of the logs. */
   readonly directory: string;
-  replayCommand(test: string, seed: string, log?: string): string;
+  replayCommand(test: string, seed: string): string;
   /** Failure rates over commits; only with --history. */
   readonly history: readonly TestRates[] | undefined;
 }
@@ -118,7 +118,6 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const { state } = failure;
   for (const added of [...branches.events, ...(state?.steps.toReversed() ?? [])])
     keyEvents.splice(keyEvents.findLastIndex(({ event }) => event < added.event) + 1, 0, added);
-  const opening = opensAtBranch(failure) ? branches.events[0] : state?.steps.at(-1);
   return {
     key: cause.key,
     ...(isInLibrary && { title: headline }),
@@ -153,14 +152,17 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       total: tally.total,
     })),
     keyEvents,
-    ...(opening && { opensAt: keyEvents.indexOf(opening) }),
+    ...(shown.firstAsked && { opensAt: shown.firstAsked }),
     commands: [
+      ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       {
         label: "replay",
-        line: proof?.command ?? parts.replayCommand(job.test, found?.run.job.seed ?? job.seed, found?.log ?? path),
+        line:
+          replayByLog(shown) ??
+          proof?.command ??
+          parts.replayCommand(job.test, found?.run.job.seed ?? job.seed),
       },
       ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
-      ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       ...log,
     ],
     ...(recorded && { run: recorded }),

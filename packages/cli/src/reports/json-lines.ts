@@ -1,10 +1,10 @@
-import { returnLine } from "../results/history/returns.ts";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
 import { declaredSkips, unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import { changeLine, type HistoryReport } from "../results/history/changes.ts";
+import { returnLine } from "../results/history/returns.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import { assertionSummary } from "../results/qualifications/assertions.ts";
 import { coveredSummary } from "../results/qualifications/covered.ts";

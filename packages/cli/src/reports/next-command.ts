@@ -15,22 +15,44 @@ type ShownBranch = PinnedLine & Pick<SeparatingBranch, "kind">;
 const nearEvents = 5;
 const maxEvents = 3;
 
+/** An event that a question is about, and maybe one of its lines. */
+export interface AskedEvent {
+  readonly event: number;
+  readonly place?: string;
+}
+
+interface Question {
+  readonly options: string;
+  /** Undefined if the question is about the end of the run. */
+  readonly first?: AskedEvent | undefined;
+}
+
 /** Returns undefined for a run that has no timeline, such as a stopped one. */
-export function nextCommand(
+export function nextCommand(...about: Parameters<typeof nextQuestion>) {
+  const [{ log }] = about;
+  const question = nextQuestion(...about);
+  return question && { line: `${logsCommand(log!)} ${question.options}`, first: question.first };
+}
+
+function codeQuestion(asked: readonly AskedEvent[], rest = ""): Question {
+  const words = asked.map(({ event, place }) => (place ? `${event}@${basename(place)}` : event));
+  const list = [...new Set(words)].join() || "end";
+  return { options: `--code ${shellWord(list)}${rest}`, first: asked[0] };
+}
+
+function nextQuestion(
   run: FailedRun,
   failure: RunFailure,
   steps: readonly ShownEvent[],
   separating: readonly SeparatingBranch[] = [],
-) {
+): Question | undefined {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
   const branches = separating.flatMap(({ kind, shown }) => (shown ? { ...shown, kind } : []));
   const writes = stateSteps(failure);
-  if (writes.length > 0)
-    return `${logsCommand(log)} --code ${shellWord(withWrites(writes, branches, failure, steps))}`;
-  if (branches.length > 0)
-    return `${logsCommand(log)} --code ${shellWord(withBranches(branches, failure, steps))}`;
-  if (failure.observed?.isPlainTest) return `${logsCommand(log)} ${plainQuestion(failure, steps)}`;
+  if (writes.length > 0) return codeQuestion(withWrites(writes, branches, failure, steps));
+  if (branches.length > 0) return codeQuestion(withBranches(branches, failure, steps));
+  if (failure.observed?.isPlainTest) return plainQuestion(failure, steps);
   const numbered = steps.filter(({ event }) => event > 0);
   const step = numbered.find(({ isCause }) => isCause) ?? numbered.at(-1);
   const { observed, plan, aspect, explanation } = failure;
@@ -42,17 +64,19 @@ export function nextCommand(
   const hasStalled =
     hasOnlyWaits || (isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation)));
   const racingLine = value === undefined ? racingWrite(failure) : undefined;
-  const events = codeEvents(failure, numbered);
-  const code = (some: readonly number[]) =>
-    `${logsCommand(log)} --code ${shellWord(some.join() || "end")}`;
+  const events = codeList(codeEvents(failure, numbered), []);
   if (hasCode && racingLine === undefined) {
-    if (numbered.some(({ server }) => server !== undefined)) return code(events);
-    if (value !== undefined) return `${code(events.slice(0, 1))} --grep ${shellWord(value)}`;
-    if (failure.server !== undefined && !hasStalled) return code(events);
+    if (numbered.some(({ server }) => server !== undefined)) return codeQuestion(events);
+    if (value !== undefined) return codeQuestion(events.slice(0, 1), ` --grep ${shellWord(value)}`);
+    if (failure.server !== undefined && !hasStalled) return codeQuestion(events);
   }
-  const command = (options: string, servers: readonly string[] = []) =>
-    `${logsCommand(log)} ${options}--around ${step?.event ?? (failure.event || "end")}` +
-    (servers[0] ? ` --servers ${shellWord([...new Set(servers)].sort().join())}` : "");
+  const centre = step?.event ?? failure.event;
+  const command = (options: string, servers: readonly string[] = []) => ({
+    options:
+      `${options}--around ${centre || "end"}` +
+      (servers[0] ? ` --servers ${shellWord([...new Set(servers)].sort().join())}` : ""),
+    first: centre ? { event: centre } : undefined,
+  });
   if ((value ?? racingLine) !== undefined)
     return command(`--grep ${shellWord((value ?? racingLine)!)} `);
   if (hasStalled) return command("--state end ", step?.group ? [`${step.group}/`] : []);
@@ -76,7 +100,7 @@ function withWrites(
   branches: readonly ShownBranch[],
   failure: RunFailure,
   steps: readonly ShownEvent[],
-): string {
+): readonly AskedEvent[] {
   const [last, ...earlier] = writes.map(({ event }) => event);
   const numbered = steps.filter(({ event }) => event > 0);
   const { isPlainTest } = failure.observed ?? {};
@@ -93,7 +117,7 @@ function withBranches(
   branches: readonly ShownBranch[],
   failure: RunFailure,
   steps: readonly ShownEvent[],
-): string {
+): readonly AskedEvent[] {
   const numbered = steps.filter(({ event }) => event > 0);
   const known = failure.observed?.isPlainTest
     ? [...delayEvents(numbered), ...eventsBeside(failure, numbered, branches[0]!)]
@@ -105,14 +129,14 @@ function withBranches(
   return codeList(ordered, [...branches, ...lateStarts(steps)]);
 }
 
-/** Formats events for --code, each with its lines if it has some in `pinned`. */
-function codeList(events: readonly (number | undefined)[], pinned: readonly PinnedLine[]): string {
-  const wordsFor = (event: number | undefined) => {
+/** Returns the events for --code, each with its lines if it has some in `pinned`. */
+function codeList(events: readonly (number | undefined)[], pinned: readonly PinnedLine[]) {
+  const withLines = (event: number): readonly AskedEvent[] => {
     const lines = pinned.filter((each) => each.event === event);
-    return lines.length > 0 ? lines.map(({ place }) => `${event}@${basename(place)}`) : `${event}`;
+    return lines.length > 0 ? lines : [{ event }];
   };
-  const words = [...new Set(events)].slice(0, maxEvents).flatMap(wordsFor);
-  return [...new Set(words)].join();
+  const distinct = [...new Set(events)].filter((event) => event !== undefined);
+  return distinct.slice(0, maxEvents).flatMap(withLines);
 }
 
 function lateStarts(steps: readonly ShownEvent[]): readonly PinnedLine[] {
@@ -142,14 +166,15 @@ function latestEvents(steps: readonly ShownEvent[]): readonly number[] {
 }
 
 /** A plain Go test has no explanation, so its question is about the moment of the failure. */
-function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEvent[]): string {
+function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEvent[]): Question {
   const write = sites.find(({ role }) => role === "write");
-  if (kind === "race" && write !== undefined) return `--code end --grep ${shellWord(write.place)}`;
+  if (kind === "race" && write !== undefined)
+    return codeQuestion([], ` --grep ${shellWord(write.place)}`);
   const close = sites.find(({ role, source }) => role === "closed" && source?.startsWith("close("));
-  if (close !== undefined) return `--code end --grep ${shellWord(close.place)}`;
+  if (close !== undefined) return codeQuestion([], ` --grep ${shellWord(close.place)}`);
   const asked = codeList([...delayEvents(steps), ...latestEvents(steps)], lateStarts(steps));
-  const code = asked || (kind === "failed" || kind === "panic" ? "end" : undefined);
-  return code === undefined ? "--state end" : `--code ${shellWord(code)} --state end`;
+  const hasCode = asked.length > 0 || kind === "failed" || kind === "panic";
+  return hasCode ? codeQuestion(asked, " --state end") : { options: "--state end" };
 }
 
 /** Returns the events that decided a failure, then its last one, and then those that led to it. */

@@ -4,6 +4,7 @@ import type { ShownEvent } from "@raft-stress/harness";
 import {
   codeView,
   excerptOf,
+  getterUses,
   type Scope,
   select,
   splitPlace,
@@ -31,6 +32,8 @@ const maxCodeLines = 200;
 const stepsOf = ({ run: { failure }, pinned = [] }: Investigation) => [
   ...(failure?.explanation?.steps ?? failure?.evidence ?? []),
   ...(failure?.state?.steps ?? []),
+  // The page may open at this event, although no report lists it.
+  ...(failure?.observed?.decidingEvents ?? []).slice(0, 1).map((event) => ({ event })),
   ...pinned,
 ];
 
@@ -48,6 +51,17 @@ function codeOf(timeline: Timeline, events: readonly number[]): NonNullable<RunD
       ({ rows }) => rows,
     );
   return Object.fromEntries([...new Set(events)].map((event) => [event, rowsOf(event)]));
+}
+
+/** Keeps what the page needs. The getters must be found while the timeline has its steps. */
+function forPage(
+  timeline: Timeline,
+  scope: Scope,
+  events: readonly number[],
+): Timeline & Pick<RunData, "getters"> {
+  const usesAt = (event: number) => getterUses(timeline, event - codeMargin.before, event);
+  const getters = Object.fromEntries([...new Set(events)].map((event) => [event, usesAt(event)]));
+  return { ...excerptOf(timeline, scope), getters };
 }
 
 /** Of a long run, the page has the first election and what surrounds the key events and the end. */
@@ -103,7 +117,7 @@ export async function withTimeline(
     return timeline !== undefined && hasSameHashes(run, recording)
       ? {
           ...found,
-          timeline: excerptOf(timeline, scope),
+          timeline: forPage(timeline, scope, keyEventsOf(found)),
           code: codeOf(withPinnedLines(timeline, found.pinned ?? []), keyEventsOf(found)),
         }
       : { ...found, whyNoTimeline: "the recording was another run" };

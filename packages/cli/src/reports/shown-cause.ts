@@ -16,7 +16,7 @@ import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import type { Investigation, Investigations } from "../running/reduction.ts";
 import { rewordCause } from "./cause-wording.ts";
-import { nextCommand } from "./next-command.ts";
+import { type AskedEvent, nextCommand } from "./next-command.ts";
 
 export interface ShownCause {
   /** The run that represents the cause. */
@@ -42,6 +42,8 @@ export interface ShownCause {
   readonly resume: string | undefined;
   /** The command that shows more of the run, if it has a timeline. */
   readonly next: string | undefined;
+  /** The event with which that command begins; undefined for the end of the run. */
+  readonly firstAsked: AskedEvent | undefined;
 }
 
 interface Context {
@@ -84,6 +86,7 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const hasBranch = comparison !== undefined && comparison.branches.length > 0;
   const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
   const usefulSites = hasBranch ? sites.filter(({ wait = "" }) => !mayBeIdle(wait)) : sites;
+  const next = clock === "real" ? undefined : nextFor(page, cause, { run, failure, steps });
   return {
     run,
     failure,
@@ -97,7 +100,8 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     comparison,
     hasBranch,
     resume: search ?? (failure.explanation ? undefined : comparison?.resume),
-    next: clock === "real" ? undefined : nextFor(page, cause, { run, failure, steps }),
+    next: next?.line,
+    firstAsked: next?.first,
   };
 }
 
@@ -106,7 +110,7 @@ function nextFor(
   page: Investigation["page"],
   { text, shortest }: Cause,
   shown: Pick<ShownCause, "run" | "failure" | "steps">,
-): string | undefined {
+) {
   const branches = shortest.comparison?.branches;
   if (page === undefined) return nextCommand(shown.run, shown.failure, shown.steps, branches);
   const run = failedRun(page.run, page.otherLog ?? shown.run.log);

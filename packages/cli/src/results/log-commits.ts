@@ -28,29 +28,31 @@ export function resetCommits(nowMs = Date.now()): void {
   byPath.clear();
 }
 
-  /** The paths in `options` are relative to `directory`. Returns undefined without Git. */
-export function commitForLog(options: Partial<Options>, directory: string): LoggedCommit | undefined {
-    const given = codePath(options);
-    if (given === undefined) return undefined;
-    const path = resolve(directory, given);
-    if (!byPath.has(path))
-      byPath.set(path, findCommit(checkoutOf(path), namedFiles(options, directory)));
-    return byPath.get(path);
-  }
+/** The paths in `options` are relative to `directory`. Returns undefined without Git. */
+export function commitForLog(
+  options: Partial<Options>,
+  directory: string,
+): LoggedCommit | undefined {
+  const given = codePath(options);
+  if (given === undefined) return undefined;
+  const path = resolve(directory, given);
+  if (!byPath.has(path))
+    byPath.set(path, findCommit(checkoutOf(path), namedFiles(options, directory)));
+  return byPath.get(path);
+}
 
 function findCommit(root: string | undefined, files: readonly string[]): LoggedCommit | undefined {
-    if (root === undefined) return undefined;
-    const copy = commitCopy();
-    if (root === copy?.root) return { hash: copy.commit, isDirty: false };
-    const answer = askGit(root, "rev-parse", "HEAD", "--git-path", "logs/HEAD");
-    const [hash, reflog] = answer?.split("\n") ?? [];
-    if (hash === undefined || reflog === undefined) return undefined;
-    const movedMs = statSync(resolve(root, reflog), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    if (movedMs <= startMs)
-      return { hash, isDirty: hasChanges(root) || hasUntracked(root, files) };
-    // The user has committed, stashed or switched during the runs, so the earlier state is unknown.
-    const atStart = askGit(root, "rev-parse", `HEAD@{${Math.floor(startMs / 1000)}}`);
-    return { hash: atStart ?? hash, isDirty: true };
+  if (root === undefined) return undefined;
+  const copy = commitCopy();
+  if (root === copy?.root) return { hash: copy.commit, isDirty: false };
+  const answer = askGit(root, "rev-parse", "HEAD", "--git-path", "logs/HEAD");
+  const [hash, reflog] = answer?.split("\n") ?? [];
+  if (hash === undefined || reflog === undefined) return undefined;
+  const movedMs = statSync(resolve(root, reflog), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (movedMs <= startMs) return { hash, isDirty: hasChanges(root) || hasUntracked(root, files) };
+  // The user has committed, stashed or switched during the runs, so the earlier state is unknown.
+  const atStart = askGit(root, "rev-parse", `HEAD@{${Math.floor(startMs / 1000)}}`);
+  return { hash: atStart ?? hash, isDirty: true };
 }
 
 /** Reports whether tracked files differ from HEAD. */

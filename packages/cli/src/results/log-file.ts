@@ -1,5 +1,3 @@
-import { commitForLog, type LoggedCommit } from "./log-commits.ts";
-import { withUserPaths } from "../terminal/commit-copy.ts";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { SimulationIdentity } from "@raft-stress/go";
@@ -9,8 +7,10 @@ import { namesWithRole, pickOptions, settingRoles } from "../options/scopes.ts";
 import { shellWord } from "../options/shell.ts";
 import { isExternal, type Options, optionTable } from "../options/table.ts";
 import { pathInCheckout } from "../terminal/checkout.ts";
+import { withUserPaths } from "../terminal/commit-copy.ts";
 import { replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
+import { commitForLog, type LoggedCommit } from "./log-commits.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** Identifies the tested code in the header of a log. */

@@ -1,4 +1,3 @@
-import { resetCommits } from "../results/log-commits.ts";
 import { resolve } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
@@ -9,6 +8,7 @@ import { isAdversarial, variationOf } from "../options/table.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import { Facts } from "../results/facts.ts";
+import { resetCommits } from "../results/log-commits.ts";
 import { checkWritable } from "../results/log-store.ts";
 import { checkoutOf, isBelow } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";

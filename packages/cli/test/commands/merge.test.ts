@@ -1,7 +1,9 @@
 import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parsePage } from "@raft-stress/report";
 import { beforeAll, describe, expect, it } from "vitest";
 import { fixtures, newDirectory, runLines, start } from "../support/command.ts";
+import { nodeScript } from "../support/portable.ts";
 import { fileOf } from "../support/rafts.ts";
 
 describe("merge", () => {
@@ -35,7 +37,9 @@ describe("merge", () => {
     expect(["1.json", "2.json", "3.json"].flatMap(runsIn).toSorted()).toEqual(
       runsIn("whole.json").toSorted(),
     );
-    const merged = await start(["merge", "3", "1", "2", "--junit", "junit.xml"], { cwd });
+    const merged = await start(["merge", "3", "1", "2", "--junit", "junit.xml", "--no-report"], {
+      cwd,
+    });
     expect(merged.stderr).toBe("");
     expect(merged.exitCode).toBe(1);
     expect(results(merged.stdout)).toEqual(results(whole.stdout));
@@ -101,5 +105,43 @@ describe("merge", () => {
     expect((await start(["merge", "whole"], { cwd })).stderr).toBe(
       "raft-stress: merge: 'whole' does not contain the results of a --shard command",
     );
+  });
+});
+
+describe("the page of merge", () => {
+  /** Merges two shards in a directory that has neither their code nor their names. */
+  async function merged(args: readonly string[], ...options: string[]) {
+    const ci = newDirectory();
+    const cwd = newDirectory();
+    for (const name of ["1", "2"]) {
+      await start([...args, "--seed", "5", "--shard", `${name}/2`, "-o", name], { cwd: ci });
+      cpSync(join(ci, name), join(cwd, `got-${name}`), { recursive: true });
+    }
+    const { stdout } = await start(["merge", "got-1", "got-2", ...options], { cwd });
+    const path = /^Report: (.*)/m.exec(stdout)![1]!;
+    return { cwd, path, ...parsePage(readFileSync(join(cwd, path), "utf8")) };
+  }
+
+  it("has a shard's recording, with the counts of all shards and local commands", async () => {
+    const args = ["TestReElection2A", "-n", "8", "--raft", fixtures.sometimesDeaf];
+    const { cwd, causes } = await merged(args);
+    expect(causes).not.toEqual([]);
+    for (const { run, tests, commands, opensAt } of causes) {
+      const lines = Object.fromEntries(commands.map(({ label, line }) => [label, line]));
+      expect(run).toBeDefined();
+      expect(tests).toMatchObject([{ total: 8 }]);
+      expect(existsSync(join(cwd, lines.log!))).toBe(true);
+      expect(lines.replay).toContain(lines.log);
+      expect(lines.next).toContain(lines.log);
+      expect(lines.next).toMatch(new RegExp(`--(?:code|around) "?${opensAt!.event}\\b`));
+    }
+  });
+
+  it("has the causes of all shards, and does not replace a shard's page", async () => {
+    const exec = nodeScript('throw new Error(["early", "late"][env.RAFT_STRESS_ITERATION])');
+    const { path, causes } = await merged(["--exec", exec, "-n", "2"], "-o", "got-1");
+    expect(path).toBe(join("got-1", "merged-report.html"));
+    const errors = causes.map(({ output }) => /^Error: (\w+)/m.exec(output!)![1]);
+    expect(errors.toSorted()).toEqual(["early", "late"]);
   });
 });

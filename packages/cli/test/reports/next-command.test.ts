@@ -11,7 +11,7 @@ const write = (place: string, source: string) => ({ sites: [{ role: "write", pla
 
 function question(more: Partial<RunFailure>, steps: ShownEvent[] = [], ofRun = {}) {
   const run = { outcome: "fail", length: 99, log: "a.log", ...ofRun } as FailedRun;
-  return nextCommand(run, { cause: "", reason: "", ...more }, steps)?.replace(/.*a\.log /, "");
+  return nextCommand(run, { cause: "", reason: "", ...more }, steps)?.line.replace(/.*a\.log /, "");
 }
 
 it("asks about what the check has observed", () => {
@@ -95,7 +95,7 @@ it("asks for a branch, and for the events of a plain test that it does not repla
   const ask = (kind: string, more: object, places = ["b.go:2"]) => {
     const failure = { observed: { isPlainTest: true }, ...more } as RunFailure;
     const branches = places.map((place) => ({ kind, shown: { event: 7, place } }));
-    return nextCommand(run, failure, steps, branches as never)?.replaceAll(/.* |["']/g, "");
+    return nextCommand(run, failure, steps, branches as never)?.line.replaceAll(/.* |["']/g, "");
   };
   expect(ask("taken", {}, ["b.go:2", "c.go:3"])).toBe("7@b.go:2,7@c.go:3");
   expect(ask("taken", { proof: { type: "slowLines" } })).toBe("7@b.go:2,5");

@@ -4,6 +4,7 @@ export * from "./code-step.ts";
 export * from "./code-view.ts";
 export type { StateDetail } from "./detail.ts";
 export * from "./excerpt.ts";
+export { getterUses } from "./getters.ts";
 export * from "./layout.ts";
 export { firstClient } from "./names.ts";
 export * from "./of-trace.ts";

@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { codeView, notesText, stepAtLine, type TimelineEntry } from "../../src/timeline/index.ts";
+import {
+  codeView,
+  getterUses,
+  notesText,
+  stepAtLine,
+  type TimelineEntry,
+} from "../../src/timeline/index.ts";
 
 /** Writes the entries of a run by hand. All functions are in raft.ts. */
 class Run {
@@ -90,6 +96,20 @@ describe("the code as it ran", () => {
     const run = new Run().enter(1, "receive", 5).run(1, 5).enter(2, "executor", 5, 1).run(2, 5);
     run.enter(3, "requestVote", 20, 2).run(3, 21, 22).leave(3).leave(2).leave(1);
     expect(run.view([1]).calls.map(({ text }) => text)).toEqual(["requestVote()"]);
+  });
+
+  it("leads from getters to their caller, but not from a decision or a write", () => {
+    const run = new Run().enter(1, "handle", 1).run(1, 2).enter(2, "lastTerm", 20, 1).run(2, 21);
+    run.enter(3, "lastIndex", 30, 2).run(3, 31).leave(3, 5).leave(2, 1).run(1, 3);
+    run.enter(4, "isBehind", 40, 1).compare(4, 41, 1, 2).leave(4, true).run(1, 4);
+    run.enter(5, "nextTerm", 50, 1).run(5, 51).set(51, "term", 2, 1).leave(5, 2).leave(1);
+    const windows = [[0, 9]] as const;
+    const { entries, stacks } = run;
+    const timeline = { entries, stacks, hasGroups: false, scope: { windows, code: windows } };
+    expect(getterUses(timeline, 1, 1)).toEqual({
+      "raft.ts:21": "raft.ts:2",
+      "raft.ts:31": "raft.ts:2",
+    });
   });
 
   it("opens every pinned line even without room, and folds the long calls around them", () => {

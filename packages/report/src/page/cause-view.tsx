@@ -17,18 +17,16 @@ interface CauseProps {
 /** Shows a cause of failures: what went wrong, the key events, and the run as a diagram. */
 export function CauseView({ cause, route, goTo }: CauseProps) {
   const { run, keyEvents } = cause;
-  // Without a selected event, select the cause.
-  const [chosen, setChosen] = useState(
-    keyEvents[cause.opensAt ?? -1] ?? keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1),
-  );
+  const [chosen, setChosen] = useState(openingOf(cause));
   const keyEvent = keyEvents.find((it) => it === chosen && it.event === (route.event ?? it.event));
+  const event = route.event ?? keyEvent?.event ?? cause.opensAt?.event;
   const choose = (next: KeyEvent | undefined) => {
     if (next === undefined) return;
     setChosen(next);
     goTo({ event: next.event });
   };
   const offset = (it: KeyEvent, i: number) =>
-    keyEvent ? i - keyEvents.indexOf(keyEvent) : it.event - (route.event ?? 0);
+    keyEvent ? i - keyEvents.indexOf(keyEvent) : it.event - (event ?? 0);
   useKeys({
     n: () => choose(keyEvents.find((it, i) => offset(it, i) > 0)),
     p: () => choose(keyEvents.findLast((it, i) => offset(it, i) < 0)),
@@ -46,7 +44,7 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
           keyEvents={keyEvents}
           keyEvent={keyEvent}
           logsCommand={cause.logsCommand}
-          event={route.event ?? keyEvent?.event}
+          event={event}
           select={(event) => {
             if (typeof event !== "number") return choose(event);
             setChosen(undefined);
@@ -58,32 +56,43 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
   );
 }
 
+/** Of several key events with one number, the first has decided what the others do. */
+function openingOf({ keyEvents, opensAt }: PageCause): KeyEvent | undefined {
+  if (opensAt === undefined) return keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1);
+  const inEvent = keyEvents.filter(({ event }) => event === opensAt.event);
+  const placed = inEvent.filter(({ place }) => place !== undefined);
+  const pinned = placed.find(({ place }) => place === opensAt.place);
+  return pinned ?? inEvent.find(({ isCause }) => isCause) ?? placed[0] ?? inEvent[0];
+}
+
 function Summary({ cause, selected, select }: KeyEventsProps) {
   const counts = cause.tests.map((row) => `${row.test}: ${row.failed} of ${row.total}`);
   return (
-    <div class="summary" {...scrollable}>
-      {cause.whyNoRun && <p class="partial">{cause.whyNoRun}</p>}
-      <p class="faint">{[cause.source ?? [], counts].flat().join(" · ")}</p>
-      {cause.proof !== undefined && (
-        <section class="proof">
-          <p>{cause.proof.sentence}</p>
-          <CodeRows rows={cause.proof.rows} />
-          {cause.proof.withGoTest !== undefined && (
-            <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
-          )}
-        </section>
-      )}
-      {cause.facts.map((fact) => (
-        <p key={fact}>{fact}</p>
-      ))}
-      {cause.timeline !== undefined && <pre {...scrollable}>{cause.timeline.join("\n")}</pre>}
-      <CodeRows rows={cause.sites ?? []} />
-      {cause.plan !== undefined && (
-        <figure class="plan">
-          <figcaption>plan</figcaption>
-          <pre>{cause.plan.join("\n")}</pre>
-        </figure>
-      )}
+    <div class="summary">
+      <div class="facts" {...scrollable}>
+        {cause.whyNoRun && <p class="partial">{cause.whyNoRun}</p>}
+        <p class="faint">{[cause.source ?? [], counts].flat().join(" · ")}</p>
+        {cause.proof !== undefined && (
+          <section class="proof">
+            <p>{cause.proof.sentence}</p>
+            <CodeRows rows={cause.proof.rows} />
+            {cause.proof.withGoTest !== undefined && (
+              <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
+            )}
+          </section>
+        )}
+        {cause.facts.map((fact) => (
+          <p key={fact}>{fact}</p>
+        ))}
+        {cause.timeline !== undefined && <pre {...scrollable}>{cause.timeline.join("\n")}</pre>}
+        <CodeRows rows={cause.sites ?? []} />
+        {cause.plan !== undefined && (
+          <figure class="plan">
+            <figcaption>plan</figcaption>
+            <pre>{cause.plan.join("\n")}</pre>
+          </figure>
+        )}
+      </div>
       <KeyEvents cause={cause} selected={selected} select={select} />
       <Commands commands={cause.commands} />
       {cause.output !== undefined && (
@@ -119,14 +128,10 @@ interface KeyEventsProps {
 
 function KeyEvents({ cause, selected, select }: KeyEventsProps) {
   const list = useRef<HTMLOListElement>(null);
-  const previous = useRef(selected);
-  // At first the pane stays at its top, where the facts are.
   useEffect(() => {
-    const hasChanged = selected !== previous.current;
-    previous.current = selected;
-    const pane = list.current?.parentElement;
+    const pane = list.current;
     const row = list.current?.querySelector<HTMLElement>('[aria-current="true"]');
-    if (!hasChanged || !pane || !row) return;
+    if (!pane || !row) return;
     const minTop = row.offsetTop + row.offsetHeight - pane.clientHeight;
     pane.scrollTop = Math.min(Math.max(pane.scrollTop, minTop), row.offsetTop);
   }, [selected]);

@@ -1,5 +1,7 @@
 import { select, type Timeline } from "@raft-stress/harness/timeline";
+import { useRef } from "preact/hooks";
 import { messageKinds } from "./messages.ts";
+import { useKeys } from "./use-keys.ts";
 
 /** Selects the part of a run that is shown. */
 export interface Filter {
@@ -30,14 +32,36 @@ interface FilterProps {
   setFilter(filter: Filter): void;
 }
 
-export function SearchBox({ filter, setFilter }: FilterProps) {
+interface SearchProps {
+  readonly words: string;
+  /** Shows the events that match. */
+  search(words: string): void;
+}
+
+export function SearchBox({ words, search }: SearchProps) {
+  const input = useRef<HTMLInputElement>(null);
+  useKeys({
+    "/": () => {
+      search(words);
+      input.current!.focus();
+      input.current!.select();
+    },
+  });
+  // Outside the box, j and k go through the matches.
+  const leave = ({ key }: KeyboardEvent) => {
+    if (key === "Escape") search("");
+    if (key === "Escape" || key === "Enter") input.current!.blur();
+  };
   return (
     <input
       type="search"
-      placeholder="text, raft.go:12 or field:NAME"
+      ref={input}
+      aria-keyshortcuts="/"
+      onKeyDown={leave}
+      placeholder="/ searches for text, raft.go:12 or field:NAME"
       aria-label="search events"
-      value={filter.words}
-      onInput={({ currentTarget }) => setFilter({ ...filter, words: currentTarget.value })}
+      value={words}
+      onInput={({ currentTarget }) => search(currentTarget.value)}
     />
   );
 }

@@ -20,11 +20,11 @@ export function HistoryView({ tests }: { readonly tests: readonly TestHistory[] 
                   </td>
                   <td>
                     {failed + accepted} of {total}
-{accepted > 0 && ` (${accepted} accepted)`}
+                    {accepted > 0 && ` (${accepted} accepted)`}
                   </td>
                   <td>
                     <div style={widthOf(failed / total)} />
-{accepted > 0 && <div class="accepted" style={widthOf(accepted / total)} />}
+                    {accepted > 0 && <div class="accepted" style={widthOf(accepted / total)} />}
                   </td>
                 </tr>
               ))}

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 const choices = new Map<string, unknown>();
 
 /** A state that outlives its component, so that the layout stays when another cause is chosen. */
-function useChoice<T>(name: string, initial: T) {
+export function useChoice<T>(name: string, initial: T) {
   const [value, setValue] = useState((choices.get(name) ?? initial) as T);
   const choose = (next: T) => {
     choices.set(name, next);
@@ -45,7 +45,7 @@ interface SplitProps {
   readonly direction: "row" | "column";
   /** Names the size of the first side, such as `Height of the diagram`. */
   readonly label: string;
-  /** That size in CSS, until the reader changes it. */
+  /** That size in CSS, until the reader changes it. `auto` is what the second side leaves. */
   readonly initial: string;
   /** If a side is `false`, the other one gets all the room. */
   readonly children: readonly [first: ComponentChildren, second: ComponentChildren];

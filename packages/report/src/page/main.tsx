@@ -1,6 +1,6 @@
-import type { PageData } from "../data.ts";
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import type { PageData } from "../data.ts";
 import { CauseView } from "./cause-view.tsx";
 import { HistoryView } from "./history-view.tsx";
 import { formatRoute, parseRoute, type Route } from "./location.ts";

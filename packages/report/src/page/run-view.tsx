@@ -1,4 +1,3 @@
-import type { PackedRun } from "../data.ts";
 import {
   endOfEvent,
   placesOf,
@@ -10,21 +9,17 @@ import {
 } from "@raft-stress/harness/timeline";
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
+import type { PackedRun } from "../data.ts";
 import { DiagramView } from "./diagram-view.tsx";
 import { EventList } from "./event-list.tsx";
 import { FieldTable } from "./field-table.tsx";
 import { type Filter, FilterToggles, SearchBox, shownPositions } from "./filter.tsx";
-import { Pane, Split } from "./layout.tsx";
-import {
-  failedEventOf,
-  type KeyEvent,
-  loadRun,
-  modelOf,
-  type RunModel,
-} from "./run-model.ts";
+import { Pane, Split, useChoice } from "./layout.tsx";
+import { failedEventOf, type KeyEvent, loadRun, modelOf, type RunModel } from "./run-model.ts";
 import { type FieldChoice, Selection } from "./selection.tsx";
 import { ServerTable } from "./server-table.tsx";
 import { SourceView } from "./source-view.tsx";
+import { Tabs } from "./tabs.tsx";
 import { useKeys } from "./use-keys.ts";
 
 interface RunProps {
@@ -105,6 +100,7 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
   /** The index of the chosen entry. It is needed because one event can have several entries. */
   const [chosen, setChosen] = useState(-1);
   const [field, setField] = useState<FieldChoice | undefined>(undefined);
+  const [tab, setTab] = useChoice<string>("tab", "Events");
   const isChosen = keyEvent === undefined && entries[chosen]?.event === event;
   const position = isChosen ? chosen : positionOf(model, event, keyEvent?.place);
   const selected = position === -1 ? undefined : position;
@@ -139,8 +135,10 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
   });
 
   const hasFields = entries.some(({ changes }) => changes) || model.fieldsNote !== undefined;
-  const search = (place: string) =>
-    setFilter({ ...filter, words: place.includes(" ") ? `"${place}"` : place });
+  const search = (words: string) => {
+    setFilter({ ...filter, words });
+    setTab("Events");
+  };
   const failure = <Pane title="Failure">{props.summary}</Pane>;
   const source = (
     <>
@@ -151,7 +149,8 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
           places={places}
           ran={run.code?.[event] ?? []}
           sources={run.sources ?? {}}
-          search={search}
+          getters={run.getters?.[event] ?? {}}
+          search={(place) => search(place.includes(" ") ? `"${place}"` : place)}
         />
       )}
     </>
@@ -167,55 +166,37 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
       <DiagramView {...{ model, event, keyEvent, select }} hidden={filter.hidden} />
     </Pane>
   );
-  const events = (
-    <Pane title="Events" tools={<SearchBox filter={filter} setFilter={setFilter} />}>
-      <EventList entries={entries} shown={shown} selected={selected} choose={choose} />
-    </Pane>
-  );
-  const logs = model.servers > 0 && (
-    <Pane title="Logs">
-      <ServerTable model={model} states={states} position={position} />
-    </Pane>
-  );
+  const events = <EventList entries={entries} shown={shown} selected={selected} choose={choose} />;
+  const logs = model.servers > 0 && <ServerTable {...{ model, states, position }} />;
   const fields = hasFields && (
-    <Pane title="Fields">
-      <FieldTable
-        {...{ model, position, choose }}
-        states={columnsOf(model, states, filter)}
-        show={setField}
-      />
-    </Pane>
+    <FieldTable
+      {...{ model, position, choose }}
+      states={columnsOf(model, states, filter)}
+      show={setField}
+    />
   );
-  const runPanes = (
-    <Split direction="column" label="Height of the diagram" initial="auto">
-      {diagram}
-      <Split direction="column" label="Height of the events" initial="52%">
-        <Split direction="row" label="Width of the events" initial="56%">
-          {events}
-          {logs}
-        </Split>
-        {fields}
-      </Split>
-    </Split>
-  );
-  // Without servers, the right side has room to spare.
-  const isFailureRight = model.servers === 0 && model.stacks.length > 0;
+  const tabs = [
+    { title: "Events", content: events },
+    { title: "Fields", content: fields },
+    { title: "Logs", content: logs },
+  ];
+  const searchBox = <SearchBox words={filter.words} search={search} />;
   return (
     <>
-      <Split direction="row" label="Width of the left side" initial="41%">
-        <Split direction="column" label="Height of the failure" initial="max(20%, 50% - 200px)">
-          {!isFailureRight && failure}
-          {source}
+      <Split direction="row" label="Width of the left side" initial="55%">
+        <Split direction="column" label="Height of the failure" initial="auto">
+          {failure}
+          {diagram}
         </Split>
-        <Split direction="column" label="Height of the failure" initial="36%">
-          {isFailureRight && failure}
-          {runPanes}
+        <Split direction="column" label="Height of the source" initial="66%">
+          {source}
+          <Tabs label="Details" tabs={tabs} chosen={tab} choose={setTab} tools={searchBox} />
         </Split>
       </Split>
       <ScopeNote model={model} command={logsCommand && `${logsCommand} --around ${event}`} />
       <p class="faint">
         Click a value to go to the write that set it, a fold to open it, or a title to collapse its
-        pane. Keys: j k events, n p key events, h l move the diagram, 0 key events or all.
+        pane. Keys: / search, j k events, n p key events, h l move the diagram, 0 key events or all.
       </p>
     </>
   );

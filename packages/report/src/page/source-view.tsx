@@ -9,6 +9,8 @@ interface SourceProps {
   readonly places: readonly string[];
   /** The lines that ran, if the selected event is a key event. */
   readonly ran: readonly CodeRow[];
+  /** For the lines of getters, the lines that used their values. */
+  readonly getters: Readonly<Record<string, string>>;
   readonly sources: Readonly<Record<string, string>>;
   /** Lists everything that happened at a line. */
   search(place: string): void;
@@ -34,13 +36,15 @@ function valuesByLine(ran: readonly CodeRow[], file: string, lines: readonly str
   return found;
 }
 
-export function SourceView({ places: stack, ran, sources, search }: SourceProps) {
+export function SourceView({ places: given, getters, ran, sources, search }: SourceProps) {
+  const user = getters[given[0] ?? ""];
+  const stack = user === undefined || given.includes(user) ? given : [...given, user];
   const firstLines = ran.toReversed().flatMap((it) => ("file" in it ? [[it.file, it.line]] : []));
   const others = Object.entries(Object.fromEntries(firstLines))
     .filter(([name]) => !stack.some((place) => splitPlace(place).file === name))
     .map((parts) => parts.join(":"));
   const places = [...stack, ...others];
-  const [chosen, choose] = useState(0);
+  const [chosen, choose] = useState(user === undefined ? 0 : stack.indexOf(user));
   const tabs = places.map((place, i) => (
     <button
       type="button"
@@ -65,7 +69,7 @@ export function SourceView({ places: stack, ran, sources, search }: SourceProps)
   );
 }
 
-interface CodeProps extends Omit<SourceProps, "places"> {
+interface CodeProps extends Omit<SourceProps, "places" | "getters"> {
   readonly place: string;
   readonly isInStack: boolean;
 }

@@ -1,4 +1,3 @@
-import { type ReturnedCause, returnedCauses, returnLine } from "./returns.ts";
 import { markUnwritten } from "../../terminal/output.ts";
 import { pluralise, shortCommit } from "../../terminal/text.ts";
 import { type Counts, pValueOfRise } from "../significance.ts";
@@ -13,6 +12,7 @@ import {
   readHistory,
   runsKey,
 } from "./file.ts";
+import { type ReturnedCause, returnedCauses, returnLine } from "./returns.ts";
 import { SeenCauses } from "./seen-causes.ts";
 
 /** A new cause, or a test whose failure rate is higher than in earlier nightly runs. */
@@ -125,12 +125,7 @@ export function historyLines(report: HistoryReport): readonly string[] {
   return [...verdictLines(report), ...(report.returned ?? []).map(returnLine)];
 }
 
-function verdictLines({
-  isFirst,
-  isRepeat,
-  isOmitted,
-  changes,
-}: HistoryReport): readonly string[] {
+function verdictLines({ isFirst, isRepeat, isOmitted, changes }: HistoryReport): readonly string[] {
   if (isOmitted)
     return [
       ...changes.map(changeLine),

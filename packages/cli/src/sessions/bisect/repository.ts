@@ -37,7 +37,10 @@ export class Repository {
   static async open(directory: string, purpose = "bisect"): Promise<Repository> {
     const found = await git(directory, ["rev-parse", "--show-toplevel", "--absolute-git-dir"]);
     if (found.code === "ENOENT")
-      throw new UserError(`${purpose} needs Git: install it, or add it to PATH`, exitCodes.notLoaded);
+      throw new UserError(
+        `${purpose} needs Git: install it, or add it to PATH`,
+        exitCodes.notLoaded,
+      );
     if (found.failed)
       throw new UserError(`${purpose}: '${directory}' is not in a Git repository: ${found.stderr}`);
     for (const name of Object.keys(await withoutRepository())) delete process.env[name];
@@ -54,7 +57,9 @@ export class Repository {
   async commit(name: string): Promise<string> {
     const { stdout, failed } = await this.git("rev-parse", "--verify", `${name}^{commit}`);
     if (!failed) return stdout;
-    throw new UserError(`${this.purpose}: there is no commit '${name}'${await this.#adviceIfShallow()}`);
+    throw new UserError(
+      `${this.purpose}: there is no commit '${name}'${await this.#adviceIfShallow()}`,
+    );
   }
 
   /** Returns the newest common ancestors of two commits. Throws UserError if there is none. */

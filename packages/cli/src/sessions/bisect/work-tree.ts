@@ -1,8 +1,8 @@
-import { nearestExisting } from "../../terminal/directory.ts";
 import { copyFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { Scratch } from "../../running/run-directory.ts";
 import { isBelow, withParents } from "../../terminal/checkout.ts";
+import { nearestExisting } from "../../terminal/directory.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { isTaken } from "../../terminal/own-files.ts";
 import type { ChildSessionRequest } from "../measure.ts";

@@ -1,5 +1,5 @@
 // Turns a log into the request that repeats its run.
-import { commitCopy } from "../../terminal/commit-copy.ts";
+
 import { statSync } from "node:fs";
 import { normalize, relative } from "node:path";
 import { patternFor } from "../../jobs/select.ts";
@@ -19,6 +19,7 @@ import { shellWord } from "../../options/shell.ts";
 import { flagOf, isExternal, type OptionName, type Options } from "../../options/table.ts";
 import { type LogHeader, parseLogHeader } from "../../results/log-file.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import { commitCopy } from "../../terminal/commit-copy.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { readText } from "../../terminal/text-file.ts";
 import { compareWithLog, replayComment } from "./comparison.ts";

@@ -1,12 +1,12 @@
 // Finds the files that a log names. The log may be from another checkout or machine.
 
-import { commitCopy, testedPath } from "../../terminal/commit-copy.ts";
-import { codePath } from "../../results/log-commits.ts";
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
+import { codePath } from "../../results/log-commits.ts";
 import type { LogHeader } from "../../results/log-file.ts";
 import { subjectFor } from "../../subjects/choose.ts";
 import { checkoutOf, isBelow, withParents } from "../../terminal/checkout.ts";
+import { commitCopy, testedPath } from "../../terminal/commit-copy.ts";
 
 export interface LogPaths {
   /** These return a path relative to the current directory. */

@@ -8,7 +8,9 @@ import {
   readHistory,
 } from "../../../src/results/history/file.ts";
 import { ratesOf } from "../../../src/results/history/rates.ts";
+import { returnLine } from "../../../src/results/history/returns.ts";
 import { fixtures, newDirectory, start } from "../../support/command.ts";
+import { nodeScript } from "../../support/portable.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 function night(day: number, more: Partial<HistoryEntry> = {}): HistoryEntry {
@@ -235,4 +237,36 @@ it("does not claim to have compared a night with one of the same code and seed",
   const night = () => start([...args, "--history", "nights"], { cwd });
   await night();
   expect((await night()).stdout).toContain("Nothing to compare with");
+});
+
+describe("a cause that returns", () => {
+  const failing = (day: number, failed = 20) => night(day, { failed, causes: ["lost"] });
+  const accepting = (cause: string) => night(2, { accepted: 20, acceptedCauses: [{ cause }] });
+  const linesOf = (...nights: HistoryEntry[]) => ratesOf(nights)[0]!.returned.map(returnLine);
+
+  it("is named once, with the commits around its absence", () => {
+    expect(linesOf(failing(1), accepting("other"), night(3), failing(4), failing(5))).toEqual([
+      "A cause is back in TestBackup2B since commit c4: lost (last seen in commit c1, then " +
+        "absent from 20000 runs up to commit c3)",
+    ]);
+  });
+
+  it("has not been away if it was accepted, may have been, or is rare", () => {
+    expect(linesOf(failing(1), accepting("lost"), failing(3))).toEqual([]);
+    expect(linesOf(failing(1), night(2, { accepted: 20 }), failing(3))).toEqual([]);
+    expect(linesOf(failing(1, 1), night(2), failing(3, 1))).toEqual([]);
+  });
+
+  it("is reported by its night and by `history`, with the usual exit status", async () => {
+    const cwd = newDirectory();
+    const args = ["--exec", nodeScript("process.exit(+env.STATUS)"), "-n", "4", "--history", "h"];
+    const run = (STATUS: string) => start([...args, "--json", "-"], { cwd, env: { STATUS } });
+    await run("1");
+    await run("0");
+    const { exitCode, stdout, stderr } = await run("1");
+    expect(exitCode).toBe(1);
+    expect(stderr).toContain("A cause is back in ");
+    expect(stdout).toContain('"returned":[{');
+    expect((await start(["history", "h"], { cwd })).stdout).toContain("A cause is back in ");
+  });
 });
