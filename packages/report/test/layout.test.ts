@@ -162,9 +162,8 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
   it.each([
     { opensAt: { event: 3 }, line: "10" },
     { opensAt: { event: 3, place: "raft.go:20" }, line: "20" },
-    // A line of a getter, and an event that is no key event.
+    // This line is in a getter.
     { opensAt: { event: 3, place: "raft.go:30" }, line: "38" },
-    { opensAt: { event: 2 }, line: "40" },
   ])("opens at line $line for $opensAt", async ({ opensAt, line }) => {
     const step = { event: 3, atMs: 3, text: "" };
     const placed = [10, 20, 30].map((at) => ({ ...step, place: `raft.go:${at}` }));
@@ -173,6 +172,12 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
     const page = await open(3, "raft.go", { keyEvents, opensAt, run });
     expect(await page.locator(".code .current").getAttribute("data-line")).toBe(line);
     expect(await page.locator(".selection").textContent()).toContain(`#${opensAt.event} `);
+  });
+
+  it("opens at an event that is no key event", async () => {
+    const keyEvents = [{ event: 4, atMs: 4, text: "", place: "raft.go:50" }];
+    const page = await open(3, "raft.go", { keyEvents, opensAt: { event: 3 } });
+    expect(await page.locator(".selection").textContent()).toContain("#3 ");
   });
 
   it("switches tabs and searches with the keyboard", async () => {

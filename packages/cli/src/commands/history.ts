@@ -45,7 +45,7 @@ function subjectLines(
   ];
   const news = [
     ...changes.map((each) => ({ at: each.now.at, text: changeLine(each) })),
-    ...returned.map((each) => ({ at: each.now.at, text: returnLine(each) })),
+    ...returned().map((each) => ({ at: each.now.at, text: returnLine(each) })),
   ].toSorted((a, b) => a.at.localeCompare(b.at));
   return [
     paint.bold(heading.join(" · ")),

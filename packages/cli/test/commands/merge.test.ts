@@ -37,9 +37,7 @@ describe("merge", () => {
     expect(["1.json", "2.json", "3.json"].flatMap(runsIn).toSorted()).toEqual(
       runsIn("whole.json").toSorted(),
     );
-    const merged = await start(["merge", "3", "1", "2", "--junit", "junit.xml", "--no-report"], {
-      cwd,
-    });
+    const merged = await start(["merge", "3", "1", "2", "--junit", "junit.xml"], { cwd });
     expect(merged.stderr).toBe("");
     expect(merged.exitCode).toBe(1);
     expect(results(merged.stdout)).toEqual(results(whole.stdout));
@@ -114,10 +112,12 @@ describe("the page of merge", () => {
     const ci = newDirectory();
     const cwd = newDirectory();
     for (const name of ["1", "2"]) {
-      await start([...args, "--seed", "5", "--shard", `${name}/2`, "-o", name], { cwd: ci });
+      await start([...args, "--report", "--seed", "5", "--shard", `${name}/2`, "-o", name], {
+        cwd: ci,
+      });
       cpSync(join(ci, name), join(cwd, `got-${name}`), { recursive: true });
     }
-    const { stdout } = await start(["merge", "got-1", "got-2", ...options], { cwd });
+    const { stdout } = await start(["merge", "got-1", "got-2", "--report", ...options], { cwd });
     const path = /^Report: (.*)/m.exec(stdout)![1]!;
     return { cwd, path, ...parsePage(readFileSync(join(cwd, path), "utf8")) };
   }

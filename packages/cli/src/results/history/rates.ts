@@ -26,7 +26,8 @@ export interface SubjectHistory {
   readonly tests: readonly TestRates[];
   /** All new causes and increased failure rates, oldest first. */
   readonly changes: readonly Change[];
-  readonly returned: readonly ReturnedCause[];
+  /** Computed on demand, because only `history` lists them. */
+  returned(): readonly ReturnedCause[];
   /** The times of all nightly runs, oldest first. */
   readonly nights: readonly string[];
 }
@@ -52,9 +53,10 @@ export function ratesOf(history: readonly HistoryEntry[]): readonly SubjectHisto
         test,
         commits: byCommit(found),
       })),
-      returned: nights.flatMap(([at, current]) =>
-        returnedCauses(current, (test) => byTest.get(test)!.filter((entry) => entry.at < at)),
-      ),
+      returned: () =>
+        nights.flatMap(([at, current]) =>
+          returnedCauses(current, (test) => byTest.get(test)!.filter((entry) => entry.at < at)),
+        ),
       changes: nights.flatMap(([, current]) => {
         const changes = earlier.changes(current);
         for (const entry of current) earlier.add(entry);

@@ -47,6 +47,8 @@ function returnOf(cause: string, now: HistoryEntry, earlier: readonly HistoryEnt
 function hasCause(entry: HistoryEntry, cause: string, now: HistoryEntry): boolean {
   const { causes, acceptedCauses = [] } = entry;
   if (causes.length + acceptedCauses.length === 0) return false;
+  // Comparing fingerprints is slow, and needed only if the text has changed.
+  if (causes.includes(cause)) return true;
   const seen = new SeenCauses();
   seen.add(entry);
   seen.add({ ...entry, causes: acceptedCauses.map((it) => it.cause), details: acceptedCauses });

@@ -242,7 +242,7 @@ it("does not claim to have compared a night with one of the same code and seed",
 describe("a cause that returns", () => {
   const failing = (day: number, failed = 20) => night(day, { failed, causes: ["lost"] });
   const accepting = (cause: string) => night(2, { accepted: 20, acceptedCauses: [{ cause }] });
-  const linesOf = (...nights: HistoryEntry[]) => ratesOf(nights)[0]!.returned.map(returnLine);
+  const linesOf = (...nights: HistoryEntry[]) => ratesOf(nights)[0]!.returned().map(returnLine);
 
   it("is named once, with the commits around its absence", () => {
     expect(linesOf(failing(1), accepting("other"), night(3), failing(4), failing(5))).toEqual([
