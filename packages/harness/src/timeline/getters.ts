@@ -1,10 +1,10 @@
 // A getter's line does not say what its value was needed for, so report.html shows its caller.
-import { type Call, positionsIn, type Statement, statementsOf } from "./calls.ts";
+import { type Call, positionsIn, type Statement, statementsOf, stepOf } from "./calls.ts";
 import { isEffect } from "./code-notes.ts";
-import { roleOf } from "./code-roles.ts";
+import { isLiteral, roleOf } from "./code-roles.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Enough to lock, defer the unlock, read and return. */
+/** Enough to lock, defer the unlock, return and unlock. */
 const maxStatements = 4;
 
 /** Maps each line of a getter that ran in some events to the latest line that used it. */
@@ -32,6 +32,10 @@ function userOf(timeline: Timeline, statement: Statement): Statement {
 
 function isGetter(timeline: Timeline, call: Call): boolean {
   if (!call.results?.length || call.statements.length > maxStatements) return false;
-  const acts = positionsIn(call.statements).some((it) => isEffect(timeline.entries[it]!));
-  return !acts && roleOf(timeline, call, Infinity) === "routine";
+  const entries = positionsIn(call.statements).map((position) => timeline.entries[position]!);
+  // A function that builds a value, such as the state to save, may well have the faulty line.
+  const builds =
+    entries.some((entry) => stepOf(entry)?.step === "assign") ||
+    call.statements.some((statement) => isLiteral(timeline, statement));
+  return !builds && !entries.some(isEffect) && roleOf(timeline, call, Infinity) === "routine";
 }

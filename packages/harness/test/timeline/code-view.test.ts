@@ -102,7 +102,8 @@ describe("the code as it ran", () => {
     const run = new Run().enter(1, "handle", 1).run(1, 2).enter(2, "lastTerm", 20, 1).run(2, 21);
     run.enter(3, "lastIndex", 30, 2).run(3, 31).leave(3, 5).leave(2, 1).run(1, 3);
     run.enter(4, "isBehind", 40, 1).compare(4, 41, 1, 2).leave(4, true).run(1, 4);
-    run.enter(5, "nextTerm", 50, 1).run(5, 51).set(51, "term", 2, 1).leave(5, 2).leave(1);
+    run.enter(5, "nextTerm", 50, 1).run(5, 51).set(51, "term", 2, 1).leave(5, 2);
+    run.enter(6, "encode", 60, 1).run(6, 61).step(6, 61, "assign", { values: [] }).leave(6, "");
     const windows = [[0, 9]] as const;
     const { entries, stacks } = run;
     const timeline = { entries, stacks, hasGroups: false, scope: { windows, code: windows } };
