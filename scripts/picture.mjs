@@ -7,7 +7,7 @@ import { chromium } from "playwright-core";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const logs = "logs-for-picture";
-const options = ["--explain-budget", "20s", "-o", logs];
+const options = ["--explain-budget", "1h", "-o", logs];
 const tests = "TestFigure8Unreliable2C TestSlowDisks2X";
 const command = `--raft examples/lab-style-buggy/raft.ts ${tests} -n 20 --seed 1`;
 spawnSync(process.execPath, ["scripts/launch.mjs", ...command.split(" "), ...options], {
@@ -19,8 +19,6 @@ const browser = await chromium.launch({ executablePath });
 const page = await browser.newPage({ viewport: { width: 1366, height: 768 } });
 await page.goto(pathToFileURL(join(root, logs, "report.html")).href);
 await page.locator(".diagram").waitFor();
-// The key event before the failure has the faulty line.
-await page.keyboard.press("p");
 // The lists are scrolled in later frames.
 await page.waitForTimeout(500);
 await page.screenshot({ path: join(root, "docs", "report.png") });

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { ReportData } from "@raft-stress/report";
+import type { PageData, ReportData } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { TestRates } from "../results/history/rates.ts";
@@ -12,8 +12,8 @@ import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
-import { branchesForPage, opensAtBranch } from "./branch-lines.ts";
-import { notesOf, otherRunTexts, sameFailureTexts, sizeText } from "./cause-block.ts";
+import { branchesForPage } from "./branch-lines.ts";
+import { notesOf, otherRunTexts, replayByLog, sameFailureTexts, sizeText } from "./cause-block.ts";
 import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
 import { remarks } from "./remarks.ts";
@@ -21,7 +21,7 @@ import { shownCause } from "./shown-cause.ts";
 import { simulationRemark, stallRemarks } from "./simulation-remark.ts";
 
 export interface ReportParts {
-  readonly session: Session;
+  readonly session: Pick<Session, "subject" | "seed" | "options">;
   readonly tally: Tally;
   readonly investigations: Investigations;
   /** The directory of the logs. */
@@ -33,9 +33,14 @@ export interface ReportParts {
 
 /** Writes `report.html` beside the logs. Returns its path; undefined if it cannot be written. */
 export async function writeReportFile(parts: ReportParts): Promise<string | undefined> {
-  const { renderReport } = await import("@raft-stress/report");
-  const path = join(parts.directory, "report.html");
-  const report = renderReport(reportData(parts));
+  const { packReport } = await import("@raft-stress/report");
+  return writePage(join(parts.directory, "report.html"), packReport(reportData(parts)));
+}
+
+/** Returns the path; undefined if the page cannot be written. */
+export async function writePage(path: string, data: PageData): Promise<string | undefined> {
+  const { renderPage } = await import("@raft-stress/report");
+  const report = renderPage(data);
   try {
     replaceOwnFile(path, report, isReport);
   } catch (error) {
@@ -56,6 +61,7 @@ export function reportData(parts: ReportParts): ReportData {
     command: ["raft-stress", ...process.argv.slice(2).map((word) => shellWord(word))].join(" "),
     version: `raft-stress ${ownVersion()}, Node ${process.versions.node}`,
     subject: session.subject,
+    seed: session.seed,
     createdAtMs: Date.now(),
     tests: rowsOf(tally).map(({ test, failed, total }) => ({ test: test.name, failed, total })),
     causes: causesOf(tally).map((cause) => causeData(cause, parts)),
@@ -112,8 +118,8 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const { state } = failure;
   for (const added of [...branches.events, ...(state?.steps.toReversed() ?? [])])
     keyEvents.splice(keyEvents.findLastIndex(({ event }) => event < added.event) + 1, 0, added);
-  const opening = opensAtBranch(failure) ? branches.events[0] : state?.steps.at(-1);
   return {
+    key: cause.key,
     ...(isInLibrary && { title: headline }),
     sentence,
     facts: [
@@ -146,14 +152,17 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       total: tally.total,
     })),
     keyEvents,
-    ...(opening && { opensAt: keyEvents.indexOf(opening) }),
+    ...(shown.firstAsked && { opensAt: shown.firstAsked }),
     commands: [
+      ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       {
         label: "replay",
-        line: proof?.command ?? parts.replayCommand(job.test, found?.run.job.seed ?? job.seed),
+        line:
+          replayByLog(shown) ??
+          proof?.command ??
+          parts.replayCommand(job.test, found?.run.job.seed ?? job.seed),
       },
       ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
-      ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       ...log,
     ],
     ...(recorded && { run: recorded }),

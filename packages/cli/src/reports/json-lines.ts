@@ -4,6 +4,7 @@ import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
 import { declaredSkips, unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import { changeLine, type HistoryReport } from "../results/history/changes.ts";
+import { returnLine } from "../results/history/returns.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import { assertionSummary } from "../results/qualifications/assertions.ts";
 import { coveredSummary } from "../results/qualifications/covered.ts";
@@ -196,7 +197,8 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
 
 const nonEmpty = <T>(items: readonly T[]) => (items.length > 0 ? items : undefined);
 
-function historyFields({ isFirst, isRepeat, isOmitted, changes }: HistoryReport): object {
+function historyFields(report: HistoryReport): object {
+  const { isFirst, isRepeat, isOmitted, changes, returned = [] } = report;
   return {
     compared: !isFirst && !isRepeat,
     complete: !isOmitted,
@@ -209,6 +211,15 @@ function historyFields({ isFirst, isRepeat, isOmitted, changes }: HistoryReport)
       before: { ...change.before, nights: change.nights, commit: change.since },
       text: changeLine(change),
     })),
+    ...(returned.length > 0 && {
+      returned: returned.map((each) => ({
+        test: each.now.test,
+        cause: each.cause,
+        lastSeen: each.lastSeen.commit,
+        lastAbsent: each.without.at(-1)!.commit,
+        text: returnLine(each),
+      })),
+    }),
   };
 }
 

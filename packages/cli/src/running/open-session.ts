@@ -8,6 +8,7 @@ import { isAdversarial, variationOf } from "../options/table.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import { Facts } from "../results/facts.ts";
+import { resetCommits } from "../results/log-commits.ts";
 import { checkWritable } from "../results/log-store.ts";
 import { checkoutOf, isBelow } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -20,6 +21,7 @@ const adversarial = "adversarial scheduling";
 /** Checks the options of a request. Throws UserError. */
 export async function openRequest(request: SessionRequest): Promise<OpenRequest> {
   const { options } = request;
+  resetCommits();
   const output = createOutput(options, checkReportFiles(options));
   const settings = runSettings(options, process.env.RAFT_LOG);
   const directory = options.output ?? options.resume;
