@@ -22,6 +22,7 @@ const commits = [
   "2530cc26",
   "fc176a85",
   "6976404a",
+  "7480ec1a",
 ];
 
 /** The earlier runs determine the seed. */
@@ -238,7 +239,7 @@ describe("fe9b20ff", () => {
   });
 });
 
-describe.each(["2530cc26", "fc176a85", "6976404a"])("%s", (commit) => {
+describe.each(["2530cc26", "fc176a85", "6976404a", "7480ec1a"])("%s", (commit) => {
   const options = { cwd: copyOf(commit), env };
   const run = (...args: string[]) => start(args, options);
   const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
