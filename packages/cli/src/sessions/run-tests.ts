@@ -260,8 +260,8 @@ async function writeReport(
 async function failureRates({ options, testedAs }: Session) {
   if (options.history === undefined) return undefined;
   const { isComparable, raceOf, readHistory } = await import("../results/history/file.ts");
-  const { ratesOf } = await import("../results/history/rates.ts");
+  const { hasEverFailed, ratesOf } = await import("../results/history/rates.ts");
   const tested = { subject: testedAs, race: raceOf(options) };
   const [series] = ratesOf(readHistory(options.history).filter((it) => isComparable(it, tested)));
-  return series?.tests.filter(({ commits }) => commits.some(({ failed }) => failed > 0));
+  return series?.tests.filter(hasEverFailed);
 }
