@@ -66,8 +66,9 @@ var (
 		hasType:    (*module).mayBeRole,
 	}
 	commitPart = statePart{
-		name:       "CommitIndex",
-		usual:      endings(`commit`+indexWord, `(last|highest)?commit(t?ed)?(log)?(index|idx|length|len)?`),
+		name: "CommitIndex",
+		usual: endings(`commit`+indexWord,
+			`(last|highest)?commit(t?ed)?(log)?(index|idx|length|len)?`),
 		resembles:  regexp.MustCompile(`commit|decided|stable`),
 		lookalikes: `term|conf|lead|next|uncommit`,
 		excluded:   inCopyOrSnapshot,

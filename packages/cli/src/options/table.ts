@@ -139,11 +139,11 @@ const go = {
     parse: (text) => (isNameList(text) ? text : undefined),
     hint: () =>
       `a lab has exported names for ${paperNames.join(", ")}; ` +
-      `a real server has fields for ${stateNames.join(", ")}`,
+      `a Raft's state has fields for ${stateNames.join(", ")}`,
     description:
       "What your code calls the RPCs and fields of Figure 2, if they are not recognised, such as " +
       "AppendEntries=Sync,PrevLogIndex=Prev.At,Success=Err:OK in a lab, or " +
-      "CurrentTerm=epoch,Role=mode:Primary:Electing in a real server.",
+      "CurrentTerm=epoch,Role=mode:Primary:Electing for the state.",
   }),
   engine: choice(
     ["auto", "native", "wasm"],

@@ -49,6 +49,12 @@ it("ends the checks of logs if the commit index is a position in the slice", () 
   expect(gaps.log).toContain("counts from the latest snapshot");
 });
 
+it("follows a log that loses its dummy entry with the first snapshot", () => {
+  const run = formed({ initial: { log: [0], snapshot: -1 }, log: [0, 1, 1], commit: 2 });
+  run.update(0, { log: [], snapshot: 2 }).update(0, { log: [1], commit: 3 });
+  expect(run.check(run.reading()).failure?.reason).toContain("committed entry 3");
+});
+
 it("checks a lab only until a request of a killed server arrives", () => {
   const run = formed();
   const arrival = run.reports.all.length;

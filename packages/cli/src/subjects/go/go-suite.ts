@@ -105,18 +105,11 @@ function unusedBy(directories: readonly string[], suite: GoSuite, given: readonl
       !hasCluster() &&
       noEffect("workloads", "it needs a package that defines RaftStressCluster"),
     given.includes("goNames") &&
-      (suite.goRuns?.tests.isLab === false || namesState) &&
+      suite.goRuns?.tests.isLab === false &&
+      !namesState &&
       !hasCluster() &&
-      unusedNames(namesState, suite),
+      noEffect("goNames", "it needs a lab that uses labrpc"),
   ].filter((notice) => notice !== false);
-}
-
-function unusedNames(namesState: boolean, { goRuns }: GoSuite) {
-  if (!namesState) return noEffect("goNames", "it needs a lab that uses labrpc");
-  const needs = "need a package that defines RaftStressCluster";
-  const notice = noEffect("goNames", `these names ${needs}`);
-  if (goRuns?.tests.isLab) return notice;
-  return { ...notice, text: `--go-names only finds the nodes for logs here: invariants ${needs}` };
 }
 
 function openSingle(opened: GoRequest, packages: readonly NamedPackage[], select: Select) {

@@ -197,13 +197,15 @@ function logConventions(
   const servers = samples.filter((it) => it.previous === undefined).map(({ server }) => server);
   // A queue that only the leader fills is not the log.
   if (!servers.every(hasEntries)) return unconfirmed;
+  // A snapshot index of -1 may only say that the dummy entry at index 0 is still there.
+  const noSnapshot = dummies > 0 ? Math.max(0, initial.snapshot) : initial.snapshot;
   return {
     dummies,
     indexShift,
     commitShift,
     initialCommit: initial.commit,
     // The copy of a store is never compacted.
-    initialSnapshot: fields.SnapshotIndex === undefined || hasStore ? undefined : initial.snapshot,
+    initialSnapshot: fields.SnapshotIndex === undefined || hasStore ? undefined : noSnapshot,
     hasHashes: haveEqualHashes(reports),
     endField: fields.LogEnd,
   };

@@ -27,9 +27,11 @@ export interface LogConventions {
 /** The log does not follow the conventions. The message continues "because ...". */
 export class UncertainLog extends Error {}
 
-const unknownStart =
-  "a log was cut, and it is uncertain at which index it then began " +
-  "(name that field with --go-names SnapshotIndex=FIELD)";
+function unknownStart({ initialSnapshot }: LogConventions): string {
+  const why = "a log was cut, and it is uncertain at which index it then began";
+  if (initialSnapshot !== undefined) return why;
+  return `${why} (name that field with --go-names SnapshotIndex=FIELD)`;
+}
 
 /** The checks keep arrays by log index. */
 const maxLogIndex = 10_000_000;
@@ -81,7 +83,9 @@ export class LogNumbering {
     // Only committed entries are compacted.
     if (baseIndex > Math.min(this.#highestCommit, maxLogIndex))
       throw new UncertainLog(
-        hasHole ? "a server restarted without the entries that follow its snapshot" : unknownStart,
+        hasHole
+          ? "a server restarted without the entries that follow its snapshot"
+          : unknownStart(this.#conventions),
       );
     this.#ranges.set(server, range);
     const hasMoved = before?.first !== first || before.baseIndex !== baseIndex;
@@ -180,7 +184,7 @@ export class LogNumbering {
     if (before !== undefined && before.lastIndex <= this.commitIndexOf(latest!))
       baseIndex = Math.max(baseIndex, before.lastIndex);
     else if (initialSnapshot === undefined && this.#hasSnapshots())
-      throw new UncertainLog(unknownStart);
+      throw new UncertainLog(unknownStart(this.#conventions));
     return baseIndex + 1 - elements.length;
   }
 
@@ -191,7 +195,7 @@ export class LogNumbering {
   #firstByPosition(image: StateImage, covered: number, before?: LogRange): number {
     const { dummies } = this.#conventions;
     if (before !== undefined && this.#mayBeUnseenCompaction(image, before))
-      throw new UncertainLog(unknownStart);
+      throw new UncertainLog(unknownStart(this.#conventions));
     if (covered === 0) return 1 - dummies;
     // A crash can hide the first compaction of a run.
     if (this.compactedDummies === undefined && before === undefined)
@@ -207,7 +211,7 @@ export class LogNumbering {
     const dummies = elements.length - (lastIndex - covered);
     // -1 means a log from 0 whose snapshot's field begins at 0 too.
     if (Math.abs(dummies) > 1 || !endsWith(former, elements.slice(Math.max(0, dummies))))
-      throw new UncertainLog(unknownStart);
+      throw new UncertainLog(unknownStart(this.#conventions));
     return dummies;
   }
 
