@@ -1,7 +1,7 @@
 // Installs raft-stress with npm, as users do, and runs the command outside the repository.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
@@ -83,13 +83,15 @@ describe("an installed raft-stress", () => {
     expect(await run("help", "go-lab")).toMatch(/^# From a Go lab/m);
     expect(await run("help", "notices")).toMatch(/^## commander .*^## preact /ms);
     const docs = join(cwd, "node_modules", "raft-stress", "docs");
-    const links = readdirSync(docs)
+    const links = readdirSync(docs, { recursive: true, encoding: "utf8" })
       .filter((name) => name.endsWith(".md"))
-      .flatMap(
-        (name) => readFileSync(join(docs, name), "utf8").match(/(?<=\]\()[\w./-]+(?=[)#])/g) ?? [],
-      );
-    expect(links).toContain("../examples/go-lab");
-    expect(links.filter((link) => !existsSync(join(docs, link)))).toEqual([]);
+      .flatMap((name) => {
+        const targets = readFileSync(join(docs, name), "utf8").match(/(?<=\]\()[\w./-]+(?=[)#])/g);
+        return (targets ?? []).map((target) => join(docs, dirname(name), target));
+      });
+    expect(links).toContain(join(docs, "../examples/go-lab"));
+    expect(links.filter((link) => !existsSync(link))).toEqual([]);
+    expect(await run("help", "docs/go-lab.md")).toMatch(/^# From a Go lab/m);
     // Under `npm test` this directory is on the PATH, but not in the user's shell.
     const PATH = `${join(cwd, "node_modules", ".bin")}:${process.env.PATH}`;
     const scripted = await execa(

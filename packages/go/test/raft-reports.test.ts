@@ -480,7 +480,7 @@ it.each([
 });
 
 it("documents the invariants that the catalogue lists for Go", () => {
-  const page = readFileSync(new URL("../../../docs/go.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../../docs/go/go.md", import.meta.url), "utf8");
   const [, table = ""] = /\| invariants \| what they read \|\n.*?\n(.*?)\n\n/s.exec(page) ?? [];
   const documented = table.split("\n").flatMap((row) => row.split("|")[1]!.trim().split(", "));
   const listed = invariantKeys.filter((key) => extentInGo(key) === "all");

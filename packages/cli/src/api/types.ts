@@ -6,8 +6,9 @@ export type Duration = `${number}${"ms" | "s" | "m" | "h"}` | (string & {});
 type List = string | readonly string[];
 
 /**
- * The options of the command, named as in the configuration file. docs/options.md describes them.
- * The environment and the configuration file provide the defaults, as for the command.
+ * The options of the command, named as in the configuration file. docs/reference/options.md
+ * describes them. The environment and the configuration file provide the defaults, as for the
+ * command.
  */
 export interface CommandOptions {
   workers: number;
@@ -151,7 +152,7 @@ export interface StressFailure {
   readonly test: string;
   /** With `exec`, the test that its runner has reported. `test` then names the command. */
   readonly case?: string | undefined;
-  /** What accepted failures and the history compare; see docs/accepted-failures.md. */
+  /** What accepted failures and the history compare; see docs/running/accepted-failures.md. */
   readonly id?:
     | Readonly<Partial<Record<"check" | "component" | "location" | "message", string>>>
     | undefined;

@@ -103,7 +103,7 @@ function withSource(rows: readonly CodeRow[], sources: Sources) {
   });
 }
 
-/** docs/logs-reference.md describes these fields, which are stable. */
+/** docs/failures/logs-reference.md describes these fields, which are stable. */
 export function callJson({ rows, ...call }: ShownCall, sources: Sources): string {
   const noteJson = ({ line: _, ...note }: Note) => ({
     ...note,

@@ -26,7 +26,7 @@ Commands: list replay report logs init history bisect compare merge accept
 --help lists all options, help COMMAND describes one, and help has the manual.
 `;
 
-/** The exit statuses, for --help and docs/options.md. */
+/** The exit statuses, for --help and docs/reference/options.md. */
 export const exitStatuses = [
   [
     "0",

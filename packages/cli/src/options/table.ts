@@ -411,8 +411,8 @@ const other = {
 
 /**
  * Every option of the command. The command line, the environment (`RAFT_STRESS_` + name), the
- * configuration file, `--help` and docs/options.md are derived from this table. Keys are the long
- * names in camel case. `scopes.ts` must say where each applies.
+ * configuration file, `--help` and docs/reference/options.md are derived from this table. Keys are
+ * the long names in camel case. `scopes.ts` must say where each applies.
  */
 export const optionTable = {
   ...runs,

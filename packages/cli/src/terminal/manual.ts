@@ -1,16 +1,16 @@
 // Finds the pages of the manual, which every kind of installation contains.
 import { readdirSync, statSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
 
 const root = fileURLToPath(packageRoot);
 
-/** Returns the files of the pages by name. */
+/** Returns the files of the pages by name. The directory is not part of a name. */
 export function manualPages(): ReadonlyMap<string, string> {
-  const guides = readdirSync(join(root, "docs"))
+  const guides = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".md"))
-    .map((file) => [file === "README.md" ? "index" : file.slice(0, -3), `docs/${file}`]);
+    .map((file) => [file === "README.md" ? "index" : basename(file, ".md"), `docs/${file}`]);
   const others = Object.entries({
     readme: "README.md",
     changelog: "CHANGELOG.md",
@@ -38,8 +38,12 @@ export function describeLink(
 
 /** Accepts the name of a page, or the target of a link in a page. */
 export function findPage(topic: string): string | undefined {
-  const target = topic.replace(/#.*/, "");
+  // The page that has the link is unknown, and so is the directory at which the link starts.
+  const target = topic.replace(/#.*/, "").replace(/^(?:\.\.[/\\])+/, "");
+  const pages = manualPages();
+  if (!target.includes(".")) return pages.get(target);
   const files = [join(root, target), join(root, "docs", target), join(root, "examples", target)];
   const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile();
-  return manualPages().get(target) ?? (target.includes(".") ? files.find(isFile) : undefined);
+  // Stored causes and earlier releases name pages as docs/NAME.md.
+  return files.find(isFile) ?? pages.get(basename(target, ".md"));
 }

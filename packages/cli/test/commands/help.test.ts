@@ -26,7 +26,7 @@ describe("help", () => {
     const cwd = project({ "raft-stress.config.json": "{" });
     expect((await start(["help", "replay"], { cwd })).stdout).toMatch(/^Usage: raft-stress replay/);
     expect((await start(["help", "glossary"], { cwd })).stdout).toBe(
-      read("docs/glossary.md").trim(),
+      read("docs/reference/glossary.md").trim(),
     );
     expect(await start(["help", "glosary"])).toMatchObject({
       exitCode: 2,
@@ -83,7 +83,7 @@ describe("help", () => {
   });
 
   it("has every command in its reference", () => {
-    expect(read("docs/commands.md")).toBe(commandsDocument());
+    expect(read("docs/reference/commands.md")).toBe(commandsDocument());
     expect(Object.keys(commandModules).slice(1)).toEqual(commands.map(nameOf).sort());
   });
 });

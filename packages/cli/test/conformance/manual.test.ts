@@ -1,12 +1,11 @@
 // Checks that the pages of the manual refer to what exists.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { expect, it } from "vitest";
+import { findPage } from "../../src/terminal/manual.ts";
+import { docs } from "../support/manual.ts";
 import { fileOf } from "../support/rafts.ts";
 
-const docs = readdirSync(fileOf("docs"))
-  .filter((name) => name.endsWith(".md"))
-  .map((name) => `docs/${name}`);
 const readmes = [".", "examples", "packages/go", "packages/harness", "packages/raft"];
 const pages = [
   ...docs,
@@ -38,7 +37,17 @@ it.each(pages)("the links of %s lead to files and headings", (page) => {
 
 it("the index names each page, and the README names the index", () => {
   const index = readFileSync(fileOf("docs/README.md"), "utf8");
-  const unlisted = docs.filter((page) => !index.includes(`](${basename(page)})`));
+  const unlisted = docs.filter((page) => !index.includes(`](${page.replace("docs/", "")})`));
   expect(unlisted).toEqual(["docs/README.md"]);
   expect(readFileSync(fileOf("README.md"), "utf8")).toContain("](docs/README.md)");
+});
+
+it("help finds each page by its name, with or without its directory", () => {
+  for (const page of docs.filter((each) => each !== "docs/README.md")) {
+    const name = basename(page, ".md");
+    const withoutDirectory = [name, `${name}.md#part`, `docs/${name}.md`, `../docs/${name}.md`];
+    for (const topic of [...withoutDirectory, page, page.replace("docs", "..")])
+      expect(findPage(topic), topic).toBe(fileOf(page));
+  }
+  expect(findPage("../../README.md")).toBe(fileOf("README.md"));
 });

@@ -208,11 +208,11 @@ describe("the sources of options", () => {
   });
 });
 
-describe("docs/options.md", () => {
+describe("docs/reference/options.md", () => {
   it("is up to date (run node packages/cli/scripts/write-options-doc.mjs)", () => {
-    expect(readFileSync(new URL("../../../../docs/options.md", import.meta.url), "utf8")).toBe(
-      optionsDocument(),
-    );
+    expect(
+      readFileSync(new URL("../../../../docs/reference/options.md", import.meta.url), "utf8"),
+    ).toBe(optionsDocument());
   });
 });
 

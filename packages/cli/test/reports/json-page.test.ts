@@ -6,7 +6,9 @@ import { start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
-const [introduction, ...sections] = readFileSync(fileOf("docs/json.md"), "utf8").split(/^## /m);
+const [introduction, ...sections] = readFileSync(fileOf("docs/reference/json.md"), "utf8").split(
+  /^## /m,
+);
 /** The fields whose own fields the page lists too. */
 const nested = [
   "sites",
@@ -41,7 +43,7 @@ async function expectDocumented(args: readonly string[], options?: Parameters<ty
   }
 }
 
-describe("docs/json.md has every field", { tags: "ci" }, () => {
+describe("docs/reference/json.md has every field", { tags: "ci" }, () => {
   it("of a TypeScript Raft", () =>
     expectDocumented(["--raft", fileOf("examples/lab-style-buggy/raft.ts"), "2C", "-r"]));
 

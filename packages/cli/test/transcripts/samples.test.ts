@@ -1,8 +1,9 @@
 // Each block of output in the manual is an excerpt of a transcript, in which a line `...` stands
 // for any lines. `npm run samples` replaces a block that is not with the most similar excerpt.
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { docs } from "../support/manual.ts";
 import { fileOf } from "../support/rafts.ts";
 import { duration, here, names, withoutDurations, withoutTableTimes } from "./transcripts.ts";
 
@@ -71,11 +72,7 @@ function updated(sample: string): string {
     .join("...\n");
 }
 
-const pages = readdirSync(fileOf("docs"))
-  .filter((name) => name.endsWith(".md"))
-  .map((name) => `docs/${name}`);
-
-it.each(["README.md", ...pages])("the samples in %s come from transcripts", async (page) => {
+it.each(["README.md", ...docs])("the samples in %s come from transcripts", async (page) => {
   const text = readFileSync(fileOf(page), "utf8").replaceAll(
     /^(```(\w*)\r?\n)(.*?)^```/gms,
     (block, fence: string, language: string, sample: string) =>

@@ -1,7 +1,7 @@
 //go:build go1.23
 
-// The contract of the user's type RaftStressCluster; see docs/go-server-reference.md. It is made of
-// Go's own types, so that the user imports nothing. Methods may be added, but never changed.
+// The contract of the user's type RaftStressCluster; see docs/servers/go-server-reference.md. It
+// uses Go's own types, so that the user imports nothing. Methods may be added, but never changed.
 
 package raftStressCluster
 

@@ -1,7 +1,7 @@
 //go:build go1.23
 
-// The user's own workloads; docs/go-server-workloads.md describes them. An error that a method
-// returns means that it did not complete. It reports a failure through its testing.TB.
+// The user's own workloads; docs/servers/go-server-workloads.md describes them. An error that a
+// method returns means that it did not complete. It reports a failure through its testing.TB.
 
 package raftStressCluster
 

@@ -28,7 +28,8 @@ const maxSkipped = 1000;
 
 /**
  * Checks Apply Order on a lab's apply channels. Unlike the harness's check, this one sees neither
- * the log nor what the service does with a snapshot. docs/what-is-checked.md has the rules.
+ * the log nor what the service does with a snapshot. docs/reference/what-is-checked.md has the
+ * rules.
  */
 export class ApplyOrderCheck {
   checked = 0;

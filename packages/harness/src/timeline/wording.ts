@@ -1,4 +1,5 @@
-// Words the entries of a timeline, for every view. docs/debugging.md lists the topics.
+// Words the entries of a timeline, for every view. docs/failures/logs-reference.md lists the
+// topics.
 
 import type { Operand } from "./code-step.ts";
 import type { StateDetail } from "./detail.ts";

@@ -3,9 +3,12 @@ import { expect, it } from "vitest";
 import { type Invariant, invariants } from "../../src/failure/invariant-catalogue.ts";
 import { coverageCounters } from "../../src/invariants/facts/coverage.ts";
 
-/** Compares docs/what-is-checked.md with the catalogue of the invariants. */
+/** Compares docs/reference/what-is-checked.md with the catalogue of the invariants. */
 
-const page = readFileSync(new URL("../../../../docs/what-is-checked.md", import.meta.url), "utf8");
+const page = readFileSync(
+  new URL("../../../../docs/reference/what-is-checked.md", import.meta.url),
+  "utf8",
+);
 const all: readonly Invariant[] = Object.values(invariants);
 
 /** Returns the text below a heading, up to the next heading of the same or a higher level. */
@@ -13,7 +16,7 @@ function section(heading: string): string {
   const level = heading.indexOf(" ");
   const lines = page.split("\n");
   const from = lines.indexOf(heading);
-  if (from < 0) throw new Error(`docs/what-is-checked.md has no heading '${heading}'`);
+  if (from < 0) throw new Error(`docs/reference/what-is-checked.md has no heading '${heading}'`);
   const length = lines
     .slice(from + 1)
     .findIndex((line) => /^#+ /.test(line) && line.indexOf(" ") <= level);

@@ -1,5 +1,6 @@
 // @ts-check
-// The test runners that docs/exec.md has a recipe for, and the faults that their projects can have.
+// The test runners that docs/running/exec.md has a recipe for, and the faults that their projects
+// can have.
 
 /**
  * @typedef {object} Recipe
