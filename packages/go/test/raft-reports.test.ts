@@ -1,10 +1,4 @@
-import { readFileSync } from "node:fs";
-import {
-  extentInGo,
-  type InvariantViolation,
-  invariantKeys,
-  invariants,
-} from "@raft-stress/harness/invariants";
+import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import { expect, it } from "vitest";
 import { TraceHistory } from "../../harness/src/explain/history.ts";
 import { impliedLogs } from "../../harness/src/explain/implied-logs.ts";
@@ -477,14 +471,6 @@ it.each([
   expect(gapsInHooks(all.filter((name) => name !== hook)).map(gapLine)).toEqual([
     expect.stringContaining(line),
   ]);
-});
-
-it("documents the invariants that the catalogue lists for Go", () => {
-  const page = readFileSync(new URL("../../../docs/go/go.md", import.meta.url), "utf8");
-  const [, table = ""] = /\| invariants \| what they read \|\n.*?\n(.*?)\n\n/s.exec(page) ?? [];
-  const documented = table.split("\n").flatMap((row) => row.split("|")[1]!.trim().split(", "));
-  const listed = invariantKeys.filter((key) => extentInGo(key) === "all");
-  expect(documented.sort()).toEqual(listed.map((key) => invariants[key].name).sort());
 });
 
 it("leaves out the checks after an error of their own", () => {

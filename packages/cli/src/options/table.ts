@@ -207,8 +207,8 @@ const go = {
       return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
     },
     description:
-      "The longest time for which a goroutine is stalled, to simulate a busy machine. Labs get " +
-      "stalls only if this is set.",
+      "The longest stall: a delay injected into a goroutine, to simulate a busy machine. Labs " +
+      "get stalls only if this is set.",
   }),
   startTime: option<string>({
     argument: "TIME",
@@ -353,7 +353,7 @@ const output = {
     "Real time to spend on shrinking each of the five most frequent causes, and with --for " +
       "any other that has a fault plan. The result is a shorter run, a shorter plan or, for Go, " +
       "the lines at which a delay triggers the failure. Part of it is used to compare failing " +
-      "and passing runs. With 0, only the stalls of a short Go run are bisected.",
+      "and passing runs. With 0, raft-stress only finds the stall that a short Go run needs.",
     { defaultText: "3s; 20s or 30s with --go; 2m for real servers" },
     true,
   ),

@@ -177,7 +177,11 @@ function plainQuestion({ kind, sites = [] }: RunFailure, steps: readonly ShownEv
   return hasCode ? codeQuestion(asked, " --state end") : { options: "--state end" };
 }
 
-/** Returns the events that decided a failure, then its last one, and then those that led to it. */
+/**
+ * Returns the events that decided a failure, then its last one, and then those that led to it. The
+ * first are the write that made the state wrong and the change that it had just read, or the load
+ * and the save of a restart. A check that reads a disk by itself has no load to show.
+ */
 function codeEvents(failure: RunFailure, steps: readonly ShownEvent[]): readonly number[] {
   const { observed, explanation, property } = failure;
   const last = steps.at(-1);

@@ -49,7 +49,7 @@ export const faultSteps = {
   powerOffAt: stepBeforeCall("power-cycle", "write or sync"),
   reboot: { values: oneSet, describe: (set) => `kill ${set} and reboot without a power loss` },
 
-  stallDisk: { values: oneSet, describe: (set) => `stall the disk of ${set}: no sync returns` },
+  stallDisk: { values: oneSet, describe: (set) => `block the disk of ${set}: no sync returns` },
   failWrites: ioErrorStep("write"),
   failSyncs: ioErrorStep("sync"),
   fillDisk: {

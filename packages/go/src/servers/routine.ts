@@ -1,4 +1,8 @@
-// Tells the evidence of a stall from what correct servers do too.
+// Tells the evidence of a liveness failure from what correct servers do too, which is no clue:
+// - a line that the healthy cluster logged more than once in the trial run, which is too short to
+//   show those of a slow timer
+// - the lines and goroutines of a server that is still isolated
+// - network errors, such as `i/o timeout`, in a check during which a minority is faulty
 
 import { patternOf } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
@@ -10,7 +14,7 @@ export interface Routine {
   readonly lines: ReadonlySet<string>;
   /** By place, the most goroutines that one server had there. */
   readonly goroutines: ReadonlyMap<string, number>;
-  /** A trial may itself end in a stall, which it leaves for the tests to report. */
+  /** A trial may itself make no progress, which it leaves for the tests to report. */
   readonly hasStalled: boolean;
 }
 

@@ -131,7 +131,7 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
     primary: crashPoints,
     secondary: [isolation, pause, kill],
   },
-  TestClusterStalledDisks: { title: "stalled disks", primary: [stalledDisk] },
+  TestClusterStalledDisks: { title: "blocked disks", primary: [stalledDisk] },
   TestClusterPowerLoss: { title: "power loss", ...powerLoss },
   TestClusterTornWrites: {
     title: "power loss that tears writes",
@@ -239,7 +239,7 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   TestClusterLivenessOneWayCuts: livenessScenario("one-way partitions", oneWayCut),
   TestClusterLivenessPauses: livenessScenario("been paused", pause),
   TestClusterLivenessKills: livenessScenario("been killed", faults.minorityKill),
-  TestClusterLivenessStalledDisks: livenessScenario("stalled disks", stalledDisk),
+  TestClusterLivenessStalledDisks: livenessScenario("blocked disks", stalledDisk),
   TestClusterLivenessStops: {
     title: "a server exits after SIGTERM",
     changes: ["AddMember", "RemoveMember"],

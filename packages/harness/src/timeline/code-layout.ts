@@ -1,4 +1,8 @@
 // Decides which inner calls and which rounds of loops are worth their lines in a view of the code.
+// Inner calls that decide something are opened first, beginning with the first event. Getters,
+// stubs that only send a message, and literals are folded to their values. A loop keeps its last
+// round and those that took another path; one that spans many events, such as a ticker, keeps only
+// the rounds of the given events.
 import { type Call, type Loop, positionsIn, type Statement, stepOf, withLoops } from "./calls.ts";
 import type { ChosenCall, Focus } from "./chosen-calls.ts";
 import { gapText, isEffect, notesOf, stillWaitsText, unrecordedStartText } from "./code-notes.ts";

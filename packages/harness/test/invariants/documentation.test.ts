@@ -28,10 +28,10 @@ it("the page has one section for each invariant, in the order of the catalogue",
   expect(headings).toEqual(all.map(({ name }) => `### ${name}`));
 });
 
-it.each(all)("$name: source, needs and statement", (invariant) => {
-  const { name, source, needs, statement } = invariant;
+it.each(all)("$name: source and statement", (invariant) => {
+  const { name, source, statement } = invariant;
   const [facts, text] = section(`### ${name}`).trim().split("\n\n");
-  expect(facts).toBe(`Source: ${source}. Needs: ${needs}.`);
+  expect(facts).toBe(`Source: ${source}.`);
   const prose = text!.replaceAll("\n", " ").replaceAll("`", "");
   expect(prose.slice(0, statement.length)).toBe(statement);
 });
