@@ -3,9 +3,12 @@ import { expect, it } from "vitest";
 import { type Invariant, invariants } from "../../src/failure/invariant-catalogue.ts";
 import { coverageCounters } from "../../src/invariants/facts/coverage.ts";
 
-/** Compares docs/what-is-checked.md with the catalogue of the invariants. */
+/** Compares docs/reference/what-is-checked.md with the catalogue of the invariants. */
 
-const page = readFileSync(new URL("../../../../docs/what-is-checked.md", import.meta.url), "utf8");
+const page = readFileSync(
+  new URL("../../../../docs/reference/what-is-checked.md", import.meta.url),
+  "utf8",
+);
 const all: readonly Invariant[] = Object.values(invariants);
 
 /** Returns the text below a heading, up to the next heading of the same or a higher level. */
@@ -13,7 +16,7 @@ function section(heading: string): string {
   const level = heading.indexOf(" ");
   const lines = page.split("\n");
   const from = lines.indexOf(heading);
-  if (from < 0) throw new Error(`docs/what-is-checked.md has no heading '${heading}'`);
+  if (from < 0) throw new Error(`docs/reference/what-is-checked.md has no heading '${heading}'`);
   const length = lines
     .slice(from + 1)
     .findIndex((line) => /^#+ /.test(line) && line.indexOf(" ") <= level);
@@ -25,10 +28,10 @@ it("the page has one section for each invariant, in the order of the catalogue",
   expect(headings).toEqual(all.map(({ name }) => `### ${name}`));
 });
 
-it.each(all)("$name: source, needs and statement", (invariant) => {
-  const { name, source, needs, statement } = invariant;
+it.each(all)("$name: source and statement", (invariant) => {
+  const { name, source, statement } = invariant;
   const [facts, text] = section(`### ${name}`).trim().split("\n\n");
-  expect(facts).toBe(`Source: ${source}. Needs: ${needs}.`);
+  expect(facts).toBe(`Source: ${source}.`);
   const prose = text!.replaceAll("\n", " ").replaceAll("`", "");
   expect(prose.slice(0, statement.length)).toBe(statement);
 });
