@@ -156,9 +156,11 @@ func (s *stateSearch) searchMembers() {
 	}
 }
 
-// mutablePaths leaves out what no statement changes, such as settings.
-func (s *stateSearch) mutablePaths() (paths []fieldPath) {
-	for _, path := range s.paths {
+func (s *stateSearch) mutablePaths() []fieldPath { return s.mutable(s.paths) }
+
+// mutable leaves out what no statement changes, such as settings.
+func (s *stateSearch) mutable(all []fieldPath) (paths []fieldPath) {
+	for _, path := range all {
 		// A method may assign through its receiver.
 		t, isNamed := pointee(path.leaf().Type()).(*types.Named)
 		isMutable := isNamed && t.NumMethods() > 0
@@ -327,6 +329,9 @@ func (s *stateSearch) chooseLog(logs []fieldPath) {
 	s.chooseEntry(s.entryPaths(logs[0]))
 	snapshot := snapshotPart(s.has(entryIndexPart))
 	starts := s.candidates(snapshot, s.mutablePaths())
+	if len(starts) == 0 {
+		starts = s.candidates(snapshot, s.mutable(s.pathsBeside(logs[0])))
+	}
 	// A field beside the entries changes together with them.
 	sort.SliceStable(starts, func(i, j int) bool {
 		return s.isBesideLog(starts[i]) && !s.isBesideLog(starts[j])
@@ -336,6 +341,18 @@ func (s *stateSearch) chooseLog(logs []fieldPath) {
 	if ends := s.candidates(logEndPart, s.mutablePaths()); len(ends) > 0 {
 		s.layout.Paths[logEndPart.name] = [][]string{ends[0].names()}
 	}
+}
+
+// pathsBeside returns the paths through the struct that has a field, even beyond maxFieldDepth.
+func (s *stateSearch) pathsBeside(field fieldPath) (paths []fieldPath) {
+	owner := field.parent()
+	if len(owner) == 0 {
+		return nil
+	}
+	for _, rest := range s.pathsFrom(owner.leaf().Type()) {
+		paths = append(paths, append(append(fieldPath{}, owner...), rest...))
+	}
+	return paths
 }
 
 func (s *stateSearch) entryPaths(log fieldPath) []fieldPath {

@@ -23,6 +23,23 @@ func TestNodeIsPreferredToItsCopy(t *testing.T) {
 	}
 }
 
+func TestSnapshotBesideDeepLog(t *testing.T) {
+	const source = `package raft
+		const (rFollower = iota; rCandidate; rLeader)
+		type Entry struct{ Term int }
+		type Snapshot struct{ LastIndex int }
+		type Storage struct{ log []Entry; snapshot *Snapshot }
+		type Node struct{ term, role int; a struct{ b struct{ c Storage } } }
+		func (s *Storage) install(next *Snapshot) { s.log = nil; s.snapshot = next }
+		func (n *Node) lead() { n.term++; n.role = rLeader }`
+	folder := Folder{Name: "raft", Sources: []Source{{Text: source}}}
+	search := findState(newModule(parse([]Folder{folder})), &StateRequest{}, (*stateSearch).score)
+	found := search.found["SnapshotIndex"]
+	if !search.isReadable() || len(found) != 1 || found[0].String() != "a.b.c.snapshot.LastIndex" {
+		t.Errorf("got %v", search.layout.Paths)
+	}
+}
+
 func TestNodeWithSplitLogIsPreferredToItsSettings(t *testing.T) {
 	const source = `package raft
 		type Entry struct{ Term int }

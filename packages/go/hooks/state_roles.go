@@ -10,8 +10,8 @@ import (
 )
 
 var roleConstant = regexp.MustCompile(
-	`^(?:raft|node|server|peer|role|state|status|mode|type|st|[ks])*` +
-		`(leader|candidate|follower)s?(?:role|state|status|mode|type|node)?$`)
+	`^(?:raft|node|server|peer|role|state|status|mode|type|st|[krs])*` +
+		`(leader|candidate|follower)[rs]?(?:role|state|status|mode|type|node)?$`)
 
 // roleNamed returns "" for a constant that is no role.
 func roleNamed(constant *types.Const) string {

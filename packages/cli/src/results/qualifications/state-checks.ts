@@ -19,11 +19,14 @@ export function stateNeverChecked({ facts }: Tally): readonly string[] {
   return isOff ? ["--check-state has checked no run"] : [];
 }
 
-export function stateLimits({ facts }: Tally): readonly QualificationText[] {
+export function stateLimits({ facts, tests }: Tally): readonly QualificationText[] {
   const lines = (heading: string, all: readonly CommandFact[]) =>
     distinct(all).flatMap(({ text }) => {
       const same = all.filter((each) => each.text === text);
-      return testList(`${heading} in ${pluralise(runsOf(same), "run")}, ${text}`, testsOf(same));
+      const start = `${heading} in ${pluralise(runsOf(same), "run")}, ${text}`;
+      const listed = testList(start, testsOf(same));
+      const isAll = tests.length > 1 && same.length === tests.length;
+      return isAll ? listed.map((each) => ({ ...each, text: `${start}: all tests` })) : listed;
     });
   return [
     ...lines("State not checked", facts.of("stateUnchecked")),

@@ -42,7 +42,7 @@ export function labCluster(
   if (states.isFull) return tooManyWrites;
   if (states.all.some(({ kind }) => kind === "several")) return severalGroups;
   const { reports, whyCut } = untilInterference({ reports: states.all });
-  const problem = whyCut ?? leaderProblem(reports);
+  const problem = whyCut ?? leaderProblem(reports, states);
   if (problem !== undefined) return problem;
   if (reports.some((it) => isWrite(it) && it.server >= servers)) return severalGroups;
   const reading = readingOf(withReports(states, reports), servers);
@@ -63,7 +63,7 @@ export function plainCluster(
   const hasRestarts = serverOfNode.length > servers;
   const prefix = untilMembersChange(hasRestarts ? untilEmptyRestart(merged, servers) : merged);
   const { reports, whyCut } = prefix;
-  const problem = isBrief(reports, idleMs) ? unitTest : leaderProblem(reports);
+  const problem = isBrief(reports, idleMs) ? unitTest : leaderProblem(reports, states);
   const reading = problem ?? plainReadingOf(withReports(states, reports), servers);
   if (typeof reading === "string") return whyCut ?? reading;
   return { ...prefix, servers, reading, serverOfNode };
@@ -77,10 +77,13 @@ function withReports({ root, fields }: StateReports, reports: readonly StateRepo
   return states;
 }
 
-function leaderProblem(reports: readonly StateReport[]): string | undefined {
+function leaderProblem(
+  reports: readonly StateReport[],
+  { fields }: StateReports,
+): string | undefined {
   if (!reports.some(isWrite)) return "the test uses no Raft node";
   const hasLeader = reports.some((it) => isWrite(it) && it.role === "leader");
-  return hasLeader ? undefined : "no node becomes a leader";
+  return hasLeader ? undefined : `the field ${fields.Role} shows no leader`;
 }
 
 function isBrief(reports: readonly StateReport[], idleMs: number): boolean {
