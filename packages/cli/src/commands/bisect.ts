@@ -148,7 +148,7 @@ class Search {
       if (counts.failed > 0) return { test, counts };
       throw new UserError(
         `bisect: no test failed in ${pluralise(counts.total, "run")} at ${name}: measure longer ` +
-          "with --for",
+          "with --for, and check that --go, --raft or a command names your code",
       );
     }
   }

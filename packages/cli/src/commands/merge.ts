@@ -5,15 +5,15 @@ import { checkReportFiles } from "../options/report-names.ts";
 import { settingsOf } from "../options/scopes.ts";
 import { formatShard, rangesOf } from "../options/shard.ts";
 import { shellWord } from "../options/shell.ts";
-import type { FoundShard } from "../reports/merged-page.ts";
 import { openReportFiles } from "../reports/report-files.ts";
 import { printResults } from "../reports/reporting.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
+import { type FoundShard, readShards } from "../results/found-shards.ts";
 import { recordNightlyRun } from "../results/history/changes.ts";
 import { isComparable, type NightlyRun, raceOf, readHistory } from "../results/history/file.ts";
 import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
-import { readShard, replaySeed, replayTest, type ShardedCommand } from "../results/runs-record.ts";
+import { replaySeed, replayTest, type ShardedCommand } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import { hasFailed, mergeTallies } from "../results/tally.ts";
 import { differingFiles, fileList } from "../results/tested-files.ts";
@@ -34,7 +34,7 @@ export async function run(
 ): Promise<number> {
   const output = createOutput(options, checkReportFiles(options));
   const acceptance = FailureAcceptance.of(options);
-  const shards = directories.map(read);
+  const shards = readShards(directories, options, output.notify);
   const [first] = shards;
   for (const shard of shards) checkSamePlan(first!, shard, shards);
   const { distinct, problems } = withoutDuplicates(shards);
@@ -131,13 +131,6 @@ function replayCommand(plan: ShardedCommand, name: string, seed: string): string
     plan.replays?.[plan.tests.findIndex((each) => each.name === name)] ?? {};
   const [start, end] = replay.split(` ${replayTest} `);
   return withTest(start!, test, end!.replace(replaySeed, shellWord(seed)));
-}
-
-function read(directory: string): FoundShard {
-  const shard = readShard(directory);
-  if (!shard)
-    throw new UserError(`merge: '${directory}' does not contain the results of a --shard command`);
-  return { ...shard, directory };
 }
 
 function checkSamePlan(one: FoundShard, other: FoundShard, all: readonly FoundShard[]): void {

@@ -4,16 +4,12 @@ import { dirname, join } from "node:path";
 import { type PageCause, type PageData, packReport, parsePage } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { formatShard } from "../options/shard.ts";
+import type { FoundShard } from "../results/found-shards.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import { relocated } from "../results/relocate.ts";
-import type { ShardRecord } from "../results/runs-record.ts";
 import { type Cause, causesOf } from "../results/tally.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type ReportParts, reportData, writePage } from "./html.ts";
-
-export interface FoundShard extends ShardRecord {
-  readonly directory: string;
-}
 
 interface ShardPage {
   readonly shard: FoundShard;

@@ -137,6 +137,16 @@ describe("the page of merge", () => {
     }
   });
 
+  it("is ignored by a second merge, which writes no report over a shard's results", async () => {
+    const { cwd } = await merged(["--exec", nodeScript("process.exit(1)"), "-n", "2"], "-o", "all");
+    const merge = (...more: string[]) =>
+      start(["merge", "all", "got-1", "got-2", ...more], { cwd });
+    expect((await merge("--json", "got-2/runs.json")).stderr).toContain("name another file");
+    const { stdout, stderr } = await merge();
+    expect(stderr).toContain("ignoring 'all'");
+    expect(stdout).toMatch(/0 passed, 2 failed$/);
+  });
+
   it("has the causes of all shards, and does not replace a shard's page", async () => {
     const exec = nodeScript('throw new Error(["early", "late"][env.RAFT_STRESS_ITERATION])');
     const { path, causes } = await merged(["--exec", exec, "-n", "2"], "-o", "got-1");

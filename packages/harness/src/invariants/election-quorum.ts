@@ -35,7 +35,7 @@ export class ElectionQuorum extends Check {
     this.violated(
       leader,
       `S${leader} leads term ${term} with the votes of ${voters.length} of ${servers} servers ` +
-        `(${names})`,
+        `(${names})${votes.has(leader) ? "" : ", although it has not recorded its own"}`,
       [
         ...Array.from(votes, ([voter, at]) => recordedVote(at, voter, term, leader)),
         this.now(leader, `S${leader} became leader in term ${term}`, sets("role")),

@@ -196,14 +196,14 @@ export function recordNightlyRun(
   }
   const repeated = new Set(current.map(runsKey));
   const earlier = history.filter((entry) => isComparable(entry, nightlyRun));
+  const position = earlier.findIndex((entry) => repeated.has(runsKey(entry)));
+  const preceding = position < 0 ? earlier : earlier.slice(0, position);
   return {
     isFirst: earlier.length === 0,
     ...(earlier.length > 0 &&
       earlier.every((each) => repeated.has(runsKey(each))) && { isRepeat: true }),
     isOmitted,
     changes: changesOf(history, current),
-    returned: returnedCauses(current, (test) =>
-      earlier.filter((entry) => entry.test === test && !repeated.has(runsKey(entry))),
-    ),
+    returned: returnedCauses(current, (test) => preceding.filter((entry) => entry.test === test)),
   };
 }

@@ -110,9 +110,8 @@ export function readHistory(file: string): readonly HistoryEntry[] {
           "give another file",
       );
     const key = runsKey(entry);
-    // Delete the key first, or the entry would keep its old position in the map.
-    byRuns.delete(key);
-    byRuns.set(key, entry);
+    // An old night that is merged again must not become the newest one.
+    byRuns.set(key, { ...entry, at: byRuns.get(key)?.at ?? entry.at });
   }
   return [...byRuns.values()];
 }

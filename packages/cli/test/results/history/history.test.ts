@@ -135,8 +135,8 @@ describe("the history file", () => {
     const file = join(newDirectory(), "nights.jsonl");
     expect(readHistory(file)).toEqual([]);
     appendHistory(file, [night(1), night(2)]);
-    appendHistory(file, [night(1, { failed: 1 })]);
-    expect(readHistory(file)).toEqual([night(2), night(1, { failed: 1 })]);
+    appendHistory(file, [night(1, { failed: 1, at: night(3).at })]);
+    expect(readHistory(file)).toEqual([night(1, { failed: 1 }), night(2)]);
     appendHistory(file, [{ ...night(3), total: 0 }]);
     expect(() => readHistory(file)).toThrow(`line 4 of '${file}' is not a test result`);
     // Another file of one line is not taken for an incomplete night, which would be removed.
@@ -150,7 +150,7 @@ describe("the history file", () => {
     const continued = { ...first, at: night(2).at, total: 400 };
     const changed = { ...first, at: night(3).at, code: "b" };
     appendHistory(file, [first, continued, changed]);
-    expect(readHistory(file)).toEqual([continued, changed]);
+    expect(readHistory(file)).toEqual([{ ...continued, at: first.at }, changed]);
   });
 
   it.each([

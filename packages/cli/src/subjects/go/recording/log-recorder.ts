@@ -34,7 +34,8 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       );
     await suite.select();
     const kept = new KeptReplays(header, goRuns, opened);
-    const repeat = kept.around(await repeater(goRuns, opened.options, { job }, signal));
+    // The suite has followed slow lines that have moved.
+    const repeat = kept.around(await repeater(goRuns, suite.opened.options, { job }, signal));
     const isChangedByHooks = kept.earlierSearch() !== undefined;
     const hasCodeHooks = opened.options.codeHooks;
     const original = { test, traceHash, outputHash, hasCodeHooks, isChangedByHooks, repeat };
@@ -69,7 +70,7 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       const sought = { job, cause, log, runsToShowFix };
       let found = foundEarlier(goRuns, sought);
       if (found === undefined && kept.earlierSearch() !== "notFound")
-        found = (await findAgain(goRuns, opened, sought, signal))?.log;
+        found = (await findAgain(goRuns, suite!.opened, sought, signal))?.log;
       signal.throwIfAborted();
       kept.keepSearch(found === undefined ? "notFound" : "found");
       return { why: noCode.why, log: found, hasOwnStates: !run.isPlainTest };

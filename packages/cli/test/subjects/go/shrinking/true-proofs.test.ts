@@ -83,6 +83,10 @@ describe.runIf(isNative())("a proof", () => {
     expect(moved.stdout).toMatch(
       /fixed: .* with this --slow-lines, and many more pass\s+without it/,
     );
+    writeFileSync(join(cwd, "module/something/something_test.go"), source);
+    const answer = await start(["logs", /log: +(\S+)/.exec(moved.stdout)![1]!], { cwd });
+    expect(answer.stderr).toContain("has moved to line");
+    expect(answer.exitCode, answer.stderr).toBe(0);
     const changed = await check(source.replace("isSaved.Store(true)", "isSaved.Swap(true)"));
     expect(changed.stdout).toContain("has been changed or removed");
     expect(changed.exitCode).not.toBe(0);

@@ -1,0 +1,42 @@
+// Reads the directories that `merge` is given.
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { fileNames, type ReportOptions } from "../options/report-names.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { readShard, type ShardRecord } from "./runs-record.ts";
+
+export interface FoundShard extends ShardRecord {
+  readonly directory: string;
+}
+
+/** Throws UserError if a directory is no shard, or if a report would replace a shard's results. */
+export function readShards(
+  directories: readonly string[],
+  options: ReportOptions,
+  notify: (line: string) => void,
+): readonly FoundShard[] {
+  // A second `merge *` also matches the directory that the first one has made.
+  const ignored = directories.every(hasOnlyPage) ? [] : directories.filter(hasOnlyPage);
+  for (const directory of ignored)
+    notify(`raft-stress: merge: ignoring '${directory}', which has only a report.html`);
+  return directories.filter((each) => !ignored.includes(each)).map((each) => read(each, options));
+}
+
+function hasOnlyPage(directory: string): boolean {
+  if (!existsSync(join(directory, "report.html"))) return false;
+  const names = readdirSync(directory).filter((name) => !name.startsWith("."));
+  return names.length === 1;
+}
+
+function read(directory: string, options: ReportOptions): FoundShard {
+  const shard = readShard(directory);
+  if (!shard)
+    throw new UserError(`merge: '${directory}' does not contain the results of a --shard command`);
+  const results = realpathSync(join(directory, "runs.json"));
+  for (const [kind, name] of fileNames(options)) {
+    const isFile = statSync(name, { throwIfNoEntry: false })?.isFile();
+    if (isFile && realpathSync(name) === results)
+      throw new UserError(`merge: --${kind} '${name}' has a shard's results: name another file`);
+  }
+  return { ...shard, directory };
+}
