@@ -146,6 +146,27 @@ it("passes a single server that elects itself while it starts", async () => {
   expect(result!.failure?.reason).toBeUndefined();
 });
 
+it.each([0, 1])(
+  "passes messages that count from 0, after bootstrap entries of term %i",
+  async (term) => {
+    const bootstrap = `{ await store.saveVote(${term}, null);
+    await store.rewriteLog(store.snapshot, [{ term: ${term} }, { term: ${term} }]); }`;
+    const shifted = (message: string, by: number) =>
+      `Object.fromEntries(Object.entries(${message}).map(
+      ([name, value]) => [name, /Index|Commit/.test(name) ? value + ${by} : value]))`;
+    const edits: Edit[] = [
+      ["store.ts", "await store.rewriteLog(store.snapshot, []);", bootstrap],
+      sending(`adapter.send(to, ${shifted("m", -1)})`),
+      ["raft.ts", "receive(from, message)", `receive(from, ${shifted("message", 1)})`],
+    ];
+    const [correct] = await run(edits, "TestRejoin2B");
+    expect(correct!.failure?.reason).toBeUndefined();
+    const votesForAnyLog: Edit = ["node.ts", "const isUpToDate = ", "$& true ? true : "];
+    const [unsafe] = await run([...edits, votesForAnyLog], "TestRejoin2B");
+    expect(unsafe!.failure?.reason).toContain("whose log is less up-to-date");
+  },
+);
+
 it("finds a file that is rewritten in place", async () => {
   const inPlace: Edit = ["store.ts", "await writeFile(", "return writeFile(file, text); ("];
   const [result] = await run([inPlace], "TestCrashesAtSaves2X");

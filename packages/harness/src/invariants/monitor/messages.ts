@@ -84,6 +84,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
       checks.hasOtherRequests = true;
       return undefined;
     }
+    if (kind === requestVote && this.latestVoteTerm === 0) this.compareBootstrapLog(record, call);
     if (call.index <= 0 || call.logTerm <= 0 || this.indexShift === 1) {
       const { index } = call;
       this.normalizeIndex(record, call);
@@ -258,6 +259,15 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     const record = records[call.from]!;
     if (call.kind === requestVote) record.voteReplies.arrived(call);
     if (call.term < record.knownTerm) coverage.count("staleReplies");
+  }
+
+  /** A log with bootstrap entries is never empty, so no request shows its numbering by a -1. */
+  private compareBootstrapLog(record: ServerRecord, firstRequest: PaperCall): void {
+    const { hasInspect, lastIndex, lastTerm } = record;
+    // That would be a mistake in the adapter, which also shifts the commit index.
+    const mayBeDummyEntry = lastIndex === 1 && lastTerm <= 0;
+    if (!hasInspect || mayBeDummyEntry) return;
+    if (firstRequest.index === lastIndex - 1) this.indexShift ??= 1;
   }
 
   /**
