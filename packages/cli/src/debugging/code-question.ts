@@ -5,6 +5,7 @@ import {
   hasWholeCalls,
   isChosen,
   matcher,
+  type PinnedLine,
   type Query,
   type Scope,
   select,
@@ -105,6 +106,12 @@ function anchoredAt(entries: readonly TimelineEntry[], matches: (entry: Timeline
   });
 }
 
+/** A line that is searched for must be shown once, however many calls lie above it. */
+function searchedLine(grep: string | undefined, [event]: readonly number[]): readonly PinnedLine[] {
+  if (grep === undefined || event === undefined) return [];
+  return /^\S+\.go:\d+$/.test(grep) ? [{ event, place: grep }] : [];
+}
+
 /** Returns the lines of the answer, or else why the code cannot be shown. */
 export function codeAnswer(timeline: CodeTimeline, question: Question, format: Format) {
   const [{ asked = [] }, { field, grep, servers }] = [timeline, question];
@@ -121,7 +128,8 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const isSearch = isWanted !== undefined && timeline.hasObjects;
   const entries = isSearch ? anchoredAt(kept, matcher(timeline, { field, grep, servers })) : kept;
   const { pinned = [] } = question;
-  const view = codeView(withPinnedLines({ ...timeline, entries }, pinned), asked, {
+  const exact = isSearch ? [...pinned, ...searchedLine(grep, asked)] : pinned;
+  const view = codeView(withPinnedLines({ ...timeline, entries }, exact), asked, {
     ...size,
     isWanted,
   });

@@ -318,6 +318,28 @@ func TestLate(t *testing.T) {
     expect(text).toMatch(/IO wait .* at late_test.go:5/);
   });
 
+  it.runIf(has("linux", "go"))(
+    "show a searched line below calls that fill the screen",
+    async () => {
+      const cwd = newDirectory();
+      writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
+      const checks = "\tif n < 0 { return }\n".repeat(30);
+      const callers = [1, 2, 3].map(
+        (i) => `func add${i}(s *Sum, n int) {\n${checks}\tadd${i - 1}(s, n)\n}`,
+      );
+      const source = `package m
+import "testing"
+type Sum struct{ total int }
+func add0(s *Sum, n int) { s.total += n }
+${callers.join("\n")}
+func TestSum(t *testing.T) { add3(&Sum{}, 7); t.Fatal("wrong") }`;
+      writeFileSync(join(cwd, "sum_test.go"), source);
+      await run(cwd, ...oneRun, "-o", "logs");
+      const question = "logs logs/TestSum_0.log --code end --grep sum_test.go:4";
+      expect((await run(cwd, ...question.split(" "))).text).toContain("s.total += n");
+    },
+  );
+
   it.runIf(has("linux", "go", "cc"))("record a data race in a file with cgo", async () => {
     const cwd = newDirectory();
     const files = {
