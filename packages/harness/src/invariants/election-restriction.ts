@@ -39,16 +39,18 @@ export class ElectionRestriction extends Check {
           sends("RequestVote"),
         );
     const action = hasOnlyStates ? sets("votedFor") : answers;
+    // A state does not show whether the reply has granted the vote.
+    const verb = hasOnlyStates ? "recorded" : "granted";
+    const vote = `${verb} its vote in term ${term} ${hasOnlyStates ? "for" : "to"} S${candidate}`;
     this.violated(
       voter,
       [
-        `S${voter} granted its vote in term ${term} to S${candidate}, whose log is less ` +
-          "up-to-date",
+        `S${voter} ${vote}, whose log is less up-to-date`,
         `that log ends with ${candidateEnd}, the voter's with ${voterEnd}`,
       ],
       [
         request,
-        this.now(voter, `S${voter} granted its vote; its log ended with ${voterEnd}`, action),
+        this.now(voter, `S${voter} ${verb} its vote; its log ended with ${voterEnd}`, action),
       ],
       { rule: "olderLog", compares: "messages with inspect()" },
     );

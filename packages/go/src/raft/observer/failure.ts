@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Evidence, NewFailure } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
+import { invariants } from "@raft-stress/harness/results";
 import { functionOf, lineOf } from "../../verdict/frames.ts";
 import { stackSites } from "../../verdict/sites.ts";
 import type { StateName } from "../state-names.ts";
@@ -21,6 +22,10 @@ const namesByPart: Readonly<Record<string, StateName>> = {
   commitIndex: "CommitIndex",
   log: "Log",
 };
+
+const unobservedReply =
+  "only the field is observed: if the reply refuses, the vote is merely wasted, and the fix is to " +
+  "set the field after comparing the logs";
 
 const maxShownCalls = 3;
 
@@ -49,6 +54,7 @@ export function failureOf(
   const isAboutLog = details.symptom?.index !== undefined || partOf(last) === "log";
   const isShifted = isAboutLog && reading.log?.commitShift === 1;
   const facts = isShifted ? ["this report numbers entries from 1, and the server from 0"] : [];
+  if (details.property === invariants.electionRestriction.name) facts.push(unobservedReply);
   const name = namesByPart[partOf(last) ?? ""];
   return {
     ...details,

@@ -66,7 +66,7 @@ export function whyNoReading(binaries: readonly OwnRaftFacts[]): string {
     );
   if (layout.paths.CurrentTerm === undefined) return `no term was found in ${layout.root}`;
   if (layout.paths.Role === undefined) return `no role was found in ${layout.root}`;
-  return `the servers called no method of *${layout.root} in the trial run`;
+  return `the trial run read no state from a *${layout.root} (see raft-stress help go-own-raft)`;
 }
 
 function completeOption(
