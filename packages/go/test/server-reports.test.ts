@@ -79,6 +79,34 @@ waited: 2500 ms
   );
 });
 
+it("a trial run is not blamed on a goroutine that already waited while writes succeeded", () => {
+  const stacks = `
+--- STACKS: process 2: server
+
+goroutine 1 [sync.WaitGroup.Wait]:
+main.main()
+\t/app/main.go:58 +0x1
+waited: 5000 ms
+
+goroutine 6 [chan receive]:
+main.replicate()
+\t/app/main.go:146 +0x1
+waited: 1500 ms
+`;
+  const write = ["write", 1, 1, "k", "v"];
+  const reports = [write, ["return", 1, "done", ""], ["demand"], ["failure", "write", -1, []]];
+  const { headline, reason } = failureOf(reports, stacks, "trial");
+  expect(headline).toBe("no write succeeds: main.replicate (main.go:146)");
+  expect(reason).not.toContain("main.main");
+});
+
+it("a line of log/slog is shown without the key of its time, which its cause keeps", () => {
+  const line = ["log", 1, "time=2024-05-01T10:00:00.120Z level=ERROR msg=closed"];
+  const { headline, cause } = failureOf([line, ["failure", "exit", 1, ["exit status 1"]]]);
+  expect(headline).toBe("a server exits: level=ERROR msg=closed");
+  expect(cause).toBe("a server exits: time=level=ERROR msg=closed");
+});
+
 it("a repeated line is counted only for the server that is named", () => {
   const lines = Array.from({ length: 20 }, (_, i) => ["log", 1 + (i % 2), "error: no quorum"]);
   const { reason } = failureOf([["demand"], ...lines, ["failure", "write", -1, []]]);

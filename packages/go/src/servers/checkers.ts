@@ -134,7 +134,11 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
     isSend &&
     routine?.hasStalled === true &&
     piles.some((it) => it.isBlocked && it.server === server);
-  const isRoutine = (wait: Wait) => isInTrial(wait) && !mayBlockOthers(wait);
+  // A trial has no healthy run to compare with, but a wait that has outlasted a write is idle.
+  const servedMs = run.isTrial ? lastServedMs(record, false) : -Infinity;
+  const isIdle = ({ sinceMs, isSend, heldLock }: Wait) =>
+    sinceMs < servedMs && !isSend && !heldLock;
+  const isRoutine = (wait: Wait) => isIdle(wait) || (isInTrial(wait) && !mayBlockOthers(wait));
   const failure = stallWithClue(run, {
     line: expectedLineTest(record, routine),
     wait: (wait) => isCutOff(record, wait.server) || isRoutine(wait),

@@ -4,12 +4,15 @@ import { normalised, remasked } from "@raft-stress/harness/failure";
 import type { ClusterRecord, LogLine } from "./record.ts";
 
 const timestampPattern = /\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-][\d:]+)?\s*/g;
+/** The key of a timestamp in the text format of log/slog. */
+const timeKeyPattern = /\b(?:time|ts)=(?=\d{4}-\d\d-\d\dT)/;
 const maxLineLength = 200;
 
 /** Returns a line without its timestamp and colours, shortened for display. */
 export function shownLine(text: string): string {
   const plain = stripVTControlCharacters(text);
-  const line = plain.replace(timestampPattern, "").replace(/\s+/g, " ").trim();
+  const untimed = plain.replace(timeKeyPattern, "").replace(timestampPattern, "");
+  const line = untimed.replace(/\s+/g, " ").trim();
   return line.length > maxLineLength ? `${line.slice(0, maxLineLength)}...` : line;
 }
 

@@ -4,6 +4,7 @@
 // - the lines and goroutines of a server that is still isolated
 // - network errors, such as `i/o timeout`, in a check during which a minority is faulty
 
+import { isDependencyFrame } from "../verdict/frames.ts";
 import { patternOf } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
 import { groupedWaits, type WaitGroup } from "./waits.ts";
@@ -70,10 +71,13 @@ export function pileUps(
   output: string,
   routine: Routine | undefined,
 ): WaitGroup[] {
+  // A library such as gRPC has several goroutines for each call of the user's code that waits.
+  const rank = ({ isBlocked, frame }: WaitGroup) =>
+    2 * Number(isBlocked) + Number(!isDependencyFrame(frame));
   return groupedWaits(record, output, (sinceMs) => sinceMs > record.checkStartMs)
     .filter(({ place, count }) => count >= minPileUp + (routine?.goroutines.get(place) ?? 0))
     .filter(({ server }) => !isCutOff(record, server))
-    .sort((a, b) => Number(b.isBlocked) - Number(a.isBlocked) || b.count - a.count)
+    .sort((a, b) => rank(b) - rank(a) || b.count - a.count)
     .filter(({ place }, at, all) => all.findIndex((other) => other.place === place) === at)
     .slice(0, 2);
 }

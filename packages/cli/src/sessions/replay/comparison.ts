@@ -58,8 +58,9 @@ export function compareWithLog(
     );
   const start = `Not the same run as in the log: ${reasons || summary}`;
   if (header.cause === undefined) return different(start);
+  const cause = header.cause.replace(/\.$/, "");
   return different(
-    `${start}. The failure in the log did not occur in this run: ${header.cause}. This does not ` +
+    `${start}. The failure in the log did not occur in this run: ${cause}. This does not ` +
       "show that it is fixed: run the test many times",
   );
 }

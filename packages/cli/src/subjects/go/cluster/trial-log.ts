@@ -1,11 +1,11 @@
 // Saves the log of a failed trial run, which happens before the command has a session.
-import { replayCommandFor } from "../../../options/invocation.ts";
+import { commandForLog, replayCommandFor } from "../../../options/invocation.ts";
 import { formatLogHeader, type LogOrigin } from "../../../results/log-file.ts";
 import { directoryNameFor, LogStore } from "../../../results/log-store.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { OpenRequest } from "../../../running/request.ts";
 
-/** Returns the lines that name the log and the replay command, each after a line break. */
+/** Returns the lines that name the log and its commands, each after a line break. */
 export type SaveTrial = (result: RunResult, output: string) => string;
 
 export function trialSaver(
@@ -20,6 +20,9 @@ export function trialSaver(
     const replay = replayCommandFor({ ...options, ...variation, go })(job.test, job.seed);
     const header = formatLogHeader(result, { ...request, settings }, origin, replay);
     const log = isQuestion ? undefined : logs.save("trial", { text: header + output });
-    return `${log === undefined ? "" : `\n  log: ${log}`}\n  replay: ${replay}`;
+    const lines = log === undefined ? [] : [`log: ${log}`];
+    if (log !== undefined && result.failure?.observed?.isStall)
+      lines.push(`next: ${commandForLog("logs", log)} --state end`);
+    return [...lines, `replay: ${replay}`].map((line) => `\n  ${line}`).join("");
   };
 }
