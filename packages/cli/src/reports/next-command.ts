@@ -58,7 +58,8 @@ function nextQuestion(
   const { observed, plan, aspect, explanation } = failure;
   const isRepeatable = observed || (outcome !== "timeout" && (failure.event ?? plan));
   if (!step && !isRepeatable) return;
-  const { field, value, isStall, hasCode } = observed ?? {};
+  const { field, value, isStall, hasCode, decidingEvents = [] } = observed ?? {};
+  if (!step && decidingEvents.length > 0) return codeQuestion(codeList(decidingEvents, []));
   // The early waits of a very long run have no event numbers, but its final state shows them.
   const hasOnlyWaits = hasCode && !step && steps.length > 0;
   const hasStalled =

@@ -10,11 +10,12 @@ import type { RaftEvent } from "../raft/event.ts";
 import type { LibraryTraits } from "../raft/library-invariants.ts";
 import { Recording } from "../raft/recording.ts";
 import type { Moment } from "../recorder/event-numbering.ts";
+import type { Ending } from "./failure.ts";
 import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
 import { clusterLanguage } from "./steps.ts";
 
-type Entry = Omit<TimelineEntry, "event">;
+type Entry = Omit<TimelineEntry, "event"> & { readonly ending?: Ending };
 
 export interface DriverRun {
   readonly record: ClusterRecord;
@@ -30,6 +31,7 @@ export class EventSequence {
   /** The driver's entries that are not yet in the sequence, the earliest last. */
   readonly #pending: Entry[];
   #events = 0;
+  readonly #endingEvents = new Map<Ending, number>();
   /** When each event began, if the run is recorded. */
   readonly moments: Moment[] = [];
 
@@ -76,6 +78,12 @@ export class EventSequence {
     });
   }
 
+  /** Call it after `finish`. Only a recorded run has numbered all of its events. */
+  eventsOf(endings: readonly Ending[]): readonly number[] {
+    if (this.recording === undefined) return [];
+    return endings.flatMap((ending) => this.#endingEvents.get(ending) ?? []);
+  }
+
   #count(moment: Moment): void {
     this.#events++;
     if (this.recording !== undefined) this.moments.push(moment);
@@ -83,9 +91,10 @@ export class EventSequence {
 
   #advanceTo(nowMs: number): void {
     while (this.#pending.length > 0 && this.#pending.at(-1)!.atMs <= nowMs) {
-      const { atMs, topic, server, content, detail } = this.#pending.pop()!;
+      const { atMs, topic, server, content, detail, ending } = this.#pending.pop()!;
       // Output is no event, so that a new print statement changes no number.
       if (topic !== "LOGS") this.#count({ atMs });
+      if (ending !== undefined) this.#endingEvents.set(ending, this.#events);
       this.recording?.begin(this.#events, atMs);
       const isOutput = topic === "LOGS" && typeof content === "string";
       this.recording?.trace.line(topic, server, isOutput ? shownLine(content) : content, detail);
@@ -150,10 +159,11 @@ function changeEntry(kind: keyof typeof changes, server: number, atMs: number): 
 
 function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entry[] {
   const servers = new Set(processes.values());
-  return faults.flatMap(({ server, peer = server, fault, fromMs, toMs }): Entry[] => {
+  return faults.flatMap((span): Entry[] => {
+    const { server, peer = server, fault, fromMs, toMs } = span;
     // The engine also cuts the links of the server that may be added next.
     if (!servers.has(server) || !servers.has(peer)) return [];
-    if (fault === "down") return [changeEntry("crash", server, fromMs)];
+    if (fault === "down") return [{ ...changeEntry("crash", server, fromMs), ending: span }];
     const ends = toMs === undefined ? [] : [toMs];
     if (fault === "paused")
       return [
@@ -185,5 +195,5 @@ function callEntries(
   const detail = { kind: "span", type: outcome, toMs: atMs } as const;
   const called = { atMs: callMs, server, topic: "CALL", content, detail };
   const ended = { ...content, outcome, result };
-  return end ? [called, { atMs, server, topic: "RETN", content: ended }] : [called];
+  return end ? [called, { atMs, server, topic: "RETN", content: ended, ending: end }] : [called];
 }

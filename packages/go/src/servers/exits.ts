@@ -13,6 +13,7 @@ import {
 import { parseGoroutines } from "../verdict/goroutines.ts";
 import { processStacks } from "../verdict/processes.ts";
 import { siteOf, stackSites } from "../verdict/sites.ts";
+import type { ClusterFailure, Ending } from "./failure.ts";
 import { patternOf, shownLine } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
 
@@ -37,13 +38,14 @@ export function handlerPanic({ lines, end }: ClusterRecord, message: string): Ne
 const isFramePosition = (line: LogLine | undefined) =>
   /^\s+\S+\.(?:go|s):\d+$/.test(line?.text ?? "");
 
-export function exitFailure(record: ClusterRecord, output: string): NewFailure {
+export function exitFailure(record: ClusterRecord, output: string): ClusterFailure {
   const { server, details } = record.end!;
   const [process] = [...record.processes].findLast(([, id]) => id === server)!;
   const stacks = processStacks(output).find((each) => each.process === process);
   // The driver's lines follow, which begin with their time.
   const [serverOutput = ""] = stacks?.text.split(/^ *\d+\.\d{3} S\d |^=== PLAN /m, 1) ?? [];
   const panic = stacks?.kind === "CRASH" ? goPanic(serverOutput) : undefined;
+  const endings = exitInOwnCode(record, serverOutput);
   if (panic !== undefined) {
     const [reason, sites] = [`${panic.reason}, in S${server}`, exitSites(serverOutput)];
     const [logger, caller] = [callsIn(serverOutput), withoutLoggers(serverOutput)].map(
@@ -58,6 +60,7 @@ export function exitFailure(record: ClusterRecord, output: string): NewFailure {
       ...panic,
       kind: "panic",
       sites,
+      endings,
       ...(headline
         ? { headline: `${headline} in ${caller}`, reason: `S${server} panicked through ${through}` }
         : { reason }),
@@ -83,7 +86,17 @@ export function exitFailure(record: ClusterRecord, output: string): NewFailure {
     reason: `S${server} exited unexpectedly: ${details[0]}`,
     excerpt: tail.slice(0, -1).map(shownLine),
     sites: exitSites(serverOutput),
+    endings,
   };
+}
+
+/** The code of a dependency is not recorded, and the user's last line would be unrelated. */
+function exitInOwnCode({ faults, end }: ClusterRecord, text: string): readonly Ending[] {
+  const innermost = withoutLoggers(text).find((frame) => !isGoFrame(frame));
+  if (innermost !== undefined && isDependencyFrame(innermost)) return [];
+  return faults.filter(
+    ({ server, fault, toMs }) => server === end!.server && fault === "down" && toMs === undefined,
+  );
 }
 
 /** Logging packages, and methods such as `Panicf` that pass a message on to them. */

@@ -1,11 +1,17 @@
 import type { NewFailure } from "@raft-stress/harness/failure";
+import type { ClusterRecord, DriverCall } from "./record.ts";
 
-/** Hints for choosing the notes and plan steps that are shown with a failure. */
+/** The end of a client's call, or of a server's process. */
+export type Ending = NonNullable<DriverCall["end"]> | ClusterRecord["faults"][number];
+
+/** Hints for choosing the notes, events and plan steps that are shown with a failure. */
 export interface FailureHints {
   /** The disks whose data loss after `sinceMs` could explain the failure. No `server` means any. */
   readonly suspectDisks?: readonly { readonly server?: number; readonly sinceMs: number }[];
   /** For a stall, the time of its first sign, which may be long before the run ends. */
   readonly beganMs?: number | undefined;
+  /** The code that ran up to these shows how it went wrong. The likeliest comes first. */
+  readonly endings?: readonly Ending[];
 }
 
 export type ClusterFailure = NewFailure & FailureHints;

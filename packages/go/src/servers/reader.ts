@@ -171,15 +171,12 @@ export function serversReader(
       const assertionFailures =
         assertions?.failures((process) => record.processes.get(process), record.damages) ?? [];
       const found = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
-      const annotate = (failure: RunFailure) =>
-        withSteps(
-          withInterventions(
-            withDamageNotes(withLossNotes(withStates(failure, raftRun), record, raftRun), record),
-            record,
-          ),
-          plan,
-          planRun,
-        );
+      const recorded = recordingOf(sequence, found.failure);
+      const annotate = (failure: RunFailure) => {
+        const observed = withStates(withDecidingEvents(failure, sequence), raftRun);
+        const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
+        return withSteps(withInterventions(withDisks, record), plan, planRun);
+      };
       const { failure } = found;
       const further = failure?.further && { further: failure.further.map(annotate) };
       return {
@@ -198,7 +195,7 @@ export function serversReader(
         checkCounts: raftRun?.checkCounts ?? [],
         events: sequence.driverEvents + (raftRun?.events ?? 0),
         fault: raftRun?.internalError,
-        ...recordingOf(sequence, found.failure),
+        ...recorded,
       };
     },
   };
@@ -206,6 +203,13 @@ export function serversReader(
 
 const workloadFailurePrefix = '["cluster","failure","workload"';
 const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
+
+function withDecidingEvents(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
+  const { endings = [], ...failure } = found;
+  const decidingEvents = sequence.eventsOf(endings);
+  if (decidingEvents.length === 0) return failure;
+  return { ...failure, observed: { ...failure.observed, decidingEvents } };
+}
 
 /** Adds what the states of a hand-written Raft say about a failure. */
 function withStates(found: RunFailure, raftRun: RaftRun | undefined): RunFailure {

@@ -77,7 +77,10 @@ export interface Observation {
   readonly isStall?: boolean | undefined;
   /** Whether a client got a wrong result. The last events of its explanation only read that. */
   readonly isWrongResult?: boolean | undefined;
-  /** The event whose write made the observed state wrong, followed by that of its input. */
+  /**
+   * The event whose write made the observed state wrong, followed by that of its input. For real
+   * servers, the replies that contradict each other, or an exit.
+   */
   readonly decidingEvents?: readonly number[] | undefined;
   /** Whether the steps of the user's code can be recorded. */
   readonly hasCode?: boolean | undefined;

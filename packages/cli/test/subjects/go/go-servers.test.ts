@@ -112,6 +112,22 @@ describe.runIf(has("go"))("a small server", () => {
     });
   });
 
+  it.each([
+    { fault: "exit", plan: "kill:F", code: /log\.Fatal\("the file/ },
+    {
+      fault: "stale-read",
+      plan: "isolate:L successor write:FG:1 wait:60 read:L wait:20",
+      code: /&& readsLocally \{ .*yes: readsLocally/,
+    },
+  ])("has the code of its fault $fault shown by next:", async ({ fault, plan, code }) => {
+    const cwd = newDirectory();
+    const { stdout } = await run(withPlan(plan), fault, cwd);
+    const question = /next: .* (logs \S+ --code \S+)$/m.exec(stdout)?.[1];
+    expect(question, stdout).toBeDefined();
+    const answer = await start(question!.split(" "), { env: { FAULT: fault }, cwd });
+    expect(answer.stdout, answer.stderr).toMatch(code);
+  });
+
   it("has its panic shown with its line", async () => {
     const { stdout } = await run(withPlan("kill:F write:L:1 wait:50 kill:L"), "panic");
     expect(flat(stdout)).toMatch(/panic: .* index out of range .* at: \S+main\.go:\d+ if m\.Index/);
@@ -178,6 +194,7 @@ describe.runIf(has("go"))("a small server", () => {
     expect(behind.stderr).toContain("comparing replicas needs State");
     const alone = await run(withPlan("wait:10", folder), "no-replicas");
     expect(alone.stderr).toMatch(/does not form|a bare majority accepts no write/);
+    expect(alone.stderr).toMatch(/next: .* logs \S+trial\.log --state end/);
     expect(alone.exitCode).toBe(3);
     const lost = await run(withPlan("write:L:1 wait:30 powerOff:all", folder), "no-sync");
     expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
