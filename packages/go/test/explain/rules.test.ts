@@ -473,6 +473,13 @@ describe("goroutines that wait", () => {
     expect(stuck(short.replace("[chan send", "[sleep")).join()).not.toContain("took it");
   });
 
+  it("do not count in a killed server whose successor shows only in the stacks", () => {
+    const killed = waiting(20, "chan send").replace('"raft",0,1,false', '"kv",0,1,true');
+    const stacks = killed + waiting(30, "sleep").replace('"raft"', '"kv"');
+    const records = "@6000 S1 9 leave\n@9000 clerk 1 leave";
+    expect(explained("timed out", records, { stacks, usual: "none" }).join()).not.toContain("send");
+  });
+
   it("count in a killed server only if it was stuck before, and has no successor", () => {
     const stacks = waiting(20, "chan send").replace('"raft",0,1,false', '"kv",0,1,true');
     const first = (records: string) =>

@@ -10,7 +10,7 @@ import { placeOf } from "../describe/steps.ts";
 import { activityOf, waitText } from "../describe/waits.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
 import type { Finding } from "../slice/finding.ts";
-import { framesOf } from "../slice/recorded-run.ts";
+import { framesOf, isSameServer } from "../slice/recorded-run.ts";
 import { addTo } from "../slice/values.ts";
 
 const longWaitMs = 2000;
@@ -29,10 +29,15 @@ export function stuckGoroutines(
   const isLab = run.records.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
   const lineOf = (goroutine: Goroutine) => placeOf(frameOf(goroutine)!);
+  const living = processes
+    .flat()
+    .flatMap(({ server }) => (server?.isKilled === false ? server : []));
   // Ignore a killed server, unless it was already stuck before the kill and has not been restarted.
   // In that case the test may be blocked in Kill.
   const isObsolete = ({ server, waitedMs }: Goroutine) => {
     if (!server?.isKilled) return false;
+    // A long run has dropped its early records, which may include that of the restart.
+    if (living.some((other) => isSameServer(other, server))) return true;
     const later = run.ofServer(server).filter(({ atMs }) => atMs > run.endMs - waitedMs);
     const livedMs = (later.at(-1)?.atMs ?? 0) - (run.endMs - waitedMs);
     return livedMs < longWaitMs / 2 || later.some(({ kind }) => kind === "boot");
