@@ -53,6 +53,16 @@ describe("a guessed field", () => {
     expect(suspectsIn(run)).toEqual([]);
   });
 
+  it("is no term if it rises only with the entries of a new leader", () => {
+    const run = new WrittenStates();
+    for (const leader of [0, 1]) {
+      run.update(leader, { role: "candidate" }).update(leader, { role: "leader" });
+      for (const server of [0, 1, 2]) run.update(server, { term: leader + 1 });
+      run.update(leader, { role: "follower" });
+    }
+    expect(suspectsIn(run)).toContain("CurrentTerm");
+  });
+
   it("is no role if all servers of a term have it", () => {
     const run = formed().update(1, { role: "leader" }).update(2, { role: "leader" });
     expect(suspectsIn(run)).toContain("Role");

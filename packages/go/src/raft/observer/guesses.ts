@@ -40,6 +40,7 @@ const hasCampaigned = ({ previous, term }: Sample) =>
 /** Rules out the term of the last entry, and a flag such as hasLeader. */
 function electionsOpenTerms(samples: Samples): boolean {
   const isNewTerm = (election: Sample, earlier: Samples) =>
+    election.term > 0 &&
     (earlier.length > 0 || hasCampaigned(election)) &&
     earlier.every(({ role }) => role !== "leader");
   return usually(electionsIn(samples), samples, isNewTerm);
