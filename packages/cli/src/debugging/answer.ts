@@ -72,7 +72,7 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
 
 /** Returns what limits the answer to a question. */
 export function caveats(timeline: LoggedTimeline, question: Question): readonly string[] {
-  const { fieldsNote, unobservedTopics = [], cutAt, entries, isEdited } = timeline;
+  const { fieldsNote, unobservedTopics = [], cutAt, entries, codeChange } = timeline;
   const { field, state, grep = "", topics, code } = question;
   const unobserved = unobservedTopics.filter((topic) => topics?.includes(topic));
   const unknown = topics?.filter(
@@ -85,10 +85,10 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
       ),
     );
   return [
-    isEdited &&
-      "the code has changed since the log was written: the events are the same, but lines and " +
+    codeChange !== undefined &&
+      `${codeChange} since the log was written: the events are the same, but lines and ` +
         "values are those of the current code",
-    !isEdited &&
+    codeChange === undefined &&
       timeline.hasOtherOutput === true &&
       "this answer is about a replay with the events of the log but other output, so its values " +
         "may differ too",

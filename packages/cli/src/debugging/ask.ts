@@ -74,7 +74,7 @@ export async function ask(
     const opened = await open().catch(noteMismatch);
     progress.activity = `recording ${subjectOf(scope)}`;
     const timeline = await opened.record(scope).catch(noteMismatch);
-    if (timeline.isEdited) hasMismatch = true;
+    if (timeline.codeChange !== undefined) hasMismatch = true;
     return timeline;
   };
   let long: LongRun | undefined;

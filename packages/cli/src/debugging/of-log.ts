@@ -5,7 +5,7 @@ import type { LogHeader } from "../results/log-file.ts";
 import { hasSameHashes } from "../results/run-result.ts";
 import type { OpenRequest } from "../running/request.ts";
 import type { Recorder } from "../running/subject.ts";
-import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
+import { codeChange, compareWithLog } from "../sessions/replay/comparison.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { readCached, writeCached } from "./cache.ts";
@@ -18,8 +18,8 @@ export interface LoggedRun extends Pick<Recorder, "substitute" | "outline"> {
 }
 
 export interface LoggedTimeline extends Timeline {
-  /** Whether the code has changed since the log was written. */
-  readonly isEdited?: boolean;
+  /** Says that the code has changed since the log was written, or may have. */
+  readonly codeChange?: string | undefined;
   /** Whether the replay of a Go run has printed something else than the log has. */
   readonly hasOtherOutput?: boolean;
 }
@@ -77,20 +77,20 @@ function checkedRun(header: LogHeader, recorder: Recorder): LoggedRun {
     substitute: async (...asked) => recorder.substitute?.(...asked),
     async record(scope) {
       const { result, origin, timeline } = await recorder.record(scope);
-      const isEdited = compare(header, result, origin);
+      const change = compare(header, result, origin);
       if (timeline === undefined)
         throw new UserError(`logs: ${header.test} could not be recorded; the log has its output`);
       const hasOtherOutput = result.outputHash !== undefined && !hasSameHashes(header, result);
-      return { ...timeline, isEdited, hasOtherOutput };
+      return { ...timeline, codeChange: change, hasOtherOutput };
     },
   };
 }
 
-/** Throws UserError for another run. Returns whether the same run came from other code. */
-function compare(...compared: Parameters<typeof compareWithLog>): boolean {
+/** Throws UserError for another run. Otherwise returns how its code differs, if it does. */
+function compare(...compared: Parameters<typeof compareWithLog>): string | undefined {
   const { isSameRun, sentence } = compareWithLog(...compared);
   const [header, , origin] = compared;
-  if (isSameRun) return hasOtherCode(header, origin);
+  if (isSameRun) return codeChange(header, origin);
   const remedy =
     header.commit === undefined
       ? "The log names no commit. Restore the code that wrote it or pass --commit, or run the test"

@@ -94,19 +94,27 @@ export function hasOtherCode({ sourceHash }: LogHeader, origin: TestedVersion): 
   return !!sourceHash && sourceHash !== (origin.sourceHash ?? origin.codeHash);
 }
 
+/** Another version may bundle the same TypeScript differently. */
+function hasOtherBundler({ options, version = ownVersion() }: LogHeader): boolean {
+  return !isExternal(options) && version !== ownVersion();
+}
+
+/** Says how certain it is that the code has changed. Undefined if it has not. */
+export function codeChange(header: LogHeader, origin: TestedVersion): string | undefined {
+  if (!hasOtherCode(header, origin)) return undefined;
+  return hasOtherBundler(header) ? "the code may have changed" : "the code has changed";
+}
+
 /** Returns what is known to have changed since the log was written. */
 export function reasonsToDiffer(
   header: LogHeader,
   result: RunResult,
   origin: TestedVersion,
 ): readonly string[] {
-  const { options, version = ownVersion() } = header;
-  const hasNewVersion = !isExternal(options) && version !== ownVersion();
-  // Another version may bundle the same TypeScript differently.
-  const change = hasNewVersion ? "the code may have changed" : "the code has changed";
+  const change = codeChange(header, origin);
   return [
-    ...(hasOtherCode(header, origin) ? [change] : []),
-    ...(hasNewVersion ? [`the log is from raft-stress ${version}`] : []),
+    ...(change === undefined ? [] : [change]),
+    ...(hasOtherBundler(header) ? [`the log is from raft-stress ${header.version}`] : []),
     ...simulationDifferences(header, result, origin.simulation),
   ];
 }
