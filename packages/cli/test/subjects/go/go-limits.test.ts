@@ -29,6 +29,11 @@ func TestFailsEarly(t *testing.T) {
 	fmt.Printf("%900000s\\n%900000s\\n", "a", "b")
 }
 
+func TestSubtestFailsBeforeHang(t *testing.T) {
+	t.Run("first", func(t *testing.T) { t.Error("wrong sum") })
+	<-make(chan int)
+}
+
 func TestControlBytes(t *testing.T) {
 	println("\\x01printed")
 	os.Stderr.WriteString("\\x05written\\n")
@@ -167,6 +172,12 @@ describe.runIf(has("linux", "go"))("--go", () => {
       const runs = runLines(stdout) as readonly { outcome: string; kind?: string }[];
       expect(new Set(runs.map(({ kind }) => kind))).toEqual(new Set(["race", "timeout"]));
       expect(stdout).not.toContain("withoutRaceDetector");
+    });
+
+    it("causes no race when it shows the messages of a test that hangs", async () => {
+      const { stdout } = await run(["TestSubtestFailsBeforeHang", "-r", "-n", "1"]);
+      expect(stdout).toContain("wrong sum");
+      expect(stdout).not.toContain("data race");
     });
 
     it("does not take a race for another run of its seed", async () => {

@@ -6,6 +6,7 @@ package testing
 import (
 	"bytes"
 	"fmt"
+	"internal/race"
 	"os"
 	"runtime"
 	"strings"
@@ -74,7 +75,7 @@ func raftStressShowCall(c *common) bool {
 //
 //go:norace
 func raftStressMessages(c *common) (count int) {
-	for rest := c.output; len(rest) > 0; {
+	for rest := raftStressOutputOf(c); len(rest) > 0; {
 		var line []byte
 		line, rest, _ = bytes.Cut(rest, []byte("\n"))
 		place, _, _ := bytes.Cut(bytes.TrimPrefix(line, []byte("    ")), []byte(" "))
@@ -115,6 +116,21 @@ func raftStressTimeOut() {
 	raftStressShowFailure()
 }
 
+// raftStressOutputOf copies the output of a test whose lock may be held for ever. The race detector
+// would see a conversion or a call of copy, even in this function.
+//
+//go:norace
+func raftStressOutputOf(c *common) []byte {
+	if !race.Enabled {
+		return c.output
+	}
+	output := make([]byte, len(c.output))
+	for i := range output {
+		output[i] = c.output[i]
+	}
+	return output
+}
+
 // raftStressShowFailure prints the messages of the failed test that Go still holds back.
 //
 //go:norace
@@ -127,7 +143,7 @@ func raftStressShowFailure() {
 		if text != "" && c.name != "" {
 			text = "    " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n    ") + "\n"
 		}
-		text = string(c.output) + text
+		text = string(raftStressOutputOf(c)) + text
 		if c.name != "" {
 			text = fmt.Sprintf("--- FAIL: %s (unfinished)\n%s", c.name, text)
 		}
