@@ -141,7 +141,7 @@ export async function openVirtual(
     const origin = originOf(options, tested.go, tests);
     const saveTrial = trialSaver(opened, tested.go, origin);
     const cluster =
-      file && isBuilt ? new ClusterRuns(file, runner, scratch, options, saveTrial) : undefined;
+      file && isBuilt ? new ClusterRuns(file, runner, scratch, opened, saveTrial) : undefined;
     const { missingTests = new Map<string, string>(), addedTests = [] } = tests.differences ?? {};
     const names = [
       ...new Set([

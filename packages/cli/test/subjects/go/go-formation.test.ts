@@ -1,8 +1,9 @@
 // Cluster formation and the opt-in tests of real servers. The server is go/test/fixtures/cluster.
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { printed, start } from "../../support/command.ts";
+import { newDirectory, printed, start } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
 
 const read = (name: string) =>
@@ -31,8 +32,8 @@ var closed, never = make(chan bool), make(chan bool)
 func init() { close(closed) }`,
 };
 const cwd = project(files);
-const run = (plan: string, env: Record<string, string> = {}) =>
-  start(["--go", ".", "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1"], {
+const run = (plan: string, env: Record<string, string> = {}, ...more: string[]) =>
+  start(["--go", ".", "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1", ...more], {
     cwd,
     env,
   });
@@ -56,6 +57,20 @@ describe.runIf(has("go"))("real servers", () => {
     expect(stderr).toMatch(/a trial run failed after it had isolated S\d/);
     expect(stdout).toContain("a bad inheritance");
     expect(exitCode).toBe(1);
+  });
+
+  it("share their trial runs among the logs of replay DIR", async () => {
+    const env = { FAULT: "heir-panics" };
+    const logs: string[] = [];
+    for (const plan of ["wait:1", "wait:2"]) {
+      const output = newDirectory();
+      await run(plan, env, "-o", output);
+      logs.push(join(output, "TestClusterWeather_0.log"));
+    }
+    const { stdout, stderr } = await start(["replay", ...logs, "-n", "1"], { env });
+    // Each log has two rows. Its ordinary runs need another trial, which includes the workloads.
+    expect(stderr.match(/a trial run failed after/g), stderr).toHaveLength(2);
+    expect(stdout.replaceAll(/\s+/g, " ").match(/gives the same run/g), stdout).toHaveLength(2);
   });
 
   it("are told where they spin while the run goes on", async () => {

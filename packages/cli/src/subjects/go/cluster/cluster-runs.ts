@@ -8,9 +8,9 @@ import {
 import { LogComparison, readingLines, unusedNameLines } from "@raft-stress/go/cluster-verdict";
 import { invariantKeys } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../../jobs/select.ts";
-import type { Options } from "../../../options/table.ts";
 import type { QualificationKind } from "../../../results/qualification.ts";
 import type { RunResult } from "../../../results/run-result.ts";
+import type { OpenRequest } from "../../../running/request.ts";
 import type { Scratch } from "../../../running/run-directory.ts";
 import { coveredFacts, faultFacts } from "./covered-facts.ts";
 import {
@@ -19,6 +19,7 @@ import {
   chosenWorkloads,
   runnableClusterTests,
 } from "./select-cluster.ts";
+import { sharedTrial } from "./shared-trials.ts";
 import { type ClusterTrial, refuseRealTime, restartWarning, runClusterTrial } from "./trial.ts";
 import type { SaveTrial } from "./trial-log.ts";
 
@@ -30,22 +31,28 @@ export class ClusterRuns {
   readonly #names: string | undefined;
   readonly #runTrial: (test: string) => Promise<ClusterTrial>;
   #trial: ClusterTrial | undefined;
+  /** Without it, the runner has not built the servers yet, and another has described them. */
+  #hasOwnTrial = false;
   readonly #logComparison = new LogComparison();
 
   constructor(
     file: ClusterFile,
     runner: GoRunner,
     scratch: Scratch,
-    options: Options,
+    opened: OpenRequest,
     save: SaveTrial,
   ) {
+    const { options } = opened;
     this.#file = file;
     this.#runner = runner;
     this.#names = options.goNames;
     this.#checksInvariants = (options.skipInvariants?.length ?? 0) < invariantKeys.length;
     this.#runTrial = async (test) => {
       const chosen = chosenWorkloads(options);
-      const trial = await runClusterTrial(file, runner, scratch, { test, workloads: chosen }, save);
+      const trial = await sharedTrial(opened, file.path, () => {
+        this.#hasOwnTrial = true;
+        return runClusterTrial(file, runner, scratch, { test, workloads: chosen }, save);
+      });
       if (options.workloads !== undefined) checkWorkloads(options.workloads, file, trial.system);
       const workloads = trial.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
       const system = { ...trial.system, workloads: workloads ?? [] };
@@ -79,8 +86,9 @@ export class ClusterRuns {
     if (isTrialPlan(plan)) return selected;
     const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
     const { binaries } = this.#runner;
-    for (const line of unusedNameLines(binaries, this.#names)) notify(line, "noEffect");
-    if (this.#checksInvariants)
+    if (this.#hasOwnTrial)
+      for (const line of unusedNameLines(binaries, this.#names)) notify(line, "noEffect");
+    if (this.#hasOwnTrial && this.#checksInvariants)
       for (const line of readingLines(this.#trial!.stateReading, binaries, this.#names))
         advise(line);
     for (const { text, kind } of this.#trial!.warnings) {

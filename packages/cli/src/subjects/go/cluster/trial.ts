@@ -6,6 +6,7 @@ import { type ClusterFile, type System, trialPlan, trialPlanWith } from "@raft-s
 import {
   busyLoopIn,
   chooseFields,
+  type FieldChoice,
   failsUnderOtherLeader,
   isTestFileError,
   layoutIn,
@@ -31,6 +32,7 @@ export interface ClusterTrial {
   /** The source locations at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
   readonly stateReading: StateReading | undefined;
+  readonly fieldChoice?: FieldChoice | undefined;
   readonly routine: Routine;
   readonly warnings: readonly TrialWarning[];
 }
@@ -106,7 +108,7 @@ export async function runClusterTrial(
   throw new UserError(errorMessage, exitCodes.notLoaded);
 }
 
-/** Repeats the trial with other candidates for a Raft's state, and tells the runner the best. */
+/** Repeats the trial with other candidates for a Raft's state, and chooses the best. */
 async function withChosenFields(
   trial: ClusterTrial,
   runner: GoRunner,
@@ -117,8 +119,7 @@ async function withChosenFields(
     runner.learn({ fieldChoice: each });
     return (await repeat()).stateReading;
   });
-  runner.learn({ fieldChoice: choice });
-  return { ...trial, stateReading: reading };
+  return { ...trial, stateReading: reading, fieldChoice: choice };
 }
 
 const votersHint =
