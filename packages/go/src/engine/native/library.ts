@@ -90,6 +90,7 @@ export const libraryChanges: Changes = {
     "GOMAXPROCS(n)": returning("raftStressSetProcessors(n)"),
     NumCPU: returning("raftStressProcessors"),
     SetCPUProfileRate: { begin: 'raftStressNeedRealTime("starts a CPU profile")' },
+    setCPUProfileRate: { begin: 'raftStressNeedRealTime("starts a CPU profile")', since: 28 },
   },
   plugin: { Open: { begin: 'raftStressNeedRealTime("opens a plugin")' } },
   syscall: {
