@@ -24,8 +24,8 @@ const namesByPart: Readonly<Record<string, StateName>> = {
 };
 
 const unobservedReply =
-  "only the field is observed: if the reply refuses, the vote is merely wasted, and the fix is to " +
-  "set the field after comparing the logs";
+  "only the field is observed: if the reply refuses, the vote is merely wasted, and the fix is " +
+  "to set the field after comparing the logs";
 
 const maxShownCalls = 3;
 
