@@ -65,31 +65,31 @@ importers:
   examples:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../packages/raft
 
   packages/cli:
     devDependencies:
       '@raft-stress/go':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../go
       '@raft-stress/harness':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../harness
       '@raft-stress/kv':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../kv
       '@raft-stress/raft':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../raft
       '@raft-stress/report':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../report
 
   packages/go:
     devDependencies:
       '@raft-stress/harness':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../harness
       execa:
         specifier: 9.6.1
@@ -101,16 +101,16 @@ importers:
   packages/harness:
     devDependencies:
       '@raft-stress/kv':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../kv
       '@raft-stress/raft':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../raft
 
   packages/kv:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../raft
 
   packages/raft: {}
@@ -118,10 +118,10 @@ importers:
   packages/report:
     devDependencies:
       '@raft-stress/harness':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../harness
       '@raft-stress/raft':
-        specifier: 1.8.0
+        specifier: 1.9.0
         version: link:../raft
       '@types/prismjs':
         specifier: 1.26.5
