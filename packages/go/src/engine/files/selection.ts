@@ -154,8 +154,8 @@ function entriesOf(levels: readonly string[], parts: readonly Scan[], { top }: R
     // With the order of a scan, the packages of a module get the same version and share copies.
     const sorted = [...children].sort(([a], [b]) => (a < b ? -1 : 1));
     const { mode, mtimeMs } = statSync(level);
-    // Tests can create files even if the checkout is read-only.
-    return directoryEntry(new Map(sorted), { mode: mode | 0o700, mtimeMs });
+    // Tests can create files even if the checkout is read-only. Windows has no execute bit.
+    return directoryEntry(new Map(sorted), { mode: mode | 0o600, mtimeMs });
   };
   const linked = new Map<string, Entry>();
   for (const [name, entry] of parts.flatMap((part) => [...part.linked]))

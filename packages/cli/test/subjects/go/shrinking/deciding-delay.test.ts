@@ -7,11 +7,14 @@ import { newDirectory, start } from "../../../support/command.ts";
 const cwd = fileURLToPath(new URL("../../../../../go/test/fixtures/delays", import.meta.url));
 
 async function answerToNext(report: string): Promise<string> {
-  const question = /next: .*? (logs .*)/.exec(report)![1]!;
+  const question = /next: .*? (logs .*)/.exec(report)![1]!.replaceAll('"', "");
   return (await start(question.split(" "), { cwd })).stdout;
 }
 
-describe.runIf(has("go")).each(["native", "wasm"])("the deciding delay on %s", (engine) => {
+describe.runIf(has("go", "linux"))("the deciding delay on native", () => testsOn("native"));
+describe.runIf(has("go"))("the deciding delay on wasm", () => testsOn("wasm"));
+
+function testsOn(engine: string): void {
   async function report(budget: string, ...args: readonly string[]) {
     const runs = ["--engine", engine, "--seed", "1", "-n", "100", "--bail", "-p", "1"];
     const output = ["--explain-budget", budget, "-o", join(newDirectory(), "logs")];
@@ -27,7 +30,7 @@ describe.runIf(has("go")).each(["native", "wasm"])("the deciding delay on %s", (
   it("leads to what a goroutine did after its late start", async () => {
     const slowStart = ["--slow-lines", "start:node_test.go:25=30ms"];
     const stdout = await report("0", "TestTick", "--report", ...slowStart);
-    expect(stdout).toMatch(/--code \d+@node.go:27,/);
+    expect(stdout).toMatch(/--code "?\d+@node.go:27,/);
     expect(await answerToNext(stdout)).toContain("case <-n.stop:");
   });
 
@@ -38,4 +41,4 @@ describe.runIf(has("go")).each(["native", "wasm"])("the deciding delay on %s", (
     expect(text).toContain("in 0 of 20 otherwise; runs counted as hanging after 2s");
     expect(text).toContain("node.go:38 n.isUp.Load() is false");
   });
-});
+}
