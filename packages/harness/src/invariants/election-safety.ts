@@ -55,10 +55,6 @@ export class ElectionSafety extends Check {
     this.oneVote = oneVote;
   }
 
-  get hasSeenLeader(): boolean {
-    return this.leaderOf.size > 0;
-  }
-
   /** The number of terms that have had a leader. */
   get leaders(): number {
     return this.leaderOf.size;

@@ -266,7 +266,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     const { hasInspect, lastIndex, lastTerm } = record;
     // That would be a mistake in the adapter, which also shifts the commit index.
     const mayBeDummyEntry = lastIndex === 1 && lastTerm <= 0;
-    if (!hasInspect || mayBeDummyEntry || this.checks.electionSafety.hasSeenLeader) return;
+    if (!hasInspect || mayBeDummyEntry || this.checks.electionSafety.leaders > 0) return;
     if (firstRequest.index === lastIndex - 1) this.indexShift ??= 1;
   }
 
