@@ -196,7 +196,8 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     const plan = "--plan 'cluster:3 isolate:L write:L:1 wait:1000'";
     const { report, answer } = await next(`--go . TestClusterPartitions -n 5 ${plan}`, cwd);
     const [, key, value] = /but Put\((k\d+), (v\d+)\)/.exec(report)!;
-    expect(answer).toContain(`write ${key} ${value}`);
-    expect(new Set(answer.match(/\bk\d+/g))).toEqual(new Set([key]));
+    expect(answer).toContain(`${early}  yes: "${value}" != ""`);
+    // One call is that of the write, and the other that of the read.
+    expect(answer.match(/(?<=Key\W+)k\d+/g)).toEqual([key, key]);
   });
 });
