@@ -69,14 +69,16 @@ type toolchain struct {
 }
 
 func newToolchain(t *testing.T, programs []string) toolchain {
-	exports := exportData(append(glob("../runtime/server*.go"), programs...))
-	tools := toolchain{directory: goTool("env", "GOTOOLDIR"), exports: exports}
+	files := append(glob("../runtime/server*.go"), programs...)
+	tools := toolchain{directory: goTool("env", "GOTOOLDIR"), exports: exportData(files)}
+	// From Go 1.28 on, `go list -export` otherwise gives only types, which cannot be linked.
+	archives := exportData(files, "TESTGO_EXPORT_ARCHIVE=1")
 	work := t.TempDir()
 	archive := filepath.Join(work, "observer.a")
 	goTool("tool", "compile", "-p", observerPath, "-o", archive, "testdata/observer.go")
-	tools.exports[observerPath] = archive
+	archives[observerPath] = archive
 	config := ""
-	for path, file := range tools.exports {
+	for path, file := range archives {
 		config += fmt.Sprintf("packagefile %s=%s\n", path, file)
 	}
 	tools.importConfig = writeFile(filepath.Join(work, "importcfg"), config)

@@ -37,15 +37,18 @@ func readSources(pattern string) (sources []Source) {
 	return sources
 }
 
-func goTool(args ...string) string {
+func goTool(args ...string) string { return goToolWith(nil, args...) }
+
+func goToolWith(variables []string, args ...string) string {
 	command := exec.Command("go", args...)
 	command.Env = append(os.Environ(), "CGO_ENABLED=0")
+	command.Env = append(command.Env, variables...)
 	command.Stderr = os.Stderr
 	return strings.TrimSpace(string(must(command.Output())))
 }
 
 // exportData returns the compiled standard packages that some files depend on, by import path.
-func exportData(files []string) map[string]string {
+func exportData(files []string, variables ...string) map[string]string {
 	imports := keySet{"runtime": true, "testing": true}
 	for _, file := range files {
 		tree := must(parser.ParseFile(token.NewFileSet(), file, nil, parser.ImportsOnly))
@@ -55,7 +58,8 @@ func exportData(files []string) map[string]string {
 	}
 	list := []string{"list", "-e", "-export", "-deps", "-f", "{{.ImportPath}}={{.Export}}"}
 	exports := map[string]string{}
-	for _, line := range strings.Split(goTool(append(list, imports.sorted()...)...), "\n") {
+	output := goToolWith(variables, append(list, imports.sorted()...)...)
+	for _, line := range strings.Split(output, "\n") {
 		if path, file, _ := strings.Cut(line, "="); file != "" {
 			exports[path] = file
 		}
