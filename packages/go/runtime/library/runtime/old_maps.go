@@ -13,3 +13,6 @@ func raftStressPutMap(*abi.Type, unsafe.Pointer, int) { raftStressPut("null") }
 const raftStressReadsMaps = false
 
 func raftStressEachPair(*abi.Type, unsafe.Pointer, func(_, _ unsafe.Pointer)) bool { return false }
+
+// RaftStressBorrowRandom gives free work the program's next random numbers, without using them up.
+func RaftStressBorrowRandom() { raftStressSpareRandom.chacha8 = raftStressRandom.chacha8 }

@@ -48,6 +48,11 @@ export const loggingChanges: Changes = {
     "(*scavengerState) wake": returning(""),
   },
   sync: {
+    "(*Map) dirtyLocked": {
+      ...before("read := m.loadReadOnly()", "raftStressBeginCopy(); defer RaftStressEndLogging()"),
+      since,
+      until: 23,
+    },
     "(p *Pool) Get": {
       begin: "if runtime.RaftStressIsLogging() && p.New != nil { return p.New() }",
     },
