@@ -78,9 +78,11 @@ describe.each(["refusals", "throws"])("what 1.8.0 wrote for %s.mjs", (raft) => {
     expect((await run(raft, ...resume, "-n", "26", ...known)).exitCode).toBe(0);
   });
 
-  it("can be merged with a new shard", async () => {
+  it("can be merged with a new shard once it is resumed", async () => {
     const { run, command } = project();
     await run(raft, "--seed", "1", "--shard", "2/2", "-o", "new");
+    expect((await command("merge", raft, "new")).stderr).toMatch(/version '\S+' and '1\.8\.0'/);
+    await run(raft, "--seed", "1", "--shard", "1/2", "--resume", raft);
     const { stdout } = await command("merge", raft, "new", ...history);
     expect(stdout).toContain("No new cause");
     expect(reportsIn(stdout)).toBe(1);
