@@ -150,10 +150,13 @@ export function serversReader(
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, context, record, usualWaits, routine };
       if (plan === undefined || plan.startsWith(trialPlan)) {
-        const verdict = judge(trialCheckers, { ...evidence, isTrial: true });
+        const found = judge(trialCheckers, { ...evidence, isTrial: true });
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
-        const recorded = recordingOf(new EventSequence(driven, isRecorded), verdict.failure);
+        const sequence = new EventSequence(driven, isRecorded);
+        const recorded = recordingOf(sequence, found.failure);
+        const failure = found.failure && withDecidingEvents(found.failure, sequence);
+        const verdict = failure ? { ...found, failure } : found;
         const stateReading = readingOfTrial(states, record);
         return { verdict, planRun, cluster: record, ...recorded, stateReading };
       }
