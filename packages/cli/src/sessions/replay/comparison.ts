@@ -95,14 +95,14 @@ export function hasOtherCode({ sourceHash }: LogHeader, origin: TestedVersion): 
 }
 
 /** Another version may bundle the same TypeScript differently. */
-function hasOtherBundler({ options, version = ownVersion() }: LogHeader): boolean {
+function isBundledByOtherVersion({ options, version = ownVersion() }: LogHeader): boolean {
   return !isExternal(options) && version !== ownVersion();
 }
 
 /** Says how certain it is that the code has changed. Undefined if it has not. */
 export function codeChange(header: LogHeader, origin: TestedVersion): string | undefined {
   if (!hasOtherCode(header, origin)) return undefined;
-  return hasOtherBundler(header) ? "the code may have changed" : "the code has changed";
+  return isBundledByOtherVersion(header) ? "the code may have changed" : "the code has changed";
 }
 
 /** Returns what is known to have changed since the log was written. */
@@ -114,7 +114,7 @@ export function reasonsToDiffer(
   const change = codeChange(header, origin);
   return [
     ...(change === undefined ? [] : [change]),
-    ...(hasOtherBundler(header) ? [`the log is from raft-stress ${header.version}`] : []),
+    ...(isBundledByOtherVersion(header) ? [`the log is from raft-stress ${header.version}`] : []),
     ...simulationDifferences(header, result, origin.simulation),
   ];
 }
