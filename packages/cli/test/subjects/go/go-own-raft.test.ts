@@ -1,7 +1,7 @@
 // Real servers with a hand-written Raft, through the command. packages/go/test/own-raft has the
 // cases of the recognition and of each check.
-import { appendFileSync, cpSync, readdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -68,6 +68,33 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(text).toContain("Durable Quorum is violated");
     const replayed = await start(["replay", "logs"], { cwd, env });
     expect(replayed.stdout).toContain("Durable Quorum is violated");
+  });
+
+  describe("whose entries differ only within an interface", () => {
+    /** Followers cut their logs from index 500 on, which the trial run does not reach. */
+    function runWithCut(slice: string) {
+      const directory = newDirectory();
+      cpSync(styleOf(""), directory, { recursive: true });
+      const file = join(directory, "zerobased", "main.go");
+      const source = readFileSync(file, "utf8")
+        .replace("Command kit.Command", "Command any; Typed kit.Command")
+        .replace("Command: command", "Command: fmt.Sprint(command), Typed: command")
+        .replace("].Command)", "].Typed)")
+        .replace("next-1))", `$&; if c.commitIndex >= 500 { c.log = ${slice} }`);
+      writeFileSync(file, source);
+      return run(dirname(file), plan("write:L:60 wait:1000 ".repeat(9).trim()));
+    }
+
+    it("is caught when it deletes the last committed entry", async () => {
+      const { text } = await runWithCut("c.log[:c.commitIndex]");
+      expect(text).toContain("Log Truncation is violated");
+    });
+
+    it("is not accused of that when it drops the first one", async () => {
+      const { text } = await runWithCut("c.log[1:]");
+      expect(text).toContain("a log was cut, and it is uncertain");
+      expect(text).not.toContain("Log Truncation is violated");
+    });
   });
 
   it("loses the checks of quorums in a plan that changes the membership", async () => {

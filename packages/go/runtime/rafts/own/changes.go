@@ -19,7 +19,7 @@ type scalars struct {
 
 type change struct {
 	scalars
-	assignsVote bool
+	assignsVote, truncates bool
 	// The entries replace the log's elements from this position on.
 	from    int
 	entries []entry
@@ -35,8 +35,11 @@ func (n *node) read(flags int) change {
 			end.report(0)
 		}
 		now.from = n.firstDifference(log, flags&overwritesEntries != 0)
+		now.truncates = n.hasLostEnd(log)
+		n.localHashes = n.localHashes[:now.from]
 		for i := now.from; i < log.Len(); i++ {
 			now.entries = append(now.entries, readEntry(log.Index(i)))
+			n.localHashes = append(n.localHashes, hashInInterfaces(log.Index(i)))
 		}
 	}
 	return now
@@ -96,6 +99,9 @@ func (n *node) report(c change, site int32, line int) {
 		number("from", int64(c.from)).entries(c.entries)
 	if c.assignsVote {
 		r = r.json("assignsVote", "true")
+	}
+	if c.truncates {
+		r = r.json("truncates", "true")
 	}
 	r.send()
 }

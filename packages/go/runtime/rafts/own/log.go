@@ -72,3 +72,27 @@ func equalPrefix(a string, b []byte) int {
 	}
 	return end - block
 }
+
+// hashInInterfaces covers the commands that readEntry skips. Another server may get another hash.
+func hashInInterfaces(element reflect.Value) (hash uint64) {
+	commands := parts().commands
+	for i := range commands {
+		if command := commands[i].fieldOf(unwrap(element)); command.Kind() == reflect.Interface {
+			hash = 31*hash + hashOf(command.Elem(), 0)
+		}
+	}
+	return hash
+}
+
+// hasLostEnd reports whether a log has become shorter at its end, and not at its front. The host
+// cannot tell if its entries have one term, no index and no hash.
+func (n *node) hasLostEnd(log reflect.Value) bool {
+	known := n.localHashes
+	last := log.Len() - 1
+	// A compaction may keep the first element, as a dummy.
+	if last < 1 || log.Len() >= len(known) {
+		return false
+	}
+	hash := hashInInterfaces(log.Index(last))
+	return hash != 0 && hash == known[last] && hash != known[len(known)-1]
+}

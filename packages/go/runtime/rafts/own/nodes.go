@@ -25,6 +25,8 @@ type node struct {
 	// The address and the bytes of the log's elements at the last reading; see log.go.
 	logAddress uintptr
 	logMemory  []byte
+	// By position, the results of hashInInterfaces.
+	localHashes []uint64
 
 	// See updates.go.
 	updates    []update

@@ -15,6 +15,8 @@ export interface Update {
   commit?: Write;
   /** The log just before it first became shorter or got another snapshot index. */
   beforeCut?: { readonly elements: readonly Element[]; readonly snapshot: number };
+  /** Whether it has shortened the log by a write that is not known to be a truncation. */
+  mayHaveCompacted?: boolean;
   /** The last position at which it has changed the term of an element. */
   lastOverwritten?: number;
   /** By how much it has raised the commit index. */
@@ -63,6 +65,7 @@ export class StateImage {
     const isShorter = write.from + write.entries.length < elements.length;
     if (latest !== undefined && (isShorter || write.snapshot !== latest.snapshot))
       update.beforeCut ??= { elements: [...elements], snapshot: latest.snapshot };
+    if (isShorter && !write.truncates) update.mayHaveCompacted = true;
     update.from = Math.min(update.from, write.from);
     if (write.entries.length > 0) update.append = write;
     if (parts.includes("commitIndex")) update.commit = write;

@@ -218,6 +218,7 @@ export class LogNumbering {
   /** Reports whether committed entries may have left the front of the slice without notice. */
   #mayBeUnseenCompaction({ elements, update, latest }: StateImage, before: LogRange): boolean {
     const { dummies, initialSnapshot } = this.#conventions;
+    if (!update.mayHaveCompacted) return false;
     if (update.beforeCut?.snapshot !== latest!.snapshot) return false;
     const former = update.beforeCut.elements;
     const removed = former.length - elements.length;
