@@ -154,6 +154,8 @@ function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: nu
   const isShared = new Set(ownVotes.values()).size < ownVotes.size;
   const isVotedFor = (candidacy: Sample) => servers === 1 || hasVoter(samples, candidacy);
   if (!isShared && candidacies.some(isVotedFor)) return undefined;
+  if (candidacies.length === 0 && samples.every(({ role }) => role !== "candidate"))
+    return problem(`${fields.Role} showed no candidate in the trial run`, "VotedFor");
   const why = `${fields.VotedFor} did not show who voted for a candidate in the trial run`;
   return problem(why, "VotedFor");
 }
