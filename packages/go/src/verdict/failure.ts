@@ -1,6 +1,19 @@
 // Parses failures other than test messages: panics, data races and the reports of test frameworks.
-import { causeOf, idAt, type NewFailure, positionText } from "@raft-stress/harness/failure";
-import { belowFirstPanic, callsIn, innermost, isGoFrame, moduleFrames } from "./frames.ts";
+import {
+  causeOf,
+  idAt,
+  type NewFailure,
+  positionText,
+  type Site,
+} from "@raft-stress/harness/failure";
+import {
+  belowFirstPanic,
+  callsIn,
+  type GoFrame,
+  innermost,
+  isGoFrame,
+  moduleFrames,
+} from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { labFatal } from "./lab-fatal.ts";
 import { siteOf, stackSites } from "./sites.ts";
@@ -63,6 +76,7 @@ function raceIn(report: string): NewFailure {
   const accesses = report.split("\n\n", 2).map((text) => ({
     role: /^(?:Previous )?(?:atomic )?write /im.test(text) ? "write" : "read",
     calls: callsIn(text),
+    goroutine: / by goroutine (\d+):/.exec(text)?.[1],
   }));
   const byText = new Map(
     accesses
@@ -79,7 +93,27 @@ function raceIn(report: string): NewFailure {
   });
   const cause = places.length === 0 ? "data race" : `data race in ${places.join(" and ")}`;
   const id = idAt("data-race", ...places.map((text) => byText.get(text)));
-  return { id, cause, reason: cause, sites };
+  const inLibrary = accesses
+    .filter(({ calls }) => calls.every(isGoFrame))
+    .flatMap(({ calls, goroutine }) => librarySites(calls, creatorOf(goroutine, report)));
+  const distinct = new Map(inLibrary.map((site) => [site.place, site]));
+  return { id, cause, reason: cause, sites: [...sites, ...distinct.values()] };
+}
+
+function creatorOf(goroutine: string | undefined, report: string): readonly GoFrame[] {
+  const stack = report.split("\n\n").find((text) => text.startsWith(`Goroutine ${goroutine} `));
+  return callsIn(stack ?? "");
+}
+
+/**
+ * An access may be on a goroutine of the standard library, as when net/rpc decodes a reply. Returns
+ * what that goroutine does, and the user's lines that have started it.
+ */
+function librarySites(calls: readonly GoFrame[], creator: readonly GoFrame[]): readonly Site[] {
+  const outermost = calls.findLast(({ name }) => !/\.gowrap\d+$/.test(name));
+  const start = stackSites(creator, "start").slice(0, 2);
+  if (outermost === undefined || start.length === 0) return [];
+  return [siteOf("in", outermost), ...start];
 }
 
 /** Reports whether the output shows that a Go test has already failed. */

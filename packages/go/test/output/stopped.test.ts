@@ -42,6 +42,34 @@ it("a data race in labgob shows its caller, and keeps its cause", () => {
   expect(goRace(race)!.sites).toHaveLength(1);
 });
 
+it("a data race within net/rpc shows who started its goroutine, and keeps its cause", () => {
+  // From Go 1.26, without the second access and some frames.
+  const report = `WARNING: DATA RACE
+Write at 0x00c0002bad20 by goroutine 259:
+  reflect.Value.SetInt()
+      /go/src/reflect/value.go:2241 +0xb7
+  net/rpc.(*Client).input()
+      /go/src/net/rpc/client.go:141 +0x3f9
+  net/rpc.NewClientWithCodec.gowrap1()
+      /go/src/net/rpc/client.go:206 +0x2e
+
+Previous write at 0x00c0002bad20 by goroutine 196:
+
+Goroutine 259 (running) created at:
+  net/rpc.Dial()
+      /go/src/net/rpc/client.go:278 +0x8b
+  kv/raft.(*Raft).dial()
+      /kv/raft/raft.go:567 +0xc4
+`;
+  expect(goRace(report)).toMatchObject({
+    cause: "data race",
+    sites: [
+      { role: "in", place: expect.stringMatching(/client\.go:141$/) },
+      { role: "start", place: expect.stringMatching(/raft\.go:567$/) },
+    ],
+  });
+});
+
 it("a Fatal in a goroutine of the tester is located at its check", () => {
   const output = "Fatal: Wrong error\n  /a/kvtest.go:212\n  /a/kv_test.go:53\n  /a/kvtest.go:145\n";
   expect(labFatal(output)?.reason).toBe("Fatal: Wrong error in kvtest.go:212");
