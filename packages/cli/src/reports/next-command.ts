@@ -52,8 +52,8 @@ function nextQuestion(
   const writes = stateSteps(failure);
   if (writes.length > 0) return codeQuestion(withWrites(writes, branches, failure, steps));
   if (branches.length > 0) return codeQuestion(withBranches(branches, failure, steps));
-  if (failure.observed?.isPlainTest) return plainQuestion(failure, steps);
   const numbered = steps.filter(({ event }) => event > 0);
+  if (failure.observed?.isPlainTest) return plainQuestion(failure, numbered);
   const step = numbered.find(({ isCause }) => isCause) ?? numbered.at(-1);
   const { observed, plan, aspect, explanation } = failure;
   const isRepeatable = observed || (outcome !== "timeout" && (failure.event ?? plan));

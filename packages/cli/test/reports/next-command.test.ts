@@ -102,3 +102,8 @@ it("asks for a branch, and for the events of a plain test that it does not repla
   expect(ask("skipped", {})).toBe("7@b.go:2,90,5");
   expect(ask("taken", { explanation: {} })).toBe("90,7@b.go:2,5");
 });
+
+it("asks for no code of a plain test's waits that have no event numbers", () => {
+  const steps = [step(0, undefined, { place: "a.go:3" })];
+  expect(question({ observed: { isPlainTest: true } }, steps)).toBe("--state end");
+});
