@@ -60,16 +60,36 @@ export class ServerTimeline {
 
   finish(trace: readonly TraceEntry[], hasCodeHooks: boolean): Timeline {
     const code = this.#code.result();
-    if (!hasCodeHooks) return { ...timelineOfTrace(trace), waits: code.waits, scope: code.scope };
-    // The records have these writes too, with their goroutines and all other fields.
-    const traced = timelineOfTrace(trace).entries.filter(({ topic }) => topic !== "SETS");
+    if (!hasCodeHooks)
+      return {
+        ...timelineOfTrace(trace),
+        waits: code.waits,
+        scope: code.scope,
+        hasAllChanges: true,
+      };
+    const traced = withoutWrites(trace);
     return { ...code, entries: merged(traced.map(withLostObjects), withAnchors(code, trace)) };
   }
 }
 
+/**
+ * The records have the writes too, with their goroutines and all other fields. A first reading has
+ * no record, so an entry stays that says whose event it is.
+ */
+function withoutWrites(trace: readonly TraceEntry[]): readonly TimelineEntry[] {
+  const readings = new Set(trace.filter((it) => it.write?.isFirstReading).map((it) => it.event));
+  return timelineOfTrace(trace).entries.flatMap((entry) => {
+    const { event, atMs, server, topic } = entry;
+    if (topic !== "SETS") return [entry];
+    if (!readings.has(event)) return [];
+    return [{ event, atMs, server, topic: "STAT", content: "has created its Raft" }];
+  });
+}
+
 /** Marks the recorded writes that are events of the trace. */
 function withAnchors(code: Timeline, trace: readonly TraceEntry[]): readonly TimelineEntry[] {
-  const unmarked = new Map(trace.filter(({ write }) => write).map((it) => [it.event, it]));
+  const writes = trace.filter(({ write }) => write && !write.isFirstReading);
+  const unmarked = new Map(writes.map((it) => [it.event, it]));
   return code.entries.map((entry) => {
     // Unlike in a plain test, a delay is no event of its own.
     if (entry.topic === "SLOW") return { ...entry, isAnchor: false };

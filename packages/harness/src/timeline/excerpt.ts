@@ -25,7 +25,7 @@ export function excerptOf(timeline: Timeline, scope: Scope): Timeline {
     else if (topic !== "STAT" && (isDrawn || landmarks.has(topic))) entries.push(entry);
     else if (isDrawn) entries.push({ ...entry, content: "changes its state", changes: undefined });
   }
-  return { ...timeline, entries, scope };
+  return { ...timeline, entries, scope, hasAllChanges: false };
 }
 
 /**
@@ -37,9 +37,10 @@ function resets(timeline: Timeline, position: number, after?: number): readonly 
   const begins = after === undefined;
   const { event, atMs } = timeline.entries[begins ? position : Math.max(position - 1, 0)]!;
   const content = `the writes ${begins ? "up to" : "from"} here are not in this page`;
+  const isComplete = timeline.scope === undefined || timeline.hasAllChanges;
   return replayChanges(timeline, position - 1).map(({ server, group, isDown, fields }) => {
     const reported = Object.entries(begins ? fields : {})
-      .filter(([name]) => name === reportedName || timeline.scope === undefined)
+      .filter(([name]) => name === reportedName || isComplete)
       .map(([name, value]) => ({ path: [name], value }));
     const changes = [isDown ? { path: [] } : { path: [], value: {} }, ...reported];
     return { event: after ?? event, atMs, server, group, topic: "SKIP", content, changes };

@@ -40,6 +40,7 @@ export function replayChanges(timeline: Timeline, position: number): readonly Se
     if (!states.has(name)) states.set(name, { name, server, group, isDown: false, fields: {} });
     return states.get(name)!;
   };
+  const recorded = timeline.hasAllChanges ? wholeRun : (timeline.scope ?? wholeRun);
   for (let i = 0; i <= position; i++) {
     const { event, server, group, detail, changes } = timeline.entries[i]!;
     if (detail?.kind === "crash" || detail?.kind === "start")
@@ -52,10 +53,7 @@ export function replayChanges(timeline: Timeline, position: number): readonly Se
       // A server that is being stopped may still write to the fields that it has lost.
       else if (state.isDown && Object.keys(state.fields).length === 0) continue;
       // Outside of the windows, only some of the writes are recorded.
-      else if (
-        (name === reportedName && change.holder === undefined) ||
-        windowAt(timeline.scope ?? wholeRun, event)
-      )
+      else if ((name === reportedName && change.holder === undefined) || windowAt(recorded, event))
         applyChange(state.fields, change);
     }
   }

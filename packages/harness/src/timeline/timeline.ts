@@ -195,6 +195,8 @@ export interface Timeline {
   readonly entries: readonly TimelineEntry[];
   /** What was recorded. Without it, the whole run. */
   readonly scope?: Scope | undefined;
+  /** Whether the changes are complete even outside of the scope's windows. */
+  readonly hasAllChanges?: boolean;
   /** Each is a line of the user's code, such as `raft.go:12`, followed by its callers. */
   readonly stacks: readonly (readonly string[])[];
   /** In Go, if the scope asks for them. */
@@ -219,6 +221,8 @@ export interface Timeline {
 
 /** A statement that has changed the fields of a real server. */
 export interface TraceWrite {
+  /** Whether it has all fields of a new process, instead of the changes of one statement. */
+  readonly isFirstReading?: boolean;
   readonly changes: readonly Change[];
   /** Its line, followed by those of its callers. */
   readonly places: readonly string[];

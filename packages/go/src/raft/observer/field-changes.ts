@@ -31,7 +31,7 @@ export function tracedWrite(reading: StateReading, image: StateImage, write: Wri
   if (image.latest === undefined) {
     const log = write.entries.map((element) => entryOf(reading, element));
     const first = objectOf(reading, { ...scalarsOf(write), Log: log });
-    return { places, changes: changesOf({}, first, [reading.root]) };
+    return { places, changes: changesOf({}, first, [reading.root]), isFirstReading: true };
   }
   const before = objectOf(reading, scalarsOf(image.latest));
   const changes = [
