@@ -90,7 +90,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
       expect(text).toContain("Log Truncation is violated");
     });
 
-    it("is not accused of that when it drops the first one", async () => {
+    it("gets no false alarm when it drops the first entry", async () => {
       const { text } = await runWithCut("c.log[1:]");
       expect(text).toContain("a log was cut, and it is uncertain");
       expect(text).not.toContain("Log Truncation is violated");
