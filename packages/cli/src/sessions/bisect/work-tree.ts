@@ -10,6 +10,7 @@ import { copyPackages } from "./installed-packages.ts";
 import { git, type Repository } from "./repository.ts";
 
 const sha1Length = 40;
+const packedRefFormat = "--format=%(objectname) %(refname)";
 
 /** A separate Git work tree, so that `bisect` and --commit do not change the user's files. */
 export class WorkTree {
@@ -63,7 +64,7 @@ export class WorkTree {
 
   /**
    * Like `checkOut`, but for one commit only, and without an entry in the user's `.git`. The tree
-   * becomes a repository without branches and tags, which borrows the user's objects.
+   * becomes a repository with copies of the user's tags and branches, which borrows the objects.
    */
   async writeUnregistered(commit: string): Promise<string | undefined> {
     const format = commit.length > sha1Length ? ["--object-format=sha256"] : [];
@@ -75,6 +76,10 @@ export class WorkTree {
     const shallow = join(common, "shallow");
     if (existsSync(shallow)) copyFileSync(shallow, join(own, "shallow"));
     writeFileSync(join(own, "HEAD"), `${commit}\n`);
+    const kinds = ["refs/heads", "refs/remotes", "refs/tags"];
+    const refs = await this.#repository.git("for-each-ref", packedRefFormat, ...kinds);
+    this.#check(refs);
+    if (refs.stdout !== "") writeFileSync(join(own, "packed-refs"), `${refs.stdout}\n`);
     const { gitDirectory } = this.#repository;
     this.#check(await writeFiles(gitDirectory, commit, this.root, join(own, "index")));
     // The user may be in a directory that no commit has, such as that of the logs.

@@ -64,6 +64,18 @@ describe.runIf(has("git", "symlinks"))("the work tree", () => {
     for (const name of names) expect(readFileSync(join(installed, name), "utf8")).toBe("mine");
   });
 
+  it("has copies of the tags for --commit", async () => {
+    const cwd = newCheckout();
+    const hash = commit(cwd);
+    git(cwd, "tag", "-a", "-m", "release", "v1");
+    const tree = new WorkTree(await Repository.open(cwd), cwd);
+    await tree.writeUnregistered(hash);
+    expect(git(tree.root, "describe").stdout).toBe("v1");
+    git(tree.root, "tag", "-d", "v1");
+    await tree.remove();
+    expect(git(cwd, "describe").stdout).toBe("v1");
+  });
+
   it("neither writes nor removes through a link of an old commit", async () => {
     const cwd = newCheckout();
     const outside = newDirectory();
