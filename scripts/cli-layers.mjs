@@ -28,8 +28,8 @@ const sharedGoEntries = {
   "subjects/process/": ["diagnose", "log-limit", "variables"],
   "subjects/exec/runners/go-output.ts": ["diagnose"],
   "sessions/": ["variables"],
-  // Any test may leave directories that cannot be removed without restoring their permissions.
-  "running/run-directory.ts": ["remove"],
+  // All temporary directories are removed alike: whatever their permissions, and after a kill.
+  "running/run-directory.ts": ["temporary"],
   // Two small functions: one shortens a file, and one recognises the files of the course's tester.
   "reports/": ["diagnose", "log-limit"],
 };

@@ -79,12 +79,12 @@ export class GoRunner {
 
   /** Sentences about the user's files that runs do not get. */
   get fileWarnings(): readonly string[] {
-    return this.#engine.files.warnings;
+    return this.#engine.files.module.warnings;
   }
 
   /** These change whenever one of the user's files that runs get does. */
   get fileVersions(): readonly string[] {
-    return [...this.#engine.files.entries.values()].map(({ version }) => version);
+    return [this.#engine.files.project.content.version];
   }
 
   get hasRaceDetector(): boolean {

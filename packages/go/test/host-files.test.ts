@@ -21,7 +21,13 @@ writeFileSync(join(directory, "file"), "");
 /** Returns the files of a run that started at 1 s, and is now at 2 s. */
 function openFiles() {
   const files = new WasmFiles(
-    new FileTree(directory, process.execPath, 1000),
+    new FileTree({
+      runDirectory: directory,
+      layout: { source: directory, top: "work", root: "work", directory: "work" },
+      binary: process.execPath,
+      startMs: 1000,
+      addProject() {},
+    }),
     virtualRunDirectory,
     () => 2000000000n,
   );

@@ -1,83 +1,31 @@
 import fs from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { join } from "node:path";
+import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { fileNeedsOf } from "../src/engine/build/file-needs.ts";
-import { CopyPool } from "../src/engine/files/copy-pool.ts";
-import { directoryEntry } from "../src/engine/files/entries.ts";
-import { runLayoutOf } from "../src/engine/files/layout.ts";
-import { copyLimitsFor, selectFiles } from "../src/engine/files/selection.ts";
+import { type FileUse, FileUses } from "../src/engine/files/file-uses.ts";
+import { moduleWith, read, restored, select, startRun, write } from "./support/copies.ts";
 
-/** Returns the directory of a module within a repository. Each file contains its own name. */
-function moduleWith(...names: string[]): string {
-  const root = join(fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "copies-"))), "module");
-  for (const name of ["go.mod", "../.git/HEAD", ...names]) {
-    fs.mkdirSync(dirname(join(root, name)), { recursive: true });
-    fs.writeFileSync(join(root, name), name);
-  }
-  return root;
-}
-
-function select(directory: string, source = "", limits = {}) {
-  const sources = new Map([["a_test.go", source]]);
-  const own = { name: "a", importPath: "a", directory, isOwn: true, sources, otherHashes: [] };
-  const needs = fileNeedsOf(directory, [own]);
-  return selectFiles(needs, runLayoutOf(needs, directory), { ...copyLimitsFor(1), ...limits });
-}
-
-/** Returns a function that prepares the copy for another run, and returns its path. */
+/** Returns a function that prepares the copy for another run, and returns the module's path. */
 function copier(first: ReturnType<typeof select>) {
-  const pool = CopyPool.open(first.layout.source, { name: "test", keepsOrder: true });
-  onTestFinished(() => pool.close());
-  return async (files = first) => {
-    const copy = (await pool.acquire(directoryEntry(files.entries)))!;
-    pool.release(copy);
-    return join(copy.path, "work");
-  };
+  return (files = first) => restored(files);
 }
 
-const read = (...path: string[]) => fs.readFileSync(join(...path), "utf8");
-
-describe("the selection of files", () => {
-  const namesIn = async (files: ReturnType<typeof select>) =>
-    fs.readdirSync(await copier(files)()).sort();
-
-  it("leaves out the directories of tools, unless the tests may use them", async () => {
-    const root = moduleWith(".git/HEAD", "node_modules/a", "out/runs.json", "testdata/.git/HEAD");
-    expect(await namesIn(select(root))).toEqual(["go.mod", "testdata"]);
-    expect(read(await copier(select(root))(), "testdata/.git/HEAD")).toBe("testdata/.git/HEAD");
-    expect(await namesIn(select(root, 'exec.Command("git")'))).toContain(".git");
-  });
-
-  it("leaves out the largest parts that no test mentions, and says so", async () => {
-    const root = moduleWith("log/1", "log/2", "log/3", "data/1", "data/2", "data/3", "data/4");
-    const whole = { bytes: 2 ** 20, entries: 3 };
-    const files = select(root, 'import "log"\nvar a = "./data/1"', { whole });
-    expect(await namesIn(files)).toEqual(["data", "go.mod"]);
-    expect(files.warnings).toEqual([expect.stringContaining("without 'log', because the limit")]);
-  });
-
-  it("names the disk if the fixtures do not fit there", () => {
-    const root = moduleWith("testdata/1");
-    expect(() => select(root, "", { roomBytes: 100 })).toThrow(/'testdata'.*set TMPDIR/);
-  });
-
-  it("is the same for the packages of a module", () => {
-    const root = moduleWith("a/1", "b/c/1");
-    const versionOf = (name: string) => select(join(root, name)).entries.get("work")!.version;
-    expect(versionOf("a")).toBe(versionOf("b/c"));
-  });
-});
+async function unsortedNames(directory: string) {
+  const names = [];
+  for await (const { name } of fs.opendirSync(directory)) names.push(name);
+  return names;
+}
 
 describe("a working copy", () => {
   it("replaces what has changed, even with the same size and mtime, and nothing else", async () => {
-    const restore = copier(select(moduleWith("a/1", "b/1", "c/1", "kept")));
+    const root = moduleWith("a/1", "b/1", "c/1", "kept");
+    // A whole second can be set again exactly.
+    fs.utimesSync(join(root, "c/1"), 0, 1000);
+    const restore = copier(select(root));
     const work = await restore();
     const kept = fs.statSync(join(work, "kept"));
-    const { mtimeMs } = fs.statSync(join(work, "c/1"));
     fs.writeFileSync(join(work, "c/1"), "new");
-    fs.utimesSync(join(work, "c/1"), 0, mtimeMs / 1000);
+    fs.utimesSync(join(work, "c/1"), 0, 1000);
     fs.rmSync(join(work, "b"), { recursive: true });
     fs.renameSync(join(work, "a"), join(work, "b"));
     expect(await restore()).toBe(work);
@@ -96,10 +44,10 @@ describe("a working copy", () => {
   });
 
   it.runIf(has("unix-files"))("has no link into the checkout", async () => {
-    const root = moduleWith("data", "../common/data");
+    const root = moduleWith("data", "../common/data", "../.git/HEAD");
     const links = { a: `${root}/data`, b: "../module/data", c: "../common/data", d: "../missing" };
     for (const [name, target] of Object.entries(links)) fs.symlinkSync(target, join(root, name));
-    const work = await copier(select(root))();
+    const { work } = await startRun(select(root));
     expect(["a", "b", "c"].map((name) => read(work, name))).toEqual(["data", "data", links.c]);
     for (const name of Object.keys(links)) fs.writeFileSync(join(work, name), "changed");
     expect([read(root, "data"), read(root, links.c)]).toEqual(["data", links.c]);
@@ -129,14 +77,94 @@ describe("a working copy", () => {
     const restore = copier(select(moduleWith("a", "b/1", "c")));
     vi.stubEnv("TMPDIR", "/dev/shm");
     const work = await restore().finally(() => vi.unstubAllEnvs());
-    const order = async () => {
-      const names = [];
-      for await (const { name } of fs.opendirSync(work)) names.push(name);
-      return names;
-    };
-    const before = await order();
+    const before = await unsortedNames(work);
     fs.rmSync(join(work, "a"));
     await restore();
-    expect(await order()).toEqual(before);
+    expect(await unsortedNames(work)).toEqual(before);
+  });
+
+  it.runIf(has("linux"))("has the same order on tmpfs if it gets the project later", async () => {
+    const files = select(moduleWith("file", "../.git/HEAD", "../a", "../z"));
+    vi.stubEnv("TMPDIR", "/dev/shm");
+    const late = await startRun(files).finally(() => vi.unstubAllEnvs());
+    await late.copy.addProject();
+    const early = await startRun(files);
+    const order = await unsortedNames(join(early.work, ".."));
+    expect(await unsortedNames(join(late.work, ".."))).toEqual(order);
+  });
+
+  it("keeps the changes of a run when it gets the project, but not for the next run", async () => {
+    const { copy, work } = await startRun(select(moduleWith("../.git/HEAD", "../schema")));
+    expect(fs.readdirSync(join(work, ".."))).toEqual(["module"]);
+    write(join(work, "new"), "new");
+    await copy.addProject();
+    expect([read(work, "new"), read(work, "../schema")]).toEqual(["new", "../schema"]);
+    await copy.restore();
+    expect(fs.readdirSync(work)).toEqual(["go.mod"]);
+  });
+
+  it("is not used again after a run that may still be writing", async () => {
+    const files = select(moduleWith());
+    const { copy, work } = await startRun(files);
+    copy.isAbandoned = true;
+    copy.release();
+    expect(await restored(files)).not.toBe(work);
+    expect(fs.existsSync(work)).toBe(false);
+  });
+});
+
+describe("with known writes, a working copy", () => {
+  it("examines only those paths, and only once", async () => {
+    const { copy, work } = await startRun(select(moduleWith("a/1", "a/2")));
+    for (const name of ["a/1", "a/2"]) write(join(work, name), "changed");
+    copy.setWritten(["work", "work/a/1"]);
+    await copy.restore();
+    expect([read(work, "a/1"), read(work, "a/2")]).toEqual(["a/1", "changed"]);
+    await copy.restore();
+    expect(read(work, "a/2")).toBe("a/2");
+  });
+
+  it.runIf(has("unix-files"))("is restored after any two changes", async () => {
+    const root = moduleWith("a/1", "b/1");
+    fs.symlinkSync("a", join(root, "link"));
+    const files = select(root);
+    const { copy, work } = await startRun(files);
+    const at = (name: string) => `${work}/${name}`;
+    const change = (use: FileUse, call: (a: string, b: string) => void, a: string, b = a) => ({
+      text: `${use} ${a} ${b}`,
+      apply(uses: FileUses) {
+        for (const name of [a, b]) uses.add(use, at(name));
+        try {
+          call(at(a), at(b));
+        } catch {
+          // Calls of a run fail too, here because the first change has removed a path.
+        }
+      },
+    });
+    const append = (path: string) => fs.appendFileSync(path, "more");
+    const written = ["a/1", "a/new", "link/1", "b/../a/1", "new", "new/1"];
+    const changes = [
+      ...written.map((name) => change("content", append, name)),
+      change("name", (path) => fs.unlinkSync(path), "a/1"),
+      change("name", (path) => fs.rmdirSync(path), "a"),
+      change("name", (path) => fs.mkdirSync(path), "new"),
+      change("move", fs.linkSync, "a/1", "new"),
+      change("move", fs.renameSync, "a/1", "b/1"),
+      change("move", fs.renameSync, "a", "new"),
+      change("move", fs.renameSync, "b", "a"),
+    ];
+    const state = () => [
+      fs.readdirSync(work, { recursive: true }),
+      read(work, "a/1"),
+      read(work, "b/1"),
+    ];
+    const before = state();
+    for (const pair of changes.flatMap((first) => changes.map((second) => [first, second]))) {
+      const uses = new FileUses(copy.path, files.layout);
+      for (const each of pair) each.apply(uses);
+      copy.setWritten(uses.written);
+      await copy.restore();
+      expect(state(), pair.map(({ text }) => text).join()).toEqual(before);
+    }
   });
 });

@@ -24,6 +24,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...assertionLines(tally),
     ...stateCheckedLines(tally),
     ...caseLines(tally),
+    ...discardedLines(tally),
     ...busyLines(tally),
     ...longRunLines(tally),
     ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
@@ -32,6 +33,14 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
 
 export function summarySentence({ text }: UnmetRequirement): string {
   return text.replace(/:?\n.*/s, "");
+}
+
+function discardedLines({ facts }: Tally): readonly string[] {
+  return distinct(facts.of("discarded")).map(
+    ({ text }) =>
+      `Passing runs changed tracked files, such as ${text}. The changes were discarded, because ` +
+      "runs work in a copy: use go test to keep them",
+  );
 }
 
 function busyLines({ facts }: Tally): readonly string[] {

@@ -1,6 +1,7 @@
 // Facts are what a command observes besides the outcomes of its runs. They are stored in the tally
 // and in runs.json, so that --resume, `merge` and `serve` have the same information as a local
 // command.
+import { relative } from "node:path";
 import type { QualificationKind } from "./qualification.ts";
 
 /**
@@ -36,6 +37,7 @@ import type { QualificationKind } from "./qualification.ts";
  * - `unfinished`: like `stopped`, for a long run, and kept until --resume finishes it. `key` is
  *   its iteration, and `rank` is minus its CPU milliseconds.
  * - `edited`: the name of a source file that changed during the runs.
+ * - `discarded`: the name of a tracked file that a passing run changed in its copy.
  * - `outdated`: empty. `runs` counts the runs from before the latest change of the code.
  * - `unknownRunner`: empty. A run of --exec failed, and not all of its failures may be known.
  * - `unknownTest`, `skippedSubtest`: empty. The binary has no such subtest;
@@ -56,6 +58,7 @@ export type FactKind =
   | "stopped"
   | "unfinished"
   | "edited"
+  | "discarded"
   | "outdated"
   | "unchecked"
   | "unreadable"
@@ -138,6 +141,11 @@ function identityOf(kind: FactKind, test: string | undefined, key: string): stri
 function byRank(a: CommandFact, b: CommandFact): number {
   const order = (fact: CommandFact) => `${fact.test} ${fact.text}`;
   return (a.rank ?? 0) - (b.rank ?? 0) || order(a).localeCompare(order(b), "en");
+}
+
+/** `file` is the real path of a tracked file that a passing run has changed, if there is one. */
+export function discardedFacts(file: string | undefined): readonly CommandFact[] {
+  return file === undefined ? [] : [{ kind: "discarded", key: "", text: relative(".", file) }];
 }
 
 export function runsOf(facts: readonly CommandFact[]): number {

@@ -1,7 +1,6 @@
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   rmSync,
   statfsSync,
@@ -9,8 +8,12 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
-import { removeTree } from "@raft-stress/go/remove";
+import { basename, dirname, join } from "node:path";
+import {
+  createTemporaryDirectory,
+  removeTemporaryDirectory,
+  removeTree,
+} from "@raft-stress/go/temporary";
 import type { RunResult } from "../results/run-result.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 
@@ -36,8 +39,7 @@ export class Scratch {
   /** Throws UserError if the directory cannot be made. */
   constructor() {
     try {
-      // Absolute, because runs start in other directories.
-      this.path = mkdtempSync(resolve(tmpdir(), "raft-stress-"));
+      this.path = createTemporaryDirectory();
     } catch (error) {
       throw new UserError(
         `cannot create a temporary directory (TMPDIR): ${errorReason(error)}`,
@@ -70,7 +72,7 @@ export class Scratch {
   remove(): void {
     process.off("exit", this.#removeOnExit);
     if (this.#link !== undefined) removeAll(this.#link);
-    removeAll(this.path);
+    removeAll(this.path, removeTemporaryDirectory);
   }
 }
 
@@ -94,9 +96,9 @@ function shortLinkTo(directory: string): string | undefined {
 }
 
 /** Removes a directory, ignoring errors: a run may create files that cannot be removed. */
-function removeAll(path: string): void {
+function removeAll(path: string, remove = removeTree): void {
   try {
-    removeTree(path);
+    remove(path);
   } catch {}
 }
 

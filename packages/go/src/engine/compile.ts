@@ -4,7 +4,6 @@ import { moduleFile, sourcesBelow } from "./arguments.ts";
 import { cachedBinary } from "./build/binary.ts";
 import { findingsFile, hashOf, hooksFile } from "./build/cache.ts";
 import { coverPackage, withCoverage } from "./build/coverage.ts";
-import { fileNeedsOf } from "./build/file-needs.ts";
 import { flagsOf, unsuitableIn } from "./build/flags.ts";
 import {
   CannotCompile,
@@ -19,6 +18,7 @@ import { ownProgram } from "./build/own-programs.ts";
 import { packagesOf } from "./build/packages.ts";
 import { startDateMs } from "./build/start-date.ts";
 import type { BuildTarget, CompileRequest, TestBinary } from "./build/target.ts";
+import { fileNeedsOf } from "./files/needs.ts";
 import { nativeTarget } from "./native/target.ts";
 import { readTextOrEmpty } from "./programs/module-programs.ts";
 import { simulationOf } from "./simulation.ts";
@@ -82,7 +82,7 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     .filter(({ isOwn }) => isOwn)
     .flatMap(({ sources }) => [...sources.values()])
     .join("\n");
-  const needs = fileNeedsOf(directory, packages);
+  const needs = fileNeedsOf(directory, packages, plain.settings);
   const file = await cachedBinary({ target, directory, packages, onCompile, instrument });
   const placed = JSON.parse(readFileSync(hooksFile(file), "utf8")) as object;
   const goMod = moduleFile(directory);

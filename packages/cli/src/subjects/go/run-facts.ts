@@ -1,6 +1,6 @@
 import { type BusyLoop, type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
 import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variation";
-import type { CommandFact } from "../../results/facts.ts";
+import { type CommandFact, discardedFacts } from "../../results/facts.ts";
 import { sourceOf } from "./shrinking/lines/wording.ts";
 
 /** Whether a passing run was CPU-bound. Only native runs know their CPU time. */
@@ -33,6 +33,8 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
       "caused the failure: use t.TempDir()";
     facts.push({ kind: "note", key: "shared file", text });
   }
+  for (const text of run.fileWarnings ?? []) facts.push({ kind: "warning", text });
+  facts.push(...discardedFacts(run.discardedChange));
   if (isBusy(run)) {
     const text = costText(run.cpuMs, run.virtualMs!);
     facts.push({ kind: "busy", key: "", text, rank: -run.cpuMs });

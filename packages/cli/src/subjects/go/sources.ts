@@ -1,8 +1,9 @@
 // Finds the files that the tests of Go packages depend on.
 import { existsSync } from "node:fs";
-import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, extname, isAbsolute, join, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { type GoSettings, go, goSettings } from "@raft-stress/go/go-tool";
+import { localModules } from "@raft-stress/go/project";
 import { recordFileName } from "../../results/runs-record.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Sources, TestSubject } from "../../running/subject.ts";
@@ -63,23 +64,12 @@ const compiledFiles = "Go Cgo C CXX H S Syso Embed TestEmbed XTestEmbed"
   .map((kind) => `{{range .${kind}Files}}\t{{.}}{{end}}`)
   .join("");
 
-/** Returns the directory of a module, and those of the modules that go.mod and go.work name. */
-async function localModules(root: string): Promise<readonly string[]> {
-  const { stdout: workspace } = await go(root, ["env", "GOWORK"]);
-  const others = [join(root, "go.mod"), workspace.trim()].flatMap((file) => {
-    const text = `${contentOf(file)}`.replace(/\/\/.*/g, "");
-    const paths = text.match(/(?<=")[./][^"]*|(?<=\s)[./]\S*/g) ?? [];
-    return paths.map((path) => resolve(dirname(file), path));
-  });
-  return [root, ...others];
-}
-
 /** Returns the files of a module, and all others that are compiled into its tests or programs. */
 async function goSources(
   root: string,
   directories: readonly string[],
   tags: string | undefined,
-  { moduleCache }: GoSettings,
+  { moduleCache, workspace }: GoSettings,
 ): Promise<Sources> {
   const flags = ["-e", "-json=false", ...(tags ? ["-tags", tags] : [])];
   const format = `{{if not .Standard}}{{.Dir}}${compiledFiles}{{end}}`;
@@ -99,7 +89,9 @@ async function goSources(
   // It is only known at run time which programs the tests spawn, so include all local packages if
   // they spawn any.
   const startsPrograms = code.some((text) => text?.includes("exec.Command"));
-  const trees = startsPrograms ? (await localModules(root)).map((each) => join(each, "...")) : [];
+  const trees = startsPrograms
+    ? localModules(root, workspace).map((each) => join(each, "..."))
+    : [];
   const packages = directories.map((each) => `./${relative(directories[0]!, each)}`);
   const compiled = [
     ...(await filesOf("-deps", "-test", ...packages)),

@@ -5,7 +5,7 @@ import type { RunOrder } from "../../jobs/order.ts";
 import { shellWord } from "../../options/shell.ts";
 import { environmentName, type Options } from "../../options/table.ts";
 import { flakyCases } from "../../results/cases.ts";
-import type { CommandFact } from "../../results/facts.ts";
+import { type CommandFact, discardedFacts } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
   type Batch,
@@ -132,7 +132,7 @@ export class ExternalExecutor implements Executor {
       log.keepBelowLimit();
       place?.writeRealPaths?.(directory.output);
       if (ending.exitCode !== 0) writeArtifacts(directory, place?.filesLeft?.());
-      const result = this.#result(externalJob, ending, log, directory);
+      const result = withDiscarded(this.#result(externalJob, ending, log, directory), place);
       const hasOverlapped = otherRuns > 0 || this.#active.size > 1;
       onResult({
         job,
@@ -251,6 +251,12 @@ export class ExternalExecutor implements Executor {
     await this.#processes.close();
     this.#parts.target.places?.close();
   }
+}
+
+function withDiscarded(result: Omit<RunResult, "job">, place: RunPlace | undefined) {
+  const file = result.outcome === "pass" ? place?.discardedChange?.() : undefined;
+  if (file === undefined) return result;
+  return { ...result, facts: [...(result.facts ?? []), ...discardedFacts(file)] };
 }
 
 /**

@@ -29,11 +29,13 @@ export interface ProcessSpec {
 /** A working directory that one run has to itself. Only a copy has the optional members. */
 export interface RunPlace {
   readonly directory: string;
-  readonly variables?: Readonly<Record<string, string>>;
+  readonly variables?: Readonly<Record<string, string | undefined>>;
   /** Replaces the paths of the copy in the run's output with those of the originals. */
   writeRealPaths?(outputFile: string): void;
   /** Returns the files that the run has created or changed, by relative path. */
   filesLeft?(): ReadonlyMap<string, Uint8Array>;
+  /** Returns the real path of a tracked file that the run has changed in its copy. */
+  discardedChange?(): string | undefined;
   release(): void;
 }
 

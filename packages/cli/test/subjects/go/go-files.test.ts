@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { repetition } from "../../../../../scripts/tiers.mjs";
 import { bin, environment, newDirectory, runLines, start, until } from "../../support/command.ts";
@@ -136,13 +136,15 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
 
   it.each(["native", "wasm"])("is intact after a kill, on the %s engine", async (engine) => {
     const before = stateOf(cwd);
-    const env = { READY: join(newDirectory(), "ready") };
+    const env = { READY: join(newDirectory(), "ready"), TMPDIR: newDirectory() };
     const command = stress(["TestEndless", "--engine", engine], env);
     await until(() => fs.existsSync(env.READY));
     command.kill("SIGKILL");
     await command;
     expect(stateOf(cwd)).toEqual(before);
-    expect((await stress(["TestChange", "-n", "3", "--engine", engine])).exitCode).toBe(0);
+    expect(fs.readdirSync(env.TMPDIR)).not.toEqual([]);
+    expect((await stress(["TestChange", "-n", "3", "--engine", engine], env)).exitCode).toBe(0);
+    expect(fs.readdirSync(env.TMPDIR)).toEqual([]);
   });
 
   it("is copied without a large file that no test mentions", async () => {
@@ -180,6 +182,63 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
     await stress(["TestChange", "-n", "1", "--clock", "real"]);
     expect(fs.readFileSync(join(cwd, "testdata/wal"), "utf8")).toBe("new");
   });
+});
+
+describe.runIf(has("go", "git", "linux"))("a module below the root of a linked worktree", () => {
+  const source = "../../../../go/test/fixtures/repository-uses/uses_test.go";
+  const top = project({
+    "main/schema": "",
+    "main/app/golden": "",
+    "main/app/go.mod":
+      "module app\ngo 1.21\nrequire example.org/kit v0.0.0\nreplace example.org/kit => ../kit\n",
+    "main/app/uses_test.go": fs.readFileSync(new URL(source, import.meta.url), "utf8"),
+    "main/kit/go.mod": "module example.org/kit\ngo 1.21\n",
+    "main/kit/kit.go": `package kit
+      import "runtime"
+      func Source() string { _, file, _, _ := runtime.Caller(0); return file }`,
+  });
+  beforeAll(async () => {
+    const script = `git init; git add .; git -c user.name=A -c user.email=a@example.org commit -m a
+      git worktree add ../topic`;
+    await execa("sh", ["-ec", script], { cwd: join(top, "main") });
+  });
+
+  const cases = ["native", "wasm"].flatMap((engine) =>
+    ["TestRelative", "TestRoot", "TestSibling", "TestPrograms"].map((test) => ({ engine, test })),
+  );
+  it.each(cases)("passes $test in a copy, on the $engine engine", async ({ engine, test }) => {
+    const before = stateOf(top);
+    const args = ["--go", ".", test, "-n", "2", "-p", "1", "--engine", engine];
+    // As in a hook of Git.
+    const env = { GIT_DIR: join(top, "main/.git/worktrees/topic") };
+    const cwd = join(top, "topic/app");
+    const { stdout } = await start([...args, "-o", newDirectory()], { cwd, env });
+    expect(stdout).toContain("2 passed, 0 failed");
+    expect(stdout.match(/Passing runs changed tracked files/g)).toHaveLength(1);
+    expect(stateOf(top)).toEqual(before);
+  });
+});
+
+it.runIf(has("go", "linux"))("what a direct system call creates is removed", async () => {
+  const cwd = project({
+    "go.mod": "module a\ngo 1.21\n",
+    "data/kept": "",
+    "a_test.go": `package a
+      import ("runtime"; . "syscall"; "testing"; "unsafe")
+      var name = [...]byte{'d', 'a', 't', 'a', '/', 'a', 0}
+      var path = uintptr(unsafe.Pointer(&name))
+      const here = ^uintptr(99)
+      func must(_, _ uintptr, err Errno) { if err != 0 { panic(err) } }
+      func TestRaw(t *testing.T) { must(RawSyscall(SYS_MKDIRAT, here, path, 0700)) }
+      func TestOpen(t *testing.T) {
+        if runtime.GOARCH == "amd64" { must(Syscall(2, path, O_CREAT|O_EXCL, 0600)) }
+      }
+      func TestMknod(t *testing.T) {
+        if runtime.GOARCH == "amd64" { must(Syscall(133, path, S_IFREG|0600, 0)) }
+      }`,
+  });
+  const args = ["--go", ".", "-n", "3", "-p", "1", "-o", newDirectory()];
+  expect((await start(args, { cwd })).stdout).toContain("9 passed, 0 failed");
 });
 
 it.runIf(has("go", "cc"))("what C code changes is restored", async () => {

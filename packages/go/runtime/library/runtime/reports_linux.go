@@ -127,7 +127,7 @@ func raftStressExit() {
 	}
 	end := [...]uint64{
 		shared.waits, shared.hash, uint64(shared.lastWait), used.allNs, uint64(shared.waited),
-		uint64(shared.foreign), uint64(shared.started), used.systemNs,
+		uint64(shared.foreign), uint64(shared.started), used.systemNs, uint64(shared.unknownCalls),
 	}
 	raftStressSend(raftStressEnd, unsafe.Pointer(&end), unsafe.Sizeof(end))
 	raftStressFlush()

@@ -59,6 +59,8 @@ type raftStressSharedMemory struct {
 	events, wantedNotes, wantedUntil int32
 	// Whether a process has used a socket.
 	hasSockets bool
+	// 1 if a process has made a system call that may have changed any file.
+	unknownCalls uint8
 	// The numbers of programs that were started on the virtual clock, and of others.
 	started, foreign int32
 	// The slot of the process that is about to exit; 0 for none.
@@ -75,6 +77,12 @@ type raftStressSharedMemory struct {
 }
 
 var raftStressShared *raftStressSharedMemory
+
+// raftStressNoteUnknownCall may run within a system call or after a fork, so it cannot report.
+//
+//go:linkname raftStressNoteUnknownCall
+//go:nosplit
+func raftStressNoteUnknownCall() { raftStressShared.unknownCalls = 1 }
 
 // raftStressSelf describes this process.
 var raftStressSelf struct {

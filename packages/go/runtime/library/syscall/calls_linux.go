@@ -10,21 +10,40 @@ import (
 )
 
 const (
-	raftStressSendmmsg  = goarch.IsAmd64*307 + goarch.IsArm64*269
-	raftStressRenameat2 = goarch.IsAmd64*316 + goarch.IsArm64*276
-	raftStressCopyRange = goarch.IsAmd64*326 + goarch.IsArm64*285
-	raftStressPwritev2  = goarch.IsAmd64*328 + goarch.IsArm64*287
-	raftStressStatAt    = goarch.IsAmd64*262 + goarch.IsArm64*79
-	raftStressOpenat2   = 437
-	raftStressFchmodat2 = 452
+	raftStressSendmmsg   = goarch.IsAmd64*307 + goarch.IsArm64*269
+	raftStressRenameat2  = goarch.IsAmd64*316 + goarch.IsArm64*276
+	raftStressCopyRange  = goarch.IsAmd64*326 + goarch.IsArm64*285
+	raftStressPwritev2   = goarch.IsAmd64*328 + goarch.IsArm64*287
+	raftStressStatAt     = goarch.IsAmd64*262 + goarch.IsArm64*79
+	raftStressOpenat2    = 437
+	raftStressFchmodat2  = 452
+	raftStressFaccessat2 = 439
+	raftStressStatx      = goarch.IsAmd64*332 + goarch.IsArm64*291
 	// arm64 has no dup2, and no call 250.
 	raftStressDup2 = goarch.IsAmd64*33 + goarch.IsArm64*250
+)
+
+// The calls without a directory argument, which code translated from C uses, such as SQLite. Only
+// amd64 has them, so on arm64 they get numbers that are not in use.
+const (
+	raftStressOld         = goarch.IsArm64 * 1024
+	raftStressOldOpen     = raftStressOld + 2
+	raftStressOldStat     = raftStressOld + 4
+	raftStressOldLstat    = raftStressOld + 6
+	raftStressOldAccess   = raftStressOld + 21
+	raftStressOldRename   = raftStressOld + 82
+	raftStressOldMkdir    = raftStressOld + 83
+	raftStressOldRmdir    = raftStressOld + 84
+	raftStressOldCreat    = raftStressOld + 85
+	raftStressOldUnlink   = raftStressOld + 87
+	raftStressOldReadlink = raftStressOld + 89
+	raftStressOldChmod    = raftStressOld + 90
 )
 
 // What a call can act on.
 const raftStressOnSocket, raftStressOnFile, raftStressOnDisk, raftStressOnClock = 1, 2, 4, 8
 
-// The call may change a file or a directory; see writes_linux.go.
+// The call takes a path, or changes the attributes of a file; see uses_linux.go.
 const raftStressOnPath = 16
 
 // raftStressCalls says by its number what a call can act on, and has a bit for each argument that
@@ -65,6 +84,26 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	SYS_LSETXATTR:       {raftStressOnPath, 0b111},
 	SYS_FSETXATTR:       {raftStressOnPath, 0b110},
 	raftStressOpenat2:   {raftStressOnPath, 0b110},
+
+	raftStressStatAt:      {raftStressOnPath, 0b110},
+	raftStressStatx:       {raftStressOnPath, 0b10010},
+	SYS_FACCESSAT:         {raftStressOnPath, 0b10},
+	raftStressFaccessat2:  {raftStressOnPath, 0b10},
+	SYS_READLINKAT:        {raftStressOnPath, 0b110},
+	SYS_CHDIR:             {raftStressOnPath, 0b1},
+	SYS_INOTIFY_ADD_WATCH: {raftStressOnPath, 0b10},
+
+	raftStressOldOpen:     {raftStressOnPath, 0b1},
+	raftStressOldStat:     {raftStressOnPath, 0b11},
+	raftStressOldLstat:    {raftStressOnPath, 0b11},
+	raftStressOldAccess:   {raftStressOnPath, 0b1},
+	raftStressOldRename:   {raftStressOnPath, 0b11},
+	raftStressOldMkdir:    {raftStressOnPath, 0b1},
+	raftStressOldRmdir:    {raftStressOnPath, 0b1},
+	raftStressOldCreat:    {raftStressOnPath, 0b1},
+	raftStressOldUnlink:   {raftStressOnPath, 0b1},
+	raftStressOldReadlink: {raftStressOnPath, 0b11},
+	raftStressOldChmod:    {raftStressOnPath, 0b1},
 
 	SYS_PWRITE64:        {raftStressOnFile, 0b10},
 	SYS_PWRITEV:         {raftStressOnFile, 0b10},
@@ -159,7 +198,7 @@ func (c *raftStressCall) simulate() (r1, r2 uintptr, err Errno) {
 
 //go:norace
 func (c *raftStressCall) onPath() (uintptr, Errno) {
-	c.noteWrites()
+	c.noteUses()
 	hasJournal := raftStressOwnMachine != 0 && !raftStressJournal.isBusy
 	if hasJournal && raftStressCalls[c.trap].on&raftStressOnFile != 0 {
 		return c.onFile()

@@ -24,8 +24,7 @@ var raftStressIsSynced [1 << 14]bool
 //go:norace
 func raftStressWithoutDisk(trap, a1, a2, a3 uintptr) (_, _, _ uintptr, isSync bool) {
 	const syncFlags = O_SYNC | O_DSYNC | O_DIRECT
-	trap &^= raftStressToKernel
-	switch trap {
+	switch trap &^ raftStressToKernel {
 	case SYS_FSYNC, SYS_FDATASYNC, SYS_SYNC_FILE_RANGE, raftStressSyncfs:
 		// This only checks the descriptor, and returns 0 for a file.
 		return SYS_FCNTL, F_GETSIG, 0, true
@@ -49,6 +48,7 @@ func raftStressWithoutDisk(trap, a1, a2, a3 uintptr) (_, _, _ uintptr, isSync bo
 //
 //go:norace
 func raftStressSynced(trap, result uintptr) {
+	trap &^= raftStressToKernel
 	if trap == SYS_OPENAT && result < uintptr(len(raftStressIsSynced)) {
 		raftStressIsSynced[result] = true
 	} else if trap != SYS_OPENAT && !raftStressJournal.isBusy {

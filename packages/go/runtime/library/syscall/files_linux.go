@@ -165,6 +165,7 @@ func raftStressTouch(fd int) {
 	if fd >= 0 && fd < len(raftStressIsOwn) && raftStressIsOwn[fd] && !raftStressWatches {
 		now := NsecToTimespec(raftStressWallClock())
 		times := [2]Timespec{now, now}
-		RawSyscall6(SYS_UTIMENSAT, uintptr(fd), 0, uintptr(unsafe.Pointer(&times)), 0, 0, 0)
+		RawSyscall6(SYS_UTIMENSAT|raftStressToKernel,
+			uintptr(fd), 0, uintptr(unsafe.Pointer(&times)), 0, 0, 0)
 	}
 }

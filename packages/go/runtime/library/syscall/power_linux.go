@@ -184,6 +184,18 @@ func (loss *raftStressLoss) isDurable(c *raftStressChange, atNs int64) bool {
 
 // locate finds the paths of the files, in and below a folder.
 func (loss *raftStressLoss) locate(path string) {
+	// The copy of the user's files may be large, and most servers write nothing there.
+	isCopy := path == raftStressFolder+"/work" || path == raftStressFolder+"/src"
+	if isCopy {
+		known := raftStressAsk(raftStressAboutPath)[0]
+		if known&raftStressHasWritten == 0 {
+			return
+		}
+		// Whether the copy has more than the module depends on earlier runs.
+		if known&raftStressHasLeftModule == 0 {
+			path = raftStressModulePath()
+		}
+	}
 	var stat Stat_t
 	if Lstat(path, &stat) != nil {
 		return
@@ -195,11 +207,6 @@ func (loss *raftStressLoss) locate(path string) {
 			const pathOnly = 0x200000
 			file.fd = raftStressMust(raftStressOpenat(_AT_FDCWD, path, pathOnly|O_CLOEXEC, 0))
 		}
-	}
-	// The copy of the user's files may be large, and most servers write nothing there.
-	isCopy := path == raftStressFolder+"/work" || path == raftStressFolder+"/src"
-	if isCopy && !raftStressHasChangedCopy() {
-		return
 	}
 	// Only the run's folder itself may be a link.
 	flags := O_DIRECTORY | O_CLOEXEC
@@ -221,7 +228,9 @@ func (loss *raftStressLoss) locate(path string) {
 	Close(folder)
 	slices.Sort(names)
 	for _, name := range names {
-		loss.locate(path + "/" + name)
+		if name != ".git" && name != ".gitdirs" {
+			loss.locate(path + "/" + name)
+		}
 	}
 }
 

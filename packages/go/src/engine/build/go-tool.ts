@@ -101,6 +101,8 @@ export interface GoSettings {
   /** GOEXPERIMENT. */
   readonly experiment: string;
   readonly moduleCache: string;
+  /** The path of go.work, if one applies. */
+  readonly workspace?: string | undefined;
   /** Go turns this off without a C compiler. */
   readonly hasCgo: boolean;
   /** The flags in GOFLAGS. */
@@ -136,6 +138,7 @@ export async function goSettings(
     architecture: env.GOARCH ?? "",
     experiment: env.GOEXPERIMENT ?? "",
     moduleCache: GOMODCACHE,
+    workspace: GOWORK && GOWORK !== "off" ? GOWORK : undefined,
     hasCgo: env.CGO_ENABLED === "1",
     flags,
     overlay: readOverlay(directory, flags.get("overlay")),

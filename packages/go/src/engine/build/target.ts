@@ -75,12 +75,25 @@ export interface HostDifferences {
   readonly dependencies: readonly string[];
 }
 
-/** What the sources of a package say about the files that its tests use. */
+/** The directories that belong with a module. All paths are real. */
+export interface Project {
+  /** The tested module, and those that go.work or a `replace` names by a path. */
+  readonly modules: readonly string[];
+  /** The files and directories that a copy has. None contains another. */
+  readonly trees: readonly string[];
+  /** The lowest directory that contains all trees. */
+  readonly top: string;
+}
+
+/** What is known about the files that the tests of a package use. */
 export interface FileNeeds {
   /** The directory of the module or, without a module, the parent of the package's directory. */
   readonly root: string;
-  /** The topmost directory that the tests access through relative paths: `root` or an ancestor. */
-  readonly top: string;
+  readonly project: Project;
+  /** Where the sources of the standard library and of downloaded modules are. */
+  readonly toolDirectories: readonly string[];
+  /** Whether the tests may read a repository without the git program. */
+  readonly hasGitLibrary: boolean;
   /** Whether the tests may spawn subprocesses. */
   readonly startsPrograms: boolean;
   /** C code can write files without the simulation noticing. */

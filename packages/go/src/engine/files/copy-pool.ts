@@ -1,9 +1,9 @@
-import { mkdtempSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import type { DirectoryEntry } from "./entries.ts";
+import type { RunLayout } from "./layout.ts";
 import { realPath } from "./paths.ts";
 import { removeTree } from "./remove.ts";
+import { createTemporaryDirectory, removeTemporaryDirectory } from "./temporary.ts";
 import { type CopyStyle, WorkingCopy } from "./working-copy.ts";
 
 /** Pools are shared, because one command may test a hundred packages of a module. */
@@ -11,7 +11,10 @@ const pools = new Map<string, CopyPool>();
 
 /** The copies of one directory of the user. There is at most one for each parallel run. */
 export class CopyPool {
+  /** Whether the copies have more than the module. They keep it, or packages would take turns. */
+  hasProject = false;
   readonly #key: string;
+  readonly #firstModule: string;
   readonly #style: CopyStyle;
   readonly #idle: WorkingCopy[] = [];
   readonly #closing = new AbortController();
@@ -22,45 +25,47 @@ export class CopyPool {
   #lastCreation: Promise<unknown> = Promise.resolve();
 
   /** Each call needs one call of `close`. */
-  static open(source: string, style: CopyStyle): CopyPool {
+  static open({ source, root }: RunLayout, style: CopyStyle): CopyPool {
     const key = `${style.name} ${source}`;
-    const pool = pools.get(key) ?? new CopyPool(key, style);
+    const pool = pools.get(key) ?? new CopyPool(key, root, style);
     pools.set(key, pool);
     pool.#users++;
+    pool.hasProject ||= root !== pool.#firstModule;
     return pool;
   }
 
-  private constructor(key: string, style: CopyStyle) {
+  private constructor(key: string, firstModule: string, style: CopyStyle) {
+    this.#firstModule = firstModule;
     this.#key = key;
     this.#style = style;
   }
 
   /** Returns a directory with the wanted content, or undefined if the pool was closed first. */
-  acquire(wanted: DirectoryEntry): Promise<WorkingCopy | undefined> {
+  acquire(wanted: () => DirectoryEntry): Promise<WorkingCopy | undefined> {
     if (this.#idle.length > 0) return this.#prepare(wanted);
     const creation = this.#lastCreation.then(() => this.#prepare(wanted));
     this.#lastCreation = creation.catch(() => {});
     return creation;
   }
 
-  async #prepare(wanted: DirectoryEntry): Promise<WorkingCopy | undefined> {
+  async #prepare(wanted: () => DirectoryEntry): Promise<WorkingCopy | undefined> {
     const { signal } = this.#closing;
     if (signal.aborted) return undefined;
     const copy = this.#idle.pop() ?? new WorkingCopy(this.#newPath(), this.#style, signal);
     try {
-      await copy.restore(wanted);
+      await copy.restore(wanted());
       return copy;
     } catch (error) {
       // On a full disk, the command needs this space to save its results.
       tryToRemove(copy.path);
       if (signal.aborted) return undefined;
-      throw withDestination(error as NodeJS.ErrnoException);
+      throw error;
     }
   }
 
   #newPath(): string {
     if (this.#directory === undefined) {
-      this.#directory = realPath(mkdtempSync(resolve(tmpdir(), "raft-stress-")));
+      this.#directory = realPath(createTemporaryDirectory());
       process.once("exit", this.#removeAll);
     }
     this.#count++;
@@ -69,8 +74,11 @@ export class CopyPool {
   }
 
   release(copy: WorkingCopy): void {
-    if (copy.state === "abandoned") tryToRemove(copy.path);
-    else this.#idle.push(copy);
+    this.#idle.push(copy);
+  }
+
+  discard(copy: WorkingCopy): void {
+    tryToRemove(copy.path);
   }
 
   close(): void {
@@ -83,25 +91,17 @@ export class CopyPool {
 
   readonly #removeAll = () => {
     if (this.#directory === undefined) return;
-    const isRemoved = tryToRemove(this.#directory);
+    const isRemoved = tryToRemove(this.#directory, removeTemporaryDirectory);
     if (isRemoved) process.off("exit", this.#removeAll);
   };
 }
 
 /** Other runs may hold all descriptors. The command must still report its results. */
-function tryToRemove(path: string): boolean {
+function tryToRemove(path: string, remove = removeTree): boolean {
   try {
-    removeTree(path);
+    remove(path);
     return true;
   } catch {
     return false;
   }
-}
-
-/** Node's error names the original, although it is the disk of the copy that is full. */
-function withDestination(error: NodeJS.ErrnoException): Error {
-  const { code } = error;
-  if (code !== "ENOSPC" && code !== "EDQUOT") return error;
-  const reason = `no space left in '${tmpdir()}' for a copy of your files (set TMPDIR or lower -p)`;
-  return Object.assign(new Error(`${code}: ${reason}, copyfile`), { code, syscall: "copyfile" });
 }

@@ -1,8 +1,9 @@
 import { chmodSync, lstatSync, readdirSync, readFileSync } from "node:fs";
+import { type Created, hasStamp, type PathTree } from "./changes.ts";
 import type { RunLayout } from "./layout.ts";
-import { isDenied } from "./paths.ts";
+import { unlessUnreadable } from "./paths.ts";
 import { restorePermissions } from "./remove.ts";
-import { type Created, hasStamp, type WorkingCopy } from "./working-copy.ts";
+import type { WorkingCopy } from "./working-copy.ts";
 
 /** Larger files are not kept. */
 const maxKeptBytes = 16 * 1024 * 1024;
@@ -14,9 +15,12 @@ const maxKeptBytes = 16 * 1024 * 1024;
 export function filesLeftIn(copy: WorkingCopy, layout: RunLayout): ReadonlyMap<string, Uint8Array> {
   const left = new Map<string, Uint8Array>();
   const prefix = `${layout.directory}/`;
-  const visit = (name: string, parent: Created | undefined) => {
+  const visit = (name: string, parent: Created | undefined, changes: PathTree | undefined) => {
     const path = `${copy.path}/${name}`;
-    const created = parent?.children?.get(name.slice(name.lastIndexOf("/") + 1));
+    const lastName = name.slice(name.lastIndexOf("/") + 1);
+    const created = parent?.children?.get(lastName);
+    const changed = changes?.get(lastName);
+    if (created !== undefined && changed === undefined) return;
     const stats = lstatSync(path, { throwIfNoEntry: false });
     if (stats === undefined) return;
     const isChanged = created === undefined || !hasStamp(stats, created);
@@ -24,25 +28,15 @@ export function filesLeftIn(copy: WorkingCopy, layout: RunLayout): ReadonlyMap<s
       const isTopOfNewTree = parent !== undefined && created === undefined;
       if (isTopOfNewTree) restorePermissions(path);
       else if (isChanged) chmodSync(path, 0o700);
-      for (const child of unlessDenied(() => readdirSync(path)) ?? [])
-        visit(`${name}/${child}`, created);
+      for (const child of unlessUnreadable(() => readdirSync(path)) ?? [])
+        visit(`${name}/${child}`, created, changed);
     } else if (isChanged && stats.isFile() && stats.size <= maxKeptBytes) {
       // With a second name, it could be a file of the user.
       if (stats.nlink === 1) chmodSync(path, 0o600);
-      const content = unlessDenied(() => readFileSync(path));
+      const content = unlessUnreadable(() => readFileSync(path));
       if (content) left.set(name.startsWith(prefix) ? name.slice(prefix.length) : name, content);
     }
   };
-  visit("tmp", copy.created);
-  if (copy.state !== "unchanged") visit(layout.top, copy.created);
+  for (const name of ["tmp", layout.top]) visit(name, copy.created, copy.changes);
   return left;
-}
-
-function unlessDenied<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (isDenied(error)) return undefined;
-    throw error;
-  }
 }

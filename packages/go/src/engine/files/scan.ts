@@ -1,20 +1,13 @@
 // Reads the names and attributes of the user's files, and decides where their links lead in a copy.
-import { lstatSync, readdirSync, readlinkSync, type Stats } from "node:fs";
+import { lstatSync, readlinkSync, type Stats } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
-import { repositoryOf } from "../build/file-needs.ts";
-import { directoryEntry, type Entry, linkEntry } from "./entries.ts";
-import { linkedDirectory, type RunLayout } from "./layout.ts";
-import { isBelow, isDenied, isMissing, namesBetween, realPath, statOf } from "./paths.ts";
-
-export interface Size {
-  bytes: number;
-  entries: number;
-}
-
-export function exceeds(size: Size, limit: Size): boolean {
-  return size.bytes > limit.bytes || size.entries > limit.entries;
-}
+import type { FileNeeds } from "../build/target.ts";
+import { directoryEntry, type Entry, fileEntry, linkEntry } from "./entries.ts";
+import { type Repository, repositoryAt } from "./git-directory.ts";
+import { pathInRun, type RunLayout } from "./layout.ts";
+import { ancestorsOf, contains, isDenied, isMissing, namesIn, realPath, statOf } from "./paths.ts";
+import { exceeds, type Size } from "./size.ts";
 
 /** A file takes whole blocks of about this size. */
 const blockBytes = 4096;
@@ -24,9 +17,8 @@ export class Scan {
   readonly path: string;
   readonly entry: Entry | undefined;
   readonly size: Size = { bytes: 0, entries: 0 };
-  /** What its links name in the checkout but outside the copied directory, by name in the copy. */
-  readonly linked = new Map<string, Entry | undefined>();
-  /** The real paths that its links name. */
+  readonly repositories: Repository[] = [];
+  /** The real paths in the project that its links name. */
   readonly linkTargets: string[] = [];
   /** Sockets, pipes, devices, and files with names that Node cannot represent. */
   readonly uncopyable: string[] = [];
@@ -38,17 +30,22 @@ export class Scan {
     this.path = path;
     this.#scope = scope;
     this.#limit = limit;
-    this.entry = this.#read(path, scope.source);
+    this.entry = this.#read(path);
   }
 
-  /** `top` is the topmost directory that is copied together with `path`. */
-  #read(path: string, top: string): Entry | undefined {
+  #read(path: string): Entry | undefined {
     if (exceeds(this.size, this.#limit)) return undefined;
     try {
       const stats = lstatSync(path);
       this.size.entries++;
-      if (stats.isDirectory()) return this.#directory(path, top, stats);
-      if (stats.isSymbolicLink()) return this.#link(path, top);
+      const isGit = path.endsWith(`${sep}.git`);
+      const repository = isGit ? repositoryAt(path, this.#scope.layout) : undefined;
+      if (repository !== undefined) {
+        this.repositories.push(repository);
+        return repository.dotGit;
+      }
+      if (stats.isDirectory()) return this.#directory(path, stats);
+      if (stats.isSymbolicLink()) return this.#link(path);
       if (stats.isFile()) return this.#file(path, stats);
     } catch (error) {
       const wasRemoved = isMissing(error) && !path.includes("\ufffd");
@@ -60,47 +57,37 @@ export class Scan {
     return undefined;
   }
 
-  #file(original: string, { size, mode, mtimeMs, ctimeMs }: Stats): Entry {
-    this.size.bytes += Math.ceil(size / blockBytes) * blockBytes;
+  #file(original: string, stats: Stats): Entry {
+    this.size.bytes += Math.ceil(stats.size / blockBytes) * blockBytes;
     this.hasGoFiles ||= original.endsWith(".go");
-    return { kind: "file", original, mode, mtimeMs, version: `${size} ${ctimeMs}` };
+    return fileEntry(original, stats);
   }
 
-  #directory(path: string, top: string, stats: Stats): Entry | undefined {
+  #directory(path: string, stats: Stats): Entry | undefined {
     const names = namesIn(path);
     if (names === undefined) return directoryEntry(new Map(), { ...stats, mode: 0 });
-    if (this.#scope.isUnrelated(path, names, this.path)) return undefined;
+    if (this.#scope.isUnrelated(path, names)) return undefined;
     this.size.bytes += blockBytes;
     const children = new Map<string, Entry>();
     for (const name of names) {
-      const child = this.#read(path + sep + name, top);
+      const child = this.#read(path + sep + name);
       if (child !== undefined) children.set(name, child);
     }
     return directoryEntry(children, stats);
   }
 
-  #link(path: string, top: string): Entry {
+  #link(path: string): Entry {
     // On Windows, not all users may create links to files.
     const followed = process.platform === "win32" ? statOf(path) : undefined;
     if (followed?.isFile()) return this.#file(path, followed);
 
     const text = readlinkSync(path);
     const target = realPath(statOf(path) ? path : resolve(dirname(path), text));
-    this.linkTargets.push(target);
-    if (staysBelow(top, dirname(path), text)) return linkEntry(text);
-
-    const { source, checkout, layout } = this.#scope;
-    if (isBelow(source, target))
-      return linkEntry([layout.top, ...namesBetween(source, target)].join("/"), true);
-    if (!isBelow(checkout, target)) return linkEntry(isAbsolute(text) ? text : target);
-
-    const name = ["checkout", ...namesBetween(checkout, target)].join("+");
-    if (!this.linked.has(name)) {
-      // The name is taken first, because links may form a cycle.
-      this.linked.set(name, undefined);
-      this.linked.set(name, this.#read(target, target));
-    }
-    return linkEntry(`${linkedDirectory}/${name}`, true);
+    const isInProject = this.#scope.treeOf(target) !== undefined;
+    if (isInProject) this.linkTargets.push(target);
+    if (staysBelow(this.#scope.treeOf(path)!, dirname(path), text)) return linkEntry(text);
+    if (isInProject) return linkEntry(pathInRun(this.#scope.layout, target), true);
+    return linkEntry(isAbsolute(text) ? text : target);
   }
 }
 
@@ -110,45 +97,54 @@ function staysBelow(top: string, directory: string, text: string): boolean {
   let current = directory;
   for (const name of text.split(sep)) {
     current = join(current, name);
-    if (!isBelow(top, current)) return false;
+    if (!contains(top, current)) return false;
   }
   return true;
 }
 
-/** Returns undefined if the directory may not be read. */
-export function namesIn(directory: string): readonly string[] | undefined {
-  try {
-    return readdirSync(directory).sort();
-  } catch (error) {
-    if (isDenied(error)) return undefined;
-    throw error;
-  }
-}
-
 /** What the scans for one package have in common. */
 export class ScanScope {
+  readonly needs: FileNeeds;
   readonly layout: RunLayout;
-  readonly source: string;
-  /** No link of a copy leads here. */
-  readonly checkout: string;
+  /** The real paths of the module and the package. */
+  readonly root: string;
+  readonly directory: string;
+  /** The package's directory, and those above it. */
+  readonly levels: ReadonlySet<string>;
   readonly mentionedNames: ReadonlySet<string>;
   readonly #temporary = realPath(tmpdir());
 
-  constructor(layout: RunLayout, mentionedNames: readonly string[]) {
+  constructor(needs: FileNeeds, layout: RunLayout) {
+    const original = (inRun: string) => join(layout.source, ...inRun.split("/").slice(1));
+    this.needs = needs;
     this.layout = layout;
-    this.source = realPath(layout.source);
-    this.checkout = repositoryOf(this.source) ?? this.source;
-    this.mentionedNames = new Set(["testdata", ...mentionedNames]);
+    this.root = original(layout.root);
+    this.directory = original(layout.directory);
+    this.levels = new Set(ancestorsOf(this.directory));
+    this.mentionedNames = new Set(["testdata", ...needs.mentionedNames]);
+  }
+
+  /** Returns the topmost directory that is always copied together with a path. */
+  treeOf(path: string): string | undefined {
+    return [this.root, ...this.needs.project.trees].find((tree) => contains(tree, path));
+  }
+
+  /** Reports whether the tests mention a name on the way from their package to a path. */
+  isMentioned(path: string): boolean {
+    const way = ancestorsOf(path).filter((each) => !this.levels.has(each));
+    return way.some((each) => this.mentionedNames.has(basename(each)));
   }
 
   /** Reports whether a directory with these entries belongs to a tool, and not to the tests. */
-  isUnrelated(path: string, names: readonly string[], scanned: string): boolean {
+  isUnrelated(path: string, names: readonly string[]): boolean {
+    if (this.levels.has(path)) return false;
     const name = basename(path);
     if (dirname(path) === this.#temporary && name.startsWith("raft-stress-")) return true;
-    const isOutput = names.includes("runs.json") && names.every((each) => outputName.test(each));
-    if (!isOutput && name !== ".git" && name !== "node_modules") return false;
+    const hasResults = names.includes("runs.json") || names.includes(".raft-stress-lock");
+    const isOutput = hasResults && names.every((each) => outputName.test(each));
+    if (!isOutput && name !== "node_modules") return false;
     // A fixture may contain such a directory.
-    return !namesBetween(dirname(scanned), path).some((each) => this.mentionedNames.has(each));
+    return !this.isMentioned(path);
   }
 }
 

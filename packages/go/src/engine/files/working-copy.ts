@@ -2,11 +2,21 @@
 // nothing that a test, its C code or its programs do there can reach the checkout. Copying takes
 // longer than most runs, so the directory is reused: it remembers the inode, ctime and other
 // attributes of each entry that it has created, and replaces the entries that no longer have them.
-import fs, { type Stats } from "node:fs";
+import fs from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import type { Attributes, DirectoryEntry, FileEntry, LinkEntry } from "./entries.ts";
-import { isDenied, isMissing } from "./paths.ts";
+import {
+  type Children,
+  type Created,
+  findChanges,
+  hasStamp,
+  type PathTree,
+  pathTreeOf,
+  stampOf,
+} from "./changes.ts";
+import type { DirectoryEntry, Entry } from "./entries.ts";
+import { isDenied, isMissing, unlessUnreadable } from "./paths.ts";
 import { removeTree } from "./remove.ts";
 
 /** What differs between the engines and real time. */
@@ -21,40 +31,6 @@ export interface CopyStyle {
   readonly keepsOrder?: boolean;
 }
 
-/**
- * What is known about the user's files in a copy after a run. If they are `unchanged`, they are not
- * examined, which would take longer than a short run. An `abandoned` run may still be writing.
- */
-type CopyState = "unchanged" | "mayHaveChanged" | "abandoned";
-
-/** An entry as it was when the last run started. */
-export interface Created {
-  readonly version: string;
-  readonly stamp: Stamp;
-  /** Only for a directory. */
-  readonly children?: Children;
-  /** Its names as the system lists them, if the style keeps that order. */
-  readonly order?: string | undefined;
-}
-
-type Children = ReadonlyMap<string, Created>;
-type Stamp = Pick<Stats, "ino" | "ctimeMs" | "mtimeMs" | "mode" | "size">;
-
-export function hasStamp(stats: Stamp, { stamp }: Created): boolean {
-  return (
-    stats.ino === stamp.ino &&
-    stats.ctimeMs === stamp.ctimeMs &&
-    stats.mtimeMs === stamp.mtimeMs &&
-    stats.mode === stamp.mode &&
-    stats.size === stamp.size
-  );
-}
-
-function stampOf(path: string): Stamp {
-  const { ino, ctimeMs, mtimeMs, mode, size } = fs.lstatSync(path);
-  return { ino, ctimeMs, mtimeMs, mode, size };
-}
-
 /** Copying lets the command handle signals and other runs this often. */
 const pauseEveryMs = 50;
 /** File systems take their times from a clock that lags by up to one tick. */
@@ -62,10 +38,12 @@ const maxTickMs = 20;
 
 export class WorkingCopy {
   readonly path: string;
-  state: CopyState = "mayHaveChanged";
+  /** The only entries that the run may have changed. To examine all takes longer than most runs. */
+  suspects: readonly string[] | undefined;
   created: Created | undefined;
   readonly #style: CopyStyle;
   readonly #closed: AbortSignal;
+  #changes: PathTree | undefined;
   #pauseAtMs = 0;
   /** The ctime of the last file that the current restoration has copied; 0 for none. */
   #newestMs = 0;
@@ -76,108 +54,164 @@ export class WorkingCopy {
     this.#closed = closed;
   }
 
+  /** The entries that the run has changed. It must have ended. */
+  get changes(): PathTree {
+    if (this.created === undefined) return new Map();
+    const suspects = this.suspects && pathTreeOf(this.suspects);
+    this.#changes ??= findChanges(this.path, this.created, suspects) ?? new Map();
+    return this.#changes;
+  }
+
   /** Makes the directory contain exactly `wanted`. No run may be using it. */
   async restore(wanted: DirectoryEntry): Promise<void> {
+    await this.#update(async (previous) => {
+      try {
+        return await this.#restoreDirectory(this.path, wanted, previous, this.changes);
+      } catch (error) {
+        if (previous === undefined || this.#closed.aborted) throw error;
+        // The run has left something unusual, such as a name that is not UTF-8.
+        return this.#restoreDirectory(this.path, wanted);
+      }
+    });
+    this.suspects = undefined;
+    this.#changes = undefined;
+  }
+
+  /**
+   * Adds the entries of `wanted` that the copy was made without, and keeps the changes of the
+   * current run. That run must not have used a directory that gets new entries.
+   */
+  extend(wanted: DirectoryEntry): Promise<void> {
+    return this.#update((previous) => this.#extend(this.path, wanted, previous!));
+  }
+
+  async #update(work: (previous: Created | undefined) => Promise<Created>): Promise<void> {
     this.#closed.throwIfAborted();
-    const previous = this.created;
-    this.created = undefined;
     this.#pauseAtMs = performance.now() + pauseEveryMs;
     this.#newestMs = 0;
     try {
-      this.created = await this.#restoreDirectory(this.path, wanted, previous);
+      this.created = await work(this.created);
     } catch (error) {
-      if (previous === undefined || this.#closed.aborted) throw error;
-      // The run has left something unusual, such as a name that is not UTF-8.
-      this.created = await this.#restoreDirectory(this.path, wanted, undefined);
+      throw withDestination(error as NodeJS.ErrnoException);
     }
     if (this.#newestMs > 0) await this.#awaitTick();
-    this.state = "mayHaveChanged";
+  }
+
+  async #extend(path: string, wanted: Entry, previous: Created): Promise<Created> {
+    if (wanted.kind !== "directory" || wanted.version === previous.entry.version) return previous;
+    const isStillThere = unlessUnreadable(() => fs.lstatSync(path).isDirectory());
+    if (!isStillThere) return previous;
+    const existing = new Map<string, Created>();
+    for (const [name, child] of previous.children!)
+      existing.set(name, await this.#extend(`${path}/${name}`, wanted.children.get(name)!, child));
+    const hadEntries = (previous.entry as DirectoryEntry).children.size;
+    if (wanted.children.size === hadEntries)
+      return { ...previous, entry: wanted, children: existing };
+
+    const children = await this.#createChildren(path, wanted, existing);
+    const needsOrder = this.#style.keepsOrder && existing.size > 0;
+    return this.#seal(path, wanted, needsOrder ? reorder(path, children) : children);
   }
 
   async #restoreDirectory(
     path: string,
     wanted: DirectoryEntry,
-    previous: Created | undefined,
+    previous?: Created,
+    changes?: PathTree,
   ): Promise<Created> {
     const stats = fs.lstatSync(path, { throwIfNoEntry: false });
     if (!stats?.isDirectory() || previous?.children === undefined) {
       if (stats !== undefined) removeTree(path);
       fs.mkdirSync(path, 0o700);
-      return this.#seal(path, wanted, await this.#restoreChildren(path, wanted));
+      return this.#seal(path, wanted, await this.#createChildren(path, wanted));
     }
-    const isSame = hasStamp(stats, previous) && previous.version === wanted.version;
-    const isTop = path === this.path;
-    if (isSame && this.state === "unchanged" && !isTop) return previous;
-
+    const isSame = hasStamp(stats, previous) && previous.entry.version === wanted.version;
     const isWritable = (stats.mode & 0o700) === 0o700;
     if (!isWritable) fs.chmodSync(path, 0o700);
     if (!isSame) removeOthers(path, wanted);
-    const children = await this.#restoreChildren(path, wanted, previous.children);
+    const children = await this.#restoreChildren(path, wanted, previous.children, changes);
     if (isSame && hasStamp(fs.lstatSync(path), previous)) return { ...previous, children };
 
-    const hasOtherOrder = !isTop && this.#orderOf(path, children) !== previous.order;
-    return this.#seal(path, wanted, hasOtherOrder ? reorder(path, children) : children);
+    const order = this.#orderOf(path, children);
+    if (order === previous.order) return this.#seal(path, wanted, children, order);
+    return this.#seal(path, wanted, reorder(path, children));
   }
 
-  async #restoreChildren(path: string, wanted: DirectoryEntry, previous?: Children) {
+  async #restoreChildren(
+    path: string,
+    wanted: DirectoryEntry,
+    previous: Children,
+    changes: PathTree | undefined,
+  ): Promise<Children> {
     const children = new Map<string, Created>();
     for (const [name, entry] of wanted.children) {
-      if (performance.now() > this.#pauseAtMs) await this.#pause();
-      const childPath = `${path}/${name}`;
-      let child: Created | undefined;
-      if (entry.kind === "directory")
-        child = await this.#restoreDirectory(childPath, entry, previous?.get(name));
-      else if (previous === undefined) child = this.#create(childPath, entry);
-      else child = this.#restoreFile(childPath, entry, previous.get(name));
+      const old = previous.get(name);
+      const changed = changes?.get(name);
+      const isIntact = changed === undefined && old?.entry.version === entry.version;
+      const child = isIntact ? old : await this.#replace(`${path}/${name}`, entry, old, changed);
       if (child !== undefined) children.set(name, child);
     }
     return children;
   }
 
-  #restoreFile(path: string, wanted: FileEntry | LinkEntry, previous: Created | undefined) {
-    const stats = fs.lstatSync(path, { throwIfNoEntry: false });
-    if (stats === undefined) return this.#create(path, wanted);
-    if (previous?.version === wanted.version && hasStamp(stats, previous)) return previous;
+  #replace(path: string, wanted: Entry, previous?: Created, changes?: PathTree) {
+    if (wanted.kind === "directory") return this.#restoreDirectory(path, wanted, previous, changes);
     // Never write into the entry: the run may have made it a link to any file.
     removeTree(path);
     return this.#create(path, wanted);
   }
 
+  async #createChildren(path: string, wanted: DirectoryEntry, existing?: Children) {
+    const children = new Map<string, Created>();
+    for (const [name, entry] of wanted.children) {
+      const child = existing?.get(name) ?? (await this.#create(`${path}/${name}`, entry));
+      if (child !== undefined) children.set(name, child);
+    }
+    return children;
+  }
+
   /** Returns undefined if the user has removed the original in the meantime. */
-  #create(path: string, entry: FileEntry | LinkEntry): Created | undefined {
-    const { version } = entry;
+  async #create(path: string, entry: Entry): Promise<Created | undefined> {
+    if (performance.now() > this.#pauseAtMs) await this.#pause();
+    if (entry.kind === "directory") return this.#restoreDirectory(path, entry);
     if (entry.kind === "link") {
       const start = entry.startsInRun ? `${this.#style.visiblePath ?? this.path}/` : "";
       fs.symlinkSync(start + entry.target, path, "junction");
-      return { version, stamp: stampOf(path) };
+      return { entry, stamp: stampOf(path) };
     }
     try {
-      fs.copyFileSync(entry.original, path, copyFlags);
+      if (entry.kind === "content") fs.writeFileSync(path, entry.content, { flag: "wx" });
+      else fs.copyFileSync(entry.original, path, copyFlags);
     } catch (error) {
       if (isMissing(error)) return undefined;
       if (!isDenied(error)) throw error;
       // A test that opens it gets the same error.
       fs.writeFileSync(path, "", { mode: 0, flag: "wx" });
     }
-    this.#setTimes(path, entry);
+    this.#setTimes(path, entry.mtimeMs);
     const stamp = stampOf(path);
     this.#newestMs = stamp.ctimeMs;
-    return { version, stamp };
+    return { entry, stamp };
   }
 
   /** Gives a directory its attributes, once it has all its entries. */
-  #seal(path: string, wanted: DirectoryEntry, children: Children): Created {
-    const order = this.#orderOf(path, children);
-    this.#setTimes(path, wanted);
+  #seal(
+    path: string,
+    wanted: DirectoryEntry,
+    children: Children,
+    order = this.#orderOf(path, children),
+  ): Created {
+    this.#setTimes(path, wanted.mtimeMs);
     fs.chmodSync(path, wanted.mode & 0o7777);
-    return { version: wanted.version, stamp: stampOf(path), children, order };
+    return { entry: wanted, stamp: stampOf(path), children, order };
   }
 
   #orderOf(path: string, children: Children): string | undefined {
-    return this.#style.keepsOrder && children.size > 1 ? unsortedNames(path) : undefined;
+    const matters = this.#style.keepsOrder && children.size > 1 && path !== this.path;
+    return matters ? unsortedNames(path) : undefined;
   }
 
-  #setTimes(path: string, { mtimeMs }: Attributes): void {
+  #setTimes(path: string, mtimeMs: number): void {
     const seconds = this.#style.timeOf?.(mtimeMs) ?? mtimeMs / 1000;
     fs.utimesSync(path, seconds, seconds);
   }
@@ -229,9 +263,19 @@ function reorder(directory: string, children: Children): Children {
   const moved = new Map<string, Created>();
   for (const [name, child] of children) {
     const path = `${directory}/${name}`;
+    // A new stamp would hide what the current run has changed.
+    const isIntact = hasStamp(stampOf(path), child);
     fs.renameSync(path, spare);
     fs.renameSync(spare, path);
-    moved.set(name, { ...child, stamp: stampOf(path) });
+    moved.set(name, isIntact ? { ...child, stamp: stampOf(path) } : child);
   }
   return moved;
+}
+
+/** Node's error names the original, although it is the disk of the copy that is full. */
+function withDestination(error: NodeJS.ErrnoException): Error {
+  const { code } = error;
+  if (code !== "ENOSPC" && code !== "EDQUOT") return error;
+  const reason = `no space left in '${tmpdir()}' for a copy of your files (set TMPDIR or lower -p)`;
+  return Object.assign(new Error(`${code}: ${reason}, copyfile`), { code, syscall: "copyfile" });
 }

@@ -104,6 +104,7 @@ export const libraryChanges: Changes = {
         "{ return raftStressIntercept(trap, a1, a2, a3, 0, 0, 0) }; " +
         "if trap == SYS_FSYNC || trap == SYS_FDATASYNC { return raftStressRawSync(trap, a1) }",
     },
+    "RawSyscall6(trap, a1, a2, a3, a4, a5, a6)": { begin: "trap = raftStressCheckCall(trap)" },
     // Child processes.
     ...renamed(["forkExec", "Getpid", "Getppid", "Getpgid", "Kill"]),
     Exec: { begin: 'raftStressNeedRealTime("replaces its process with syscall.Exec")' },

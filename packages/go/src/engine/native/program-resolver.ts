@@ -1,9 +1,10 @@
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { goFilesIn, moduleFile } from "../arguments.ts";
 import { parseFlags } from "../build/flags.ts";
 import { CannotCompile } from "../build/go-tool.ts";
-import { isBelow, realPath, statOf } from "../files/paths.ts";
+import { isBeyondModule } from "../files/layout.ts";
+import { contains, realPath, statOf } from "../files/paths.ts";
 import type { ProgramSource } from "../programs/module-programs.ts";
 import { pathInModule, type RunPaths } from "../programs/paths.ts";
 import type { ProgramBuilds } from "../programs/program-builds.ts";
@@ -27,6 +28,8 @@ interface StartQuery {
 interface ProgramResolverOptions extends RunPaths {
   readonly builds: ProgramBuilds;
   readonly testFile: string;
+  /** Gives the run the files beyond its module. */
+  readonly addProject: () => Promise<void>;
 }
 
 /** With these flags, `go build` produces something other than a program that the test can start. */
@@ -60,12 +63,21 @@ export class ProgramResolver {
   async answer(text: string): Promise<StartAnswer> {
     const query = this.#parse(text);
     const { path, args } = query;
+    await this.#provide(query.directory);
+    await this.#provide(path);
     const isGo = basename(path) === "go";
     const answer = await (isGo ? this.#runGo(query) : this.#runBinary(realPath(path)));
     if (answer?.start !== "built") this.mayHaveWritten = true;
+    // External programs and C code do not tell us which files they use.
+    if (answer === undefined || this.#options.builds.hasCgo) await this.#options.addProject();
     if (answer !== undefined) return answer;
     this.externalName = isGo ? `go ${args[1]}` : basename(path);
     return { start: "foreign" };
+  }
+
+  async #provide(path: string): Promise<void> {
+    const { path: runDirectory, layout, addProject } = this.#options;
+    if (isBeyondModule(layout, relative(runDirectory, path))) await addProject();
   }
 
   #parse(text: string): StartQuery {
@@ -138,6 +150,7 @@ export class ProgramResolver {
         skipped: args.length - rest.length + count - 1,
       });
     const to = resolve(current, flags.get("o") ?? ".");
+    await this.#provide(to);
     const isDirectory = flags.get("o")?.endsWith("/") || statOf(to)?.isDirectory();
     const name = basename(resolve(directory, source.program[0]!), ".go");
     this.#install(file, isDirectory ? join(to, name) : to);
@@ -148,7 +161,7 @@ export class ProgramResolver {
   #install(file: string, path: string): void {
     const place = join(realPath(dirname(path)), basename(path));
     this.#known.set(realPath(file), file);
-    if (!isBelow(realPath(this.#options.path), place)) this.#known.set(realPath(place), file);
+    if (!contains(realPath(this.#options.path), place)) this.#known.set(realPath(place), file);
     else {
       mkdirSync(dirname(place), { recursive: true });
       link(file, place);

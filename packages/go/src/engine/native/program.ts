@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
-import type { RunLayout } from "../files/layout.ts";
-import { type FileUse, RunWrites } from "../files/run-writes.ts";
+import { type FileUse, FileUses } from "../files/file-uses.ts";
+import { type RunLayout, sourcePrefix } from "../files/layout.ts";
 import type { LaunchOptions } from "../run/base-runner.ts";
 import {
   hashOfOutput,
@@ -55,13 +55,14 @@ export interface NativeTask {
 }
 
 /** A message from the main thread: a reason to stop the run, or the answer to its query. */
-export type HostMessage = "closed" | "late" | "attached" | "restored" | StartAnswer;
+export type HostMessage = "closed" | "late" | "attached" | "restored" | "added" | StartAnswer;
 
 /** A query to the main thread. */
 export type WorkerMessage =
   | { readonly kind: "start"; readonly text: string }
   | { readonly kind: "break"; readonly point: BreakPoint }
-  | { readonly kind: "restore"; readonly mayHaveChangedCopy: boolean };
+  | { readonly kind: "project" }
+  | { readonly kind: "restore"; readonly writtenPaths: RunEnd["writtenPaths"] };
 
 /** The codes of the answers, as exec_linux.go defines them. */
 const startCodes = { foreign: 0, built: 1, nothing: 2 } as const;
@@ -74,8 +75,9 @@ const debuggerQuery = "\x03";
 const notesQuery = "\x05";
 /** The query that asks whether the verdict is already decided; see runtime/cluster/verdict.go. */
 const verdictQuery = "\x04";
-/** The first byte of a query that precedes the change of a file; see writes_linux.go. */
+/** The first byte of a query that precedes the use of a file; see uses_linux.go. */
 const pathQuery = "\x06";
+const pathAnswerBits = { hasWritten: 1, hasUnknownWrites: 2, hasSharedFile: 4, hasLeftModule: 8 };
 /** The query for the next of a job's `chargedTurns`; see work_linux.go. */
 const chargeQuery = "\x07";
 const unreachedTurn = 2 ** 31 - 1;
@@ -121,8 +123,8 @@ export async function runProgram(
  * Has the main thread restore the run's directory for another execution. Returns false if the run
  * is cancelled. A deadline does not stop it here, because the violation would be lost.
  */
-function restoreFiles(port: MessagePort, { mayHaveChangedCopy = true }: RunEnd): Promise<boolean> {
-  port.postMessage({ kind: "restore", mayHaveChangedCopy } satisfies WorkerMessage);
+function restoreFiles(port: MessagePort, { writtenPaths }: RunEnd): Promise<boolean> {
+  port.postMessage({ kind: "restore", writtenPaths } satisfies WorkerMessage);
   return new Promise((resolve) => {
     port.on("message", function onMessage(message: HostMessage) {
       if (message !== "restored" && message !== "closed") return;
@@ -159,7 +161,7 @@ class Program {
   /** The report of the first violation, even if the run continues after it. */
   #firstViolationAt = 0;
   readonly #readVariables = new Set<string>();
-  readonly #writes: RunWrites;
+  readonly #uses: FileUses;
   #launcher: Launcher | undefined;
   /** Whether the run is waiting for the answer to a query. */
   #isWaiting = false;
@@ -172,7 +174,7 @@ class Program {
     debugged?: BreakFinder,
   ) {
     this.#task = task;
-    this.#writes = new RunWrites(task.path);
+    this.#uses = new FileUses(task.path, task.layout);
     this.#debugged = debugged;
     this.finder = new BreakFinder(task.breakAt, reader);
     this.#port = port;
@@ -217,7 +219,7 @@ class Program {
       this.#readVariables.add(query.slice(1));
       this.#answer(0);
     } else if (query.startsWith(pathQuery)) {
-      this.#noteWrite(query.slice(1));
+      this.#noteUse(query.slice(1));
     } else if (query === verdictQuery) {
       // With the race detector the run continues, because a later data race takes precedence.
       this.#answer(Number(!this.#task.isRace && this.#reader.isDecided?.() === true));
@@ -241,13 +243,28 @@ class Program {
     return chargedTurns[this.#givenTurns++] ?? unreachedTurn;
   }
 
-  /** Without a path, the run only asks what its processes have written so far. */
-  #noteWrite(question: string): void {
+  /** Without a path, the run only asks what its processes have done so far. */
+  #noteUse(question: string): void {
     const [use, given] = question.split("\0");
-    const writes = this.#writes;
+    const hadLeftModule = this.#uses.hasLeftModule;
     const path = given?.replace(virtualRunDirectory, () => this.#task.path);
-    if (path !== undefined) writes.add(use as FileUse, path);
-    this.#answer(Number(writes.mayHaveChangedCopy), Number(writes.sharedFile !== undefined));
+    if (path !== undefined) this.#uses.add(use as FileUse, path);
+    if (this.#uses.hasLeftModule === hadLeftModule) {
+      this.#answerAboutPaths();
+      return;
+    }
+    this.#watchdog!.isPaused = true;
+    this.#port.postMessage({ kind: "project" } satisfies WorkerMessage);
+  }
+
+  #answerAboutPaths(): void {
+    const { written, sharedFile, hasLeftModule } = this.#uses;
+    let bits = 0;
+    if (written?.length !== 0) bits |= pathAnswerBits.hasWritten;
+    if (written === undefined) bits |= pathAnswerBits.hasUnknownWrites;
+    if (sharedFile !== undefined) bits |= pathAnswerBits.hasSharedFile;
+    if (hasLeftModule) bits |= pathAnswerBits.hasLeftModule;
+    this.#answer(bits);
   }
 
   #awaitDebugger(virtualMs: number): void {
@@ -323,6 +340,7 @@ class Program {
       }
       if (message === "attached") return this.#answer(1);
       watchdog.isPaused = false;
+      if (message === "added") return this.#answerAboutPaths();
       this.#answer(startCodes[message.start], message.skipped);
     };
     this.#port.on("message", onMessage);
@@ -369,8 +387,8 @@ class Program {
       memoryLimitBytes,
       ...(this.#firstViolationAt > 0 && { violationAt: this.#firstViolationAt }),
       output: withRealPaths(output, sources),
-      sharedFile: this.#writes.sharedFile,
-      mayHaveChangedCopy: this.#writes.mayHaveChangedCopy,
+      sharedFile: this.#uses.sharedFile,
+      writtenPaths: end?.hasUnknownCalls === false ? this.#uses.written : undefined,
       readVariables: [...this.#readVariables],
       cpuMs: end?.cpuMs ?? cpuMs,
       ...(end && {
@@ -420,8 +438,8 @@ class Program {
 /** Go prints this if the system refuses to create a thread. */
 const noThread = /^runtime(?:: failed to create new OS thread|\/cgo: pthread_create failed)/m;
 
-function sourcesOf({ source, top }: RunLayout): SourcePaths {
-  return [source, `${virtualRunDirectory}/${top}`];
+function sourcesOf(layout: RunLayout): SourcePaths {
+  return [sourcePrefix(layout), `${virtualRunDirectory}/${layout.top}`];
 }
 
 /** Returns why a test that the watchdog stopped needs real time, if it does. */

@@ -29,7 +29,7 @@ const maxLength = 2 ** 29;
 
 /** Reports whether a report header is valid. */
 function isHeader(kind: number, length: number): boolean {
-  if (kind === kinds.end) return length === 64;
+  if (kind === kinds.end) return length === 72;
   if (kind === kinds.refusal || kind === kinds.chargedTurn) return length === 4;
   if (kind === kinds.numbers && length % 4 !== 0) return false;
   return kind >= kinds.text && kind <= kinds.loop && length >= 0 && length < maxLength;
@@ -47,6 +47,8 @@ export interface ProgramReport {
   readonly hasExternalPrograms: boolean;
   /** The number of processes that it has started on the virtual clock. */
   readonly processes: number;
+  /** Whether a system call may have changed a file of which the host was not told. */
+  readonly hasUnknownCalls: boolean;
 }
 
 /** Reads the stream of reports of one program, and computes a hash of it. */
@@ -181,6 +183,7 @@ export class ReportStream {
       idleMs: number(4) / 1e6,
       hasExternalPrograms: number(5) > 0,
       processes: number(6),
+      hasUnknownCalls: number(8) > 0,
     };
   }
 

@@ -1,6 +1,6 @@
 // What the native engine expects of the directory of a run.
 import { type Entry, linkEntry } from "../files/entries.ts";
-import type { RunLayout } from "../files/layout.ts";
+import { type RunLayout, sourcePrefix } from "../files/layout.ts";
 import type { EngineFiles } from "../run/base-runner.ts";
 import { virtualRunDirectory } from "./descriptors.ts";
 
@@ -19,13 +19,14 @@ export const nativeFiles: EngineFiles = {
 };
 
 /**
- * The first two links only hold text for sources_linux.go, and the colon keeps them from leading
- * anywhere. The first also tells files_linux.go when the directory was created.
+ * The links that begin with a colon lead nowhere: they hold text for sources_linux.go and
+ * uses_linux.go. The first also tells files_linux.go when the directory was created.
  */
 function ownEntries(layout: RunLayout, binary: string): ReadonlyMap<string, Entry> {
   return new Map([
-    ["real-sources", linkEntry(`:${layout.source}/`)],
+    ["real-sources", linkEntry(`:${sourcePrefix(layout)}/`)],
     ["own-sources", linkEntry(`:${virtualRunDirectory}/${layout.top}/`)],
+    ["own-module", linkEntry(`:${virtualRunDirectory}/${layout.root}`)],
     ["go.test", linkEntry(binary)],
   ]);
 }

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { CannotCompile } from "../build/go-tool.ts";
-import type { SelectedFiles } from "../files/selection.ts";
-import type { WorkingCopy } from "../files/working-copy.ts";
+import type { RunCopy } from "../files/run-copies.ts";
+import type { FileSelection } from "../files/selection.ts";
 import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
 import { BaseRunner, closedRun, type LaunchOptions } from "../run/base-runner.ts";
 import type { EngineJob, EngineOptions, EngineRun, RunEnd } from "../run/runner.ts";
@@ -24,7 +24,7 @@ export class NativeRunner extends BaseRunner {
   readonly #active = new Set<MessagePort>();
   readonly #builds: ProgramBuilds;
 
-  constructor(options: EngineOptions, files?: SelectedFiles) {
+  constructor(options: EngineOptions, files?: FileSelection) {
     super(options, nativeFiles, files);
     this.#builds = new ProgramBuilds(options, nativeTarget);
     this.#pool = sharedThreads(options.workers);
@@ -33,7 +33,7 @@ export class NativeRunner extends BaseRunner {
   protected async start(
     { args, schedule, costPercent, environment, variables, notesLevel, reading }: LaunchOptions,
     job: EngineJob,
-    copy: WorkingCopy,
+    copy: RunCopy,
   ): Promise<EngineRun> {
     const { tests } = this.options;
     const task: NativeTask = {
@@ -71,19 +71,19 @@ export class NativeRunner extends BaseRunner {
       layout: this.layout,
       root: tests.root,
       testFile: tests.file,
+      addProject: () => copy.addProject(),
     });
     let failure: unknown;
-    let restoring: Promise<void> | undefined;
-    const setState = ({ mayHaveChangedCopy = true }: Pick<RunEnd, "mayHaveChangedCopy">) => {
-      const mayHaveChanged = mayHaveChangedCopy || resolver.mayHaveWritten || this.#builds.hasCgo;
-      copy.state = mayHaveChanged ? "mayHaveChanged" : "unchanged";
+    const setWritten = ({ writtenPaths }: Pick<RunEnd, "writtenPaths">) => {
+      const hasUnseenWrites = resolver.mayHaveWritten || this.#builds.hasCgo;
+      copy.setWritten(hasUnseenWrites ? undefined : writtenPaths);
     };
     const answer = async (query: WorkerMessage): Promise<HostMessage> => {
       if (query.kind === "start") return resolver.answer(query.text);
       if (query.kind === "break") return job.onBreak!(query.point).then(() => "attached");
-      setState(query);
-      restoring = copy.restore(this.content);
-      await restoring;
+      if (query.kind === "project") return copy.addProject().then(() => "added");
+      setWritten(query);
+      await copy.restore();
       return "restored";
     };
     port1.on("message", async (query: WorkerMessage) => {
@@ -98,14 +98,13 @@ export class NativeRunner extends BaseRunner {
         { ...task, port: port2 },
         { transferList: [port2] },
       );
-      // A run that is stopped does not wait for this, and the next one must not begin before it.
-      await restoring;
+      await copy.settle();
       if (failure !== undefined) throw failure;
-      setState(end);
+      setWritten(end);
       const whyRealTime = end.whyRealTime?.replace("PROGRAM", () => `${resolver.externalName}`);
       return { ...end, whyRealTime, output: Buffer.from(end.output), schedule };
     } catch (error) {
-      copy.state = "abandoned";
+      copy.isAbandoned = true;
       if (error instanceof CannotCompile)
         return { ...closedRun(schedule), stopped: "unsimulated", whyRealTime: whyNotBuilt(error) };
       if (!this.isClosed) throw error;

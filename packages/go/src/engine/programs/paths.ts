@@ -1,7 +1,7 @@
 // Resolves the paths by which the processes of a run name programs.
 import { join, relative } from "node:path";
 import type { RunLayout } from "../files/layout.ts";
-import { isBelow, realPath } from "../files/paths.ts";
+import { contains, realPath } from "../files/paths.ts";
 
 /** The directory of a run, and that of the module of which it has a copy. */
 export interface RunPaths {
@@ -15,6 +15,6 @@ export function pathInModule(given: string, { path, layout, root }: RunPaths): s
   const real = realPath(given);
   const base = [join(path, layout.root), root]
     .map(realPath)
-    .find((directory) => isBelow(directory, real));
+    .find((directory) => contains(directory, real));
   return base === undefined ? undefined : join(root, relative(base, real));
 }

@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runArguments } from "../arguments.ts";
-import { CopyPool } from "../files/copy-pool.ts";
-import { type DirectoryEntry, directoryEntry, type Entry } from "../files/entries.ts";
+import { directoryEntry, type Entry } from "../files/entries.ts";
 import { type RunLayout, runLayoutOf } from "../files/layout.ts";
-import { filesLeftIn } from "../files/left-files.ts";
-import { copyLimitsFor, type SelectedFiles, selectFiles } from "../files/selection.ts";
-import type { CopyStyle, WorkingCopy } from "../files/working-copy.ts";
+import { RunCopies, type RunCopy } from "../files/run-copies.ts";
+import { FileSelection } from "../files/selection.ts";
+import { copyLimitsFor } from "../files/size.ts";
+import { createTemporaryDirectory, removeTemporaryDirectory } from "../files/temporary.ts";
+import type { CopyStyle } from "../files/working-copy.ts";
 import type { EngineJob, EngineOptions, EngineRun, RunSetup } from "./runner.ts";
 import { type GoSchedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 import { startDateOf } from "./start-time.ts";
@@ -51,13 +50,11 @@ const costPercents = { fast: 10, usual: 100, slow: 400 };
 
 /** The part of a runner that the native and WebAssembly engines share. */
 export abstract class BaseRunner {
-  readonly files: SelectedFiles;
+  readonly files: FileSelection;
   protected readonly options: EngineOptions;
   protected readonly layout: RunLayout;
-  /** What the directory of a run starts with. */
-  protected readonly content: DirectoryEntry;
   protected isClosed = false;
-  readonly #copies: CopyPool;
+  readonly #copies: RunCopies;
   /** Counts the calls of `stopLate`, which a run misses while it waits for its directory. */
   #deadlines = 0;
   #closing: Promise<void> | undefined;
@@ -65,16 +62,15 @@ export abstract class BaseRunner {
   readonly #variables = userVariables();
 
   /** `files` are those of another runner of the package. Throws TooLargeToCopy. */
-  constructor(options: EngineOptions, style: EngineFiles, files?: SelectedFiles) {
+  constructor(options: EngineOptions, style: EngineFiles, files?: FileSelection) {
     this.options = options;
-    this.layout = runLayoutOf(options.tests, options.directory);
-    this.files = files ?? selectFiles(options.tests, this.layout, copyLimitsFor(options.workers));
-    const own = style.ownEntries?.(this.layout, options.tests.file) ?? [];
-    const entries = new Map([...own, ...this.files.entries]);
+    this.layout = files?.layout ?? runLayoutOf(options.tests, options.directory);
+    this.files =
+      files ?? new FileSelection(options.tests, this.layout, copyLimitsFor(options.workers));
+    const entries = new Map(style.ownEntries?.(this.layout, options.tests.file));
     // See socket_files.go for `sockets`.
     for (const name of ["tmp", "sockets"]) entries.set(name, directoryEntry());
-    this.content = directoryEntry(entries);
-    this.#copies = CopyPool.open(this.layout.source, style);
+    this.#copies = new RunCopies(this.files, style, entries);
   }
 
   get timeoutMs(): number {
@@ -87,14 +83,14 @@ export abstract class BaseRunner {
 
   /** Makes the binary print the names of its tests. */
   async list(setup: RunSetup): Promise<EngineRun> {
-    const scratch = mkdtempSync(join(tmpdir(), "raft-stress-list-"));
+    const scratch = createTemporaryDirectory();
     try {
       const outputFile = join(scratch, "output");
       const job = { test: "", seed: "0".repeat(16), isHarsh: false, outputFile };
       const { args = [] } = this.options;
       return await this.#launch(["-test.list", ".*", ...args], job, setup);
     } finally {
-      rmSync(scratch, { recursive: true, force: true });
+      removeTemporaryDirectory(scratch);
     }
   }
 
@@ -128,17 +124,19 @@ export abstract class BaseRunner {
 
   async #runInCopy(launch: LaunchOptions, job: EngineJob): Promise<EngineRun> {
     const deadlines = this.#deadlines;
-    const copy = await this.#copies.acquire(this.content);
+    const copy = await this.#copies.acquire({ isObserved: !this.options.tests.hasCgo });
     if (copy === undefined) return closedRun(launch.schedule);
     try {
       const isLate = this.#deadlines > deadlines;
       if (this.isClosed || job.signal?.aborted || isLate) return closedRun(launch.schedule);
-      const run = await this.start(launch, job, copy);
+      const run = await this.start(launch, job, copy).finally(() => copy.settle());
+      if (job.isTrial || run.stopped === "closed") return run;
       const hasPassed = run.findings?.verdict.outcome === "pass";
-      if (hasPassed || job.isTrial || run.stopped === "closed") return run;
-      return { ...run, written: filesLeftIn(copy, this.layout) };
+      const fileWarnings = copy.warnings;
+      if (hasPassed) return { ...run, fileWarnings, discardedChange: copy.discardedChange() };
+      return { ...run, fileWarnings, written: copy.filesLeft() };
     } finally {
-      this.#copies.release(copy);
+      copy.release();
     }
   }
 
@@ -153,11 +151,11 @@ export abstract class BaseRunner {
     return this.#closing;
   }
 
-  /** Runs a job in `copy`, and then sets the copy's `state`. */
+  /** Runs a job in `copy`, and then tells the copy what the run has written. */
   protected abstract start(
     launch: LaunchOptions,
     job: EngineJob,
-    copy: WorkingCopy,
+    copy: RunCopy,
   ): Promise<EngineRun>;
   protected abstract stopCurrentRuns(): void;
   protected abstract closeThreads(): Promise<void>;

@@ -168,8 +168,12 @@ export interface EngineRun {
   readonly reached?: readonly number[];
   /** The first file that the run changed although other runs see it. */
   readonly sharedFile?: string | undefined;
-  /** Whether the run has asked to write where its copy of the user's files is. */
-  readonly mayHaveChangedCopy?: boolean;
+  /** The entries of its directory that the run may have changed; undefined if any may have. */
+  readonly writtenPaths?: readonly string[] | undefined;
+  /** A tracked file that a passing run has changed in its copy. */
+  readonly discardedChange?: string | undefined;
+  /** Sentences about the files beyond the module that the run may have missed. */
+  readonly fileWarnings?: readonly string[];
   /** The files that a failed run has left, by path. */
   readonly written?: ReadonlyMap<string, Uint8Array>;
   /** The number of the report that revealed a violation. Only native runs have it. */

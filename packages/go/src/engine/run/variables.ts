@@ -1,5 +1,6 @@
 // Passes the user's environment variables to runs; see runtime/library/syscall/variables.go.
 import { createHash } from "node:crypto";
+import { repositoryVariables } from "../files/git-files.ts";
 
 /** Short hashes of the variables that a run depends on, by name. `*` is the whole environment. */
 export type VariableHashes = Readonly<Record<string, string>>;
@@ -18,7 +19,8 @@ const alwaysRead = ["GOFLAGS", ...runtimeVariables];
 /** Returns the variables that a run can query. */
 export function userVariables(): EnvVariables {
   const all = Object.entries({ HOME: "/tmp", ...process.env });
-  return Object.fromEntries(all.filter(([name]) => !withheld.test(name)).toSorted());
+  const isPassed = (name: string) => !withheld.test(name) && !repositoryVariables.includes(name);
+  return Object.fromEntries(all.filter(([name]) => isPassed(name)).toSorted());
 }
 
 /** Returns the environment that makes a run query the host for the user's variables. */

@@ -1,16 +1,17 @@
-// Gives a worker thread the programs that its run starts. The main thread builds them, while the
-// run blocks its thread, so that no goroutine runs and no virtual time passes.
+// Gives a worker thread the programs and files that its run asks for. The main thread provides
+// them, while the run blocks its thread, so that no goroutine runs and no virtual time passes.
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { MessageChannel } from "node:worker_threads";
 import { CannotCompile } from "../build/go-tool.ts";
 import { realPath } from "../files/paths.ts";
+import type { RunCopy } from "../files/run-copies.ts";
 import { pathInModule, type RunPaths } from "../programs/paths.ts";
 import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
 import type { EngineOptions } from "../run/runner.ts";
 import type {} from "./host/web-assembly.ts";
 import { wasmTarget } from "./target.ts";
-import type { ProgramChannel, WasmBinary } from "./task.ts";
+import type { HostRequest, ProgramChannel, WasmBinary } from "./task.ts";
 
 export class WasmPrograms {
   readonly #builds: ProgramBuilds;
@@ -23,11 +24,13 @@ export class WasmPrograms {
   }
 
   /** Answers the requests of one run until it closes the port. Aborts it at an internal error. */
-  serve(run: RunPaths, abort: AbortController): ProgramChannel {
+  serve(run: RunPaths, copy: RunCopy, abort: AbortController): ProgramChannel {
     const { port1, port2 } = new MessageChannel();
     const answers = new Int32Array(new SharedArrayBuffer(4));
-    port1.on("message", async (path: string) => {
-      port1.postMessage(await this.#programAt(path, run).catch((error) => abort.abort(error)));
+    port1.on("message", async (request: HostRequest) => {
+      const answer =
+        request.kind === "project" ? copy.addProject() : this.#programAt(request.path, run);
+      port1.postMessage(await answer.catch((error) => abort.abort(error)));
       Atomics.add(answers, 0, 1);
       Atomics.notify(answers, 0);
     });

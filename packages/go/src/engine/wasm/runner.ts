@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
-import type { SelectedFiles } from "../files/selection.ts";
-import type { WorkingCopy } from "../files/working-copy.ts";
+import { sourcePrefix } from "../files/layout.ts";
+import type { RunCopy } from "../files/run-copies.ts";
+import type { FileSelection } from "../files/selection.ts";
 import { BaseRunner, type LaunchOptions } from "../run/base-runner.ts";
 import { limitOutput } from "../run/log-limit.ts";
 import { takeOutput, withRealPaths } from "../run/output.ts";
@@ -35,7 +35,7 @@ export class WasmRunner extends BaseRunner {
   /** Resolves when the threads that `#stopAll` has terminated have exited. */
   #exited: Promise<unknown> = Promise.resolve();
 
-  constructor(options: EngineOptions, files?: SelectedFiles) {
+  constructor(options: EngineOptions, files?: FileSelection) {
     super(options, { name: "wasm" }, files);
     this.#programs = new WasmPrograms(options);
     // At the limit, Go reports "out of memory" and prints its stacks.
@@ -65,13 +65,13 @@ export class WasmRunner extends BaseRunner {
   protected async start(
     { args, schedule, costPercent, environment, variables, notesLevel, reading }: LaunchOptions,
     job: EngineJob,
-    copy: WorkingCopy,
+    copy: RunCopy,
   ): Promise<EngineRun> {
     const { seed, outputFile } = job;
     const runDirectory = copy.path;
     const directory = `${virtualRunDirectory}/${this.layout.directory}`;
     const { root, startsPrograms } = this.options.tests;
-    const { source, top } = this.layout;
+    const { layout } = this;
     const task: Omit<WasmTask, "programs"> = {
       args: ["go.test", ...args],
       environment: {
@@ -82,9 +82,10 @@ export class WasmRunner extends BaseRunner {
       },
       variables,
       runDirectory,
+      layout,
       binary: this.options.tests.file,
       directory,
-      sources: [`${source.replaceAll(sep, "/")}/`, `${virtualRunDirectory}/${top}/`],
+      sources: [`${sourcePrefix(layout)}/`, `${virtualRunDirectory}/${layout.top}/`],
       seed,
       perEncodedByteNs: schedule.perEncodedByteNs ?? 100,
       costPercent,
@@ -98,7 +99,7 @@ export class WasmRunner extends BaseRunner {
     const beganMs = performance.now();
     // Runs never block, so real time approximates CPU time.
     const timer = setTimeout(() => abort.abort("overdue"), runLimitMs);
-    const programs = this.#programs.serve({ path: runDirectory, layout: this.layout, root }, abort);
+    const programs = this.#programs.serve({ path: runDirectory, layout, root }, copy, abort);
     const guard = setInterval(() => {
       if (limitOutput(outputFile, this.outputLimitBytes)) abort.abort("output");
     }, 250);
@@ -107,7 +108,7 @@ export class WasmRunner extends BaseRunner {
     this.#active.set(abort, task.isLate);
     try {
       // Until the thread has answered, it may still be writing.
-      copy.state = "abandoned";
+      copy.isAbandoned = true;
       writeFileSync(outputFile, "");
       const end: RunEnd | undefined = await this.#threads
         .run({ ...task, programs }, { signal: abort.signal, transferList: [programs.port] })
@@ -115,7 +116,8 @@ export class WasmRunner extends BaseRunner {
           if (!abort.signal.aborted) throw error;
           if (abort.signal.reason instanceof Error) throw abort.signal.reason;
         });
-      if (end) copy.state = end.mayHaveChangedCopy ? "mayHaveChanged" : "unchanged";
+      copy.isAbandoned = end === undefined;
+      copy.setWritten(end?.writtenPaths);
       const output = end
         ? Buffer.from(end.output)
         : withRealPaths(outputOfStopped(outputFile), task.sources);

@@ -31,7 +31,11 @@ export interface WasmTask extends Omit<RunRequest, "program" | "wasmExec"> {
   readonly programs: ProgramChannel;
 }
 
-/** How a run asks the main thread for a program; see programs.ts. */
+export type HostRequest =
+  | { readonly kind: "program"; readonly path: string }
+  | { readonly kind: "project" };
+
+/** How a run sends a request to the main thread; see programs.ts. */
 export interface ProgramChannel {
   readonly port: MessagePort;
   /** Counts the answers, in shared memory. */
@@ -55,6 +59,14 @@ async function execute(task: WasmTask, reader: RunReader) {
   const output = openSync(outputFile, "a");
   const tests = workerData as WasmWorkerData;
   const request = { ...task, wasmExec: tests.wasmExec, program: poolOf(tests) };
+  const ask = (message: HostRequest): unknown => {
+    const askedMs = performance.now();
+    const answered = Atomics.load(programs.answers, 0);
+    programs.port.postMessage(message);
+    Atomics.wait(programs.answers, 0, answered);
+    waitedMs += performance.now() - askedMs;
+    return receiveMessageOnPort(programs.port)!.message;
+  };
   try {
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
@@ -66,13 +78,9 @@ async function execute(task: WasmTask, reader: RunReader) {
         const read = hasPaths ? `${withRealPaths(Buffer.from(report), task.sources)}` : report;
         return reader.take(read, virtualMs, event);
       },
+      addProject: () => ask({ kind: "project" }),
       programAt(path) {
-        const askedMs = performance.now();
-        const answered = Atomics.load(programs.answers, 0);
-        programs.port.postMessage(path);
-        Atomics.wait(programs.answers, 0, answered);
-        waitedMs += performance.now() - askedMs;
-        const answer: WasmBinary | string = receiveMessageOnPort(programs.port)!.message;
+        const answer = ask({ kind: "program", path }) as WasmBinary | string;
         return typeof answer === "string" ? answer : poolOf(answer);
       },
     });

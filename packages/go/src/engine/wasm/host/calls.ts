@@ -19,6 +19,8 @@ export interface RunObserver {
   wantedNotes(event: number): number;
   /** Returns the program at a real path, or why a test that starts it needs real time. */
   programAt(path: string): InstancePool | string;
+  /** Returns when the run's directory has the files beyond the module. */
+  addProject(): void;
 }
 
 /** Ends a run from within a call. */

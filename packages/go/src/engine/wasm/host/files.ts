@@ -178,7 +178,7 @@ export class WasmFiles {
   rename(from: string, to: string): void {
     const [source, entry] = [this.#removable(from), this.#tree.find(this.directory, to, false)];
     if (to.endsWith("/") && !source.stats.isDirectory()) throw systemError("ENOTDIR");
-    this.#tree.noteWrite("name", source.path);
+    this.#tree.noteWrite("move", source.path);
     this.#tree.noteWrite("name", entry.path);
     fs.renameSync(source.real, entry.real);
     this.#changed(source.stats);

@@ -1,4 +1,5 @@
 import { type Cipher, createCipheriv, createHash } from "node:crypto";
+import type { RunLayout } from "../../files/layout.ts";
 import type { SourcePaths } from "../../run/output.ts";
 import type { RunEnd } from "../../run/runner.ts";
 import type { EnvVariables } from "../../run/variables.ts";
@@ -28,6 +29,7 @@ export interface RunRequest {
   readonly variables: EnvVariables;
   /** The real path of `virtualRunDirectory`. */
   readonly runDirectory: string;
+  readonly layout: RunLayout;
   /** The real path of `virtualBinary`. */
   readonly binary: string;
   readonly directory: string;
@@ -102,7 +104,8 @@ export class WasmMachine implements ProcessHost {
     this.clock = new VirtualClock(request.costPercent);
     this.startMs = Number(request.environment.RAFT_STRESS_START_MS);
     this.tickNs = request.environment.RAFT_STRESS_TESTER ? ticksNs.lab : ticksNs.other;
-    this.tree = new FileTree(request.runDirectory, request.binary, this.startMs);
+    const addProject = () => observer.addProject();
+    this.tree = new FileTree({ ...request, startMs: this.startMs, addProject });
     this.sources = request.sources;
     this.limitMs = request.limitMs;
     this.wasmExec = request.wasmExec;
@@ -147,8 +150,8 @@ export class WasmMachine implements ProcessHost {
       ...{ exitCode, stopped: stop?.reason, whyRealTime: stop?.whyRealTime },
       ...{ virtualMs: elapsedMs, lastWaitMs, idleMs, wakeUps: this.#wakeUps, memoryLimitBytes },
       ...this.#calls.result(),
-      sharedFile: this.tree.writes.sharedFile,
-      mayHaveChangedCopy: this.tree.writes.mayHaveChangedCopy,
+      sharedFile: this.tree.uses.sharedFile,
+      writtenPaths: this.tree.uses.written,
       readVariables: [...this.readVariables],
       traceHash: this.#hash.digest("hex").slice(0, 16),
     };

@@ -2,8 +2,9 @@
 import fs, { type BigIntStats } from "node:fs";
 import { devNull } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
-import { isBelow, namesBetween } from "../../files/paths.ts";
-import { type FileUse, RunWrites } from "../../files/run-writes.ts";
+import { type FileUse, FileUses } from "../../files/file-uses.ts";
+import { isBeyondModule, type RunLayout } from "../../files/layout.ts";
+import { contains, namesBetween } from "../../files/paths.ts";
 
 /** The directory of a run as its program sees it. It is the same for all runs. */
 export const virtualRunDirectory = "/raft-stress-run";
@@ -51,9 +52,21 @@ const maxLinks = 40;
 const [maxPathLength, maxNameLength] = [1000, 255];
 const options = { bigint: true, throwIfNoEntry: false } as const;
 
+interface FileTreeOptions {
+  readonly runDirectory: string;
+  readonly layout: RunLayout;
+  readonly binary: string;
+  readonly startMs: number;
+  /** Returns when the run's directory has the files beyond the module. */
+  readonly addProject: () => void;
+}
+
 /** The files that all processes of a run see: those of the host, plus a private directory. */
 export class FileTree {
-  readonly writes: RunWrites;
+  readonly uses: FileUses;
+  readonly #layout: RunLayout;
+  /** Undefined once it has been called. */
+  #addProject: (() => void) | undefined;
   /** The real path of `virtualRunDirectory`. */
   readonly #runDirectory: string;
   /** The real path of `virtualBinary`. */
@@ -62,16 +75,18 @@ export class FileTree {
   readonly #inodes = new Map<string, Inode>();
   #lastNumber = 0;
 
-  constructor(runDirectory: string, binary: string, startMs: number) {
+  constructor({ runDirectory, layout, binary, startMs, addProject }: FileTreeOptions) {
     this.#runDirectory = runDirectory;
     this.#binary = binary;
     this.#beforeStartNs = BigInt(startMs - 1000) * 1_000_000n;
-    this.writes = new RunWrites(runDirectory);
+    this.#layout = layout;
+    this.#addProject = addProject;
+    this.uses = new FileUses(runDirectory, layout);
   }
 
   /** Must precede a change. */
   noteWrite(use: FileUse, path: string): void {
-    if (!scratchPath.test(path) && path !== "/dev/null") this.writes.add(use, this.realPath(path));
+    if (!scratchPath.test(path) && path !== "/dev/null") this.uses.add(use, this.realPath(path));
   }
 
   /** A file that the run has not changed is a second older than the run. */
@@ -100,6 +115,7 @@ export class FileTree {
       const isLast = rest.length === 0;
       const isFollowed = follows || needsDirectory || !isLast;
       const names = name === "." ? above : name === ".." ? above.slice(0, -1) : [...above, name];
+      this.#provide(names, isLast);
       entry = this.#entryAt(names, isFollowed);
       const { stats } = entry;
       if (stats === undefined && !isLast) throw systemError("ENOENT");
@@ -122,6 +138,16 @@ export class FileTree {
     return entry;
   }
 
+  /** To pass through the directories above the module does not show what else they contain. */
+  #provide([first, ...names]: readonly string[], isLast: boolean): void {
+    if (this.#addProject === undefined || `/${first}` !== virtualRunDirectory) return;
+    const path = names.join("/");
+    const passesThrough = !isLast && this.#layout.root.startsWith(`${path}/`);
+    if (passesThrough || !isBeyondModule(this.#layout, path)) return;
+    this.#addProject();
+    this.#addProject = undefined;
+  }
+
   #entryAt(names: readonly string[], follows: boolean): Entry {
     const path = `/${names.join("/")}`;
     const real = this.realPath(path);
@@ -136,17 +162,17 @@ export class FileTree {
   /** Returns the text of a link in the run's directory, unless it names a path of the host. */
   targetOf({ real, stats }: Entry): string | undefined {
     if (!stats?.isSymbolicLink()) return stats && this.#inodes.get(keyOf(stats))?.target;
-    if (!isBelow(this.#runDirectory, real)) return undefined;
+    if (!contains(this.#runDirectory, real)) return undefined;
     const text = fs.readlinkSync(real);
     // Behind a link that the host has followed, the text is relative to a directory of the host.
     if (!isAbsolute(text)) return this.isPrivate({ real }) ? text : undefined;
-    if (!isBelow(this.#runDirectory, text)) return undefined;
+    if (!contains(this.#runDirectory, text)) return undefined;
     return [virtualRunDirectory, ...namesBetween(this.#runDirectory, text)].join("/");
   }
 
   /** Reports whether an entry is in a directory that no other run and no user sees. */
   isPrivate({ real }: Pick<Entry, "real">): boolean {
-    return isBelow(fs.realpathSync(this.#runDirectory), fs.realpathSync(dirname(real)));
+    return contains(fs.realpathSync(this.#runDirectory), fs.realpathSync(dirname(real)));
   }
 
   /** Returns the host's name of an absolute path. */

@@ -1,5 +1,6 @@
-// Tells the host when a run may change its copy of the user's files, or a file that runs share; see
-// src/engine/files/run-writes.ts. Nothing here allocates, because that would take virtual time.
+// Tells the host before a run changes its copy of the user's files or a file that runs share, and
+// before it looks beyond its module; see src/engine/files/file-uses.ts. Nothing here allocates,
+// because that would take virtual time.
 
 package syscall
 
@@ -11,6 +12,14 @@ import (
 // The first byte of the question. The use, a zero and the path follow.
 const raftStressAboutPath = "\x06"
 
+// The bits of the answer, which is about all processes of the run.
+const (
+	raftStressHasWritten = 1 << iota
+	raftStressHasUnknownWrites
+	raftStressHasSharedFile
+	raftStressHasLeftModule
+)
+
 // raftStressPathText is text with a zero after it, so that the kernel can read it as a path.
 type raftStressPathText struct {
 	bytes  [2*PathMax + 32]byte
@@ -19,9 +28,11 @@ type raftStressPathText struct {
 
 // One goroutine uses these at a time, because nothing here yields.
 var raftStressPaths struct {
-	question, link, folder raftStressPathText
-	// What the host knows already.
-	hasChangedCopy, hasSharedFile bool
+	question, link, folder, module raftStressPathText
+	// The latest answer.
+	known int32
+	// Hashes of recent questions. A database creates and removes its journal for each transaction.
+	asked [256]uint64
 }
 
 // add does not use copy, which the race detector would see.
@@ -77,33 +88,56 @@ func (t *raftStressPathText) setDirectory(at int) bool {
 	return t.follow(_AT_FDCWD)
 }
 
-// noteWrites is called before each call that has raftStressOnPath.
-func (c *raftStressCall) noteWrites() {
+// noteUses is called before each call that has raftStressOnPath.
+func (c *raftStressCall) noteUses() {
 	switch c.trap {
 	case SYS_OPENAT:
-		if c.numbers[2]&(O_WRONLY|O_RDWR|O_CREAT|O_TRUNC) != 0 {
-			c.noteEntry("content", 0)
-		}
+		c.noteEntry(raftStressUseOfOpen(c.numbers[2]), 0)
+	case raftStressOldOpen:
+		c.notePath(raftStressUseOfOpen(c.numbers[1]), 0)
+	case raftStressStatAt, raftStressStatx, SYS_FACCESSAT, raftStressFaccessat2, SYS_READLINKAT:
+		c.noteEntry("read", 0)
+	case SYS_CHDIR, raftStressOldStat, raftStressOldLstat, raftStressOldAccess, raftStressOldReadlink:
+		c.notePath("read", 0)
+	case SYS_INOTIFY_ADD_WATCH:
+		c.notePath("read", 1)
 	case SYS_FCHMODAT, raftStressFchmodat2, SYS_FCHOWNAT, SYS_UTIMENSAT:
 		c.noteEntry("content", 0)
+	case SYS_TRUNCATE, SYS_SETXATTR, SYS_LSETXATTR, raftStressOldCreat, raftStressOldChmod:
+		c.notePath("content", 0)
 	case SYS_MKDIRAT, SYS_MKNODAT, SYS_UNLINKAT:
 		c.noteEntry("name", 0)
+	case raftStressOldMkdir, raftStressOldRmdir, raftStressOldUnlink:
+		c.notePath("name", 0)
 	case SYS_LINKAT, SYS_RENAMEAT, raftStressRenameat2:
-		c.noteEntry("name", 0)
-		c.noteEntry("name", 2)
-	case SYS_TRUNCATE, SYS_SETXATTR, SYS_LSETXATTR:
-		raftStressNoteWrite("content", _AT_FDCWD, raftStressTextAt(c.pointers[0]))
+		c.noteEntry("move", 0)
+		c.noteEntry("move", 2)
+	case raftStressOldRename:
+		c.notePath("move", 0)
+		c.notePath("move", 1)
 	case SYS_FCHMOD, SYS_FCHOWN, SYS_FSETXATTR:
-		raftStressNoteWrite("name", int(int32(c.numbers[0])), "")
-	case SYS_SYMLINKAT, raftStressOpenat2:
+		raftStressNoteUse("name", int(int32(c.numbers[0])), "")
+	default:
 		// After a new link, any path may lead into the copy. The flags of openat2 are not read.
-		raftStressNoteWrite("name", raftStressFirstFile, "")
+		raftStressNoteUse("unknown", raftStressFirstFile, "")
 	}
 }
 
+func raftStressUseOfOpen(flags uintptr) string {
+	if flags&(O_WRONLY|O_RDWR|O_CREAT|O_TRUNC) != 0 {
+		return "content"
+	}
+	return "read"
+}
+
+// noteEntry is for a directory in the given argument, and a path in the next one.
 func (c *raftStressCall) noteEntry(use string, argument int) {
 	at := int(int32(c.numbers[argument]))
-	raftStressNoteWrite(use, at, raftStressTextAt(c.pointers[argument+1]))
+	raftStressNoteUse(use, at, raftStressTextAt(c.pointers[argument+1]))
+}
+
+func (c *raftStressCall) notePath(use string, argument int) {
+	raftStressNoteUse(use, _AT_FDCWD, raftStressTextAt(c.pointers[argument]))
 }
 
 // raftStressTextAt is like raftStressText, but makes no copy.
@@ -118,21 +152,75 @@ func raftStressTextAt(text unsafe.Pointer) string {
 }
 
 //go:norace
-func raftStressNoteWrite(use string, at int, path string) {
+func raftStressNoteUse(use string, at int, path string) {
 	if len(path) >= PathMax || raftStressJournal.isBusy {
 		return
 	}
 	paths := &raftStressPaths
-	inRun, isInRun := stringslite.CutPrefix(raftStressWriteQuestion(use, at, path), raftStressFolder)
+	mayLeave := paths.known&raftStressHasLeftModule == 0 &&
+		(use == "unknown" || raftStressMayLeaveModule(path))
+	if use == "read" && !mayLeave {
+		return
+	}
+	absolute := raftStressWriteQuestion(use, at, path)
+	inRun, isInRun := stringslite.CutPrefix(absolute, raftStressFolder)
 	if isInRun && raftStressIsScratch(inRun) {
 		return
 	}
-	mayChangeCopy := isInRun && !paths.hasChangedCopy
-	mayBeShared := use == "content" && !paths.hasSharedFile &&
+	// Such a path, as in /proc/self/cwd, means something else to the host.
+	if use != "read" && !isInRun && stringslite.HasPrefix(absolute, "/proc/") {
+		raftStressNoteUnknownCall()
+	}
+	isNews := isInRun && (mayLeave || paths.known&raftStressHasUnknownWrites == 0)
+	mayBeShared := use == "content" && paths.known&raftStressHasSharedFile == 0 &&
 		(!isInRun || raftStressHasLink(at, path))
-	if mayChangeCopy || mayBeShared {
-		answer := raftStressAsk(paths.question.text())
-		paths.hasChangedCopy, paths.hasSharedFile = answer[0] != 0, answer[1] != 0
+	if isNews || mayBeShared {
+		raftStressAskAboutPath()
+	}
+}
+
+// raftStressMayLeaveModule need not know where a relative path starts: if that directory is beyond
+// the module, the run has got there through another path.
+//
+//go:norace
+func raftStressMayLeaveModule(path string) bool {
+	if stringslite.Index(path, "..") >= 0 || stringslite.Index(path, ".git") >= 0 {
+		return true
+	}
+	if !stringslite.HasPrefix(path, "/") {
+		return false
+	}
+	rest, hasPrefix := stringslite.CutPrefix(path, raftStressModulePath())
+	return !hasPrefix || rest != "" && rest[0] != '/'
+}
+
+// raftStressModulePath returns the text of a link, after its colon; see
+// src/engine/native/run-directory.ts.
+//
+//go:norace
+func raftStressModulePath() string {
+	module := &raftStressPaths.module
+	if module.length == 0 {
+		module.set("own-module")
+		module.follow(raftStressFirstFile)
+	}
+	return module.text()[1:]
+}
+
+// raftStressAskAboutPath sends the question, unless it has recently done so.
+//
+//go:norace
+func raftStressAskAboutPath() {
+	paths := &raftStressPaths
+	question := paths.question.text()
+	hash := uint64(14695981039346656037) // FNV-1a
+	for i := range len(question) {
+		hash = (hash ^ uint64(question[i])) * 1099511628211
+	}
+	slot := &paths.asked[hash%uint64(len(paths.asked))]
+	if *slot != hash {
+		*slot = hash
+		paths.known = raftStressAsk(question)[0]
 	}
 }
 
@@ -179,9 +267,6 @@ func raftStressIsScratch(path string) bool {
 	return stringslite.HasPrefix(path, "/tmp") || stringslite.HasPrefix(path, "/sockets") ||
 		stringslite.HasPrefix(path, "/disk-")
 }
-
-// raftStressHasChangedCopy reports whether any process of the run may have changed the copy.
-func raftStressHasChangedCopy() bool { return raftStressAsk(raftStressAboutPath)[0] != 0 }
 
 //go:norace
 func raftStressHasLink(at int, path string) bool {
