@@ -49,6 +49,7 @@ const vetted = [
   "packages/go/test/fixtures/cluster",
   "packages/go/test/fixtures/file-sequences",
   "packages/go/test/fixtures/raft-styles",
+  "packages/go/test/fixtures/repository-uses/app",
   "examples/go-lab",
   "examples/go-server",
 ];

@@ -185,19 +185,10 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
 });
 
 describe.runIf(has("go", "git", "linux"))("a module below the root of a linked worktree", () => {
-  const source = "../../../../go/test/fixtures/repository-uses/uses_test.go";
-  const top = project({
-    "main/schema": "",
-    "main/app/golden": "",
-    "main/app/go.mod":
-      "module app\ngo 1.21\nrequire example.org/kit v0.0.0\nreplace example.org/kit => ../kit\n",
-    "main/app/uses_test.go": fs.readFileSync(new URL(source, import.meta.url), "utf8"),
-    "main/kit/go.mod": "module example.org/kit\ngo 1.21\n",
-    "main/kit/kit.go": `package kit
-      import "runtime"
-      func Source() string { _, file, _, _ := runtime.Caller(0); return file }`,
-  });
+  const source = new URL("../../../../go/test/fixtures/repository-uses", import.meta.url);
+  const top = newDirectory();
   beforeAll(async () => {
+    fs.cpSync(source, join(top, "main"), { recursive: true });
     const script = `git init; git add .; git -c user.name=A -c user.email=a@example.org commit -m a
       git worktree add ../topic`;
     await execa("sh", ["-ec", script], { cwd: join(top, "main") });
