@@ -70,6 +70,9 @@ importers:
 
   packages/cli:
     devDependencies:
+      '@raft-stress/engine':
+        specifier: 1.9.0
+        version: link:../engine
       '@raft-stress/go':
         specifier: 1.9.0
         version: link:../go
@@ -86,8 +89,20 @@ importers:
         specifier: 1.9.0
         version: link:../report
 
+  packages/engine:
+    devDependencies:
+      execa:
+        specifier: 9.6.1
+        version: 9.6.1
+      piscina:
+        specifier: 5.3.2
+        version: 5.3.2
+
   packages/go:
     devDependencies:
+      '@raft-stress/engine':
+        specifier: 1.9.0
+        version: link:../engine
       '@raft-stress/harness':
         specifier: 1.9.0
         version: link:../harness

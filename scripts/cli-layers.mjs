@@ -19,7 +19,7 @@ const knowSubjects = [
   "sessions/remote/unit-runner.ts",
 ];
 
-/** The entry points of packages/go whose values may be imported outside subjects/go. */
+/** The entry points of the Go packages whose values may be imported outside subjects/go. */
 const sharedGoEntries = {
   // The syntax of Go's options is checked before a subject is chosen, and `merge` has no subject.
   "options/": ["arguments", "names", "variation"],
@@ -52,9 +52,12 @@ export function whyForbidden(from, to, isType) {
   const subject = subjectOf(to);
   if (subject !== undefined && subject !== subjectOf(from) && !knowSubjects.includes(from))
     return "ask the interfaces Subject and Suite, or move shared code to subjects/process";
-  if (!/^@raft-stress\/go\b/.test(to) || isType || subjectOf(from) === "go") return undefined;
+  if (!/^@raft-stress\/(?:go|engine)\b/.test(to) || isType || subjectOf(from) === "go")
+    return undefined;
   const isShared = Object.entries(sharedGoEntries).some(
-    ([path, entries]) => from.startsWith(path) && entries.includes(to.split("/")[2] ?? ""),
+    ([path, entries]) => from.startsWith(path) && entries.includes(to.split("/").at(-1) ?? ""),
   );
-  return isShared ? undefined : "only subjects/go imports values of packages/go";
+  return isShared
+    ? undefined
+    : "only subjects/go imports values of packages/go and packages/engine";
 }

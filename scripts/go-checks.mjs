@@ -40,9 +40,9 @@ for (const file of files.filter((each) => !folders.some((folder) => each.startsW
 }
 const goRoot = execFileSync("go", ["env", "GOROOT"], { encoding: "utf8" }).trim();
 expectSilence(join(goRoot, "bin", "gofmt"), ["-l", ...files], ".", "run gofmt -w on");
-// Each program of packages/go is a module. The other fixtures have faults on purpose.
+// Each program of a package is a module. The other fixtures have faults on purpose.
 const vetted = [
-  ...new Set(files.flatMap((file) => /^packages\/go\/\w+(?=\/main\w*\.go$)/.exec(file) ?? [])),
+  ...new Set(files.flatMap((file) => /^packages\/\w+\/\w+(?=\/main\w*\.go$)/.exec(file) ?? [])),
   "packages/go/runtime/plan",
   "packages/go/test/standard-tests",
   "packages/go/test/fixtures/processes",

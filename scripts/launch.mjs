@@ -12,7 +12,7 @@ import { withLock } from "./lock.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const at = (...parts) => join(root, ...parts);
-const packages = ["raft", "kv", "harness", "go", "report", "cli"];
+const packages = ["raft", "kv", "harness", "engine", "go", "report", "cli"];
 
 /** Compares the lock file with the copy that pnpm keeps of the installed one. */
 function installIsStale() {
@@ -91,6 +91,7 @@ function build() {
     "packages/kv",
     "packages/harness",
     "packages/report",
+    "packages/engine",
     "packages/go",
     "packages/cli",
   ]);

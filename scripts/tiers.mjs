@@ -29,7 +29,8 @@ export const ciFiles = [
   "cli/test/subjects/go/shrinking/{lines,lines-elsewhere,true-proofs}",
   "cli/test/reports/{ci-reports,go-blocks,truth/*}",
   "cli/test/subjects/go/{delve,go,go-!(short-plans),hashicorp-raft,virtual-go}",
-  "go/test/{bugs,codec,driver,library,runner,selection,shutdown}",
+  "go/test/{bugs,codec,driver,runner,shutdown}",
+  "engine/test/{library,selection}",
 ].map((pattern) => `packages/${pattern}.test.ts`);
 
 /**

@@ -14,4 +14,4 @@ runs:
         go-version: "1.26"
         cache-dependency-path: |
           examples/*/go.sum
-          packages/go/runtime/library/**/*.go
+          packages/engine/runtime/library/**/*.go

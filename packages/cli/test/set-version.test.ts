@@ -22,7 +22,11 @@ it("sets the version of our packages, and of no others", async () => {
   expect(JSON.parse(read("package.json")).version).toBe("77.0.0");
   expect(JSON.parse(read("packages/go/package.json"))).toMatchObject({
     version: "77.0.0",
-    devDependencies: { ...before.devDependencies, "@raft-stress/harness": "77.0.0" },
+    devDependencies: {
+      ...before.devDependencies,
+      "@raft-stress/engine": "77.0.0",
+      "@raft-stress/harness": "77.0.0",
+    },
   });
   const lock = read("pnpm-lock.yaml");
   expect(lock.match(/77\.0\.0/g)).toHaveLength(lock.match(/version: link:/g)!.length);

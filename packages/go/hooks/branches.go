@@ -1,5 +1,5 @@
 // Marks the steps by which failing and passing runs are compared; see branches.go in
-// ../runtime/library/runtime.
+// engine/runtime/library/runtime.
 
 package main
 

@@ -1,4 +1,4 @@
-// Gives the names of enumerations to the recorder; see ../runtime/library/runtime/constants.go.
+// Gives the names of enumerations to the recorder; see engine/runtime/library/runtime/constants.go.
 
 package main
 

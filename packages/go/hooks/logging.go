@@ -1,5 +1,5 @@
 // Marks the statements whose only effect is output, so that they do not change a run; see
-// ../runtime/library/runtime/logging.go.
+// engine/runtime/library/runtime/logging.go.
 //
 // Without its print calls, such a statement would be dead code. So adding a print call never marks
 // code that the program had before.

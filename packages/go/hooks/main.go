@@ -1,7 +1,7 @@
 // Command hooks inserts calls of the functions in ../runtime into the sources of Go packages.
 //
 // It reads packages as JSON from its input, and writes the changed files with their hooks as JSON;
-// src/engine/build/hooks.ts has both types. Every line keeps its number. It must compile with Go
+// engine/src/build/hooks.ts has both types. Every line keeps its number. It must compile with Go
 // 1.20.
 package main
 

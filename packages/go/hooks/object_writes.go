@@ -1,5 +1,5 @@
 // The notes of writes outside a lab. Each passes the object that it changes to the runtime; see
-// ../runtime/library/runtime/object_notes.go.
+// engine/runtime/library/runtime/object_notes.go.
 
 package main
 

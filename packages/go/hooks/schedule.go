@@ -33,7 +33,7 @@ var atomicFunction = regexp.MustCompile(
 
 // placeAtomic replaces a function of sync/atomic by its twin, before which the goroutine may yield.
 // All other operations that synchronize have their points in Go's library; see
-// src/engine/build/orders.ts.
+// engine/src/build/orders.ts.
 func placeAtomic(f *File, node ast.Node) {
 	n, ok := node.(*ast.SelectorExpr)
 	if !ok || !atomicFunction.MatchString(n.Sel.Name) {

@@ -1,4 +1,4 @@
-// Does for the tests what src/engine/build does for a run: it reads sources and adds helpers.
+// Does for the tests what engine/src/build does for a run: it reads sources and adds helpers.
 
 package main
 

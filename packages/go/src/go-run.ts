@@ -1,16 +1,17 @@
 // The options, jobs and results of GoRunner. They extend the engine's with fields for the test
 // kinds.
+
+import type { CodeBlock } from "@raft-stress/engine/build/target";
+import type { BusyLoop } from "@raft-stress/engine/native/busy-loops";
+import type { EngineJob, EngineOptions, EngineRun } from "@raft-stress/engine/run/runner";
 import type { Scope } from "@raft-stress/harness/timeline";
 import type { CompiledTests } from "./compile.ts";
-import type { CodeBlock } from "./engine/build/target.ts";
-import type { BusyLoop } from "./engine/native/busy-loops.ts";
-import type { EngineJob, EngineOptions, EngineRun } from "./engine/run/runner.ts";
 import type { AssertionMode } from "./kind/assertions.ts";
 import type { LabFindings } from "./lab/reader.ts";
 import type { EventNumbering } from "./recorder/event-numbering.ts";
 import type { ServerFindings } from "./servers/reader.ts";
 
-export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
+export interface GoRunnerOptions extends Omit<EngineOptions, "instrument" | "workerFile"> {
   readonly tests: CompiledTests;
   /** The names of invariants whose violations are ignored. */
   readonly skippedInvariants?: readonly string[] | undefined;

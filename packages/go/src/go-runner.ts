@@ -1,15 +1,13 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
+import { selectedLevel, testNames } from "@raft-stress/engine/arguments";
+import { NeedsRealTime, NotSupported } from "@raft-stress/engine/build/go-tool";
+import { watchBusyLoops } from "@raft-stress/engine/native/busy-loops";
+import type { BaseRunner } from "@raft-stress/engine/run/base-runner";
+import { lineFileResolver } from "@raft-stress/engine/run/line-files";
+import { wholeOutput } from "@raft-stress/engine/run/output";
+import type { RunSetup } from "@raft-stress/engine/run/runner";
 import { currentCheckouts } from "@raft-stress/harness/failure";
 import { compileTests } from "./compile.ts";
-import { selectedLevel, testNames } from "./engine/arguments.ts";
-import { NeedsRealTime, NotSupported } from "./engine/build/go-tool.ts";
-import { watchBusyLoops } from "./engine/native/busy-loops.ts";
-import { NativeRunner } from "./engine/native/runner.ts";
-import type { BaseRunner } from "./engine/run/base-runner.ts";
-import { lineFileResolver } from "./engine/run/line-files.ts";
-import { wholeOutput } from "./engine/run/output.ts";
-import type { RunSetup } from "./engine/run/runner.ts";
-import { WasmRunner } from "./engine/wasm/runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 import { observingEnvironment } from "./kind/state.ts";
 import type { KindFindings, RecordedBinaries, StateUse, TestKind } from "./kind/test-kind.ts";
@@ -26,6 +24,7 @@ import { confirmed } from "./lab/recognition/confirm.ts";
 import { withoutInferences } from "./lab/recognition/handlers.ts";
 import { layoutOf } from "./lab/recognition/layout.ts";
 import { type Recognition, recognise } from "./lab/recognition/recognise.ts";
+import { openEngine } from "./open-engine.ts";
 import { failureBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /** The race detector slows a run down by at most about this factor. */
@@ -68,11 +67,10 @@ export class GoRunner {
     this.#known = known;
     this.#recognition = recognise(handlers, options.names);
     this.#layout = layoutOf(withoutInferences(this.#recognition.rpcs));
-    const Runner = options.tests.engine === "wasm" ? WasmRunner : NativeRunner;
     this.binaries = [options.tests.placed];
     const onProgram = (placed: object) => this.binaries.push(placed);
     const instrument = instrumentWith(options.tests.observesAssertions, options.names);
-    this.#engine = new Runner({ ...options, instrument, onProgram });
+    this.#engine = openEngine({ ...options, instrument, onProgram });
     const { tests, onBusyLoop } = options;
     this.#stopWatching = onBusyLoop && watchBusyLoops(tests.file, onBusyLoop);
   }
@@ -209,8 +207,7 @@ export class GoRunner {
       : await compileTests({ ...request, ...hooks, checksState });
     if (hooks) this.learn({ nodeLayout: tests.nodeLayout });
     const instrument = instrumentWith(observesAssertions, names, hooked !== "none");
-    const Runner = engine === "wasm" ? WasmRunner : NativeRunner;
-    const runner = new Runner({ ...this.#options, tests, instrument }, this.#engine.files);
+    const runner = openEngine({ ...this.#options, tests, instrument }, this.#engine.files);
     // The watchdog needs an earlier run to recognise a loop that occupies the processor.
     await runner.list(this.#setupOf({ test: "" }));
     return runner;

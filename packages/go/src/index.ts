@@ -1,23 +1,23 @@
 // NeedsPrograms is the name that b704044 exported for NeedsRealTime.
 
-export type { AssertionFacts } from "./assertions/instrumentation.ts";
-export { type CompiledTests, compileTests } from "./compile.ts";
 export {
   CannotCompile,
   NeedsRealTime,
   NeedsRealTime as NeedsPrograms,
   whyNotCompiled,
-} from "./engine/build/go-tool.ts";
+} from "@raft-stress/engine/build/go-tool";
 export type {
   CodeBlock,
   CompileRequest,
   SimulationIdentity,
-} from "./engine/build/target.ts";
-export type { BusyLoop } from "./engine/native/busy-loops.ts";
-export { wholeOutput } from "./engine/run/output.ts";
-export type { BreakPoint } from "./engine/run/runner.ts";
-export type { SwitchedLine, Switches } from "./engine/run/switches.ts";
-export type { Variation } from "./engine/run/variation.ts";
+} from "@raft-stress/engine/build/target";
+export type { BusyLoop } from "@raft-stress/engine/native/busy-loops";
+export { wholeOutput } from "@raft-stress/engine/run/output";
+export type { BreakPoint } from "@raft-stress/engine/run/runner";
+export type { SwitchedLine, Switches } from "@raft-stress/engine/run/switches";
+export type { Variation } from "@raft-stress/engine/run/variation";
+export type { AssertionFacts } from "./assertions/instrumentation.ts";
+export { type CompiledTests, compileTests } from "./compile.ts";
 export type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 export { GoRunner } from "./go-runner.ts";
 export { gapLine, gapsInHooks, uncheckedWith } from "./lab/gaps.ts";

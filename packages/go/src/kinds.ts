@@ -1,9 +1,9 @@
 // The list of all kinds of Go tests. Both the main thread and the workers load it.
 
+import type { Build, Instrument } from "@raft-stress/engine/build/instrumentation";
+import type { RunReader } from "@raft-stress/engine/run/reader";
 import { setCheckouts } from "@raft-stress/harness/failure";
 import { type AssertionFacts, withAssertionHooks } from "./assertions/instrumentation.ts";
-import type { Build, Instrument } from "./engine/build/instrumentation.ts";
-import type { RunReader } from "./engine/run/reader.ts";
 import { type AssertionMode, readerWithAssertions } from "./kind/assertions.ts";
 import { plainKind, scheduleHooks } from "./kind/plain.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./kind/test-kind.ts";

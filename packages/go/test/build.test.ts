@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { firstError } from "../src/engine/build/go-tool.ts";
-import { startDateMs } from "../src/engine/build/start-date.ts";
+import { firstError } from "../../engine/src/build/go-tool.ts";
+import { startDateMs } from "../../engine/src/build/start-date.ts";
 import { isTesterFile } from "../src/verdict/tester-files.ts";
 
 it.each([

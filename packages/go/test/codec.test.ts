@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { addedFiles } from "../src/engine/build/added-files.ts";
-import { goSettings, replaceableRoot } from "../src/engine/build/go-tool.ts";
-import { helperFiles } from "../src/engine/build/instrumentation.ts";
-import { writeOverlay } from "../src/engine/build/overlay.ts";
+import { addedFiles } from "../../engine/src/build/added-files.ts";
+import { goSettings, replaceableRoot } from "../../engine/src/build/go-tool.ts";
+import { writeOverlay } from "../../engine/src/build/overlay.ts";
+import { helperFiles } from "../src/hook-sources.ts";
 
 const hasGo = has("go");
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { go, goSettings } from "../src/engine/build/go-tool.ts";
-import { writeOverlay } from "../src/engine/build/overlay.ts";
-import { nativeTarget } from "../src/engine/native/target.ts";
+import { go, goSettings } from "../../engine/src/build/go-tool.ts";
+import { writeOverlay } from "../../engine/src/build/overlay.ts";
+import { nativeTarget } from "../../engine/src/native/target.ts";
 
 it.runIf(has("linux", "go"))("the driver passes go vet", async ({ skip }) => {
   const folder = mkdtempSync(join(tmpdir(), "go-driver-"));

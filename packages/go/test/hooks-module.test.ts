@@ -4,7 +4,8 @@ import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../scripts/time-limits.mjs";
-import { hookSources } from "../src/engine/build/hooks.ts";
+import { programSources } from "../../engine/src/build/own-programs.ts";
+import { hooksProgram } from "../src/hook-sources.ts";
 
 async function goTest(...args: readonly string[]) {
   // scripts/go-checks.mjs runs vet.
@@ -27,7 +28,7 @@ it.runIf(has("go", "go-language-tests"))(
 );
 
 it("the cache key of the hooks does not depend on their tests", () => {
-  const sources = hookSources().join("");
+  const sources = programSources(hooksProgram).join("");
   expect(sources).toContain("module raft-stress/hooks");
   expect(sources).toContain("func main()");
   expect(sources).not.toContain("func TestGolden(");

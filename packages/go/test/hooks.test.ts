@@ -1,8 +1,9 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
-import { type HookedPackage, placeHooks } from "../src/engine/build/hooks.ts";
+import { type GoSettings, goSettings } from "../../engine/src/build/go-tool.ts";
+import { type HookedPackage, placeHooks } from "../../engine/src/build/hooks.ts";
+import { hooksProgram } from "../src/hook-sources.ts";
 import type { CodeSite } from "../src/recorder/code.ts";
 import type { StepSite } from "../src/recorder/records.ts";
 
@@ -23,12 +24,12 @@ describe.runIf(has("go"))("hooks", () => {
   let settings: GoSettings;
   beforeAll(async () => {
     settings = await goSettings(import.meta.dirname);
-    await placeHooks({ folders: [] }, settings);
+    await placeHooks(hooksProgram, { folders: [] }, settings);
   });
 
   /** Returns `NAME:LINE` of the hooks, and the changed text without the numbers in our names. */
   async function placed(own: HookedPackage) {
-    const [file] = await placeHooks({ folders: [...course, own] }, settings);
+    const [file] = await placeHooks(hooksProgram, { folders: [...course, own] }, settings);
     const text = file?.text.replace(/(raftStress[A-Za-z]*)\d+/g, "$1") ?? "";
     const hooks = (file?.hooks ?? []).filter(({ name }) => name !== "receivers");
     const [lines] = text.split(/\n(?:func raftStress|func init|var _ = gob)/);

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { EndMarkReader } from "../src/engine/native/end-mark.ts";
-import { ReportStream } from "../src/engine/native/reports.ts";
+import { EndMarkReader } from "../../engine/src/native/end-mark.ts";
+import { ReportStream } from "../../engine/src/native/reports.ts";
 import { serversReader } from "../src/servers/reader.ts";
 
 function hashOf(...reports: readonly unknown[][]): string {

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { testNames } from "../src/engine/arguments.ts";
-import { scheduleOf } from "../src/engine/run/schedule.ts";
-import { formatSlowLines, parseSlowLines, phases } from "../src/engine/run/slow-lines.ts";
+import { testNames } from "../../engine/src/arguments.ts";
+import { scheduleOf } from "../../engine/src/run/schedule.ts";
+import { formatSlowLines, parseSlowLines, phases } from "../../engine/src/run/slow-lines.ts";
 import { plainProfile } from "../src/kind/plain.ts";
 import { labProfile } from "../src/lab/schedule.ts";
 

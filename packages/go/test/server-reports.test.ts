@@ -1,6 +1,6 @@
 // The black-box failure reports of real servers, from made-up reports of their driver.
 import { expect, it } from "vitest";
-import type { RunEnd } from "../src/engine/run/runner.ts";
+import type { RunEnd } from "../../engine/src/run/runner.ts";
 import { serversReader } from "../src/servers/reader.ts";
 
 /** The reports are one second apart. */

@@ -1,5 +1,5 @@
 // Translates the flags of `go test`. Commander would parse `-run` as -r -u -n.
-import { joinFlags, splitFlags } from "@raft-stress/go/arguments";
+import { joinFlags, splitFlags } from "@raft-stress/engine/arguments";
 import { UserError } from "../terminal/exit-codes.ts";
 
 /** Flags that are options of raft-stress under another name. */

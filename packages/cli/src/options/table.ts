@@ -1,11 +1,11 @@
-import { isNameList, paperNames, stateNames } from "@raft-stress/go/names";
 import {
   parseKinds,
   parseSlowLines,
   parseTimeOfDay,
   scheduleKinds,
   type Variation,
-} from "@raft-stress/go/variation";
+} from "@raft-stress/engine/run/variation";
+import { isNameList, paperNames, stateNames } from "@raft-stress/go/names";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { parseDuration } from "./durations.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";

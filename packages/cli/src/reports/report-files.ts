@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { truncateAppended } from "@raft-stress/go/log-limit";
+import { truncateAppended } from "@raft-stress/engine/run/log-limit";
 import {
   fileNames,
   openOrThrow,

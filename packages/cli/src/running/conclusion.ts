@@ -1,8 +1,8 @@
 // The only code that decides the exit status of a command that executes or merges runs. It reads
 // only what runs.json records, so a single command, merged shards and a resumed command all get the
 // same status.
-import { selectsSubtests } from "@raft-stress/go/arguments";
-import { formatSlowLines, parseSlowLines } from "@raft-stress/go/variation";
+import { selectsSubtests } from "@raft-stress/engine/arguments";
+import { formatSlowLines, parseSlowLines } from "@raft-stress/engine/run/variation";
 import { userSuite } from "../jobs/select.ts";
 import type { Range } from "../options/shard.ts";
 import { distinct } from "../results/facts.ts";

@@ -13,7 +13,7 @@ import {
   createTemporaryDirectory,
   removeTemporaryDirectory,
   removeTree,
-} from "@raft-stress/go/temporary";
+} from "@raft-stress/engine/files/temporary";
 import type { RunResult } from "../results/run-result.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 

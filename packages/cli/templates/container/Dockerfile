@@ -15,12 +15,14 @@ COPY packages/cli/dist packages/cli/dist
 COPY packages/cli/modules.d.ts packages/cli/
 COPY packages/cli/src/api packages/cli/src/api
 COPY packages/cli/templates packages/cli/templates
+COPY packages/engine/README.md packages/engine/
+COPY packages/engine/launcher packages/engine/launcher
+COPY packages/engine/matcher packages/engine/matcher
+COPY packages/engine/patcher packages/engine/patcher
+COPY packages/engine/runtime packages/engine/runtime
 COPY packages/go/README.md packages/go/
 COPY packages/go/dist packages/go/dist
 COPY packages/go/hooks packages/go/hooks
-COPY packages/go/launcher packages/go/launcher
-COPY packages/go/matcher packages/go/matcher
-COPY packages/go/patcher packages/go/patcher
 COPY packages/go/runtime packages/go/runtime
 COPY packages/kv/dist packages/kv/dist
 COPY packages/kv/src packages/kv/src

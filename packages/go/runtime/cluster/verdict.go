@@ -33,7 +33,7 @@ func (c *cluster) givesUpAfter(waited time.Duration) bool {
 //go:linkname askHost runtime.raftStressAsk
 func askHost(question string) [2]int32
 
-// The question and its answer; see ../../src/engine/native/program.ts.
+// The question and its answer; see engine/src/native/program.ts.
 const aboutVerdict, isDecided = "\x04", 1
 
 // stopWhenDecided asks at fixed virtual times, so that a seed always stops at the same point.

@@ -2,9 +2,13 @@
 // select, so no tag is needed, and the SDK's native library and output file stay unused.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CannotCompile } from "../engine/build/go-tool.ts";
-import type { Build, Instrumentation, Instrumented } from "../engine/build/instrumentation.ts";
-import type { GoPackage } from "../engine/build/packages.ts";
+import { CannotCompile } from "@raft-stress/engine/build/go-tool";
+import type {
+  Build,
+  Instrumentation,
+  Instrumented,
+} from "@raft-stress/engine/build/instrumentation";
+import type { GoPackage } from "@raft-stress/engine/build/packages";
 import { assertionsIn } from "./catalogue.ts";
 import { type Assertion, sdkFunctions, sdkModule, sdkPackage } from "./sdk.ts";
 

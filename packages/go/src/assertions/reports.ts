@@ -1,8 +1,8 @@
 // Collects the reports of runtime/assertions, and turns failed assertions into failures.
 
+import type { Report } from "@raft-stress/engine/run/reader";
 import { causeOf, foundBy, type RunFailure, type Verdict } from "@raft-stress/harness/failure";
 import { formatSeconds } from "@raft-stress/harness/results";
-import type { Report } from "../engine/run/reader.ts";
 import { type GoFrame, isGoFrame, lineOf, parseFrame } from "../verdict/frames.ts";
 import { siteOf } from "../verdict/sites.ts";
 import type { Assertion, AssertionType } from "./sdk.ts";

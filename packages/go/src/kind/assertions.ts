@@ -1,5 +1,5 @@
+import type { RunReader } from "@raft-stress/engine/run/reader";
 import { AssertionReports, isAssertionReport, withAssertions } from "../assertions/reports.ts";
-import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
 
 /** The values of --assertions. */

@@ -1,4 +1,6 @@
 // The timeline of a plain Go test.
+
+import type { RunEnd } from "@raft-stress/engine/run/runner";
 import { testerEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import {
@@ -9,7 +11,6 @@ import {
   type Value,
   windowAt,
 } from "@raft-stress/harness/timeline";
-import type { RunEnd } from "../engine/run/runner.ts";
 import { raftLayoutOf, type StateLayout } from "../raft/state-layout.ts";
 import { CodeTimeline } from "../recorder/code-timeline.ts";
 import { stateOfNode } from "../recorder/node-states.ts";

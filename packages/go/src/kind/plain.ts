@@ -1,11 +1,11 @@
 import {
-  helperFiles,
   hookedPackage,
   type Instrument,
   withHelpers,
-} from "../engine/build/instrumentation.ts";
-import type { RunReader } from "../engine/run/reader.ts";
-import type { ScheduleProfile } from "../engine/run/schedule.ts";
+} from "@raft-stress/engine/build/instrumentation";
+import type { RunReader } from "@raft-stress/engine/run/reader";
+import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
+import { helperFiles } from "../hook-sources.ts";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { plainCluster } from "../raft/observer/test-cluster.ts";
 import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";

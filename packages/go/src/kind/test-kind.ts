@@ -1,12 +1,12 @@
+import type { Build, Instrumentation } from "@raft-stress/engine/build/instrumentation";
+import type { RunReader } from "@raft-stress/engine/run/reader";
+import type { ScheduleProfile } from "@raft-stress/engine/run/schedule";
+import type { EnvVariables } from "@raft-stress/engine/run/variables";
+import type { Variation } from "@raft-stress/engine/run/variation";
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { BranchTrace, Verdict } from "@raft-stress/harness/failure";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
-import type { Build, Instrumentation } from "../engine/build/instrumentation.ts";
-import type { RunReader } from "../engine/run/reader.ts";
-import type { ScheduleProfile } from "../engine/run/schedule.ts";
-import type { EnvVariables } from "../engine/run/variables.ts";
-import type { Variation } from "../engine/run/variation.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import type { Gap } from "../raft/calls.ts";
 import type { StateCheck } from "../raft/observer/test-checks.ts";

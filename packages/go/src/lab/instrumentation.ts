@@ -1,15 +1,15 @@
 // Adds the hooks that report a lab's messages, saves and applied commands, and the tests of part X.
-import type { ChangedFile } from "../engine/build/hooks.ts";
+import type { ChangedFile } from "@raft-stress/engine/build/hooks";
 import {
   type Build,
-  helperFiles,
   hookedPackage,
   type Instrumentation,
   type Instrumented,
   type PlaceHooks,
   withHelpers,
-} from "../engine/build/instrumentation.ts";
-import type { GoPackage } from "../engine/build/packages.ts";
+} from "@raft-stress/engine/build/instrumentation";
+import type { GoPackage } from "@raft-stress/engine/build/packages";
+import { helperFiles } from "../hook-sources.ts";
 import type { StateLayout } from "../raft/state-layout.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { planSources } from "./plans/sources.ts";

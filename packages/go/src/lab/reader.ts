@@ -1,8 +1,8 @@
 // Reads the reports of one run of a lab, and judges it.
 
+import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { Verdict } from "@raft-stress/harness/failure";
 import type { RaftLayout } from "@raft-stress/harness/timeline";
-import type { RunReader } from "../engine/run/reader.ts";
 import { checkCountsWith, ObservedState } from "../kind/state.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { describePlan } from "../plans/describe.ts";

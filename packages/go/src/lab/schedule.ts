@@ -1,4 +1,4 @@
-import type { GoSchedule, ScheduleProfile } from "../engine/run/schedule.ts";
+import type { GoSchedule, ScheduleProfile } from "@raft-stress/engine/run/schedule";
 import { testerSuffixes } from "../verdict/tester-files.ts";
 import { largeBytesOf } from "./plans/steps.ts";
 

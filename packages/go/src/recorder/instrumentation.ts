@@ -1,17 +1,17 @@
 // Adds the hooks that record the steps and writes of a plain test or a real server. They slow the
 // code down and may change its runs, so only a second binary has them.
 import { dirname, join } from "node:path";
-import type { ChangedFile } from "../engine/build/hooks.ts";
+import type { ChangedFile } from "@raft-stress/engine/build/hooks";
 import {
   type Build,
-  helperFiles,
   hookedPackage,
   type Instrumentation,
   type Instrumented,
   type PlaceHooks,
   withHelpers,
-} from "../engine/build/instrumentation.ts";
-import { isBuiltFromFiles, isOtherLocalCode } from "../engine/build/packages.ts";
+} from "@raft-stress/engine/build/instrumentation";
+import { isBuiltFromFiles, isOtherLocalCode } from "@raft-stress/engine/build/packages";
+import { helperFiles } from "../hook-sources.ts";
 import type { StateLayout } from "../raft/state-layout.ts";
 import { statePairsIn } from "../raft/state-names.ts";
 import { isGenerated } from "./generated-files.ts";

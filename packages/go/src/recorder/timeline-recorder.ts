@@ -1,5 +1,6 @@
 // Turns the execution records of a run into a timeline.
 import { StringDecoder } from "node:string_decoder";
+import type { RunEnd } from "@raft-stress/engine/run/runner";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import {
   entryAt,
@@ -9,7 +10,6 @@ import {
   TimelineBuilder,
   type TimelineEntry,
 } from "@raft-stress/harness/timeline";
-import type { RunEnd } from "../engine/run/runner.ts";
 import { crashIn } from "../verdict/processes.ts";
 import { CodeSteps, type PathIn } from "./code-steps.ts";
 import { GoroutineWaits } from "./goroutine-waits.ts";

@@ -1,4 +1,4 @@
-import { dayMs } from "../engine/run/variation.ts";
+import { dayMs } from "@raft-stress/engine/run/variation";
 import { plainProfile } from "../kind/plain.ts";
 import type { TestKind } from "../kind/test-kind.ts";
 import { choiceText } from "../raft/observer/candidates.ts";

@@ -1,9 +1,9 @@
 // Reads the reports of one run of real servers, and judges it.
 
+import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
 import { formatSeconds } from "@raft-stress/harness/results";
 import { withAssertions } from "../assertions/reports.ts";
-import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { PlanCollector, type PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";

@@ -1,9 +1,13 @@
 // Finds the user's type RaftStressCluster, and generates the sources that turn it into tests.
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { declaredTests, goFilesIn } from "../engine/arguments.ts";
-import type { Build, Instrumentation, Instrumented } from "../engine/build/instrumentation.ts";
-import type { GoPackage } from "../engine/build/packages.ts";
+import { declaredTests, goFilesIn } from "@raft-stress/engine/arguments";
+import type {
+  Build,
+  Instrumentation,
+  Instrumented,
+} from "@raft-stress/engine/build/instrumentation";
+import type { GoPackage } from "@raft-stress/engine/build/packages";
 import { clusterScenarios } from "./scenarios.ts";
 
 export interface ClusterFile {

@@ -1,5 +1,5 @@
+import type { RunEnd } from "@raft-stress/engine/run/runner";
 import type { Verdict } from "@raft-stress/harness/failure";
-import type { RunEnd } from "../engine/run/runner.ts";
 import { withDependencyLines } from "./dependency-lines.ts";
 import type { VerdictContext } from "./outcome.ts";
 

@@ -1,5 +1,5 @@
 // Parses the headings that the simulated runtime prints before each process's stacks; see
-// stacks_linux.go in packages/go/runtime/library/runtime.
+// stacks_linux.go in packages/engine/runtime/library/runtime.
 import { goPanicOffset, hasFailed } from "./failure.ts";
 import { type Goroutine, parseGoroutines } from "./goroutines.ts";
 

@@ -17,7 +17,7 @@ export function sourceLines({ file }: Pick<GoFrame, "file">): readonly string[] 
 
 export function siteOf(role: string, frame: Pick<GoFrame, "file" | "line">): Site {
   const source = sourceLines(frame)[frame.line - 1]?.trim().slice(0, 200);
-  // A patched dependency is compiled through a link; see engine/build/dependencies.ts.
+  // A patched dependency is compiled through a link; see engine/src/build/dependencies.ts.
   const isLinked = source !== undefined && /\/links-\w+\/pkg\/mod\//.test(frame.file);
   const file = isLinked ? realpathSync(frame.file) : frame.file;
   return { role, place: `${shownPath(file)}:${frame.line}`, ...(source && { source }) };

@@ -1,6 +1,6 @@
 import type { MessagePort } from "node:worker_threads";
-import { Launcher } from "../engine/native/launcher.ts";
-import { type NativeTask, runProgram } from "../engine/native/program.ts";
+import { Launcher } from "@raft-stress/engine/native/launcher";
+import { type NativeTask, runProgram } from "@raft-stress/engine/native/program";
 import { createReader } from "../kinds.ts";
 
 /** Runs a program and judges it. Requests to stop the run arrive on `port`. */

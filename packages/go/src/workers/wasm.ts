@@ -1,4 +1,4 @@
-import { runProgram, type WasmTask } from "../engine/wasm/task.ts";
+import { runProgram, type WasmTask } from "@raft-stress/engine/wasm/task";
 import { createReader } from "../kinds.ts";
 
 /** Runs a WebAssembly program and judges it. */

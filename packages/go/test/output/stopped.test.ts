@@ -1,6 +1,6 @@
 import { verdict } from "@raft-stress/harness/failure";
 import { expect, it } from "vitest";
-import type { RunEnd } from "../../src/engine/run/runner.ts";
+import type { RunEnd } from "../../../engine/src/run/runner.ts";
 import { anyCause } from "../../src/verdict/any-cause.ts";
 import { judge } from "../../src/verdict/checker.ts";
 import { endCheckers } from "../../src/verdict/checkers.ts";

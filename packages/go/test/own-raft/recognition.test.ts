@@ -1,8 +1,9 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { type GoSettings, goSettings } from "../../src/engine/build/go-tool.ts";
-import { type ChangedFile, placeHooks } from "../../src/engine/build/hooks.ts";
+import { type GoSettings, goSettings } from "../../../engine/src/build/go-tool.ts";
+import { type ChangedFile, placeHooks } from "../../../engine/src/build/hooks.ts";
+import { hooksProgram } from "../../src/hook-sources.ts";
 import { isNameList } from "../../src/lab/names.ts";
 import type { StateLayout } from "../../src/raft/state-layout.ts";
 import { statePairsIn } from "../../src/raft/state-names.ts";
@@ -22,7 +23,7 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
   let settings: GoSettings;
   beforeAll(async () => {
     settings = await goSettings(import.meta.dirname);
-    await placeHooks({ folders: [] }, settings);
+    await placeHooks(hooksProgram, { folders: [] }, settings);
   });
 
   async function hooked(code: string, list?: string) {
@@ -31,7 +32,7 @@ describe.runIf(has("go"))("the state of a hand-written Raft", () => {
     const folders = [{ name: "main", importPath: "kv", directory: "/src", sources, helpers: [] }];
     const names = Object.fromEntries(statePairsIn(list).map((pair) => [pair.name, pair]));
     const request = { folders, state: { observer: "kv/state", names, hasTrial: true } };
-    const [file] = await placeHooks(request, settings);
+    const [file] = await placeHooks(hooksProgram, request, settings);
     return file as ChangedFile & { state: StateLayout };
   }
 

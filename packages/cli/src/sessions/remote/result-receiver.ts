@@ -1,6 +1,6 @@
 import { isAbsolute, resolve, sep } from "node:path";
+import { variableHashesOf } from "@raft-stress/engine/run/variables";
 import type { CodeBlock } from "@raft-stress/go";
-import { variableHashesOf } from "@raft-stress/go/variables";
 import { shownPath } from "@raft-stress/harness/results";
 import type { CommandFact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";

@@ -1,6 +1,7 @@
 // Compares a run with the one in a log.
+
+import { variableHashesOf } from "@raft-stress/engine/run/variables";
 import type { SimulationIdentity } from "@raft-stress/go";
-import { variableHashesOf } from "@raft-stress/go/variables";
 import { storedCauses } from "@raft-stress/harness/failure";
 import { ownVersion } from "../../options/invocation.ts";
 import { isExternal } from "../../options/table.ts";

@@ -4,14 +4,14 @@
 // function.
 
 import { dirname, join, relative } from "node:path";
-import { moduleFile } from "@raft-stress/go/arguments";
+import { moduleFile } from "@raft-stress/engine/arguments";
 import {
   formatSlowLines,
   type Line,
   parseSlowLines,
   type SlowLine,
   uniqueSuffix,
-} from "@raft-stress/go/variation";
+} from "@raft-stress/engine/run/variation";
 import {
   anchorHash,
   endsWithPath,

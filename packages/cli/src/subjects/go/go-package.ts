@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
-import { testNames, vetArguments } from "@raft-stress/go/arguments";
-import { CannotCompile, go } from "@raft-stress/go/go-tool";
-import { type RealTimeBuild, realTimeBuild } from "@raft-stress/go/real-time";
+import { testNames, vetArguments } from "@raft-stress/engine/arguments";
+import { CannotCompile, go } from "@raft-stress/engine/build/go-tool";
+import { type RealTimeBuild, realTimeBuild } from "@raft-stress/engine/programs/real-time";
 import { execa } from "execa";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import type { RunPlaces } from "../process/target.ts";

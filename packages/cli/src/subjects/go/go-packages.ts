@@ -1,8 +1,8 @@
 // Finds the packages that a command line names.
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { entriesOf } from "@raft-stress/go/arguments";
-import { go } from "@raft-stress/go/go-tool";
+import { entriesOf } from "@raft-stress/engine/arguments";
+import { go } from "@raft-stress/engine/build/go-tool";
 import type { PackageNames, SessionRequest } from "../../running/request.ts";
 import { loadError, rethrowGoError } from "./go-package.ts";
 

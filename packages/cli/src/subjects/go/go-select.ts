@@ -1,6 +1,6 @@
-import { declaredTests, splitFlags } from "@raft-stress/go/arguments";
-import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
-import { type GoSelection, InvalidPattern, selectionOf } from "@raft-stress/go/selection";
+import { declaredTests, splitFlags } from "@raft-stress/engine/arguments";
+import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
+import { type GoSelection, InvalidPattern, selectionOf } from "@raft-stress/engine/selection";
 import { selectTests, type TestInfo, type TestSelection } from "../../jobs/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { loadError } from "./go-package.ts";

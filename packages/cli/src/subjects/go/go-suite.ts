@@ -5,8 +5,8 @@ import {
   sourcesBelow,
   splitFlags,
   withoutFlag,
-} from "@raft-stress/go/arguments";
-import { type GoSettings, goSettings } from "@raft-stress/go/go-tool";
+} from "@raft-stress/engine/arguments";
+import { type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
 import { isStateNameList } from "@raft-stress/go/names";
 import type { TestInfo } from "../../jobs/select.ts";
 import { noEffect } from "../../options/applicable.ts";

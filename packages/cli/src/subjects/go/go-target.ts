@@ -1,5 +1,5 @@
 import { basename, resolve } from "node:path";
-import { runArguments, selectedLevel, selectsSubtests } from "@raft-stress/go/arguments";
+import { runArguments, selectedLevel, selectsSubtests } from "@raft-stress/engine/arguments";
 import { judgeGoPass, logCallsIn, resultsOffset } from "@raft-stress/go/diagnose";
 import type { TestInfo } from "../../jobs/select.ts";
 import { judgeProcess, type RunOutput } from "../process/outcome.ts";

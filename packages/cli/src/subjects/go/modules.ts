@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
-import { moduleFile } from "@raft-stress/go/arguments";
+import { moduleFile } from "@raft-stress/engine/arguments";
 import { setCheckouts } from "@raft-stress/harness/failure";
 import type { AcceptedFailure } from "../../results/accepted/file.ts";
 import { type NamedTest, testNameOf } from "../../results/accepted/matching.ts";

@@ -1,5 +1,5 @@
+import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/engine/run/variation";
 import { type BusyLoop, type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
-import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variation";
 import { type CommandFact, discardedFacts } from "../../results/facts.ts";
 import { sourceOf } from "./shrinking/lines/wording.ts";
 

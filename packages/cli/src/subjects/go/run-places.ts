@@ -1,6 +1,6 @@
 // Decides in which directory the Go runs in real time work.
-import { CannotCompile } from "@raft-stress/go/go-tool";
-import { RealTimeCopies, TooLargeToCopy } from "@raft-stress/go/real-time-copies";
+import { CannotCompile } from "@raft-stress/engine/build/go-tool";
+import { RealTimeCopies, TooLargeToCopy } from "@raft-stress/engine/programs/real-time-copies";
 import type { OpenRequest } from "../../running/request.ts";
 import type { RunPlace, RunPlaces } from "../process/target.ts";
 import { loadError } from "./go-package.ts";

@@ -1,9 +1,9 @@
 // Finds the files that the tests of Go packages depend on.
 import { existsSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, sep } from "node:path";
-import { moduleFile } from "@raft-stress/go/arguments";
-import { type GoSettings, go, goSettings } from "@raft-stress/go/go-tool";
-import { localModules } from "@raft-stress/go/project";
+import { moduleFile } from "@raft-stress/engine/arguments";
+import { type GoSettings, go, goSettings } from "@raft-stress/engine/build/go-tool";
+import { localModules } from "@raft-stress/engine/files/project";
 import { recordFileName } from "../../results/runs-record.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Sources, TestSubject } from "../../running/subject.ts";

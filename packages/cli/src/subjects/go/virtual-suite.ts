@@ -1,4 +1,5 @@
 import { basename, join } from "node:path";
+import { selectsSubtests } from "@raft-stress/engine/arguments";
 import {
   CannotCompile,
   type CompiledTests,
@@ -9,7 +10,6 @@ import {
   NeedsRealTime,
   whyNotCompiled,
 } from "@raft-stress/go";
-import { selectsSubtests } from "@raft-stress/go/arguments";
 import { clusterFileIn, isTrialPlan } from "@raft-stress/go/cluster";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../jobs/select.ts";

@@ -1,5 +1,5 @@
+import { LimitedLog, maxParsedBytes } from "@raft-stress/engine/run/log-limit";
 import { passTailBytes } from "@raft-stress/go/diagnose";
-import { LimitedLog, maxParsedBytes } from "@raft-stress/go/log-limit";
 import { decode } from "../../terminal/text-file.ts";
 
 /** The file with a run's output, as text. */

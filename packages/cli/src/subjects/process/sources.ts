@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
-import { variableHashesOf } from "@raft-stress/go/variables";
+import { variableHashesOf } from "@raft-stress/engine/run/variables";
 import { execa } from "execa";
 import { settingsOf } from "../../options/scopes.ts";
 import { flagOf, type OptionName, type Options } from "../../options/table.ts";

@@ -1,8 +1,8 @@
 // Explains the failure of a lab from its trace, records and stacks. The category of the failure
 // determines where to start, and backward-slice.ts chooses the events from there.
 import { isDeepStrictEqual } from "node:util";
+import type { RunEnd } from "@raft-stress/engine/run/runner";
 import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
-import type { RunEnd } from "../../engine/run/runner.ts";
 import { isField, type Key, overlap } from "../../recorder/code.ts";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";

@@ -1,7 +1,7 @@
 // What the overlay needs to add part X to a lab; see hooks/plan.go.
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import type { GoPackage } from "../../engine/build/packages.ts";
+import type { GoPackage } from "@raft-stress/engine/build/packages";
 import { planTestsIn } from "./tests.ts";
 
 interface PlanSources {

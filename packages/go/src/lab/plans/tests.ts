@@ -1,7 +1,7 @@
 // Which tests of part X a package has, and the plan of each run.
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { declaredTests, goFilesIn } from "../../engine/arguments.ts";
+import { declaredTests, goFilesIn } from "@raft-stress/engine/arguments";
 import { formatPlan } from "../../plans/text.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
 import type { Ability } from "./steps.ts";

@@ -1,7 +1,7 @@
 // Recognises methods and fields by their usual names. The runtime does so too, but only for the
 // fields of a message itself.
 import { type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
-import { helperFiles } from "../../engine/build/instrumentation.ts";
+import { helperFiles } from "../../hook-sources.ts";
 import { type Field, hasType, type Part, type Reading, type Role } from "./handlers.ts";
 
 const runtimeRoles: Readonly<Record<string, Role>> = { Commit: "LeaderCommit", Yes: "Result" };

@@ -1,4 +1,6 @@
 // Joins a lab's execution records and the traces of its Raft groups into one timeline.
+
+import type { RunEnd } from "@raft-stress/engine/run/runner";
 import { type TraceEntry, testerEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import {
@@ -9,7 +11,6 @@ import {
   type Timeline,
   windowAt,
 } from "@raft-stress/harness/timeline";
-import type { RunEnd } from "../../engine/run/runner.ts";
 import { RecordContents } from "../../recorder/record-contents.ts";
 import type { ExecutionRecord } from "../../recorder/records.ts";
 import { type Entry, TimelineRecorder } from "../../recorder/timeline-recorder.ts";

@@ -1,20 +1,20 @@
 // Adds the hooks that observe a hand-written Raft to a binary.
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { moduleFile } from "../../engine/arguments.ts";
-import type { ChangedFile } from "../../engine/build/hooks.ts";
+import { moduleFile } from "@raft-stress/engine/arguments";
+import type { ChangedFile } from "@raft-stress/engine/build/hooks";
 import {
   type Build,
   hookedPackage,
   type Instrumentation,
   type Instrumented,
-} from "../../engine/build/instrumentation.ts";
+} from "@raft-stress/engine/build/instrumentation";
 import {
   type GoModule,
   type GoPackage,
   isBuiltFromFiles,
   isOtherLocalCode,
-} from "../../engine/build/packages.ts";
+} from "@raft-stress/engine/build/packages";
 import type { StateLayout } from "../state-layout.ts";
 import { statePairsIn } from "../state-names.ts";
 import { layoutSource } from "./layout.ts";

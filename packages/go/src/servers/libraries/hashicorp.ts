@@ -1,4 +1,4 @@
-import type { Changes } from "../../engine/build/changes.ts";
+import type { Changes } from "@raft-stress/engine/build/changes";
 import type { Library } from "./library.ts";
 
 const caller = "(raftStressCaller{r})";

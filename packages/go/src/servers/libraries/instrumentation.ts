@@ -1,10 +1,14 @@
 // Adds the hooks to the Raft library of a server's binary.
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { CannotCompile } from "@raft-stress/engine/build/go-tool";
+import type {
+  Build,
+  Instrumentation,
+  Instrumented,
+} from "@raft-stress/engine/build/instrumentation";
+import type { GoPackage } from "@raft-stress/engine/build/packages";
 import { sdkModule } from "../../assertions/sdk.ts";
-import { CannotCompile } from "../../engine/build/go-tool.ts";
-import type { Build, Instrumentation, Instrumented } from "../../engine/build/instrumentation.ts";
-import type { GoPackage } from "../../engine/build/packages.ts";
 import { etcd } from "./etcd.ts";
 import { hashicorp } from "./hashicorp.ts";
 import type { Library } from "./library.ts";

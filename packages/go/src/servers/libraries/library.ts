@@ -1,4 +1,4 @@
-import type { Changes } from "../../engine/build/changes.ts";
+import type { Changes } from "@raft-stress/engine/build/changes";
 import type { LibraryTraits } from "../../raft/library-invariants.ts";
 
 /** A Raft library, and how to observe it. */

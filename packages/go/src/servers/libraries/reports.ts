@@ -1,6 +1,6 @@
 // Collects the reports of runtime/rafts. All are kept, because servers mention each other's names
 // before it is known which process has which name.
-import type { Report } from "../../engine/run/reader.ts";
+import type { Report } from "@raft-stress/engine/run/reader";
 import type { GoFrame } from "../../verdict/frames.ts";
 
 /** The kinds of reports as runtime/rafts/common/reports.go numbers them, with their values. */

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { moduleFile } from "@raft-stress/go/arguments";
+import { moduleFile } from "@raft-stress/engine/arguments";
 import { clusterFileIn, packageNameIn } from "@raft-stress/go/cluster";
 import { UserError } from "../../../terminal/exit-codes.ts";
 

@@ -1,5 +1,5 @@
 // Keeps what the replays of a slow run have shown, for later questions about its log.
-import { userVariables } from "@raft-stress/go/variables";
+import { userVariables } from "@raft-stress/engine/run/variables";
 import { settingsOf } from "../../../options/scopes.ts";
 import type { LogHeader } from "../../../results/log-file.ts";
 import { readKept, writeKept } from "../../../running/recording-cache.ts";

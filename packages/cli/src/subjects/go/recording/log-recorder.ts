@@ -1,7 +1,7 @@
 // Records the run of a log, for `logs`.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { userVariables } from "@raft-stress/go/variables";
+import { userVariables } from "@raft-stress/engine/run/variables";
 import { settingsOf } from "../../../options/scopes.ts";
 import type { LogHeader } from "../../../results/log-file.ts";
 import type { OpenRequest } from "../../../running/request.ts";

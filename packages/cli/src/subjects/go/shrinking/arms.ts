@@ -1,6 +1,6 @@
 // An experiment compares two arms: variations that differ only in the factor under test. Both get
 // the same fresh seeds, so picking the best of many candidates does not bias the result.
-import type { Variation } from "@raft-stress/go/variation";
+import type { Variation } from "@raft-stress/engine/run/variation";
 import { pValueOfRise } from "../../../results/significance.ts";
 import { maxProofRuns, noRuns, proofRuns, type Rate, sumOf, type Trials } from "./trials.ts";
 

@@ -5,7 +5,7 @@ import {
   type Line,
   type StartWindow,
   type Variation,
-} from "@raft-stress/go/variation";
+} from "@raft-stress/engine/run/variation";
 import type { Proof } from "@raft-stress/harness/failure";
 import { formatDuration } from "../../../options/durations.ts";
 import { formatPercent } from "../../../results/statistics.ts";

@@ -1,6 +1,6 @@
 // `Backend.reduce` for a Go package on the virtual clock.
 
-import type { Variation } from "@raft-stress/go/variation";
+import type { Variation } from "@raft-stress/engine/run/variation";
 import type { Proof, RunFailure } from "@raft-stress/harness/failure";
 import type { RunResult } from "../../../results/run-result.ts";
 import { runsToConfirm } from "../../../results/statistics.ts";

@@ -1,5 +1,7 @@
 // Finds a small plan that fails with the same cause for many seeds, so that a few runs of it show
 // whether a fix works.
+
+import type { ScheduleKind } from "@raft-stress/engine/run/variation";
 import {
   asExecuted,
   formatPlan,
@@ -9,7 +11,6 @@ import {
   withFewerServers,
   withSimplerStep,
 } from "@raft-stress/go/plans";
-import type { ScheduleKind } from "@raft-stress/go/variation";
 import { leaveOut } from "../../../running/leave-out.ts";
 import {
   type PlanCandidate,

@@ -5,7 +5,7 @@ import {
   formatTimeOfDay,
   type StartWindow,
   type Variation,
-} from "@raft-stress/go/variation";
+} from "@raft-stress/engine/run/variation";
 import { Arm, failsMoreOften } from "./arms.ts";
 import type { ExperimentFinding } from "./finding.ts";
 import type { Trials } from "./trials.ts";

@@ -1,6 +1,6 @@
 // go-plans.test.ts shrinks the plans of real labs. Here the runs are made up, so that a failure is
 // as rare as the test needs it.
-import type { Variation } from "@raft-stress/go/variation";
+import type { Variation } from "@raft-stress/engine/run/variation";
 import { hashString32 } from "@raft-stress/harness/random";
 import { expect, it } from "vitest";
 import { shrinkPlan } from "../../../../src/subjects/go/shrinking/shrink-plan.ts";

@@ -1,11 +1,12 @@
 // Determines by experiment how the failure of a Go test depends on the goroutine schedule.
-import { isTesterFile, type Switches } from "@raft-stress/go";
+
 import {
   formatSlowLines,
   formatTimeOfDay,
   type Line,
   type Variation,
-} from "@raft-stress/go/variation";
+} from "@raft-stress/engine/run/variation";
+import { isTesterFile, type Switches } from "@raft-stress/go";
 import { Arm, failsMoreOften } from "../arms.ts";
 import type { ExperimentFinding } from "../finding.ts";
 import { findTimeOfDay, startDependence } from "../time-of-day.ts";

@@ -1,6 +1,7 @@
 // Finds the caller of a delayed goroutine, and what other goroutines do during the delay.
+
+import { formatSlowLines, type Line } from "@raft-stress/engine/run/variation";
 import type { Switches } from "@raft-stress/go";
-import { formatSlowLines, type Line } from "@raft-stress/go/variation";
 import { neededSwitches } from "./switches.ts";
 import { type SearchContext, slowLineAt, type TunedLine } from "./tuning.ts";
 import { actionRow, placeOf, type Row, sourceOf } from "./wording.ts";

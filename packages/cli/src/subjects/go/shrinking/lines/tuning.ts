@@ -1,12 +1,13 @@
 // Finds how long goroutines must be delayed at some lines, and at which visits, for most runs to
 // fail.
-import type { SwitchedLine } from "@raft-stress/go";
+
 import {
   formatSlowLines,
   type Line,
   type SlowLine,
   type Variation,
-} from "@raft-stress/go/variation";
+} from "@raft-stress/engine/run/variation";
+import type { SwitchedLine } from "@raft-stress/go";
 import type { FailingRun, Trials } from "../trials.ts";
 
 /** A slow line, with the switch of the failed run that suggested it. */

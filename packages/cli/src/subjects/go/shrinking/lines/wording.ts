@@ -1,6 +1,7 @@
 // Describes the lines at which goroutines are delayed.
+
+import type { Line, SlowLine } from "@raft-stress/engine/run/variation";
 import { qualifiedLineOf } from "@raft-stress/go/diagnose";
-import type { Line, SlowLine } from "@raft-stress/go/variation";
 import type { Proof } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { readLines } from "../../../../terminal/text-file.ts";

@@ -1,0 +1,199 @@
+// A switch is a decision of the schedule that makes a goroutine late: a yield, a delay, or another
+// goroutine that is taken from the queue before it. Without switches, goroutines run in turn.
+// Experiments leave switches out, and make lines slow. The fields of raftStressSchedule are:
+//
+//	isWatched   whether switches are numbered, and lines are known; see lines.go
+//	lastSwitch  the number of the last switch that takes place. Until then the run is the same
+//	isMasked    whether switches take place only at the given lines. Otherwise these are slow
+//	isListed    whether the host gets each switch, and what others do during the last one
+
+package runtime
+
+// What the host gets; see src/run/switches.ts.
+const (
+	raftStressSwitched = 's'
+	// A slow line has delayed a goroutine for the first time.
+	raftStressSlowed = 'l'
+	// Another goroutine has reached a line during the last switch, or has taken the same lock there.
+	raftStressMeanwhile  = 'm'
+	raftStressSharedLock = 'k'
+	// A stall is chosen, and then each line of its stack. Its switch follows if it takes place.
+	raftStressStallChosen = 'p'
+	raftStressStallFrame  = 'f'
+	// A line from which a visit of a slow line was reached.
+	raftStressCalledFrom  = 'c'
+	raftStressMostInGap   = 200
+	raftStressMostYields  = 1000
+	raftStressSwitchBytes = 1024
+)
+
+// The last switch, while its goroutine is late.
+var raftStressGap struct {
+	goid   uint64
+	server int32
+	lock   uintptr
+	shown  int
+}
+
+// The goroutines that let all others go first at slow lines.
+var raftStressYielding uint32
+
+// raftStressAllows reports whether a switch takes place that makes a goroutine late at its line.
+//
+//go:nowritebarrierrec
+func raftStressAllows(gp *g, ns int64) bool {
+	s := &raftStressSchedule
+	if s.isWatched == 0 {
+		return true
+	}
+	count, at := raftStressSwitches(), gp.raftStress.at
+	if *count >= s.lastSwitch || s.isMasked != 0 && !raftStressLines.all[at.line].isGiven {
+		return false
+	}
+	*count++
+	if raftStressIsInBubble(gp) {
+		ns = 0
+	}
+	if s.isListed != 0 {
+		raftStressTell(raftStressSwitched, gp, at, ns)
+	}
+	return true
+}
+
+// raftStressMayChooseProcess reports whether processes that are due together run in random order.
+// That has no line, so it ends with the other switches.
+func raftStressMayChooseProcess() bool {
+	s := &raftStressSchedule
+	return s.order == raftStressAtRandom &&
+		(s.isWatched == 0 || s.isMasked == 0 && *raftStressSwitches() < s.lastSwitch)
+}
+
+// raftStressBeSlow makes the running goroutine late, if its line is slow. That of a killed server
+// is not: a lab's tester would take what it does then for the work of its successor.
+func raftStressBeSlow(gp *g) {
+	own := &gp.raftStress
+	line := &raftStressLines.all[own.at.line]
+	if !line.isSlow || line.visit != 0 && line.visit != uint64(own.at.visit) ||
+		line.rarity > 1 && own.draw()%line.rarity != 0 {
+		return
+	}
+	ns := line.delayNs
+	if !line.hasDelay {
+		ns = own.randomDelayNs()
+	}
+	if ns == raftStressNoDelay || raftStressIsKilled(gp) || !raftStressMayDelay() ||
+		!raftStressAllows(gp, ns) {
+		return
+	}
+	if !line.wasSlow {
+		line.wasSlow = true
+		raftStressTell(raftStressSlowed, gp, own.at, ns)
+	}
+	gap := &raftStressGap
+	if s := &raftStressSchedule; s.isListed != 0 && *raftStressSwitches() == s.lastSwitch {
+		gap.goid, gap.server, gap.lock = gp.goid, own.server, own.lock
+		raftStressTellCallers(gp, own.at)
+	}
+	// Nothing overtakes a goroutine if all others wait or yield too.
+	if pp := gp.m.p.ptr(); ns != 0 || pp.runqtail-pp.runqhead > raftStressYielding {
+		RaftStressNoteOutsideLab("+delay", ns)
+	}
+	if ns != 0 && !raftStressIsInBubble(gp) {
+		raftStressSleep(gp, ns)
+	} else if line.hasDelay {
+		raftStressLetAllPass(gp)
+	} else {
+		raftStressYield(gp, [...]int{1, 1, 2, 16}[own.draw()>>62])
+	}
+	if gap.goid == gp.goid {
+		gap.goid = 0
+	}
+}
+
+// raftStressTellCallers helps if the slow line is in a helper or a dependency.
+func raftStressTellCallers(gp *g, visit raftStressPosition) {
+	var pcs [2 * raftStressDepth]uintptr
+	line, isCaller := &raftStressLines.all[visit.line], false
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		file, number := funcline1(findfunc(pc-1), pc-1, false)
+		if isCaller {
+			caller := raftStressAddLine(file, int(number), raftStressBefore)
+			raftStressTell(raftStressCalledFrom, gp, raftStressPosition{caller, visit.visit}, 0)
+		}
+		isCaller = isCaller || file == line.file() && int(number) == line.number
+	}
+}
+
+// raftStressTellStall sends the stack without the standard library. For a go statement it is that
+// of the parent, which the new goroutine will not know.
+//
+//go:noinline
+func raftStressTellStall(at raftStressPosition) {
+	var pcs [2 * raftStressDepth]uintptr
+	raftStressTell(raftStressStallChosen, getg(), at, 0)
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		file, number := funcline1(findfunc(pc-1), pc-1, false)
+		if !raftStressIsInLibrary(file, "") {
+			line := raftStressAddLine(file, int(number), raftStressBefore)
+			raftStressTell(raftStressStallFrame, getg(), raftStressPosition{line: line}, 0)
+		}
+	}
+}
+
+// raftStressLetAllPass yields until all other goroutines wait, or do the same.
+func raftStressLetAllPass(gp *g) {
+	raftStressYielding++
+	for turns := 0; turns < raftStressMostYields; turns++ {
+		if pp := gp.m.p.ptr(); pp.runqtail-pp.runqhead < raftStressYielding {
+			break
+		}
+		raftStressYield(gp, 1)
+	}
+	raftStressYielding--
+}
+
+// raftStressShowInGap is called at each visit of a line. In a lab, only the same server matters.
+func raftStressShowInGap(at raftStressPosition) {
+	gap, gp := &raftStressGap, getg()
+	own := &gp.raftStress
+	if gap.goid == 0 || gap.goid == gp.goid || at.line == 0 || gap.shown == raftStressMostInGap ||
+		gap.server != 0 && own.server != gap.server {
+		return
+	}
+	gap.shown++
+	if own.isLocking && own.lock == gap.lock {
+		raftStressTell(raftStressSharedLock, gp, at, 0)
+	} else {
+		raftStressTell(raftStressMeanwhile, gp, at, 0)
+	}
+}
+
+var raftStressSwitchBuffer [raftStressSwitchBytes]byte
+
+// raftStressTell sends "kind,switch,visit,ns,isLock,isInBubble,phase,line,path".
+//
+//go:nowritebarrierrec
+func raftStressTell(kind byte, gp *g, at raftStressPosition, ns int64) {
+	line, text := &raftStressLines.all[at.line], &raftStressSwitchBuffer
+	text[0], text[1] = kind, ','
+	length := 2
+	for _, number := range [...]uint64{
+		*raftStressSwitches(), uint64(at.visit), uint64(ns),
+		raftStressBit(gp.raftStress.isLocking), raftStressBit(raftStressIsInBubble(gp)),
+		uint64(line.phase), uint64(line.number),
+	} {
+		var room [20]byte
+		length += copy(text[length:], itoa(room[:], number))
+		text[length] = ','
+		length++
+	}
+	length += copy(text[length:], line.file())
+	raftStressSendSwitch(text[:length])
+}
+
+func raftStressBit(is bool) uint64 {
+	if is {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,150 @@
+import { existsSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { vetArguments } from "../arguments.ts";
+import { cachedFile, findingsFile, hooksFile, keepInCache, writeInCache } from "./cache.ts";
+import { doesNotCompile } from "./changes.ts";
+import { type PackagePatch, patchPackage } from "./dependencies.ts";
+import { exportDataFor } from "./export-data.ts";
+import { CannotCompile, go, HooksDoNotCompile, whyNotCompiled } from "./go-tool.ts";
+import { placeHooks } from "./hooks.ts";
+import type { Instrument, Instrumented, PlaceHooks } from "./instrumentation.ts";
+import { hasLibrary, markLibrary } from "./library-mark.ts";
+import { type Overlay, writeOverlay } from "./overlay.ts";
+import { programSources } from "./own-programs.ts";
+import type { GoPackage } from "./packages.ts";
+import type { BuildTarget, CompileRequest, TestBinary } from "./target.ts";
+
+/** A test binary or a program, to be built for the virtual clock. */
+export interface Binary {
+  readonly target: BuildTarget;
+  /** The working directory of the go tool. */
+  readonly directory: string;
+  /** The package or the files of a program; undefined for the tests in `directory`. */
+  readonly program?: readonly string[];
+  /** All packages that the binary depends on. */
+  readonly packages: readonly GoPackage[];
+  readonly instrument: Instrument;
+  readonly hooksProgram: TestBinary["hooksProgram"];
+  /** See `Build`. */
+  readonly startedBy?: object;
+  /** Called before the compiler runs, if the binary is not in the cache. */
+  readonly onCompile?: CompileRequest["onCompile"];
+}
+
+/** Returns the path of a binary in the cache, and builds it if necessary. Throws CannotCompile. */
+export async function cachedBinary(binary: Binary): Promise<string> {
+  const { target, program, packages, startedBy, hooksProgram } = binary;
+  const tested = program ? undefined : binary.directory;
+  const isRace = target.flags.includes("-race");
+  const goMinorVersion = target.settings.minorVersion;
+  const instrumentation = binary.instrument({
+    packages,
+    isRace,
+    goMinorVersion,
+    tested,
+    startedBy,
+  });
+  const file = cachedFile([
+    target,
+    [...target.settings.overlay],
+    program,
+    packages.map((each) => [each.directory, ...each.sources, ...each.otherHashes]),
+    programSources(hooksProgram),
+    instrumentation.identity,
+  ]);
+  await keepInCache(file, async (workDirectory) => {
+    const isFirst = !hasLibrary(target);
+    binary.onCompile?.(isFirst);
+    const library = new Map([...target.settings.overlay, ...(await target.library())]);
+    const place: PlaceHooks = async (request) => {
+      if (request.recorder === undefined) return placeHooks(hooksProgram, request, target.settings);
+      const overlayFile = writeOverlay(library, join(workDirectory, "types"));
+      const types = await exportDataFor(binary, request.folders, overlayFile);
+      const recorder = { ...request.recorder, ...types };
+      return placeHooks(hooksProgram, { ...request, recorder }, target.settings);
+    };
+    const patch = (change: PackagePatch, overlay: Overlay) =>
+      patchPackage(target, binary.directory, change, overlay);
+    const build = async (changes: Instrumented): Promise<{ findings: string; placed: object }> => {
+      const { overlay, placed, fallback } = changes;
+      try {
+        return { findings: await compile(binary, library, overlay, workDirectory), placed };
+      } catch (error) {
+        if (!fallback || !(error instanceof HooksDoNotCompile)) throw error;
+        return build(await fallback(whyNotCompiled(error)));
+      }
+    };
+    const { fallback } = instrumentation;
+    const { findings, placed } = await build({
+      ...(await instrumentation.apply(place, patch)),
+      fallback: fallback && ((why) => fallback(place, why, patch)),
+    });
+    if (isFirst) await markLibrary(target, binary.directory, library, workDirectory);
+    renameSync(join(workDirectory, outputName), file);
+    writeInCache(hooksFile(file), JSON.stringify(placed), workDirectory);
+    writeInCache(findingsFile(file), findings, workDirectory);
+  });
+  return file;
+}
+
+/**
+ * Reports whether a build failed in the patched standard library. The go tool prints `# NAME`
+ * before the errors of a package, and `# NAME.test` before those of the linker.
+ */
+export function isAboutLibrary(output: string, importPaths: readonly string[]): boolean {
+  if (/^link: .*raftStress|relocation target \S*raftStress|nosplit stack/im.test(output))
+    return true;
+  const failed = [...output.matchAll(/^# (\S+)/gm)].map(([, name]) => name!);
+  const isUserPackage = (name: string) =>
+    [name, name.replace(/[._]test$/, "")].some((each) => importPaths.includes(each));
+  // If no package is named, an import failed. The user's imports have already been resolved.
+  return failed.length === 0
+    ? /\bis not in (?:std|GOROOT)\b|internal package/.test(output)
+    : !failed.some(isUserPackage);
+}
+
+const outputName = "binary";
+
+/** Compiles into `workDirectory`. Returns the findings of `go vet`, which is only run on tests. */
+async function compile(
+  binary: Binary,
+  library: Overlay,
+  hooks: Overlay,
+  workDirectory: string,
+): Promise<string> {
+  const { target, directory, program, packages } = binary;
+  const file = join(workDirectory, outputName);
+  const build = (overlay: Overlay) => {
+    const flags = ["-overlay", writeOverlay(overlay, workDirectory), ...target.flags, "-o", file];
+    const args = program ? ["build", ...flags, ...program] : ["test", "-c", "-vet=off", ...flags];
+    return go(directory, args, target.environment);
+  };
+  const { exitCode, all } = await build(new Map([...library, ...hooks]));
+  const importPaths = packages.map(({ importPath }) => importPath);
+  if (exitCode !== 0 && isAboutLibrary(all, importPaths))
+    throw doesNotCompile(target.settings, all);
+  if (exitCode !== 0) {
+    if (hooks.size === 0) throw new CannotCompile(all);
+    // With hooks, an error can name a rewritten copy instead of the user's file.
+    const original = await build(library);
+    throw original.exitCode === 0 ? new HooksDoNotCompile(all) : new CannotCompile(original.all);
+  }
+  if (!existsSync(file)) throw new CannotCompile("it has no test files");
+  return program ? "" : vet(binary, writeOverlay(library, join(workDirectory, "vet")));
+}
+
+/**
+ * Runs `go vet` on the original sources. Call it after compiling, because vet needs the compiled
+ * packages.
+ */
+async function vet({ target, directory }: Binary, overlayFile: string): Promise<string> {
+  // -race must stay, because the patches for the race detector compile only with it.
+  const flags = target.flags.filter((flag) => !flag.startsWith("-cover"));
+  const run = (more: readonly string[]) =>
+    go(directory, vetArguments([...more, ...flags]), target.environment);
+  let vetted = await run(["-overlay", overlayFile]);
+  // An error in our patches would hide the findings. The vet of Go 1.23, for example, does not find
+  // the files that an overlay adds.
+  if (/[\\/]zz_|[rR]aftStress[A-Z]/.test(vetted.all)) vetted = await run([]);
+  return vetted.exitCode === 0 ? "" : vetted.all;
+}

@@ -1,0 +1,53 @@
+// The cache of binaries leaves other files alone, and writes through no link.
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { expect, it, vi } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
+import { hashOf, keepInCache, newWorkDirectory, temporaryCache } from "../src/build/cache.ts";
+
+const home = mkdtempSync(join(tmpdir(), "cache-"));
+const directory = join(home, "raft-stress", "go");
+mkdirSync(directory, { recursive: true });
+vi.stubEnv("XDG_CACHE_HOME", home);
+
+const build = (file: string) => keepInCache(file, async () => writeFileSync(file, "binary"));
+
+// This test is first, because a process examines the directory only once.
+it.runIf(has("symlinks"))("writes through no link", async () => {
+  const file = join(directory, hashOf("first"));
+  const notes = join(home, "notes");
+  writeFileSync(notes, "mine", { mode: 0o700 });
+  for (const link of [join(directory, "executable"), `${file}.sum`]) symlinkSync(notes, link);
+  await build(file);
+  expect(readFileSync(notes, "utf8")).toBe("mine");
+});
+
+it("evicts only its own files", async () => {
+  const directories = ["work-backup", "a".repeat(32)];
+  const files = ["lease-agreement", "work-notes.txt"];
+  const own = { binary: "b".repeat(32), work: basename(newWorkDirectory()) };
+  for (const name of directories) mkdirSync(join(directory, name));
+  for (const name of [...files, own.binary]) writeFileSync(join(directory, name), "");
+  const old = readdirSync(directory);
+  for (const name of old) utimesSync(join(directory, name), 1, 1);
+  for (let i = 0; i < 30; i++) writeFileSync(join(directory, String(i).padStart(32, "0")), "");
+  await build(join(directory, hashOf("second")));
+  const left = readdirSync(directory);
+  expect(old.filter((name) => !left.includes(name)).sort()).toEqual([own.binary, own.work]);
+});
+
+it.runIf(has("linux"))("does not fall back to a link in TMPDIR", () => {
+  const target = mkdtempSync(join(home, "mine-"));
+  symlinkSync(target, join(home, `raft-stress-go-${process.getuid!()}`));
+  writeFileSync(join(temporaryCache(home), "binary"), "");
+  expect(readdirSync(target)).toEqual([]);
+});
