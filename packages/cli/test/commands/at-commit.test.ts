@@ -124,7 +124,10 @@ describe.runIf(has("git"))("the commit of a log", () => {
     commit(cwd, { "test.cjs": "" });
     const today = await start(["replay", log, "-o", "again"], { cwd });
     expect(today.stdout).toContain("with uncommitted changes. To try that commit without them");
-    const then = await start(adviceIn(today.stdout), { cwd });
+    const reports = ["junit", "json", "summary"];
+    const options = reports.flatMap((name) => [`--${name}`, name]);
+    const then = await start([...adviceIn(today.stdout), ...options], { cwd });
+    for (const name of reports) expect(readFileSync(join(cwd, name), "utf8")).toContain("status 7");
     expect(then.stderr).toContain("it lacks the uncommitted changes");
     expect(then.stdout).toContain("status 7");
     expect(then.stdout).toMatch(/replay: .* --commit \w+$/m);

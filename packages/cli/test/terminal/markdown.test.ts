@@ -12,6 +12,10 @@ it("wraps text and lists, but not code", () => {
   expect(format(page, 16)).toBe("A\n═\n\n  a command that stays whole\n\n• one `a<b` &\n  two 3\n");
 });
 
+it("keeps the numbers of a list", () => {
+  expect(format("1. a\n2. b\n\ntext\n\n3. c", 16)).toBe("1. a\n2. b\n\ntext\n\n3. c\n");
+});
+
 it("wraps the cells of a wide table, or else lists its rows", () => {
   const table = "| key | effect |\n| - | - |\n| Enter | reruns all the tests that you selected |";
   expect(format(table, 34)).toContain("\nEnter  reruns all the tests that\n       you selected\n");

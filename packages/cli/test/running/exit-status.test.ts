@@ -1,0 +1,126 @@
+import { expect, it } from "vitest";
+import { userSuite } from "../../src/jobs/select.ts";
+import { defaultOptions } from "../../src/options/scopes.ts";
+import type { CommandFact } from "../../src/results/facts.ts";
+import type { HistoryReport } from "../../src/results/history/changes.ts";
+import { count, emptyTally } from "../../src/results/tally.ts";
+import { exitStatus, isIncomplete, unmetRequirements } from "../../src/running/conclusion.ts";
+import { goalOf, stoppedByFailures } from "../../src/running/goal.ts";
+import { finished, testInfo } from "../support/tests.ts";
+
+const failing = (cause: string) => ({ outcome: "fail", failure: { cause, reason: cause } });
+const results: Record<string, object> = {
+  p: {},
+  f: failing("new"),
+  a: failing("accepted"),
+  s: { isSkipped: true },
+  u: { isSkipped: true, isUnknown: true },
+  e: { excused: "lost messages" },
+  l: { realMs: 3000 },
+};
+
+type Given = Partial<Parameters<typeof unmetRequirements>[1]> & {
+  facts?: CommandFact[];
+  suite?: string;
+};
+
+/** `runs` has a word for each test, with a key of `results` for each run, or `-` for none. */
+function conclude(runs: string, { facts = [], suite = "go", ...requirements }: Given = {}) {
+  const words = runs.split(" ");
+  const tally = emptyTally(words.map((_, i) => testInfo(`T${i}`, "", suite)));
+  for (const [test, word] of words.entries()) {
+    for (const letter of word.replace("-", "")) {
+      const result = { ...finished({}).result, realMs: 10, ...results[letter] };
+      count(tally, { test, result, log: undefined });
+    }
+    Object.assign(tally.tests[test]!.causes.get("accepted") ?? {}, { acceptedFor: "known" });
+  }
+  for (const each of facts) tally.facts.add(each);
+  const unmet = unmetRequirements(tally, requirements);
+  return { tally, unmet, status: exitStatus(tally, unmet) };
+}
+
+const fact = (kind: CommandFact["kind"], more = {}) => ({
+  facts: [{ kind, text: kind, test: "T0", ...more }],
+});
+const shard = (...runs: number[]) => ({ ranges: runs.map((end) => ({ start: 0, end })) });
+const outdated = (runs: number) => fact("outdated", { text: "", runs });
+const unfinished = (ms: number) => fact("unfinished", { rank: -ms });
+const strictWith = (qualifies: string) => ({ strict: true, ...fact("warning", { qualifies }) });
+/** Two clean runs show this. */
+const evidence = { rate: 0.5, confidence: 0.7, text: "50%@70%" };
+
+it.each<[string, Given, number, string[]]>([
+  ["p s", {}, 0, []],
+  ["p pf", {}, 1, []],
+  ["p a", {}, 0, []],
+  ["af", {}, 1, []],
+  ["f", fact("omission"), 1, ["omission"]],
+  ["p", fact("omission"), 74, ["omission"]],
+  ["p", fact("missing"), 5, ["missing"]],
+  ["s", {}, 5, ["No test has run"]],
+  ["s", { testArgs: "-test.run=T0/b" }, 4, ["leave no test"]],
+  ["s", shard(1), 0, []],
+  ["s u", {}, 4, ["No subtest is named T1"]],
+  ["pu ps", {}, 0, []],
+  ["p -", {}, 5, ["ended: T1"]],
+  ["- -", fact("stopped"), 5, ["T0 has no finished run", "ended: T1"]],
+  ["p", fact("stopped"), 0, []],
+  ["p -", shard(1, 0), 0, []],
+  ["p -", shard(1, 1), 5, ["ended: T1"]],
+  ["s ep ee", { suite: userSuite }, 5, ["late: T2;"]],
+  ["e", { suite: userSuite, ...shard(1) }, 0, []],
+  ["e", {}, 0, []],
+  ["pp p", outdated(2), 5, ["code changed: T0;"]],
+  ["pp", outdated(1), 0, []],
+  ["p", unfinished(1000), 0, []],
+  ["p l p", unfinished(1001), 5, ["T0 appears to hang"]],
+  ["lppp", unfinished(300_000), 0, []],
+  ["l", unfinished(300_001), 5, ["T0 appears to hang"]],
+  ["-", unfinished(1001), 5, ["No finished run"]],
+  ["pp s", { evidence }, 0, []],
+  ["pp ps", { evidence }, 5, ["1 of 2 tests have too few$"]],
+  ["pp -", { evidence }, 5, ["No finished run", "1 of 2 tests"]],
+  ["s", { evidence }, 5, ["No test has run", "all tests were skipped"]],
+  ["pp ppa", { evidence }, 5, ["accepted failures count, too: T1"]],
+  ["ppf", { evidence }, 1, ["needs 2 clean runs"]],
+  ["pp", { evidence, ...outdated(1) }, 5, ["too few since the code changed"]],
+  ["pp", { evidence, ...fact("edited") }, 5, ["edited.* changed during the runs"]],
+  ["pa", { slowLines: "a.go:1=5ms" }, 74, ["No goroutine was delayed at a.go:1"]],
+  ["p", { slowLines: "a.go:1=5ms", ...fact("slowed", { key: "a.go:1=5ms" }) }, 0, []],
+  ["s", { slowLines: "a.go:1=5ms" }, 5, ["No test has run"]],
+  ["p", strictWith("warnings"), 0, []],
+  ["p", strictWith("noEffect"), 5, ["--strict does not allow.*without effect"]],
+  ["p", { ...strictWith("noEffect"), ...shard(1) }, 0, []],
+  ["p", { ...strictWith("checksOff"), ...shard(1) }, 5, ["--strict"]],
+  ["p s", { strict: true, ...fact("omission") }, 74, ["omission", "--strict"]],
+  ["u -", fact("omission"), 4, ["No subtest", "No finished run", "omission"]],
+])("the runs '%s' with %j give status %i", (runs, given, status, reasons) => {
+  const unmet = reasons.map((text) => ({ text: expect.stringMatching(text) }));
+  expect(conclude(runs, given)).toMatchObject({ status, unmet });
+});
+
+it("puts a change in the history before a failure", () => {
+  const { tally } = conclude("f");
+  const statusWith = (changes: readonly object[]) =>
+    exitStatus(tally, [], { changes } as HistoryReport);
+  expect([statusWith([]), statusWith([{}])]).toEqual([1, 6]);
+});
+
+it("calls results incomplete only if something was left out", () => {
+  expect(isIncomplete(conclude("-").unmet)).toBe(false);
+  expect(isIncomplete(conclude("-", fact("omission")).unmet)).toBe(true);
+});
+
+it.each([
+  [{ iter: 7, maxFailures: 3 }, { iterations: 7, maxFailures: 3, evidence: undefined }],
+  [{ failFast: true, require: evidence }, { maxFailures: 1, evidence }],
+  [{ until: evidence }, { iterations: 2, maxFailures: 1, evidence }],
+])("the options %j have the goal %j", (options, goal) => {
+  expect(goalOf({ ...defaultOptions, ...options })).toMatchObject(goal);
+});
+
+it("knows whether a test has reached its limit of failures", () => {
+  const reached = [undefined, 2, 3].map((limit) => stoppedByFailures({ failed: 2 }, limit));
+  expect(reached).toEqual([false, true, false]);
+});
