@@ -75,6 +75,11 @@ describe("the selection of files", () => {
     expect(await namesIn(select(root, { settings }), "../go/mod")).toEqual(["a"]);
   });
 
+  it("ignores the repository around an installed example", () => {
+    const example = join(moduleWith(".git/HEAD", "node_modules/a/go.mod"), "node_modules/a");
+    expect(select(example).layout.source).toBe(example);
+  });
+
   it("ignores a repository of dotfiles", () => {
     const root = moduleWith("../.git/HEAD");
     onTestFinished(() => void vi.unstubAllEnvs());

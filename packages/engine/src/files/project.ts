@@ -1,7 +1,7 @@
 // Finds the directories that belong with a module: its repository, and the modules that it uses.
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { dirname, join, parse, resolve } from "node:path";
+import { basename, dirname, join, parse, resolve } from "node:path";
 import type { Project } from "../build/target.ts";
 import { ancestorsOf, contains, realPath, statOf } from "./paths.ts";
 
@@ -54,9 +54,15 @@ export function repositoryOf(directory: string): string | undefined {
   return projectLevels(directory).find((level) => existsSync(join(level, ".git")));
 }
 
-/** A repository in the home directory has the user's dotfiles, and is no project. */
+/**
+ * Returns the directories that can be the root of a project. An installed npm package is no part of
+ * the project around it, and a repository in the home directory only has the user's dotfiles.
+ */
 function projectLevels(directory: string): readonly string[] {
-  return ancestorsOf(directory).filter((level) => level === directory || level !== homedir());
+  const levels = ancestorsOf(directory);
+  const end = levels.findIndex((level) => basename(level) === "node_modules");
+  const below = end === -1 ? levels : levels.slice(0, end);
+  return below.filter((level) => level === directory || level !== homedir());
 }
 
 /** Like `repositoryOf`, but for a submodule it returns the outermost superproject. */
