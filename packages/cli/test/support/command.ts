@@ -87,15 +87,18 @@ export interface CommandOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Real time after which the command is killed. The default only catches hangs. */
   readonly timeoutMs?: number;
+  /** A program that starts the command, with its arguments. */
+  readonly through?: readonly string[];
 }
 
 /** Starts the real command in a child process. */
 export function start(
   args: readonly string[],
-  { cwd = newDirectory(), env = {}, timeoutMs = waitLimitMs }: CommandOptions = {},
+  { cwd = newDirectory(), env = {}, timeoutMs = waitLimitMs, through = [] }: CommandOptions = {},
 ) {
   const signals = process.platform === "win32" ? signalsByFile(env.NODE_OPTIONS) : undefined;
-  const command = execa(process.execPath, [bin, ...args], {
+  const [program, ...words] = [...through, process.execPath, bin, ...args];
+  const command = execa(program!, words, {
     cwd,
     env: { ...environment, ...env, ...signals?.env },
     reject: false,

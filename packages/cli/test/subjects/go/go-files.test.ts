@@ -5,8 +5,12 @@ import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { repetition } from "../../../../../scripts/tiers.mjs";
-import { bin, environment, newDirectory, runLines, start, until } from "../../support/command.ts";
+import { bin, environment, newDirectory, runLines, start as startAsAnyone, until } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
+import { asOrdinaryUser } from "../../support/ordinary-user.ts";
+
+const through = asOrdinaryUser();
+const start: typeof startAsAnyone = (args, options) => startAsAnyone(args, { ...options, through });
 
 /** With the ctime, even a change that was undone shows. */
 function stateOf(path: string): unknown {
@@ -38,17 +42,10 @@ describe.runIf(has("go", "linux", "coreutils", "tar", "setpriv"))("random file o
     ln -s a/1 relative; ln -s "$PWD/b/1" absolute; ln -s a directory; ln -s none dangling
     ln -s "${checkout}/common" beyond; chmod a-w sealed sealed/3`;
 
-  // Without these capabilities, permissions apply to root as to any user.
-  const unprivileged = ["setpriv", "--bounding-set=-dac_override,-dac_read_search,-fowner"];
-  const users = [
-    { user: "this user", prefix: [] },
-    ...(process.getuid?.() === 0 ? [{ user: "an unprivileged user", prefix: unprivileged }] : []),
-  ];
-
-  it.each(users)("agree with go test on both engines, for $user", async ({ prefix }) => {
+  it("agree with go test on both engines", async () => {
     const env = { ...environment, TRANSCRIPTS: newDirectory(), TMPDIR: newDirectory() };
     const run = (...command: string[]) =>
-      execa("env", [...prefix, ...command], { cwd, env, reject: false });
+      execa("env", [...through, ...command], { cwd, env, reject: false });
     const binary = join(newDirectory(), "test");
     await execa("go", ["test", "-c", "-vet=off", "-o", binary], { cwd });
     const tests = seeds.flatMap((seed) => [`TestGo${seed}`, `TestPrograms${seed}`]);
