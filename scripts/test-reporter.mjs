@@ -1,10 +1,30 @@
 // @ts-check
-// A Vitest reporter that prints a few lines of progress, and the slowest files at the end.
+// A Vitest reporter that prints a few lines of progress, and the slowest files and tests at the end.
+import { basename } from "node:path";
 
 /** @typedef {import("vitest/node").TestModule} TestModule */
 
 const progressLines = 10;
 const slowestFiles = 10;
+const slowTestMs = 10_000;
+
+const seconds = (ms = 0) => (ms > 0 ? `${(ms / 1000).toFixed(1)} s` : "-").padStart(9);
+const cpuMsOf = (/** @type {{ meta(): object }} */ task) =>
+  Number(Reflect.get(task.meta(), "cpuMs") ?? 0);
+
+/** @param {readonly TestModule[]} files */
+function printSlowTests(files) {
+  const slow = files
+    .flatMap((file) => [...file.children.allTests()])
+    .filter((test) => cpuMsOf(test) > slowTestMs)
+    .sort((a, b) => cpuMsOf(b) - cpuMsOf(a));
+  if (slow.length > 0) console.log(`      CPU  tests above ${slowTestMs / 1000} s`);
+  for (const test of slow) {
+    const place = `${basename(test.module.moduleId)}:${test.location?.line}`;
+    const remark = test.options.concurrent ? " (with concurrent tests)" : "";
+    console.log(`${seconds(cpuMsOf(test))}  ${place} ${test.name}${remark}`);
+  }
+}
 
 export default class CostReporter {
   #total = 0;
@@ -26,11 +46,11 @@ export default class CostReporter {
     const costs = files
       .map((file) => ({
         name: file.relativeModuleId,
-        cpuMs: Number(Reflect.get(file.meta(), "cpuMs") ?? 0),
+        cpuMs: cpuMsOf(file),
         elapsedMs: file.diagnostic().duration,
       }))
       .sort((a, b) => b.cpuMs - a.cpuMs || b.elapsedMs - a.elapsedMs);
-    const seconds = (ms = 0) => (ms > 0 ? `${(ms / 1000).toFixed(1)} s` : "-").padStart(9);
+    printSlowTests(files);
     console.log("      CPU  elapsed  slowest files");
     for (const { name, cpuMs, elapsedMs } of costs.slice(0, slowestFiles))
       console.log(`${seconds(cpuMs)}${seconds(elapsedMs)}  ${name}`);
