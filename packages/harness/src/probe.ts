@@ -53,7 +53,7 @@ export async function probe(
   const shutDown = () => cluster.shutDown();
   await (clock === "real" ? runReal(simulation, shutDown) : runVirtual(simulation, shutDown));
   simulation.recent.release();
-  sandbox.endRun?.();
+  sandbox.endRun?.(simulation);
   return probeEnd(simulation.error, methods);
 }
 

@@ -136,7 +136,7 @@ export async function runPass(
     ? runReal(simulation, shutDown)
     : runVirtual(simulation, shutDown));
   const counts = lab.counts();
-  const sharedChanges = sandbox.endRun?.() ?? false;
+  const sharedChanges = sandbox.endRun?.(simulation) ?? false;
   const { error } = simulation;
   if (error instanceof HarnessFault) throw error;
   const lastEvents =

@@ -1,4 +1,4 @@
-import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+import { AsyncResource } from "node:async_hooks";
 import { isBuiltin } from "node:module";
 import { keepAsyncContext } from "../sim/async-context.ts";
 import { builtinModule, forbiddenNamespace, frozenCopy, withMembers } from "./forbidden.ts";
@@ -6,6 +6,7 @@ import { fileFunctions, filePromises } from "./fs-module.ts";
 import { heapResources, monitorEventLoopDelay, PerformanceObserver } from "./idle-machine.ts";
 import { simulatedOs } from "./os.ts";
 import { randomFunctions, repeatableCrypto } from "./randomness.ts";
+import { StorageOfRun } from "./registrations.ts";
 import { repeatableSerialization } from "./serialization.ts";
 import * as timers from "./timers.ts";
 import { timersPromises } from "./timers-promises.ts";
@@ -111,7 +112,7 @@ export class SimulatedBuiltins {
         return simulatedOs;
       case "async_hooks":
         keepAsyncContext();
-        return { AsyncLocalStorage: RecordedStorage, AsyncResource };
+        return { AsyncLocalStorage: StorageOfRun, AsyncResource };
       case "v8":
         return { ...repeatableSerialization, ...heapResources };
       case "tty":
@@ -122,26 +123,6 @@ export class SimulatedBuiltins {
       default:
         return {};
     }
-  }
-}
-
-/** The AsyncLocalStorage instances that the current run has used. */
-const activeStorages = new Set<AsyncLocalStorage<unknown>>();
-
-/**
- * Call this after each run. Node keeps each storage until it is disabled, and every new promise
- * reads all of them.
- */
-export function disableStorages(): void {
-  for (const storage of activeStorages) storage.disable();
-  activeStorages.clear();
-}
-
-/** An AsyncLocalStorage that is disabled after the run. */
-class RecordedStorage<T> extends AsyncLocalStorage<T> {
-  override run<R, A extends unknown[]>(store: T, callback: (...args: A) => R, ...args: A): R {
-    activeStorages.add(this);
-    return super.run(store, callback, ...args);
   }
 }
 

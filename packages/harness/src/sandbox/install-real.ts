@@ -10,6 +10,7 @@ import { simulatedConsole, traceStream } from "./console.ts";
 import { builtinModule, withMembers } from "./forbidden.ts";
 import type { Ambient } from "./install.ts";
 import { emitterMethods, handlesError } from "./process.ts";
+import { registeringFunctions, removeRegistrations, StorageOfRun } from "./registrations.ts";
 import { SharedObjects } from "./shared-objects.ts";
 import * as simulatedTimers from "./timers.ts";
 import { signalAfter, timersPromises } from "./timers-promises.ts";
@@ -33,14 +34,17 @@ export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluat
     value: dispatchByCaller(signalAfter, realSignalAfter),
     writable: true,
   });
-  for (const [owner, name, value] of shared.replacements())
+  for (const [owner, name, value] of [...registeringFunctions(), ...shared.replacements()])
     define(owner, name, { value, writable: true });
   forbidExit();
   writeStreamsToTraces();
   separateListeners();
   shared.add(globalThis);
   sandbox.enterServer = (host) => shared.enter(host);
-  sandbox.endRun = () => shared.restore();
+  sandbox.endRun = (run) => {
+    removeRegistrations(run);
+    return shared.restore();
+  };
   const requireBuiltin = (name: string): unknown => {
     switch (name.replace(/^node:/, "")) {
       case "console":
@@ -51,7 +55,7 @@ export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluat
         return promises;
       case "async_hooks":
         keepAsyncContext();
-        return builtinModule(name);
+        return { ...(builtinModule(name) as object), AsyncLocalStorage: StorageOfRun };
       default:
         return builtinModule(name);
     }

@@ -2,7 +2,6 @@ import { inspect } from "node:util";
 import { sandbox } from "../sim/sandbox.ts";
 import {
   type AmbientObjects,
-  disableStorages,
   forbiddenGlobals,
   SimulatedBuiltins,
   simulatedWebCrypto,
@@ -18,6 +17,7 @@ import { eventLoopUtilization, PerformanceObserver } from "./idle-machine.ts";
 import { handlesError, simulatedProcess } from "./process.ts";
 import { random, resetRandomOutsideServers } from "./randomness.ts";
 import { forbidRealTimers } from "./real-timers.ts";
+import { registeringFunctions, removeRegistrations } from "./registrations.ts";
 import { type Replacement, SharedObjects } from "./shared-objects.ts";
 import { queueMicrotask } from "./ticks.ts";
 import {
@@ -66,6 +66,7 @@ export function installAmbient(): Ambient {
     ...globals(objects),
     ...globalMembers(),
     ...simulatedDateTimeFormat(),
+    ...registeringFunctions(),
     ...shared.replacements(),
   ];
   const former = [forbidRealTimers(), ...replacements.map(replace)];
@@ -73,8 +74,8 @@ export function installAmbient(): Ambient {
   shared.add(inspect.defaultOptions);
   const formerSandbox = { ...sandbox };
   sandbox.handlesError = handlesError;
-  sandbox.endRun = () => {
-    disableStorages();
+  sandbox.endRun = (run) => {
+    removeRegistrations(run);
     const found = shared.restore();
     if (found) sandbox.enterServer = (host) => shared.enter(host);
     return found;

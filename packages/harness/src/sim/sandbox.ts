@@ -13,7 +13,7 @@ export interface Sandbox {
    * Called at the end of a run. Returns whether servers may have shared state, in which case the
    * run must be discarded.
    */
-  endRun: (() => boolean) | undefined;
+  endRun: ((simulation: object) => boolean) | undefined;
 }
 
 export type ErrorOrigin = "uncaughtException" | "unhandledRejection";
