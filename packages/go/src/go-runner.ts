@@ -25,7 +25,7 @@ import { withoutInferences } from "./lab/recognition/handlers.ts";
 import { layoutOf } from "./lab/recognition/layout.ts";
 import { type Recognition, recognise } from "./lab/recognition/recognise.ts";
 import { openEngine } from "./open-engine.ts";
-import { failureBeforeStop, withPlace } from "./verdict/stopped.ts";
+import { verdictBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /** The race detector slows a run down by at most about this factor. */
 const maxDetectorSlowdown = 40;
@@ -126,19 +126,23 @@ export class GoRunner {
 
   /**
    * Runs some of a lab's `tests`, if inferences about its messages need to be confirmed. Returns a
-   * line about what was inferred, and warnings about --go-names. It must precede all other runs.
+   * line about what was inferred, warnings about --go-names, and the jobs that have failed. It must
+   * precede all other runs.
    */
   async recogniseMessages(tests: readonly string[], outputFile: string) {
     const { rpcs, unused } = this.#recognition;
     this.#layout = layoutOf(rpcs);
+    const failedJobs: Pick<GoJob, "test" | "seed" | "variation">[] = [];
     const result = await confirmed(rpcs, tests, async (job) => {
-      const { calls = [] } = await this.#runWith(this.#engine, { ...job, outputFile });
+      const { calls = [], verdict } = await this.#runWith(this.#engine, { ...job, outputFile });
       rmSync(outputFile, { force: true });
+      // A correct test may need more than the time limit of these runs.
+      if (verdict.failure && verdict.failure.kind !== "timeout") failedJobs.push(job);
       return calls;
     });
     this.#recognition = { ...this.#recognition, rpcs: result };
     this.#layout = layoutOf(result);
-    return { inferred: inferenceLine(this.#recognition), warnings: unused };
+    return { inferred: inferenceLine(this.#recognition), warnings: unused, failedJobs };
   }
 
   async run(job: GoJob): Promise<GoRun> {
@@ -218,12 +222,13 @@ export class GoRunner {
     const timeoutMs = job.hangsAfterMs ?? job.timeoutMs ?? this.timeoutMs;
     const { findings, ...run } = await engine.run({ ...job, timeoutMs }, setup);
     const output = () => wholeOutput(job.outputFile, run.output);
+    // There are no findings if the run never began, or if its worker thread had to be ended.
+    const found = (findings as KindFindings) ?? createReader(setup.reading).finish(run, output());
+    const verdict = run.stopped && verdictBeforeStop({ run, output: output() }, found.verdict);
     return {
       ...run,
-      // There are no findings if the run never began, or if its worker thread had to be ended.
-      ...((findings as KindFindings) ?? createReader(setup.reading).finish(run, output())),
-      ...(run.stopped &&
-        failureBeforeStop({ run, output: output() }) && { failedBeforeStop: true }),
+      ...found,
+      ...(verdict && { verdict, failedBeforeStop: true }),
       whyRealTime: run.whyRealTime && withPlace(run.whyRealTime, output()),
     };
   }

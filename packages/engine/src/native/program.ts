@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
 import { type FileUse, FileUses } from "../files/file-uses.ts";
@@ -116,7 +116,11 @@ export async function runProgram(
   }
   if (first.end.findings !== undefined) return first.end;
   const again = await rerun(programFor(first.violationAt));
-  return { ...again, cpuMs: first.end.cpuMs + again.cpuMs };
+  const cpuMs = first.end.cpuMs + again.cpuMs;
+  if (again.violationAt !== undefined || again.stopped === "closed") return { ...again, cpuMs };
+  // The rerun was stopped early or went another way, so the violation counts without its stack.
+  rmSync(task.outputFile, { force: true });
+  return { ...program.judged(first.end), cpuMs, mayHaveChangedCopy: true };
 }
 
 /**
@@ -295,13 +299,17 @@ class Program {
   }
 
   async run(): Promise<{ end: RunEnd; violationAt: number }> {
-    const { isTrial, outputFile } = this.#task;
+    const { isTrial } = this.#task;
     const end = this.#resultOf(await this.#execute());
     const violationAt = this.#violationAt;
     // Only the rerun is judged, because its panic shows where the violation happened.
     if (violationAt !== 0 && end.stopped === undefined && !isTrial) return { violationAt, end };
-    const findings = this.#reader.finish(end, wholeOutput(outputFile, end.output));
-    return { violationAt, end: { ...end, findings } };
+    return { violationAt, end: this.judged(end) };
+  }
+
+  judged(end: RunEnd): RunEnd {
+    const output = wholeOutput(this.#task.outputFile, end.output);
+    return { ...end, findings: this.#reader.finish(end, output) };
   }
 
   async #execute(): Promise<ExitStatus> {

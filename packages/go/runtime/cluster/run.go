@@ -119,6 +119,9 @@ func Run(t *testing.T, user any) {
 	c.form()
 	c.setUpWorkloads()
 	if strings.HasPrefix(plan[0], "trial") {
+		if slices.Contains(plan, "disks") {
+			c.tryDisks()
+		}
 		c.try()
 	}
 	go c.stopWhenDecided()

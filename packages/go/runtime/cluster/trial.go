@@ -7,6 +7,7 @@ package raftStressCluster
 import (
 	"fmt"
 	"slices"
+	"syscall"
 	"time"
 )
 
@@ -29,6 +30,32 @@ func (c *cluster) try() {
 	c.tryState()
 	c.demandEachServer()
 	c.tryActions()
+	c.fail("none", -1, "")
+}
+
+// tryDisks reports whether a write is kept only in memory, and ends the run. A durable log changes
+// a file on a majority for every write. It takes several to tell that from occasional snapshots.
+func (c *cluster) tryDisks() {
+	members := c.members()
+	for range 8 {
+		var before [mostServers]int64
+		for _, s := range members {
+			before[s.id] = syscall.RaftStressDiskActivity(machineOf(s.id))
+		}
+		c.demandWrite("write", members)
+		// A server may acknowledge a write before it is stored.
+		time.Sleep(c.election)
+		stored := 0
+		for _, s := range members {
+			if syscall.RaftStressDiskActivity(machineOf(s.id)) > before[s.id] {
+				stored++
+			}
+		}
+		if stored <= len(members)/2 {
+			c.tell("unstored")
+			break
+		}
+	}
 	c.fail("none", -1, "")
 }
 

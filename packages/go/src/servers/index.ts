@@ -2,5 +2,5 @@ export { clusterPlanOf } from "./generator.ts";
 export type { System } from "./record.ts";
 export { clusterScenarios, primaryVerbsOf } from "./scenarios.ts";
 export { type ClusterFile, clusterFileIn, packageNameIn } from "./sources.ts";
-export { clusterLanguage, isTrialPlan, trialPlan, trialPlanWith } from "./steps.ts";
+export { clusterLanguage, isTrialPlan, trialPlanWith } from "./steps.ts";
 export { workloadsIn } from "./workload-plans.ts";

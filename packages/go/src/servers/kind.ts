@@ -8,7 +8,7 @@ import { clusterPlanOf } from "./generator.ts";
 import { usesLibrary, withLibraryHooks } from "./libraries/instrumentation.ts";
 import { type ServerFacts, serversReader } from "./reader.ts";
 import { clusterFileIn, mayStartItself, withDriver } from "./sources.ts";
-import { isTrialPlan } from "./steps.ts";
+import { fieldsOfTrial, isTrialPlan } from "./steps.ts";
 
 /** Stands in for the user's system before the trial run. Its plans have all kinds of steps. */
 const placeholderSystem = {
@@ -36,6 +36,11 @@ function stateModeOf(plan: string | undefined, { stateReading }: ServerFacts): s
   return isConfirmed ? modes.confirmed : modes.off;
 }
 
+function fieldsVariable(plan: string | undefined, { fieldChoice }: ServerFacts) {
+  const fields = isTrialPlan(plan) ? fieldsOfTrial(plan!) : fieldChoice && choiceText(fieldChoice);
+  return fields === undefined ? undefined : { RAFT_STRESS_FIELDS: fields };
+}
+
 /** The fault-injection tests of a package that declares RaftStressCluster. */
 export const serversKind: TestKind<ServerFacts> = {
   addedTests: (directory) => clusterFileIn(directory)?.tests ?? [],
@@ -57,7 +62,7 @@ export const serversKind: TestKind<ServerFacts> = {
   profile: () => plainProfile,
   environment: ({ plan, skipsFinalChecks, stopsLivelockEarly }, known) => ({
     RAFT_STRESS_STATE: stateModeOf(plan, known),
-    ...(known.fieldChoice && { RAFT_STRESS_FIELDS: choiceText(known.fieldChoice) }),
+    ...fieldsVariable(plan, known),
     ...(plan !== undefined && { RAFT_STRESS_PLAN: padPlan(plan) }),
     RAFT_STRESS_HASTY: skipsFinalChecks ? "2" : stopsLivelockEarly ? "1" : "0",
   }),

@@ -58,6 +58,8 @@ export interface ServerFindings extends KindFindings {
         readonly whyIncomplete: string | undefined;
       }
     | undefined;
+  /** In a trial run, a failure that may be a set-up error, unlike a data race or an assertion. */
+  readonly trialFailure?: RunFailure | undefined;
   /** In a trial run, what it has shown about the servers' own Raft. */
   readonly stateReading?: StateReading | undefined;
   readonly ownRaft?: RaftRun["ownRaft"];
@@ -72,7 +74,7 @@ const blackBoxCheckers: readonly Checker<FinishedRun & ClusterRun>[] = [
   ...stopCheckers,
   ...endCheckers,
 ];
-/** A data race is not a set-up error, so the trial leaves it for the tests to report. */
+/** A data race is not a set-up error, and must not hide one. */
 const trialCheckers = blackBoxCheckers.filter((check) => check !== checkRace);
 
 interface Results {
@@ -149,16 +151,35 @@ export function serversReader(
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, context, record, usualWaits, routine };
+      const assertionFailures =
+        assertions?.failures((process) => record.processes.get(process), record.damages) ?? [];
       if (plan === undefined || plan.startsWith(trialPlan)) {
-        const found = judge(trialCheckers, { ...evidence, isTrial: true });
+        // The repetition of a trial must not depend on what was learned from it.
+        const trial = {
+          run,
+          output,
+          context,
+          record,
+          usualWaits: new Set<string>(),
+          isTrial: true,
+        };
+        const setUp = judge(trialCheckers, trial);
+        const blackBox = checkRace(trial) ?? setUp;
+        const found = judge(checkers, {
+          blackBox,
+          raftRun: undefined,
+          assertions: assertionFailures,
+        });
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
         const sequence = new EventSequence(driven, isRecorded);
         const recorded = recordingOf(sequence, found.failure);
-        const failure = found.failure && withDecidingEvents(found.failure, sequence);
+        const failure =
+          found.failure && withInterventions(withDecidingEvents(found.failure, sequence), record);
         const verdict = failure ? { ...found, failure } : found;
         const stateReading = readingOfTrial(states, record);
-        return { verdict, planRun, cluster: record, ...recorded, stateReading };
+        const trialFailure = setUp.failure;
+        return { verdict, trialFailure, planRun, cluster: record, ...recorded, stateReading };
       }
       const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
@@ -171,8 +192,6 @@ export function serversReader(
         throw new Error(
           `a run was ended for a violation that is not found again ${raftRun?.internalError}`,
         );
-      const assertionFailures =
-        assertions?.failures((process) => record.processes.get(process), record.damages) ?? [];
       const found = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
       const recorded = recordingOf(sequence, found.failure);
       const annotate = (failure: RunFailure) => {

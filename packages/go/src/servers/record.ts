@@ -6,7 +6,7 @@ export interface System {
   readonly electionMs: number;
   readonly recoveryMs: number;
   readonly hasStaleReads: boolean;
-  /** Whether restarting all servers fails even without faults, as with in-memory stores. */
+  /** Whether restarting all servers fails because they have stores in memory. */
   readonly failsRestart?: boolean;
   readonly methods: readonly string[];
   readonly actions: readonly string[];
@@ -48,7 +48,7 @@ export type ClusterReport =
   | readonly ["cluster", "formed", hasHooks: boolean]
   | readonly ["cluster", "effects", Readonly<Record<string, number>>]
   | readonly ["cluster", "recovered", hasHashes: boolean]
-  | readonly ["cluster", "fresh" | "stale"]
+  | readonly ["cluster", "fresh" | "stale" | "unstored"]
   | readonly ["cluster", "leads" | "promoted", server: number]
   | readonly ["cluster", "silent", servers: string]
   | readonly ["cluster", "replica", Replica]
@@ -113,6 +113,8 @@ export interface ClusterRecord {
   replicas?: readonly Replica[];
   /** The servers that showed no sign of the first writes, such as "S1 and S2". */
   silentServers?: string;
+  /** Whether a trial of the disks saw a write for which no majority changed a file. */
+  hasUnstoredWrite?: boolean;
   /** The number of membership changes that have completed. */
   changed?: number;
   /** The number of `progress` steps that checked nothing, because no majority was healthy. */
@@ -230,6 +232,9 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
       break;
     case "effects":
       record.effects = report[2];
+      break;
+    case "unstored":
+      record.hasUnstoredWrite = true;
       break;
     case "silent":
       record.silentServers = report[2];

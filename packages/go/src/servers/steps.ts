@@ -8,12 +8,26 @@ import { clusterRoles, msRange, oneSet, setAndCount, twoSets } from "./values.ts
 export const trialPlan = "trial";
 
 export function isTrialPlan(plan: string | undefined): boolean {
-  return plan?.split(":")[0] === trialPlan;
+  return plan?.split(/[: ]/)[0] === trialPlan;
 }
 
-/** Returns the trial plan, restricted to the given workloads. */
-export function trialPlanWith(workloads: readonly string[]): string {
-  return `${trialPlan}:${workloads.join()}`;
+/** All that distinguishes trial runs is in their plans, so that their logs can be replayed. */
+interface TrialSettings {
+  /** Undefined for all. */
+  readonly workloads: readonly string[] | undefined;
+  /** The `choiceText` of the candidates for a Raft's state that are read. */
+  readonly fields?: string;
+  /** Whether the run only finds out if writes reach the disks. */
+  readonly triesDisks?: boolean;
+}
+
+export function trialPlanWith({ workloads, fields, triesDisks }: TrialSettings): string {
+  const first = workloads ? `${trialPlan}:${workloads.join()}` : trialPlan;
+  return [first, fields && `fields:${fields}`, triesDisks && "disks"].filter(Boolean).join(" ");
+}
+
+export function fieldsOfTrial(plan: string): string | undefined {
+  return / fields:(\d+)/.exec(plan)?.[1];
 }
 
 /** The steps that do not belong to a single fault. */

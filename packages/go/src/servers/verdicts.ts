@@ -1,4 +1,4 @@
-export { chooseFields, type FieldChoice } from "../raft/observer/candidates.ts";
+export { choiceText, chooseFields, type FieldChoice } from "../raft/observer/candidates.ts";
 export type { StateReading } from "../raft/observer/confirmation.ts";
 export type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 export { isTestFileError, testFileError } from "./checkers.ts";

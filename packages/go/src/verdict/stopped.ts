@@ -1,7 +1,7 @@
 // Judges and describes runs that raft-stress has stopped.
 
 import type { RunEnd, StopReason } from "@raft-stress/engine/run/runner";
-import { idAt, type Verdict, verdict } from "@raft-stress/harness/failure";
+import { idAt, type RunFailure, type Verdict, verdict } from "@raft-stress/harness/failure";
 import type { FinishedRun } from "./checker.ts";
 import { failingCall } from "./failing-call.ts";
 import { goRace, hasFailed, raceReport } from "./failure.ts";
@@ -45,6 +45,33 @@ export function failureBeforeStop({
   const sentence = `${lineOf(failed)}: the test fails here, and goes on until ${until}`;
   const id = { check: `failed-before-stop/${run.stopped}`, location: lineOf(failed) };
   return verdict("failed", { id, cause: sentence, sites: stackSites(frames) });
+}
+
+/** Like the invariants, these checks judge what has happened so far, however the run goes on. */
+const safetyChecks = [
+  "assertion",
+  "linearizability",
+  "lost-write",
+  "unwritten-value",
+  "refused-write",
+];
+
+/** Returns what counts of the verdict of a run that would otherwise be dropped or retried. */
+export function verdictBeforeStop(
+  stopped: Omit<FinishedRun, "context">,
+  found: Verdict,
+): Verdict | undefined {
+  if (failureBeforeStop(stopped) !== undefined) return found;
+  const reason = stopped.run.stopped;
+  const hasValidReports =
+    reason !== undefined && reason in harmlessStops && reason !== "unreadable";
+  if (!hasValidReports || found.failure === undefined) return undefined;
+  const isCertain = ({ kind, id }: RunFailure) =>
+    kind === "violation" || safetyChecks.includes(id?.check ?? "");
+  const { further: all = [], ...first } = found.failure;
+  if (!isCertain(first)) return undefined;
+  const further = all.filter(isCertain);
+  return { ...found, failure: { ...first, ...(further.length > 0 && { further }) } };
 }
 
 /** Whether the output shows another failure besides the verdict's. A retry must not hide it. */

@@ -6,7 +6,11 @@ import { judge } from "../../src/verdict/checker.ts";
 import { endCheckers } from "../../src/verdict/checkers.ts";
 import { goRace } from "../../src/verdict/failure.ts";
 import { labFatal } from "../../src/verdict/lab-fatal.ts";
-import { failureBeforeStop, hasOtherFailure } from "../../src/verdict/stopped.ts";
+import {
+  failureBeforeStop,
+  hasOtherFailure,
+  verdictBeforeStop,
+} from "../../src/verdict/stopped.ts";
 
 const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  a.tick()\n      /a/a.go:3 +0x1\n";
 const error = "raft-stress: TestA calls t.Error:\na.TestA(...)\n\t/a/a_test.go:5\n";
@@ -17,6 +21,16 @@ it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its failures
   expect(causeIn(race)).toBe("data race in a.tick (a.go:3)");
   expect(causeIn(error)).toMatch(/^a_test.go:5: the test fails here/);
   expect(causeIn("working\n")).toBeUndefined();
+});
+
+it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its violations", (stopped) => {
+  const kept = (failure: object) =>
+    verdictBeforeStop({ run: { stopped } as RunEnd, output: "" }, { failure } as never)?.failure;
+  const limit = { kind: "timeout", id: { check: `limit/${stopped}` } };
+  const assertion = { kind: "failed", id: { check: "assertion" } };
+  expect(kept({ kind: "violation" })).toEqual({ kind: "violation" });
+  expect(kept({ ...assertion, further: [limit] })).toEqual(assertion);
+  expect(kept(limit)).toBeUndefined();
 });
 
 it("a data race does not hide that the test has failed as well", () => {
