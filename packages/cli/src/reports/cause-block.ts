@@ -448,6 +448,8 @@ function fixCheckText(
 ) {
   // The runs of a kept log stay close to its failure, so they overstate the rate of new runs.
   if (tests.some(({ tally }) => tally.test.isKeptLog)) return undefined;
+  // A trial run is no sample of the test's runs.
+  if (failure.proof?.type === "trial") return undefined;
   const withOptions = stressOptionsIn(replay);
   // These options force the failure, so the observed rate says nothing about that of new runs.
   const [forcingOption] = /(?<= )--(?:slow-lines|plan)(?= )/.exec(replay) ?? [];

@@ -113,9 +113,11 @@ export function startReporting(
       comment = request.comment?.(run, backend.origin) ?? comment;
       const doubt = request.doubt?.(run.result, backend.origin);
       if (doubt) tally.facts.add({ kind: "note", qualifies: "limits", text: doubt });
-      const { job, outcome } = run.result;
+      const { job, outcome, failure } = run.result;
       const replay =
-        outcome === "pass" ? undefined : backend.replayCommand(job.test, job.seed, run.log);
+        outcome === "pass"
+          ? undefined
+          : (failure?.proof?.command ?? backend.replayCommand(job.test, job.seed, run.log));
       files.json?.write(runLine({ ...run, isAccepted, replay }));
       // The JSON line is written first: after a kill, --resume can remove a line, but not add one.
       record.add(run);

@@ -101,6 +101,9 @@ export interface RunResult
   readonly external?: ExternalFacts;
 }
 
+/** Reports whether raft-stress has made a run for its own purposes. It is counted if it fails. */
+export const isTrialRun = ({ job }: Pick<RunResult, "job">): boolean => job.iteration < 0;
+
 export interface RunFinished {
   readonly result: RunResult;
   /** Index of the test among those of the command. */

@@ -22,6 +22,8 @@ export interface Batch {
    * to it.
    */
   readonly alone?: boolean;
+  /** Whether a failure must not wait for the later runs, which may hang or be interrupted. */
+  readonly reportsFailuresAtOnce?: boolean;
   /** Cancels the batch's single run, which then has no result. Not all executors support this. */
   readonly signal?: AbortSignal;
   /** If set, the batch only loads the implementation and checks that it supports these tests. */
@@ -37,7 +39,7 @@ export interface Loss {
   readonly position: number;
   /**
    * Whether this batch caused the loss (`culprit`), another batch on the same thread did
-   * (`bystander`), or the cause is unknown (`suspect`).
+   * (`bystander`), or its runs must be repeated alone to tell (`suspect`).
    */
   readonly blame: "culprit" | "bystander" | "suspect";
   /** The error of the thread, or why the process ended. */
@@ -121,6 +123,11 @@ export interface Executor {
    * they stopped.
    */
   stopAndLocate?(): Promise<readonly CurrentRun[]>;
+  /**
+   * Reports each failure that has been seen but not yet reported: those of trial runs, and those of
+   * runs that are still being examined. The latter then have no other result.
+   */
+  takeFailures?(onResult: (result: RunResult) => void): void;
   /**
    * Ends the runs in progress, whose results nobody waits for, so that their threads are free to
    * explain failures. Afterwards, only runs on the virtual clock can be started.

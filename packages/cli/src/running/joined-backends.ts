@@ -5,6 +5,7 @@ import type { CommandFact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { type Executor, oneRun } from "./executor.ts";
 import type { Reduction } from "./reduction.ts";
+import { stoppedRuns } from "./slow-runs.ts";
 import type { Backend } from "./suite.ts";
 
 interface Part {
@@ -68,26 +69,28 @@ function factOfPart(fact: CommandFact, { label, fullName }: Part): CommandFact {
   return { ...named, text: `${label}: ${text}`, key: `${label}.${key ?? text}` };
 }
 
+function resultOfPart(result: RunResult, job: Job, part: Part): RunResult {
+  const facts = result.facts?.map((fact) => factOfPart(fact, part));
+  return { ...result, job, ...(facts && { facts }) };
+}
+
 function joinExecutors(parts: readonly Part[], partOf: PartOf): Executor {
   // Parts may share an executor.
   const executors = [...new Map(parts.map((part) => [part.backend.executor, part]))];
   const fullNames = new Map<string, string>();
   const keyOf = ({ test, seed }: Job) => `${test} ${seed}`;
+  const namedJob = (job: Job, { fullName }: Part) =>
+    withTestName(job, fullNames.get(keyOf(job)) ?? fullName(job.test));
   return {
     capacity: parts[0]!.backend.executor.capacity,
     batchSize: oneRun,
     async run({ jobs, ...batch }, onResults) {
       for (const [position, job] of jobs.entries()) {
         const part = partOf(job.test);
-        const withFullName = (result: RunResult) => ({
-          ...result,
-          job,
-          ...(result.facts && { facts: result.facts.map((fact) => factOfPart(fact, part)) }),
-        });
         const own = withTestName(job, part.test);
         if (part.label === undefined) fullNames.set(keyOf(own), job.test);
         const end = await part.backend.executor.run({ ...batch, jobs: [own] }, (results) =>
-          onResults(results.map(([, result]) => [position, withFullName(result)])),
+          onResults(results.map(([, result]) => [position, resultOfPart(result, job, part)])),
         );
         fullNames.delete(keyOf(own));
         if (end.type !== "done") return end;
@@ -95,12 +98,22 @@ function joinExecutors(parts: readonly Part[], partOf: PartOf): Executor {
       return { type: "done" };
     },
     currentRuns: () =>
-      executors.flatMap(([executor, { fullName }]) =>
-        executor.currentRuns().map((run) => {
-          const name = fullNames.get(keyOf(run.job)) ?? fullName(run.job.test);
-          return { ...run, job: withTestName(run.job, name) };
-        }),
+      executors.flatMap(([executor, part]) =>
+        executor.currentRuns().map((run) => ({ ...run, job: namedJob(run.job, part) })),
       ),
+    async stopAndLocate() {
+      const located = executors.map(async ([executor, part]) => {
+        const runs = await stoppedRuns(executor);
+        return runs.map((run) => ({ ...run, job: namedJob(run.job, part) }));
+      });
+      return (await Promise.all(located)).flat();
+    },
+    takeFailures(onResult) {
+      for (const [executor, part] of executors)
+        executor.takeFailures?.((result) =>
+          onResult(resultOfPart(result, namedJob(result.job, part), part)),
+        );
+    },
     takeFacts: () =>
       executors.flatMap(([executor, part]) =>
         (executor.takeFacts?.() ?? []).map((fact) => factOfPart(fact, part)),

@@ -68,6 +68,12 @@ export function lostResult(
   };
 }
 
+/** Describes the loss of a thread or process without blaming a run. */
+export function describeLoss(loss: Loss): string {
+  const why = loss.why === "memory" ? outOfMemory.cause : loss.message;
+  return `a worker ${loss.what} was lost (${why})`;
+}
+
 /** Formats the innermost frame of a stack as a clause to append to a sentence. */
 export function codePosition(stack: string | undefined): string {
   return stack === undefined

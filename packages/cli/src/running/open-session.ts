@@ -55,7 +55,8 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
       `raft-stress: ${acceptance.file} is ignored, as always when you replay a run or choose ` +
         "its plan or timing",
     );
-  return { request, options, output, settings, facts, warn, ...(!isFixCheck && { acceptance }) };
+  const accepted = isFixCheck ? { trialAcceptance: acceptance } : { acceptance };
+  return { request, options, output, settings, facts, warn, ...accepted };
 }
 
 /** Adds the tests, the seed and earlier runs to a request. Throws UserError. */

@@ -80,6 +80,8 @@ export interface OpenRequest {
   readonly isQuestion?: boolean;
   /** Undefined if no failure is accepted. */
   readonly acceptance?: FailureAcceptance | undefined;
+  /** If that is ignored to check a fix, it still applies to trial runs, which nobody asked for. */
+  readonly trialAcceptance?: FailureAcceptance | undefined;
   /** The facts of the command. Its tally shares this object. */
   readonly facts: Facts;
   /**

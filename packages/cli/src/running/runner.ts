@@ -9,7 +9,7 @@ import { deletedDirectory, isCurrentDirectoryDeleted } from "../terminal/directo
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { Batches } from "./batches.ts";
 import type { Batch, Executor, Loss, OnResults } from "./executor.ts";
-import { hungInEvent, lostResult } from "./lost-run.ts";
+import { describeLoss, hungInEvent, lostResult } from "./lost-run.ts";
 import { LoadMonitor } from "./machine-load.ts";
 
 interface RunnerOptions {
@@ -55,11 +55,15 @@ export class Runner {
   /** Runs that may have caused the loss of a thread or process. They are repeated one by one. */
   #suspects: OrderedRun[] = [];
   #suspectActive = false;
+  /** The loss for which the suspects are repeated, until one of them is blamed. */
+  #unexplainedLoss: Loss | undefined;
   /**
    * Whether suspect runs execute with no other run in parallel, to isolate the one that crashes the
    * process.
    */
   #exclusive = false;
+  /** The results of the lost runs that are being replayed for their logs. */
+  readonly #lostRuns = new Map<OrderedRun, RunResult>();
   #startedMs = 0;
   #ended = false;
   #retryTimer: NodeJS.Timeout | undefined;
@@ -87,7 +91,13 @@ export class Runner {
 
   /** Ends the session. The results of runs in progress are ignored. */
   interrupt(): void {
+    for (const [run, withoutLog] of this.#lostRuns) this.#finish(run, withoutLog);
     this.#end("interrupted");
+  }
+
+  /** Set if the runs have ended before the suspects of a loss were repeated. */
+  get unexplainedLoss(): Loss | undefined {
+    return this.#unexplainedLoss;
   }
 
   #end(reason: EndReason): void {
@@ -107,11 +117,18 @@ export class Runner {
     return forMs !== undefined && performance.now() - this.#startedMs >= forMs;
   }
 
+  /** A loss is examined even after the deadline, unless that needs several runs in real time. */
+  get #hasTimeForSuspects(): boolean {
+    if (!this.#isPastDeadline) return true;
+    const isQuick = this.#options.options.clock !== "real" || this.#suspects.length === 1;
+    return isQuick && this.#unexplainedLoss !== undefined;
+  }
+
   #fill(): void {
     if (this.#ended) return;
     const { executor } = this.#options;
+    if (this.#hasTimeForSuspects && (!this.#exclusive || this.#active === 0)) this.#startSuspect();
     if (!this.#isPastDeadline) {
-      if (!this.#exclusive || this.#active === 0) this.#startSuspect();
       if (this.#suspects.length === 0 && !this.#suspectActive) this.#exclusive = false;
       while (!this.#exclusive && this.#active < executor.capacity) {
         if (!this.#mayStart()) break;
@@ -175,12 +192,16 @@ export class Runner {
     const onResults: OnResults = (results) => {
       for (const [position, result] of results) {
         waiting.delete(position);
-        this.#finish(runs[position]!, result);
+        this.#finish(runs[position]!, alone ? this.#afterSuspect(result) : result);
       }
     };
     const { executor, order } = this.#options;
     const signal = runs.length === 1 ? order.signalFor?.(runs[0]!) : undefined;
-    const batch = { ...this.#batch(jobs, runs, alone), ...(signal && { signal }) };
+    const batch = {
+      ...this.#batch(jobs, runs, alone),
+      reportsFailuresAtOnce: true,
+      ...(signal && { signal }),
+    };
     const end = await executor.run(batch, onResults);
     if (this.#ended) return;
     if (end.type === "lost") {
@@ -194,9 +215,22 @@ export class Runner {
       );
     if (end.type === "fault") throw Object.assign(new Error(), { stack: end.stack });
     if (signal?.aborted && waiting.delete(0)) order.ended!(runs[0]!, undefined);
+    // The last suspect has no result if its test has reached its limit of failures.
+    if (alone && this.#suspects.length === 0) this.#unexplainedLoss = undefined;
     // These runs were skipped because their test had reached its limit of failures. They are run
     // later if the test is below the limit after all.
     for (const position of waiting) this.#batches.requeue(runs[position]!);
+  }
+
+  /** Adds a warning to the result of the last suspect, if none of them has repeated the loss. */
+  #afterSuspect(result: RunResult): RunResult {
+    const loss = this.#unexplainedLoss;
+    if (loss === undefined || this.#suspects.length > 0) return result;
+    this.#unexplainedLoss = undefined;
+    const text =
+      `${describeLoss(loss)}, but not when its runs were repeated in another thread, so only ` +
+      "the repetitions count; if your code cannot have caused this, please report it";
+    return { ...result, facts: [...(result.facts ?? []), { kind: "warning", text }] };
   }
 
   #job({ test, iteration }: OrderedRun): Job {
@@ -222,17 +256,21 @@ export class Runner {
       this.#fail(new UserError(deletedDirectory, exitCodes.incomplete));
       return;
     }
-    const { save, onRun, isAccepted, options, tests, order } = this.#options;
     this.#batches.recordCost(run.test, result.realMs);
-    order.ended?.(run, result.realMs);
+    this.#options.order.ended?.(run, result.realMs);
     // An unreadable run is not counted. The executor's fact about it prevents a pass.
-    if (result.isUnreadable) return;
-    if (result.outcome !== "pass" && !isAccepted?.(run.test, result)) {
-      this.#failures[run.test]! += 1;
-      this.#dropIfAtMaxFailures(run.test);
-      if (options.bail) for (const test of tests.keys()) order.drop(test);
+    if (!result.isUnreadable) this.count(run.test, result);
+  }
+
+  /** Counts a result. It need not be from a batch, and may come before or after all of them. */
+  count(test: number, result: RunResult): void {
+    const { save, onRun, isAccepted, options, tests, order } = this.#options;
+    if (result.outcome !== "pass" && !isAccepted?.(test, result)) {
+      this.#failures[test]! += 1;
+      this.#dropIfAtMaxFailures(test);
+      if (options.bail) for (const each of tests.keys()) order.drop(each);
     }
-    onRun({ result, test: run.test, log: save?.(result, run.test) });
+    onRun({ result, test, log: save?.(result, test) });
   }
 
   #dropIfAtMaxFailures(test: number): void {
@@ -247,6 +285,7 @@ export class Runner {
       return;
     }
     if (loss.blame === "suspect") {
+      this.#unexplainedLoss = loss;
       if (loss.why === "memory" || loss.what === "process") this.#exclusive = true;
       for (const position of waiting) this.#suspects.push(runs[position]!);
       return;
@@ -262,6 +301,8 @@ export class Runner {
   async #finishLost(run: OrderedRun, loss: Loss): Promise<void> {
     const { timeoutMs, options } = this.#options;
     const job = this.#job(run);
+    this.#unexplainedLoss = undefined;
+    this.#lostRuns.set(run, lostResult(job, loss, timeoutMs));
     let repeated: RunResult | undefined;
     if (options.clock !== "real" && loss.event > 0 && hungInEvent(loss, timeoutMs)) {
       const settings = { stopAtEvent: loss.event, archive: true, checkDeterminism: false };
@@ -271,6 +312,7 @@ export class Runner {
           repeated = results[0]?.[1];
         });
     }
+    this.#lostRuns.delete(run);
     this.#finish(run, lostResult(job, loss, timeoutMs, repeated));
   }
 }

@@ -73,6 +73,15 @@ export function interruptedRuns(runs: readonly CurrentRun[]): readonly string[] 
   return runLines(long, "interrupted", "more runs", onNextLine);
 }
 
+/** Returns the runs that an interrupt ends. If one is long, it also finds out where they are. */
+export async function stoppedRuns(executor: Executor): Promise<readonly CurrentRun[]> {
+  // Omit the process id and log path, because an external run's process and log are gone by the
+  // time this is printed.
+  const runs = executor.currentRuns().map(({ job, runMs }) => ({ job, runMs }));
+  const hasLong = interruptedRuns(runs).length > 0;
+  return hasLong && executor.stopAndLocate ? executor.stopAndLocate() : runs;
+}
+
 const onNextLine = (where: string) => `\n${wrap(`  ${where}`, 100).join("\n")}`;
 
 /**

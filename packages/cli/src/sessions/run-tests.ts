@@ -9,9 +9,10 @@ import { dropUnrecordedRuns } from "../reports/resumed-json.ts";
 import { RunRecorder } from "../reports/run-recorder.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { KnownCauses } from "../results/accepted/known-causes.ts";
+import { causesOfRun } from "../results/cause-count.ts";
 import type { HistoryReport } from "../results/history/changes.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
-import type { EndReason } from "../results/run-result.ts";
+import { type EndReason, isTrialRun } from "../results/run-result.ts";
 import { hasFailed } from "../results/tally.ts";
 import {
   exitStatus,
@@ -21,11 +22,17 @@ import {
 } from "../running/conclusion.ts";
 import type { CurrentRun } from "../running/executor.ts";
 import { goalOf } from "../running/goal.ts";
+import { describeLoss } from "../running/lost-run.ts";
 import { dryRun, openRequest, openSession } from "../running/open-session.ts";
 import type { Investigations } from "../running/reduction.ts";
 import type { Session, SessionRequest } from "../running/request.ts";
 import { Runner } from "../running/runner.ts";
-import { interruptedRuns, watchSlowRuns, watchUnusualRuns } from "../running/slow-runs.ts";
+import {
+  interruptedRuns,
+  stoppedRuns,
+  watchSlowRuns,
+  watchUnusualRuns,
+} from "../running/slow-runs.ts";
 import type { Command, Suite } from "../running/suite.ts";
 import { openSuite, subjectFor } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -185,12 +192,8 @@ async function executeRuns(
   });
   let located: Promise<readonly CurrentRun[]> | undefined;
   interruption.onSignal(() => {
-    const { executor } = backend;
-    // Omit the process id and log path, because an external run's process and log are gone by the
-    // time this is printed.
-    const runs = executor.currentRuns().map(({ job, runMs }) => ({ job, runMs }));
-    const hasLong = interruptedRuns(runs).length > 0;
-    located ??= (hasLong && executor.stopAndLocate?.()) || Promise.resolve(runs);
+    countSeenFailures(command, runner);
+    located ??= stoppedRuns(backend.executor);
     runner.interrupt();
   });
   const slowMs = options.slow ?? (options.keepHung ? goal.timeoutMs : undefined);
@@ -199,16 +202,42 @@ async function executeRuns(
     slowMs === undefined
       ? watchUnusualRuns(backend.executor, (test) => longRunLimit(tally, test), notify)
       : watchSlowRuns(backend.executor, slowMs, output.notify);
+  // Otherwise failed trial runs are counted last, so that the tests can find their causes first.
+  if (options.bail || options.loop) countSeenFailures(command, runner);
   const reason = await runner
     .run()
-    .catch((error: unknown) => reportPartialResults(error, command))
+    .catch((error: unknown) => {
+      countSeenFailures(command, runner);
+      return reportPartialResults(error, command);
+    })
     .finally(() => {
       clearInterval(slowRunTimer);
       reporting.stopProgress();
     });
   for (const line of interruptedRuns((await located) ?? [])) output.notify(line);
+  countSeenFailures(command, runner);
+  const loss = runner.unexplainedLoss;
+  if (loss !== undefined)
+    session.warn(`${describeLoss(loss)}, and its runs were not all repeated`, "omission");
   printWarnings();
   return reason;
+}
+
+/**
+ * Counts the failures that no batch has reported. Trial runs that pass are not counted, so one that
+ * fails would distort the rate of a cause that its test has already. It is then left out.
+ */
+function countSeenFailures({ session, backend, tally, known }: Command, runner: Runner): void {
+  backend.executor.takeFailures?.((result) => {
+    const test = session.tests.findIndex(({ name }) => name === result.job.test);
+    // --watch may repeat only some of the selected tests.
+    if (test === -1) return;
+    const causes = causesOfRun(known.groupByPattern(test, result));
+    const isNew = causes.some(({ cause }) => !tally.tests[test]!.causes.has(cause));
+    const { trialAcceptance } = session;
+    const isIgnored = trialAcceptance && known.isAcceptedForAnyTest(trialAcceptance, test, result);
+    if (!isTrialRun(result) || (isNew && !isIgnored)) runner.count(test, result);
+  });
 }
 
 /**

@@ -5,7 +5,14 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { unmetRequirements } from "../../src/running/conclusion.ts";
-import { newDirectory, runLines, skipAhead, start, withDeadlineWhen } from "../support/command.ts";
+import {
+  newDirectory,
+  runLines,
+  skipAhead,
+  start,
+  until,
+  withDeadlineWhen,
+} from "../support/command.ts";
 import { nodeScript } from "../support/portable.ts";
 import { project } from "../support/project.ts";
 import { finished, someTests } from "../support/tests.ts";
@@ -85,6 +92,16 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
         if time.Since(start) > 100*time.Millisecond { close(c) }
         c <- 1
       }
+      func isFast() bool {
+        start := time.Now()
+        for i := 0; i < 100000; i++ { time.Now() }
+        return time.Since(start) < 100*time.Millisecond
+      }
+      func TestStuckIfFast(t *testing.T) { if isFast() { TestEndless(t) }; t.Fatal("wrong") }
+      func TestRareIfFast(t *testing.T) {
+        if !isFast() { t.Fatal("too slow") }
+        if os.Getenv("RAFT_STRESS_SEED") != "0000000000000001" { t.Fatal("another bug") }
+      }
       func mark() { go os.WriteFile(os.Getenv("MARK"), nil, 0o666) }`,
   });
   const run = (...args: string[]) => start(["--go", ".", ...args], { cwd });
@@ -103,6 +120,34 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
     const { stdout, exitCode } = await runUntilEndless("TestGoesOn", "--explain-budget", "0");
     expect(stdout).toContain("work_test.go:11: the test fails here, and goes on until --for ends");
     expect(exitCode).toBe(1);
+  });
+
+  it("that is being tried on other machines when --for ends is counted", async () => {
+    const { stdout, exitCode } = await runUntilEndless("TestStuckIfFast", "-n", "1");
+    expect(stdout).toMatch(/Not examined, because the command ended.*0 passed, 1 failed/s);
+    expect(exitCode).toBe(1);
+  });
+
+  it.runIf(has("linux", "go"))(
+    "that is being tried on other machines at Ctrl-C is counted",
+    async () => {
+      const logs = newDirectory();
+      const MARK = join(newDirectory(), "mark");
+      const args = ["--go", ".", "TestStuckIfFast", "-n", "1", "-o", logs];
+      const command = start(args, { cwd, env: { MARK } });
+      await until(() => existsSync(MARK));
+      command.kill("SIGINT");
+      const { stdout } = await command;
+      expect(stdout).toMatch(/Not examined, because the command ended.*0 passed, 1 failed/s);
+      expect(readFileSync(join(logs, "TestStuckIfFast_0.log"), "utf8")).toContain("wrong");
+    },
+  );
+
+  it("that fails otherwise in a trial run on the faster machine is counted", async () => {
+    const { stdout } = await run("TestRareIfFast", "-n", "1", "--seed", "1", "--json", "-");
+    const runs = runLines(stdout);
+    expect(runs).toMatchObject([{ outcome: "fail", iteration: -1 }, { outcome: "pass" }]);
+    expect((await start(["replay", runs[0]!.log!], { cwd })).stdout).toContain("another bug");
   });
 
   it("whose input comes from the clock gets no second chance on the faster machine", async () => {

@@ -4,7 +4,8 @@ import { caseInfo, caseRun, failedParts, flakyCases, fullName } from "../cases.t
 import { type CauseCount, causesOfRun, otherCauses } from "../cause-count.ts";
 import type { RunResult } from "../run-result.ts";
 import { rowOf, rowsOf, type TestTally } from "../tally.ts";
-import type { FailureAcceptance } from "./acceptance.ts";
+import { FailureAcceptance } from "./acceptance.ts";
+import { testNameOf } from "./matching.ts";
 
 type CodeOf = (test: TestInfo, location: string) => CauseCount["code"];
 type Identity = Pick<CauseCount, "cause" | "id">;
@@ -96,6 +97,20 @@ export class KnownCauses {
   /** Reports whether all failures of a failed run are accepted. */
   isAccepted(index: number, result: RunResult): boolean {
     return this.unaccepted(index, result).length === 0;
+  }
+
+  /** Like `isAccepted`, with other entries, and whichever test of the package they name. */
+  isAcceptedForAnyTest(
+    { file, entries }: FailureAcceptance,
+    index: number,
+    result: RunResult,
+  ): boolean {
+    const test = testNameOf(this.#tests[index]!);
+    const renamed = new FailureAcceptance(
+      file,
+      entries.map((entry) => ({ ...entry, test })),
+    );
+    return new KnownCauses(this.#tests, renamed, this.#codeOf).isAccepted(index, result);
   }
 
   /** Reports whether to keep the log of a run that `tally` has not counted yet. */

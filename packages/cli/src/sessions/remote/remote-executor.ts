@@ -343,6 +343,10 @@ export class RemoteExecutor implements Executor {
     return [...this.#options.local.currentRuns(), ...this.#workers.currentRuns()];
   }
 
+  /** Workers repeat the trial runs, but only those of this machine are counted. */
+  readonly takeFailures: Required<Executor>["takeFailures"] = (onResult) =>
+    this.#options.local.takeFailures?.(onResult);
+
   async abandonRuns(): Promise<void> {
     await this.#options.local.abandonRuns?.();
   }

@@ -4,7 +4,7 @@ import { isExternal, type Options } from "../../options/table.ts";
 import type { CommandFact } from "../../results/facts.ts";
 import type { LogHeader, LogOrigin } from "../../results/log-file.ts";
 import type { QualificationKind } from "../../results/qualification.ts";
-import type { RunResult } from "../../results/run-result.ts";
+import { isTrialRun, type RunResult } from "../../results/run-result.ts";
 import { pluralise } from "../../terminal/text.ts";
 import { compareWithLog, reasonsToDiffer, sameCauses } from "./comparison.ts";
 
@@ -55,6 +55,7 @@ export class KeptRuns {
   }
 
   add(result: RunResult): void {
+    if (isTrialRun(result)) return;
     const lines = sameCauses(this.#header, result).map(linesIn);
     if (result.isSkipped) this.#counts.skipped++;
     else if (result.outcome === "pass") this.#counts.passed++;

@@ -101,11 +101,19 @@ export class ExplainedRuns {
   ): Promise<JudgedRun | undefined> {
     // To explain a long run takes many times as long as the run.
     const explained = earlier?.failure?.explanation && earlier.failure;
-    const judged = await this.#runs.runWithRetryIfOverloaded(job, {
-      ...options,
-      isRecorded: !isRace && !explained,
-      isTraced: !isRace,
-    });
+    const isCounted = ({ failure, events }: RunResult) =>
+      earlier !== undefined &&
+      events === earlier.length &&
+      failure?.cause === earlier.failure?.cause;
+    const judged = await this.#runs.runWithRetryIfOverloaded(
+      job,
+      {
+        ...options,
+        isRecorded: !isRace && !explained,
+        isTraced: !isRace,
+      },
+      { isCounted },
+    );
     if (hasNoVerdict(judged)) return void discard(judged);
     const { outcome, events } = judged.result;
     if (explained && (outcome !== earlier.outcome || events !== earlier.length)) {

@@ -15,12 +15,14 @@ import {
 } from "../../running/executor.ts";
 import { checkSpace } from "../../running/run-directory.ts";
 import { setLongTimeout } from "../../running/timer.ts";
+import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
 import { ExplainedRuns } from "./explained-runs.ts";
 import { Hangs, isHang } from "./hangs.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
 import { busyLoopFacts } from "./run-facts.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
 import type { RunTrial, Trial } from "./shrinking/trials.ts";
+import type { TrialFailures } from "./trial-failures.ts";
 import {
   discard,
   hasNoVerdict,
@@ -29,6 +31,7 @@ import {
   timeoutOf,
   VirtualRuns,
   type VirtualRunsDependencies,
+  withUnexaminedSpeed,
 } from "./virtual-runs.ts";
 
 /** A run that --for stops after less CPU time than this is never reported as endless. */
@@ -36,6 +39,7 @@ const minEndlessCpuMs = 5000;
 
 export interface VirtualExecutorDependencies extends VirtualRunsDependencies {
   readonly realTime: RealTimeTests;
+  readonly trialFailures: TrialFailures;
 }
 
 type OnResult = (result: RunResult) => void;
@@ -53,10 +57,10 @@ export class VirtualExecutor implements Executor {
   readonly #dependencies: VirtualExecutorDependencies;
   readonly #explained: ExplainedRuns;
   readonly #active = new Map<Job, number>();
-  /** The active runs that are being repeated or explained, with their first execution. */
-  readonly #ended = new Map<Job, { readonly judged: JudgedRun; readonly onResult: OnResult }>();
-  /** The active runs whose first execution has failed. */
-  readonly #failed = new Set<Job>();
+  /** The active runs that are being repeated or explained. */
+  readonly #ended = new Set<Job>();
+  /** The failed runs that have not been reported, as they count if the command ends now. */
+  readonly #failed = new Map<Job, JudgedRun>();
   /** The runs stopped by an interrupt, each with the callback that receives its source location. */
   readonly #locating = new Map<Job, (where: string) => void>();
   /** The keys of the warnings for which a log has been saved. */
@@ -68,7 +72,10 @@ export class VirtualExecutor implements Executor {
     const { runner, options } = dependencies;
     this.#dependencies = dependencies;
     this.capacity = options.workers;
-    this.runs = new VirtualRuns(dependencies);
+    this.runs = new VirtualRuns({
+      ...dependencies,
+      onTrialFailure: (...trial) => dependencies.trialFailures.add(...trial),
+    });
     this.#explained = new ExplainedRuns(this.runs, options);
     if (options.for !== undefined)
       this.#cancelStop = setLongTimeout(options.for + graceMs, () => runner.stopLate());
@@ -91,38 +98,63 @@ export class VirtualExecutor implements Executor {
   }
 
   /** Returns false if the test needs real time. */
-  async #runJob(job: Job, onResult: OnResult, signal?: AbortSignal): Promise<boolean> {
+  async #runJob(job: Job, report: OnResult, signal?: AbortSignal): Promise<boolean> {
     this.#active.set(job, performance.now());
     let judged: JudgedRun | undefined;
+    const setFailed = (failed: JudgedRun | undefined) => {
+      if (failed !== undefined && this.#active.has(job)) this.#failed.set(job, failed);
+      else this.#failed.delete(job);
+    };
+    const onResult: OnResult = (result) => {
+      this.#failed.delete(job);
+      report(result);
+    };
     try {
-      judged = await this.runs.runWithRetryIfOverloaded(job, { signal }, ({ result }) => {
-        if (result.failure !== undefined) this.#failed.add(job);
-      });
+      judged = await this.runs.runWithRetryIfOverloaded(
+        job,
+        {},
+        {
+          postponeSignal: signal,
+          onUndecided: (first) => setFailed(first && withUnexaminedSpeed(first)),
+        },
+      );
+      // `takeFailures` has reported it.
+      if (!this.#active.has(job)) return true;
+      const hasVerdict =
+        !hasNoVerdict(judged) && !this.#isUnfinished(judged) && !isInterrupted(judged);
+      // A run that has failed on a full disk is not counted.
+      if (hasVerdict && judged.run.exitCode !== 0) checkSpace(this.#dependencies.scratch);
+      setFailed(hasVerdict && judged.result.failure ? judged : undefined);
       this.#dependencies.pending.push(...busyLoopFacts(job.test, judged.run));
       const { whyRealTime, failedBeforeStop = false } = judged.run;
       const reportPosition = this.#locating.get(job);
       reportPosition?.(describeStopPosition(job.test, judged.run));
       if (reportPosition !== undefined) return true;
-      this.#ended.set(job, { judged, onResult });
+      this.#ended.add(job);
       if (whyRealTime !== undefined) this.#dependencies.realTime.add(job.test, whyRealTime);
       if (!hasNoVerdict(judged)) await this.#finish(judged, onResult);
       else if (judged.run.stopped === "unreadable")
         this.runs.withFiles(judged, { ...judged.result, isUnreadable: true }, onResult);
       return whyRealTime === undefined || failedBeforeStop;
     } finally {
-      if (judged) discard(judged);
+      if (judged && !this.#failed.has(job)) discard(judged);
       this.#active.delete(job);
       this.#ended.delete(job);
-      this.#failed.delete(job);
     }
+  }
+
+  #isUnfinished(judged: JudgedRun): boolean {
+    const { stopped, failedBeforeStop } = judged.run;
+    if (stopped !== "late" || failedBeforeStop) return false;
+    const { test } = judged.result.job;
+    return isUnfinished(test, outputOf(judged), this.#explained.passed.longestMs(test));
   }
 
   async #finish(judged: JudgedRun, onResult: OnResult): Promise<void> {
     const { checkDeterminism, archive } = this.#dependencies.options;
     const { run, result } = judged;
     const { test } = result.job;
-    const longestMs = this.#explained.passed.longestMs(test);
-    if (run.stopped === "late" && isUnfinished(test, outputOf(judged), longestMs)) {
+    if (this.#isUnfinished(judged)) {
       const text = `${describeProgress(test, run, result.realMs)} (seed ${result.job.seed})`;
       this.#dependencies.pending.push({ kind: "stopped", test, key: "", text });
       const key = `${result.job.iteration}`;
@@ -130,12 +162,11 @@ export class VirtualExecutor implements Executor {
         this.#dependencies.pending.push({ kind: "unfinished", test, key, text, rank: -run.cpuMs });
       return;
     }
-    if (run.exitCode !== 0) checkSpace(this.#dependencies.scratch);
-    else this.#explained.passed.add(result.job, run);
+    if (run.exitCode === 0) this.#explained.passed.add(result.job, run);
     this.hangsOf(test).add(result);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#explained.check(judged) : result;
-    if (checked === undefined) return;
+    if (checked === undefined || !this.#active.has(result.job)) return;
     const warnings = this.#logged.size;
     for (const { needsReplay, text, key = text } of checked.facts ?? [])
       if (needsReplay) this.#logged.add(key);
@@ -195,13 +226,18 @@ export class VirtualExecutor implements Executor {
     return [...virtual, ...this.#dependencies.realTime.currentRuns()];
   }
 
-  stopAndLocate(): Promise<readonly CurrentRun[]> {
+  takeFailures(onResult: OnResult): void {
     // A failure counts without its explanation, which a replay of its log gives.
-    for (const [job, { judged, onResult }] of this.#ended) {
-      if (judged.result.failure === undefined) continue;
+    const failed = [...this.#failed.values(), ...this.#dependencies.trialFailures.take()];
+    for (const job of this.#failed.keys()) this.#active.delete(job);
+    this.#failed.clear();
+    for (const judged of failed) {
       this.runs.withFiles(judged, judged.result, onResult);
-      this.#active.delete(job);
+      discard(judged);
     }
+  }
+
+  stopAndLocate(): Promise<readonly CurrentRun[]> {
     const located = this.currentRuns().map(async (run) => {
       if (!this.#active.has(run.job)) return { job: run.job, runMs: run.runMs };
       if (this.#ended.has(run.job)) return run;
@@ -227,6 +263,11 @@ export class VirtualExecutor implements Executor {
     const { runner, realTime } = this.#dependencies;
     await Promise.all([runner.close(), realTime.close()]);
   }
+}
+
+/** Reports whether the command's signal has ended a run that had not failed until then. */
+function isInterrupted({ run: { stopped, signal, failedBeforeStop } }: JudgedRun): boolean {
+  return isEndingAfterSignal() && (stopped ?? signal) !== undefined && !failedBeforeStop;
 }
 
 function trialOf({ run, result: { failure } }: JudgedRun): Trial {

@@ -5,6 +5,7 @@ import {
   type GoJob,
   type GoRun,
   type GoRunner,
+  type Variation,
   wholeOutput,
   whyNotCompiled,
 } from "@raft-stress/go";
@@ -46,7 +47,21 @@ export interface VirtualRunsDependencies {
   readonly loggedHash?: string | undefined;
   /** The facts that `takeFacts` will return. The runner adds to them too. */
   readonly pending: CommandFact[];
+  /** Takes over a trial run whose failure the speed of the machine does not explain. */
+  readonly onTrialFailure?: (judged: JudgedRun, variation: Variation) => void;
 }
+
+interface RetryOptions {
+  /** Reports whether the first run has been counted before, and so must not be replaced. */
+  isCounted?(first: RunResult): boolean;
+  /** Called with a failed run before other machines are tried, and without one if they excuse it. */
+  onUndecided?(first: JudgedRun | undefined): void;
+  /** Cancels only the first run, because a failure must not be postponed. */
+  readonly postponeSignal?: AbortSignal | undefined;
+}
+
+/** Whether the speed of the machine explains a failure. */
+type SpeedFinding = "dueToSpeed" | "unrelated" | "stopped";
 
 /**
  * If computation took less virtual time than this, the machine's speed cannot have failed the test.
@@ -73,11 +88,14 @@ export class VirtualRuns {
   readonly #options: Options;
   readonly #cluster: ClusterRuns | undefined;
   readonly #pending: CommandFact[];
-  readonly #dueToSpeed = new Map<string, boolean>();
+  readonly #speedFindings = new Map<string, SpeedFinding>();
+  readonly #onTrialFailure;
   readonly #loggedHash: string | undefined;
   #lastNumber = 0;
 
-  constructor({ runner, scratch, options, cluster, pending, loggedHash }: VirtualRunsDependencies) {
+  constructor(dependencies: VirtualRunsDependencies) {
+    const { runner, scratch, options, cluster, pending, loggedHash } = dependencies;
+    this.#onTrialFailure = dependencies.onTrialFailure ?? discard;
     this.#loggedHash = loggedHash;
     this.#pending = pending;
     this.#cluster = cluster;
@@ -148,19 +166,23 @@ export class VirtualRuns {
   async runWithRetryIfOverloaded(
     job: Job,
     options: RunOptions,
-    onFirstRun?: (first: JudgedRun) => void,
+    { isCounted, onUndecided, postponeSignal }: RetryOptions = {},
   ): Promise<JudgedRun> {
-    const first = await this.runOnce(job, options);
-    onFirstRun?.(first);
+    const first = await this.runOnce(job, { signal: postponeSignal, ...options });
     const { run, result } = first;
     const { failure } = result;
-    // The command that wrote the log has already ruled out the speed of the machine.
+    if (isCounted?.(result)) return first;
+    // The command that wrote the log has counted this run.
     if (run.traceHash !== undefined && run.traceHash === this.#loggedHash) return first;
     const wasCpuBound = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= minWorkMs;
     // A panic, a deadlock, a race or a violation is a bug on a machine of any speed.
     if (!wasCpuBound || (failure?.kind !== "failed" && failure?.kind !== "timeout")) return first;
     if (hasOtherFailure(run.verdict, outputOf(first))) return first;
-    if (!(await this.#isDueToSpeed(job, options, failure))) return first;
+    onUndecided?.(first);
+    const finding = await this.#examineSpeed(job, options, failure);
+    if (finding === "stopped") return withUnexaminedSpeed(first);
+    if (finding === "unrelated") return first;
+    onUndecided?.(undefined);
     const fast = await this.runOnce(job, { ...options, machine: "fast" });
     const isFastRunKept = fast.result.failure?.cause !== failure.cause;
     if (isFastRunKept) this.#pending.push(replacedFact(job, failure));
@@ -173,32 +195,36 @@ export class VirtualRuns {
    * by luck. So other seeds must all fail on the slow machine, and none on the fast one. The seeds
    * are the same for each run of a test, so that shards and workers agree.
    */
-  async #isDueToSpeed(
+  async #examineSpeed(
     job: Job,
     options: RunOptions,
     { cause, kind }: RunFailure,
-  ): Promise<boolean> {
+  ): Promise<SpeedFinding> {
     const base = { plan: this.planOf(job), ...options.variation };
     const variation = { ...base, schedules: "in-turn", slowLines: undefined };
     const key = JSON.stringify([job.test, cause, variation]);
-    const known = this.#dueToSpeed.get(key);
+    const known = this.#speedFindings.get(key);
     if (known !== undefined) return known;
     const { signal, skippedInvariants } = options;
     for (const [i, machine] of (kind === "timeout" ? timeoutMachines : failureMachines).entries()) {
       const seed = formatSeed(runSeed(parseSeed("1")!, job.test, i + 1));
       const trial = { signal, skippedInvariants, variation, machine, isTrial: true };
-      const { run, result } = await this.runAndDiscard({ ...job, seed }, trial, (each) => each);
-      // If this run was stopped, the run on the fast machine will be stopped too.
-      if (run.stopped === "closed" || run.stopped === "late") return true;
+      const judged = await this.runOnce({ ...job, seed }, trial);
+      const { failure } = judged.result;
+      const isStopped = judged.run.stopped === "closed" || judged.run.stopped === "late";
       // A timeout counts as the same failure, because a run may reach the time limit at any line,
       // even before the test's own deadline.
-      const fails = result.failure?.cause === cause || result.failure?.kind === "timeout";
+      const fails = failure?.cause === cause || failure?.kind === "timeout";
+      const isOtherBug = failure !== undefined && !fails && machine === "fast" && !isStopped;
+      if (isOtherBug) this.#onTrialFailure(judged, variation);
+      else discard(judged);
+      if (isStopped) return "stopped";
       if (fails === (machine !== "fast")) continue;
-      this.#dueToSpeed.set(key, false);
-      return false;
+      this.#speedFindings.set(key, "unrelated");
+      return "unrelated";
     }
-    this.#dueToSpeed.set(key, true);
-    return true;
+    this.#speedFindings.set(key, "dueToSpeed");
+    return "dueToSpeed";
   }
 
   #resultOf(job: Job, run: GoRun, realMs: number): RunResult {
@@ -280,6 +306,16 @@ function refuseHooks(error: unknown): never {
 function replacedFact({ test }: Job, { cause }: RunFailure): CommandFact {
   const text = `Before it was repeated on the faster machine, ${test} failed with: ${cause}`;
   return { kind: "note", qualifies: "excusedRuns", test, text };
+}
+
+/** Notes that a failure counts although the trial runs on other machines have not finished. */
+export function withUnexaminedSpeed(judged: JudgedRun): JudgedRun {
+  const { job, facts = [] } = judged.result;
+  const text =
+    `Not examined, because the command ended: whether ${job.test} failed only because the ` +
+    `simulated machine is slow; run it again with --seed ${job.seed} -n 1`;
+  const fact = { kind: "note", qualifies: "limits", text } as const;
+  return { ...judged, result: { ...judged.result, facts: [...facts, fact] } };
 }
 
 /** The run has no result, so the command must not pass. */

@@ -17,7 +17,7 @@ import { formatDuration } from "../../options/durations.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import type { Options } from "../../options/table.ts";
+import { type Options, variationOf } from "../../options/table.ts";
 import type { CommandFact } from "../../results/facts.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
@@ -35,6 +35,7 @@ import type { GoRuns, GoSuite } from "./record-timeline.ts";
 import { PageRecorder } from "./recording/page-recorder.ts";
 import { busyLoopLine } from "./run-facts.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
+import { TrialFailures } from "./trial-failures.ts";
 import { VirtualExecutor, type VirtualExecutorDependencies } from "./virtual-executor.ts";
 import { VirtualRuns } from "./virtual-runs.ts";
 
@@ -139,9 +140,14 @@ export async function openVirtual(
     // Build tags may have excluded the file from the binary.
     const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
     const origin = originOf(options, tested.go, tests);
-    const saveTrial = trialSaver(opened, tested.go, origin);
-    const cluster =
-      file && isBuilt ? new ClusterRuns(file, runner, scratch, opened, saveTrial) : undefined;
+    const trialFailures = new TrialFailures(origin, opened.isQuestion ? () => {} : announce);
+    const trials = {
+      runner,
+      runs: new VirtualRuns({ runner, scratch, options, cluster: undefined, pending }),
+      failures: trialFailures,
+      save: trialSaver(opened, tested.go, origin),
+    };
+    const cluster = file && isBuilt ? new ClusterRuns({ ...trials, file }, opened) : undefined;
     const { missingTests = new Map<string, string>(), addedTests = [] } = tests.differences ?? {};
     const names = [
       ...new Set([
@@ -175,7 +181,21 @@ export async function openVirtual(
       goRuns,
       planOf,
       codeBlocks: tests.coverage?.blocks,
-      select: () => selectWithPlans(opened, tested, names, tests, cluster),
+      async select() {
+        const selected = await selectWithPlans(opened, tested, names, tests, cluster);
+        // These runs had a short time limit and no invariants, so they are repeated as a replay
+        // would be. A test that is not selected may be for a part of the lab that is not written.
+        for (const { test, seed, variation: own } of recognised.failedJobs.splice(0)) {
+          if (opened.isQuestion || !selected.some(({ name }) => name === test)) continue;
+          const variation = variationOf(own ?? {});
+          const job = { test, seed, iteration: 0 };
+          trialFailures.add(
+            await trials.runs.runWithRetryIfOverloaded(job, { variation }),
+            variation,
+          );
+        }
+        return selected;
+      },
       async start(...started) {
         realTime = new RealTimeTests(async (why) => {
           opened.output.notify(`raft-stress: compiling again for real time, because ${why} ...`);
@@ -186,7 +206,8 @@ export async function openVirtual(
           realTime.add(test, `is in ${name}, which is not compiled for WebAssembly`);
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
-        return backend(session, tested, goRuns, { runner, realTime, scratch, pending, cluster });
+        const parts = { runner, realTime, scratch, pending, cluster, trialFailures };
+        return backend(session, tested, goRuns, parts);
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);

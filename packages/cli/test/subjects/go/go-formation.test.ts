@@ -24,7 +24,11 @@ const files = {
   "cluster_test.go": clusterFile,
   "main.go": read("main.go").replace("func (s *Server) lead() {", "$& inherit(len(s.Log))"),
   "inherit.go": `package main
+import "os"
 func inherit(entries int) {
+	if has("first-seed-panics") && os.Getenv("RAFT_STRESS_SEED") == "1111111111111111" {
+		panic("a rare bug")
+	}
 	if entries > 3 && has("heir-panics") { panic("a bad inheritance") }
 	for entries > 3 && has("heir-spins") { select { case <-closed: case <-never: } }
 }
@@ -54,9 +58,26 @@ describe.runIf(has("go"))("real servers", () => {
 
   it("get their tests if they fail after a fault of the trial", async () => {
     const { exitCode, stdout, stderr } = await run("wait:1", { FAULT: "heir-panics" });
-    expect(stderr).toMatch(/a trial run failed after it had isolated S\d/);
+    expect(stderr).toMatch(/a trial run failed: .*a bad inheritance/);
     expect(stdout).toContain("a bad inheritance");
     expect(exitCode).toBe(1);
+  });
+
+  it("fail for a trial run alone, which can be replayed, resumed and accepted", async () => {
+    const [logs, accepted] = [newDirectory(), join(newDirectory(), "accepted.json")];
+    const env = { FAULT: "first-seed-panics" };
+    const first = await run("wait:1", env, "-o", logs);
+    expect(first.stdout, first.stderr).toMatch(/a rare bug.*1 passed, 1 failed/s);
+    expect(first.exitCode).toBe(1);
+    const replayed = await start(["replay", join(logs, "TestClusterWeather_1.log")], { cwd, env });
+    expect(replayed.stdout).toMatch(/same run.*a rare bug.*0 passed, 1 failed/s);
+    expect((await run("wait:1", env, "--resume", logs)).stdout).toContain("1 passed, 1 failed");
+    await start(["accept", logs, "--accepted", accepted], { cwd });
+    const last = await run("wait:1", env, "--accepted", accepted);
+    expect(last.exitCode, last.stdout + last.stderr).toBe(0);
+    const args = ["--go", ".", "TestClusterWeather", "-n", "2", "--accepted", accepted];
+    const generated = await start(args, { cwd, env });
+    expect(generated.exitCode, generated.stdout + generated.stderr).toBe(0);
   });
 
   it("share their trial runs among the logs of replay DIR", async () => {
@@ -67,15 +88,17 @@ describe.runIf(has("go"))("real servers", () => {
       await run(plan, env, "-o", output);
       logs.push(join(output, "TestClusterWeather_0.log"));
     }
-    const { stdout, stderr } = await start(["replay", ...logs, "-n", "1"], { env });
-    // Each log has two rows. Its ordinary runs need another trial, which includes the workloads.
-    expect(stderr.match(/a trial run failed after/g), stderr).toHaveLength(2);
+    const args = ["replay", ...logs, "-n", "1"];
+    const { stdout } = await start(args, { env });
     expect(stdout.replaceAll(/\s+/g, " ").match(/gives the same run/g), stdout).toHaveLength(2);
+    // Each log has two rows. Its ordinary runs need another trial, which includes the workloads.
+    const json = await start([...args, "--json", "-"], { env: { FAULT: "first-seed-panics" } });
+    expect(json.stdout.match(/"type":"run".*--plan trial/g), json.stdout).toHaveLength(2);
   });
 
   it("are told where they spin while the run goes on", async () => {
     const command = run("wait:1", { FAULT: "heir-spins" });
-    await printed(command, /busy in the loop at inherit.go:4/);
+    await printed(command, /busy in the loop at inherit.go:8/);
     command.kill("SIGINT");
     await command;
   });

@@ -102,6 +102,13 @@ describe.runIf(has("linux", "go"))("real servers", () => {
     expect(exitCode).toBe(0);
   });
 
+  it("fail the trial of that restart if they have disks", async () => {
+    const { text, exitCode } = await run(["TestClusterSlowLinks", "--bail"], "never-loads");
+    expect(text).not.toContain("no plan ends with a restart");
+    expect(text).toMatch(/this failure is from a trial run.* 0 passed, 1 failed/);
+    expect(exitCode).toBe(1);
+  });
+
   it("block a writer once the buffer of the plan is full", async () => {
     expect((await runPlan("buffers:64 kill:F", "floods")).log()).toContain("wrote 65536 bytes");
     expect((await runPlan("kill:F", "floods")).log()).toContain("wrote 2500000 bytes");

@@ -22,7 +22,7 @@ const faults: readonly Change[] = [
 
 const added = `package raft
 
-import ("os"; "testing")
+import ("os"; "strings"; "testing")
 
 func TestStateAfterKill(t *testing.T) {
 	c := makeCluster(t, 3, true, false)
@@ -33,7 +33,14 @@ func TestStateAfterKill(t *testing.T) {
 
 func giveUp() { println("lock taken twice"); os.Exit(2) }
 
-func init() { bug = os.Getenv("BUG") }
+func init() {
+	bug = os.Getenv("BUG")
+	name, mark, isOnce := strings.Cut(bug, " once ")
+	if isOnce && os.Args[1] != "-test.list" && os.Mkdir(mark, 0o700) == nil { bug = name }
+	if bug == "exits-in-trial" && os.Getenv("RAFT_STRESS_SEED") == "0000000000000001" {
+		bug = "exits"
+	}
+}
 `;
 
 /** Returns a function that runs the command on the example with changes in its package raft. */
@@ -41,7 +48,7 @@ function labWith(style: readonly Change[]) {
   let cwd: string | undefined;
   return async (bug: string, ...args: readonly string[]) => {
     cwd ??= writeLab([...faults, ...style, ["type role int", "$&; var bug string"]]);
-    const all = ["--go", "raft", ...args, "--seed", "1"];
+    const all = ["--go", "raft", "--seed", "1", ...args];
     const { stdout, stderr, exitCode } = await start(all, {
       cwd,
       env: { BUG: bug },
@@ -161,6 +168,19 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
     ]);
     expect(text).toMatch(/15 invariants checked(?!,)/);
     expect(exitCode).toBe(0);
+  });
+
+  it("fails for a run that confirms those fields, if its test is selected", async () => {
+    const runOnce = (test: string) => renamed("exits-in-trial", test, "-n", "1", "--seed", "2");
+    expect((await runOnce("TestBasicAgree2B")).text).toMatch(/trial run.*1 passed, 1 failed/);
+    expect((await runOnce("TestInitialElection2A")).exitCode).toBe(0);
+  });
+
+  it("counts a violation that the rerun for its stack does not repeat", async () => {
+    const bug = `own-command once ${join(newDirectory(), "mark")}`;
+    const { text, exitCode } = await restyled(bug, "TestBasicAgree2B", "-n", "1");
+    expect(text).toContain("is violated");
+    expect(exitCode).toBe(1);
   });
 
   it("is found at fault through those fields", async () => {

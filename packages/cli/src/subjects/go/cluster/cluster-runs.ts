@@ -11,8 +11,8 @@ import type { TestInfo } from "../../../jobs/select.ts";
 import type { QualificationKind } from "../../../results/qualification.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { OpenRequest } from "../../../running/request.ts";
-import type { Scratch } from "../../../running/run-directory.ts";
 import { coveredFacts, faultFacts } from "./covered-facts.ts";
+import { restartWarning } from "./restart-trial.ts";
 import {
   checkClusterPlan,
   checkWorkloads,
@@ -20,8 +20,7 @@ import {
   runnableClusterTests,
 } from "./select-cluster.ts";
 import { sharedTrial } from "./shared-trials.ts";
-import { type ClusterTrial, refuseRealTime, restartWarning, runClusterTrial } from "./trial.ts";
-import type { SaveTrial } from "./trial-log.ts";
+import { type ClusterTrial, refuseRealTime, runClusterTrial, type TrialContext } from "./trial.ts";
 
 /** State that all runs of real servers share: the fault-free trial and the log comparison. */
 export class ClusterRuns {
@@ -35,13 +34,8 @@ export class ClusterRuns {
   #hasOwnTrial = false;
   readonly #logComparison = new LogComparison();
 
-  constructor(
-    file: ClusterFile,
-    runner: GoRunner,
-    scratch: Scratch,
-    opened: OpenRequest,
-    save: SaveTrial,
-  ) {
+  constructor(trials: Omit<TrialContext, "test">, opened: OpenRequest) {
+    const { file, runner } = trials;
     const { options } = opened;
     this.#file = file;
     this.#runner = runner;
@@ -51,15 +45,14 @@ export class ClusterRuns {
       const chosen = chosenWorkloads(options);
       const trial = await sharedTrial(opened, file.path, () => {
         this.#hasOwnTrial = true;
-        return runClusterTrial(file, runner, scratch, { test, workloads: chosen }, save);
+        return runClusterTrial({ ...trials, test }, chosen);
       });
       if (options.workloads !== undefined) checkWorkloads(options.workloads, file, trial.system);
       const workloads = trial.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
       const system = { ...trial.system, workloads: workloads ?? [] };
       runner.learn({ ...trial, system });
       if (options.plan !== undefined) return trial;
-      const hasOwnRaft = trial.stateReading !== undefined;
-      const warning = await restartWarning(runner, scratch, { ...system, test, hasOwnRaft }, save);
+      const warning = await restartWarning({ ...trials, test }, system.servers);
       if (warning === undefined) return trial;
       runner.learn({ ...trial, system: { ...system, failsRestart: true } });
       return { ...trial, warnings: [...trial.warnings, { text: warning, kind: "checksOff" }] };

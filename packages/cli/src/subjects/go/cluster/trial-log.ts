@@ -1,4 +1,4 @@
-// Saves the log of a failed trial run, which happens before the command has a session.
+// Saves the log of a failed trial run that is not counted, before the command has a session.
 import { commandForLog, replayCommandFor } from "../../../options/invocation.ts";
 import { formatLogHeader, type LogOrigin } from "../../../results/log-file.ts";
 import { directoryNameFor, LogStore } from "../../../results/log-store.ts";

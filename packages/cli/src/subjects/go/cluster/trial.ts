@@ -1,10 +1,9 @@
 // Before any fault, a run without faults shows whether the user's file and servers work at all.
-import { rmSync } from "node:fs";
-import { join } from "node:path";
-import { type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
-import { type ClusterFile, type System, trialPlan, trialPlanWith } from "@raft-stress/go/cluster";
+import type { GoRun, GoRunner } from "@raft-stress/go";
+import { type ClusterFile, isTrialPlan, type System, trialPlanWith } from "@raft-stress/go/cluster";
 import {
   busyLoopIn,
+  choiceText,
   chooseFields,
   type FieldChoice,
   failsUnderOtherLeader,
@@ -18,12 +17,12 @@ import {
   waitsIn,
 } from "@raft-stress/go/cluster-verdict";
 import type { RunFailure } from "@raft-stress/harness/failure";
-import { formatSeconds, invariants, shownPath } from "@raft-stress/harness/results";
+import { formatSeconds, shownPath } from "@raft-stress/harness/results";
 import { variationOf } from "../../../options/table.ts";
 import type { QualificationKind } from "../../../results/qualification.ts";
-import type { Scratch } from "../../../running/run-directory.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
-import { awaitInterrupt } from "../../../terminal/interrupt.ts";
+import type { TrialFailures } from "../trial-failures.ts";
+import { outputOf, type VirtualRuns } from "../virtual-runs.ts";
 import type { SaveTrial } from "./trial-log.ts";
 
 /** The result of the fault-free trial. */
@@ -43,87 +42,82 @@ interface TrialWarning {
   readonly kind?: QualificationKind;
 }
 
-/** A failure with only some of these seeds is a bug in the system, which the tests will report. */
+export interface TrialContext {
+  readonly file: ClusterFile;
+  readonly runner: GoRunner;
+  readonly runs: VirtualRuns;
+  readonly failures: TrialFailures;
+  readonly save: SaveTrial;
+  /** The test under which the trial runs. -skip must allow it. */
+  readonly test: string;
+}
+
+/** A failure with only some of these seeds is a bug in the system, and not in the user's file. */
 const seeds = ["1", "2", "3"].map((digit) => digit.repeat(16));
 
 /**
- * Throws UserError unless one of a few runs shows that the cluster works without faults. -skip must
- * allow `test`.
+ * Throws UserError unless one of a few runs shows that the cluster works without faults. Otherwise
+ * the runs that have failed are counted.
  */
 export async function runClusterTrial(
-  file: ClusterFile,
-  runner: GoRunner,
-  scratch: Scratch,
-  { test, workloads }: { test: string; workloads: readonly string[] | undefined },
-  save: SaveTrial,
+  context: TrialContext,
+  workloads: readonly string[] | undefined,
 ): Promise<ClusterTrial> {
-  const plan = workloads ? trialPlanWith(workloads) : trialPlan;
-  let errorMessage = "";
-  const warnings: TrialWarning[] = [];
-  let untilFault: { trial: ClusterTrial; seed: string } | undefined;
-  const withFields = (trial: ClusterTrial, seed: string) =>
-    withChosenFields(
-      trial,
-      runner,
-      async () => (await runOnce(runner, scratch, test, seed, plan)).run,
-    );
+  const attempts: TrialRun[] = [];
+  let usable: TrialRun | undefined;
   for (const seed of seeds) {
-    const { run, output, result } = await runOnce(runner, scratch, test, seed, plan);
-    refuseRealTime(file, run);
-    const [{ failure }, record] = [run.verdict, run.cluster!];
-    const waits = record.end === undefined ? [] : waitsIn(record, output);
-    // The first bare-majority check isolates S0. If it passes, the servers do form a cluster, so a
-    // later failure is a bug for the tests to report. So is blocking while holding a lock, or data
-    // that only a later leader lacks.
-    const isFirstMajority = () =>
-      isIsolated(run, 0) && !isIsolated(run, record.system!.servers - 1);
-    const isBug =
-      (record.end?.kind === "majority" &&
-        (!isFirstMajority() || waits.some(({ heldLock }) => heldLock))) ||
-      (record.end?.kind === "none" && failsUnderOtherLeader(record));
-    if (isBug || (failure === undefined && record.end !== undefined)) {
-      return withFields(trialOf(run, output, warnings), seed);
+    const attempt = await runTrial(context, trialPlanWith({ workloads }), seed);
+    attempts.push(attempt);
+    const { run } = attempt;
+    if (isTestFileError(run.trialFailure)) throw setUpError(context, attempts[0]!);
+    if (showsWorkingCluster(attempt)) {
+      usable = attempt;
+      break;
     }
-    const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
-    const where = failure && !isTestFileError(failure) ? save(result, output) : "";
-    errorMessage ||= describeTrialFailure(file, failure ?? skipped, run) + where;
-    if (isTestFileError(failure)) throw new UserError(errorMessage, exitCodes.notLoaded);
-    if (failure === undefined) continue;
-    const text = `${failure.headline ?? failure.cause}${where}`;
-    const fault = faultBeforeFailure(run);
-    if (fault === undefined) {
-      warnings.push({ text: `a trial run failed: ${text}`, kind: "flakyTests" });
-    } else if (untilFault === undefined) {
-      const hint = record.end?.kind === "majority" ? `\n  ${votersHint}` : "";
-      warnings.push({
-        text: `a trial run failed after it had ${fault}: ${text}${hint}`,
-        kind: "flakyTests",
-      });
-      untilFault = { trial: trialOf(run, output, warnings), seed };
-      // Another seed may give a complete trial, but that is not worth waiting for a limit again.
-      if (run.stopped !== undefined) break;
-    }
+    if (usable !== undefined || !run.trialFailure || !hasFailedAfterFault(run)) continue;
+    usable = attempt;
+    // Another seed may give a complete trial, but that is not worth waiting for a limit again.
+    if (run.stopped !== undefined) break;
   }
-  if (untilFault !== undefined) return withFields(untilFault.trial, untilFault.seed);
-  throw new UserError(errorMessage, exitCodes.notLoaded);
-}
+  if (usable === undefined) throw setUpError(context, attempts[0]!);
+  const lacksMajority =
+    usable.run.cluster!.end?.kind === "majority" && !showsWorkingCluster(usable);
+  const trial = trialOf(usable.run, outputOf(usable), lacksMajority ? [{ text: votersHint }] : []);
+  for (const attempt of attempts) context.failures.add(attempt, attempt.variation);
 
-/** Repeats the trial with other candidates for a Raft's state, and chooses the best. */
-async function withChosenFields(
-  trial: ClusterTrial,
-  runner: GoRunner,
-  repeat: () => Promise<GoRun>,
-): Promise<ClusterTrial> {
-  const candidates = layoutIn(runner.binaries)?.candidates ?? [];
+  // Repeat the trial with other candidates for a Raft's state, and choose the best.
+  const { seed } = usable.result.job;
+  const candidates = layoutIn(context.runner.binaries)?.candidates ?? [];
   const { choice, reading } = await chooseFields(candidates, trial.stateReading, async (each) => {
-    runner.learn({ fieldChoice: each });
-    return (await repeat()).stateReading;
+    const plan = trialPlanWith({ workloads, fields: choiceText(each) });
+    return (await runCounted(context, plan, seed)).stateReading;
   });
   return { ...trial, stateReading: reading, fieldChoice: choice };
 }
 
+/** Reports whether a trial has passed, or has failed in a way that only a bug explains. */
+function showsWorkingCluster(attempt: TrialRun): boolean {
+  const { run } = attempt;
+  const record = run.cluster!;
+  if (record.end === undefined) return false;
+  if (run.trialFailure === undefined) return true;
+  if (record.end.kind === "none") return failsUnderOtherLeader(record);
+  if (record.end.kind !== "majority") return false;
+  // The first bare-majority check isolates S0. If it passes, the servers do form a cluster, so a
+  // later failure is a bug. So is blocking while holding a lock.
+  const isFirstMajority = isIsolated(run, 0) && !isIsolated(run, record.system!.servers - 1);
+  return !isFirstMajority || waitsIn(record, outputOf(attempt)).some(({ heldLock }) => heldLock);
+}
+
+function setUpError({ file, save }: TrialContext, attempt: TrialRun): UserError {
+  const { run, result, variation } = attempt;
+  const failure = run.trialFailure ?? testFileError("Setup calls t.Skip, or TestMain runs no test");
+  const where = isTestFileError(failure) ? "" : save({ ...result, variation }, outputOf(attempt));
+  return new UserError(describeTrialFailure(file, failure, run) + where, exitCodes.notLoaded);
+}
+
 const votersHint =
-  "Check that all servers are voters, and that a write needs only a majority of them.";
+  "check that all servers are voters, and that a write needs only a majority of them";
 
 function trialOf(run: GoRun, output: string, warnings: readonly TrialWarning[]): ClusterTrial {
   const record = run.cluster!;
@@ -145,16 +139,16 @@ const crashEnds = ["exit", "recovered"];
 /** The ends of checks that a trial passes once before its first fault. Others test the file. */
 const repeatedCheckEnds = ["write", "read", "majority", "behind", "states"];
 
-/** Returns what a failed trial last did to servers that had worked until then, if anything. */
-function faultBeforeFailure({ cluster }: GoRun): string | undefined {
+/** Reports whether a failed trial did something to servers that had worked until then. */
+function hasFailedAfterFault({ cluster }: GoRun): boolean {
   const { end, interventions, silentServers, recoveredMs = Infinity } = cluster!;
   const last = interventions.at(-1);
-  if (last === undefined) return undefined;
+  if (last === undefined) return false;
   const hasWorked = last.atMs >= recoveredMs;
   // Servers that store nothing are isolated as soon as they accept writes.
   if (end === undefined || crashEnds.includes(end.kind))
-    return hasWorked || silentServers !== undefined ? last.text : undefined;
-  return hasWorked && repeatedCheckEnds.includes(end.kind) ? last.text : undefined;
+    return hasWorked || silentServers !== undefined;
+  return hasWorked && repeatedCheckEnds.includes(end.kind);
 }
 
 /** Reports whether a run ended while a server had no link to any other. */
@@ -167,60 +161,34 @@ function isIsolated({ cluster }: GoRun, id: number): boolean {
   return cuts.length === system!.servers - 1;
 }
 
-/**
- * Returns a warning if the cluster does not survive a restart even without other faults. A system
- * with in-memory stores never promised that, and must still pass the tests that kill no server.
- */
-export async function restartWarning(
-  runner: GoRunner,
-  scratch: Scratch,
-  { test, servers, hasOwnRaft }: { test: string; servers: number; hasOwnRaft: boolean },
-  save: SaveTrial,
-): Promise<string | undefined> {
-  const plan = `cluster:${servers} finalRestart`;
-  // A hand-written Raft may violate the other invariants in any run, with or without restarts.
-  const others = Object.values(invariants).filter((each) => each !== invariants.stableStorage);
-  const skipped = hasOwnRaft ? others.map(({ name }) => name) : [];
-  const { output, result } = await runOnce(runner, scratch, test, seeds[0]!, plan, skipped);
-  const { failure } = result;
-  if (failure === undefined || failure.kind === "race") return undefined;
-  return (
-    "no plan ends with a restart of all servers, because a run with only that restart and the " +
-    "final checks fails: " +
-    `${failure.headline ?? failure.cause}${save(result, output)}`
-  );
+type TrialRun = Awaited<ReturnType<typeof runTrial>>;
+
+/** The caller must pass the run to `failures`, or `discard` it. Throws UserError. */
+export async function runTrial(
+  { file, runner, runs, test }: TrialContext,
+  plan: string,
+  seed = seeds[0]!,
+) {
+  const job = { test, seed, iteration: 0 };
+  const variation = variationOf({ plan, schedules: "in-turn" });
+  const options = { variation, timeoutMs: runner.kindOf(test).timeoutMs!(plan)! };
+  // The tests run on the usual machine, so the cluster must at least form there.
+  const judged = await (isTrialPlan(plan)
+    ? runs.runOnce(job, options)
+    : runs.runWithRetryIfOverloaded(job, options));
+  refuseRealTime(file, judged.run);
+  return { ...judged, variation };
 }
 
-async function runOnce(
-  runner: GoRunner,
-  scratch: Scratch,
-  test: string,
-  seed: string,
+/** Executes a trial run, any failure of which is counted. */
+export async function runCounted(
+  context: TrialContext,
   plan: string,
-  alsoSkipped: readonly string[] = [],
-) {
-  const outputFile = join(scratch.path, "output-of-trial");
-  const variation = variationOf({ plan, schedules: "in-turn" });
-  const run = await runner.run({
-    test,
-    seed,
-    isHarsh: false,
-    isTrial: true,
-    skippedInvariants: [...runner.skippedInvariants, ...alsoSkipped],
-    outputFile,
-    variation,
-    timeoutMs: runner.kindOf(test).timeoutMs!(variation.plan)!,
-  });
-  await awaitInterrupt(run.signal);
-  const output = wholeOutput(outputFile, run.output);
-  rmSync(outputFile, { force: true });
-  const { traceHash = "", outputHash, variableHashes, wakeUps: events = 0, virtualMs = 0 } = run;
-  const result = {
-    ...run.verdict,
-    ...{ job: { test, seed, iteration: 0 }, variation, traceHash, outputHash, variableHashes },
-    ...{ events, seconds: virtualMs / 1000, realMs: run.cpuMs },
-  };
-  return { run, output, result };
+  seed?: string,
+): Promise<GoRun> {
+  const judged = await runTrial(context, plan, seed);
+  context.failures.add(judged, judged.variation);
+  return judged.run;
 }
 
 /** Throws UserError if the run needs real time, in which faults cannot be injected. */

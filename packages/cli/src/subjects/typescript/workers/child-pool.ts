@@ -121,13 +121,10 @@ export class ChildPool implements Executor {
   #receive(message: FromChild): void {
     if (message.type === "currentRuns") this.#currentRuns = message.runs;
     else if (message.type === "fault") this.#settleAll(message);
-    else {
-      const { id, end, results } = message;
-      const active = this.#active.get(id);
-      this.#active.delete(id);
-      if (results.length > 0) active?.onResults(results);
-      active?.settle(end);
-    }
+    else if (message.type === "end") {
+      this.#active.get(message.id)?.settle(message.end);
+      this.#active.delete(message.id);
+    } else if (message.results.length > 0) this.#active.get(message.id)?.onResults(message.results);
   }
 
   /**

@@ -1,7 +1,7 @@
 // The main module of the process that runs a user's Raft in worker threads. If it crashes, for
 // example because one allocation exceeds V8's limits, the command starts another.
 import { registerSourceMap } from "@raft-stress/harness/results";
-import type { Batch, BatchResults } from "../../../running/executor.ts";
+import type { Batch } from "../../../running/executor.ts";
 import { Pool } from "./pool.ts";
 import { bundlesOf, type FromChild, type PoolSetup, type ToChild } from "./task.ts";
 
@@ -32,11 +32,8 @@ function setUp(poolSetup: PoolSetup): void {
 }
 
 async function run(id: number, batch: Batch): Promise<void> {
-  let results: BatchResults = [];
-  const end = await pool.run(batch, (received) => {
-    results = received;
-  });
-  send({ type: "end", id, end, results });
+  const end = await pool.run(batch, (results) => send({ type: "results", id, results }));
+  send({ type: "end", id, end });
 }
 
 function send(message: FromChild): void {

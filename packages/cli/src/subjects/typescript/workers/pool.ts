@@ -13,7 +13,7 @@ import type {
   OnResults,
 } from "../../../running/executor.ts";
 import { loadLimitMs, RunWatch } from "./run-watch.ts";
-import type { PoolSetup, Task, TaskEnd, WorkerSetup } from "./task.ts";
+import type { PoolSetup, RestOfBatch, Task, TaskEnd, WorkerSetup } from "./task.ts";
 import { batchSizeFor, capacityFor, engineResourceLimits } from "./thread-settings.ts";
 import { stackOfThread } from "./thread-stack.ts";
 
@@ -55,6 +55,8 @@ export class Pool implements Executor {
   readonly #threads: Piscina;
   /** A thread for runs that must not share a thread. */
   #dedicatedThread: Piscina | undefined;
+  /** Whether that thread has finished a run, and so may hold what the run has left behind. */
+  #isDedicatedThreadUsed = false;
   #active = new Set<ActiveBatch>();
   readonly #watchdog: NodeJS.Timeout;
   readonly #limitBytes: number;
@@ -103,15 +105,26 @@ export class Pool implements Executor {
       stack: undefined,
     };
     this.#active.add(active);
+    let rest: RestOfBatch | undefined;
     try {
-      const task: Task = { cells: active.watch.cells, batch };
-      const { end, results }: TaskEnd = await Promise.race([threads.run(task), unstoppable]);
-      onResults(results);
-      return end;
+      for (;;) {
+        const task: Task = { cells: active.watch.cells, batch, rest };
+        const ended: TaskEnd = await Promise.race([threads.run(task), unstoppable]);
+        if (batch.alone) this.#isDedicatedThreadUsed = true;
+        onResults(ended.results);
+        rest = ended.rest;
+        if (rest === undefined) return ended.end;
+      }
     } catch (error) {
       const loss = this.#loss(active, error instanceof Error ? error.message : String(error));
+      const isInFreshThread = batch.alone === true && !this.#isDedicatedThreadUsed;
+      if (batch.alone) this.#isDedicatedThreadUsed = false;
       await active.threadEnded;
-      return loss;
+      // Earlier runs may have used up the memory of the thread, but not the time of this run.
+      const isUnconfirmed = loss.blame === "culprit" && loss.why !== "timeout" && !isInFreshThread;
+      // The thread may have been lost while it loaded the implementation.
+      const position = Math.max(rest?.position ?? 0, active.watch.position);
+      return { ...loss, position, blame: isUnconfirmed ? "suspect" : loss.blame };
     } finally {
       this.#active.delete(active);
       if (this.#memoryRuns > 0 && --this.#memoryRuns === 0)
@@ -122,15 +135,13 @@ export class Pool implements Executor {
     }
   }
 
-  #loss(active: ActiveBatch, message: string): Loss {
+  #loss(active: ActiveBatch, message: string): Omit<Loss, "position"> {
     const { watch } = active;
     this.#assignBlame(active);
     return {
       type: "lost",
       what: "thread",
       why: active.stopped ?? "crash",
-      // The thread may have been lost while it loaded the implementation.
-      position: Math.max(0, watch.position),
       blame: active.blame!,
       message,
       event: watch.event,

@@ -26,11 +26,21 @@ export interface Task {
   /** Shared memory, see `RunWatch`. */
   readonly cells: Int32Array;
   readonly batch: Batch;
+  /** If set, the task executes only this part of the batch. */
+  readonly rest: RestOfBatch | undefined;
+}
+
+/** The runs of a batch from a position on. */
+export interface RestOfBatch {
+  readonly position: number;
+  readonly failuresLeft: Batch["failuresLeft"];
 }
 
 export interface TaskEnd {
   readonly end: Exclude<BatchEnd, Loss>;
   readonly results: BatchResults;
+  /** Set if the task has ended early, to report a failure. */
+  readonly rest?: RestOfBatch | undefined;
 }
 
 /** What a pool of threads needs, in this process or in the one that runs a user's Raft. */
@@ -48,12 +58,8 @@ export type ToChild =
   | { readonly type: "run"; readonly id: number; readonly batch: Batch };
 
 export type FromChild =
-  | {
-      readonly type: "end";
-      readonly id: number;
-      readonly end: BatchEnd;
-      readonly results: BatchResults;
-    }
+  | { readonly type: "results"; readonly id: number; readonly results: BatchResults }
+  | { readonly type: "end"; readonly id: number; readonly end: BatchEnd }
   | { readonly type: "currentRuns"; readonly runs: readonly CurrentRun[] }
   /** An internal raft-stress error, with its stack trace. */
   | { readonly type: "fault"; readonly stack: string };

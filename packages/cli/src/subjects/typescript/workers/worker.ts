@@ -2,11 +2,11 @@
 import { threadId, workerData } from "node:worker_threads";
 import type { Job, RunSettings } from "@raft-stress/harness";
 import { progressCells } from "@raft-stress/harness/progress";
-import type { Batch, BatchResults } from "../../../running/executor.ts";
+import type { BatchResults } from "../../../running/executor.ts";
 import type { CoverageRecorder } from "../coverage/recorder.ts";
 import { claimCells } from "./run-watch.ts";
 import { checkService, isNotLoaded, type LoadedSubject, loadSubject } from "./subject.ts";
-import { bundlesOf, type Task, type TaskEnd, type WorkerSetup } from "./task.ts";
+import { bundlesOf, type RestOfBatch, type Task, type TaskEnd, type WorkerSetup } from "./task.ts";
 import { tuneForFewRuns } from "./thread-settings.ts";
 
 const setup = workerData as WorkerSetup;
@@ -32,7 +32,8 @@ async function load(): Promise<LoadedSubject> {
 let loading = isBuiltIn ? load() : undefined;
 loading?.catch(() => {});
 
-export default async function work({ cells, batch }: Task): Promise<TaskEnd> {
+export default async function work(task: Task): Promise<TaskEnd> {
+  const { cells, batch } = task;
   const progress = claimCells(cells, threadId);
   try {
     loading ??= load();
@@ -43,7 +44,7 @@ export default async function work({ cells, batch }: Task): Promise<TaskEnd> {
       checkService(batch.loadFor, subject);
       return { end: { type: "done", methods, userTests: subject.userTests }, results: [] };
     }
-    return { end: { type: "done" }, results: await runBatch(batch, progress, subject) };
+    return { end: { type: "done" }, ...(await runBatch(task, progress, subject)) };
   } catch (error) {
     const { message, stack = message } = error instanceof Error ? error : new Error(String(error));
     const end = isNotLoaded(error)
@@ -54,10 +55,10 @@ export default async function work({ cells, batch }: Task): Promise<TaskEnd> {
 }
 
 async function runBatch(
-  batch: Batch,
+  { batch, rest: start }: Task,
   progress: Int32Array,
   subject: LoadedSubject,
-): Promise<BatchResults> {
+): Promise<Omit<TaskEnd, "end">> {
   const settings: RunSettings = {
     ...setup.settings,
     ...batch.settings,
@@ -68,9 +69,11 @@ async function runBatch(
     if (batch.scope) return subject.record(job, settings, batch.scope);
     return batch.notesBranches ? subject.noteBranches(job, settings) : subject.run(job, settings);
   };
-  const failuresLeft: Record<string, number> = { ...batch.failuresLeft };
+  const failuresLeft: Record<string, number> = { ...(start ?? batch).failuresLeft };
   const results: BatchResults[number][] = [];
-  for (const [position, job] of batch.jobs.entries()) {
+  let rest: RestOfBatch | undefined;
+  for (let position = start?.position ?? 0; position < batch.jobs.length && !rest; position++) {
+    const job = batch.jobs[position]!;
     if ((failuresLeft[job.test] ?? 1) <= 0) continue;
     progress.fill(0);
     Atomics.store(progress, progressCells.job, position + 1);
@@ -78,11 +81,15 @@ async function runBatch(
     if (result.outcome !== "pass" && failuresLeft[job.test] !== undefined)
       failuresLeft[job.test]! -= 1;
     results.push([position, result]);
+    const isUrgent = result.outcome !== "pass" && batch.reportsFailuresAtOnce;
+    if (isUrgent && position + 1 < batch.jobs.length)
+      rest = { position: position + 1, failuresLeft };
   }
   Atomics.store(progress, progressCells.job, 0);
   const last = results.pop();
-  if (last === undefined) return results;
-  // The last result has the code coverage of the whole batch.
+  if (last === undefined) return { results };
+  // The last result has the code coverage of the whole task.
   const reachedCode = recorder?.take(scripts);
-  return [...results, [last[0], { ...last[1], ...(reachedCode && { reachedCode }) }]];
+  results.push([last[0], { ...last[1], ...(reachedCode && { reachedCode }) }]);
+  return { results, rest };
 }

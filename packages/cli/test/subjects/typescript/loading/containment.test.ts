@@ -180,6 +180,17 @@ describe("a faulty Raft only fails its own runs, with the fault and its position
     expect(`${outcome}: ${reason}`).toBe("crash: out of memory");
   });
 
+  it("is not blamed for the memory that earlier runs have left in its thread", async () => {
+    // The sandbox keeps a method that is added to a prototype.
+    const code = `Map.prototype.kept ??= Object.assign(() => {}, { all: [] });
+      Map.prototype.kept.all.push(new Uint8Array(128 << 20).fill(1));`;
+    const cwd = project({ "raft.ts": withCode(code).replace("< 0.5", "< 1") });
+    const args = ["TestInitialElection2A", "-n", "16", "-p", "1", "--raft", "raft.ts"];
+    const { stdout, stderr } = await start(args, { cwd });
+    expect(stdout).toContain("16 passed, 0 failed");
+    expect(stderr).toContain("a worker thread was lost");
+  });
+
   it("ends its process in makeRaft, before the first run", async () => {
     const source = `import { makeRaft as builtIn } from "@raft-stress/raft";
 export function makeRaft(env) {
