@@ -24,7 +24,6 @@ import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../process/lab-line.ts";
 import { RunLog } from "../process/run-log.ts";
 import { assertionFacts, lacksAssertions } from "./assertion-facts.ts";
-import type { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { factsOf } from "./run-facts.ts";
 
 /** Overrides of the defaults for a run of a job. */
@@ -38,11 +37,16 @@ export interface JudgedRun {
   readonly outputFile: string;
 }
 
+/** The part of `ClusterRuns` that each run needs. */
+interface ClusterFindings {
+  withFindings(result: RunResult, run: GoRun, variation: Variation): RunResult;
+}
+
 export interface VirtualRunsDependencies {
   readonly runner: GoRunner;
   readonly scratch: Scratch;
   readonly options: Options;
-  readonly cluster: ClusterRuns | undefined;
+  readonly cluster: ClusterFindings | undefined;
   /** See `SessionRequest`. */
   readonly loggedHash?: string | undefined;
   /** The facts that `takeFacts` will return. The runner adds to them too. */
@@ -54,7 +58,7 @@ export interface VirtualRunsDependencies {
 interface RetryOptions {
   /** Reports whether the first run has been counted before, and so must not be replaced. */
   isCounted?(first: RunResult): boolean;
-  /** Called with a failed run before other machines are tried, and without one if they excuse it. */
+  /** Gets a failed run before other machines are tried, and undefined if they excuse it. */
   onUndecided?(first: JudgedRun | undefined): void;
   /** Cancels only the first run, because a failure must not be postponed. */
   readonly postponeSignal?: AbortSignal | undefined;
@@ -86,7 +90,7 @@ export class VirtualRuns {
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
   readonly #options: Options;
-  readonly #cluster: ClusterRuns | undefined;
+  readonly #cluster: ClusterFindings | undefined;
   readonly #pending: CommandFact[];
   readonly #speedFindings = new Map<string, SpeedFinding>();
   readonly #onTrialFailure;
