@@ -58,12 +58,25 @@ type Act = (run: StoreRun) => StoreRun;
 const reading = formed().reading();
 const saved = { term: 1, vote: 0 };
 
+/** S0 has replaced its entry 3 of term 1 with that of the new leader S1. */
+const replace: Act = (run) =>
+  run
+    .append(0, 3, [1])
+    .elect(1, 2, 2)
+    .append(1, 3, [2])
+    .update(0, { term: 2, role: "follower", vote: -1 })
+    .append(0, 3, [2]);
+/** S0 may have either entry. */
+const replaceAndCrash: Act = (run) => replace(run).start(0, { term: 2 }).last(0, 3);
+
 describe("a log behind a store", () => {
   const violations: Record<string, Act> = {
     "Durable Quorum is violated": (run) => run.append(0, 3, [1]).update(0, { commit: 3 }),
     "by a restart": (run) => run.start(1, saved).last(1, 1).campaign(1, 2),
     "Log Truncation": (run) => run.delete(1).last(1, 1),
     "Leader Append-Only": (run) => run.append(0, 3, [1]).delete(0).last(0, 2),
+    "Log Truncation is violated": (run) =>
+      replaceAndCrash(run).append(1, 4, [2]).append(0, 4, [2]).delete(0).last(0, 1),
     "Election Restriction": (run) => run.elect(2, 2, 1),
   };
   it.each(Object.entries(violations))("shows: %s", (cause, act) => {
@@ -97,6 +110,16 @@ describe("a log behind a store", () => {
       run.append(0, 3, [1]).begin(1, 3, [1]).start(1, saved).last(1, 3).update(0, { commit: 3 }),
     "a loss that shows long after the restart": (run) =>
       run.append(0, 3, [1]).start(0, saved).update(0, { role: "candidate" }).last(0, 2),
+    "a restart with more entries than the replaced log had": (run) =>
+      replace(run)
+        .append(1, 4, [2])
+        .append(0, 4, [2])
+        .start(0, { term: 2 })
+        .last(0, 4)
+        .elect(0, 3, 2)
+        .append(0, 5, [3]),
+    "a replacement that is undone and repeated": (run) =>
+      replaceAndCrash(run).append(0, 3, [2]).elect(0, 3, 2).append(0, 4, [3]),
     "an append that fails": (run) => run.begin(0, 3, [1]).call(0, { call: "failed" }).last(0, 2),
   };
   it.each(Object.entries(legal))("stays checked after %s", (_, act) => {
@@ -108,6 +131,12 @@ describe("a log behind a store", () => {
     "did not continue": (run) => run.append(1, 5, [1]),
     "last index": (run) => run.last(1, 3),
     "more than one store": (run) => run.call(1, { call: "other" }),
+    "may have undone": (run) =>
+      replaceAndCrash(run).elect(0, 3, 2).append(0, 4, [3]).append(2, 2, [1, 1, 3]),
+    "too many appends": (run) => {
+      for (let term = 1; term < 200; term++) run.begin(1, 3, [term]).call(1, { call: "failed" });
+      return run;
+    },
     "restored unseen": (run) => run.delete(0).elect(2, 2, 1),
   };
   it.each(Object.entries(uncertain))("is given up with the reason: %s", (why, act) => {

@@ -9,7 +9,7 @@ import { has, pathOf } from "../../../../../scripts/programs.mjs";
 import { repetition } from "../../../../../scripts/tiers.mjs";
 import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
 import { serverMutants, writeServerMutant } from "../../../../go/test/support/server-mutants.ts";
-import { hideState } from "../../../../go/test/support/stored-server.ts";
+import { hideState, storeLogInBolt } from "../../../../go/test/support/stored-server.ts";
 import { newDirectory, start } from "../../support/command.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -68,6 +68,22 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(text).toContain("Durable Quorum is violated");
     const replayed = await start(["replay", "logs"], { cwd, env });
     expect(replayed.stdout).toContain("Durable Quorum is violated");
+  });
+
+  it("gets no false alarm when a power loss undoes a transaction of bbolt", async () => {
+    const directory = newDirectory();
+    cpSync(example, directory, { recursive: true });
+    storeLogInBolt(directory);
+    const steps =
+      "leader isolate:L write:L:1 successor heal wait:1500 leader stallDisk:FG write:L:1 wait:50 " +
+      "kill:L powerOff:FG resumeDisk:FG start:FG wait:1000 leader write:L:1 wait:500";
+    const correct = await run(directory, [...plan(steps), "-n", "6"]);
+    expect(correct.text).toContain("may have undone the replacement of entries");
+    expect(correct.exitCode, correct.text).toBe(0);
+
+    const env = { FAULT: "commits-alone" };
+    const broken = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"), env);
+    expect(broken.text).toContain("Durable Quorum is violated");
   });
 
   describe("whose entries differ only within an interface", () => {

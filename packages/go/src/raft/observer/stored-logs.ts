@@ -60,13 +60,11 @@ export class StoredLogs {
   }
 
   called(number: number, call: StoreCall, place: Place): void {
-    if (call.call === "open") {
-      this.#opened(number);
-      return;
-    }
+    if (call.call === "open") this.#opened(number);
     const server = this.#servers.get(number);
     assert(server !== undefined, "a store must be announced before its calls");
-    if (!this.#isReadable) return;
+    // A new process needs the whole copy, even if that is no longer checked.
+    if (!this.#isReadable && call.call !== "open") return;
     try {
       this.#apply(server, call, place);
     } catch (error) {
@@ -84,7 +82,6 @@ export class StoredLogs {
 
   #opened(number: number): void {
     const former = this.#servers.get(number);
-    former?.log.restarted();
     this.#servers.set(number, {
       log: former?.log ?? new StoredLog(),
       hasOldDoubt: former !== undefined,
@@ -95,22 +92,23 @@ export class StoredLogs {
   #apply(server: Server, call: StoreCall, place: Place): void {
     const { log } = server;
     switch (call.call) {
+      case "open":
+        // Only a server's first process begins without doubt.
+        if (server.hasOldDoubt) log.restarted();
+        break;
       case "begin":
         log.beginChange(call.entries);
         break;
       case "appended":
-        log.endChange();
         this.#assumeSnapshot(server, (call.entries[0]?.index ?? 1) - 1);
-        log.appended(call.entries);
+        log.appended(call.entries, this.#entryBefore(call.entries[0]));
         server.lastChange = place;
         break;
       case "failed":
-        log.endChange();
-        log.doubtEnd();
+        log.failed();
         break;
       case "deleted":
-        log.endChange();
-        log.doubtEnd();
+        log.deleted();
         server.lastChange = place;
         this.#hasDeletions = true;
         // Without a snapshot index, any deletion may be a compaction of all that is committed.
@@ -128,6 +126,14 @@ export class StoredLogs {
     }
   }
 
+  /** Returns the predecessor of an entry in some log that already has that entry. */
+  #entryBefore(entry: Element | undefined): Element | undefined {
+    if (entry === undefined) return undefined;
+    const { index, term } = entry;
+    const holder = [...this.#servers.values()].find(({ log }) => log.at(index)?.term === term);
+    return holder?.log.at(index - 1);
+  }
+
   #wrote(server: Server, write: Write): void {
     const { log, latest } = server;
     if (log.isInDoubt && write.term !== latest?.term) server.hasOldDoubt = true;
@@ -135,7 +141,6 @@ export class StoredLogs {
     this.#sawCompaction(write.snapshot);
     this.#assumeSnapshot(server, Math.max(write.snapshot, write.commit));
     log.sawSnapshot(write.snapshot);
-    log.sawCommit(write.commit);
     const lastCommitted = write.role === "leader" ? Math.min(write.commit, log.lastIndex) : 0;
     for (let index = this.#committed.length + 1; index <= lastCommitted; index++)
       this.#committed.push(log.at(index)!);
