@@ -50,6 +50,10 @@ export const orderChanges: Changes = {
           raftStressUse((*[1 << 16]scase)(unsafe.Pointer(cas0))[i].c, i < nsends)
         }`,
     },
+    // See runtime/leak_checks.go.
+    "Stack(buf, all)": { begin: "if all { raftStressAwaitDelays() }" },
+    NumGoroutine: { begin: "raftStressBeforeCount()" },
+    goroutineProfileWithLabels: { begin: "raftStressAwaitDelays()" },
   },
   os: {
     // Nearly every system call on a path goes through this function.

@@ -39,6 +39,39 @@ func TestRepanic(t *testing.T) {
 	defer func() { panic(recover()) }()
 	panic("first")
 }`,
+  "leaks_test.go": `package m
+import ("runtime"; "runtime/pprof"; "strings"; "testing"; "time")
+func check(t *testing.T, count func() int, work func()) {
+	before := count()
+	go work()
+	for range 3 {
+		time.Sleep(time.Millisecond)
+		if count() <= before { return }
+	}
+	t.Fatal("a goroutine has leaked")
+}
+func TestCountsOnce(t *testing.T) {
+	before := runtime.NumGoroutine()
+	go brief()
+	time.Sleep(time.Millisecond)
+	if runtime.NumGoroutine() > before { t.Fatal("counted too early") }
+}
+func inStacks() int {
+	stacks := make([]byte, 1<<16)
+	return strings.Count(string(stacks[:runtime.Stack(stacks, true)]), "created by example.org")
+}
+func inProfile() int {
+	var text strings.Builder
+	pprof.Lookup("goroutine").WriteTo(&text, 1)
+	return strings.Count(text.String(), "@")
+}
+func brief() { shared.use(func() {}) }
+func TestEndsInStacks(t *testing.T) { check(t, inStacks, brief) }
+func TestEndsInProfile(t *testing.T) { check(t, inProfile, brief) }
+func TestEndsInCount(t *testing.T) { check(t, runtime.NumGoroutine, brief) }
+func TestNeverEnds(t *testing.T) {
+	check(t, inStacks, func() { for range time.Tick(time.Millisecond) { brief() } })
+}`,
   "waits_test.go": `package m
 import ("context"; "sync"; "testing"; "time")
 type store struct{ mu sync.Mutex }
@@ -70,6 +103,13 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])("on %s", { tags: "ci
 
   it("late starts do not make the finalizer look like a leaked goroutine", async () => {
     expect(await run("TestNoLeak", "-n", "20", "--schedules", "starts")).toContain("20 passed");
+  });
+
+  it("a leak checker finds real leaks, but no goroutine that is only stalled", async () => {
+    const stalls = ["-n", "10", "--seed", "1", "--schedules", "stalls", "--max-stall", "1s"];
+    expect(await run("TestEndsIn", ...stalls)).toContain("30 passed, 0 failed");
+    expect(await run("TestNeverEnds", ...stalls)).toContain("0 passed, 10 failed");
+    expect(await run("TestCountsOnce", ...stalls)).toContain("counted too early");
   });
 
   it("a hang beside a slow ticker is not called a deadlock", async () => {

@@ -142,6 +142,9 @@ func (own *raftStressGoroutine) randomDelayNs() int64 {
 }
 
 func raftStressMayDelay() bool {
+	if raftStressLeakChecks.waiting > 0 {
+		return false
+	}
 	endMs := raftStressSchedule.delaysEndMs
 	return endMs == 0 || raftStressElapsedNs() < int64(endMs*1e6)
 }
@@ -162,7 +165,7 @@ func raftStressDelay(gp *g, ns int64) {
 		} else {
 			RaftStressNoteOutsideLab("+delay", ns)
 		}
-		raftStressSleep(gp, ns)
+		raftStressInjectDelay(gp, ns)
 	}
 }
 

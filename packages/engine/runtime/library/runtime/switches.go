@@ -99,7 +99,7 @@ func raftStressBeSlow(gp *g) {
 		RaftStressNoteOutsideLab("+delay", ns)
 	}
 	if ns != 0 && !raftStressIsInBubble(gp) {
-		raftStressSleep(gp, ns)
+		raftStressInjectDelay(gp, ns)
 	} else if line.hasDelay {
 		raftStressLetAllPass(gp)
 	} else {
