@@ -9,8 +9,10 @@ import {
 } from "@raft-stress/harness/invariants";
 import { PlanCollector, type PlanReport } from "../plans/executed.ts";
 import { type Gap, methodNames, type ViolationReport } from "../raft/calls.ts";
+import type { VoteReplies } from "../raft/state-elections.ts";
 import { RepetitionDetector } from "../raft/storms.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
+import { GrantedVotes } from "./granted-votes.ts";
 import { messageOf, readReply, readRequest } from "./messages.ts";
 import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
@@ -96,6 +98,7 @@ export class RaftReports {
   isTesterReceiving = false;
   /** If it is set, the first calls in the first group are added to it. */
   listedCalls: ListedCall[] | undefined;
+  readonly #grantedVotes = new GrantedVotes();
   readonly plan = new PlanCollector();
   /** The internal error that stopped the checks, if any. */
   fault: string | undefined;
@@ -150,6 +153,11 @@ export class RaftReports {
     return [...this.#groups.gaps.values()].map((gap) =>
       gap.reason.endsWith(notInPaper) ? { ...gap, inputs: [...gap.inputs, ...this.#unsent] } : gap,
     );
+  }
+
+  /** Returns undefined unless all replies to RequestVote were read. */
+  voteReplies(): VoteReplies | undefined {
+    return this.fault === undefined ? this.#grantedVotes.replies(this.gaps()) : undefined;
   }
 
   /** Handles a report. Each is a separate event, because goroutines can switch between reports. */
@@ -317,6 +325,7 @@ export class RaftReports {
       if (call.listed) call.listed.isGranted = reply.voteGranted ?? reply.success;
       if (gap !== undefined) this.#groups.markUnreadable(group, methodNames[sent.kind], gap);
       this.#groups.emit(group, { type: "replySent", server: sent.to, call: id, message: reply });
+      this.#grantedVotes.answered(sent);
       if (!checks.isHandledByRunning(sent)) recording?.recordMissed("a killed server answers");
     }
     const isDone = call.isHalfDone || (stage === stages.returned && sent.boots === undefined);

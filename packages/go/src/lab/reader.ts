@@ -131,9 +131,11 @@ export function labReader(
         violation: lateViolation,
       });
       const groups = reports.groups.all.map(({ names }) => names.length);
-      const findings = state.judge(own, (observed) =>
-        checkedLabCluster(observed, groups, reports.killedRequestEvent),
-      );
+      const findings = state.judge(own, (observed) => {
+        const cluster = checkedLabCluster(observed, groups, reports.killedRequestEvent);
+        if (typeof cluster === "string") return cluster;
+        return { ...cluster, voteReplies: reports.voteReplies() };
+      });
       const hasRoles = violation !== undefined && groups.length === 1;
       const verdict = hasRoles
         ? withRoles(findings.verdict, state.reports.states)

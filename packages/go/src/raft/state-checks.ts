@@ -12,7 +12,7 @@ import type { ViolationReport } from "./calls.ts";
 import { ComparableChecks } from "./comparable-checks.ts";
 import type { LogChange, RaftEvent, SettledState } from "./event.ts";
 import { ServerView } from "./server-view.ts";
-import { StateElections } from "./state-elections.ts";
+import { StateElections, type VoteReplies } from "./state-elections.ts";
 import { checkedWith, type StateGaps, stateInvariants } from "./state-invariants.ts";
 
 const emptyState = { term: 0, votedFor: undefined, snapshot: { index: 0, term: 0 }, entries: [] };
@@ -42,7 +42,7 @@ export class StateChecks implements CheckedRun {
   readonly #doubted = new Set<number>();
 
   /** The caller may change `gaps` during the run. */
-  constructor(servers: number, gaps: StateGaps, report: ViolationReport) {
+  constructor(servers: number, gaps: StateGaps, report: ViolationReport, replies?: VoteReplies) {
     this.#gaps = gaps;
     this.#report = report;
     this.#checks = new ComparableChecks(this, servers, false);
@@ -51,7 +51,7 @@ export class StateChecks implements CheckedRun {
       .filter((key) => !stateInvariants.includes(key))
       .map((key) => invariants[key].name);
     this.#states = new StateMonitor(this.#checks, false, () => false);
-    this.#elections = new StateElections(this.#checks, gaps);
+    this.#elections = new StateElections(this.#checks, gaps, replies);
   }
 
   /** Called by all checks for each violation. */

@@ -2,6 +2,17 @@ import type { Checks, Moment } from "@raft-stress/harness/invariants";
 import type { LogPosition, SettledState, UnsettledState } from "./event.ts";
 import type { StateGaps } from "./state-invariants.ts";
 
+export interface Ballot {
+  readonly voter: number;
+  readonly term: number;
+  readonly candidate: number;
+}
+
+/** All replies to RequestVote in a run. */
+export interface VoteReplies {
+  haveGranted(ballot: Ballot): boolean;
+}
+
 /** A vote that a server has had in memory, and so may have sent. */
 interface RecordedVote extends Moment {
   /** Set if the voter has restarted without it. */
@@ -24,19 +35,21 @@ interface Campaign {
 }
 
 /**
- * Checks votes and elections without seeing a message. A vote in memory may never have been sent.
+ * Checks votes and elections on the states of servers. A vote in memory may never have been sent.
  * So it counts towards a quorum at once, but may be lost in a crash unless a leader needed it.
  */
 export class StateElections {
   readonly #checks: Checks;
   readonly #gaps: StateGaps;
+  readonly #replies: VoteReplies | undefined;
   readonly #campaigns = new Map<string, Campaign>();
   /** By server, its latest term and vote. */
   readonly #latest = new Map<number, UnsettledState | SettledState>();
 
-  constructor(checks: Checks, gaps: StateGaps) {
+  constructor(checks: Checks, gaps: StateGaps, replies?: VoteReplies) {
     this.#checks = checks;
     this.#gaps = gaps;
+    this.#replies = replies;
   }
 
   #campaignOf(candidate: number, term: number): Campaign {
@@ -71,6 +84,8 @@ export class StateElections {
     }
     // Some Rafts set votedFor to the term's leader, or reset it to what is also a server's ID.
     if (campaign.start === undefined || campaign.mayHaveWon) return;
+    // To set votedFor and then refuse is safe.
+    if (this.#replies?.haveGranted({ voter: server, term, candidate }) === false) return;
     const isFirst = oneVote.voted(server, term, candidate);
     if (!isFirst || records[candidate]!.mayHaveUnseenEntries) return;
     // The candidate may have read its log for the request at any time since its start.

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import type { ViolationReport } from "../calls.ts";
 import type { RaftEvent, SettledState } from "../event.ts";
 import type { Recording } from "../recording.ts";
 import { StateChecks } from "../state-checks.ts";
+import type { VoteReplies } from "../state-elections.ts";
 import type { StateGaps } from "../state-invariants.ts";
 import type { StateReading } from "./confirmation.ts";
 import { failureOf, type StateFailure } from "./failure.ts";
@@ -17,6 +19,8 @@ export interface PassSettings {
   /** The number of servers with which the cluster starts. */
   readonly servers: number;
   readonly skippedInvariants: readonly string[];
+  /** Without them, each vote in a server's state counts as granted. */
+  readonly voteReplies?: VoteReplies | undefined;
 }
 
 /** Places the writes among the other events of a run, which depend on the kind of test. */
@@ -48,16 +52,18 @@ export class CheckPass {
   readonly #events = new Map<Write, number>();
   #taken = 0;
 
-  constructor({ reading, servers, skippedInvariants }: PassSettings, sequence?: WriteSequence) {
+  constructor(settings: PassSettings, sequence?: WriteSequence) {
+    const { reading, servers, skippedInvariants, voteReplies } = settings;
     this.#reading = reading;
     this.#sequence = sequence;
     this.gaps = { ...reading.gaps };
     const records = this.gaps.majority === undefined ? servers : Math.max(servers, maxServers);
     if (reading.isJoined) this.gaps.majority ??= stillJoining;
-    this.checks = new StateChecks(records, this.gaps, (violation) => {
+    const report: ViolationReport = (violation) => {
       if (skippedInvariants.includes(violation.details.property)) return;
-      this.failure ??= failureOf(violation, this.history, reading);
-    });
+      this.failure ??= failureOf(violation, this.history, reading, voteReplies);
+    };
+    this.checks = new StateChecks(records, this.gaps, report, voteReplies);
     this.#translation = new StateTranslation(servers, this.gaps, reading.log, {
       write: (write) => this.#number(write),
       event: (event, write) => this.#check(event, write),

@@ -6,6 +6,7 @@ import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import { invariants } from "@raft-stress/harness/results";
 import { functionOf, lineOf } from "../../verdict/frames.ts";
 import { stackSites } from "../../verdict/sites.ts";
+import type { VoteReplies } from "../state-elections.ts";
 import type { StateName } from "../state-names.ts";
 import type { StateReading } from "./confirmation.ts";
 import type { NumberedWrite, WriteHistory } from "./history.ts";
@@ -33,6 +34,7 @@ export function failureOf(
   { details, message }: InvariantViolation,
   history: WriteHistory,
   reading: StateReading,
+  voteReplies: VoteReplies | undefined,
 ): StateFailure {
   const reason = message.slice(`${details.property}: `.length);
   const last = details.evidence.at(-1);
@@ -54,7 +56,8 @@ export function failureOf(
   const isAboutLog = details.symptom?.index !== undefined || partOf(last) === "log";
   const isShifted = isAboutLog && reading.log?.commitShift === 1;
   const facts = isShifted ? ["this report numbers entries from 1, and the server from 0"] : [];
-  if (details.property === invariants.electionRestriction.name) facts.push(unobservedReply);
+  if (details.property === invariants.electionRestriction.name && voteReplies === undefined)
+    facts.push(unobservedReply);
   const name = namesByPart[partOf(last) ?? ""];
   return {
     ...details,

@@ -1,6 +1,7 @@
 // Decides whether the nodes of a lab or a plain test are one cluster with fixed members, and how to
 // read their state. There is no trial run, so the run itself must show that. Where it leaves a
 // doubt, the result is a reason that continues "because ...".
+import type { VoteReplies } from "../state-elections.ts";
 import { confirmReading, type StateReading } from "./confirmation.ts";
 import { type StateReport, StateReports } from "./reports.ts";
 import { samplesOf } from "./samples.ts";
@@ -24,6 +25,7 @@ export interface TestCluster extends RunPrefix {
   readonly reading: StateReading;
   /** By the node of a plain test, its server. */
   readonly serverOfNode?: readonly number[];
+  readonly voteReplies?: VoteReplies | undefined;
 }
 
 /** Timers drive a cluster, whereas a unit test takes its nodes from step to step without them. */
