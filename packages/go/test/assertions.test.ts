@@ -3,6 +3,8 @@ import { expect, it } from "vitest";
 import { assertionsIn } from "../src/assertions/catalogue.ts";
 import { AssertionReports, withAssertions } from "../src/assertions/reports.ts";
 import { sdkPackage } from "../src/assertions/sdk.ts";
+import { readerWithAssertions } from "../src/kind/assertions.ts";
+import type { ReadRequest, TestKind } from "../src/kind/test-kind.ts";
 
 const types = new Map([
   ["Sometimes", "Sometimes"],
@@ -55,6 +57,21 @@ it("each failed assertion, and the run's own failure, is a cause of its own", ()
     "an assertion fails: b in p.go:3",
     "panic",
   ]);
+});
+
+it("a violation in the state does not hide a failed assertion", () => {
+  const violation = { kind: "violation", cause: "Log Matching is violated" };
+  const finish = () => ({
+    verdict: { outcome: "fail", failure: violation },
+    stateCheck: { type: "checked", violation },
+  });
+  const kind = { reader: () => ({ finish }) } as unknown as TestKind;
+  const reader = readerWithAssertions(kind, "on", {} as ReadRequest, {});
+  reader.take('["assertion","Always",false,"a",1,{}]\n3\tmain.f\t/p.go', 0);
+  expect(reader.finish({} as never, "").verdict.failure).toMatchObject({
+    ...violation,
+    further: [{ cause: "an assertion fails: a in p.go:3" }],
+  });
 });
 
 it("an assertion may fail in a server whose files were damaged before", () => {

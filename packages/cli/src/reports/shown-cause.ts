@@ -143,6 +143,11 @@ function failureOf({ failure, outcome }: FailedRun, cause: string): RunFailure {
   if (failure === undefined) return { cause: outcome, reason: outcome };
   const other = failure.further?.find((each) => each.cause === cause);
   if (other === undefined) return failure;
+  if (failure.kind === "violation") {
+    // Its other fields describe the violation, and not the run.
+    const { observed, stalls, proof } = failure;
+    return { observed, ...(stalls && { stalls }), ...(proof && { proof }), ...other };
+  }
   const { headline: _, ...runFields } = failure;
   return { ...runFields, excerpt: [], sites: [], ...other };
 }

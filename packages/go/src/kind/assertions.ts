@@ -1,5 +1,7 @@
-import type { RunReader } from "@raft-stress/engine/run/reader";
+import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
 import { AssertionReports, isAssertionReport, withAssertions } from "../assertions/reports.ts";
+import type { RunReader } from "@raft-stress/engine/run/reader";
+import { withOwnFailures } from "./state.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
 
 /** The values of --assertions. */
@@ -28,14 +30,21 @@ export function readerWithAssertions<Known>(
     finish(end, output) {
       const findings = inner.finish(end, output);
       if (assertions === undefined) return findings;
-      const { verdict } = findings;
-      const isFinal =
-        kind.judgesAssertions || /^(?:race|violation)$/.test(`${verdict.failure?.kind}`);
-      return {
-        ...findings,
-        verdict: isFinal ? verdict : withAssertions(verdict, assertions.failures()),
-        assertions: assertions.seen,
-      };
+      const verdict = kind.judgesAssertions
+        ? findings.verdict
+        : verdictWith(findings, assertions.failures());
+      return { ...findings, verdict, assertions: assertions.seen };
     },
   };
+}
+
+function verdictWith(
+  { verdict, stateCheck }: KindFindings,
+  failed: readonly RunFailure[],
+): Verdict {
+  const { failure } = verdict;
+  if (failure?.kind === "race") return verdict;
+  if (failure?.kind !== "violation") return withAssertions(verdict, failed);
+  const isInState = stateCheck?.type === "checked" && stateCheck.violation?.cause === failure.cause;
+  return isInState ? { ...verdict, failure: withOwnFailures(failure, failed) } : verdict;
 }

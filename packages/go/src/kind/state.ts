@@ -1,5 +1,5 @@
 // Applies the observer of state to a run of a lab or a plain test.
-import type { StateEvidence, Verdict } from "@raft-stress/harness/failure";
+import type { RunFailure, StateEvidence, Verdict } from "@raft-stress/harness/failure";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { whyNoNode, whyUnrecognisedLog } from "../raft/observer/missing-fields.ts";
 import { checkCluster, type StateCheck } from "../raft/observer/test-checks.ts";
@@ -58,12 +58,23 @@ function withViolation(verdict: Verdict, check: StateCheck, use: StateUse): Verd
   // A race may be what has corrupted the state.
   if (failures.some(({ kind }) => kind === "race")) return verdict;
   if (use === "verdict" && failure?.kind !== "violation")
-    return { outcome: "fail", failure: violation };
+    return { outcome: "fail", failure: withOwnFailures(violation, failures) };
   if (failure === undefined || failure.property === violation.property) return verdict;
   const { property, source, explanation } = violation;
   const sentence = `The state first violates ${property} (${source}): ${explanation.sentence}`;
   const state: StateEvidence = { ...explanation, sentence, property };
   return { ...verdict, failure: { ...failure, state } };
+}
+
+/** The test's own failures stay causes, so that accepting the violation does not hide them. */
+export function withOwnFailures(violation: RunFailure, own: readonly RunFailure[]): RunFailure {
+  if (own.length === 0) return violation;
+  const note = `the state of this run also violates ${violation.property}`;
+  const added = own.map(({ further: _, notes = [], ...each }) => ({
+    ...each,
+    notes: [...notes, note],
+  }));
+  return { ...violation, further: [...(violation.further ?? []), ...added] };
 }
 
 /** Adds the counts of the checks of state to those of a lab's messages. */

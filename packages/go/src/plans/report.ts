@@ -20,6 +20,11 @@ export function withPlan(
   const notes = [...(failure.notes ?? []), ...run.notes, ...stepNotes];
   // The last line before a log.Fatal is treated as its message, but the lab may log to a file.
   const withoutOurLine = (text: string) => text.replace(/^=== PLAN .*? in /, "log.Fatal in ");
+  // The test's own failure must have the same identity with and without a violation in the state.
+  const own = failure.kind === "violation" ? failure.further : undefined;
+  const further = own?.map(
+    (each) => withPlan(language, { ...verdict, failure: each }, plan, run).failure!,
+  );
   return {
     ...verdict,
     failure: {
@@ -34,6 +39,7 @@ export function withPlan(
       plan: run.check ? [...lines, `${formatSeconds(run.check.atMs)}  ${run.check.text}`] : lines,
       planFaults: faultLines(language, plan, run.steps),
       ...(notes.length > 0 && { notes }),
+      ...(further && { further }),
     },
   };
 }

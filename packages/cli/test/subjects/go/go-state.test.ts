@@ -1,5 +1,5 @@
 // The state of the nodes in labs and plain Go tests, through the command.
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
@@ -76,6 +76,42 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
     const { stdout } = await start(["replay", "out/TestUnnoticed_1.log"], { cwd });
     expect(stdout).toContain("Election Restriction is violated");
     expect(stdout).toContain("S1 has restarted as the node that logs calls S3");
+  });
+
+  it("does not let an accepted violation hide the test's own failure", async () => {
+    const { cwd } = await run(fixture, "TestAgreement", "--check-state", "-o", "out");
+    await start(["accept", "out", "--accepted", "known.json"], { cwd });
+    const file = join(cwd, "known.json");
+    const args = ["--go", fixture, "TestAgreement", "-n", "2", "--accepted", file];
+    // The test's failure has the same identity without the option.
+    const plain = await start(args, { cwd });
+    expect(plain.exitCode, plain.stdout).toBe(0);
+
+    const known = JSON.parse(readFileSync(file, "utf8"));
+    const failures = known.failures.filter((it: { cause: string }) => /violated/.test(it.cause));
+    writeFileSync(file, JSON.stringify({ ...known, failures }));
+    const { stdout, exitCode } = await start([...args, "--check-state"], { cwd });
+    expect(exitCode).toBe(1);
+    expect(stdout).toContain("node_test.go:32: the replicas disagree [2 runs]");
+    expect(stdout).not.toContain("recorded its vote");
+  });
+
+  it("counts a lab's vote only if the reply grants it", async () => {
+    const lab = newDirectory();
+    cpSync(fileOf("examples/go-lab"), lab, { recursive: true });
+    const file = join(lab, "raft/election.go");
+    const earlyVote =
+      'rf.votedFor = args.CandidateId; rf.persist(); reply.VoteGranted = os.Getenv("GRANT") != ""';
+    change(file, "package raft", 'package raft; import "os"');
+    change(file, "lastTerm :=", `${earlyVote}; lastTerm :=`);
+    const args = ["--go", join(lab, "raft"), "TestRejoin2B", "TestFailAgree2B"];
+    const options = ["--check-state", "-n", "4", "--seed", "1", "--bail"];
+    const runWith = (GRANT: string) =>
+      start([...args, ...options], { cwd: newDirectory(), env: { GRANT } });
+    expect((await runWith("")).stdout).toContain("8 passed");
+    const { stdout } = await runWith("always");
+    expect(stdout).toMatch(/violates Election Restriction|Election Restriction is violated/);
+    expect(stdout).not.toContain("only the field is observed");
   });
 
   it("checks a correct lab with restarts and snapshots", async () => {
