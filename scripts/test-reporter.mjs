@@ -1,5 +1,6 @@
 // @ts-check
-// A Vitest reporter that prints a few lines of progress, and the slowest files and tests at the end.
+// A Vitest reporter that prints a few lines of progress, and the slowest files and tests at the
+// end.
 import { basename } from "node:path";
 
 /** @typedef {import("vitest/node").TestModule} TestModule */

@@ -113,8 +113,14 @@ it("calls results incomplete only if something was left out", () => {
 });
 
 it.each([
-  [{ iter: 7, maxFailures: 3 }, { iterations: 7, maxFailures: 3, evidence: undefined }],
-  [{ failFast: true, require: evidence }, { maxFailures: 1, evidence }],
+  [
+    { iter: 7, maxFailures: 3 },
+    { iterations: 7, maxFailures: 3, evidence: undefined },
+  ],
+  [
+    { failFast: true, require: evidence },
+    { maxFailures: 1, evidence },
+  ],
   [{ until: evidence }, { iterations: 2, maxFailures: 1, evidence }],
 ])("the options %j have the goal %j", (options, goal) => {
   expect(goalOf({ ...defaultOptions, ...options })).toMatchObject(goal);

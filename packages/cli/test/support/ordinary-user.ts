@@ -10,6 +10,8 @@ export function asOrdinaryUser(): readonly string[] {
   const unshare = find("unshare") ?? "unshare";
   const ids = ["--map-user=1000", "--map-group=1000"];
   if (spawnSync(unshare, [...ids, "/bin/true"]).status === 0) return [unshare, ...ids];
-  console.warn("There are no user namespaces, so the tests of files run as root without privileges");
+  console.warn(
+    "There are no user namespaces, so the tests of files run as root without privileges",
+  );
   return [find("setpriv") ?? "setpriv", "--bounding-set=-all"];
 }

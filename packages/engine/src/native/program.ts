@@ -120,7 +120,7 @@ export async function runProgram(
   if (again.violationAt !== undefined || again.stopped === "closed") return { ...again, cpuMs };
   // The rerun was stopped early or went another way, so the violation counts without its stack.
   rmSync(task.outputFile, { force: true });
-  return { ...program.judged(first.end), cpuMs, mayHaveChangedCopy: true };
+  return { ...program.judged(first.end), cpuMs, writtenPaths: undefined };
 }
 
 /**

@@ -1,6 +1,6 @@
+import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
 import { AssertionReports, isAssertionReport, withAssertions } from "../assertions/reports.ts";
-import type { RunReader } from "@raft-stress/engine/run/reader";
 import { withOwnFailures } from "./state.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
 

@@ -39,14 +39,17 @@ it("gathers the same runs with any number of workers", async () => {
   expect(await gathered(oneIn16, { capacity: 5 })).toEqual(await gathered(oneIn16));
 });
 
-it.each([{ isSkipped: true }, { excused: "lost messages" }])("takes no run with %j as a passing sample", async (more) => {
-  const run = async ({ job }: TracedJob) => {
-    const outcome = job.seed.endsWith("1") ? "fail" : "pass";
-    return { trace, result: { job, outcome, seconds: 0, realMs: 0, ...more } } as const;
-  };
-  const source = { budgetMs: 0, recordsTests: true, run };
-  expect((await gathered(oneIn16, { source })).passing).toEqual([]);
-});
+it.each([{ isSkipped: true }, { excused: "lost messages" }])(
+  "takes no run with %j as a passing sample",
+  async (more) => {
+    const run = async ({ job }: TracedJob) => {
+      const outcome = job.seed.endsWith("1") ? "fail" : "pass";
+      return { trace, result: { job, outcome, seconds: 0, realMs: 0, ...more } } as const;
+    };
+    const source = { budgetMs: 0, recordsTests: true, run };
+    expect((await gathered(oneIn16, { source })).passing).toEqual([]);
+  },
+);
 
 it("gives up on a test that always fails", async () => {
   expect((await gathered(() => true)).runs).toBe(30);

@@ -5,9 +5,16 @@ import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { repetition } from "../../../../../scripts/tiers.mjs";
-import { bin, environment, newDirectory, runLines, start as startAsAnyone, until } from "../../support/command.ts";
-import { project } from "../../support/project.ts";
+import {
+  bin,
+  environment,
+  newDirectory,
+  runLines,
+  start as startAsAnyone,
+  until,
+} from "../../support/command.ts";
 import { asOrdinaryUser } from "../../support/ordinary-user.ts";
+import { project } from "../../support/project.ts";
 
 const through = asOrdinaryUser();
 const start: typeof startAsAnyone = (args, options) => startAsAnyone(args, { ...options, through });
