@@ -3,7 +3,7 @@
 import { basename, join, sep } from "node:path";
 import { buildArguments, flagsOf } from "../build/flags.ts";
 import { goSettings } from "../build/go-tool.ts";
-import { type GoPackage, packagesOf } from "../build/packages.ts";
+import { type GoPackage, isOtherLocalCode, packagesOf } from "../build/packages.ts";
 import { withoutRepository } from "../files/git-files.ts";
 import { runLayoutOf, sourcePrefix } from "../files/layout.ts";
 import { fileNeedsOf } from "../files/needs.ts";
@@ -51,9 +51,7 @@ export class RealTimeCopies {
   private constructor(files: FileSelection, packages: readonly GoPackage[]) {
     this.#files = files;
     this.warnings = [...files.module.warnings, ...files.project.warnings];
-    this.usesCaller = packages
-      .filter(({ isOwn }) => isOwn)
-      .some(({ sources }) => [...sources.values()].some((text) => /runtime\.Caller\(/.test(text)));
+    this.usesCaller = packages.some(mayFindFilesByCaller);
   }
 
   /** Returns undefined after `close`. */
@@ -92,4 +90,12 @@ export class RealTimeCopies {
     this.#copies?.close();
     this.#copies = undefined;
   }
+}
+
+/** Most libraries only print their caller, but those for snapshots write files beside it. */
+function mayFindFilesByCaller(goPackage: GoPackage): boolean {
+  const uses = (call: RegExp) => [...goPackage.sources.values()].some((text) => call.test(text));
+  if (!uses(/runtime\.Caller\(/)) return false;
+  const isLocal = goPackage.isOwn || isOtherLocalCode(goPackage);
+  return isLocal || uses(/\b(?:os|ioutil)\.(?:WriteFile|Create|OpenFile|Mkdir|Remove|Rename)/);
 }
