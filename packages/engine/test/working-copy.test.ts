@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { type FileUse, FileUses } from "../src/files/file-uses.ts";
+import { RunCopies } from "../src/files/run-copies.ts";
 import { moduleWith, read, restored, select, startRun, write } from "./support/copies.ts";
 
 /** Returns a function that prepares the copy for another run, and returns the module's path. */
@@ -101,6 +102,57 @@ describe("a working copy", () => {
     expect([read(work, "new"), read(work, "../schema")]).toEqual(["new", "../schema"]);
     await copy.restore();
     expect(fs.readdirSync(work)).toEqual(["go.mod"]);
+  });
+
+  it("gets new files, and does without those that the user has just removed", async () => {
+    const root = moduleWith("a/1");
+    await restored(select(root));
+    for (const name of ["a/new", "a/gone", "b/gone"]) write(join(root, name), "");
+    const files = select(root);
+    for (const name of ["a/gone", "b/gone"]) fs.rmSync(join(root, name));
+    expect(fs.readdirSync(join(await restored(files), "a"))).toEqual(["1", "new"]);
+  });
+
+  it.runIf(has("unix-files"))("has the times and modes of the originals in each run", async () => {
+    const root = moduleWith("a/1");
+    for (const name of ["a", "a/1"]) {
+      fs.utimesSync(join(root, name), 0, 1000);
+      fs.chmodSync(join(root, name), 0o500);
+    }
+    const files = select(root);
+    const work = await restored(files);
+    fs.chmodSync(join(work, "a/1"), 0o600);
+    await restored(files);
+    for (const name of ["a", "a/1"]) {
+      const { mtimeMs, mode } = fs.statSync(join(work, name));
+      expect([mtimeMs, mode & 0o777]).toEqual([1_000_000, 0o500]);
+    }
+  });
+
+  it("gives the files that a run has created or changed", async () => {
+    const { copy, work } = await startRun(select(moduleWith("a/kept", "a/changed")));
+    for (const name of ["a/changed", "b/new"]) write(join(work, name), "");
+    expect([...copy.filesLeft().keys()]).toEqual(["a/changed", "b/new"]);
+  });
+
+  it("does not bring back a removed submodule when it gets the project", async () => {
+    const { copy, work } = await startRun(select(moduleWith("inner/.git/HEAD")));
+    fs.renameSync(join(work, "inner"), join(work, "moved"));
+    await copy.addProject();
+    expect(fs.readdirSync(work)).toEqual(["go.mod", "moved"]);
+    await copy.restore();
+    expect(read(work, "inner/.git/HEAD")).toBe("inner/.git/HEAD");
+  });
+
+  it("stays until the last package of its project has ended", async () => {
+    const files = select(moduleWith());
+    const [first, last] = [0, 1].map(() => new RunCopies(files, { name: "test" }));
+    const { path } = (await last!.acquire({ isObserved: true }))!;
+    first!.close();
+    expect(fs.existsSync(path)).toBe(true);
+    last!.close();
+    expect(await last!.acquire({ isObserved: true })).toBeUndefined();
+    expect(fs.existsSync(path)).toBe(false);
   });
 
   it("is not used again after a run that may still be writing", async () => {

@@ -74,9 +74,8 @@ export function unmetRequirements(
     ...tally.facts.of("missing").map(({ text }) => ({ status: noEvidence, text })),
     ...distinct(tally.facts.of("omission")).map(({ text }) => ({ status: incomplete, text })),
     ...unreachedSlowLines(tally, requirements),
-  ]
-    .toSorted((a, b) => a.status - b.status)
-    .concat(strictness(tally, requirements));
+    ...strictness(tally, requirements),
+  ];
 }
 
 function strictness(
