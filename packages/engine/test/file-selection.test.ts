@@ -3,6 +3,8 @@ import fs from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
+import { RunCopies } from "../src/files/run-copies.ts";
+import { nativeFiles } from "../src/native/run-directory.ts";
 import { moduleWith, read, restored, select, startRun, write } from "./support/copies.ts";
 
 const namesIn = async (files: ReturnType<typeof select>, path = ".") =>
@@ -152,6 +154,18 @@ describe.runIf(has("git"))("with Git", () => {
     git(work, "gc", "--prune=now");
     expect(answersIn(await restored(files))).toEqual(expected);
     expect(ctimesBelow(dirname(root))).toEqual(before);
+  });
+
+  it.runIf(has("git", "unix-files"))("the copy of a clean checkout is clean", async () => {
+    const root = repositoryWith("LICENSE", "app/go.mod");
+    fs.symlinkSync("../LICENSE", join(root, "app/LICENSE"));
+    for (const name of ["LICENSE", "app/LICENSE"]) fs.lutimesSync(join(root, name), 0, 1000.25);
+    git(root, "add", ".");
+    git(root, "commit", "-m", "link");
+    const copies = new RunCopies(select(join(root, "app")), nativeFiles);
+    onTestFinished(() => copies.close());
+    const { path } = (await copies.acquire({ isObserved: true }))!;
+    expect(git(join(path, "work"), "diff-index", "HEAD")).toBe("");
   });
 
   it("borrows the objects of a large repository", async () => {

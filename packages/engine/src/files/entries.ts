@@ -31,6 +31,7 @@ export interface LinkEntry extends Versioned {
   readonly target: string;
   /** Whether the absolute path of the run's directory must be put before `target`. */
   readonly startsInRun: boolean;
+  readonly mtimeMs?: number;
 }
 
 export interface DirectoryEntry extends Versioned, Attributes {

@@ -56,10 +56,15 @@ const stateName = /^(?:\w*HEAD|index|sharedindex\.\w+|packed-refs|refs|reftable|
 /** Each other entry, such as the reflogs, is left out if it is larger than this. */
 const otherLimit: Size = { bytes: 10 * 1024 ** 2, entries: 200 };
 
-/** Background processes would outlive the run. */
+/**
+ * Of the attributes in the index, a copy has only the size and the seconds of the mtime. Background
+ * processes would outlive the run.
+ */
 const ownSettings = `
 [core]
 \tbare = false
+\tcheckStat = minimal
+\ttrustctime = false
 \tfsmonitor = ""
 [gc]
 \tauto = 0

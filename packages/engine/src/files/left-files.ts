@@ -21,6 +21,8 @@ export function filesLeftIn(copy: WorkingCopy, layout: RunLayout): ReadonlyMap<s
     const created = parent?.children?.get(lastName);
     const changed = changes?.get(lastName);
     if (created !== undefined && changed === undefined) return;
+    // Git rewrites its index even to answer a question.
+    if (created !== undefined && name.endsWith("/.git/index")) return;
     const stats = lstatSync(path, { throwIfNoEntry: false });
     if (stats === undefined) return;
     const isChanged = created === undefined || !hasStamp(stats, created);

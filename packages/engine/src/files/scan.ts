@@ -18,7 +18,7 @@ export class Scan {
   readonly entry: Entry | undefined;
   readonly size: Size = { bytes: 0, entries: 0 };
   readonly repositories: Repository[] = [];
-  /** The real paths in the project that its links name. */
+  /** The paths in the project that its links name. */
   readonly linkTargets: string[] = [];
   /** Sockets, pipes, devices, and files with names that Node cannot represent. */
   readonly uncopyable: string[] = [];
@@ -45,7 +45,7 @@ export class Scan {
         return repository.dotGit;
       }
       if (stats.isDirectory()) return this.#directory(path, stats);
-      if (stats.isSymbolicLink()) return this.#link(path);
+      if (stats.isSymbolicLink()) return { ...this.#link(path), mtimeMs: stats.mtimeMs };
       if (stats.isFile()) return this.#file(path, stats);
     } catch (error) {
       const wasRemoved = isMissing(error) && !path.includes("\ufffd");
@@ -82,10 +82,15 @@ export class Scan {
     if (followed?.isFile()) return this.#file(path, followed);
 
     const text = readlinkSync(path);
-    const target = realPath(statOf(path) ? path : resolve(dirname(path), text));
+    const named = resolve(dirname(path), text);
+    const target = realPath(statOf(path) ? path : named);
     const isInProject = this.#scope.treeOf(target) !== undefined;
     if (isInProject) this.linkTargets.push(target);
-    if (staysBelow(this.#scope.treeOf(path)!, dirname(path), text)) return linkEntry(text);
+    if (staysBelow(this.#scope.treeOf(path)!, dirname(path), text)) {
+      // It may name another link, which the copy needs too.
+      this.linkTargets.push(named);
+      return linkEntry(text);
+    }
     if (isInProject) return linkEntry(pathInRun(this.#scope.layout, target), true);
     return linkEntry(isAbsolute(text) ? text : target);
   }
@@ -124,9 +129,9 @@ export class ScanScope {
     this.mentionedNames = new Set(["testdata", ...needs.mentionedNames]);
   }
 
-  /** Returns the topmost directory that is always copied together with a path. */
+  /** Returns the topmost directory that is copied together with a path. */
   treeOf(path: string): string | undefined {
-    return [this.root, ...this.needs.project.trees].find((tree) => contains(tree, path));
+    return this.needs.project.trees.find((tree) => contains(tree, path));
   }
 
   /** Reports whether the tests mention a name on the way from their package to a path. */

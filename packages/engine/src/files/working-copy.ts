@@ -177,6 +177,7 @@ export class WorkingCopy {
     if (entry.kind === "link") {
       const start = entry.startsInRun ? `${this.#style.visiblePath ?? this.path}/` : "";
       fs.symlinkSync(start + entry.target, path, "junction");
+      if (entry.mtimeMs !== undefined) this.#setTimes(path, entry.mtimeMs);
       return { entry, stamp: stampOf(path) };
     }
     try {
@@ -213,7 +214,7 @@ export class WorkingCopy {
 
   #setTimes(path: string, mtimeMs: number): void {
     const seconds = this.#style.timeOf?.(mtimeMs) ?? mtimeMs / 1000;
-    fs.utimesSync(path, seconds, seconds);
+    fs.lutimesSync(path, seconds, seconds);
   }
 
   async #pause(): Promise<void> {

@@ -6,14 +6,14 @@ import { virtualRunDirectory } from "./descriptors.ts";
 
 /**
  * The fraction of a second by which files_linux.go recognises the time of a copy. The seconds are
- * those of the original, because programs such as make compare them.
+ * those of the original, because programs such as make and Git compare them.
  */
 const copyMark = 0.484375;
 
 export const nativeFiles: EngineFiles = {
   name: "native",
   visiblePath: virtualRunDirectory,
-  timeOf: (originalMs) => Math.max(0, Math.floor(originalMs / 1000 - copyMark)) + copyMark,
+  timeOf: (originalMs) => Math.max(0, Math.floor(originalMs / 1000)) + copyMark,
   keepsOrder: true,
   ownEntries,
 };
