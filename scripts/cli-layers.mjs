@@ -28,6 +28,8 @@ const sharedGoEntries = {
   "subjects/process/": ["diagnose", "log-limit", "variables"],
   "subjects/exec/runners/go-output.ts": ["diagnose"],
   "sessions/": ["variables"],
+  // The copy of a commit gets the user's go.work, which an --exec command may need too.
+  "sessions/bisect/work-tree.ts": ["project"],
   // All temporary directories are removed alike: whatever their permissions, and after a kill.
   "running/run-directory.ts": ["temporary"],
   // Two small functions: one shortens a file, and one recognises the files of the course's tester.

@@ -1,5 +1,13 @@
-import { copyFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { localModules } from "@raft-stress/engine/files/project";
 import { Scratch } from "../../running/run-directory.ts";
 import { isBelow, withParents } from "../../terminal/checkout.ts";
 import { nearestExisting } from "../../terminal/directory.ts";
@@ -87,7 +95,9 @@ export class WorkTree {
       return "the current directory is a link in that commit: go to the root of the checkout";
     mkdirSync(this.directory, { recursive: true });
     this.#providePackages();
-    return this.#writeSubmodules("", commit);
+    const why = await this.#writeSubmodules("", commit);
+    this.#provideWorkspaces();
+    return why;
   }
 
   /**
@@ -139,6 +149,19 @@ export class WorkTree {
       const copy = this.#own(installed);
       if (!existsSync(installed) || !this.#contains(dirname(copy))) continue;
       if (!isTaken(copy)) copyPackages(installed, copy, (target) => this.#retarget(target));
+    }
+  }
+
+  /** Many projects ignore go.work. Without it, Go would test the published sibling modules. */
+  #provideWorkspaces(): void {
+    const modules = [...this.#tracked].filter((path) => basename(path) === "go.mod");
+    for (const directory of new Set(modules.flatMap((path) => withParents(dirname(path))))) {
+      const file = join(directory, "go.work");
+      if (!existsSync(file) || this.#tracked.has(file)) continue;
+      const needed = localModules(directory, file).map((module) => this.#own(module));
+      const fitsCommit = needed.every((module) => this.#contains(module));
+      if (fitsCommit && !isTaken(this.#own(file)))
+        writeFileSync(this.#own(file), this.redirected(readFileSync(file, "utf8")));
     }
   }
 

@@ -76,6 +76,22 @@ describe.runIf(has("git", "symlinks"))("the work tree", () => {
     expect(git(cwd, "describe").stdout).toBe("v1");
   });
 
+  it.each([
+    { used: "./old", names: ["go.work"] },
+    { used: "./new", names: [] },
+  ])("has $names for --commit if an untracked go.work uses $used", async ({ used, names }) => {
+    const cwd = newCheckout();
+    write(join(cwd, "old/go.mod"));
+    const hash = commit(cwd);
+    write(join(cwd, "new/go.mod"));
+    write(join(cwd, "go.work"), `use ${used}`);
+    const tree = new WorkTree(await Repository.open(cwd), cwd);
+    await tree.redirectVariables();
+    await tree.writeUnregistered(hash);
+    expect(readdirSync(tree.root).filter((name) => name === "go.work")).toEqual(names);
+    await tree.remove();
+  });
+
   it("neither writes nor removes through a link of an old commit", async () => {
     const cwd = newCheckout();
     const outside = newDirectory();
