@@ -339,6 +339,7 @@ it("writes the files from a worker only into the folder of their run", () => {
   const folder = scratch.newDirectory();
   const artifacts = ["../../outside", "/inside"].map((name) => [name, ""] as const);
   writeFiles({ log: "", artifacts, bytes: 0, isComplete: true }, folder, String);
-  expect([readdirSync(scratch.path), readdirSync(folder.artifacts)]).toEqual([["1"], ["inside"]]);
+  expect(readdirSync(scratch.path)).toEqual([".raft-stress-owner", "1"]);
+  expect(readdirSync(folder.artifacts)).toEqual(["inside"]);
   scratch.remove();
 });
