@@ -11,7 +11,7 @@ const alone = [
   "packages/harness/test/sandbox/**/*.test.ts",
   "packages/cli/test/bundles.test.ts",
   "packages/cli/test/results/user-files.test.ts",
-  "packages/go/test/cache-files.test.ts",
+  "packages/engine/test/cache-files.test.ts",
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 
