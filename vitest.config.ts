@@ -1,6 +1,8 @@
 import { availableParallelism } from "node:os";
+import { relative, sep } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { splitFiles } from "./scripts/test-shards.mjs";
 import { ciFiles, includesTier, tiers } from "./scripts/tiers.mjs";
 import { testLimitMs, waitLimitMs } from "./scripts/time-limits.mjs";
 
@@ -19,6 +21,13 @@ const leftOut = includesTier("ci") ? [] : ciFiles;
 
 /** Whole commands and many simulations come first, so that all cores are busy to the end. */
 class LongFilesFirst extends BaseSequencer {
+  override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { root, shard } = this.ctx.config;
+    const nameOf = (file: TestSpecification) => relative(root, file.moduleId).replaceAll(sep, "/");
+    const { names } = splitFiles(files.map(nameOf), shard!.count)[shard!.index - 1]!;
+    return files.filter((file) => names.includes(nameOf(file)));
+  }
+
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification) =>
       /packages\/(cli|go)|conformance|mutants|beyond/.test(moduleId);

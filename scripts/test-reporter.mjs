@@ -2,6 +2,7 @@
 // A Vitest reporter that prints a few lines of progress, and the slowest files and tests at the
 // end.
 import { basename } from "node:path";
+import { saveCosts } from "./test-shards.mjs";
 
 /** @typedef {import("vitest/node").TestModule} TestModule */
 
@@ -51,6 +52,7 @@ export default class CostReporter {
         elapsedMs: file.diagnostic().duration,
       }))
       .sort((a, b) => b.cpuMs - a.cpuMs || b.elapsedMs - a.elapsedMs);
+    if (process.env.SAVE_TEST_COSTS) saveCosts(costs);
     printSlowTests(files);
     console.log("      CPU  elapsed  slowest files");
     for (const { name, cpuMs, elapsedMs } of costs.slice(0, slowestFiles))

@@ -60,7 +60,7 @@ const { tasks } = JSON.parse(readFileSync(join(root, "turbo.json"), "utf8"));
 const checksPass = await withLock("checks", () => {
   const options = ["--continue=always", "--output-logs=errors-only"];
   const passes = run("node_modules/turbo/bin/turbo", ["run", ...Object.keys(tasks), ...options]);
-  if (forVitest.length === 0) warmUpGo();
+  if (forVitest.every((word) => word.startsWith("--shard="))) warmUpGo();
   return passes;
 });
 

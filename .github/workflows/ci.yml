@@ -21,6 +21,10 @@ defaults:
 
 jobs:
   tests:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
@@ -28,14 +32,14 @@ jobs:
       - uses: ./.github/actions/set-up
       - name: Run the CI tier
         if: github.event_name == 'pull_request' || github.event_name == 'push'
-        run: .ci/run
+        run: .ci/run --shard=${{ matrix.shard }}/4
       - name: Run the nightly tier
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/run --nightly
+        run: .ci/run --nightly --shard=${{ matrix.shard }}/4
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
-          name: test-results
+          name: test-results-${{ matrix.shard }}
           path: test-results
 
   platforms:
