@@ -1,5 +1,5 @@
 // Logging must not change a Go run.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -36,9 +36,12 @@ const statements = [
   'if rf.me == 0 { log.Print("added", len(make([]byte, 50_000+rf.me))) }',
 ];
 
+const labs = newDirectory();
+
 /** Returns a copy of the example with logging at the start of random blocks of Raft's methods. */
 function labWithLogging(seed: number, added: readonly string[] = statements): string {
-  const lab = newDirectory();
+  const lab = join(labs, `${seed}-${added.length}`);
+  if (existsSync(lab)) return lab;
   cpSync(fileOf("examples/go-lab"), lab, { recursive: true });
   const choices = fc.sample(fc.noBias(fc.nat(4 * statements.length)), { seed, numRuns: 999 });
   const imports = '; import (fmt2 "fmt"; log2 "log"; "log/slog"; clock "time")';
@@ -86,7 +89,7 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
           "TestBackup2B",
           ...long,
           "-n",
-          "4",
+          repetition({ usual: mode.length === 0 ? "2" : "1", nightly: "4" }),
           ...mode,
         ];
         const logged = await runs(join(labWithLogging(seed), "raft"), args);
@@ -97,7 +100,7 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
 
     if (mode[0] !== "-r")
       it("leaves the runs of a lab with processes alone", async () => {
-        const args = ["TestRestarts3C", "-n", "2", ...mode];
+        const args = ["TestRestarts3C", "-n", repetition({ usual: "1", nightly: "2" }), ...mode];
         const logged = await runs(join(labWithLogging(1), "processes"), args);
         expect(logged.output).toContain("added");
         // It has the same imports, whose initialisation is part of a server's run.

@@ -24,10 +24,16 @@ async function run(directory: string, args: readonly string[], env = {}) {
   return { text: `${stderr} ${stdout}`.replaceAll(/\s+/g, " "), exitCode, cwd };
 }
 
+/** Tests share a copy, because the same sources in another directory are compiled again. */
+const copies = new Map<string, string>();
+
 function copyOfExample(file: string, text: string, replacement: string) {
-  const directory = newDirectory();
-  writeServerMutant({ file, text, replacement }, directory);
-  return directory;
+  const key = JSON.stringify([file, text, replacement]);
+  if (!copies.has(key)) {
+    copies.set(key, newDirectory());
+    writeServerMutant({ file, text, replacement }, copies.get(key)!);
+  }
+  return copies.get(key)!;
 }
 
 describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
@@ -37,7 +43,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
       "TestClusterSnapshotCrashes",
       "TestClusterPowerLoss",
       "-n",
-      "2",
+      "1",
     ],
     nightly: ["TestCluster", "-n", "5"],
   });
@@ -66,7 +72,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const env = { FAULT: "commits-alone" };
     const { text, cwd } = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"), env);
     expect(text).toContain("Durable Quorum is violated");
-    const replayed = await start(["replay", "logs"], { cwd, env });
+    const replayed = await start(["replay", "logs", "-n", "1"], { cwd, env });
     expect(replayed.stdout).toContain("Durable Quorum is violated");
   });
 
@@ -220,7 +226,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const env = { FAULT: "no-folder-sync" };
     const { text, cwd } = await run(server, args, env);
     expect(text).toContain("is violated by a restart");
-    expect((await start(["replay", "logs"], { cwd, env })).stdout).toContain(
+    expect((await start(["replay", "logs", "-n", "1"], { cwd, env })).stdout).toContain(
       "is violated by a restart",
     );
   });

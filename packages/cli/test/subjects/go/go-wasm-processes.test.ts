@@ -101,6 +101,6 @@ describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", () => {
     expect(writes.stdout).toMatch(/S\d.* rf\.votedFor = \d.*election\.go:\d+/);
     const replayed = await runLab("two-votes", ["replay", log], cwd);
     expect(replayed.stdout).toContain("The same run as in the log");
-    expect((await runLab("two-votes", ["replay", "out", "-x"], cwd)).exitCode).toBe(1);
+    expect((await runLab("two-votes", ["replay", "out", "-x", "-n", "1"], cwd)).exitCode).toBe(1);
   });
 });

@@ -12,7 +12,7 @@ async function answerToNext(report: string): Promise<string> {
 }
 
 describe.runIf(has("go", "linux"))("the deciding delay on native", () => testsOn("native"));
-describe.runIf(has("go"))("the deciding delay on wasm", () => testsOn("wasm"));
+describe.runIf(has("go"))("the deciding delay on wasm", { tags: "ci" }, () => testsOn("wasm"));
 
 function testsOn(engine: string): void {
   async function report(budget: string, ...args: readonly string[]) {
