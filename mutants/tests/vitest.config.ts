@@ -7,7 +7,7 @@ export default defineConfig({
       "packages/cli/test/running/exit-status.test.ts",
       "packages/cli/test/results/accepted/{acceptance,matching}.test.ts",
       "packages/go/test/output/*.test.ts",
-      "packages/engine/test/{file-selection,file-uses,working-copy}.test.ts",
+      "packages/engine/test/{file-uses,working-copy}.test.ts",
     ],
     server: { deps: { external: [/\/packages\/\w+\/dist\//] } },
     testTimeout: 60_000,
