@@ -80,7 +80,7 @@ function entryAt(path: string): Stats | undefined {
 }
 
 function canCollide(path: string): boolean {
-  if (/^\/(?:dev|proc)\//.test(path)) return false;
+  if (/^\/(?:dev(?!\/shm\/)|proc)\//.test(path)) return false;
   // os.CreateTemp and os.MkdirTemp choose a number that no other run is using.
   if (/\d{8,10}/.test(path.split(sep).slice(-2).join())) return false;
   return existsSync(dirname(path));
