@@ -22,7 +22,7 @@ export interface GoPackage {
   readonly isOwn: boolean;
   readonly module?: GoModule;
   readonly hasCgo?: boolean;
-  /** The sources by file name. */
+  /** The sources by file name. Of a downloaded module, only those that are compiled. */
   readonly sources: ReadonlyMap<string, string>;
   /** The names and hashes of its other files that are compiled in: C, assembly, embedded files. */
   readonly otherHashes: readonly string[];
@@ -36,9 +36,10 @@ export const isBuiltFromFiles = ({ importPath }: GoPackage): boolean =>
 export function isOtherLocalCode(goPackage: GoPackage): boolean {
   if (goPackage.isOwn) return false;
   const directory = goPackage.module?.directory ?? "";
-  const isDownloaded = /@v\d[^/]*$/.test(directory);
-  return isBuiltFromFiles(goPackage) || (directory !== "" && !isDownloaded);
+  return isBuiltFromFiles(goPackage) || (directory !== "" && !isDownloaded(directory));
 }
+
+const isDownloaded = (moduleDirectory: string) => /@v\d[^/]*$/.test(moduleDirectory);
 
 const otherFiles = ["C", "CXX", "H", "S", "Syso", "Embed", "TestEmbed", "XTestEmbed"]
   .map((kind) => `{{range .${kind}Files}}\t{{.}}{{end}}`)
@@ -56,6 +57,7 @@ const columns = [
   "{{.Dir}}",
   isDependencyColumn,
   "{{len .CgoFiles}}",
+  '{{join .GoFiles "/"}}/{{join .CgoFiles "/"}}',
 ];
 const fields = [...columns, ...moduleColumns].join("\t") + otherFiles;
 const format = `{{if not .Standard}}${fields}{{end}}`;
@@ -76,10 +78,16 @@ export async function packagesOf(
   const found = new Map<string, GoPackage>();
   for (const line of stdout.split("\n").filter((line) => line !== "")) {
     const [name = "", listed = "", directory = "", isForeign, cgoFiles, ...rest] = line.split("\t");
-    const [path = "", version = "", root = "", ...others] = rest;
+    const [compiled = "", path = "", version = "", root = "", ...others] = rest;
     // The generated main package of the tests has the same directory, and comes last.
     if (found.has(directory)) continue;
-    const sources = sourcesIn(directory, settings.overlay);
+    const isOwn = isForeign !== "true";
+    // Tests and other platforms are most of a dependency: 9 MB in golang.org/x/sys/unix.
+    const names =
+      !isOwn && isDownloaded(root)
+        ? goFilesIn(directory).filter((file) => `/${compiled}/`.includes(`/${file}/`))
+        : goFilesIn(directory);
+    const sources = sourcesIn(directory, names, settings.overlay);
     const otherHashes = others.map((file) =>
       createHash("sha256")
         .update(file)
@@ -88,15 +96,17 @@ export async function packagesOf(
     );
     // A package that is compiled again for the tests is listed as "raft [raft.test]".
     const importPath = listed.replace(/ \[.*\]$/, "");
-    const isOwn = isForeign !== "true";
     const origin = { isOwn, module: { path, version, directory: root }, hasCgo: cgoFiles !== "0" };
     found.set(directory, { name, importPath, directory, ...origin, sources, otherHashes });
   }
   return [...found.values()];
 }
 
-function sourcesIn(directory: string, overlay: ReadonlyMap<string, string>) {
-  const names = goFilesIn(directory);
+function sourcesIn(
+  directory: string,
+  names: readonly string[],
+  overlay: ReadonlyMap<string, string>,
+) {
   const sources = new Map(names.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
   for (const [path, text] of overlay)
     if (dirname(path) === directory && isSource(basename(path))) sources.set(basename(path), text);
