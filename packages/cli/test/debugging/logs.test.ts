@@ -290,7 +290,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
 
   it("shows what the library of real servers reports, and their own code", async () => {
     const { json, ask } = await run(
-      "--go . TestClusterWeather -a",
+      "--go . TestClusterWeather --plan cluster:3 -a",
       fileOf("examples/hashicorp-raft"),
     );
     const [{ event, server }] = await json("--field", "role", "--grep", "leader");

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { repetition } from "../../../../../scripts/tiers.mjs";
 import { changeLine, changesOf } from "../../../src/results/history/changes.ts";
 import {
   appendHistory,
@@ -94,7 +95,7 @@ describe("changes since earlier nights", () => {
   it.each([0.0001, 0.001])(
     "cause less than two false alarms a year in 47 tests with a failure rate of %d",
     (rate) => {
-      const years = 2;
+      const years = repetition({ usual: 1, nightly: 2 });
       const random = generator(1);
       let alarms = 0;
       for (let test = 0; test < 47; test++) {

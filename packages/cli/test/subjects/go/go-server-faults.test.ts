@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { repetition } from "../../../../../scripts/tiers.mjs";
 import { has } from "../../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../../support/command.ts";
 import { fileOf } from "../../support/rafts.ts";
@@ -39,7 +40,11 @@ describe.runIf(has("linux", "go"))("real servers", () => {
     ["last-writer-wins", "ClockJumps", /write is missing|not linearizable/],
     ["hangs-at-stop", "LivenessStops", /does not exit after SIGTERM.* <-make\(chan bool\)/],
   ])("with the bug %s fail TestCluster%s", async (fault, test, report) => {
-    const { text, exitCode } = await run([`TestCluster${test}`, "-n", "100", "-x"], fault);
+    // From the seed 1, this bug takes 43 plans. CI begins with the last of them.
+    const isRare = fault === "retried-sync";
+    const seed = isRare ? repetition({ usual: "e0d8c7c915c7f6b8", nightly: "1" }) : "1";
+    const search = ["-n", "100", "-x", "--seed", seed];
+    const { text, exitCode } = await run([`TestCluster${test}`, ...search], fault);
     expect(text).toMatch(report);
     expect(exitCode).toBe(1);
   });

@@ -91,7 +91,7 @@ describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", () => {
 
   it("shows a planted bug in the report, in logs and as a kept log", async () => {
     const cwd = newDirectory();
-    const args = [...lab(), "3A", "-n", "100", "--seed", "1", "-x", "-o", "out"];
+    const args = [...lab(), "3A", "-n", "100", "--seed", "1", "--bail", "-o", "out"];
     const { stdout } = await runLab("two-votes", args, cwd);
     expect(stdout).toMatch(
       /\nOne Vote per Term is violated.*granted its vote.*\s+\S*election\.go:\d+\n/s,
