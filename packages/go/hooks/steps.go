@@ -25,6 +25,7 @@ type step struct {
 	Sources  []string   `json:"sources,omitempty"`
 	Operator string     `json:"operator,omitempty"`
 	Reads    [][]string `json:"reads,omitempty"`
+	Accesses *accesses  `json:"accesses,omitempty"`
 	// Whether the sides of a comparison are nanoseconds.
 	IsDuration bool `json:"isDuration,omitempty"`
 	// Keeps the linker from giving one address to equal steps of two files.
@@ -139,10 +140,12 @@ func (s stepper) noteFunction(name string, signature *ast.FuncType, body *ast.Bl
 func (s stepper) noteBeginning(node ast.Node) {
 	round := func(body *ast.BlockStmt, values []string) {
 		described := step{Step: "round", LastLine: s.lineOf(body.Rbrace)}
+		described.Accesses = s.accessesOf(node)
 		s.insert(body.Lbrace+1, " %s;", s.hook(node.Pos(), described, values...))
 	}
-	clause := func(colon token.Pos, reads [][]string, values []string) {
-		described := step{Step: "statement", LastLine: s.lineOf(colon), Reads: reads}
+	clause := func(colon token.Pos, operation ast.Node, values []string) {
+		described := step{Step: "statement", LastLine: s.lineOf(colon), Reads: s.readsOf(operation)}
+		described.Accesses = s.accessesOf(operation)
 		described.Branch = s.branchOf(s.decisions[node])
 		s.insert(colon+1, " %s%s;", s.hook(node.Pos(), described), s.assigned(node.Pos(), values))
 	}
@@ -152,7 +155,7 @@ func (s stepper) noteBeginning(node ast.Node) {
 	case *ast.RangeStmt:
 		round(n.Body, s.shown(n.Key, n.Value))
 	case *ast.CommClause:
-		clause(n.Colon, s.readsOf(n.Comm), s.shown(changedBy(n.Comm)...))
+		clause(n.Colon, n.Comm, s.shown(changedBy(n.Comm)...))
 	case *ast.CaseClause:
 		var values []string
 		if variable := s.info.Implicits[n]; variable != nil && s.isShown(variable) {
@@ -183,6 +186,7 @@ func (s stepper) noteStatement(statement ast.Stmt) {
 	}
 	described := step{Step: "statement", LastLine: s.lineOf(headerEnd(statement))}
 	described.Reads = s.readsOf(statement)
+	described.Accesses = s.accessesOf(statement)
 	described.Branch = s.branchOf(token.NoPos)
 	hook := s.hook(statement.Pos(), described) + "; "
 	// In "{x++", the hooks that begin the block are at the same offset, and must stay first.

@@ -20,6 +20,6 @@ export type { AssertionFacts } from "./assertions/instrumentation.ts";
 export { type CompiledTests, compileTests } from "./compile.ts";
 export type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 export { GoRunner } from "./go-runner.ts";
+export { leadOfEntry, sliceLeads } from "./kind/slice/leads.ts";
 export { gapLine, gapsInHooks, uncheckedWith } from "./lab/gaps.ts";
-export { isDelayedStart } from "./recorder/code-timeline.ts";
 export { isTesterFile } from "./verdict/tester-files.ts";

@@ -62,10 +62,9 @@ export interface CauseReport {
   readonly sentence: string;
   /** Facts that support the sentence. */
   readonly facts: readonly string[];
-  /** What experiments have shown: the lines at which goroutines must be delayed. */
+  /** What experiments have shown. */
   readonly proof?: {
     readonly sentence: string;
-    readonly rows: readonly CodeRow[];
     /** How to reproduce the failure with `go test`. */
     readonly withGoTest?: string;
   };
@@ -79,10 +78,10 @@ export interface CauseReport {
   readonly source?: string;
   /** Tests with runs that failed for this cause. */
   readonly tests: readonly TestRow[];
-  /** The events that led to the failure, oldest first. */
-  readonly keyEvents: readonly (Explanation["steps"][number] & { readonly source?: string })[];
-  /** The event with which the `next` command begins, and its line if it names one. */
-  readonly opensAt?: { readonly event: number; readonly place?: string };
+  /** The first leads, as the terminal lists them. */
+  readonly leads?: readonly CodeRow[];
+  /** The events that led to the failure, oldest first. The first lead has the rank 0. */
+  readonly keyEvents: readonly (Explanation["steps"][number] & { readonly rank?: number })[];
   /** Command lines to copy. */
   readonly commands: readonly { readonly label: string; readonly line: string }[];
   /** The recorded run that has the key events. */

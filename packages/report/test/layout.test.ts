@@ -50,7 +50,7 @@ function runOf(count: number, file: string) {
 
 function reportOf(servers: number, file: string, more: Partial<CauseReport>): string {
   const tests = [{ test: "TestVote", failed: 1, total: 2 }];
-  const keyEvents = [{ event: 3, atMs: 3, text: "the term is raised", isCause: true }];
+  const keyEvents = [{ event: 3, atMs: 3, text: "the term is raised", rank: 0 }];
   const commands = [{ label: "replay", line: "raft-stress replay TestVote.log" }];
   const cause = { facts: ["a fact"], tests, keyEvents, commands };
   return renderReport({
@@ -160,23 +160,22 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
   });
 
   it.each([
-    { opensAt: { event: 3 }, line: "10" },
-    { opensAt: { event: 3, place: "raft.go:20" }, line: "20" },
+    { lead: 10, line: "10" },
+    { lead: 20, line: "20" },
     // This line is in a getter.
-    { opensAt: { event: 3, place: "raft.go:30" }, line: "38" },
-  ])("opens at line $line for $opensAt", async ({ opensAt, line }) => {
+    { lead: 30, line: "38" },
+  ])("opens at line $line for a first lead at line $lead", async ({ lead, line }) => {
     const step = { event: 3, atMs: 3, text: "" };
-    const placed = [10, 20, 30].map((at) => ({ ...step, place: `raft.go:${at}` }));
+    const rankOf = (at: number) => (at === lead ? 0 : at);
+    const placed = [10, 20, 30].map((at) => ({
+      ...step,
+      place: `raft.go:${at}`,
+      rank: rankOf(at),
+    }));
     const keyEvents = [...placed, { ...step, event: 4, place: "raft.go:50" }];
     const run = { ...runOf(3, "raft.go"), getters: { 3: { "raft.go:30": "raft.go:38" } } };
-    const page = await open(3, "raft.go", { keyEvents, opensAt, run });
+    const page = await open(3, "raft.go", { keyEvents, run });
     expect(await page.locator(".code .current").getAttribute("data-line")).toBe(line);
-    expect(await page.locator(".selection").textContent()).toContain(`#${opensAt.event} `);
-  });
-
-  it("opens at an event that is no key event", async () => {
-    const keyEvents = [{ event: 4, atMs: 4, text: "", place: "raft.go:50" }];
-    const page = await open(3, "raft.go", { keyEvents, opensAt: { event: 3 } });
     expect(await page.locator(".selection").textContent()).toContain("#3 ");
   });
 

@@ -46,7 +46,7 @@ beforeAll(async () => {
     .slice(0, 3)
     .map((entry, i) => {
       const { event, atMs, server } = entry;
-      return { event, atMs, server, text: textOf(entry), isCause: i === 1 };
+      return { event, atMs, server, text: textOf(entry), ...(i === 1 && { rank: 0 }) };
     });
   const tests = [{ test: "TestReElection2A", failed: 1, total: 50 }];
   const output = "--- FAIL: TestQueue";

@@ -1,9 +1,6 @@
 import { existsSync } from "node:fs";
-import type { ShownEvent } from "@raft-stress/harness";
 import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
-import { mergeCauseCounts } from "../results/cause-count.ts";
-import { linesOnlyInOtherRuns } from "../results/other-lines.ts";
 import {
   cleanRunsToShowFix,
   formatInterval,
@@ -17,12 +14,11 @@ import { processors } from "../running/machine-load.ts";
 import type { Investigation } from "../running/reduction.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { pluralise } from "../terminal/text.ts";
-import { branchLines } from "./branch-lines.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { repeatedSteps } from "./next-command.ts";
-import { formatSeconds, hardWrap, rowLines, stepLines, truncate } from "./rows.ts";
+import { leadLines } from "./lead-lines.ts";
+import { formatSeconds, hardWrap, stepLines, truncate } from "./rows.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
-import { simulationRemark, stallRemarks } from "./simulation-remark.ts";
+import { simulationRemark } from "./simulation-remark.ts";
 
 /**
  * The width of a cause's block, even in a file or a pipe. Only commands and paths may be longer.
@@ -30,7 +26,7 @@ import { simulationRemark, stallRemarks } from "./simulation-remark.ts";
 export const blockWidth = ({ width }: Pick<ClosingOptions, "width">) => Math.min(width, 100);
 
 /** A brief block leaves out facts and events beyond these, unless it has room for them. */
-const brief = { lines: 12, evidence: 6 };
+const brief = { lines: 12, evidence: 6, facts: 2 };
 
 /** The maximum number of a cause's tests that are listed by name. */
 const maxNamedTests = 3;
@@ -60,12 +56,12 @@ export function causeBlock(
     ...excerpt.map((line) => `    ${truncate(line, width - 4)}`),
     // A brief block omits the sentence that the plan was shrunk, because it shows the plan.
     ...(isProven && !(isBrief && proof.type === "plan")
-      ? [...wrapAtClause(`  ${proof.sentence}`, width), ...proofLines(shown, width)]
+      ? wrapAtClause(`  ${proof.sentence}`, width)
       : []),
     ...(isBrief ? [] : paragraph(frequency(cause, options.goal.maxFailures))),
     ...sentences.flatMap(paragraph),
     ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
-    ...branchLines(shown.comparison, width),
+    ...leadLines(shown, width),
   ];
   const steps = options.isReplay ? (failure.plan ?? []) : abbreviatePlan(failure);
   const plan = steps.flatMap((step, i) => labelledLines(i ? "" : "plan", step, width));
@@ -78,11 +74,9 @@ export function causeBlock(
   const replay = ((isBrief || isInCopy) && replayByLog(shown)) || proof?.command;
   const tail = [
     ...siteLines(shown, width),
-    ...stallRemarks(shown).flatMap((text) => labelledLines("stall", text, width)),
     ...(isBrief ? mainRemarks(cause, shown) : allRemarks(cause, shown, options)).flatMap(
       ([label, text]) => labelledLines(label, text, width),
     ),
-    ...(isBrief ? [] : otherRunTexts(cause, shown).map((it) => `  other:  ${it.text} ${it.log}`)),
     ...(log === undefined ? [] : [`  log:    ${log}`, ...artifactLines(log)]),
     ...(shown.next ? [`  next:   ${shown.next}`] : []),
     `  replay: ${replay ?? options.replayCommand(job.test, job.seed, log)}`,
@@ -157,24 +151,6 @@ function labelledLines(label: string, text: string, width: number): readonly str
   );
 }
 
-/** Returns the lines at which goroutines must be delayed, and what the others did meanwhile. */
-function proofLines({ failure: { proof }, run }: ShownCause, width: number): readonly string[] {
-  const rows = [
-    ...(proof?.lines ?? []).map((line, _, all) => {
-      const source = run.sources?.[line.place];
-      // For a single line, the proof's sentence already says what happens there.
-      if (source && all.length === 1)
-        return {
-          ...line,
-          text: truncate(`> ${source}`, Math.max(40, width - 6 - line.place.length)),
-        };
-      return { ...line, below: source && `> ${source}` };
-    }),
-    ...(proof?.meanwhile ?? []),
-  ];
-  return rowLines(rows, width - 4).flatMap((lines) => lines.map((line) => `    ${line}`));
-}
-
 /** Returns the facts and the events, with the plan between them. Without `space`, all of them. */
 function evidenceLines(
   shown: ShownCause,
@@ -187,7 +163,7 @@ function evidenceLines(
     const kept = new Set(all.slice(0, count));
     const facts = shown.facts.filter((fact) => typeof fact === "string" && kept.has(fact));
     const steps = shown.steps.filter((step) => kept.has(step));
-    const events = stepLines(steps, width - 2, space === undefined, shown.run.sources);
+    const events = stepLines(steps, width - 2, space === undefined);
     return [
       ...facts.flatMap((fact) => hardWrap(`  - ${fact}`, width)),
       ...plan,
@@ -200,29 +176,13 @@ function evidenceLines(
   return linesOf(count);
 }
 
-/**
- * Orders the evidence: first the cause, the events that are also facts, and the first fact. Then
- * come the events that name another line of the user's code, because one of them is to be changed.
- * Among equals, later events matter more, and later facts mostly describe the final state.
- */
-function evidenceByImportance({
-  facts,
-  steps,
-  failure,
-}: ShownCause): readonly (string | ShownEvent)[] {
+/** Orders the events as their leads. Later facts mostly describe the final state. */
+function evidenceByImportance({ facts, steps, leads }: ShownCause) {
+  const ranked = leads.flatMap(({ event = 0, place }) =>
+    steps.filter((step) => step.event === event && step.place === place),
+  );
   const sentences = facts.filter((fact) => typeof fact === "string");
-  const first = facts.filter((fact) => typeof fact !== "string" || fact === sentences[0]);
-  // The first fact of a wrong result says only what is wrong, and the second how it came about.
-  if (failure.observed?.isWrongResult)
-    first.push(...sentences.slice(1, 2), ...repeatedSteps(failure, steps));
-  const deciding = failure.observed?.decidingEvents ?? [];
-  first.push(...deciding.flatMap((event) => steps.findLast((it) => it.event === event) ?? []));
-  const causes = steps.filter(({ isCause }) => isCause);
-  const latest = steps.toReversed();
-  const placed = latest.filter((it) => it.place && it === latest.find((o) => o.place === it.place));
-  return [
-    ...new Set([...causes, ...first, ...placed, ...sentences.slice(1, 2), ...latest, ...facts]),
-  ];
+  return [...new Set([...sentences.slice(0, brief.facts), ...ranked, ...steps, ...facts])];
 }
 
 /**
@@ -321,23 +281,6 @@ function abbreviateLocations(lines: readonly string[]): readonly string[] {
       const [file] = line.split(":");
       return all[i - 1]?.startsWith(`${file}:`) ? line.slice(file!.length) : line;
     });
-}
-
-/**
- * Lists the source lines that appear only in the explanations of other runs with this cause, each
- * with a log.
- */
-export function otherRunTexts({ count: runs, tests }: Cause, shown: ShownCause) {
-  const { steps, sites, failure, run } = shown;
-  const { lines = {} } = tests.map(({ found }) => found).reduce(mergeCauseCounts);
-  const all = [...steps, ...(failure.explanation?.steps ?? []), ...sites];
-  const locations = [...all, ...(failure.proof?.lines ?? [])].map(({ place }) => place);
-  return linesOnlyInOtherRuns(lines, locations, runs)
-    .filter(({ log }) => log !== run.log)
-    .map(({ places: [first], count, log }) => ({
-      text: `the events of ${count} of the ${runs} runs also include ${first}:`,
-      log,
-    }));
 }
 
 function joinWithLimit(items: readonly string[], max: number): string {

@@ -47,6 +47,8 @@ export interface ClosingOptions {
   readonly isReplay?: boolean;
   /** See `SessionRequest`. */
   readonly loggedRunsToShowFix?: number | undefined;
+  /** Whether the terminal has the table and the blocks already. */
+  readonly hasPrintedCauses?: boolean;
   readonly stats?: boolean;
   /** The number of merged shards. Their throughput is unknown. */
   readonly shards?: number;
@@ -86,7 +88,7 @@ export function closingLines(
   const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";
   const count = `${tally.passed} passed, ${tally.failed} failed${skipped}`;
   return [
-    ...blocks,
+    ...(options.hasPrintedCauses ? accepted : blocks),
     ...(statistics.length > 0 ? ["", ...statistics] : []),
     ...(unreached.length > 0 ? ["", ...unreached] : []),
     ...(blocks.length + statistics.length + unreached.length > 0 ? [""] : []),
@@ -121,7 +123,11 @@ function historySection(
 /** The number of causes that get a block, by frequency. The others get two lines each. */
 const maxBlocks = 3;
 
-function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
+export function causeLines(
+  tally: Tally,
+  options: ClosingOptions,
+  paint: Paints,
+): readonly string[] {
   const width = blockWidth(options);
   const causes = causesOf(tally);
   const frequent = causes.toSorted((a, b) => b.count - a.count);

@@ -52,10 +52,9 @@ function annotationLocation(
   root: string,
   options: ClosingOptions,
 ): Readonly<Record<string, string>> {
-  const { failure, steps } = shownCause(cause, options);
-  const { lines = [], meanwhile = [] } = failure.proof ?? {};
+  const { failure, leads, mainLeads } = shownCause(cause, options);
   const places = [
-    ...[...lines, ...meanwhile, ...steps.filter(({ isCause }) => isCause)],
+    ...mainLeads,
     ...[failure, ...(failure.sites ?? [])],
     // Results from 1.3.0 have no id, so the location is parsed from their cause.
     ...(failure.id
@@ -63,7 +62,7 @@ function annotationLocation(
           failure.dependencyLines?.includes(place) ? [] : { place },
         )
       : sourceLocationsIn(cause.text).map(({ file, line }) => ({ place: `${file}:${line}` }))),
-    ...steps.toReversed(),
+    ...leads,
   ];
   const found = places.flatMap(({ place = "" }) => parseLocation(place, root, options) ?? []);
   // Prefer a location in the repository, because lines in dependencies cannot be annotated.

@@ -1,4 +1,6 @@
 import { join } from "node:path";
+import type { ShownEvent } from "@raft-stress/harness";
+import type { Lead } from "@raft-stress/harness/failure";
 import type { PageData, ReportData } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
@@ -12,13 +14,14 @@ import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
-import { branchesForPage } from "./branch-lines.ts";
-import { notesOf, otherRunTexts, replayByLog, sameFailureTexts, sizeText } from "./cause-block.ts";
+import { notesOf, replayByLog, sameFailureTexts, sizeText } from "./cause-block.ts";
 import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
 import { remarks } from "./remarks.ts";
 import { shownCause } from "./shown-cause.ts";
-import { simulationRemark, stallRemarks } from "./simulation-remark.ts";
+import { simulationRemark } from "./simulation-remark.ts";
+
+type KeyEvent = ReportData["causes"][number]["keyEvents"][number];
 
 export interface ReportParts {
   readonly session: Pick<Session, "subject" | "seed" | "options">;
@@ -81,9 +84,27 @@ const whyNoRun =
 function asInPage(found: Investigation): Investigation {
   if (found.page === undefined) return found;
   const { run, otherLog = found.log } = found.page;
-  const { proof } = found.run.failure!;
-  const failure = { ...run.failure!, ...(proof && { proof }) };
+  const { proof, notes } = found.run.failure!;
+  const failure = { ...run.failure!, notes, ...(proof && { proof }) };
   return { ...found, run: { ...run, failure }, log: otherLog };
+}
+
+/** Gives the events of the story their ranks, and adds the other leads. */
+function keyEventsOf(story: readonly ShownEvent[], leads: readonly Lead[]): readonly KeyEvent[] {
+  const events: KeyEvent[] = [...story];
+  for (const [rank, lead] of leads.entries()) {
+    const { event, atMs, text, server, place } = lead;
+    if (event === undefined || atMs === undefined) continue;
+    const known = events.findIndex((step) => step.event === event && step.place === place);
+    if (known !== -1) {
+      events[known] = { ...events[known]!, rank };
+      continue;
+    }
+    const origin = { ...(server !== undefined && { server }), ...(place && { place }) };
+    const position = events.findLastIndex((step) => step.event < event) + 1;
+    events.splice(position, 0, { event, atMs, text, rank, ...origin });
+  }
+  return events;
 }
 
 function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][number] {
@@ -93,7 +114,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const shown = shownCause(cause, { explained });
   const { failure, run, headline, sentences, steps, place } = shown;
   const { proof, plan, excerpt, timeline, property } = failure;
-  const { job, log: path, sources = {} } = run;
+  const { job, log: path } = run;
   const recorded = investigation && pageRun(investigation, parts.investigations.size);
   const size = sizeText(investigation);
   const remark = simulationRemark(cause, shown);
@@ -106,18 +127,9 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   // For real servers, a violation's headline also says whose code is at fault.
   const isInLibrary = property !== undefined && failure.headline !== undefined;
   const title = property === undefined || isInLibrary ? headline : `${property}, ${failure.source}`;
-  const withSource = <Row extends { readonly place?: string }>(row: Row) => {
-    const source = sources[row.place ?? ""];
-    return source === undefined ? row : { ...row, source };
-  };
-  const branches = branchesForPage(shown.comparison);
-  const keyEvents =
-    recorded && steps.length === 0
-      ? [...landmarkEvents(recorded, failure.observed?.value)]
-      : steps.map((step) => (step.isCause ? withSource(step) : step));
+  const story =
+    recorded && steps.length === 0 ? landmarkEvents(recorded, failure.observed?.value) : steps;
   const { state } = failure;
-  for (const added of [...branches.events, ...(state?.steps.toReversed() ?? [])])
-    keyEvents.splice(keyEvents.findLastIndex(({ event }) => event < added.event) + 1, 0, added);
   return {
     key: cause.key,
     ...(isInLibrary && { title: headline }),
@@ -126,19 +138,15 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       ...(remark ? [`${remark.sentence} ${remark.command ?? ""}`.trim()] : []),
       ...others,
       ...(state ? [state.sentence, ...state.facts] : []),
-      ...branches.facts,
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),
-      ...stallRemarks(shown).map((text) => `stall: ${text}`),
       ...sameFailureTexts(cause, shown).map((text) => `also: ${text}`),
-      ...otherRunTexts(cause, shown).map(({ text, log }) => `${text} ${log}`),
       ...notesOf(cause, shown),
       ...(size === undefined ? [] : [`size: ${size}`]),
     ],
     ...((proof?.lines || proof?.rate) && {
       proof: {
         sentence: proof.sentence,
-        rows: [...(proof.lines ?? []).map(withSource), ...(proof.meanwhile ?? [])],
         ...(proof.withGoTest && { withGoTest: proof.withGoTest }),
       },
     }),
@@ -151,8 +159,12 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       failed: found.count,
       total: tally.total,
     })),
-    keyEvents,
-    ...(shown.firstAsked && { opensAt: shown.firstAsked }),
+    leads: shown.mainLeads.map(({ basis, text, place, source }, i) => ({
+      text: `lead ${i + 1} (${basis}): ${text}`,
+      place: place!,
+      ...(source && { source }),
+    })),
+    keyEvents: keyEventsOf(story, shown.leads),
     commands: [
       ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       {

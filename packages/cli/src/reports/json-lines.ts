@@ -124,6 +124,7 @@ function failureFields(failure: RunFailure | undefined): object {
     symptom: undefined,
     statements: undefined,
     formerly: undefined,
+    leads: undefined,
   };
   const { field, value, isStall } = failure.observed ?? {};
   return {
@@ -235,12 +236,9 @@ function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally)
 }
 
 /** `merge` writes no lines for runs, so the summary must say why they failed. */
-function causeFields(
-  tally: Tally,
-  { replayCommand, explained }: ClosingOptions,
-): readonly object[] {
+function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly object[] {
   return causesOf(tally).map(
-    ({ key, text, count, tests, shortest: { job, failure, log, control, comparison } }) => ({
+    ({ text, count, tests, shortest: { job, failure, log, control, comparison, leads } }) => ({
       cause: text,
       id: failure?.id,
       reason: failure?.reason,
@@ -248,7 +246,8 @@ function causeFields(
       stalled: stalledRuns(tests) || undefined,
       control,
       comparison,
-      state: stateFields(explained?.get(key)?.page?.run.failure ?? failure),
+      leads,
+      state: stateFields(failure),
       tests: tests.map(({ tally: { test }, found }) => ({
         ...testFields(test),
         failed: found.count,

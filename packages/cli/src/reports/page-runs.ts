@@ -29,13 +29,13 @@ const diagramQuery = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", 
 const codeMargin = { before: 20, after: 3 };
 const maxCodeLines = 200;
 
-const stepsOf = ({ run: { failure }, pinned = [] }: Investigation) => [
+const stepsOf = ({ run: { failure }, leads = [] }: Investigation) => [
   ...(failure?.explanation?.steps ?? failure?.evidence ?? []),
-  ...(failure?.state?.steps ?? []),
-  // The page may open at this event, although no report lists it.
-  ...(failure?.observed?.decidingEvents ?? []).slice(0, 1).map((event) => ({ event })),
-  ...pinned,
+  ...leads,
 ];
+
+const pinnedLinesOf = ({ leads = [] }: Investigation) =>
+  leads.flatMap(({ event, place }) => (event && place ? { event, place } : []));
 
 const keyEventsOf = (found: Investigation) => stepsOf(found).flatMap(({ event }) => event || []);
 
@@ -118,7 +118,7 @@ export async function withTimeline(
       ? {
           ...found,
           timeline: forPage(timeline, scope, keyEventsOf(found)),
-          code: codeOf(withPinnedLines(timeline, found.pinned ?? []), keyEventsOf(found)),
+          code: codeOf(withPinnedLines(timeline, pinnedLinesOf(found)), keyEventsOf(found)),
         }
       : { ...found, whyNoTimeline: "the recording was another run" };
   } catch (error) {

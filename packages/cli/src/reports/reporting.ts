@@ -85,6 +85,7 @@ export function startReporting(
     for (const each of causeLines) output.print(paint.bold(each));
   };
   let comment: string | undefined;
+  let hasPrintedCauses = false;
   let runsEndedMs = 0;
   let tableMs = startedMs;
   const endingOf = (reason: EndReason, outcome: Ending) => ({
@@ -137,35 +138,63 @@ export function startReporting(
     /** Writes preliminary reports, which `finish` replaces. */
     writeDrafts: (reason: EndReason, outcome: Ending) =>
       writeDrafts(tally, { ...endingOf(reason, outcome), clock: options.clock, width }, files),
+    /** Prints the table and the failures early, so that they can be read while the page is made. */
+    async printCauses(reason: EndReason, outcome: Ending) {
+      if (hasPrintedCauses) return;
+      hasPrintedCauses = true;
+      const ending = withLayout(endingOf(reason, outcome), session);
+      await printTable(tally, ending, session, comment);
+      const { causeLines } = await import("./closing.ts");
+      output.print(causeLines(tally, ending, paint).join("\n"));
+    },
     /** Prints the table and the lines below it. */
     async finish(reason: EndReason, outcome: Ending) {
       record.end();
-      await printResults(tally, endingOf(reason, outcome), session, files, comment);
+      await printResults(
+        tally,
+        { ...endingOf(reason, outcome), hasPrintedCauses },
+        session,
+        files,
+        comment,
+      );
     },
   };
 }
 
+type Results = Omit<ClosingOptions, "clock" | "stats" | "width">;
 type PrintContext = Pick<OpenRequest, "options" | "output">;
 
 /** Writes the reports, and prints a first line, the table and the lines below it. */
 export async function printResults(
   tally: Tally,
-  results: Omit<ClosingOptions, "clock" | "stats" | "width">,
+  results: Results,
   { options, output }: PrintContext,
   files: ReportFiles,
   firstLine: string | undefined,
 ): Promise<void> {
-  const { clock, stats } = options;
-  const width = textWidth(output.columns);
-  const ending = { ...results, clock, stats, width };
+  const ending = withLayout(results, { options, output });
   await writeReports(tally, ending, { options, output }, files, async () => {
-    if (firstLine !== undefined) output.print(wrapFirstLine(firstLine, width));
-    for (const { status, text } of ending.unmet ?? [])
-      if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
-    output.print(await tableText(tally, ending.goal, { options, output }));
+    if (!ending.hasPrintedCauses) await printTable(tally, ending, { options, output }, firstLine);
     const { closingLines } = await import("./closing.ts");
     output.print(closingLines(tally, ending, createPaints(output.colour.print)).join("\n"));
   });
+}
+
+function withLayout(results: Results, { options, output }: PrintContext): ClosingOptions {
+  const { clock, stats } = options;
+  return { ...results, clock, stats, width: textWidth(output.columns) };
+}
+
+async function printTable(
+  tally: Tally,
+  ending: ClosingOptions,
+  { options, output }: PrintContext,
+  firstLine: string | undefined,
+): Promise<void> {
+  if (firstLine !== undefined) output.print(wrapFirstLine(firstLine, ending.width));
+  for (const { status, text } of ending.unmet ?? [])
+    if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
+  output.print(await tableText(tally, ending.goal, { options, output }));
 }
 
 /** Wraps only the first line, because the others have paths and commands that must stay whole. */

@@ -11,8 +11,6 @@ interface Row {
   readonly place?: string | undefined;
   /** The location of the caller of `place`. It is shown next to the second line of the text. */
   readonly caller?: string | undefined;
-  /** The source code at `place`, if experiments showed that this line causes the failure. */
-  readonly below?: string | undefined;
 }
 
 /** Like `wrap`, but also breaks a word that is too long, unless it is a path. */
@@ -52,23 +50,21 @@ const locationsWidth = (rows: readonly Row[]) =>
   );
 
 /** Returns the lines of each row, with the locations in a column on the right if there is room. */
-export function rowLines(rows: readonly Row[], width: number): readonly (readonly string[])[] {
+function rowLines(rows: readonly Row[], width: number): readonly (readonly string[])[] {
   const space = width - locationsWidth(rows);
   const hasColumn = space >= minTextWidth;
   const texts = rows.map(({ text, place }) => hardWrap(text, hasColumn && place ? space : width));
   const column = Math.max(
     ...texts.flatMap((lines, i) => (rows[i]!.place ? lines.map(({ length }) => length) : [])),
   );
-  return rows.map(({ place, caller, below }, i) => {
+  return rows.map(({ place, caller }, i) => {
     const [first, ...others] = texts[i]!;
-    const code = below ? [truncate(below, width)] : [];
-    if (place === undefined) return [first!, ...others, ...code];
-    if (!hasColumn) return [first!, ...others, `  ${place}`, ...code];
+    if (place === undefined) return [first!, ...others];
+    if (!hasColumn) return [first!, ...others, `  ${place}`];
     const places = caller && others.length > 0 ? [place, callerText({ place, caller })] : [place];
-    const lines = [first!, ...others].map((line, index) =>
+    return [first!, ...others].map((line, index) =>
       index < places.length ? `${line.padEnd(column)}${gap}${places[index]}` : line,
     );
-    return [...lines, ...code];
   });
 }
 
@@ -76,19 +72,13 @@ export { formatSeconds };
 
 /**
  * Formats events with their numbers and times and, if it `isDrawn` and there is room, a diagram of
- * their servers. `sources` holds the code of the lines that experiments identified.
+ * their servers.
  */
 export function stepLines(
   steps: readonly ShownEvent[],
   width: number,
   isDrawn: boolean,
-  sources: Readonly<Record<string, string>> = {},
 ): readonly string[] {
-  const rows = steps.map(({ text, place, caller, isCause }) => {
-    const source = isCause && place ? sources[place] : undefined;
-    if (source !== undefined) return { text, place, caller, below: `^ ${source}` };
-    return { text: isCause ? `${text}  <-\u00a0needed` : text, place, caller };
-  });
   // A run that was stopped cannot be repeated to find the numbers of its events.
   const numbers = alignRight(steps.map(({ event }) => (event > 0 ? `#${event}` : "")));
   const times = alignRight(steps.map(({ atMs }) => formatSeconds(atMs)));
@@ -96,18 +86,17 @@ export function stepLines(
   const blank = " ".repeat(margins[0]?.length ?? 0);
   const drawn = isDrawn ? spaceTimeDiagram(steps) : undefined;
   const lanesWidth = (drawn?.head.length ?? 0) + 1;
-  const hasRoom = width - blank.length - lanesWidth - locationsWidth(rows) >= minTextWidth;
+  const hasRoom = width - blank.length - lanesWidth - locationsWidth(steps) >= minTextWidth;
   const diagram = hasRoom ? drawn : undefined;
   const lanes = (text: string | undefined) => (text === undefined ? "" : `${text} `);
-  const lines = rowLines(rows, width - blank.length - (diagram ? lanesWidth : 0)).flatMap(
+  const lines = rowLines(steps, width - blank.length - (diagram ? lanesWidth : 0)).flatMap(
     ([first, ...others], i) => [
       `${margins[i]}${lanes(diagram?.rows[i])}${first}`,
       ...others.map((line) => `${blank}${lanes(diagram?.gap)}${line}`),
     ],
   );
   const head = `${blank}${lanes(diagram?.head)}`.trimEnd();
-  // The no-break space was only needed to keep the marker on one line.
-  return [...(head === "" ? [] : [head]), ...lines].map((line) => line.replace("\u00a0", " "));
+  return head === "" ? lines : [head, ...lines];
 }
 
 function alignRight(cells: readonly string[]): readonly string[] {

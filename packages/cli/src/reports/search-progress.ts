@@ -7,22 +7,21 @@ import { progressKind } from "./progress.ts";
 /** Without a spinner, one line is printed if the search takes this long. */
 const lineMs = 5000;
 
-/** Shows the progress of the experiments on a test's failure. */
+/** Shows the progress of the work that follows the runs, such as `shrinking TestA`. */
 export async function startSearchProgress(
-  test: string,
+  activity: string,
   budgetMs: number,
   options: Options,
   output: Output,
-  activity = "shrinking",
 ) {
   const kind = progressKind(options, () => {});
   const startMs = performance.now();
-  let state = "repeating the run";
+  let state = "";
   const line = () => {
     const seconds = Math.floor((performance.now() - startMs) / 1000);
-    if (seconds > budgetMs / 1000 + 1) return `explaining ${plainText(test)}, ${seconds} s`;
+    if (seconds > budgetMs / 1000 + 1) return `${plainText(activity)}, ${seconds} s`;
     const limit = budgetMs < 1000 ? "" : ` of ${Math.ceil(budgetMs / 1000)}`;
-    return `${activity} ${plainText(test)}: ${state}, ${seconds}${limit} s`;
+    return `${plainText(activity)}${state}, ${seconds}${limit} s`;
   };
   const ora = kind === "panel" ? (await import("ora")).default : undefined;
   const spinner = ora?.({ text: line(), discardStdin: false, isEnabled: true, color: false });
@@ -35,7 +34,7 @@ export async function startSearchProgress(
   const timer = setInterval(print, spinner ? 100 : lineMs);
   return {
     update(stage: string, runs: number) {
-      state = `${stage}, ${pluralise(runs, "run")}`;
+      state = `: ${stage}, ${pluralise(runs, "run")}`;
     },
     stop() {
       clearInterval(timer);

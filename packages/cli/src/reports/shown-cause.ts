@@ -6,6 +6,7 @@ import { basename, isAbsolute, resolve } from "node:path";
 import { mayBeIdle } from "@raft-stress/go/diagnose";
 import type { ClockKind, ShownEvent } from "@raft-stress/harness";
 import {
+  type Lead,
   type RunComparison,
   type RunFailure,
   type Site,
@@ -13,10 +14,12 @@ import {
 } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
+import { collectLeads } from "../results/collect-leads.ts";
+import { rankLeads } from "../results/rank-leads.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
-import type { Investigation, Investigations } from "../running/reduction.ts";
+import type { Investigations } from "../running/reduction.ts";
 import { rewordCause } from "./cause-wording.ts";
-import { type AskedEvent, nextCommand } from "./next-command.ts";
+import { nextCommand } from "./next-command.ts";
 
 export interface ShownCause {
   /** The run that represents the cause. */
@@ -36,14 +39,14 @@ export interface ShownCause {
   /** The subtests with their failure counts, highest first. Empty if there is only one subtest. */
   readonly subtests: readonly (readonly [string, number])[];
   readonly comparison: RunComparison | undefined;
-  /** Whether the comparison names a branch. It replaces the clues that are only guesses. */
-  readonly hasBranch: boolean;
+  /** The likeliest first. */
+  readonly leads: readonly Lead[];
+  /** The first of them, which are listed with their code. */
+  readonly mainLeads: readonly Lead[];
   /** The command that continues an unfinished search, if continuing is worthwhile. */
   readonly resume: string | undefined;
   /** The command that shows more of the run, if it has a timeline. */
   readonly next: string | undefined;
-  /** The event with which that command begins; undefined for the end of the run. */
-  readonly firstAsked: AskedEvent | undefined;
 }
 
 interface Context {
@@ -58,19 +61,15 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const investigation = explained?.get(cause.key);
   const recorded = investigation?.run;
   const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
-  const page = investigation?.page;
-  const found = failureOf(run, cause.text);
-  // The state of a plain test is observed when it is recorded for the page.
-  const state = page?.run.failure?.state;
-  const own = state ? { ...found, state } : found;
-  const failure = page?.note ? { ...own, notes: [...(own.notes ?? []), page.note] } : own;
+  const failure = failureOf(run, cause.text);
   const { explanation, evidence = [], sites = [], source } = failure;
   const counts = cause.tests.map(({ found }) => found).reduce(mergeCauseCounts).subtests ?? {};
   const subtests = Object.entries(counts).toSorted(([, a], [, b]) => b - a);
   const texts = sentencesOf(failure, cause.text, subtests.length > 1);
   // The first sentence of a stall may be about an event, but the run does not fail in that.
   const ofCheck = texts.all.filter((text) => failure.reason.includes(text));
-  const steps = withoutRepeats(explanation?.steps ?? evidence, ofCheck);
+  const leads = cause.shortest.leads ?? leadsOf(cause.shortest, cause.text);
+  const steps = withoutRepeats(explanation?.steps ?? evidence, ofCheck, leads[0]);
   const known = [...sites, ...steps, ...(failure.proof?.lines ?? [])];
   const withFullPath = (text: string) => withPath(text, known, packageDirectory);
   const facts = [...new Set(explanation?.facts)]
@@ -85,8 +84,9 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const { comparison } = cause.shortest;
   const hasBranch = comparison !== undefined && comparison.branches.length > 0;
   const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
-  const usefulSites = hasBranch ? sites.filter(({ wait = "" }) => !mayBeIdle(wait)) : sites;
-  const next = clock === "real" ? undefined : nextFor(page, cause, { run, failure, steps });
+  const mainLeads = mainLeadsOf(leads, sites);
+  const usefulSites = sites.filter(({ wait = "" }) => mainLeads.length === 0 || !mayBeIdle(wait));
+  const asked = { ...run, recorded: cause.shortest.recorded };
   return {
     run,
     failure,
@@ -98,24 +98,31 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     sites: usefulSites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
     subtests: subtests.length > 1 ? subtests : [],
     comparison,
-    hasBranch,
+    leads,
+    mainLeads,
     resume: search ?? (failure.explanation ? undefined : comparison?.resume),
-    next: next?.line,
-    firstAsked: next?.first,
+    next: clock === "real" ? undefined : nextCommand(asked, failure, leads),
   };
 }
 
-/** The events of `next:` must be those of the run whose code is recorded. */
-function nextFor(
-  page: Investigation["page"],
-  { text, shortest }: Cause,
-  shown: Pick<ShownCause, "run" | "failure" | "steps">,
-) {
-  const branches = shortest.comparison?.branches;
-  if (page === undefined) return nextCommand(shown.run, shown.failure, shown.steps, branches);
-  const run = failedRun(page.run, page.otherLog ?? shown.run.log);
-  const failure = failureOf(run, text);
-  return nextCommand(run, failure, failure.explanation?.steps ?? failure.evidence ?? [], branches);
+/** Ranks the leads of a run for one of its causes. */
+export function leadsOf(run: FailedRun, cause: string): readonly Lead[] {
+  return rankLeads(collectLeads(failureOf(run, cause), run.comparison)).map((lead) => ({
+    ...lead,
+    source: lead.source ?? run.sources?.[lead.place ?? ""],
+  }));
+}
+
+const maxMainLeads = 3;
+
+/** Without a better lead, the best is the failed check, unless the report has that line anyway. */
+function mainLeadsOf(leads: readonly Lead[], sites: readonly Site[]): readonly Lead[] {
+  const placed = leads.filter(({ place }) => place !== undefined);
+  const isMain = ({ basis, place }: Lead, rank: number) => {
+    if (basis === "check") return rank === 0 && !sites.some((site) => site.place === place);
+    return basis !== "guess";
+  };
+  return placed.slice(0, maxMainLeads).filter(isMain);
 }
 
 /**
@@ -194,11 +201,15 @@ function containsCause(text: string, cause: string): boolean {
 function withoutRepeats(
   steps: readonly ShownEvent[],
   texts: readonly string[],
+  firstLead: Lead | undefined,
 ): readonly ShownEvent[] {
   const isSame = (a: ShownEvent, b: ShownEvent) =>
     a.text === b.text && (!a.place || a.place === b.place);
   return steps
-    .filter((step, i) => step.isCause || !steps.slice(i + 1).some((later) => isSame(step, later)))
+    .filter(
+      (step, i) =>
+        step.event === firstLead?.event || !steps.slice(i + 1).some((later) => isSame(step, later)),
+    )
     .flatMap((step, i, all) => {
       if (i < all.length - 1 || !texts.includes(step.text.replace(/\.$/, ""))) return [step];
       const isBare = !step.place && (all.length === 1 || step.server === undefined);

@@ -1,5 +1,5 @@
 // What a report says first: whether a failure may come from the simulation of a Go test.
-import { lastStallTexts, remainingStalls } from "../results/stalls.ts";
+import { needsNoStalls } from "../results/stalls.ts";
 import type { Cause } from "../results/tally.ts";
 import type { ShownCause } from "./shown-cause.ts";
 
@@ -13,16 +13,6 @@ const controlTexts = {
 /** Returns the number of a cause's failed runs that had injected stalls. */
 export function stalledRuns(tests: Cause["tests"]): number {
   return tests.reduce((sum, { found }) => sum + (found.stalled ?? 0), 0);
-}
-
-/** Experiments may have shown that the failure does not need the stalls. */
-function needsNoStalls({ proof, stalls }: ShownCause["failure"]): boolean {
-  if (proof?.needsNoDelay || remainingStalls(stalls)?.length === 0) return true;
-  return ["noPreemption", "inTurn", "timeOfDay"].includes(proof?.type ?? "");
-}
-
-export function stallRemarks({ failure, hasBranch }: ShownCause): readonly string[] {
-  return needsNoStalls(failure) ? [] : lastStallTexts(failure, { mayGuess: !hasBranch });
 }
 
 /** Returns a sentence, if there is one, and the command of the control run that it mentions. */

@@ -2,13 +2,12 @@
 import {
   type FailureId,
   type FormerIdentity,
+  type Lead,
   type RunComparison,
   retiredIdentities,
 } from "@raft-stress/harness/failure";
 import type { FailingCode } from "./fingerprint/anchor.ts";
 import { idVersion } from "./fingerprint/earlier-releases.ts";
-import { linesOfRun, mergeLines, type NamedLines } from "./other-lines.ts";
-import { provenSources } from "./proven-sources.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** Failures of one test with one cause. */
@@ -31,8 +30,6 @@ export interface CauseCount {
   seeds?: readonly string[] | undefined;
   /** The number of these failures in each subtest of a Go test. */
   subtests?: Readonly<Record<string, number>>;
-  /** The source lines mentioned in the explanations of these failures. */
-  lines?: NamedLines;
   code?: FailingCode | undefined;
   /**
    * The reason from the entry that accepts this failure. If no entry does, `nearMiss` explains why
@@ -53,10 +50,11 @@ export interface FailedRun
   /** Number of events. 0 for external and lost runs, which cannot be shortened. */
   readonly length: number;
   readonly log: string | undefined;
-  /**
-   * The source text of the lines that experiments identified, keyed by location. It is stored
-   * because the code may change.
-   */
+  /** Ranked. Absent if the run has not been explained, and in results from before 1.10.0. */
+  readonly leads?: readonly Lead[] | undefined;
+  /** If hooks change this run, the one with the same failure that has the events of the leads. */
+  readonly recorded?: { readonly log: string } | undefined;
+  /** In results from before 1.10.0, the code of the lines that experiments identified, by place. */
   readonly sources?: Readonly<Record<string, string>>;
   readonly control?: ControlRun;
   /** How the runs with its cause differ from passing runs. */
@@ -82,7 +80,6 @@ export const noMessage = { check: "no-message", cause: "the runner gave no messa
 
 export function failedRun(result: RunResult, log: string | undefined): FailedRun {
   const { job, outcome, failure, external, events = 0, traceHash, variation, violationAt } = result;
-  const sources = failure && provenSources(failure);
   return {
     job,
     outcome,
@@ -92,7 +89,6 @@ export function failedRun(result: RunResult, log: string | undefined): FailedRun
     ...(external && { external }),
     ...(variation && { variation }),
     ...(violationAt && { violationAt }),
-    ...(sources && { sources }),
   };
 }
 
@@ -132,7 +128,6 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     ...(seeds.length > 0 && { seeds: seeds.slice(0, maxSeeds) }),
     shortest: runToShow(first.shortest, second.shortest),
     ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
-    ...(second.lines && { lines: mergeLines(first.lines, second.lines) }),
   };
 }
 
@@ -177,7 +172,6 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
   const shortest = failedRun(result, log);
   return [failure, ...(failure?.further ?? [])].map((each) => {
     const subtests = each?.subtests?.map((name) => [name, 1]);
-    const lines = each === failure ? linesOfRun(result, log) : undefined;
     const retired = each ? retiredIdentities(each) : [];
     return {
       cause: each?.cause ?? outcome,
@@ -191,7 +185,6 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
       shortest,
       ...(external === undefined && { seeds: [result.job.seed] }),
       ...(subtests && { subtests: Object.fromEntries(subtests) }),
-      ...(lines && { lines }),
     };
   });
 }

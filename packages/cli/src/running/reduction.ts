@@ -1,6 +1,6 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
 import { type Proof, type RunFailure, storedCauses } from "@raft-stress/harness/failure";
-import type { CodeRow, PinnedLine, Timeline } from "@raft-stress/harness/timeline";
+import type { CodeRow, Timeline } from "@raft-stress/harness/timeline";
 import type { ControlRun } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
@@ -40,8 +40,8 @@ export interface Investigation {
   readonly timeline?: Timeline;
   /** By key event, the lines that ran in it. */
   readonly code?: Readonly<Record<number, readonly CodeRow[]>>;
-  /** Where the recorded run differs from passing runs. These are key events too. */
-  readonly pinned?: readonly PinnedLine[];
+  /** These are key events too. */
+  readonly leads?: FailedRun["leads"];
   readonly whyNoTimeline?: string;
   /** For Go outside a lab, the run that report.html and `next:` show. */
   readonly page?:

@@ -11,14 +11,14 @@ const shortSearchMs = 10_000;
 /** The real time for the whole stage after Ctrl-C, because the repetition of a run may hang. */
 const totalMs = 60_000;
 
-/** Explains the failures as far as signals allow. `onReduced` is called after each cause. */
+/** Explains the failures as far as signals allow. */
 export async function explainUntilStopped(
   command: Command,
   interruption: InterruptWatcher,
-  onReduced: () => void,
+  listeners: Pick<ExplainOptions, "onReduced" | "onExplained">,
 ): Promise<Investigations> {
   const found = new Map<string, Investigation>();
-  const results = { found, onReduced };
+  const results = { found, ...listeners };
   if (interruption.exitCode !== undefined) {
     await explainAfterCtrlC(command, interruption, { ...results, searchMs: shortSearchMs });
     return found;

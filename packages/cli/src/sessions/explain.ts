@@ -1,10 +1,9 @@
 import { setMaxListeners } from "node:events";
-import type { PinnedLine } from "@raft-stress/harness/timeline";
-import { pinnedLinesOf } from "../reports/branch-lines.ts";
-import { withTimeline } from "../reports/page-runs.ts";
+import type { Lead } from "@raft-stress/harness/failure";
 import { startSearchProgress } from "../reports/search-progress.ts";
+import { leadsOf } from "../reports/shown-cause.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
-import type { RunResult } from "../results/run-result.ts";
+import { sourceAt } from "../results/proven-sources.ts";
 import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
   type Cause,
@@ -16,18 +15,23 @@ import {
 } from "../results/tally.ts";
 import {
   type Investigation,
+  type Investigations,
   minShareMs,
   type Reduction,
   type Refine,
 } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
-import type { Backend, Command } from "../running/suite.ts";
-import { type CauseComparison, comparisonShare, openComparison } from "./branches/comparison.ts";
+import type { Command } from "../running/suite.ts";
+import {
+  type CauseComparison,
+  comparisonShare,
+  minBudgetMs,
+  openComparison,
+} from "./branches/comparison.ts";
+import { prepareRecording, recordingSignal, recordPages } from "./record-causes.ts";
 
 /** A cause that is not explained in full is shrunk only if --for leaves at least this much time. */
 const minOtherShareMs = 5000;
-/** The real time for recording the fields that report.html shows. */
-const timelinesMs = { usual: 120_000, withFor: 10_000 };
 
 export interface ExplainOptions {
   /** Receives the recorded runs, keyed by `Cause.key`. A cause that it has is not shrunk again. */
@@ -37,6 +41,8 @@ export interface ExplainOptions {
   readonly searchMs?: number;
   /** Called after each cause. */
   onReduced(): void;
+  /** Called when only the recordings for report.html are left. */
+  onExplained(found: Investigations): Promise<void>;
 }
 
 /**
@@ -45,7 +51,7 @@ export interface ExplainOptions {
  */
 export async function explain(
   command: Command,
-  { found, cancelSignal, searchMs, onReduced }: ExplainOptions,
+  { found, cancelSignal, searchMs, onReduced, onExplained }: ExplainOptions,
 ): Promise<void> {
   const { session, tally, backend, saveLog } = command;
   const { options, output } = session;
@@ -63,17 +69,21 @@ export async function explain(
   const endMs = performance.now() + (options.for ?? Number.POSITIVE_INFINITY) / 2;
   const shareOf = (searches: number) =>
     1000 * Math.floor((endMs - performance.now()) / searches / 1000);
-  const show = (cause: Cause, shortest: FailedRun): Cause => {
-    replaceShortest(tally, cause, shortest);
+  const latest = new Map<string, Cause>();
+  const show = (cause: Cause, run: FailedRun, withEvents = run): Cause => {
+    const leads = leadsOf(withEvents, cause.text).map(withSource);
+    const shown = { ...cause, shortest: { ...run, leads } };
+    replaceShortest(tally, cause, shown.shortest);
+    latest.set(cause.key, shown);
     onReduced();
-    return { ...cause, shortest };
+    return shown;
   };
   const keep = (cause: Cause, reduction: Reduction): Cause => {
     if (reduction.type === "recorded") found.set(cause.key, reduction);
     const { control } = reduction;
     return show(cause, { ...reducedRun(reduction, cause.shortest), ...(control && { control }) });
   };
-  const compared = new Map<string, { cause: Cause; comparing: CauseComparison }>();
+  const compared = new Map<string, CauseComparison>();
   const mainCauses = Math.min(causes.length, explainedCauses);
   const postponed: [Cause, Refine][] = [];
   for (const [i, cause] of causes.entries()) {
@@ -96,7 +106,8 @@ export async function explain(
       maxBudgetMs,
       budgetShare: comparing ? 1 - comparisonShare : 1,
       cancelSignal,
-      startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
+      startProgress: (ms) =>
+        startSearchProgress(`shrinking ${cause.shortest.job.test}`, ms, options, output),
       saveLog: (result) =>
         saveLog({ ...result, runsToShowFix: runs }, i === 0 ? "shortest" : `shortest-${i + 1}`),
     });
@@ -106,65 +117,60 @@ export async function explain(
     if (comparing === undefined || reduction.type === "notRepeated" || cancelSignal.aborted)
       continue;
     const comparison = await comparing.compare(reduced.shortest, cancelSignal);
-    const withComparison = show(reduced, { ...reduced.shortest, comparison });
-    if (comparison?.branches.length) compared.set(cause.key, { cause: withComparison, comparing });
+    show(reduced, { ...reduced.shortest, comparison });
+    if (comparison?.branches.length) compared.set(cause.key, comparing);
   }
   for (const [i, [cause, refine]] of postponed.entries()) {
     if (cancelSignal.aborted) break;
     const better = await refine(shareOf(postponed.length - i));
     if (better !== undefined) keep(cause, better);
   }
-  if (!options.report) return;
-  const limit = AbortSignal.timeout(
-    options.for === undefined ? timelinesMs.usual : timelinesMs.withFor,
-  );
-  const signal = AbortSignal.any([cancelSignal, limit]);
-  const line = "raft-stress: recording the servers' fields for report.html (Ctrl-C skips it) ...";
-  const isAnnounced = process.stderr.isTTY && !isHurried;
-  const notice = setTimeout(() => isAnnounced && output.notify(line), 2000);
-  for (const [key, { whyNoTimeline: _interrupted, ...investigation }] of found) {
-    if (investigation.timeline !== undefined) continue;
-    const linesIn: LinesIn = async (page) => {
-      if (!compared.has(key)) return [];
-      const { cause, comparing } = compared.get(key)!;
-      if (page?.otherLog === undefined) return pinnedLinesOf(cause.shortest.comparison);
-      const comparison = await comparing.shownIn(failedRun(page.run, page.otherLog), signal);
-      show(cause, { ...cause.shortest, comparison });
-      return pinnedLinesOf(comparison);
-    };
-    found.set(key, await recorded(investigation, backend, found.size, linesIn, signal));
+  // Outside a lab, Go needs another build for a recording.
+  const hasBudget = (options.explainBudget ?? minBudgetMs) >= minBudgetMs;
+  if (!options.report && !hasBudget) return;
+  const signal = recordingSignal(command, cancelSignal);
+  for (const [key, cause] of latest) {
+    const investigation = found.get(key);
+    const page = investigation && (await prepareRecording(command, investigation, signal));
+    if (investigation === undefined || page === undefined) continue;
+    const { run, withEvents } = await withRecording(
+      cause.shortest,
+      page,
+      compared.get(key),
+      signal,
+    );
+    found.set(key, { ...investigation, run: { ...investigation.run, failure: run.failure }, page });
+    show(cause, run, withEvents);
   }
-  clearTimeout(notice);
+  if (!options.report) return;
+  if (!cancelSignal.aborted) await onExplained(found);
+  await recordPages(command, found, signal);
 }
 
-/** Returns where the run of a page differs from passing runs. */
-type LinesIn = (page: Investigation["page"]) => Promise<readonly PinnedLine[]>;
+function withSource(lead: Lead): Lead {
+  return { ...lead, source: lead.source ?? (lead.place && sourceAt(lead.place)) };
+}
 
-/** Adds the timeline for report.html. `causes` is how many share the page. */
-async function recorded(
-  found: Investigation,
-  backend: Backend,
-  causes: number,
-  linesIn: LinesIn,
+/** Adds what a recording has shown. The leads must come from `withEvents`, which was recorded. */
+async function withRecording(
+  shown: FailedRun,
+  page: NonNullable<Investigation["page"]>,
+  comparing: CauseComparison | undefined,
   signal: AbortSignal,
-): Promise<Investigation> {
-  const { test: fullName } = found.run.job;
-  const { backend: owner = backend, test = fullName } = backend.partOf?.(fullName) ?? {};
-  const named = (run: RunResult, name: string) => ({ ...run, job: { ...run.job, test: name } });
-  let page: Investigation["page"];
-  try {
-    signal.throwIfAborted();
-    page = await owner.prepareRecording?.({ ...found, run: named(found.run, test) }, signal);
-  } catch (error) {
-    // The verdict is valid without a recording, so the error is only noted.
-    const note = `raft-stress could not record this run; please report this: ${error}`;
-    if (!signal.aborted) return { ...found, page: { run: found.run, note } };
-  }
-  const pinned = await linesIn(page);
-  if (page === undefined) return withTimeline({ ...found, pinned }, backend, causes, signal);
-  const run = named(page.run, fullName);
-  const withRecords = await withTimeline({ ...found, run, pinned }, backend, causes, signal);
-  return { ...withRecords, run: found.run, page: { ...page, run } };
+) {
+  const { otherLog, note } = page;
+  const own = shown.failure!;
+  const { proof, notes = [] } = own;
+  const { state = own.state } = page.run.failure!;
+  const other = otherLog === undefined ? undefined : failedRun(page.run, otherLog);
+  const run = {
+    ...shown,
+    failure: { ...own, state, ...(note && { notes: [...notes, note] }) },
+    comparison: other && comparing ? await comparing.shownIn(other, signal) : shown.comparison,
+    recorded: otherLog === undefined ? undefined : { log: otherLog },
+  };
+  const failure = { ...page.run.failure!, ...(proof && { proof }) };
+  return { run, withEvents: { ...run, failure } };
 }
 
 /** Returns the number of ordinary runs that `fixed:` demands besides the replay command. */

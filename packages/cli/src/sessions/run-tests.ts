@@ -81,7 +81,11 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       await reporting.writeDrafts(reason, { unmet, packageDirectory });
       if (subject.shrinksSlowly) await writeReport(command, explained);
       const { explainUntilStopped } = await import("./explain-stage.ts");
-      explained = await explainUntilStopped(command, interruption, () => record.write());
+      explained = await explainUntilStopped(command, interruption, {
+        onReduced: () => record.write(),
+        onExplained: (found) =>
+          reporting.printCauses(reason, { explained: found, unmet, packageDirectory }),
+      });
       // The experiments may have written files, too.
       record.code = code.atEnd();
     }

@@ -126,14 +126,15 @@ describe("the page of merge", () => {
     const args = ["TestReElection2A", "-n", "8", "--raft", fixtures.sometimesDeaf];
     const { cwd, causes } = await merged(args);
     expect(causes).not.toEqual([]);
-    for (const { run, tests, commands, opensAt } of causes) {
+    for (const { run, tests, commands, keyEvents } of causes) {
       const lines = Object.fromEntries(commands.map(({ label, line }) => [label, line]));
       expect(run).toBeDefined();
       expect(tests).toMatchObject([{ total: 8 }]);
       expect(existsSync(join(cwd, lines.log!))).toBe(true);
       expect(lines.replay).toContain(lines.log);
       expect(lines.next).toContain(lines.log);
-      expect(lines.next).toMatch(new RegExp(`--(?:code|around) "?${opensAt!.event}\\b`));
+      const { event } = keyEvents.find(({ rank }) => rank === 0)!;
+      expect(lines.next).toMatch(new RegExp(`--(?:code|around) "?${event}\\b`));
     }
   });
 

@@ -45,7 +45,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     const code = readFileSync(join(cwd, "raft.ts"), "utf8");
     writeFileSync(join(cwd, "raft.ts"), code.replaceAll(/(?<=this\.|private )votedFor/g, name));
     const { question, answer } = await next("--raft raft.ts TestManyElections2A -n 99", cwd);
-    expect(question).toMatch(/^--code [\d,]+$/);
+    expect(question).toMatch(/^--code \S+$/);
     expect(answer).toMatch(new RegExp(`this.${name} = \\d \\(was \\d\\)`));
   });
 
@@ -177,24 +177,31 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     expect(answer).toContain("SETS rf.role");
   });
 
-  it("shows the states of real servers that make no progress", async () => {
+  const early = 'if r.PathValue("value") != "" && node.State() == raft.Leader { return "", nil }';
+  let faultyServer: string | undefined;
+
+  /** Both bugs are in one copy, because each copy is compiled. */
+  function server(): string {
+    if (faultyServer !== undefined) return faultyServer;
     const waits = "\t\tif err := future.Error(); err != nil {";
     // The trial run ends earlier.
     const hangs = "if time.Since(began) > 30*time.Second { select {} }";
-    const cwd = copyOf("examples/hashicorp-raft", "main.go", waits, `${hangs}\n${waits}`);
-    change(join(cwd, "main.go"), "func main(", "var began = time.Now()\n\nfunc main(");
-    const plan = "--plan 'cluster:3 wait:31000'";
-    const { question, answer } = await next(`--go . TestClusterPartitions -n 1 ${plan}`, cwd);
+    const bugs = `if os.Getenv("BUG") == "hangs" {\n${hangs}\n} else {\n${early}\n}`;
+    faultyServer = copyOf("examples/hashicorp-raft", "main.go", waits, `${bugs}\n${waits}`);
+    change(join(faultyServer, "main.go"), "func main(", "var began = time.Now()\n\nfunc main(");
+    return faultyServer;
+  }
+
+  it("shows the states of real servers that make no progress", async () => {
+    const command = "--go . TestClusterPartitions -n 1 --plan 'cluster:3 wait:31000'";
+    const { question, answer } = await next(command, server(), { BUG: "hangs" });
     expect(question).toBe("--state end --around end");
     expect(answer).toMatch(/^raft.role .*leader/m);
   });
 
   it("shows the write that real servers have lost", async () => {
-    const waits = "\t\tif err := future.Error(); err != nil {";
-    const early = 'if r.PathValue("value") != "" && node.State() == raft.Leader { return "", nil }';
-    const cwd = copyOf("examples/hashicorp-raft", "main.go", waits, `${early}\n${waits}`);
     const plan = "--plan 'cluster:3 isolate:L write:L:1 wait:1000'";
-    const { report, answer } = await next(`--go . TestClusterPartitions -n 5 ${plan}`, cwd);
+    const { report, answer } = await next(`--go . TestClusterPartitions -n 5 ${plan}`, server());
     const [, key, value] = /but Put\((k\d+), (v\d+)\)/.exec(report)!;
     expect(answer).toContain(`${early}  yes: "${value}" != ""`);
     // One call is that of the write, and the other that of the read.

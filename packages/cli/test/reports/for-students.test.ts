@@ -8,7 +8,7 @@ import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";
 import { remarks } from "../../src/reports/remarks.ts";
 import { warningLines } from "../../src/reports/warnings.ts";
 import { Facts } from "../../src/results/facts.ts";
-import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
+import { causesOf, count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { reportSlowRuns } from "../../src/running/slow-runs.ts";
 import { busyLoopFacts } from "../../src/subjects/go/run-facts.ts";
 import { finished, someTests } from "../support/tests.ts";
@@ -31,22 +31,6 @@ function tallyOf(runs: readonly (readonly string[])[], passes = 0, proof?: Proof
 
 const options = { width: 100, goal: {}, replayCommand: () => "again" } as unknown as ClosingOptions;
 const blockOf = (tally: Tally) => causeBlock(causesOf(tally)[0]!, options).join("\n");
-
-describe("other runs of a cause", () => {
-  const [shown, other] = [["raft.go:10"], ["raft.go:10", "raft.go:77", "raft.go:80", "log.go:5"]];
-
-  it("are named with a log if they point to different lines, also after a merge", () => {
-    const tally = mergeTallies([tallyOf([shown, shown, ["raft.go:77"]]), tallyOf([shown, other])]);
-    expect(blockOf(tally)).toContain(
-      "  other:  the events of 2 of the 5 runs also include raft.go:77: out/1.log",
-    );
-  });
-
-  it("are not named for the same lines, a line of the test, or a rare line", () => {
-    expect(blockOf(tallyOf([other, shown, ["raft_test.go:3"]]))).not.toContain("other:");
-    expect(blockOf(tallyOf([...Array(20).fill(shown), other]))).not.toContain("other:");
-  });
-});
 
 describe("an unfinished search for slow lines", () => {
   const proof = {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { simulationRemark, stallRemarks } from "../../src/reports/simulation-remark.ts";
+import { simulationRemark } from "../../src/reports/simulation-remark.ts";
 import { proofOf } from "../../src/subjects/go/shrinking/finding.ts";
 
 const line = { file: "queue.go", line: 43 };
@@ -22,27 +22,14 @@ function reproducedWith(delaysMs: readonly number[]) {
 it("does not mention stalls if another order of goroutines is enough for the failure", () => {
   const shown = reproducedWith([0]);
   expect(simulationRemark(cause, shown)).toBeUndefined();
-  expect(stallRemarks(shown)).toEqual([]);
 });
 
 it("mentions stalls if the failure needs any line to be late", () => {
   const shown = reproducedWith([0, 5]);
   expect(simulationRemark(cause, shown)?.sentence).toContain("2 failed runs had injected stalls");
-  expect(stallRemarks(shown)).toEqual(["at 0.010 s for 20 ms, before queue.go:9"]);
 });
 
 it("does not mention stalls if the run also fails without them", () => {
   const shown = { failure: { stalls: [{ ...stalls[0], isNeeded: false }] } } as never;
   expect(simulationRemark(cause, shown)).toBeUndefined();
-  expect(stallRemarks(shown)).toEqual([]);
-});
-
-it("lists only a stall that is needed if a branch is named", () => {
-  const remarksOn = (all: object[]) =>
-    stallRemarks({ failure: { stalls: all }, hasBranch: true } as never);
-  expect(remarksOn(stalls)).toEqual([]);
-  expect(remarksOn([...stalls, { ...stalls[0], atMs: 40, isNeeded: true }])).toEqual([
-    expect.stringMatching(/^at 0.040 s .*needed$/),
-    "1 more at the end of the log",
-  ]);
 });

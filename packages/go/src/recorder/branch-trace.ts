@@ -1,7 +1,7 @@
 // Reads the records of a run that notes only its branches; see runtime/library/runtime/branches.go.
 import type { Branch, BranchTrace, BranchVisit, RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
-import { moduleFrames } from "../verdict/frames.ts";
+import { isDependencyFrame, isGoFrame, moduleFrames } from "../verdict/frames.ts";
 import { type ExecutionRecord, recordParser } from "./records.ts";
 
 /** Only stalls and slow lines have records. A late start, for example, can take this long. */
@@ -9,6 +9,21 @@ const unrecordedDelaysMs = 5;
 const newline = 10;
 
 const goroutineOf = ({ process, goroutine }: ExecutionRecord) => `${process} ${goroutine}`;
+
+/** Returns the last decision of the goroutine that fails a test, if its function does that. */
+function assertionOf(records: readonly ExecutionRecord[], failure: ExecutionRecord) {
+  const last = records
+    .filter((record) => record.kind === "+branch")
+    .filter((record) => goroutineOf(record) === goroutineOf(failure))
+    .findLast(({ site }) => site.branch.decision !== undefined);
+  if (last === undefined) return undefined;
+  const { name } = moduleFrames(last.callers)[0] ?? {};
+  // A helper may leave the report to another one, but an assertion library decides by itself.
+  const callers = failure.callers.filter((frame) => !isGoFrame(frame));
+  const depth = callers.findIndex((frame) => frame.name === name);
+  const isOwnCheck = depth !== -1 && !callers.slice(0, depth).some(isDependencyFrame);
+  return isOwnCheck && last.site.branch.isInTest ? last : undefined;
+}
 
 export class BranchRecords {
   readonly #parse = recordParser();
@@ -31,6 +46,7 @@ export class BranchRecords {
       callers.some(({ name }) => name === "testing.tRunner"),
     );
     const testGoroutines = new Set([...ofTests, ...(end ? [end] : [])].map(goroutineOf));
+    const assertion = end?.kind === "+fail" ? assertionOf(records, end) : undefined;
     // Each process notes a branch once.
     const visits = new Map<string, BranchVisit>();
     let delayedMs = unrecordedDelaysMs;
@@ -40,8 +56,9 @@ export class BranchRecords {
       const { event, atMs, site } = record;
       const branch = this.#branchOf(record);
       const isOfTest = site.branch.isInTest === true && testGoroutines.has(goroutineOf(record));
-      if (!visits.has(branch.id))
-        visits.set(branch.id, { branch, event, atMs, delayedMs, isOfTest });
+      const visit = { branch, event, atMs, delayedMs, isOfTest };
+      if (visits.has(branch.id)) continue;
+      visits.set(branch.id, record === assertion ? { ...visit, isAssertion: true } : visit);
     }
     return { visits: [...visits.values()], endMs: end?.atMs ?? virtualMs };
   }

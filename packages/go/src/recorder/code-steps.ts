@@ -105,13 +105,13 @@ const operandsOf = ({ sources }: Site, { values }: ExecutionRecord<"+step">) =>
     .filter(({ value }) => !isUnread(value));
 
 function stepOf(call: number, site: Site, record: ExecutionRecord<"+step">): CodeStep | undefined {
-  const { step, line, lastLine, reads, operator } = site;
+  const { step, line, lastLine, reads, accesses, operator } = site;
   const kind = "code";
   switch (step) {
     case "statement":
-      return { kind, call, line, reads, step, lastLine };
+      return { kind, call, line, reads, accesses, step, lastLine };
     case "round":
-      return { kind, call, line, step, lastLine, values: operandsOf(site, record) };
+      return { kind, call, line, accesses, step, lastLine, values: operandsOf(site, record) };
     case "assign": {
       const values = operandsOf(site, record);
       return values.length === 0 ? undefined : { kind, call, line, step, values };

@@ -34,7 +34,7 @@ export type Patch = readonly [
 ];
 
 /** The type `step` of hooks/steps.go. */
-export interface StepSite extends Pick<CodeStep, "line" | "reads"> {
+export interface StepSite extends Pick<CodeStep, "line" | "reads" | "accesses"> {
   readonly step: CodeStep["step"] | "end";
   readonly function: Omit<SourceFunction, "file"> & { readonly hasObject?: boolean };
   readonly lastLine: number;

@@ -3,7 +3,9 @@
 
 import { type TraceEntry, testerEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import { type Lead, leadAt } from "@raft-stress/harness/failure";
 import type { TimelineEntry } from "@raft-stress/harness/timeline";
+import { textOf } from "@raft-stress/harness/timeline";
 import { describePlan } from "../plans/describe.ts";
 import type { ExecutedStep } from "../plans/executed.ts";
 import type { RaftEvent } from "../raft/event.ts";
@@ -31,7 +33,7 @@ export class EventSequence {
   /** The driver's entries that are not yet in the sequence, the earliest last. */
   readonly #pending: Entry[];
   #events = 0;
-  readonly #endingEvents = new Map<Ending, number>();
+  readonly #endingEntries = new Map<Ending, Entry & { readonly event: number }>();
   /** When each event began, if the run is recorded. */
   readonly moments: Moment[] = [];
 
@@ -79,9 +81,11 @@ export class EventSequence {
   }
 
   /** Call it after `finish`. Only a recorded run has numbered all of its events. */
-  eventsOf(endings: readonly Ending[]): readonly number[] {
+  leadsAt(endings: readonly Ending[]): readonly Lead[] {
     if (this.recording === undefined) return [];
-    return endings.flatMap((ending) => this.#endingEvents.get(ending) ?? []);
+    return endings
+      .flatMap((ending) => this.#endingEntries.get(ending) ?? [])
+      .map((entry) => leadAt("dependence", { ...entry, text: textOf(entry) }));
   }
 
   #count(moment: Moment): void {
@@ -91,10 +95,11 @@ export class EventSequence {
 
   #advanceTo(nowMs: number): void {
     while (this.#pending.length > 0 && this.#pending.at(-1)!.atMs <= nowMs) {
-      const { atMs, topic, server, content, detail, ending } = this.#pending.pop()!;
+      const entry = this.#pending.pop()!;
+      const { atMs, topic, server, content, detail, ending } = entry;
       // Output is no event, so that a new print statement changes no number.
       if (topic !== "LOGS") this.#count({ atMs });
-      if (ending !== undefined) this.#endingEvents.set(ending, this.#events);
+      if (ending !== undefined) this.#endingEntries.set(ending, { ...entry, event: this.#events });
       this.recording?.begin(this.#events, atMs);
       const isOutput = topic === "LOGS" && typeof content === "string";
       this.recording?.trace.line(topic, server, isOutput ? shownLine(content) : content, detail);

@@ -175,7 +175,7 @@ export function serversReader(
         const sequence = new EventSequence(driven, isRecorded);
         const recorded = recordingOf(sequence, found.failure);
         const failure =
-          found.failure && withInterventions(withDecidingEvents(found.failure, sequence), record);
+          found.failure && withInterventions(withLeads(found.failure, sequence), record);
         const verdict = failure ? { ...found, failure } : found;
         const stateReading = readingOfTrial(states, record);
         const trialFailure = setUp.failure;
@@ -195,7 +195,7 @@ export function serversReader(
       const found = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
       const recorded = recordingOf(sequence, found.failure);
       const annotate = (failure: RunFailure) => {
-        const observed = withStates(withDecidingEvents(failure, sequence), raftRun);
+        const observed = withStates(withLeads(failure, sequence), raftRun);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
         return withSteps(withInterventions(withDisks, record), plan, planRun);
       };
@@ -226,11 +226,11 @@ export function serversReader(
 const workloadFailurePrefix = '["cluster","failure","workload"';
 const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
 
-function withDecidingEvents(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
+function withLeads(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
   const { endings = [], ...failure } = found;
-  const decidingEvents = sequence.eventsOf(endings);
-  if (decidingEvents.length === 0) return failure;
-  return { ...failure, observed: { ...failure.observed, decidingEvents } };
+  const leads = sequence.leadsAt(endings);
+  if (leads.length === 0) return failure;
+  return { ...failure, leads, observed: { ...failure.observed, hasCode: true } };
 }
 
 /** Adds what the states of a hand-written Raft say about a failure. */

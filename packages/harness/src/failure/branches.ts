@@ -27,6 +27,8 @@ export interface BranchVisit {
   readonly delayedMs: number;
   /** Whether it is a step of the test itself, and not of the tested code or a mock. */
   readonly isOfTest: boolean;
+  /** Whether the function that has this branch then failed the test. */
+  readonly isAssertion?: boolean;
 }
 
 /** What a run has done up to its failure, or up to its end. */

@@ -38,10 +38,6 @@ export interface ShownEvent {
   readonly place?: string;
   /** The calling line, if `place` is inside a helper function. */
   readonly caller?: string;
-  /** Whether `place` is what a goroutine did after its start was delayed. */
-  readonly isLateStart?: boolean;
-  /** Whether the event is an injected delay. */
-  readonly isDelay?: boolean;
   /** Whether a replay without this event had no failure up to the time of this one. */
   readonly isCause?: boolean;
 }

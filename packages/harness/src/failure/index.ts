@@ -33,6 +33,7 @@ export {
   stackWithAt,
 } from "./languages.ts";
 export { isRunnerSummary, lastError, lastErrorLine } from "./last-error.ts";
+export { type Lead, type LeadBasis, leadAt } from "./lead.ts";
 export { currentCheckouts, normalised, remasked, setCheckouts } from "./mask.ts";
 export type { Proof } from "./proof.ts";
 export type {

@@ -1,6 +1,7 @@
 import type { Evidence } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
 import type { FailureId, FormerIdentity } from "./id.ts";
+import type { Lead } from "./lead.ts";
 import type { Proof } from "./proof.ts";
 import type { Symptom } from "./symptom.ts";
 
@@ -75,13 +76,6 @@ export interface Observation {
   readonly value?: string | undefined;
   /** Whether nothing made progress. */
   readonly isStall?: boolean | undefined;
-  /** Whether a client got a wrong result. The last events of its explanation only read that. */
-  readonly isWrongResult?: boolean | undefined;
-  /**
-   * The event whose write made the observed state wrong, followed by that of its input. For real
-   * servers, the replies that contradict each other, or an exit.
-   */
-  readonly decidingEvents?: readonly number[] | undefined;
   /** Whether the steps of the user's code can be recorded. */
   readonly hasCode?: boolean | undefined;
   /** Whether it is a Go test outside a lab, whose report has no events. */
@@ -154,6 +148,8 @@ export interface RunFailure {
   readonly statements?: readonly string[];
   /** The events that led to the failure, if they were found. */
   readonly explanation?: Explanation;
+  /** What the checker or the slice has found, unranked. */
+  readonly leads?: readonly Lead[] | undefined;
   readonly state?: StateEvidence | undefined;
   /** The source lines that are relevant to the failure, the innermost first. */
   readonly sites?: readonly Site[];

@@ -17,6 +17,12 @@ export interface SourceFunction {
   readonly lastLine: number;
 }
 
+/** The variables, fields and kinds of channels in a statement. */
+export interface Accesses {
+  readonly uses: readonly string[];
+  readonly changes: readonly string[];
+}
+
 export type CodeStep = {
   readonly kind: "code";
   /** Identifies one call of a function, among those of all servers. */
@@ -25,6 +31,8 @@ export type CodeStep = {
   readonly line: number;
   /** The fields of the server that the step reads. */
   readonly reads?: readonly Path[] | undefined;
+  /** In Go outside a lab; see hooks/accesses.go. */
+  readonly accesses?: Accesses | undefined;
 } & (
   | {
       /** The first step of every call. */

@@ -1,4 +1,5 @@
 export * from "./builder.ts";
+export { type Statement, statementsOf, stepOf } from "./calls.ts";
 export { type Note, notesText } from "./code-notes.ts";
 export * from "./code-step.ts";
 export * from "./code-view.ts";

@@ -19,7 +19,7 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
   const { run, keyEvents } = cause;
   const [chosen, setChosen] = useState(openingOf(cause));
   const keyEvent = keyEvents.find((it) => it === chosen && it.event === (route.event ?? it.event));
-  const event = route.event ?? keyEvent?.event ?? cause.opensAt?.event;
+  const event = route.event ?? keyEvent?.event;
   const choose = (next: KeyEvent | undefined) => {
     if (next === undefined) return;
     setChosen(next);
@@ -56,13 +56,10 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
   );
 }
 
-/** Of several key events with one number, the first has decided what the others do. */
-function openingOf({ keyEvents, opensAt }: PageCause): KeyEvent | undefined {
-  if (opensAt === undefined) return keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1);
-  const inEvent = keyEvents.filter(({ event }) => event === opensAt.event);
-  const placed = inEvent.filter(({ place }) => place !== undefined);
-  const pinned = placed.find(({ place }) => place === opensAt.place);
-  return pinned ?? inEvent.find(({ isCause }) => isCause) ?? placed[0] ?? inEvent[0];
+/** The page opens at the same event as the `next` command. */
+function openingOf({ keyEvents }: PageCause): KeyEvent | undefined {
+  const leads = keyEvents.filter(({ rank }) => rank !== undefined);
+  return leads.toSorted((a, b) => a.rank! - b.rank!)[0] ?? keyEvents.at(-1);
 }
 
 function Summary({ cause, selected, select }: KeyEventsProps) {
@@ -75,12 +72,12 @@ function Summary({ cause, selected, select }: KeyEventsProps) {
         {cause.proof !== undefined && (
           <section class="proof">
             <p>{cause.proof.sentence}</p>
-            <CodeRows rows={cause.proof.rows} />
             {cause.proof.withGoTest !== undefined && (
               <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
             )}
           </section>
         )}
+        <CodeRows rows={cause.leads ?? []} />
         {cause.facts.map((fact) => (
           <p key={fact}>{fact}</p>
         ))}
@@ -143,23 +140,20 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
   if (cause.keyEvents.length === 0) return null;
   return (
     <ol class="key-events" ref={list}>
-      {cause.keyEvents.map(
-        ({ event, atMs, text, place, caller, source, isCause }, position, all) => (
-          <li key={position} class={isCause ? "cause" : ""}>
-            <button
-              type="button"
-              aria-current={all[position] === selected}
-              onClick={() => select(all[position])}
-            >
-              <span class="faint">{secondsText(atMs)}</span>
-              {event > 0 && <span class="faint">#{event}</span>}
-              <span class="text">{text}</span>
-              {place !== undefined && <code title={place}>{placeText(place, caller)}</code>}
-              {source !== undefined && <samp>{source}</samp>}
-            </button>
-          </li>
-        ),
-      )}
+      {cause.keyEvents.map(({ event, atMs, text, place, caller, rank }, position, all) => (
+        <li key={position} class={rank === 0 ? "cause" : ""}>
+          <button
+            type="button"
+            aria-current={all[position] === selected}
+            onClick={() => select(all[position])}
+          >
+            <span class="faint">{secondsText(atMs)}</span>
+            {event > 0 && <span class="faint">#{event}</span>}
+            <span class="text">{text}</span>
+            {place !== undefined && <code title={place}>{placeText(place, caller)}</code>}
+          </button>
+        </li>
+      ))}
     </ol>
   );
 }

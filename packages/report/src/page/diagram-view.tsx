@@ -84,7 +84,7 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
             type="button"
             key={i}
             title={keyEvent.text}
-            class={keyEvent.isCause ? "cause" : ""}
+            class={keyEvent.rank === 0 ? "cause" : ""}
             aria-current={keyEvent === chosen}
             style={{ width: `${axis.labelWidth - 3}px`, left: `${nameWidth + x}px` }}
             onClick={() => select(keyEvent)}

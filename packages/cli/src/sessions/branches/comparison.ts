@@ -9,7 +9,6 @@ import {
 import { splitPlace } from "@raft-stress/harness/timeline";
 import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
-import { hasKnownBlocker } from "../../reports/branch-lines.ts";
 import { startSearchProgress } from "../../reports/search-progress.ts";
 import { sourceAt } from "../../results/proven-sources.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
@@ -23,7 +22,7 @@ import { readGathered, saveGathered } from "./store.ts";
 /** Shrinking leaves at least this part of --explain-budget for the comparison. */
 export const comparisonShare = 1 / 3;
 /** No comparison can finish in less time. */
-const minBudgetMs = 100;
+export const minBudgetMs = 100;
 /** A rare failure needs many runs, so the default budget grows with the command's, up to this. */
 const maxDefaultBudgetMs = 30_000;
 
@@ -102,7 +101,7 @@ export class CauseComparison {
       saveGathered(new Set(logs), identity, gathered);
       const found = separatingBranches(gathered, (branch) => guardsCrash(branch, shown));
       // Goroutines that are blocked by a lock skip all that they would have done next.
-      const isBlocked = shown.failure !== undefined && hasKnownBlocker(shown.failure);
+      const isBlocked = hasKnownBlocker(shown);
       this.#differences = found.filter(({ kind }) => kind === "taken" || !isBlocked);
       return this.#resultWith(trace);
     } catch (error) {
@@ -121,7 +120,7 @@ export class CauseComparison {
     const { command, cause, source, test, gathered } = this.#parts;
     const { options, output } = command.session;
     const { job, failure } = cause.shortest;
-    const progress = await startSearchProgress(job.test, budgetMs, options, output, "explaining");
+    const progress = await startSearchProgress(`explaining ${job.test}`, budgetMs, options, output);
     const onProgress = (runs: number) => progress.update("comparing with passing runs", runs);
     onProgress(gathered.runs);
     await gather(gathered, {
@@ -180,6 +179,12 @@ export class CauseComparison {
     const { event, atMs } = visit;
     return { ...described, shown: { event, atMs, place: visit.branch.place } };
   }
+}
+
+/** Unless it violates an invariant, a plain test's explanation says who holds a lock it needs. */
+function hasKnownBlocker({ failure }: FailedRun): boolean {
+  const { observed, explanation, property } = failure ?? {};
+  return observed?.isPlainTest === true && explanation !== undefined && property === undefined;
 }
 
 /** The condition in front of a `panic` or a `throw` is an assertion. */

@@ -98,7 +98,9 @@ export function separatingBranches(
     (branch) => branch.decision !== undefined && !all.every((run) => run.takes(branch)),
   );
   const maxPValue = thresholdFor(varying, runs);
-  const knownDecisions = new Set(varying.filter(isKnown).map(({ decision }) => decision));
+  const assertions = visits.filter(({ isAssertion }) => isAssertion).map(({ branch }) => branch);
+  const known = [...assertions, ...varying.filter(isKnown)];
+  const knownDecisions = new Set(known.map(({ decision }) => decision));
   const candidates = varying
     .filter(({ decision }) => !knownDecisions.has(decision))
     .flatMap((branch) => candidateFor(branch, runs) ?? [])

@@ -15,7 +15,7 @@ export async function untrueIn(
   options: CommandOptions,
   printed = "",
 ): Promise<string[]> {
-  const [, log = "", events] = /^ {2}next: .* logs (\S+) --code "?([\d,]+)"?$/m.exec(printed) ?? [];
+  const [, log = "", events] = /^ {2}next: .* logs (\S+) --code "?([^ "]+)"?$/m.exec(printed) ?? [];
   const untrue: string[] = [];
   for (const report of reportsIn(directory).filter(({ failure }) => failure.explanation)) {
     const recording = await recordingOf(report, options);
@@ -26,7 +26,8 @@ export async function untrueIn(
     const question = [log, "--code", events];
     const { stdout } = await start(["logs", ...question], options);
     const calls = await ask<CallLines>(question, options);
-    untrue.push(...untrueInAnswer(stdout, events.split(",").map(Number), calls, recording.entries));
+    const numbers = events.split(",").map((word) => Number.parseInt(word, 10));
+    untrue.push(...untrueInAnswer(stdout, numbers, calls, recording.entries));
   }
   return untrue;
 }

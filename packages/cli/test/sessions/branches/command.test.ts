@@ -94,6 +94,19 @@ func TestInChild(t *testing.T) {
 	}
 }
 
+func same(t *testing.T, got, want int) {
+	if got != want {
+		t.Fatal("differs")
+	}
+}
+
+func TestHelper(t *testing.T) {
+	done := make(chan bool)
+	go func() { defer close(done); same(t, rand.Intn(4)/3, 0) }()
+	<-done
+	same(t, 1, 1)
+}
+
 func TestAlways(t *testing.T) { open(); t.Fatal("always") }
 `;
 
@@ -105,14 +118,16 @@ describe.runIf(has("go")).each(["native", "wasm"])("a Go test on the %s engine",
   it("gets the branch that drops a message, in all reports and in a replay", async () => {
     const { stdout, comparison, next, log } = await explainTest("TestHang");
     expectBranches(comparison, ["a.go:21"]);
-    const lines = / 0 of \d+ passing runs:\n +a.go:21 {2}size > q.limit is true +in offer, #\d+ at/;
+    const lines = /lead 1: a.go:21 {2}size > q.limit is true .* #\d+\)\n.* 0 of \d+ passing runs/;
     expect(stdout).toMatch(lines);
     expect(readFileSync(join(cwd, "summary.md"), "utf8")).toMatch(lines);
     expect(await next()).toMatch(/yes: 2 > 1.*last set: .*limit in #\d+ at a.go:25/s);
     expect((await start(["replay", log], { cwd })).stdout).toMatch(lines);
   });
 
-  it.each(["TestNoBranch", "TestInChild"])("%s gets no assertion or clean-up", async (test) => {
+  const withoutBranch = ["TestNoBranch", "TestInChild", "TestHelper"];
+
+  it.each(withoutBranch)("%s gets no assertion or clean-up", async (test) => {
     const { comparison } = await explainTest(test);
     expectBranches(comparison, []);
     expect(comparison.forced).toBe(0);

@@ -2,7 +2,8 @@
 // determines where to start, and backward-slice.ts chooses the events from there.
 import { isDeepStrictEqual } from "node:util";
 import type { RunEnd } from "@raft-stress/engine/run/runner";
-import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
+import type { ShownEvent } from "@raft-stress/harness/explain";
+import { leadAt, type RunFailure, type TimedVerdict } from "@raft-stress/harness/failure";
 import { isField, type Key, overlap } from "../../recorder/code.ts";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
@@ -110,7 +111,15 @@ function addExplanation(
   const named = (clues.shown ?? [])
     .filter(({ isDeciding, record }) => isDeciding && !triggers.has(record))
     .map(({ record }) => record);
-  const decidingEvents = [...unsaved, ...named, ...deciding].map(({ event }) => event);
+  const isWrongResult = ["wrongValue", "wrongCount", "notLinearizable"].includes(category.kind);
+  const asShown = (record: ExecutionRecord) => {
+    const step = stepOf(run, record, []);
+    return steps.find(({ event, place }) => event === step.event && place === step.place) ?? step;
+  };
+  const leads = [
+    ...[...unsaved, ...named, ...deciding].map(asShown),
+    ...(isWrongResult ? originsOfResult(steps) : []),
+  ].map((step) => leadAt("dependence", step));
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
@@ -121,8 +130,6 @@ function addExplanation(
   const observation = failure.observed && {
     ...failure.observed,
     value: clues.key,
-    ...(decidingEvents.length > 0 && { decidingEvents }),
-    isWrongResult: ["wrongValue", "wrongCount", "notLinearizable"].includes(category.kind),
     // If a request or a goroutine is stuck, its own events say more than the servers' states.
     isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !steps[0]),
   };
@@ -143,7 +150,13 @@ function addExplanation(
     failure.symptom?.kind === "applyOrder"
       ? deliveryOf(observed, 0)
       : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
-  return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation };
+  return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation, leads };
+}
+
+/** The last steps only read a wrong result. It is due to a repeated line, or to the first write. */
+function originsOfResult(steps: readonly ShownEvent[]): readonly ShownEvent[] {
+  const repeated = steps.filter(({ place }) => place && place === steps.at(-1)!.place);
+  return [...(repeated.length > 1 ? repeated.reverse() : []), ...steps.slice(0, 1)];
 }
 
 /**

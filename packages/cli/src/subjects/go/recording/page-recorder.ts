@@ -1,13 +1,15 @@
-// Records the run that a report shows, for report.html.
+// Records the run that a report shows, for its leads and for report.html.
+
+import { leadOfEntry, sliceLeads } from "@raft-stress/go";
 import type { ShownEvent } from "@raft-stress/harness";
-import type { RunFailure } from "@raft-stress/harness/failure";
+import { leadAt, type RunFailure } from "@raft-stress/harness/failure";
 import { endless, type Scope, type Timeline, textOf } from "@raft-stress/harness/timeline";
 import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
 import type { Investigation } from "../../../running/reduction.ts";
 import { type GoRuns, repeater } from "../record-timeline.ts";
 import { mayHaveStateEvidence, withStateEvidence } from "../state-evidence.ts";
 import { findAgain, type LoggedCommand } from "./find-again.ts";
-import { keyDelaysOf, shownEventOf } from "./key-delays.ts";
+import { delayLeads } from "./key-delays.ts";
 import { RecordedRun } from "./recorded-run.ts";
 
 const shownWaits = 2;
@@ -80,19 +82,24 @@ export class PageRecorder {
     // A violation has its own events.
     if (run.failure!.kind === "violation") return { ...run, entries, servers };
     const waits = lastWaitsOf(timeline, run.failure!);
-    const delays = await keyDelaysOf({
-      outline: timeline,
-      stalls: run.failure!.stalls ?? [],
-      stuckAt: waits.at(-1)?.event ?? endless,
-      record: async (scope) => (await recorded.record(scope)).timeline,
-    });
+    const record = async (scope: Scope) => {
+      const recording = await recorded.record(scope);
+      return hasSameHashes(run, recording) ? recording.timeline : undefined;
+    };
     const end = timeline.entries.find(({ topic }) => topic === "FAIL");
-    const ends = end === undefined ? [] : [shownEventOf(timeline, end)];
-    const evidence = [...waits, ...delays, ...ends].toSorted((a, b) => a.event - b.event);
-    const { explanation } = run.failure!;
-    // The steps that were read from the stacks of a hang have no events.
-    const numbered = explanation && { explanation: { ...explanation, steps: evidence } };
-    const failure = { ...run.failure!, evidence, ...numbered };
+    const failedAt = waits.at(-1)?.event ?? end?.event ?? endless;
+    const checks = [
+      ...waits.toReversed().map((wait) => leadAt("check", wait)),
+      ...(end === undefined ? [] : [leadOfEntry("check", timeline, end)]),
+    ];
+    // The reports of a data race and of a lock that is never released have their lines already.
+    const isExplained = run.failure!.kind === "race" || run.failure!.explanation !== undefined;
+    const isSliced = timeline.whyNoCode === undefined && !isExplained;
+    const dependences = isSliced ? await sliceLeads(checks, record) : [];
+    const hasSlowLines = !!(run.variation?.slowLines ?? this.#opened.options.slowLines);
+    const delays = delayLeads({ outline: timeline, failure: run.failure!, failedAt, hasSlowLines });
+    const leads = [...delays, ...dependences, ...checks];
+    const failure = { ...run.failure!, leads };
     const outlined = { ...run, failure, entries, servers };
     return servers > 1 ? this.#withState(outlined, signal) : outlined;
   }

@@ -25,8 +25,10 @@ describe.runIf(has("linux", "go"))("a proof", () => {
 
   it("names the line, and who acts in the gap", () => {
     expect(tickets.text).toContain(uses);
-    expect(tickets.text).toMatch(/called by: s.buy\(\) \S*flaky_test.go:/);
-    expect(tickets.text).toMatch(new RegExp(`meanwhile: left takes s.mu \\S*${placeOf("checks")}`));
+    expect(tickets.text).toMatch(/lead 1: .*? called from \S*flaky_test.go:\d+ lead 2/);
+    expect(tickets.text).toMatch(
+      new RegExp(`${placeOf("checks")} [^:]* meanwhile: left takes s.mu`),
+    );
   });
 
   it("is in the log, the JSON lines and the report", () => {

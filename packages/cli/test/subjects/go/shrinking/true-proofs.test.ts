@@ -47,7 +47,7 @@ describe.runIf(isNative())("a proof", () => {
   it("leads from a dependency to the user's line, and to nothing unrelated", async () => {
     const { text } = await run("something", ["TestInDependency", ...first]);
     expect(text).toMatch(/if the goroutine (from|at) pool.go:\d+/);
-    expect(text).toMatch(new RegExp(`called by: dependency.Submit.*?${placeOf("submits")}`));
+    expect(text).toMatch(new RegExp(`called from \\S*${placeOf("submits")}`));
     expect(text).not.toMatch(/unrelated|try:/);
   });
 

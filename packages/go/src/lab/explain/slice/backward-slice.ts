@@ -1,6 +1,6 @@
-// Chooses the events of an explanation. It computes a backward dynamic slice (Korel and Laski,
-// 1988) from the failed check, and keeps the closest and rarest records.
+// Chooses the events of an explanation: the closest and rarest records of a backward slice.
 
+import { frequencyPenalty, searchBackwards } from "../../../recorder/backward-search.ts";
 import { isField, isTransient, type Key } from "../../../recorder/code.ts";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import { isDependencyFrame } from "../../../verdict/frames.ts";
@@ -29,33 +29,35 @@ export interface Slice {
   readonly ranked: readonly SliceNode[];
 }
 
-const maxVisits = 300;
-
 export function backwardSlice(run: RecordedRun, clues: Clues, isStall: boolean): Slice {
   const { starts = [], values = [] } = clues;
+  const found = searchBackwards(starts, {
+    // All fields of a statement have the same dependences, unlike those of a message.
+    identityOf: ({ record, key = "" }) =>
+      record.kind === "set" || record.kind === "test"
+        ? record.position
+        : `${record.position} ${key}`,
+    dependencesOf(cause) {
+      const context = { run, hints: hintsAt(run, cause.record, values), isStall };
+      return dependencesOf(context, cause).map((next) => weighted(cause.record, next));
+    },
+    maxDistance,
+  });
   const reached = new Map<ExecutionRecord, SliceNode>();
-  const queue = [...starts];
-  for (let visits = 0; queue.length > 0 && visits < maxVisits; ) {
-    const cause = queue.sort((a, b) => b.distance - a.distance).pop()!;
-    const { record, key = "", distance } = cause;
-    const known = reached.get(record);
-    if (known && (known.keys.has(key) || record.kind === "set" || record.kind === "test")) continue;
-    reached.set(record, known ?? { ...cause, keys: new Set() });
-    reached.get(record)!.keys.add(key);
-    visits++;
-    const context = { run, hints: hintsAt(run, record, values), isStall };
-    for (const next of dependencesOf(context, cause)) {
-      const isValue = record.kind === "make" && next.record.kind !== "test";
-      const isInService = frameOf(record) && !isInRaftPackage(record);
-      const entersRaft =
-        isInService && isInRaftPackage(next.record) && next.record.kind !== "start";
-      const detour = entersRaft ? edgeDistance.intoRaft : 0;
-      const sum = distance + next.distance * (isValue ? edgeDistance.copied : 1) + detour;
-      if (sum <= maxDistance) queue.push({ ...next, distance: sum });
-    }
+  for (const cause of found) {
+    if (!reached.has(cause.record)) reached.set(cause.record, { ...cause, keys: new Set() });
+    reached.get(cause.record)!.keys.add(cause.key ?? "");
   }
   const candidates = [...reached.values()].filter((it) => isInformative(run, it));
   return { reached, ranked: rankByRelevance(run, candidates) };
+}
+
+function weighted(from: ExecutionRecord, next: Dependence): Dependence {
+  const isValue = from.kind === "make" && next.record.kind !== "test";
+  const isInService = frameOf(from) && !isInRaftPackage(from);
+  const entersRaft = isInService && isInRaftPackage(next.record) && next.record.kind !== "start";
+  const detour = entersRaft ? edgeDistance.intoRaft : 0;
+  return { ...next, distance: next.distance * (isValue ? edgeDistance.copied : 1) + detour };
 }
 
 /**
@@ -74,10 +76,6 @@ function hintsAt(run: RecordedRun, record: ExecutionRecord, values: readonly Val
   return new Set(hints.map(contentOf));
 }
 
-/**
- * A faulty statement is often in a rarely taken branch, or the tests would always fail. So the more
- * often a line had the same result in this run, the lower its record ranks.
- */
 function rankByRelevance(run: RecordedRun, candidates: readonly SliceNode[]): readonly SliceNode[] {
   const statementOf = (record: ExecutionRecord) => {
     const { file, line } = frameOf(record) ?? {};
@@ -99,9 +97,8 @@ function rankByRelevance(run: RecordedRun, candidates: readonly SliceNode[]): re
     const count = counts.get(statementOf(record))!;
     const [same, other] = [count[resultOf(record)]!, count[1 - resultOf(record)]!];
     const isUsual = record.kind === "test" && same >= other && distance > 1;
-    const frequencyPenalty =
-      Math.log2(same || 1) * penalty.perDoubling + (isUsual ? penalty.usualResult : 0);
-    return distance + frequencyPenalty + penaltyOf(run, record);
+    const commonness = frequencyPenalty(same) + (isUsual ? penalty.usualResult : 0);
+    return distance + commonness + penaltyOf(run, record);
   };
   const seen = new Set<string>();
   return candidates

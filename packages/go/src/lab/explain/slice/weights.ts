@@ -33,7 +33,6 @@ export const edgeDistance = {
 
 /** Penalties that are added to a record's distance when the events to show are ranked. */
 export const penalty = {
-  perDoubling: 1 / 6, // per doubling of how often the line had the same result
   usualResult: 1.2, // a condition with its more frequent result
   condition: 0.3,
   routine: 1.5, // reads no mutable state, is in a constructor, or registers a channel

@@ -1,0 +1,88 @@
+// Collects the leads of all mechanisms. Those whose results have a JSON format of their own are
+// read from that, which also gives leads to the results of earlier releases.
+import {
+  type Lead,
+  leadAt,
+  type RunComparison,
+  type RunFailure,
+  type SeparatingBranch,
+} from "@raft-stress/harness/failure";
+import { needsNoStalls, stallText } from "./stalls.ts";
+
+/** The least difference between the shares of failing and passing runs that is more than a guess. */
+const minSeparation = 0.8;
+
+/** Among the leads with one basis, the likelier come first. */
+export function collectLeads(failure: RunFailure, comparison?: RunComparison): readonly Lead[] {
+  return [
+    ...stateLeads(failure),
+    ...delayLeads(failure),
+    ...suspectLeads(failure),
+    ...(failure.leads ?? []),
+    ...stepLeads(failure),
+    ...(comparison?.branches.map((branch) => branchLead(branch, comparison)) ?? []),
+  ];
+}
+
+/** The last write breaks the invariant, and the earlier ones are what it contradicts. */
+function stateLeads({ state }: RunFailure): readonly Lead[] {
+  const writes = state?.steps.toReversed() ?? [];
+  return writes.map((write, i) => leadAt(i === 0 ? "violation" : "guess", write));
+}
+
+function delayLeads(failure: RunFailure): readonly Lead[] {
+  const { proof, stalls = [] } = failure;
+  const needed = needsNoStalls(failure) ? [] : stalls.filter(({ isNeeded }) => isNeeded);
+  const ofStalls = needed.map((stall) => {
+    const callers = stall.callers.slice(0, 2);
+    const text = `the failure needs the stall ${stallText({ ...stall, callers })}`;
+    return { place: stall.place, text };
+  });
+  const { lines = [], meanwhile = [] } = proof ?? {};
+  const call = meanwhile.find(({ text }) => text.startsWith("called by"));
+  const delayed = lines.map((line) => ({ ...line, caller: call?.place }));
+  const others = meanwhile.filter((line) => line !== call);
+  return [...delayed, ...ofStalls, ...others].map((line) => leadAt("experiment", line));
+}
+
+/** An explanation makes a fact of each step that a correct Raft would not take. */
+function suspectLeads({ explanation }: RunFailure): readonly Lead[] {
+  const { facts = [], steps = [] } = explanation ?? {};
+  const proven = steps.filter(({ isCause }) => isCause);
+  const suspects = facts.flatMap((fact) => steps.find(({ text }) => text === fact) ?? []);
+  return [
+    ...proven.map((step) => leadAt("experiment", step)),
+    ...suspects.map((step, i) => leadAt(i === 0 ? "dependence" : "guess", step)),
+  ];
+}
+
+function stepLeads({ explanation, evidence = [], property }: RunFailure): readonly Lead[] {
+  const [last, ...earlier] = (explanation?.steps ?? evidence).toReversed();
+  if (last === undefined) return [];
+  // A save is a step only if a restart has lost something.
+  const saves = earlier.filter(({ action }) => action?.kind === "save");
+  const ofViolator = property ? earlier.filter(({ server }) => server === last.server) : [];
+  return [
+    ...saves.map((step) => leadAt("dependence", step)),
+    leadAt("check", last),
+    ...[...ofViolator, ...earlier].map((step) => leadAt("guess", step)),
+  ];
+}
+
+/** This is a correlation, so the text gives the counts and never calls the line the cause. */
+function branchLead(branch: SeparatingBranch, runs: RunComparison): Lead {
+  const { kind, failing, passing, condition, shown, place } = branch;
+  const separation = failing / runs.failing - passing / runs.passing;
+  const verb = kind === "taken" ? "take" : "skip";
+  const forced = runs.forced > 0 ? ` (${runs.forced} of the failures were provoked)` : "";
+  return {
+    basis: kind === "taken" && separation >= minSeparation ? "correlation" : "guess",
+    text:
+      `${failing} of ${runs.failing} failing runs ${verb} this branch, ` +
+      `and ${passing} of ${runs.passing} passing runs${forced}`,
+    event: shown?.event,
+    atMs: shown?.atMs,
+    place,
+    source: condition ? `${condition.text} is ${condition.isTrue}` : branch.source,
+  };
+}

@@ -1,0 +1,91 @@
+// Goes backwards from the failed check of a plain test, to what other goroutines did or missed.
+import { basename } from "node:path";
+import type { Lead, LeadBasis } from "@raft-stress/harness/failure";
+import {
+  placesOf,
+  type Scope,
+  type Timeline,
+  type TimelineEntry,
+  textOf,
+  windowsAround,
+} from "@raft-stress/harness/timeline";
+import { frequencyPenalty, searchBackwards } from "../../recorder/backward-search.ts";
+import { type Dependence, dependencesOf } from "./dependences.ts";
+import { type Step, Steps } from "./steps.ts";
+
+const maxDistance = 3.5;
+const maxLeads = 3;
+/** The events around a check whose code is recorded at first. */
+const margin = { before: 100, after: 30 };
+/** A second recording aims at so many entries, which take about two seconds. */
+const affordableEntries = 60_000;
+const maxWriteLength = 60;
+
+export function leadOfEntry(basis: LeadBasis, timeline: Timeline, entry: TimelineEntry): Lead {
+  const { event, atMs, server } = entry;
+  const [place] = placesOf(timeline, entry);
+  return { basis, event, atMs, place, text: textOf(entry), ...(server >= 0 && { server }) };
+}
+
+/** `checks` are where the test has failed or hangs. */
+export async function sliceLeads(
+  checks: readonly Lead[],
+  record: (scope: Scope) => Promise<Timeline | undefined>,
+): Promise<readonly Lead[]> {
+  const events = checks.flatMap(({ event }) => event ?? []);
+  const recordCode = (windows: Scope["windows"]) => record({ windows, code: windows });
+  const near = await recordCode(windowsAround(events, margin.before, margin.after));
+  if (near === undefined) return [];
+  const windows = widerWindows(near, events);
+  const wide = windows && (await recordCode(windows));
+  const timeline = wide === undefined || wide.cutAt !== undefined ? near : wide;
+  return slice(new Steps(timeline), checks).map((found) => leadOf(timeline, found));
+}
+
+/**
+ * Returns the whole run if that is affordable, and otherwise its start and its end: a long run has
+ * mostly polled in vain. Returns undefined if that would add little to `near`.
+ */
+function widerWindows(near: Timeline, events: readonly number[]): Scope["windows"] | undefined {
+  if (Math.min(...events) <= margin.before) return undefined;
+  const half = Math.floor((margin.before * affordableEntries) / near.entries.length / 2);
+  if (half < 2 * margin.before) return undefined;
+  return windowsAround([Math.min(half, ...events), ...events], half, margin.after);
+}
+
+/** Returns the steps of other goroutines that are worth showing, the most relevant first. */
+function slice(steps: Steps, checks: readonly Lead[]): readonly Dependence[] {
+  const starts = checks.flatMap(({ event = 0, place = "" }): Dependence[] => {
+    const step = steps.at(place).findLast(({ entry }) => entry.event <= event);
+    return step === undefined ? [] : [{ step, distance: 0, kind: "path" }];
+  });
+  const reached = searchBackwards(starts, {
+    identityOf: ({ step }) => step.position,
+    dependencesOf: ({ step }) => dependencesOf(steps, step),
+    maxDistance,
+  });
+  const scoreOf = ({ step, distance }: Dependence) =>
+    distance + frequencyPenalty(steps.at(step.place).length);
+  return reached
+    .filter(({ kind }) => kind !== "path")
+    .sort((a, b) => scoreOf(a) - scoreOf(b))
+    .filter((each, _, all) => each === all.find(({ step }) => step.place === each.step.place))
+    .slice(0, maxLeads);
+}
+
+/** A key may stand for several objects, so the text says who used it when, and nothing more. */
+function leadOf(timeline: Timeline, { step, kind, reader, key }: Dependence): Lead {
+  const { entry, place } = step;
+  const name = key!.replaceAll(/^local |@\d+$/g, "").replace(/^chan /, "a $&");
+  const use = `g${reader!.entry.goroutine} used ${name} at ${basename(reader!.place)}`;
+  const order = kind === "late" ? "after" : "before";
+  const [, caller] = placesOf(timeline, entry);
+  const text = `${order} ${use}, g${entry.goroutine} ${actionOf(step)}`;
+  return { ...leadOfEntry("dependence", timeline, entry), place, caller, text };
+}
+
+function actionOf({ entry, condition }: Step): string {
+  const write = entry.topic === "SETS" ? textOf(entry) : undefined;
+  if (write !== undefined && write.length <= maxWriteLength) return `wrote ${write}`;
+  return condition ? `found \`${condition.source}\` ${condition.isTrue}` : "got here";
+}

@@ -1,0 +1,40 @@
+/**
+ * Why a lead is worth a look.
+ *
+ * - `violation`: the state first breaks an invariant here
+ * - `experiment`: the failure comes and goes with this step or this delay
+ * - `correlation`: failing and passing runs differ here
+ * - `dependence`: the failed check has read or awaited the result of this step
+ * - `check`: the failure was noticed here
+ * - `guess`: it has only happened on the way to the failure
+ */
+export type LeadBasis =
+  | "violation"
+  | "experiment"
+  | "correlation"
+  | "dependence"
+  | "check"
+  | "guess";
+
+/** A step of a failed run at which its bug may be. Part of the JSON format. */
+export interface Lead {
+  readonly basis: LeadBasis;
+  /** What happened. It states facts, so a wrong lead is irrelevant but not false. */
+  readonly text: string;
+  /** Absent if the run was not recorded, or if it lacks the step. */
+  readonly event?: number | undefined;
+  readonly atMs?: number | undefined;
+  readonly server?: number | undefined;
+  /** `raft/raft.go:534` */
+  readonly place?: string | undefined;
+  /** The calling line, if `place` is inside a helper function. */
+  readonly caller?: string | undefined;
+  /** The code at `place` at the time of the run. */
+  readonly source?: string | undefined;
+}
+
+/** Returns the lead for a step of an explanation, in which the event 0 stands for none. */
+export function leadAt(basis: LeadBasis, step: Omit<Lead, "basis">): Lead {
+  const { text, event, atMs, server, place, caller } = step;
+  return { basis, text, event: event || undefined, atMs, server, place, caller };
+}
