@@ -20,6 +20,19 @@ describe("the selection of files", () => {
     expect(await namesIn(select(root, { source }))).toContain("node_modules");
   });
 
+  it("keeps a directory that has other files beside runs.json, or only logs", async () => {
+    const root = moduleWith("a/runs.json", "a/input", "b/raft.log");
+    expect(await namesIn(select(root))).toEqual(["a", "b", "go.mod"]);
+  });
+
+  it("has Git's state as it was at the start, without its locks", async () => {
+    const root = moduleWith(".git/HEAD", ".git/index.lock");
+    const files = select(root);
+    expect(await namesIn(files, ".git")).toEqual(["HEAD"]);
+    for (const top of [root, await restored(files)]) write(join(top, ".git/HEAD"), "later");
+    expect(read(await restored(files), ".git/HEAD")).toBe(".git/HEAD");
+  });
+
   it("keeps all files of a repository that is a fixture", async () => {
     const files = select(moduleWith("testdata/.git/HEAD", "testdata/.git/logs/HEAD"));
     expect(await namesIn(files, "testdata/.git")).toEqual(["HEAD", "logs"]);

@@ -1,7 +1,8 @@
 import fs from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
+import { directoryEntry } from "../src/files/entries.ts";
 import { type FileUse, FileUses } from "../src/files/file-uses.ts";
 import { RunCopies } from "../src/files/run-copies.ts";
 import { moduleWith, read, restored, select, startRun, write } from "./support/copies.ts";
@@ -129,6 +130,51 @@ describe("a working copy", () => {
     }
   });
 
+  it.runIf(has("unix-files")).each([0o500, 0])(
+    "loses new files below the mode %i",
+    async (mode) => {
+      const files = select(moduleWith("a/1"));
+      const work = await restored(files);
+      for (const name of ["a/new", "a/b/new"]) write(join(work, name), "");
+      for (const name of ["a/b", "a"]) fs.chmodSync(join(work, name), mode);
+      expect(fs.readdirSync(join(await restored(files), "a"))).toEqual(["1"]);
+    },
+  );
+
+  it.runIf(has("unix-files"))("gets edits that keep the size and the mtime", async () => {
+    const root = moduleWith("a/1", "b/1");
+    for (const { text, mode } of [
+      { text: "old", mode: 0o755 },
+      { text: "new", mode: 0o700 },
+    ]) {
+      write(join(root, "a/1"), text);
+      fs.utimesSync(join(root, "a/1"), 0, 1000);
+      fs.chmodSync(join(root, "b"), mode);
+      fs.symlinkSync(text, join(root, "link"));
+      const work = await restored(select(root));
+      expect([read(work, "a/1"), fs.readlinkSync(join(work, "link"))]).toEqual([text, text]);
+      expect(fs.statSync(join(work, "b")).mode & 0o777).toBe(mode);
+      fs.unlinkSync(join(root, "link"));
+    }
+  });
+
+  it.runIf(has("unix-files"))("changes no mode through a link that a run has left", async () => {
+    const precious = join(moduleWith("precious"), "precious");
+    fs.chmodSync(precious, 0o444);
+    const { copy, work } = await startRun(select(moduleWith()));
+    fs.mkdirSync(join(work, "new"));
+    fs.linkSync(precious, join(work, "new/hard"));
+    fs.symlinkSync(precious, join(work, "new/soft"));
+    expect([...copy.filesLeft().keys()]).toEqual(["new/hard"]);
+    expect(fs.statSync(precious).mode & 0o777).toBe(0o444);
+  });
+
+  it.runIf(has("unix-files"))("can follow a relative link out of the project", async () => {
+    const root = moduleWith(".git/HEAD", "../module2/data");
+    fs.symlinkSync("../module2/data", join(root, "link"));
+    expect(read(await restored(select(root)), "link")).toBe("../module2/data");
+  });
+
   it("gives the files that a run has created or changed", async () => {
     const { copy, work } = await startRun(select(moduleWith("a/kept", "a/changed")));
     for (const name of ["a/changed", "b/new"]) write(join(work, name), "");
@@ -166,6 +212,18 @@ describe("a working copy", () => {
 });
 
 describe("with known writes, a working copy", () => {
+  it("still saves and empties its temporary directory", async () => {
+    const own = new Map([["tmp", directoryEntry()]]);
+    const copies = new RunCopies(select(moduleWith()), { name: "test" }, own);
+    onTestFinished(() => copies.close());
+    const copy = (await copies.acquire({ isObserved: true }))!;
+    write(join(copy.path, "tmp/new"), "");
+    copy.setWritten([]);
+    expect([...copy.filesLeft().keys()]).toEqual(["tmp/new"]);
+    await copy.restore();
+    expect(fs.readdirSync(join(copy.path, "tmp"))).toEqual([]);
+  });
+
   it("examines only those paths, and only once", async () => {
     const { copy, work } = await startRun(select(moduleWith("a/1", "a/2")));
     for (const name of ["a/1", "a/2"]) write(join(work, name), "changed");

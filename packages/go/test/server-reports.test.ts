@@ -238,3 +238,15 @@ it("the failures of a workload are grouped by their line and their masked messag
     "the workload queue fails: # is not less than # in q_test.go:9",
   );
 });
+
+it.each(["none", "write", "idle"])("the end '%s' hides no stale read", (kind) => {
+  const write = ["write", 1, 0, "k", "v"];
+  const calls = [write, ["return", 1, "done", ""], ["read", 2, 2, "k"], ["return", 2, "done", ""]];
+  const { id } = failureOf([...calls, ["failure", kind, 1, []]]);
+  expect(id!.check).toMatch(/^(?:linearizability|lost-write)$/);
+});
+
+it.each(["idle", "form", "progress", "stop", "start", "majority", "read", "lead", "change"])(
+  "the stall '%s' has an identity of its own",
+  (kind) => expect(failureOf([["failure", kind, 0, ["no"]]]).id!.check).toBe(`liveness/${kind}`),
+);

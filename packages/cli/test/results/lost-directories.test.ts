@@ -29,6 +29,12 @@ describe.runIf(has("linux", "coreutils"))("a deleted directory", { tags: "ci" },
     expect([exitCode, existsSync(cwd)]).toEqual([74, false]);
   });
 
+  it("keeps the command from passing even if no file is lost", async () => {
+    const cwd = newDirectory();
+    const { stdout, exitCode } = await inThirdRun(`rmdir ${cwd}`, cwd, "-o", newDirectory());
+    expect([exitCode, stdout]).toEqual([74, expect.stringMatching(/\n2 passed, 0 failed$/)]);
+  });
+
   it("is no place to start a command", async () => {
     const script = 'mkdir job; cd job; rmdir ../job; exec "$@"';
     const args = ["-c", script, "sh", process.execPath, bin, "2A"];

@@ -3,7 +3,7 @@ import { userSuite } from "../../src/jobs/select.ts";
 import { defaultOptions } from "../../src/options/scopes.ts";
 import type { CommandFact } from "../../src/results/facts.ts";
 import type { HistoryReport } from "../../src/results/history/changes.ts";
-import { count, emptyTally } from "../../src/results/tally.ts";
+import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../../src/running/conclusion.ts";
 import { goalOf, stoppedByFailures } from "../../src/running/goal.ts";
 import { finished, testInfo } from "../support/tests.ts";
@@ -98,6 +98,28 @@ it.each<[string, Given, number, string[]]>([
 ])("the runs '%s' with %j give status %i", (runs, given, status, reasons) => {
   const unmet = reasons.map((text) => ({ text: expect.stringMatching(text) }));
   expect(conclude(runs, given)).toMatchObject({ status, unmet });
+});
+
+it("does not count the outdated runs of a test whose name has its package", () => {
+  const tally = emptyTally([{ ...testInfo("store.T0", ""), prefix: "store." }]);
+  for (const iteration of [0, 1]) count(tally, finished({ iteration }));
+  const statusWith = (given: Given) => exitStatus(tally, unmetRequirements(tally, given));
+  const oneRun = { kind: "outdated", text: "", test: "store.T0" } as const;
+  tally.facts.add(oneRun);
+  expect([statusWith({}), statusWith({ evidence })]).toEqual([0, 5]);
+  tally.facts.add(oneRun);
+  expect(statusWith({})).toBe(5);
+});
+
+it.each([
+  ["e", "e", 5],
+  ["e", "p", 0],
+  ["p s", "p -", 0],
+  ["f", "p", 1],
+])("the shards '%s' and '%s' give status %i", (first, second, status) => {
+  const shards = [first, second].map((runs) => conclude(runs, { suite: userSuite }).tally);
+  const tally = mergeTallies(shards);
+  expect(exitStatus(tally, unmetRequirements(tally, {}))).toBe(status);
 });
 
 it("puts a change in the history before a failure", () => {

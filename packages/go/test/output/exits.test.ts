@@ -63,6 +63,8 @@ it.each<[string, string, string, SubtestSelection?]>([
   expect(outcome === "pass").toBe(failure === undefined);
 });
 
+const crash = `\n--- CRASH: process 2: server\npanic: bad${stack}`;
+
 it.each<[object, string, string, RegExp]>([
   [{ exitCode: 1 }, fail, "failed", /wrong$/],
   [{ exitCode: 1 }, "error: no disk\n", "failed", /no disk \(exit status 1\)$/],
@@ -70,6 +72,10 @@ it.each<[object, string, string, RegExp]>([
   [{ exitCode: 2 }, `panic: bad${stack}`, "panic", /^panic: bad(?!.*exit status)/],
   [{ exitCode: 2 }, `fatal error: runtime: out of memory${stack}`, "memory", /memory/],
   [{ exitCode: 66 }, race + top + end, "race", /data race/],
+  [{ exitCode: 2 }, `${race}\npanic: bad${stack}`, "race", /data race/],
+  [{ exitCode: 1 }, crash + fail, "panic", /bad.*, in server/],
+  [{ exitCode: 2 }, crash + timeout, "panic", /bad.*, in server/],
+  [{ exitCode: 2 }, race + crash, "race", /data race/],
   [{ exitCode: 2 }, timeout, "timeout", /still running after 1s/],
   [{ exitCode: 2 }, fail + timeout, "failed", /wrong$/],
   [{ signal: "SIGKILL" }, "", "signal", /^killed by SIGKILL$/],

@@ -7,9 +7,12 @@ import { endCheckers } from "../../src/verdict/checkers.ts";
 import { goRace } from "../../src/verdict/failure.ts";
 import { labFatal } from "../../src/verdict/lab-fatal.ts";
 import {
+  checkLimits,
   failureBeforeStop,
   hasOtherFailure,
+  isUnfinished,
   verdictBeforeStop,
+  wasOverloaded,
 } from "../../src/verdict/stopped.ts";
 
 const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  a.tick()\n      /a/a.go:3 +0x1\n";
@@ -30,6 +33,8 @@ it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its violatio
   const assertion = { kind: "failed", id: { check: "assertion" } };
   expect(kept({ kind: "violation" })).toEqual({ kind: "violation" });
   expect(kept({ ...assertion, further: [limit] })).toEqual(assertion);
+  for (const check of ["linearizability", "lost-write", "unwritten-value", "refused-write"])
+    expect(kept({ id: { check }, further: [assertion] })?.further, check).toEqual([assertion]);
   expect(kept(limit)).toBeUndefined();
 });
 
@@ -111,4 +116,37 @@ it("a timeout is not retried on a faster machine if the run has failed before", 
     true,
     false,
   ]);
+});
+
+it("unreadable reports prove no violation, but the output still counts", () => {
+  const found = { failure: { kind: "violation" } } as never;
+  const run = { stopped: "unreadable" } as RunEnd;
+  expect(verdictBeforeStop({ run, output: "" }, found)).toBeUndefined();
+  expect(verdictBeforeStop({ run, output: race }, found)).toBe(found);
+});
+
+it.each([race, error, "--- FAIL: TestA/b (0.00s)\n"])("--for drops no run with %j", (output) => {
+  expect(isUnfinished("TestA", output, 0)).toBe(false);
+});
+
+it.each([
+  ["spinning", "", "spinning"],
+  ["output", "", "spinning"],
+  ["busy", "", "timeout"],
+  ["late", "", "timeout"],
+  ["late", "\n--- CRASH: process 2: a\npanic: bad\n\ngoroutine 1 [running]:\n", "panic"],
+])("a run stopped as %s after %j is of the kind %s", (stopped, output, kind) => {
+  const found = checkLimits({ run: { stopped }, output, context: { test: "TestA" } } as never);
+  expect(found?.failure?.kind).toBe(kind);
+});
+
+it.each([
+  [{}, true],
+  [{ idleMs: 50 }, false],
+  [{ idleMs: undefined }, false],
+  [{ exitCode: 0 }, false],
+  [{ stopped: "memory" }, false],
+])("a mostly busy run with %o may be excused as overloaded: %s", (more, expected) => {
+  const run = { exitCode: 1, virtualMs: 100, idleMs: 49, ...more };
+  expect(wasOverloaded(run as RunEnd)).toBe(expected);
 });

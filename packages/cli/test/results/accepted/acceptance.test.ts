@@ -69,6 +69,7 @@ function night(
   acceptance.mark(tally);
   return {
     tally,
+    known,
     logs,
     isRed: hasFailed(tally),
     note: causesOf(tally)[0]?.tests[0]?.found.nearMiss,
@@ -103,6 +104,39 @@ it("counts any number of messages of one pattern together, and keeps ten logs", 
   expect(night(script, runs, [entry])).toMatchObject({ isRed: false, logs: 10 });
   expect(night(script, [...runs, fail("lost")], [entry])).toMatchObject({ isRed: true, logs: 11 });
   expect(night(script, runs, [{ ...entry, maxRate: "50%" }]).note).toContain("up to 50%");
+});
+
+it.each([
+  { run: fail("late"), isNew: false },
+  { run: fail("late", { further: [fail("later").failure] }), isNew: false },
+  { run: fail("late", { further: [fail("lost").failure] }), isNew: true },
+  { run: fail("lost", { further: [fail("late").failure, fail("torn").failure] }), isNew: true },
+  { run: reporting({ a: "late" }), isNew: false },
+  { run: reporting({ a: "late", b: "lost" }), isNew: true },
+  { run: { ...fail("crash"), reported: reporting({ a: "" }).reported! }, isNew: true },
+])("the status, -x and --resume need all failures of a run accepted (%#)", ({ run, isNew }) => {
+  const entries = ["check", "a"].map((test) => ({ test, pattern: "late*", reason: "known" }));
+  const { known, tally, isRed } = night(script, [run], entries);
+  expect([isRed, !known.isAccepted(0, run)]).toEqual([isNew, isNew]);
+  expect(known.unacceptedBefore(tally.tests[0]!)).toBe(Number(isNew));
+});
+
+it("notices another subtest in any run of a cause", () => {
+  const runs = [..."aba"].map((name) => fail("lost", { subtests: [`TestA/${name}`] }));
+  const entries = night(goTest("TestA"), runs.slice(0, 1)).accept();
+  expect(night(goTest("TestA"), runs, entries).isRed).toBe(true);
+});
+
+it("writes an entry for the test binary that has failed", () => {
+  const test = { ...script, target: "a" };
+  const entries = night(test, [fail("lost")]).accept();
+  expect(night({ ...test, target: "b" }, [fail("lost")], entries).isRed).toBe(true);
+});
+
+it("prefers the nearest file", () => {
+  const name = "raft-stress.accepted.json";
+  const root = project({ ".git": "", [name]: "", [`a/${name}`]: "" });
+  expect(resolve(findAcceptedFile([join(root, "a"), root])!)).toBe(join(root, "a", name));
 });
 
 it("keeps --max-logs logs of each other cause", () => {

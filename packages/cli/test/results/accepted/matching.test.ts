@@ -87,6 +87,15 @@ it("calls a rate exceeded only if chance cannot explain it", () => {
   expect(verdicts).toEqual([false, true]);
 });
 
+it.each([
+  { maxRate: "0.9%", failed: 9, isExceeded: false },
+  { maxRate: "0.5%", failed: 16, isExceeded: true },
+  { maxRate: "0%", failed: 1, isExceeded: true },
+  { maxRate: undefined, failed: 1000, isExceeded: false },
+])("$failed of 1000 runs exceed $maxRate: $isExceeded", ({ maxRate, failed, isExceeded }) => {
+  expect(isTooFrequent({ ...entry, maxRate }, { failed, total: 1000 })).toBe(isExceeded);
+});
+
 it.each([{ second: { ...entry, maxRate: "40%" } }, { second: { ...any, maxRate: "40%" } }])(
   "does not add the rate of a second entry for the same cause: $second",
   ({ second }) => {

@@ -84,6 +84,8 @@ describe("the message of a fingerprint", () => {
   it.each([
     ["a.go: user * is gone", true],
     ["*is gone", true],
+    ["a.go: user * is", false],
+    ["*gone*user*", false],
     ["user * is gone", false],
     ["a.go: user *ann*ann* is gone", false],
     ["a.go: user ... is gone", false],
@@ -158,4 +160,34 @@ it.each([
   const formerly = [{ ...old, isBroad: true, idVersion }];
   const found = { cause: "no write succeeds after the faults", id: { check }, formerly };
   expect(matchesBroadly({ ...old, idVersion: 2 }, found)).toBe(isMatch);
+});
+
+describe("a stored failure", () => {
+  const id = { check: "a", rule: "b", component: "c", location: "a.py:3", message: "lost" };
+  const code = (anchor: string) => ({ text: "", anchor });
+  const found = { cause: "lost in a.py:3", id, code: code("a.b+c.d"), exitStatus: 1 };
+
+  it.each(Object.keys(id))("differs from one with another %s, or none", (part) => {
+    for (const value of ["other", undefined]) {
+      const other = { ...found, id: { ...id, [part]: value } };
+      expect(differences(fingerprintOf(found), other)).toEqual(["message"]);
+      expect(differences(fingerprintOf(other), found)).toEqual(["message"]);
+    }
+  });
+
+  it.each([
+    [{ code: undefined }, "code"],
+    [{ code: code("a.b+x.y") }, "code"],
+    [{ code: code("a.b+c.d+e.f") }, "code"],
+    [{ exitStatus: undefined }, "exitStatus"],
+  ])("differs from one with %o, even with a pattern", (change, part) => {
+    const stored = { ...fingerprintOf(found), pattern: "*" };
+    expect(differences(stored, { ...found, id: {}, ...change })).toEqual([part]);
+  });
+
+  it("is tied to its line number only if its source is unknown", () => {
+    const moved = { ...found, id: { ...id, location: "a.py:4" } };
+    expect(differences(fingerprintOf(found), moved)).toEqual([]);
+    expect(differences(fingerprintOf({ ...found, code: undefined }), moved)).toEqual(["line"]);
+  });
 });

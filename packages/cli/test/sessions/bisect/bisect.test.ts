@@ -135,6 +135,15 @@ describe.runIf(has("git"))("bisect", () => {
     expect(readFileSync(join(cwd, "node_modules/.bin/tool"), "utf8")).toBe("exit 1\n");
   });
 
+  it("has no answer if the commit does not fail again", async () => {
+    const cwd = scripts([]);
+    // GOOD is measured after BAD, and before the confirmation.
+    commit(cwd, "c1", "t.sh", ': >"$MARK"\n');
+    commit(cwd, "c2", "t.sh", '[ -e "$MARK" ]\n');
+    const { stdout, exitCode } = await bisect(cwd, "HEAD~", { MARK: join(newDirectory(), "mark") });
+    expect([exitCode, stdout]).toEqual([5, expect.stringContaining("Not confirmed")]);
+  });
+
   it("works with SHA-256 and with a hook that fails", async () => {
     const cwd = scripts([0, 0, 0, 1, 1, 1], "--object-format=sha256");
     writeFileSync(join(cwd, ".git/hooks/post-checkout"), "#!/bin/sh\nexit 2\n", { mode: 0o755 });

@@ -73,6 +73,14 @@ const mistakes: Cases = {
     "c.always('p', () => { c.now() < 0; });",
     "cluster.always() needs a function that returns true or false: got undefined",
   ],
+  "a property that throws": ["c.always('p', () => c.a.b);", "TypeError"],
+  "a condition that is a number": ["await c.until(() => 1);", "cluster.until() needs a function"],
+  "a goal that is a number": ["c.sometimes('g', 1);", "cluster.sometimes() needs true, false or"],
+  "a commit on no server": ["await c.commit(1, { on: [] });", "cluster.commit() needs at least"],
+  "a proposal to a crashed server": [
+    "await c.crash(0); await c.propose(0, 1);",
+    "cluster.propose() needs a running server",
+  ],
   "a property that is a value": ["c.always('p', true);", "cluster.always() needs a function"],
   "a filter that throws": [
     "c.drop((m) => m.entries.length > 0); await c.leader();",
@@ -196,6 +204,15 @@ const failures: Cases = {
     "c.always('p', () => !(c.state(0).term === 1 && !c.state(0).isLeader)); await c.elect(0);",
     'the property "p" is violated: after an event of S0',
   ],
+  "a property that is false only at first": [
+    "let holds = false; c.always('p', () => holds); holds = true;",
+    'the property "p" is violated',
+  ],
+  "a command that only an earlier call has committed": [
+    "await c.commit(1); c.drop(() => true); await c.commit(1, { timeoutMs: 100 });",
+    "a command was not committed within 0.1 s",
+  ],
+  "a campaign that does not start": ["await c.campaign(0, { timeoutMs: 1 });", "S0 started no"],
   "a property that asserts": [
     "c.always('p', () => { assert.ok(c.now() < 5, 'too late'); return true; }); await c.sleep(9);",
     'the property "p" is violated: HERE: too late',

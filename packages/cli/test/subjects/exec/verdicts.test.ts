@@ -1,0 +1,110 @@
+// The rules of docs/running/exec.md, for the combinations that no recording has.
+import { expect, it } from "vitest";
+import { Project } from "../../../src/results/fingerprint/project.ts";
+import { judgeRun } from "../../../src/subjects/exec/judge-run.ts";
+import { junitReader } from "../../../src/subjects/exec/runners/junit-xml.ts";
+import {
+  judgePass,
+  judgeProcess,
+  type ProcessExit,
+} from "../../../src/subjects/process/outcome.ts";
+import { project } from "../../support/project.ts";
+
+type Run = Partial<ProcessExit> & { xml?: string; output?: string; failOnFlaky?: boolean };
+const readJunit = await junitReader();
+const sources = new Project(project({}));
+const limits = { grace: 1000, timeoutSignal: "SIGQUIT", keepHung: false } as const;
+const suite = (xml: string) => `<testsuite>${xml}</testsuite>`;
+
+/** A failure is that of "tests" if accepting those accepts the run, and else of the "command". */
+function verdictOf({ xml, output = "", ...given }: Run): string {
+  const end = { exitCode: 0, timedOut: false, ...given } as ProcessExit;
+  const log = { whole: () => output, tail: () => output };
+  const whole = judgeProcess(end, log, limits, { test: "TestA", timeoutMs: 1 }, judgePass);
+  const junit = xml && readJunit(project({ "a.xml": suite(xml) }));
+  const { outcome, isSkipped, reported, facts } = judgeRun(
+    { ...end, whole, output, junit },
+    sources,
+  );
+  if (outcome === "timeout") return reported?.explainsFailure ? "tests" : outcome;
+  if (outcome !== "pass") return reported?.explainsFailure ? "tests" : "command";
+  return isSkipped ? "skipped" : (facts?.[0]?.qualifies ?? outcome);
+}
+
+const test = (body: string, name = "a") => `<testcase name="${name}">${body}</testcase>`;
+const withStatus = (status: string, body = "") => test(body).replace(">", ` status="${status}">`);
+const lost = '<failure message="lost"/>';
+const [passed, failed, skipped] = [test(""), test(lost), test("<skipped/>")];
+const jvmExit = "Process 'Gradle Test Executor 1' finished with non-zero exit value 3";
+const cargo = `running 1 test
+test a ... FAILED
+
+failures:
+    a
+
+test result: FAILED. 0 passed; 1 failed
+`;
+const noTests = "running 0 tests\n\ntest result: ok. 0 passed\n";
+const pytest = "= short test summary info =\nFAILED a.py::test_a\n= 1 failed in 0.10s =\n";
+const rerun = "= 1 passed, 1 rerun in 0.10s =\n";
+const vitest = " RUN  v4.0.0\n⎯ Failed Tests 1 ⎯\n FAIL  a.js > a\nError: lost\n";
+
+it.each<[string, Run]>([
+  ["pass", { xml: skipped + test("", "b") }],
+  ["skipped", { xml: withStatus("disabled") }],
+  ["skipped", { xml: withStatus("notrun") }],
+  ["skipped", { xml: "<testcase/>" }],
+  ["skipped", { xml: test(`<skipped type="todo"/>${lost}`) }],
+  ["skipped", { xml: test('<skipped message="Required service is absent"/>') }],
+  ["tests", { xml: withStatus("notrun", '<skipped message="Unable to find executable"/>') }],
+  ["tests", { xml: withStatus("notrun", '<skipped message="Required Files Missing"/>') }],
+  ["tests", { xml: withStatus("notrun", '<skipped message="Fixture dependency failed"/>') }],
+  ["tests", { xml: test(`<skipped/>${lost}`) }],
+  ["tests", { xml: test('<error message="lost"/>') }],
+  ["tests", { xml: lost + passed }],
+  ["tests", { xml: passed + suite(test(lost, "b")) }],
+  ["command", { xml: `<testsuite failures="1">${passed}</testsuite>` }],
+  ["command", { xml: skipped, exitCode: 1 }],
+  ["command", { xml: passed, output: jvmExit }],
+  ["command", { xml: failed, output: jvmExit }],
+  // Equal names are attempts only if the last one passed, and the runner agrees.
+  ["pass", { xml: failed + passed }],
+  ["pass", { xml: passed + passed, failOnFlaky: true }],
+  ["tests", { xml: failed + passed, failOnFlaky: true }],
+  ["tests", { xml: failed + passed, exitCode: 1 }],
+  ["tests", { xml: passed + failed }],
+  ["tests", { xml: failed + skipped }],
+  ["tests", { xml: test("<flakyError/>"), failOnFlaky: true }],
+  ["command", { xml: test("<flakyError/>"), failOnFlaky: true, exitCode: 1 }],
+  ["flakyTests", { output: rerun }],
+  ["command", { output: rerun, failOnFlaky: true }],
+  ["tests", { xml: failed, exitCode: 123 }],
+  ["command", { xml: failed, exitCode: 124 }],
+  ["command", { xml: failed, exitCode: undefined, signal: "SIGKILL" }],
+  ["timeout", { xml: failed, exitCode: 1, timedOut: true }],
+  ["timeout", { xml: passed, timedOut: true }],
+  ["timeout", { xml: "<", timedOut: true }],
+  ["uncertainAcceptance", { output: cargo }],
+  ["tests", { output: cargo, exitCode: 2 }],
+  ["command", { output: cargo, exitCode: 3 }],
+  ["command", { output: `${cargo}running 2 tests\n`, exitCode: 101 }],
+  ["tests", { output: pytest, exitCode: 1 }],
+  ["command", { output: `${pytest}= test session starts =\n`, exitCode: 1 }],
+  ["command", { output: `INTERNALERROR> KeyError\n${pytest}`, exitCode: 1 }],
+  ["command", { output: `!! KeyboardInterrupt !!\n${pytest}`, exitCode: 2 }],
+  ["tests", { output: `${vitest}      Tests  1 failed`, exitCode: 1 }],
+  ["command", { output: `${vitest}      Tests  2 failed`, exitCode: 1 }],
+  ["command", { output: vitest, exitCode: 1 }],
+  ["command", { output: noTests }],
+  ["pass", { output: noTests.replaceAll("0", "2") + noTests }],
+  ["command", { output: "testing: warning: no tests to run\nPASS\n" }],
+  ["skipped", { output: "--- SKIP: TestA (0.00s)\nPASS\n" }],
+])("the verdict is '%s' for %j", (expected, run) => {
+  expect(verdictOf(run)).toBe(expected);
+});
+
+it("reads all reports below a directory, and refuses them if one is cut off", () => {
+  const files = { "a.xml": suite(passed), "b/c.xml": suite(failed), "d.xml": "<summary/>" };
+  expect(readJunit(project(files))).toHaveLength(2);
+  expect(readJunit(project({ ...files, "e.xml": "<testsuite>" }))).toContain("not valid XML");
+});
