@@ -1,128 +1,127 @@
 // @ts-check
 // `pnpm mutants:reports` measures whether a report and its `next:` command show the faulty line.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
-import { join } from "node:path";
+// bench/leads.md describes the options.
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { availableParallelism, tmpdir, userInfo } from "node:os";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { subjects } from "./mutants.mjs";
-import { answerTo, reportOf, showsFault } from "./screens.mjs";
+import { goSubjects } from "./go-mutants.mjs";
+import { subjects as raftSubjects } from "./mutants.mjs";
+import { scoreOf } from "./score.mjs";
+import { answerTo, changedLines, reportOf } from "./screens.mjs";
+import { countsOf, faultTable, groupTable, labelTable, page, rowsIn } from "./tables.mjs";
 
-/** @typedef {{ subject: string, mutant: string, shownBy: string, lines: number }} Row */
+/** @typedef {import("./score.mjs").Fault} Fault */
+/** @typedef {import("./score.mjs").Score} Score */
 
+const subjects = [...raftSubjects, ...goSubjects];
 const pageFile = new URL("./results.md", import.meta.url);
+/** Always the same, because the keys of Go's build cache include the directory. */
+const workDirectory = join(tmpdir(), `raft-reports-${userInfo().uid}`);
+
 const { values, positionals } = parseArgs({
-  options: { write: { type: "boolean" }, keep: { type: "string" } },
+  options: {
+    write: { type: "boolean" },
+    keep: { type: "string" },
+    command: { type: "string" },
+    score: { type: "string" },
+    workers: { type: "string", short: "p", default: String(availableParallelism()) },
+  },
   allowPositionals: true,
 });
-const unknown = positionals.find((word) => !subjects.some(({ name }) => name === word));
-if (unknown !== undefined) {
-  console.error(`no subject '${unknown}'; use ${subjects.map(({ name }) => name).join(", ")}`);
+if (!/^[1-9]\d*$/.test(values.workers)) refuse(`-p is '${values.workers}'; use a number from 1 up`);
+
+const scores = values.score === undefined ? await measure() : scoreSaved(values.score);
+console.log([faultTable(scores), labelTable(scores), groupTable(scores)].join("\n\n"));
+if (values.write) writePage(scores);
+else if (values.score === undefined) compareWithPage(scores);
+
+/** @param {string} message */
+function refuse(message) {
+  console.error(message);
   process.exit(2);
 }
 
-const recorded = Array.from(
-  readFileSync(pageFile, "utf8").matchAll(/^\| (\S+) \| (\S+) \| ([a-z ]+) \| (\d+) \|$/gm),
-  ([, subject = "", mutant = "", shownBy = "", lines]) => ({
-    subject,
-    mutant,
-    shownBy,
-    lines: Number(lines),
-  }),
-);
-const chosen = subjects.filter(
-  ({ name }) => positionals[0] === undefined || positionals.includes(name),
-);
-const measured = await measureAll();
-for (const { name } of chosen) {
-  const [now, before] = [measured, recorded].map((rows) => countsOf(rows, name));
-  console.log(`${name}: ${now?.shown} of ${now?.found} shown; ${before?.shown} in results.md`);
-  if (!values.write && Number(now?.shown) < Number(before?.shown)) process.exitCode = 1;
-}
-console.log(`the median answer has ${medianLines(measured)} lines`);
-if (values.write) {
-  const rowsOf = (/** @type {string} */ name) =>
-    (chosen.some((it) => it.name === name) ? measured : recorded).filter(
-      (it) => it.subject === name,
-    );
-  writeFileSync(pageFile, page(subjects.flatMap(({ name }) => rowsOf(name))));
+/**
+ * Returns the entries of the groups that the command names, or all if it names none.
+ * @template {{ group: string }} T
+ * @param {readonly T[]} entries
+ */
+function chosen(entries) {
+  const groups = [...new Set(entries.map(({ group }) => group))];
+  const unknown = positionals.find((word) => !groups.includes(word));
+  if (unknown !== undefined) refuse(`no group '${unknown}'; use ${groups.join(", ")}`);
+  return entries.filter(({ group }) => positionals.length === 0 || positionals.includes(group));
 }
 
-/** @returns {Promise<readonly Row[]>} */
-async function measureAll() {
-  const directory = values.keep ?? mkdtempSync(join(tmpdir(), "raft-reports-"));
-  const work = chosen.flatMap((subject) => subject.mutants.map((mutant) => ({ subject, mutant })));
-  /** @type {Row[]} */
-  const rows = [];
+/** @param {string} directory */
+function scoreSaved(directory) {
+  /** @type {Fault[]} */
+  const faults = JSON.parse(readFileSync(join(directory, "faults.json"), "utf8"));
+  return chosen(faults).map((fault) => scoreOf(directory, fault));
+}
+
+async function measure() {
+  const program = values.command && resolve(values.command);
+  const all = subjects.flatMap((subject) =>
+    subject.mutants.map((mutant) => {
+      const { name } = mutant;
+      const group = subject.name;
+      const lines = [changedLines(subject, mutant)];
+      return { group, subject, mutant, fault: { group, name, source: `${group}/${name}`, lines } };
+    }),
+  );
+  const work = chosen(all);
   const queue = work.entries();
   const worker = async () => {
-    for (const [i, { subject, mutant }] of queue) {
-      const cwd = join(directory, subject.name, mutant.name);
-      const report = await reportOf(subject, mutant, cwd);
-      const answer = report === undefined ? "" : await answerTo(report, cwd);
-      writeFileSync(join(cwd, "screens.txt"), `${report}\n\n${answer}`);
-      const shownBy =
-        report === undefined
-          ? "not found"
-          : showsFault(report, subject, mutant)
-            ? "report"
-            : showsFault(answer, subject, mutant)
-              ? "next"
-              : "neither";
-      const lines = answer === "" ? 0 : answer.trimEnd().split("\n").length;
-      rows[i] = { subject: subject.name, mutant: mutant.name, shownBy, lines };
-      console.error(`[${i + 1}/${work.length}] ${subject.name} ${mutant.name}: ${shownBy}`);
+    for (const [i, { subject, mutant, fault }] of queue) {
+      console.error(`[${i + 1}/${work.length}] ${fault.source}`);
+      const cwd = join(workDirectory, fault.source);
+      rmSync(cwd, { recursive: true, force: true });
+      const report = await reportOf(subject, mutant, cwd, program);
+      writeFileSync(join(cwd, "next.txt"), await answerTo(report ?? "", cwd, program));
+      if (values.keep) cpSync(cwd, join(values.keep, fault.source), { recursive: true });
     }
   };
-  try {
-    await Promise.all(Array.from({ length: availableParallelism() }, worker));
-  } finally {
-    if (values.keep === undefined) rmSync(directory, { recursive: true, force: true });
-  }
-  return rows;
+  await Promise.all(Array.from({ length: Number(values.workers) }, worker));
+  if (values.keep)
+    listKept(
+      values.keep,
+      all.map(({ fault }) => fault),
+    );
+  return work.map(({ fault }) => scoreOf(workDirectory, fault));
 }
 
 /**
- * @param {readonly Row[]} rows
- * @param {string} name
+ * Writes faults.json for the mutants in a directory, including those of earlier commands.
+ * @param {string} directory
+ * @param {readonly Fault[]} faults
  */
-function countsOf(rows, name) {
-  const count = (/** @type {string[]} */ ...kinds) =>
-    rows.filter(({ subject, shownBy }) => subject === name && kinds.includes(shownBy)).length;
-  const [inReport, shown] = [count("report"), count("report", "next")];
-  return { found: shown + count("neither"), inReport, shown };
+function listKept(directory, faults) {
+  const kept = faults.filter(({ source }) => existsSync(join(directory, source)));
+  writeFileSync(join(directory, "faults.json"), JSON.stringify(kept, null, 2));
 }
 
-/** @param {readonly Row[]} rows */
-function medianLines(rows) {
-  const lengths = rows.flatMap(({ lines }) => lines || []).sort((a, b) => a - b);
-  return lengths[lengths.length >> 1];
-}
-
-/** @param {readonly Row[]} rows */
-function page(rows) {
-  const totals = subjects.map(({ name, source }) => {
-    const { found, inReport, shown } = countsOf(rows, name);
-    return `| ${source} | ${found} | ${inReport} | ${shown} |`;
+/** @param {readonly Score[]} measured */
+function writePage(measured) {
+  const recorded = rowsIn(readFileSync(pageFile, "utf8"));
+  const rows = subjects.flatMap(({ name }) => {
+    const latest = measured.some(({ group }) => group === name) ? measured : recorded;
+    return latest.filter(({ group }) => group === name);
   });
-  return `# What the reports of mutants show
+  writeFileSync(pageFile, page(rows));
+}
 
-A mutant counts as shown if its first report, or the answer to its \`next:\` command, names
-or lists a changed line or one next to it. Each mutant has at most 30 runs of each of its tests,
-with \`--seed 1\` and without shrinking. The goal is three in four. The choice of lines in
-\`logs --code\` was tuned on these mutants.
-
-\`pnpm mutants:reports --write\` generates this page. Without \`--write\`, it fails if fewer
-mutants of a Raft are shown than here, and the nightly tier runs it that way. \`--keep DIR\` saves
-each mutant with its two screens.
-
-| Raft | mutants that fail | the report shows the line | the report or \`next:\` does |
-| --- | --: | --: | --: |
-${totals.join("\n")}
-
-The median answer to \`next:\` has ${medianLines(rows)} lines.
-
-| Raft | mutant | shown by | lines of the answer |
-| --- | --- | --- | --: |
-${rows.map((it) => `| ${it.subject} | ${it.mutant} | ${it.shownBy} | ${it.lines} |`).join("\n")}
-`;
+/** @param {readonly Score[]} measured */
+function compareWithPage(measured) {
+  const recorded = rowsIn(readFileSync(pageFile, "utf8"));
+  for (const group of new Set(measured.map((it) => it.group))) {
+    const now = countsOf(measured, group);
+    const { inLead, inReport, shown } = countsOf(recorded, group);
+    if (now.inLead >= inLead && now.inReport >= inReport && now.shown >= shown) continue;
+    console.error(
+      `${group} scores less than the ${inLead}, ${inReport} and ${shown} of results.md`,
+    );
+    process.exitCode = 1;
+  }
 }

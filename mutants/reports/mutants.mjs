@@ -1,5 +1,5 @@
 // @ts-check
-// The mutants whose reports are measured: those of examples/lab-style, and the ones below.
+// The mutants of Rafts whose reports are measured: those of examples/lab-style, and these.
 import { mutants as labStyle } from "../lab-style.mjs";
 
 /** @typedef {import("../index.mjs").Fault & { name: string, tests: readonly string[] }} Mutant */
@@ -8,6 +8,8 @@ import { mutants as labStyle } from "../lab-style.mjs";
  * @typedef {object} Subject
  * @property {string} name
  * @property {string} source The directory that is copied, relative to the repository's root.
+ * @property {string} [addedPackage] A directory that is copied into that copy.
+ * @property {boolean} [hasExperiments] Whether failures are shrunk and compared with passing runs.
  * @property {readonly string[]} options
  * @property {readonly Mutant[]} mutants
  */
@@ -17,7 +19,7 @@ import { mutants as labStyle } from "../lab-style.mjs";
  * @param {readonly (readonly [name: string, test: string, find: string, replace: string])[]} rows
  * @returns {Mutant[]}
  */
-const inFile = (file, rows) =>
+export const inFile = (file, rows) =>
   rows.map(([name, test, find, replace]) => ({
     name,
     tests: test.split(" "),
@@ -81,7 +83,7 @@ const existing = inFile("node.ts", [
   ],
 ]);
 
-const goLab = [
+export const goLab = [
   ...inFile("raft/election.go", [
     ["votes-twice", elections, " || rf.votedFor != none && rf.votedFor != args.CandidateId", ""],
     ["votes-in-older-term", figure8, "args.Term < rf.currentTerm || rf", "rf"],
