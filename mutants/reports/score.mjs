@@ -1,7 +1,7 @@
 // @ts-check
 // Scores the printed text of a report and of its `next:` command, which works for any release.
 import { readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 
 /**
  * An entry of faults.json. Its outputs are GROUP/NAME/report.txt and next.txt.
@@ -143,7 +143,7 @@ export function scoreOf(directory, { group, name, source, lines }) {
     group,
     name,
     shownBy: screens.find(({ texts }) => texts.some(hasFault))?.shownBy ?? "neither",
-    leadPlaces: new Set(lead.match(place)).size,
+    leadPlaces: new Set(lead.match(place)?.map((it) => basename(it))).size,
     items: parts.map((text) => ({ label: labelOf(text), hasFault: hasFault(text) })),
   };
 }
