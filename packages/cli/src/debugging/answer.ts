@@ -17,7 +17,7 @@ import {
 import { UserError } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { entryJson, entryLines } from "./entry-lines.ts";
-import { fold } from "./folding.ts";
+import { fold, omittedVisits } from "./folding.ts";
 import type { LoggedTimeline } from "./of-log.ts";
 import { eventOf, lastEventOf, type Question } from "./question.ts";
 import { stateLines } from "./state-answer.ts";
@@ -67,13 +67,19 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
     format.sharesScreen,
   );
   const lines = entryLines(timeline, shown, format, query.grep);
-  return remark === undefined ? lines : [...lines, format.paint.dim(remark)];
+  const visits = query.grep && omittedVisits(timeline, shown);
+  const remarks = [remark, visits && `Left out: ${visits}. To see them, add --topics all`];
+  return [...lines, ...remarks.flatMap((text) => (text ? format.paint.dim(text) : []))];
 }
 
 /** Returns what limits the answer to a question. */
-export function caveats(timeline: LoggedTimeline, question: Question): readonly string[] {
+export function caveats(
+  timeline: LoggedTimeline,
+  question: Question,
+  format: Format,
+): readonly string[] {
   const { fieldsNote, unobservedTopics = [], cutAt, entries, codeChange } = timeline;
-  const { field, state, grep = "", topics, code } = question;
+  const { field, state, grep = "", topics, servers, code } = question;
   const unobserved = unobservedTopics.filter((topic) => topics?.includes(topic));
   const unknown = topics?.filter(
     (name) => !usualTopics.includes(name) && !entries.some(({ topic }) => topic === name),
@@ -84,6 +90,9 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
         ({ path, value }) => isUnread(value) && bareKey(path.at(-1)!) === keysOf(field!).at(-1),
       ),
     );
+  const isWholeSearch = grep !== "" && (format.isWhole || format.isJson);
+  const visits =
+    isWholeSearch && omittedVisits(timeline, select(timeline, { grep, topics, servers }));
   return [
     codeChange !== undefined &&
       `${codeChange} since the log was written: the events are the same, but lines and ` +
@@ -104,10 +113,8 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
       `this kind of run has no ${unobserved.join(" or ")} entries, whatever happened in it`,
     unknown?.[0] !== undefined &&
       `no entry has the topic ${unknown.join(" or ")}; the usual ones are ${usualTopics.join(" ")}`,
-    /\.go:\d/.test(grep) &&
-      !code &&
-      "only --code shows local variables, and a condition that a loop repeats with the same " +
-        "result is shown once",
+    visits ? `a long loop has too many rounds in one event, so this lacks ${visits}` : undefined,
+    /\.go:\d/.test(grep) && !code && "only --code shows local variables",
     /\.[cm]?[jt]sx?:\d/.test(grep) &&
       !code &&
       "only lines that decide, write a field, send, save or print match; --code shows the others",

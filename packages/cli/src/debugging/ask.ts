@@ -1,6 +1,6 @@
 // Answers a question about a log from replays of its run, or else from the log's own lines.
 
-import type { Scope, Timeline } from "@raft-stress/harness/timeline";
+import { type Scope, sourceLines, type Timeline } from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { checkReportFiles } from "../options/report-names.ts";
 import type { TraceLine } from "../results/log-file.ts";
@@ -73,7 +73,8 @@ export async function ask(
   const record = async (scope: Scope) => {
     const opened = await open().catch(noteMismatch);
     progress.activity = `recording ${subjectOf(scope)}`;
-    const timeline = await opened.record(scope).catch(noteMismatch);
+    const repeats = repeatsFor(scope, question, format);
+    const timeline = await opened.record({ ...scope, repeats }).catch(noteMismatch);
     if (timeline.codeChange !== undefined) hasMismatch = true;
     return timeline;
   };
@@ -95,7 +96,7 @@ export async function ask(
       warn("this answer is partial, because it has only the log's own lines");
       return timelineOfLines(log.lines);
     });
-    for (const caveat of caveats(timeline, part)) warn(caveat);
+    for (const caveat of caveats(timeline, part, format)) warn(caveat);
     if (part.code === undefined) return answer(timeline, part, { ...format, sharesScreen });
     const shown = codeAnswer(timeline, part, { ...format, sharesScreen });
     if (typeof shown !== "string") return shown;
@@ -150,6 +151,13 @@ export async function ask(
     progress.stop();
     await run?.close?.();
   }
+}
+
+function repeatsFor({ query }: Scope, { code }: Question, format: Format): Scope["repeats"] {
+  if (query?.grep === undefined) return undefined;
+  // --code shows the last visits of a line.
+  if (code !== undefined) return sourceLines.test(query.grep) ? "recorded" : undefined;
+  return format.isWhole || format.isJson ? "recorded" : "marked";
 }
 
 function subjectOf({ windows, code, query }: Scope): string {

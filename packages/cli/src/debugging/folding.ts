@@ -2,6 +2,7 @@
 import {
   type Change,
   nameResolver,
+  type Origin,
   placesOf,
   type Query,
   type Timeline,
@@ -64,6 +65,26 @@ export function fold(
     entries: shown,
     remark: parts[0] && `Left out: ${parts.join(", ")}. To see them, add --topics all`,
   };
+}
+
+const maxNamedLines = 4;
+
+/** Says where the goroutines of some entries went on to repeat their lines without a record. */
+export function omittedVisits(timeline: Timeline, entries: readonly TimelineEntry[]) {
+  const keyOf = (it: Origin) => `${it.group} ${it.server} ${it.goroutine} ${it.stack}`;
+  const earliest = new Map(entries.toReversed().map((entry) => [keyOf(entry), entry]));
+  const eventByPlace = new Map<string, number>();
+  for (const visit of timeline.omittedVisits ?? []) {
+    const entry = earliest.get(keyOf(visit));
+    if (entry === undefined || visit.event < entry.event) continue;
+    const [place] = placesOf(timeline, entry);
+    if (place !== undefined && !eventByPlace.has(place)) eventByPlace.set(place, visit.event);
+  }
+  if (eventByPlace.size === 0) return undefined;
+  const places = [...eventByPlace].map(([place, event]) => `${place} from #${event} on`);
+  const others = places.splice(maxNamedLines);
+  if (others.length > 0) places.push(`and ${pluralise(others.length, "other line")}`);
+  return `repeated visits of ${places.join(", ")}`;
 }
 
 /** What is rarely wanted, except in the goroutine or the event that the question is about. */

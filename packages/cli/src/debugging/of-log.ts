@@ -53,10 +53,10 @@ export async function loggedRun(
   return {
     close: async () => subject.close?.(),
     async record(scope) {
-      // The steps of a whole run would be too many.
-      if (scope.code !== undefined) return subject.record(scope);
+      // The steps or the repeats of a whole run would be too many.
+      if (scope.code !== undefined || scope.repeats === "recorded") return subject.record(scope);
       if (whole === undefined) {
-        whole = await subject.record({ ...wholeRun, waits: true });
+        whole = await subject.record({ ...wholeRun, waits: true, repeats: "marked" });
         try {
           writeCached(key, whole);
         } catch (error) {

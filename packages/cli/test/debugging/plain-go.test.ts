@@ -44,7 +44,7 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
 
     it("is judged without hooks, and without invariants", () => {
       expect(first.stderr).not.toContain("compiling again");
-      expect(first.text).toContain("2 passed, 8 failed");
+      expect(first.text).toContain("2 passed, 9 failed");
       expect(logsIn(join(cwd, "logs")).join()).not.toMatch(/Allocations|IllegalState/);
     });
 
@@ -96,6 +96,16 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
       expect(objects).toEqual(["counter#1", "counter#2", "counter#3"]);
       expect(text).toContain("counter#4.hits = 2000 (was 400), changed earlier");
       expect(stderr).toContain("some are missing from recorded_test.go:87");
+    });
+
+    it("says where a search leaves out visits, and shows them on request", async () => {
+      const { text } = await ask("TestPolls", "--grep recorded_test.go:110");
+      expect(text.match(/COND/g)).toHaveLength(1);
+      const [, event] = /repeated visits of recorded_test.go:110 from (#\d+) on/.exec(text)!;
+      const whole = await ask("TestPolls", "--grep recorded_test.go:110 --topics all");
+      expect(whole.text).toContain(`0.010 ${event} `);
+      expect(whole.text.match(/0\.020 .*COND/g)).toHaveLength(50);
+      expect(whole.stderr).toContain("lacks repeated visits of recorded_test.go:110");
     });
 
     it("finds the failure again if the hooks change the run, and says so", async () => {

@@ -138,6 +138,8 @@ interface Fields {
   "+fields": { name: string; isAfterGap: boolean; patch: Patch };
   "+wrote": unknown;
   "+kill": unknown;
+  /** This visit of a condition or a return repeats an earlier one, and is left out. */
+  "+repeat": unknown;
   "+output": { text: string };
   /** The next statement sends to the channel `text`, or encodes that expression. */
   "+send": { text: string; value?: Value };
@@ -217,6 +219,7 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   "+fields": ["name", "isAfterGap", "patch"],
   "+wrote": [],
   "+kill": [],
+  "+repeat": [],
   "+output": ["text"],
   "+send": ["text", "value"],
   "+encode": ["text", "value"],

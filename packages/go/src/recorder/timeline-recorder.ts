@@ -63,6 +63,7 @@ export class TimelineRecorder {
   readonly #waits: GoroutineWaits;
   /** By process, the latest panic. */
   readonly #panics = new Map<number, Mark>();
+  readonly #omittedVisits: Origin[] = [];
   readonly #parse = recordParser();
   readonly #decoder = new StringDecoder();
   #line = "";
@@ -132,6 +133,10 @@ export class TimelineRecorder {
       return undefined;
     }
     const origin = this.#origins.of(record);
+    if (record.kind === "+repeat") {
+      this.#omittedVisits.push(origin);
+      return undefined;
+    }
     this.#writes.take(record, origin);
     if (record.kind === "panic") this.#panics.set(record.process, this.mark(origin));
     return origin;
@@ -190,6 +195,7 @@ export class TimelineRecorder {
   result(): Timeline {
     this.#writes.flush();
     const waits = this.#waits.all.length > 0 ? this.#waits.all : undefined;
-    return { ...this.#builder.result(), waits };
+    const omittedVisits = this.#omittedVisits.length > 0 ? this.#omittedVisits : undefined;
+    return { ...this.#builder.result(), waits, omittedVisits };
   }
 }

@@ -22,6 +22,9 @@ const classTopics = [
 /** The next bits: waits are wanted, steps are wanted now, and steps are wanted now or later. */
 const waits = 1 << classTopics.length;
 const [steps, laterSteps] = [2 * waits, 4 * waits];
+/** The bits for `Scope.repeats`. */
+const [repeatMarks, repeatRecords] = [8 * waits, 16 * waits];
+const firstWindow = 32 * waits;
 
 /** Reports whether a run writes more than the few records that every scope has. */
 export const wantsAny = ({ classes }: WantedRecords) => (classes & ~laterSteps) !== 0;
@@ -40,8 +43,10 @@ export function wantedRecords(scope: Scope, event: number): WantedRecords {
     (topics, i) => +(next.isOpen || topics.some((it) => needsTopic(scope, it))) << i,
   );
   // A window from the start follows no gap.
-  if (next.isOpen && next.first > 0) bits.push((next.position + 1) * 2 * laterSteps);
+  if (next.isOpen && next.first > 0) bits.push((next.position + 1) * firstWindow);
   if (next.isOpen && scope.waits) bits.push(waits);
+  if (scope.repeats !== undefined) bits.push(repeatMarks);
+  if (scope.repeats === "recorded") bits.push(repeatRecords);
   if (code.position >= 0) bits.push(laterSteps, code.isOpen ? steps : 0);
   return { classes: bits.reduce((sum, bit) => sum | bit), until: Math.min(next.until, code.until) };
 }

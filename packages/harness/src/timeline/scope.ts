@@ -38,6 +38,11 @@ export interface Scope {
   readonly waits?: boolean | undefined;
   /** Whether real servers need only their messages, states and faults, as for a whole run. */
   readonly isOutline?: boolean | undefined;
+  /**
+   * Go leaves out a condition or a return that a goroutine repeats without other progress. Such
+   * visits can be `marked` in `Timeline.omittedVisits`, or `recorded` up to a limit in each event.
+   */
+  readonly repeats?: "marked" | "recorded" | undefined;
   /** What else is recorded. Its `around` is ignored. */
   readonly query?: Query | undefined;
 }

@@ -201,6 +201,8 @@ export interface Timeline {
   readonly stacks: readonly (readonly string[])[];
   /** In Go, if the scope asks for them. */
   readonly waits?: readonly GoroutineWait[] | undefined;
+  /** The first of each series of visits that is left out; see `Scope.repeats`. */
+  readonly omittedVisits?: readonly Origin[] | undefined;
   /** Whether the run has several Raft groups. */
   readonly hasGroups: boolean;
   /** Whether it has numbered objects, which any goroutine may use. */

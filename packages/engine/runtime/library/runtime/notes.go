@@ -33,6 +33,7 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 			return
 		}
 		if hidden.isRepeated() {
+			hidden.writeRepeat()
 			return
 		}
 		if !raftStressHasTimeline() {
@@ -122,6 +123,9 @@ const (
 	raftStressStepNotes
 	// Steps are wanted in this event or in a later one.
 	raftStressLaterSteps
+	// See writeRepeat.
+	raftStressRepeatMarks
+	raftStressRepeatNotes
 	raftStressFirstWindow
 )
 
@@ -151,19 +155,38 @@ var (
 	raftStressProgress [1 << 12]uint32
 	// The hashes of recent notes of paths.
 	raftStressPaths [1 << 14]uint64
+	// How often some of them have been repeated.
+	raftStressRepeatedPaths [1 << 12]struct{ hash, count uint64 }
 )
+
+const (
+	raftStressPathPrime = 0x9e3779b97f4a7c15
+	// The repeats of one note that are written in one event.
+	raftStressMaxRepeatNotes = 50
+)
+
+func raftStressProgressOf(gp *g) *uint32 {
+	return &raftStressProgress[gp.goid%uint64(len(raftStressProgress))]
+}
 
 // isRepeated reports whether a note of a goroutine's path says what one has said lately, with no
 // other kind of note since. Loops that poll or search would write millions.
 func (note *raftStressNote) isRepeated() bool {
-	gp := getg().m.curg
-	progress := &raftStressProgress[gp.goid%uint64(len(raftStressProgress))]
 	if note.kind != "true" && note.kind != "false" && note.kind != "leave" && note.kind != "pick" {
-		*progress++
+		*raftStressProgressOf(getg().m.curg)++
 		return false
 	}
-	const prime = 0x9e3779b97f4a7c15
-	hash := (gp.goid<<32 | uint64(*progress)) * prime
+	hash := note.pathHash()
+	known := &raftStressPaths[hash>>50]
+	wasKnown := *known == hash
+	*known = hash
+	return wasKnown
+}
+
+func (note *raftStressNote) pathHash() uint64 {
+	const prime = raftStressPathPrime
+	gp := getg().m.curg
+	hash := (gp.goid<<32 | uint64(*raftStressProgressOf(gp))) * prime
 	halfSeconds := uint64(raftStressNow() / 5e8)
 	hash = (hash + halfSeconds<<8 + uint64(note.kind[0])) * prime
 	if note.kind == "pick" {
@@ -174,10 +197,34 @@ func (note *raftStressNote) isRepeated() bool {
 	for _, pc := range pcs[:raftStressCallersOfNote(note, pcs[:])] {
 		hash = (hash + uint64(pc)) * prime
 	}
-	known := &raftStressPaths[hash>>50]
-	wasKnown := *known == hash
-	*known = hash
-	return wasKnown
+	return hash
+}
+
+// writeRepeat writes a repeated note if a search wants it, and marks the first that is left out.
+func (note *raftStressNote) writeRepeat() {
+	if !raftStressHasTimeline() {
+		return
+	}
+	wanted := raftStressWantedNotes()
+	if wanted&raftStressRepeatMarks == 0 || !note.isOfClass(wanted) {
+		return
+	}
+	hash, most := note.pathHash(), uint64(0)
+	if wanted&raftStressRepeatNotes != 0 {
+		hash = (hash + uint64(raftStressEventMark())) * raftStressPathPrime
+		most = raftStressMaxRepeatNotes
+	}
+	repeats := &raftStressRepeatedPaths[hash>>52]
+	if repeats.hash != hash {
+		repeats.hash, repeats.count = hash, 0
+	}
+	repeats.count++
+	if repeats.count <= most {
+		note.write()
+	} else if repeats.count == most+1 {
+		mark := raftStressNote{kind: "+repeat", frame: note.frame}
+		(*raftStressNote)(noescape(unsafe.Pointer(&mark))).write()
+	}
 }
 
 func (note *raftStressNote) write() {

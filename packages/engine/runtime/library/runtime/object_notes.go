@@ -73,7 +73,9 @@ func (note *raftStressNote) writeOutsideLab() {
 			note.followObject(wanted&raftStressWriteNotes != 0)
 		}
 	case "true", "false", "leave", "make":
-		if !note.isRepeated() && note.isOfClass(wanted) && note.takeRoom() {
+		if note.isRepeated() {
+			note.writeRepeat()
+		} else if note.isOfClass(wanted) && note.takeRoom() {
 			note.write()
 		}
 	default:
