@@ -1,5 +1,6 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import type { PinnedLine, ServerChoice } from "@raft-stress/harness/timeline";
 import type { Question } from "../debugging/question.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
@@ -68,7 +69,7 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
     ({ lines, advice } = await ask(log, question, format, output, signal));
   }
   const shown = lines.join("\n");
-  const isShort = !process.stdout.isTTY || lines.length <= (process.stdout.rows ?? 24);
+  const isShort = !process.stdout.isTTY || rowsOf(lines, width) < (process.stdout.rows ?? 24);
   if (json === "-") output.printReport(shown);
   else if (json !== undefined) writeAnswer(json, shown);
   else if (isShort || !(await showInPager(sanitise(shown, output.colour.print))))
@@ -78,6 +79,12 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   // It comes last, or a long answer would push it off the screen.
   if (advice !== undefined) output.notify(advice);
   return 0;
+}
+
+/** A terminal breaks a long line into several rows. */
+function rowsOf(lines: readonly string[], width: number): number {
+  const rowsOfLine = (line: string) => Math.ceil(stripVTControlCharacters(line).length / width);
+  return lines.reduce((sum, line) => sum + Math.max(rowsOfLine(line), 1), 0);
 }
 
 function questionOf(

@@ -1,9 +1,11 @@
 // Answers `logs --code`: the lines of the user's source that ran, with their values.
 import { existsSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { formatSeconds, jsonLine } from "@raft-stress/harness/results";
 import {
   type CodeRow,
   type CodeView,
+  type KeyLine,
   type Note,
   notesText,
   plainValue,
@@ -11,6 +13,7 @@ import {
   shorten,
 } from "@raft-stress/harness/timeline";
 import type { Paints } from "../terminal/output.ts";
+import { wrap } from "../terminal/text.ts";
 
 /** The lines of a source file; undefined if it cannot be read. */
 export type Sources = (file: string) => readonly string[] | undefined;
@@ -38,14 +41,52 @@ export function whyNoSource({ calls }: CodeView, sources: Sources): string | und
   return undefined;
 }
 
-/** The values begin in one column, unless a line is longer than this. */
+/** The values begin in one column, unless a line is longer than this, or than its share. */
 const maxNoteColumn = 64;
+const maxCodeShare = 0.6;
+/** Values are cut to fit beside their line if that leaves so much. Otherwise they go below it. */
 const minNoteLength = 60;
+/** On a narrow terminal, values and remarks may take about two rows. */
+const maxWrappedLength = 130;
+/** As wide as the number of a line. */
+const gutter = " ".repeat(6);
 
 interface Style {
   readonly width: number;
   readonly paint: Paints;
   readonly isWhole: boolean;
+}
+
+interface SourceLine {
+  readonly code: string;
+  /** What its further rows begin with. */
+  readonly margin: string;
+  notes(room?: number): string;
+}
+
+function wrapBehind(text: string, margin: string, width: number): readonly string[] {
+  const indent = " ".repeat(Math.max(margin.length - indentOf(text), 0));
+  return wrap(text, width, indent).map((row, i) => (i === 0 ? row : margin + row.trimStart()));
+}
+
+function withValues({ code, margin, notes }: SourceLine, column: number, style: Style) {
+  const { width, paint, isWhole } = style;
+  const start = `${code.padEnd(column)}  `;
+  const room = width - start.length;
+  const values = notes();
+  if (values !== "" && room >= Math.min(values.length, minNoteLength))
+    return [start + paint.bold(isWhole ? values : notes(room))];
+  const source = wrapBehind(code, `${margin}    `, width);
+  if (values === "") return source;
+  const below = wrap(`└ ${isWhole ? values : notes(maxWrappedLength)}`, width - margin.length);
+  return [...source, ...below.map((row) => margin + paint.bold(row))];
+}
+
+export function keyLineRows(key: KeyLine, sources: Sources, style: Style): readonly string[] {
+  const source = sources(key.file)?.[key.line - 1]?.trim() ?? "";
+  const code = `#${key.event} ${key.server} ${basename(key.file)}:${key.line}  ${source}`;
+  const notes = (room?: number) => notesText(key.notes, source, room);
+  return withValues({ code, margin: gutter, notes }, 0, { ...style, isWhole: false });
 }
 
 export function callLines(call: ShownCall, sources: Sources, style: Style): readonly string[] {
@@ -57,19 +98,21 @@ export function callLines(call: ShownCall, sources: Sources, style: Style): read
   const also = others.length > 0 ? ` (shown for #${call.given.join(", #")})` : "";
   const rows = withSource(call.rows, sources);
   const lengths = rows.map(({ code, notes }) => (notes() ? code.length : 0));
-  const column = Math.max(0, ...lengths.filter((length) => length <= maxNoteColumn));
-  const lines = rows.map(({ code, notes, isRemark }) => {
-    if (isRemark) return paint.dim(isWhole ? code : firstItems(code, ",", width));
-    const start = `${code.padEnd(column)}  `;
-    const text = notes(isWhole ? Infinity : Math.max(width - start.length, minNoteLength));
-    return text ? start + paint.bold(text) : code;
-  });
+  const maxColumn = Math.min(maxNoteColumn, width * maxCodeShare);
+  const column = Math.max(0, ...new Set(lengths.filter((length) => length <= maxColumn)));
+  const remark = (text: string, separator: string, margin: string) => {
+    const shown = isWhole ? text : firstItems(text, separator, Math.max(width, maxWrappedLength));
+    return wrapBehind(shown, `${margin}  `, width).map((row) => paint.dim(row));
+  };
+  const lines = rows.flatMap((row) =>
+    row.isRemark ? remark(row.code, ",", row.margin) : withValues(row, column, style),
+  );
   const sets = call.lastSet[0] ? [`      last set: ${call.lastSet.join("; ")}`] : [];
   return [
-    paint.bold(when.trimEnd() + also),
+    ...wrap(when.trimEnd() + also, width).map((row) => paint.bold(row)),
     fit(`${call.place}  ${call.text}`, width),
     ...lines,
-    ...sets.map((line) => paint.dim(isWhole ? line : firstItems(line, ";", width))),
+    ...sets.flatMap((line) => remark(line, ";", gutter)),
   ];
 }
 
@@ -84,22 +127,31 @@ const indentOf = (text: string) => expanded(text).search(/\S|$/);
 /** Indents each function from the margin, and an inner call behind a bar. */
 function withSource(rows: readonly CodeRow[], sources: Sources) {
   const textOf = ({ file, line }: { file: string; line: number }) => sources(file)![line - 1]!;
-  const marginOf = (position: number) => {
-    const { depth } = rows[position]!;
-    const first = rows.findLastIndex((it, i) => i < position && it.depth < depth) + 1;
-    const next = rows.findIndex((it, i) => i > position && it.depth < depth);
-    const own = rows.slice(first, next < 0 ? undefined : next).filter((it) => it.depth === depth);
-    return Math.min(...own.map((it) => ("file" in it && textOf(it) ? indentOf(textOf(it)) : 99)));
-  };
+  // The rows of one call share an object, which ends up with their least indentation.
+  const byDepth: { indent: number }[] = [];
+  const least = rows.map((row) => {
+    byDepth.length = row.depth + 1;
+    byDepth[row.depth] ??= { indent: Infinity };
+    const shared = byDepth[row.depth]!;
+    if ("file" in row && textOf(row))
+      shared.indent = Math.min(shared.indent, indentOf(textOf(row)));
+    return shared;
+  });
   return rows.flatMap((row, i) => {
     const bars = "│ ".repeat(row.depth);
     if ("remark" in row)
-      return { code: `      ${bars}… ${row.remark}`, notes: () => "", isRemark: true };
+      return {
+        code: `      ${bars}… ${row.remark}`,
+        margin: gutter + bars,
+        notes: () => "",
+        isRemark: true,
+      };
     const source = textOf(row).trim();
     if (source === "" || source.startsWith("//")) return [];
-    const indent = " ".repeat(indentOf(textOf(row)) - marginOf(i));
+    const indent = " ".repeat(indentOf(textOf(row)) - least[i]!.indent);
     const code = `${`${row.line}`.padStart(4)}  ${bars}${indent}${source}`;
-    return { code, notes: (room?: number) => notesText(row.notes, source, room), isRemark: false };
+    const notes = (room?: number) => notesText(row.notes, source, room);
+    return { code, margin: gutter + bars + indent, notes, isRemark: false };
   });
 }
 

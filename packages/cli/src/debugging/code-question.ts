@@ -18,8 +18,9 @@ import {
   withPinnedLines,
 } from "@raft-stress/harness/timeline";
 import { UserError } from "../terminal/exit-codes.ts";
+import { wrap } from "../terminal/text.ts";
 import { type Format, noMatch } from "./answer.ts";
-import { callJson, callLines, readSources, whyNoSource } from "./code-answer.ts";
+import { callJson, callLines, keyLineRows, readSources, whyNoSource } from "./code-answer.ts";
 import { eventOf, lastEventOf, type Question } from "./question.ts";
 
 /** The events that are recorded before and after one that is asked for. A long call needs more. */
@@ -32,6 +33,9 @@ export const maxShortRun = 3000;
 
 /** The lines of an answer. Only the decisions of the first event may fill the screen. */
 const screen = { alone: { room: 42, roomForFirst: 54 }, besideState: { room: 30 } };
+
+/** An answer with more rows may not fit a terminal, so it begins with its key lines. */
+const firstScreen = 22;
 
 /** A search shows the calls of this many events. */
 const maxFound = 4;
@@ -70,14 +74,16 @@ export async function codeTimeline<Recorded extends Timeline>(
 
 /** A search and `end` need a recording. */
 export async function askedEvents(
-  { code = [], field, grep, servers }: Question,
+  { code = [], pinned = [], field, grep, servers }: Question,
   record: (scope: Scope) => Promise<Timeline>,
 ): Promise<readonly number[]> {
   const query = (field ?? grep) === undefined ? undefined : { field, grep, servers };
   if (query === undefined && code.every((moment) => moment !== "end")) return code;
   const found = await record({ windows: [], query });
   const events = code.map((moment) => eventOf(found, moment));
-  return query ? lastMatches(found, query, events[0]!) : events;
+  if (query === undefined) return events;
+  const matches = lastMatches(found, query, events[0]!);
+  return [...new Set([...pinned.map(({ event }) => event), ...matches])];
 }
 
 export function codeWindows(asked: readonly number[], before: number): readonly EventWindow[] {
@@ -128,10 +134,11 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   const isSearch = isWanted !== undefined && timeline.hasObjects;
   const entries = isSearch ? anchoredAt(kept, matcher(timeline, { field, grep, servers })) : kept;
   const { pinned = [] } = question;
-  const exact = isSearch ? [...pinned, ...searchedLine(grep, asked)] : pinned;
+  const exact = [...pinned, ...searchedLine(grep, asked)];
   const view = codeView(withPinnedLines({ ...timeline, entries }, exact), asked, {
     ...size,
     isWanted,
+    isRanked: !format.isJson,
   });
   if (asked.length === 0)
     return `the log itself does not have the code of event ${question.code![0]}`;
@@ -153,11 +160,13 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
     view.related[0] !== undefined && `For related calls, use --code ${view.related.slice(0, 4)}.`,
     view.isFolded && "To unfold all calls and loops, add --topics all",
   ].filter((it) => it !== false);
-  return [
+  const rows = [
     ...view.calls.flatMap((call, i) => [
       ...(i > 0 ? [""] : []),
       ...callLines(call, sources, format),
     ]),
-    ...(rest[0] ? [format.paint.dim(rest.join(" "))] : []),
+    ...(rest[0] ? wrap(rest.join(" "), format.width, "").map((row) => format.paint.dim(row)) : []),
   ];
+  if (rows.length <= firstScreen || view.keyLines.length === 0) return rows;
+  return [...view.keyLines.flatMap((key) => keyLineRows(key, sources, format)), "", ...rows];
 }

@@ -1,5 +1,6 @@
 // Arranges the steps of a timeline as calls, each with the statements that it ran.
 import type { CodeStep, Operand, SourceFunction } from "./code-step.ts";
+import { memoized } from "./memoized.ts";
 import { windowAt } from "./scope.ts";
 import { type Actor, placesOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 import type { Value } from "./values.ts";
@@ -146,13 +147,21 @@ export function outermost({ call }: Statement, position: number): Call {
 
 /** Returns the positions of the entries of statements and of their calls, up to `end`, in order. */
 export function positionsIn(statements: readonly Statement[], end = Infinity): readonly number[] {
-  const collect = (some: readonly Statement[], before: number): readonly number[] =>
-    some.flatMap(({ positions, calls }) => [
-      ...positions.filter((position) => position < before),
-      ...calls.flatMap((call) => collect(call.statements, Math.min(before, call.detachedAt))),
-    ]);
-  return collect(statements, end).toSorted((a, b) => a - b);
+  const all = allPositionsIn(statements);
+  return (all.at(-1) ?? -1) < end ? all : all.filter((position) => position < end);
 }
+
+const allPositionsIn = memoized((statements: readonly Statement[]): readonly number[] => {
+  const found: number[] = [];
+  const collect = (some: readonly Statement[], before: number) => {
+    for (const { positions, calls } of some) {
+      for (const position of positions) if (position < before) found.push(position);
+      for (const call of calls) collect(call.statements, Math.min(before, call.detachedAt));
+    }
+  };
+  collect(statements, Infinity);
+  return found.sort((a, b) => a - b);
+});
 
 /** The rounds of one execution of a loop. Each begins with the loop's own line. */
 export interface Loop {

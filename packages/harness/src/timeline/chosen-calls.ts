@@ -11,7 +11,8 @@ import {
 import { isEffect, longWaitEnd } from "./code-notes.ts";
 import { latestInput } from "./code-reads.ts";
 import { isComparison, isStub } from "./code-roles.ts";
-import { stepOfObservation } from "./observed-steps.ts";
+import { memoized } from "./memoized.ts";
+import { isReplyEvent, stepOfObservation } from "./observed-steps.ts";
 import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 
 /** Some steps of one call that the reader should see. */
@@ -29,6 +30,8 @@ export interface Focus {
   readonly anchor?: number | undefined;
   /** Whether only the anchor matters, as for a pinned line or an injected delay. */
   readonly isExact?: boolean;
+  /** Whether the event is a real server's reply to a client. */
+  readonly isReply?: boolean;
   /** What has a lower rank gets room first. The given events have the ranks 0, 1 and so on. */
   readonly rank: number;
 }
@@ -78,11 +81,12 @@ function fociOf(timeline: Timeline, events: readonly number[]): readonly Focus[]
   const given: Focus[] = [];
   const others: Focus[] = [];
   for (const [rank, event] of events.entries()) {
-    const [main, ...beside] = stepsByCall(timeline, event);
-    if (main === undefined) continue;
-    const anchor = anchorOf(timeline, event);
     const exact = exactAnchorsOf(timeline, event);
-    const focus: Focus = { reason: "given", event, positions: main, anchor, rank };
+    const anchor = exact[0] ?? anchorOf(timeline, event);
+    const [main, ...beside] = stepsByCall(timeline, event, anchor);
+    if (main === undefined) continue;
+    const isReply = isReplyEvent(timeline, event);
+    const focus: Focus = { reason: "given", event, positions: main, anchor, rank, isReply };
     if (exact.length === 0) given.push(focus);
     for (const each of exact) {
       const positions = each === anchor ? main : [each];
@@ -124,23 +128,19 @@ function outerAt(timeline: Timeline, position: number): Call {
   return loop ?? outer;
 }
 
-function isInEndlessLoop(call: Call): boolean {
-  if (!loopingCalls.has(call)) {
-    const line = call.statements.at(-1)?.line ?? 0;
-    const isInLoop = call.statements.some((it) => it.line <= line && line <= (it.loopEnd ?? 0));
-    loopingCalls.set(call, isInLoop && call.results === undefined);
-  }
-  return loopingCalls.get(call)!;
-}
-
-const loopingCalls = new WeakMap<Call, boolean>();
+const isInEndlessLoop = memoized((call: Call): boolean => {
+  const line = call.statements.at(-1)?.line ?? 0;
+  const isInLoop = call.statements.some((it) => it.line <= line && line <= (it.loopEnd ?? 0));
+  return isInLoop && call.results === undefined;
+});
 
 function exactAnchorsOf(timeline: Timeline, event: number): readonly number[] {
-  return timeline.entries.flatMap((entry, position) => {
-    const isExact = entry.isPinned || (entry.isAnchor && entry.topic === "SLOW");
-    if (entry.event !== event || !isExact) return [];
-    return stepNear(timeline, statementsOf(timeline), position) ?? [];
-  });
+  const { entries, pinned = [] } = timeline;
+  const named = [...new Set(pinned.map(({ entry }) => entry))].filter((it) => it.event === event);
+  const isDelay = (it: TimelineEntry) => it.event === event && it.isAnchor && it.topic === "SLOW";
+  return (named.length > 0 ? named : entries.filter(isDelay)).flatMap(
+    (entry) => stepNear(timeline, statementsOf(timeline), entries.indexOf(entry)) ?? [],
+  );
 }
 
 /** Returns the step of an event's anchor, or the one at which its goroutine is stalled or waits. */
@@ -164,7 +164,7 @@ function anchorOf(timeline: Timeline, event: number): number | undefined {
  * Returns the steps of an event for each call. The main call comes first: the one with the anchor,
  * or else the one with the most steps.
  */
-function stepsByCall(timeline: Timeline, event: number): readonly (readonly number[])[] {
+function stepsByCall(timeline: Timeline, event: number, anchor: number | undefined) {
   const byCall = new Map<Call, number[]>();
   for (const position of stepsIn(timeline, event)) {
     const call = outerAt(timeline, position);
@@ -172,10 +172,10 @@ function stepsByCall(timeline: Timeline, event: number): readonly (readonly numb
     byCall.get(call)!.push(position);
   }
   const calls = [...byCall.values()].sort((a, b) => b.length - a.length);
-  const anchor = anchorOf(timeline, event);
   if (anchor === undefined) return calls;
+  const main = byCall.get(outerAt(timeline, anchor)) ?? [anchor];
   // The event of a real server also has whatever happened to run before the next one.
-  return [byCall.get(outerAt(timeline, anchor)) ?? [anchor]];
+  return timeline.hasObjects ? [main] : [main, ...calls.filter((it) => it !== main)];
 }
 
 /** Beside its main call, an event may have one that caused it, or wake an idle loop. */
@@ -286,13 +286,23 @@ function handlerOf(call: Call): Call {
   return isReturned ? handlerOf(call.caller!) : call;
 }
 
+const childOf = ({ content }: TimelineEntry) =>
+  typeof content !== "string" && content.kind === "statement" ? content.child : undefined;
+
+/** The positions of the messages and `go` statements, which are few among the steps. */
+const linksOf = memoized(({ entries }: Timeline) =>
+  [...entries.keys()].filter((it) => packetOf(entries[it]!) ?? childOf(entries[it]!)),
+);
+
 /** Returns the last message that a call has got up to a position, or else its `go` statement. */
 function originOf(timeline: Timeline, call: Call, position: number) {
   const { entries } = timeline;
   const entry = entries[position]!;
-  const received = entries.findLastIndex(
-    (it, i) =>
-      i <= position &&
+  const links = linksOf(timeline);
+  const latest = (matches: (it: TimelineEntry) => boolean) =>
+    links.findLast((it) => it <= position && matches(entries[it]!)) ?? -1;
+  const received = latest(
+    (it) =>
       isSameActor(it, entry) &&
       (entry.goroutine !== undefined || it.event === entry.event) &&
       /^(?:arrival|reply)$/.test(packetOf(it)?.stage ?? ""),
@@ -301,13 +311,13 @@ function originOf(timeline: Timeline, call: Call, position: number) {
   const first = entries[handlerOf(call).start]!;
   const isRequest = (it: TimelineEntry) =>
     it.event === first.event && isSameActor(it, first) && packetOf(it)?.stage === "arrival";
-  const message = entries[received] ?? entries.find(isRequest);
+  const message = entries[received] ?? links.map((it) => entries[it]!).find(isRequest);
   const packet = message && packetOf(message);
   if (packet) {
     const stage = packet.stage === "arrival" ? "request" : "answer";
     const isSent = (it: TimelineEntry) =>
       packetOf(it)?.stage === stage && packetOf(it)!.call === packet.call;
-    const sent = entries.findLastIndex((it, i) => i < position && isSent(it));
+    const sent = latest(isSent);
     const sender = entries[sent] ?? packet.peer;
     const what = stage === "request" ? packet.method : `the reply to ${packet.method}`;
     const from = sender ? ` from ${nameOf(timeline, sender)}` : "";
@@ -319,14 +329,10 @@ function originOf(timeline: Timeline, call: Call, position: number) {
   // The start of a goroutine says little about a later round of its loop.
   if (call.statements.some(({ loopEnd, start }) => loopEnd && entries[start]!.event > first.event))
     return undefined;
-  const started = entries.findLastIndex(
-    ({ content, server, group }, i) =>
-      i < position &&
-      typeof content !== "string" &&
-      content.kind === "statement" &&
-      (server === entry.server || (timeline.hasObjects && server < 0 && group === entry.group)) &&
-      content.child === (entry.goroutine ?? -1),
-  );
+  const isInProcess = ({ server, group }: TimelineEntry) =>
+    server === entry.server ||
+    (timeline.hasObjects === true && server < 0 && group === entry.group);
+  const started = latest((it) => isInProcess(it) && childOf(it) === (entry.goroutine ?? -1));
   return (
     entries[started] && {
       position: started,

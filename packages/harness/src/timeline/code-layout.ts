@@ -3,12 +3,21 @@
 // stubs that only send a message, and literals are folded to their values. A loop keeps its last
 // round and those that took another path; one that spans many events, such as a ticker, keeps only
 // the rounds of the given events.
-import { type Call, type Loop, positionsIn, type Statement, stepOf, withLoops } from "./calls.ts";
+import {
+  type Call,
+  type Loop,
+  positionsIn,
+  type Statement,
+  statementsOf,
+  stepOf,
+  withLoops,
+} from "./calls.ts";
 import type { ChosenCall, Focus } from "./chosen-calls.ts";
 import { gapText, isEffect, notesOf, stillWaitsText, unrecordedStartText } from "./code-notes.ts";
 import { latestInput } from "./code-reads.ts";
-import { isLiteral, isPlain, isStub, onlyLogs, roleOf } from "./code-roles.ts";
+import { isLiteral, isLogger, isPlain, isStub, onlyLogs, roleOf } from "./code-roles.ts";
 import { hasExactAnchor, nearAnchors, type Part, statementsIn } from "./exact-anchors.ts";
+import { memoized } from "./memoized.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
 
 interface ShownStatement {
@@ -65,7 +74,7 @@ export interface LayoutChoice {
  * What is added to the rank of the code around an inner call or a round. A bug is mostly a
  * decision, and a folded call already shows its result and its effects.
  */
-const rankSteps = { decides: 0.3, acts: 1.25, routine: Infinity };
+const rankSteps = { decides: 0.3, yieldsResult: 0.6, acts: 1.25, routine: Infinity };
 
 /** A loop that takes longer is a ticker, an applier or a series of retries. */
 const longLoopMs = 100;
@@ -84,12 +93,22 @@ const framingLines = 4;
 const requiredFoci = ({ foci }: ChosenCall) =>
   foci.filter(({ reason }, i) => reason === "given" || i === 0);
 
+/** Executions that ran the same lines with the same decisions have the same path. */
+const pathOf = memoized(({ entries }: Timeline, statements: readonly Statement[]): string => {
+  const ofOne = ({ positions, call, line }: Statement) => {
+    const steps = positions.map((each) => stepOf(entries[each]!));
+    const results = steps.flatMap((it) => (it?.step === "condition" ? +it.isTrue : []));
+    return `${call.function.file}:${line} ${results}`;
+  };
+  return [...new Set(statements.map(ofOne))].join();
+});
+
+/** A view tries many layouts, so whatever reads all steps of a call or a loop is memoized. */
 export class Layout {
   readonly #timeline: Timeline;
   readonly #chosen: readonly ChosenCall[];
   readonly #isWanted: (entry: TimelineEntry) => boolean;
   readonly #isBrief: boolean;
-  readonly #paths = new Map<Statement, string>();
   readonly #gaps = new Map<string, string | undefined>();
   #open: ReadonlySet<object> | undefined;
   #page!: Page;
@@ -135,8 +154,8 @@ export class Layout {
   }
 
   /** Reports whether an option is taken. One that repeats a path which is shown is not offered. */
-  #offer(key: object, rank: number | "always", statements: readonly Statement[] = []): boolean {
-    const path = this.#pathOf(statements);
+  #offer(key: object, rank: number | "always", statements?: readonly Statement[]): boolean {
+    const path = statements ? pathOf(this.#timeline, statements) : "";
     if (rank === "always" || this.#open === undefined || this.#open.has(key)) {
       this.#shownPaths.add(path);
       return true;
@@ -145,27 +164,18 @@ export class Layout {
     return false;
   }
 
-  /** Executions that ran the same lines with the same decisions have the same path. */
-  #pathOf(statements: readonly Statement[]): string {
-    const ofOne = (statement: Statement) => {
-      if (!this.#paths.has(statement)) {
-        const steps = statement.positions.map((each) => stepOf(this.#timeline.entries[each]!));
-        const results = steps.flatMap((it) => (it?.step === "condition" ? +it.isTrue : []));
-        this.#paths.set(statement, `${statement.call.function.file}:${statement.line} ${results}`);
-      }
-      return this.#paths.get(statement);
-    };
-    return [...new Set(statements.map(ofOne))].join();
-  }
-
   #entriesAt(positions: readonly number[]): readonly TimelineEntry[] {
     return positions.map((position) => this.#timeline.entries[position]!);
   }
 
-  #addAll(statements: readonly Statement[], context: Context): void {
-    const begun = statements.filter(({ start }) => start < context.end);
+  readonly #partsOf = memoized((chosen: ChosenCall, all: readonly Statement[], end: number) => {
+    const begun = all.filter(({ start }) => start < end);
     const parts = withLoops(this.#timeline, begun);
-    const near = this.#isBrief ? nearAnchors(parts, context.block.chosen) : undefined;
+    return { parts, near: this.#isBrief ? nearAnchors(parts, chosen) : undefined };
+  });
+
+  #addAll(statements: readonly Statement[], context: Context): void {
+    const { parts, near } = this.#partsOf(context.block.chosen, statements, context.end);
     if (near === undefined) {
       this.#addParts(parts, context);
       return;
@@ -177,7 +187,7 @@ export class Layout {
 
   /** The calls on the way to an exact anchor are always open, and may be long. */
   #addDistant(parts: readonly Part[], context: Context): void {
-    const [first] = parts.flatMap(statementsIn);
+    const [first] = parts.slice(0, 1).flatMap(statementsIn);
     if (first === undefined) return;
     const key = this.#timeline.entries[first.start]!;
     const isOpen = parts.length < minDistantParts || this.#offer(key, context.rank + distantRank);
@@ -192,7 +202,8 @@ export class Layout {
   #addParts(parts: readonly Part[], context: Context): void {
     const plain: Statement[] = [];
     for (const part of parts) {
-      if (this.#isBrief && !("rounds" in part) && isPlain(this.#timeline, part)) {
+      const mayFold = this.#isBrief && !("rounds" in part) && isPlain(this.#timeline, part);
+      if (mayFold && !hasExactAnchor(context.block.chosen, part.positions)) {
         plain.push(part);
         continue;
       }
@@ -236,12 +247,14 @@ export class Layout {
     block.items.push({ depth, statement, lines, open, end });
     this.#page.size += lines.length;
     // A callback may run once for each element of a list.
-    const byPath = new Map(statement.calls.map((it) => [this.#pathOf(it.statements), it]));
+    const byPath = new Map(
+      statement.calls.map((it) => [pathOf(this.#timeline, it.statements), it]),
+    );
     const distinct = new Set(byPath.values());
     for (const call of statement.calls) {
       if (call.start >= end || call.statements.length === 0) continue;
       const inner = Math.min(end, call.detachedAt);
-      const rank = this.#rankOf(call, inner, context);
+      const rank = this.#rankOf(block.chosen, call, context);
       if (this.#open && rank !== "always" && !distinct.has(call)) continue;
       const isOpen = this.#offer(call, rank, call.statements);
       this.#page.isFolded ||= !isOpen;
@@ -277,6 +290,7 @@ export class Layout {
     const { line, lastLine, start } = statement;
     const all = Array.from({ length: lastLine - line + 1 }, (_, i) => line + i);
     if (!this.#isBrief || !isLiteral(this.#timeline, statement)) return all;
+    if (hasExactAnchor(block.chosen, statement.positions)) return all;
     const mayBeAsked = block.chosen.foci.some(
       (it) => it.reason === "origin" || (it.rank === 0 && it.positions.includes(start)),
     );
@@ -287,7 +301,11 @@ export class Layout {
     return all.filter((each) => each === line || noted.includes(each));
   }
 
-  #rankOf(call: Call, end: number, { block, rank, depth }: Context): number | "always" {
+  readonly #rankOf = memoized((_: ChosenCall, call: Call, context: Context) =>
+    this.#newRank(call, Math.min(context.end, call.detachedAt), context),
+  );
+
+  #newRank(call: Call, end: number, { block, rank, depth }: Context): number | "always" {
     const { chosen } = block;
     const positions = positionsIn(call.statements, end);
     const entries = this.#entriesAt(positions);
@@ -304,7 +322,15 @@ export class Layout {
     // A call that is still running at the end leads to the line of the failure, or of the wait.
     if (!call.results && call.detachedAt === Infinity && isInEvent) return rank;
     const step = rankSteps[roleOf(this.#timeline, call, end)];
+    if (this.#yieldsResult(chosen, call)) return rank + Math.min(step, rankSteps.yieldsResult);
     return rank + (isInEvent ? step : Math.max(step, rankSteps.acts));
+  }
+
+  /** A reply or a pinned line may only pass on what an inner call has found without a decision. */
+  #yieldsResult({ foci }: ChosenCall, call: Call): boolean {
+    const isAsked = ({ isReply, isExact, anchor }: Focus) =>
+      isReply || (isExact && statementsOf(this.#timeline).get(anchor!)!.calls.includes(call));
+    return foci.some(isAsked) && !isLogger(this.#timeline, call);
   }
 
   /** Reports whether some positions have all the statements that begin in a required focus. */
@@ -312,9 +338,9 @@ export class Layout {
     const begins = (it: number) => stepOf(this.#timeline.entries[it]!)?.step === "statement";
     return requiredFoci(chosen).some((focus) => {
       if (focus.anchor !== undefined) return positions.includes(focus.anchor);
-      const starts = focus.positions.filter(begins);
-      const core = starts.length > 0 ? starts : focus.positions;
-      return positions.includes(core[0]!) && positions.includes(core.at(-1)!);
+      const first = focus.positions.find(begins) ?? focus.positions[0]!;
+      const last = focus.positions.findLast(begins) ?? focus.positions.at(-1)!;
+      return positions.includes(first) && positions.includes(last);
     });
   }
 
@@ -343,10 +369,9 @@ export class Layout {
     return input !== undefined && earlier.includes(input) ? main - 1 : undefined;
   }
 
-  /** Shows one round for each given event. A short loop also offers those that took other paths. */
-  #addLoop({ rounds }: Loop, context: Context): void {
-    const { chosen } = context.block;
-    const positions = rounds.map((round) => positionsIn(round, context.end));
+  /** Chooses one round for each given event. A short loop also offers those with other paths. */
+  readonly #planOf = memoized((chosen: ChosenCall, { rounds }: Loop, { end, rank }: Context) => {
+    const positions = rounds.map((round) => positionsIn(round, end));
     const entries = positions.map((some) => this.#entriesAt(some));
     const [all, { call }] = [entries.flat(), rounds[0]![0]!];
     const isRunning = !call.results && call.statements.at(-1) === rounds.at(-1)!.at(-1);
@@ -365,24 +390,38 @@ export class Layout {
       return own.at(isLong && isIdle ? 0 : -1) ?? [];
     });
     if (main.length === 0) main.push(rounds.length - 1);
-    const byPath = new Map(rounds.map((round, i) => [this.#pathOf(round), i]));
+    const byPath = new Map(rounds.map((round, i) => [pathOf(this.#timeline, round), i]));
     const offered = new Set(
       isLong ? chosen.foci.flatMap((focus) => this.#roundsOf(focus, positions)) : byPath.values(),
     );
     const input = isLong ? this.#roundOfInput(chosen, positions, main[0]!) : undefined;
-    const isShown = (round: readonly Statement[], i: number) => {
-      if (main.includes(i)) return this.#offer(round[0]!, "always", round);
-      if (isWanted(i)) return this.#offer(round[0]!, context.rank + rankSteps.decides);
-      if (i === input) return this.#offer(round[0]!, context.rank);
+    const offerOf = (round: readonly Statement[], i: number) => {
+      if (main.includes(i)) return { rank: "always", path: round } as const;
+      if (isWanted(i)) return { rank: rank + rankSteps.decides };
+      if (i === input) return { rank };
       // The rounds of a long loop handle different things, even if they take the same path.
-      const path = isLong ? [] : round;
-      if (offered.has(i)) return this.#offer(round[0]!, context.rank + rankSteps.acts, path);
-      return !isLong && this.#open === undefined;
+      const path = isLong ? undefined : round;
+      return offered.has(i) ? { rank: rank + rankSteps.acts, path } : undefined;
     };
     // Only some rounds are recorded if the loop was cut, or began before the recording.
     const isCut = all.some((entry) => stepOf(entry)?.step === "cut");
     const beganEarlier = call.args === undefined && call.statements[0] === rounds[0]![0];
     const isCounted = !isLong && !isCut && !beganEarlier;
+    const planned = rounds.map((round, i) => {
+      return {
+        head: round[0]!,
+        body: round.slice(1),
+        start: entries[i]![0],
+        offer: offerOf(round, i),
+      };
+    });
+    return { rounds: planned, main: main[0]!, isLong, isRunning, isCounted };
+  });
+
+  #addLoop(loop: Loop, context: Context): void {
+    const { chosen } = context.block;
+    const { rounds, main, isLong, isRunning, isCounted } = this.#planOf(chosen, loop, context);
+    const showsAll = !isLong && this.#open === undefined;
     let skipped = 0;
     const addSkipped = (next?: TimelineEntry) => {
       const count = `${skipped} ${skipped === 1 ? "round" : "rounds"}`;
@@ -393,14 +432,15 @@ export class Layout {
       this.#page.isFolded ||= skipped > 0 && !isLong;
       skipped = 0;
     };
-    for (const [i, round] of rounds.entries()) {
-      if (isShown(round, i)) {
-        addSkipped(entries[i]![0]);
+    for (const [i, { head, body, start, offer }] of rounds.entries()) {
+      const isShown = offer ? this.#offer(head, offer.rank, offer.path) : showsAll;
+      if (isShown) {
+        addSkipped(start);
         // The heading names the event of a later round.
-        if (isLong && i < main[0]! && context.block.items.length === 0)
-          this.#addRemark(`in #${entries[i]![0]!.event}`, context);
-        this.#addStatement(round[0]!, context);
-        this.#addAll(round.slice(1), context);
+        if (isLong && i < main && context.block.items.length === 0)
+          this.#addRemark(`in #${start!.event}`, context);
+        this.#addStatement(head, context);
+        this.#addAll(body, context);
       } else skipped++;
     }
     if (!isLong || !isRunning) addSkipped();

@@ -3,6 +3,7 @@
 import { type Call, isSameActor, positionsIn, type Statement, stepOf } from "./calls.ts";
 import { fieldName } from "./code-reads.ts";
 import type { CodeStep, Operand } from "./code-step.ts";
+import { memoized } from "./memoized.ts";
 import { TESTER } from "./names.ts";
 import { windowAt } from "./scope.ts";
 import { shorten } from "./shorten.ts";
@@ -171,6 +172,17 @@ const isNoticedLate = ({ content }: TimelineEntry) =>
 const maxChanged = 4;
 const minWaitMs = 5;
 
+/** The positions of a call with its inner calls, and the objects and fields that they read. */
+const usesOf = memoized(({ entries }: Timeline, call: Call) => {
+  const own = positionsIn(call.statements);
+  const reads = own.flatMap((each) => stepOf(entries[each]!)?.reads ?? []);
+  return {
+    own: new Set(own),
+    objects: new Set(reads.map(([object]) => object)),
+    fields: new Set(reads.map(([, field]) => field)),
+  };
+});
+
 /**
  * Says what other code has changed on the server while a call waited between two positions, if
  * anything happened. The fields that the call uses come first.
@@ -184,15 +196,12 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
   const recorded = { windows: scope?.code ?? [] };
   if (windowAt(recorded, before.event) !== windowAt(recorded, after.event))
     return `${head}; what it did in between is not recorded`;
-  const own = positionsIn(call.statements);
+  const { own, objects, fields } = usesOf(timeline, call);
   const changed = new Map<string, { first: Change; last: Change; event: number }>();
-  const isOwn = new Set(own);
-  const reads = own.flatMap((each) => stepOf(entries[each]!)?.reads ?? []);
-  const objects = new Set(reads.map(([object]) => object));
   for (let position = from; position < to; position++) {
     const entry = entries[position]!;
     if (entry.topic !== "SETS" || entry.group !== after.group) continue;
-    if (isOwn.has(position) || isNoticedLate(entry)) continue;
+    if (own.has(position) || isNoticedLate(entry)) continue;
     for (const last of entry.changes ?? []) {
       // Any node may use an object that the test holds.
       const isShared = last.holder === TESTER && objects.has(last.path[0]);
@@ -206,9 +215,9 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
   // Outside a lab, a call may depend on any object.
   const unchanged = timeline.hasObjects ? head : `${head}; no field has changed`;
   if (changed.size === 0) return hasWaited ? unchanged : undefined;
-  const used = reads.map((it) => it[1]);
   const texts = [...changed]
-    .sort(([, a], [, b]) => +used.includes(b.last.path[1]) - +used.includes(a.last.path[1]))
+    .sort(([, a], [, b]) => +fields.has(b.last.path[1]) - +fields.has(a.last.path[1]))
+    .slice(0, maxChanged)
     .map(([name, { first, last, event }]) => {
       const old = first.oldLength ?? first.old;
       const value = last.length ?? last.value;
@@ -219,8 +228,8 @@ export function gapText(timeline: Timeline, from: number, to: number, call: Call
       const how = old === undefined ? "=" : isBack ? "back to" : `${short(old)} →`;
       return `${label} ${how} ${now} (#${event})`;
     });
-  const more = texts.length > maxChanged ? `, and ${texts.length - maxChanged} more` : "";
-  return `${head}; meanwhile ${texts.slice(0, maxChanged).join(", ")}${more}`;
+  const more = changed.size > maxChanged ? `, and ${changed.size - maxChanged} more` : "";
+  return `${head}; meanwhile ${texts.join(", ")}${more}`;
 }
 
 /** A ticker sleeps for less than this, and a reply usually takes less. */
@@ -247,14 +256,14 @@ export function longWaitEnd({ entries, scope }: Timeline, call: Call, after: num
 }
 
 /** Says that a call has not got past its last statement for long, or that its end is unknown. */
-export function stillWaitsText(timeline: Timeline, call: Call): string | undefined {
+export const stillWaitsText = memoized((timeline: Timeline, call: Call): string | undefined => {
   const last = positionsIn(call.statements).at(-1);
   if (call.results !== undefined || last === undefined) return undefined;
   const end = longWaitEnd(timeline, call, last);
   if (end === undefined) return unrecordedText(timeline, timeline.entries[last]!);
   const waitedMs = Math.round(end.atMs - timeline.entries[last]!.atMs);
   return `still waits in #${end.event}, ${waitedMs} ms later`;
-}
+});
 
 /** Says where to find the beginning of a call that has waited since before the recorded steps. */
 export function unrecordedStartText(timeline: Timeline, call: Call): string | undefined {

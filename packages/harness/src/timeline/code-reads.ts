@@ -1,5 +1,6 @@
 // Finds the writes whose values some steps have read.
 import { type Call, statementsOf, stepOf } from "./calls.ts";
+import { changesBefore } from "./change-index.ts";
 import { changesValue } from "./state.ts";
 import { placesOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 import {
@@ -62,7 +63,7 @@ function keepsPart({ path, old, value, length }: Change, read: Path): boolean {
 function* writesBefore(timeline: Timeline, read: Read) {
   const { entries } = timeline;
   const reader = entries[read.position]!;
-  for (let position = read.position - 1; position >= 0; position--) {
+  for (const position of changesBefore(timeline, read.path, read.position)) {
     const entry = entries[position]!;
     if (entry.changes === undefined || !changesValue(entry, reader, read.path)) continue;
     if (entry.topic === "SKIP" && hasAllWrites(timeline, read)) continue;

@@ -29,9 +29,9 @@ export function isComparison(entry: TimelineEntry): boolean {
   return step?.step === "condition" && step.operands.length === 2;
 }
 
-function isLogger(timeline: Timeline, call: Call): boolean {
-  const entries = entriesAt(timeline, positionsIn(call.statements));
-  return printer.test(call.function.name) && !entries.some(isEffect);
+export function isLogger(timeline: Timeline, call: Call): boolean {
+  if (!printer.test(call.function.name)) return false;
+  return !entriesAt(timeline, positionsIn(call.statements)).some(isEffect);
 }
 
 /** Reports whether a call only passes a message on to the network. */

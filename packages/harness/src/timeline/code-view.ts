@@ -1,18 +1,30 @@
 // The code as it ran: the lines of the calls in some events, with their values. `logs --code` and
 // the source pane of report.html show it.
-import { positionsIn } from "./calls.ts";
-import { type ChosenCall, chooseCalls } from "./chosen-calls.ts";
+import { positionsIn, statementsOf } from "./calls.ts";
+import { type ChosenCall, chooseCalls, type Focus } from "./chosen-calls.ts";
 import { type Block, Layout, type LayoutChoice } from "./code-layout.ts";
 import { callText, type Note, notesOf } from "./code-notes.ts";
 import { lastSet } from "./code-reads.ts";
 import { nameOf, type Timeline } from "./timeline.ts";
 
+interface LineRow {
+  readonly file: string;
+  readonly line: number;
+  readonly event: number;
+  readonly notes: Note[];
+}
+
 /** `depth` counts the calls around it. */
 export type CodeRow = { readonly depth: number } & (
-  | { readonly file: string; readonly line: number; readonly event: number; notes: Note[] }
+  | LineRow
   // A gap, rounds that are left out, or the name of another file.
   | { readonly remark: string; readonly isGap: boolean }
 );
+
+/** A pinned or delayed line, or what the first event stands for, such as a failed check. */
+export interface KeyLine extends LineRow {
+  readonly server: string;
+}
 
 export interface ShownCall {
   readonly event: number;
@@ -31,8 +43,9 @@ export interface ShownCall {
 }
 
 export interface CodeView {
-  /** In the order in which they ran. */
   readonly calls: readonly ShownCall[];
+  /** In the order of the given events. */
+  readonly keyLines: readonly KeyLine[];
   /** The events of the other calls for which there was no room. */
   readonly related: readonly number[];
   /** The given events in which none of the user's code was seen to run. */
@@ -59,7 +72,12 @@ interface Choice extends LayoutChoice {
   readonly roomForFirst?: number;
   /** Whether to leave out the calls of other events, such as the senders of messages. */
   readonly omitsOrigins?: boolean;
+  /** Whether the calls follow the order of the given events, instead of that in which they ran. */
+  readonly isRanked?: boolean;
 }
+
+/** After so many options that did not fit, the room is as good as full. */
+const maxRejected = 100;
 
 /** Shows each of `events`. The first gets most of the room that is left. */
 export function codeView(timeline: Timeline, events: readonly number[], choice: Choice): CodeView {
@@ -69,7 +87,7 @@ export function codeView(timeline: Timeline, events: readonly number[], choice: 
   const open = new Set<object>();
   const rejected = new Set<object>();
   let page = layout.with(room === Infinity ? undefined : open);
-  for (;;) {
+  while (rejected.size < maxRejected) {
     const best = page.options.find(({ key }) => !rejected.has(key));
     if (best === undefined) break;
     const next = layout.with(open.add(best.key));
@@ -77,16 +95,38 @@ export function codeView(timeline: Timeline, events: readonly number[], choice: 
     if (next.size <= limit) page = next;
     else if (open.delete(best.key)) rejected.add(best.key);
   }
-  const missing = chosen.filter((it) => rejected.has(it));
+  const untaken = new Set(page.options.map(({ key }) => key));
+  const missing = chosen.filter((it) => rejected.has(it) || untaken.has(it));
   const related = new Set(missing.map(({ position }) => timeline.entries[position]!.event));
   const shown = chosen.flatMap(givenOf);
+  const inTime = page.blocks.toSorted((a, b) => a.chosen.position - b.chosen.position);
+  const given = chosen.flatMap(({ foci }) => foci.filter(({ reason }) => reason === "given"));
   return {
-    calls: page.blocks
-      .toSorted((a, b) => a.chosen.position - b.chosen.position)
-      .map((block) => shownCall(timeline, block)),
+    calls: (choice.isRanked ? page.blocks : inTime).map((block) => shownCall(timeline, block)),
+    keyLines: given
+      .sort((a, b) => a.rank - b.rank)
+      .flatMap((focus) => keyLineOf(timeline, focus, choice) ?? []),
     related: [...related].filter((event) => !events.includes(event)),
     withoutCode: events.filter((event) => !shown.includes(event)),
     isFolded: page.isFolded || missing.length > 0,
+  };
+}
+
+function keyLineOf(timeline: Timeline, focus: Focus, { isWanted }: Choice): KeyLine | undefined {
+  const { entries, pinned = [] } = timeline;
+  if (!focus.isExact && focus.rank > 0) return undefined;
+  const position = focus.anchor ?? focus.positions.findLast((it) => isWanted?.(entries[it]!));
+  if (position === undefined) return undefined;
+  const statement = statementsOf(timeline).get(position)!;
+  const line = pinned.find(({ entry }) => entry === entries[position])?.line ?? statement.line;
+  const notes = notesOf(timeline, statement, [], Infinity);
+  const own = notes.filter((note) => note.line === line);
+  return {
+    event: focus.event,
+    server: nameOf(timeline, entries[position]!),
+    file: statement.call.function.file,
+    line,
+    notes: own.length > 0 ? own : [...notes],
   };
 }
 

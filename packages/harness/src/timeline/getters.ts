@@ -2,6 +2,7 @@
 import { type Call, positionsIn, type Statement, statementsOf, stepOf } from "./calls.ts";
 import { isEffect } from "./code-notes.ts";
 import { isLiteral, roleOf } from "./code-roles.ts";
+import { memoized } from "./memoized.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Enough to lock, defer the unlock, return and unlock. */
@@ -30,7 +31,7 @@ function userOf(timeline: Timeline, statement: Statement): Statement {
   return caller === undefined ? statement : userOf(timeline, caller);
 }
 
-function isGetter(timeline: Timeline, call: Call): boolean {
+const isGetter = memoized((timeline: Timeline, call: Call): boolean => {
   if (!call.results?.length || call.statements.length > maxStatements) return false;
   const entries = positionsIn(call.statements).map((position) => timeline.entries[position]!);
   // A function that builds a value, such as the state to save, may well have the faulty line.
@@ -38,4 +39,4 @@ function isGetter(timeline: Timeline, call: Call): boolean {
     entries.some((entry) => stepOf(entry)?.step === "assign") ||
     call.statements.some((statement) => isLiteral(timeline, statement));
   return !builds && !entries.some(isEffect) && roleOf(timeline, call, Infinity) === "routine";
-}
+});

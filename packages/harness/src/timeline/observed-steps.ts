@@ -1,6 +1,7 @@
 // Finds the code behind a real server's answer, new state or exit, which are seen only afterwards.
 import { type Call, statementsOf, stepOf } from "./calls.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
+import { formatValue, type Value } from "./values.ts";
 
 /** What a server did longer ago has probably not led to the observation. */
 const justBeforeMs = 20;
@@ -17,7 +18,32 @@ export function stepOfObservation(timeline: Timeline, event: number): number | u
       position < end && owners.has(position) && entries[position]!.server === seen.server,
   );
   const isRecent = (step: number) => seen.atMs - entries[step]!.atMs <= justBeforeMs;
-  return stepsOfHandler(timeline, steps, end).at(-1) ?? steps.findLast(isRecent);
+  const last = stepsOfHandler(timeline, steps, end).at(-1) ?? steps.findLast(isRecent);
+  const result = clientCallOf(seen)?.result;
+  if (last === undefined || !result) return last;
+  const source = sourceOfResult(owners.get(last)!.call, result, end);
+  return source?.statements.at(-1)?.positions.at(-1) ?? last;
+}
+
+export function isReplyEvent({ entries }: Timeline, event: number): boolean {
+  const first = entries.find((it) => it.event === event);
+  return first !== undefined && clientCallOf(first)?.outcome !== undefined;
+}
+
+/** Returns the innermost call whose result the wrappers around it have passed on to a client. */
+function sourceOfResult(call: Call, result: string, end: number): Call | undefined {
+  const isResult = (value: Value) => value === result || formatValue(value) === result;
+  const begun = call.statements.filter(({ start }) => start < end);
+  // A loop may have served other requests before.
+  const round = begun.findLastIndex(({ loopEnd }) => loopEnd !== undefined);
+  for (const inner of begun
+    .slice(Math.max(round, 0))
+    .flatMap(({ calls }) => calls)
+    .reverse()) {
+    const source = sourceOfResult(inner, result, end);
+    if (source !== undefined) return source;
+  }
+  return call.results?.some(isResult) ? call : undefined;
 }
 
 /** The handler is the goroutine that first had the value of a write, or the key of a read. */
@@ -63,7 +89,7 @@ function hasWord(value: object | undefined, word: string): boolean {
   return text.split(/\W+/).includes(word);
 }
 
-function lastArgumentOf({ content }: TimelineEntry) {
-  const isCall = typeof content !== "string" && content.kind === "clientCall";
-  return isCall ? content.args.at(-1) : undefined;
-}
+const clientCallOf = ({ content }: TimelineEntry) =>
+  typeof content !== "string" && content.kind === "clientCall" ? content : undefined;
+
+const lastArgumentOf = (entry: TimelineEntry) => clientCallOf(entry)?.args.at(-1);

@@ -9,16 +9,13 @@ export interface PinnedLine {
   readonly place: string;
 }
 
-/** Makes the step at each line the anchor of its event. */
+/** Makes the step at each line the anchor of its event. A line that did not run is ignored. */
 export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]): Timeline {
-  const positions = lines.flatMap((line) => stepAtLine(timeline, line) ?? []);
-  if (positions.length === 0) return timeline;
-  const events = positions.map((position) => timeline.entries[position]!.event);
-  const entries = timeline.entries.map((entry, position) => {
-    const isPinned = positions.includes(position);
-    return events.includes(entry.event) ? { ...entry, isAnchor: isPinned, isPinned } : entry;
+  const pinned = lines.flatMap((each) => {
+    const entry = timeline.entries[stepAtLine(timeline, each) ?? -1];
+    return entry === undefined ? [] : { entry, line: splitPlace(each.place).line };
   });
-  return { ...timeline, entries };
+  return { ...timeline, pinned };
 }
 
 /** Returns the fields that the lines or their calls read, if their last writes are unknown. */
@@ -33,19 +30,24 @@ const slashed = (path: string) => `/${path.replaceAll("\\", "/")}`;
 /** If the line runs several times in its event, returns the last step with the newest result. */
 export function stepAtLine(timeline: Timeline, { event, place }: PinnedLine): number | undefined {
   const { file, line } = splitPlace(place);
-  const owners = statementsOf(timeline);
   const results = new Set<string>();
   let found: { readonly position: number; readonly result: string } | undefined;
-  for (const [position, entry] of timeline.entries.entries()) {
+  // A statement may span several lines, or only finish its write in this event.
+  let inStatement: number | undefined;
+  for (const [position, statement] of statementsOf(timeline)) {
+    if (line < statement.line || statement.lastLine < line) continue;
+    if (!slashed(statement.call.function.file).endsWith(slashed(file))) continue;
+    const entry = timeline.entries[position]!;
+    // Several real servers may run the line in one event.
+    if (entry.event === event && entry.isAnchor) return position;
+    if (entry.event === event) inStatement = position;
     const step = stepOf(entry);
-    const call = owners.get(position)?.call;
-    if (step?.line !== line || call === undefined) continue;
-    if (!slashed(call.function.file).endsWith(slashed(file))) continue;
+    if (step?.line !== line) continue;
     const result = step.step === "condition" ? `${step.source} ${step.isTrue}` : "";
     const isNew = !results.has(result);
     results.add(result);
     if (entry.event !== event) continue;
     if (isNew || found === undefined || found.result === result) found = { position, result };
   }
-  return found?.position;
+  return found?.position ?? inStatement;
 }

@@ -38,8 +38,6 @@ export interface TimelineEntry extends Origin {
   readonly detail?: Detail | undefined;
   /** Whether reports mean this entry when they name its event, which may have many others. */
   readonly isAnchor?: boolean | undefined;
-  /** Whether the question names the line of this anchor. An event may have several such lines. */
-  readonly isPinned?: boolean | undefined;
 }
 
 /** One target of a statement that writes. */
@@ -203,6 +201,8 @@ export interface Timeline {
   readonly waits?: readonly GoroutineWait[] | undefined;
   /** The first of each series of visits that is left out; see `Scope.repeats`. */
   readonly omittedVisits?: readonly Origin[] | undefined;
+  /** The steps at the lines that a question names. They replace the anchors of their events. */
+  readonly pinned?: readonly { readonly entry: TimelineEntry; readonly line: number }[] | undefined;
   /** Whether the run has several Raft groups. */
   readonly hasGroups: boolean;
   /** Whether it has numbered objects, which any goroutine may use. */

@@ -3,8 +3,10 @@ import {
   codeView,
   getterUses,
   notesText,
+  type PinnedLine,
   stepAtLine,
   type TimelineEntry,
+  withPinnedLines,
 } from "../../src/timeline/index.ts";
 
 /** Writes the entries of a run by hand. All functions are in raft.ts. */
@@ -12,6 +14,8 @@ class Run {
   readonly entries: TimelineEntry[] = [];
   readonly stacks: string[][] = [];
   query: { topics: string[] } | undefined;
+  hasObjects = false;
+  readonly #pinned: PinnedLine[] = [];
   #origin = { event: 1, atMs: 10, server: 0 };
 
   at(event: number, server = 0) {
@@ -52,6 +56,11 @@ class Run {
     return this;
   }
 
+  pin(line: number) {
+    this.#pinned.push({ event: this.#origin.event, place: `raft.ts:${line}` });
+    return this;
+  }
+
   /** Replaces parts of the latest entry. */
   amend(parts: Partial<TimelineEntry>) {
     Object.assign(this.entries.at(-1)!, parts);
@@ -68,13 +77,14 @@ class Run {
   }
 
   view(events: number[], room = 50) {
-    const { entries, stacks } = this;
+    const { entries, stacks, hasObjects } = this;
     const windows = [
       [0, 99],
       [300, 399],
     ] as const;
     const scope = { windows, code: windows, query: this.query };
-    return codeView({ entries, stacks, hasGroups: false, scope }, events, {
+    const timeline = { entries, stacks, hasGroups: false, hasObjects, scope };
+    return codeView(withPinnedLines(timeline, this.#pinned), events, {
       room,
       isBrief: room < Infinity,
     });
@@ -114,15 +124,76 @@ describe("the code as it ran", () => {
   });
 
   it("opens every pinned line even without room, and folds the long calls around them", () => {
-    const pinned = { isAnchor: true, isPinned: true };
     const run = new Run().enter(1, "first", 1).run(1, 2).leave(1);
     run.at(2).enter(2, "start", 10).run(2, 11, 12, 13, 14, 15, 16);
     run.enter(3, "load", 30, 2).run(3, 31);
-    run.enter(4, "check", 40, 3).compare(4, 41, 1, 2).amend(pinned).leave(4).run(3, 32);
-    run.enter(5, "recover", 50, 3).compare(5, 51, 2, 1).amend(pinned).leave(5).leave(3).leave(2);
+    run.enter(4, "check", 40, 3).compare(4, 41, 1, 2).pin(41).leave(4).run(3, 32);
+    run.enter(5, "recover", 50, 3).compare(5, 51, 2, 1).pin(51).leave(5).leave(3).leave(2);
     const lines = run.rows([1, 2, 2], 5)[1]!.map((row) => row.replace(/ (?!statements).*/, ""));
     expect(lines).toEqual(["4 statements", "15", "16", ">31", ">>41", ">32", ">>51"]);
     expect(run.rows([2])[0]![0]).toBe("11");
+  });
+
+  it("ignores a pinned line that did not run, and keeps the calls beside one that did", () => {
+    const run = new Run().enter(1, "reply", 10).run(1, 11).set(11, "match", 2, 0).leave(1);
+    run.enter(2, "commit", 20).run(2, 21, 22, 23, 24).leave(2);
+    const unpinned = run.view([1]);
+    expect(run.pin(25).view([1])).toEqual(unpinned);
+    expect(run.pin(22).view([1]).calls).toEqual(unpinned.calls);
+  });
+
+  it("does not fold a pinned line among plain statements, or within a literal", () => {
+    const run = new Run().enter(1, "build", 10).run(1, 11, 12, 13, 14, 15, 16, 17, 18).pin(14);
+    run.step(1, 19, "statement", { lastLine: 23 }).pin(21);
+    run.step(1, 19, "assign", { values: [{ source: "args", value: { term: 1 } }] });
+    expect(run.rows([1], 0)[0]).toEqual(expect.arrayContaining(["14", "21"]));
+    expect(run.view([1]).keyLines.map(({ line }) => line)).toEqual([14, 21]);
+  });
+
+  it("opens the call of a pinned line, although it decides nothing", () => {
+    const run = new Run().enter(1, "serve", 10).run(1, 11, 12).pin(12);
+    run.enter(2, "get", 20, 1).run(2, 21, 22).leave(2, "old").leave(1);
+    expect(run.rows([1])[0]).toContain(">21");
+  });
+
+  it.each([
+    ["returns", ["old"], 0],
+    ["writes", [], 50],
+  ])("opens the handler that %s a server's reply within wrappers", (_, results, room) => {
+    const run = new Run().enter(1, "serve", 10).run(1, 11).enter(2, "timed", 20, 1).run(2, 21);
+    run.enter(3, "get", 30, 2).run(3, 31, 32);
+    run.leave(3, ...results).run(2, 22);
+    run.leave(2, ...results).run(1, 12);
+    const read = { kind: "clientCall", name: "read", args: ["k1"] } as const;
+    const content = { ...read, outcome: "done", result: "old" } as const;
+    run.entries.push({ event: 2, atMs: 11, server: 0, topic: "RETN", content });
+    run.hasObjects = true;
+    expect(run.rows([2], room)[0]).toContain(">>31");
+  });
+
+  it("reads about ten times as many entries of a recording that is ten times as long", () => {
+    const readsFor = (rounds: number) => {
+      const run = new Run().enter(1, "pump", 10);
+      for (let call = 2; call < rounds + 2; call++) {
+        run.step(1, 11, "round", { lastLine: 13, values: [] }).run(1, 12);
+        run.enter(call, "send", 20, 1).compare(call, 21, 0, 1, [["Raft", "limit"]]);
+        run.set(21, "sent", call, call - 1).leave(call);
+      }
+      let reads = 0;
+      const get = (all: TimelineEntry[], key: string) => {
+        reads++;
+        return Reflect.get(all, key);
+      };
+      const entries = new Proxy(run.entries, { get });
+      const scope = { windows: [[0, 9]], code: [[0, 9]] } as const;
+      const isWanted = ({ topic }: TimelineEntry) => topic === "SETS";
+      codeView({ entries, stacks: run.stacks, hasGroups: false, scope }, [1], {
+        room: 40,
+        isWanted,
+      });
+      return reads;
+    };
+    expect(readsFor(1500)).toBeLessThan(11 * readsFor(150));
   });
 
   it("pins the last execution of a line that has its newest result", () => {

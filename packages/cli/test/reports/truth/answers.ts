@@ -91,6 +91,7 @@ function verify(text: string, block: Block): readonly string[] {
 }
 
 const heading = /^#(\d+) \S+ s {2}(\S+)(?: g\d+)? ?(.*?)(?: ?\(shown for (.*)\))?$/m;
+const keyLine = /^#(\d+) (\S+) \S+:\d+ {2}/;
 
 /** Returns a line for each given event that is missing, and for each false or unknown statement. */
 export function untrueInAnswer(
@@ -101,10 +102,11 @@ export function untrueInAnswer(
 ): string[] {
   const named = /No step of your code was recorded in (.*?)\./.exec(answer)?.[1]?.split(", ") ?? [];
   const untrue: string[] = [];
-  for (const text of answer.split("\n\n")) {
-    const [, number, server, origin, shownFor = ""] = heading.exec(text) ?? [];
+  for (const text of answer.split(/\n+(?=#\d)/)) {
+    const match = heading.exec(text) ?? keyLine.exec(text);
+    const [, number, server, origin, shownFor = ""] = match ?? [];
     const event = Number(number);
-    named.push(`#${event}`, ...shownFor.split(", "));
+    if (heading.test(text)) named.push(`#${event}`, ...shownFor.split(", "));
     const lines = calls.filter((it) => it.event === event).flatMap((it) => it.lines);
     const firstEvent = lines.reduce((first, it) => Math.min(first, it.event ?? first), event);
     const block = { all, own: all.filter((it) => it.server === server), event, firstEvent };
