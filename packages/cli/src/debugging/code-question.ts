@@ -14,6 +14,7 @@ import {
   type TimelineEntry,
   textOf,
   unexplainedFields,
+  windowAt,
   windowsAround,
   withPinnedLines,
 } from "@raft-stress/harness/timeline";
@@ -27,6 +28,9 @@ import { eventOf, lastEventOf, type Question } from "./question.ts";
 export const margins = { before: [100, 800, 6400], after: 20 };
 /** A call may wait from one event to another, so nearer ones are recorded as one stretch. */
 const maxGap = 400;
+
+/** A wider recording aims at so many entries at most, well below those at which it is cut. */
+const affordableEntries = 100_000;
 
 /** Of a run with at most so many events, all writes are recorded, to say where fields were set. */
 export const maxShortRun = 3000;
@@ -50,27 +54,51 @@ export async function codeTimeline<Recorded extends Timeline>(
   record: (scope: Scope) => Promise<Recorded>,
   length = 0,
 ): Promise<Recorded & CodeTimeline> {
-  const { pinned = [] } = question;
   const asked = await askedEvents(question, record);
-  let timeline: Recorded | undefined;
-  for (const before of margins.before) {
-    const windows = codeWindows(asked, before);
-    const query = length <= maxShortRun ? { topics: ["SETS"] } : undefined;
-    const wider = await record({ windows, code: windows, query });
-    if (wider.cutAt !== undefined) break;
-    timeline = wider;
-    if (windows[0]![0] === 0 || hasWholeCalls(timeline, asked.slice(0, 1))) break;
-  }
-  // Even the smallest margin has more steps than the memory should hold.
-  const windows = windowsAround(asked, 1, 1);
-  timeline ??= await record({ windows, code: windows });
-  const anyField = unexplainedFields(timeline, pinned);
-  if (anyField.length > 0) {
-    const withWrites = await record({ ...timeline.scope!, query: { topics: ["SETS"], anyField } });
-    if (withWrites.cutAt === undefined) timeline = withWrites;
-  }
-  return { ...timeline, asked };
+  const query = length <= maxShortRun ? { topics: ["SETS"] } : undefined;
+  const scopeOf = (code: readonly EventWindow[]) => ({ windows: code, code, query });
+  return { ...(await recordCode(asked, question, record, scopeOf)), asked };
 }
+
+/**
+ * Replays the run at most twice. The second time adds the start of the first event's call, and the
+ * writes of what pinned lines have read.
+ */
+export async function recordCode<Recorded extends Timeline>(
+  asked: readonly number[],
+  { pinned = [] }: Question,
+  record: (scope: Scope) => Promise<Recorded>,
+  scopeOf: (code: readonly EventWindow[]) => Scope,
+): Promise<Recorded> {
+  const narrow = codeWindows(asked, margins.before[0]!);
+  const first = await record(scopeOf(narrow));
+  // Even the smallest margin has more steps than the memory should hold.
+  if (first.cutAt !== undefined) {
+    const windows = windowsAround(asked, 1, 1);
+    return record({ windows, code: windows });
+  }
+  const startsEarlier = narrow[0]![0] > 0 && !hasWholeCalls(first, asked.slice(0, 1));
+  const before = startsEarlier ? affordableMargin(first, asked) : margins.before[0]!;
+  const anyField = unexplainedFields(first, pinned);
+  if (before === margins.before[0] && anyField.length === 0) return first;
+  const wider = scopeOf(codeWindows(asked, before));
+  const query = anyField.length > 0 ? { topics: ["SETS"], anyField } : wider.query;
+  const second = await record({ ...wider, query });
+  return second.cutAt === undefined ? second : first;
+}
+
+/** Returns the widest margin that fits, if its events have as many entries as those recorded. */
+function affordableMargin({ entries, scope }: Timeline, asked: readonly number[]): number {
+  const windows = scope!.code!;
+  const recorded = entries.filter(({ event }) => windowAt({ windows }, event) !== undefined);
+  const perEvent = recorded.length / eventsIn(windows);
+  const fits = (before: number) =>
+    perEvent * eventsIn(codeWindows(asked, before)) <= affordableEntries;
+  return margins.before.findLast(fits) ?? margins.before[0]!;
+}
+
+const eventsIn = (windows: readonly EventWindow[]) =>
+  windows.reduce((sum, [first, last]) => sum + last - first + 1, 0);
 
 /** A search and `end` need a recording. */
 export async function askedEvents(
@@ -86,7 +114,7 @@ export async function askedEvents(
   return [...new Set([...pinned.map(({ event }) => event), ...matches])];
 }
 
-export function codeWindows(asked: readonly number[], before: number): readonly EventWindow[] {
+function codeWindows(asked: readonly number[], before: number): readonly EventWindow[] {
   return windowsAround(asked, Math.max(before, maxGap), margins.after).map(
     ([first, last]) =>
       [Math.max(Math.min(...asked.filter((it) => it >= first)) - before, 0), last] as const,
