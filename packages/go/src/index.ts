@@ -22,4 +22,5 @@ export type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 export { GoRunner } from "./go-runner.ts";
 export { leadOfEntry, sliceLeads } from "./kind/slice/leads.ts";
 export { gapLine, gapsInHooks, uncheckedWith } from "./lab/gaps.ts";
+export { passesThrough } from "./lab/progress.ts";
 export { isTesterFile } from "./verdict/tester-files.ts";

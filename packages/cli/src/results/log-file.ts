@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { SimulationIdentity } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
+import type { Checkpoint } from "@raft-stress/harness/failure";
 import { ownVersion, valueText } from "../options/invocation.ts";
 import { namesWithRole, pickOptions, settingRoles } from "../options/scopes.ts";
 import { shellWord } from "../options/shell.ts";
@@ -58,6 +59,8 @@ export interface LogHeader {
   readonly isIsolated?: boolean;
   readonly outputHash?: string | undefined;
   readonly events?: number | undefined;
+  /** For a hang, the end of the part that most questions are about. */
+  readonly checkpoint?: Checkpoint | undefined;
   readonly realMs?: number | undefined;
   readonly outcome: string;
   /** Undefined for a run that passed. */
@@ -127,6 +130,7 @@ export function formatLogHeader(
     "trace hash": result.traceHash || absent,
     "output hash": outputHashOf(result),
     events: result.events,
+    checkpoint: failure?.hang && formatCheckpoint(failure.hang.recorded),
     load:
       external &&
       `${external.load.toFixed(1)} at its start, ${external.beside} parallel ` +
@@ -203,8 +207,19 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     cause: fields.get("cause"),
     traceHash: traceHash === absent ? undefined : traceHash,
     events: Number(fields.get("events")) || undefined,
+    checkpoint: parseCheckpoint(fields.get("checkpoint")),
     realMs: Number(fields.get("real milliseconds")) || undefined,
   };
+}
+
+function formatCheckpoint({ untilMs, event, hash }: Checkpoint): string {
+  return `${untilMs} ms, event ${event}, hash ${hash}`;
+}
+
+function parseCheckpoint(text = ""): Checkpoint | undefined {
+  const found = /^([1-9]\d{0,11}) ms, event (\d+), hash (-?\d+)$/.exec(text);
+  if (found === null) return undefined;
+  return { untilMs: Number(found[1]), event: Number(found[2]), hash: Number(found[3]) };
 }
 
 /** Only a hash is accepted, because it becomes a part of commands. */

@@ -1,7 +1,7 @@
 // Reads the reports of one run of a lab, and judges it.
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
-import type { Verdict } from "@raft-stress/harness/failure";
+import type { Checkpoint, Verdict } from "@raft-stress/harness/failure";
 import type { RaftLayout } from "@raft-stress/harness/timeline";
 import { checkCountsWith, ObservedState } from "../kind/state.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
@@ -18,6 +18,7 @@ import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { categorize } from "./explain/rules/categories.ts";
 import type { LabFacts } from "./instrumentation.ts";
 import { labLanguage } from "./plans/steps.ts";
+import { isOperationMark, Progress } from "./progress.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
 import { deposalBefore, withRoles } from "./roles.ts";
@@ -33,6 +34,8 @@ export interface LabFindings extends KindFindings {
    */
   readonly notes?: Uint8Array;
   readonly layout?: RaftLayout | undefined;
+  /** Only for a failed run. */
+  readonly checkpoints?: readonly Checkpoint[] | undefined;
   /** Only if the job asks for them. */
   readonly calls?: readonly ListedCall[] | undefined;
 }
@@ -86,6 +89,7 @@ export function labReader(
   const { hooks, nodeLayout } = known;
   const state = new ObservedState(request, known);
   const records = new RecordCollector();
+  const progress = new Progress();
   let violation: FoundViolation | undefined;
   let lateViolation: FoundViolation | undefined;
   const reports: RaftReports = new RaftReports((found) => {
@@ -108,11 +112,13 @@ export function labReader(
     take(report, virtualMs, event) {
       records.onReport(report, violation !== undefined);
       reports.take(report, virtualMs, event);
+      progress.take(report, virtualMs, reports.events);
       timeline?.afterReport(report, violation !== undefined);
       return violation !== undefined;
     },
     note(part, virtualMs, event = reports.events) {
-      if (!isStateNote(part)) (timeline ?? records).add(part, virtualMs, event);
+      if (isOperationMark(part)) progress.mark(part, virtualMs, event);
+      else if (!isStateNote(part)) (timeline ?? records).add(part, virtualMs, event);
       else if (violation === undefined) state.reports.take(part, virtualMs, event);
     },
     noteHasSourcePaths: isFrameNote,
@@ -141,8 +147,13 @@ export function labReader(
         ? withRoles(findings.verdict, state.reports.states)
         : findings.verdict;
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
+      const hang = verdict.failure && progress.hangOf(verdict.failure, run.virtualMs ?? 0);
       const failure = hasTimeline &&
-        verdict.failure && { ...verdict.failure, observed: { hasCode: true } };
+        verdict.failure && {
+          ...verdict.failure,
+          observed: { hasCode: true },
+          ...(hang && { hang }),
+        };
       const layout = nodeLayout && raftLayoutOf(nodeLayout);
       const recorded = timeline?.finish(
         run,
@@ -160,6 +171,7 @@ export function labReader(
         unreadable: [...reports.unreadable],
         gaps: reports.gaps(),
         fault: reports.fault ?? findings.fault,
+        checkpoints: verdict.failure && progress.checkpoints,
         calls: reports.listedCalls,
         timeline: recorded && { ...recorded, layout },
         layout,

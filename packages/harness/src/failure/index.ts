@@ -37,7 +37,9 @@ export { type Lead, type LeadBasis, leadAt } from "./lead.ts";
 export { currentCheckouts, normalised, remasked, setCheckouts } from "./mask.ts";
 export type { Proof } from "./proof.ts";
 export type {
+  Checkpoint,
   FailureKind,
+  Hang,
   InjectedStall,
   NewFailure,
   RunFailure,

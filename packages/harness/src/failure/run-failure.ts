@@ -161,6 +161,7 @@ export interface RunFailure {
   readonly subtests?: readonly string[];
   /** For a run that timed out, the virtual time at which its test began to wait. */
   readonly waitedSinceMs?: number;
+  readonly hang?: Hang | undefined;
   /** For a test with a fault plan, a description of the plan, one step per line. */
   readonly plan?: readonly string[];
   /**
@@ -177,6 +178,23 @@ export interface RunFailure {
     readonly file: string;
     readonly line: number;
   };
+}
+
+/** Where a lab that ran out of time stopped making progress. */
+export interface Hang {
+  readonly sinceMs: number;
+  /** The end of the part that is explained. */
+  readonly explained: Checkpoint;
+  /** Timelines end a little later, because they include the events after an explained one. */
+  readonly recorded: Checkpoint;
+}
+
+/** Identifies the part of a run before a virtual time. */
+export interface Checkpoint {
+  readonly untilMs: number;
+  /** The event of its last report. */
+  readonly event: number;
+  readonly hash: number;
 }
 
 /** A failure created by the current version, which must have an id. */

@@ -1,12 +1,15 @@
 import { setMaxListeners } from "node:events";
+import { passesThrough } from "@raft-stress/go";
 import { otherFailureNote } from "@raft-stress/go/cluster-verdict";
 import { injectedStall } from "@raft-stress/go/diagnose";
 import { explainInThread } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
+import type { Checkpoint } from "@raft-stress/harness/failure";
 import { invariants } from "@raft-stress/harness/results";
 import { isBareReplay } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
+import type { FailedRun } from "../../results/tally.ts";
 import { PassedRuns } from "./passed-runs.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
 import { mayHaveStateEvidence, withStateEvidence } from "./state-evidence.ts";
@@ -15,6 +18,7 @@ import {
   hasNoVerdict,
   type JudgedRun,
   outputOf,
+  type RunOptions,
   type VirtualRuns,
 } from "./virtual-runs.ts";
 
@@ -77,13 +81,16 @@ export class ExplainedRuns {
     const { job, failure, schedule, plan } = result;
     const isRepeatable = run.stopped === undefined && result.outcome !== "nondeterministic";
     if (!failure || schedule !== "stalls" || plan !== undefined || !isRepeatable) return result;
+    const end = failure.hang?.explained;
     const options = {
+      hangsAfterMs: end?.untilMs,
       machine: result.onFastMachine ? "fast" : undefined,
       violationAt: run.violationAt,
       variation: { probe: { isListed: true } },
     } as const;
     const listed = await this.#runs.runAndDiscard(job, options, (judged) => judged.run);
-    if (listed.traceHash !== run.traceHash) {
+    const isSame = end ? passesThrough(listed, end) : listed.traceHash === run.traceHash;
+    if (!isSame) {
       const note = "the stalls of this run are not listed, because it could not be repeated";
       return { ...result, failure: { ...failure, notes: [...(failure.notes ?? []), note] } };
     }
@@ -97,8 +104,9 @@ export class ExplainedRuns {
    */
   async record(
     job: Job,
-    { isRace, earlier, ...options }: RecordOptions,
+    { isRace, hangs, earlier, ...options }: RecordOptions,
   ): Promise<JudgedRun | undefined> {
+    if (hangs) return earlier ? this.#traceHang(earlier, options) : this.#recordHang(job, options);
     // To explain a long run takes many times as long as the run.
     const explained = earlier?.failure?.explanation && earlier.failure;
     const isCounted = ({ failure, events }: RunResult) =>
@@ -131,8 +139,6 @@ export class ExplainedRuns {
       : await this.#explain(judged, judged);
     const result = await this.#withState(judged, described, options);
     if (this.#closing.signal.aborted) return void discard(judged);
-    const { entries = [] } = judged.run;
-    const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const { failure } = result;
     const annotated = failure?.kind === "violation" && {
       ...failure,
@@ -147,8 +153,52 @@ export class ExplainedRuns {
     };
     return {
       ...judged,
-      result: { ...result, ...(annotated && { failure: annotated }), entries, servers },
+      result: { ...result, ...(annotated && { failure: annotated }), ...traceOf(judged) },
     };
+  }
+
+  /** Traces the beginning of a hang that has been explained. */
+  async #traceHang({ job, outcome, failure, length }: FailedRun, options: RunOptions) {
+    const end = failure!.hang!.recorded;
+    const part = await this.#repeatUntil(job, end, { ...options, isTraced: true });
+    if (part === undefined) return undefined;
+    const whole = { outcome, failure: failure!, events: length };
+    return { ...part, result: { ...part.result, ...whole, ...traceOf(part) } };
+  }
+
+  /** Records a new run that is expected to hang. Its log needs the verdict of the whole run. */
+  async #recordHang(job: Job, options: Omit<RecordOptions, "isRace">) {
+    const whole = await this.#runs.runWithRetryIfOverloaded(job, options);
+    if (hasNoVerdict(whole)) return void discard(whole);
+    const part = await this.#explainBeginning(whole, options);
+    if (part !== undefined) return { ...whole, result: { ...part.result, ...traceOf(part) } };
+    discard(whole);
+    return this.record(job, { ...options, isRace: false });
+  }
+
+  /** Returns undefined if the repetition is another run, or was stopped. */
+  #repeatUntil(job: Job, end: Checkpoint, options: RunOptions): Promise<JudgedRun | undefined> {
+    return this.#runs.runAndDiscard(job, { ...options, hangsAfterMs: end.untilMs }, (part) =>
+      passesThrough(part.run, end) ? part : undefined,
+    );
+  }
+
+  /** Returns the recorded beginning of a hang, with the explained result of the whole run. */
+  async #explainBeginning(whole: JudgedRun, options: RunOptions): Promise<JudgedRun | undefined> {
+    const { job, failure, onFastMachine } = whole.result;
+    if (failure?.hang === undefined) return undefined;
+    const { sinceMs, explained } = failure.hang;
+    const machine = onFastMachine ? "fast" : undefined;
+    const part = await this.#repeatUntil(job, explained, { ...options, machine, isRecorded: true });
+    if (part === undefined) return undefined;
+    const note =
+      `the test seems stuck from ${(sinceMs / 1000).toFixed(1)} s on, so events and counts are ` +
+      `from its first ${explained.untilMs / 1000} s`;
+    const notes = [...(failure.notes ?? []), note];
+    const result = { ...whole.result, failure: { ...failure, notes } };
+    // Only the stacks at the time limit show which waits never end.
+    const run = { ...part.run, stacks: whole.run.stacks ?? outputOf(whole) };
+    return { ...part, result: await this.#explainFrom({ ...whole, result }, run) };
   }
 
   /** Observes the state of a lab in a run of its own, so that it cannot change the verdict. */
@@ -178,15 +228,18 @@ export class ExplainedRuns {
 
   async #repeat(first: JudgedRun): Promise<RunResult | undefined> {
     const { run, result } = first;
-    const explainWith = (other: JudgedRun) => this.#explain(first, other);
     // A run that was stopped after a real-time limit cannot be compared, and memory use depends on
     // threads.
     const { kind } = result.failure ?? {};
     if (run.traceHash === undefined || run.stopped !== undefined || kind === "memory")
-      return explainWith(first);
+      return this.#explain(first, first);
+    const beginning = await this.#explainBeginning(first, {});
+    const explainWith = (other: JudgedRun) => beginning?.result ?? this.#explain(first, other);
+    if (beginning !== undefined && !this.#checksDeterminism) return beginning.result;
     const machine = result.onFastMachine ? "fast" : undefined;
     const { violationAt } = run;
-    const repetition = { machine, violationAt, isRecorded: kind !== "race" } as const;
+    const isRecorded = kind !== "race" && beginning === undefined;
+    const repetition = { machine, violationAt, isRecorded } as const;
     const again = await this.#runs.runAndDiscard(result.job, repetition, (judged) => judged);
     if (again.run.stopped === "closed") return undefined;
     const isSameTrace = again.run.traceHash === run.traceHash;
@@ -218,6 +271,13 @@ export class ExplainedRuns {
 
   /** `recorded` is the same run as `first`, with execution records if it could be repeated. */
   async #explain(first: JudgedRun, { run: recorded }: JudgedRun): Promise<RunResult> {
+    if (first.result.failure === undefined) return first.result;
+    // This explanation may name any event of the run, so later recordings must not end early.
+    const { hang: _, ...failure } = first.result.failure;
+    return this.#explainFrom({ ...first, result: { ...first.result, failure } }, recorded);
+  }
+
+  async #explainFrom(first: JudgedRun, recorded: JudgedRun["run"]): Promise<RunResult> {
     const { result } = first;
     if (result.failure === undefined) return result;
     // For real servers, the checks have already described what each goroutine is waiting for.
@@ -305,13 +365,20 @@ export class ExplainedRuns {
   /**
    * Of the long runs with one cause, only the shortest is shown, so only that one needs repeating.
    */
-  #isWorthRepeating({ run: { cpuMs }, result: { failure, events = 0 } }: JudgedRun): boolean {
+  #isWorthRepeating({ run, result: { failure, events = 0 } }: JudgedRun): boolean {
+    const share = failure?.hang ? failure.hang.explained.event / events : 1;
+    const cpuMs = share * run.cpuMs;
     if (cpuMs <= longRunMs) return true;
     const shortest = this.#repeatedEvents.get(failure!.cause) ?? Infinity;
     if (cpuMs > maxRepeatedRunMs || events >= shortest) return false;
     this.#repeatedEvents.set(failure!.cause, events);
     return true;
   }
+}
+
+function traceOf({ run: { entries = [] } }: JudgedRun) {
+  const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
+  return { entries, servers };
 }
 
 /** Quotes the first line in which the outputs of two runs differ in more than addresses. */

@@ -15,6 +15,11 @@ import "unsafe"
 //go:nosplit
 //go:noinline
 func RaftStressNote(kind string, isWhole bool, values []any) {
+	if kind == "begin" {
+		systemstack(func() { raftStressMarkOperation("begin") })
+	} else if kind == "end" {
+		systemstack(func() { raftStressMarkOperation("end") })
+	}
 	if !RaftStressHasNotes() || !raftStressIsNoted(kind) {
 		return
 	}
@@ -48,6 +53,20 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 		}
 	})
 	raftStressBreakAtNote()
+}
+
+// raftStressMarkOperation tells the host that the test enters or leaves a method of a clerk. Even
+// runs without notes do so, because it shows where a hang began; see lab/progress.ts.
+func raftStressMarkOperation(kind string) {
+	gp := getg().m.curg
+	if !raftStressIsLab() || raftStressOwnNumber() != 0 || raftStressLabelOf(gp) != 0 {
+		return
+	}
+	raftStressPut("\x02")
+	raftStressPut(kind)
+	raftStressPut(" ")
+	raftStressPutInt(int64(gp.goid))
+	raftStressSendOut()
 }
 
 // raftStressNoteOutput notes what a goroutine writes to stdout or stderr.

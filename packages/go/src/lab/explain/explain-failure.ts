@@ -38,7 +38,8 @@ const shortStep = 48;
 
 /**
  * Adds an explanation to a failed verdict. `run` may lack execution records. `output` is the run's
- * full output. `baselineStacks` come from a passing run of the same test.
+ * full output. `baselineStacks` come from a passing run of the same test. For a failure with a
+ * `hang`, the records and the trace are those of its explained part.
  */
 export function explainFailure(
   verdict: TimedVerdict,
@@ -63,9 +64,11 @@ export function explainFailure(
     ({ server }) => !server?.isKilled || isDeepStrictEqual(server, crashed),
   );
   const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
+  const endMs = run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0);
   const evidence = {
     failure,
-    run: new RecordedRun(records, labels, run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0)),
+    run: new RecordedRun(records, labels, endMs, failure.hang?.sinceMs),
+    stacksAtMs: failure.hang && 1000 * verdict.seconds,
     entries: run.entries ?? [],
     layout: run.layout,
     crash,

@@ -53,8 +53,9 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       // All environment variables are inputs, because any of them may turn on a run's logging.
       return [code, settingsOf(opened.options), userVariables()];
     },
-    // Outside a lab, the number of events does not limit how much is written.
-    fitsCache: async () => (await open()).goRuns.tests.isLab,
+    // Outside a lab, the number of events does not limit how much is written. Of a hang, most
+    // questions need only the beginning.
+    fitsCache: async () => header.checkpoint === undefined && (await open()).goRuns.tests.isLab,
     close: async () => suite?.close(),
     outline: async () => (await open()).run.outline(),
     async substitute(log, { asksAboutCode, asksAboutState }) {
@@ -77,7 +78,12 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
     },
     async record(scope) {
       const { goRuns, run: recorded } = await open();
-      const run = await recorded.record(scope);
+      const { checkpoint } = header;
+      // A scope without windows is a search of the whole run, or asks for its end.
+      const [, lastEvent = Infinity] = scope.windows.at(-1) ?? [];
+      const isEarly = checkpoint !== undefined && lastEvent <= checkpoint.event;
+      const beginning = isEarly ? await recorded.recordUntil(checkpoint, scope) : undefined;
+      const run = beginning ?? (await recorded.record(scope));
       signal.throwIfAborted();
       if (run.corruption !== undefined) throw new Error(run.corruption);
       if (run.stopped === "memory" && run.traceHash !== header.traceHash)

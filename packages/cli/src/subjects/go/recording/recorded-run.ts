@@ -1,5 +1,12 @@
 // Records one Go run, with code hooks if they leave it the same run.
-import { CannotCompile, type GoJob, type GoRun, whyNotCompiled } from "@raft-stress/go";
+import {
+  CannotCompile,
+  type GoJob,
+  type GoRun,
+  passesThrough,
+  whyNotCompiled,
+} from "@raft-stress/go";
+import type { Checkpoint } from "@raft-stress/harness/failure";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import { withoutLiterals } from "../comparable-output.ts";
 import {
@@ -145,6 +152,20 @@ export class RecordedRun {
     if (hasCodeHooks || run.stopped === "closed") return run;
     // The race detector, for one, may find another race while records are written.
     return this.#recordWithoutCode(scope, changedRun.why);
+  }
+
+  /**
+   * Records a lab's hang up to a checkpoint, and returns it with the hashes of the whole run.
+   * Returns undefined if the repetition does not pass through the checkpoint.
+   */
+  async recordUntil(end: Checkpoint, scope: Scope): Promise<GoRun | undefined> {
+    const { repeat, traceHash, outputHash } = this.#original;
+    const run = await repeat({ ...recording(scope), ...this.#machine, hangsAfterMs: end.untilMs });
+    const { timeline } = run;
+    if (!timeline || traceHash === undefined || !passesThrough(run, end)) return undefined;
+    const content = "the recording ends here; the run continues until its time limit";
+    const entries = timeline.entries.map((it) => (it.topic === "FAIL" ? { ...it, content } : it));
+    return { ...run, traceHash, outputHash, timeline: { ...timeline, entries } };
   }
 
   async #recordWithoutCode(scope: Scope, whyNoCode: string): Promise<GoRun> {

@@ -87,8 +87,10 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
     }
     case "notReceived": {
       const { to } = it.applies;
-      if (to === undefined)
-        return `${name(it.at)} got index ${it.index} from Start, but has not received it from Raft`;
+      const started = `${name(it.at)} got index ${it.index} from Start`;
+      if (to === undefined && run.hangsSinceMs !== undefined)
+        return `${started}, but did not receive it from Raft for ${timeSince(run, it.at)}`;
+      if (to === undefined) return `${started}, but has not received it from Raft`;
       const when = to.kind === "answer" ? "it answered" : `the ${methodOf(run.rpcOf(to)!)} arrived`;
       return `${name(it.at)} had not received index ${it.index} from Raft when ${when}`;
     }
@@ -108,8 +110,7 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
         const reply = hasReply ? messageText(message, []) : "no reply";
         counts.set(reply, (counts.get(reply) ?? 0) + 1);
       }
-      // The earlier attempts of a truncated run are unknown.
-      const bound = run.isTruncated ? "at least " : "";
+      const bound = isPartial(run) ? "at least " : "";
       const replies = [...counts]
         .toSorted((a, b) => b[1] - a[1])
         .map(([reply, count]) => `${bound}${pluralise(count, "time")} ${reply}`);
@@ -132,8 +133,11 @@ const requestText = (request: ExecutionRecord<"begin" | "call">) =>
     ? operationText(request)
     : `${methodOf({ call: request })} ${messageText(request.message, [])}`;
 
+/** Reports whether there may be attempts before the records or after them. */
+const isPartial = (run: RecordedRun) => run.isTruncated || run.hangsSinceMs !== undefined;
+
 const timeSince = (run: RecordedRun, { atMs }: ExecutionRecord) =>
-  (run.isTruncated ? formatLowerBound : formatDuration)(run.endMs - atMs);
+  (isPartial(run) ? formatLowerBound : formatDuration)(run.endMs - atMs);
 
 function wrongValueText(
   { expected = "", received, difference }: WrongValue,

@@ -27,7 +27,8 @@ export function explainMessages(
   }
   const { kind } = category;
   // The trace ends when the test fails, which may be long before it hangs.
-  const hangs = outcome === "timeout" && last.atMs > 1000 * (result.seconds - 1);
+  const endMs = failure.hang?.explained.untilMs ?? 1000 * result.seconds;
+  const hangs = outcome === "timeout" && last.atMs > endMs - 1000;
   const hasNoProgress = kind === "noProgress" || (hangs && failure.kind !== "deadlock");
   const symptom = kind === "tooManyBytes" || kind === "tooManyIdleRpcs" ? { kind } : undefined;
   const economy = symptom || kind === "tooManyRpcs" ? "economy" : undefined;

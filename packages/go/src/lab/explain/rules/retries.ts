@@ -74,6 +74,23 @@ const isAlive = (run: RecordedRun, { server, position }: ExecutionRecord) =>
   !server || (run.last(server, "boot")?.position ?? -1) < position;
 
 /**
+ * Returns the first attempt of a hang that took the same path through the same server as `last`.
+ * Earlier ones may have been refused for a good reason, such as an election.
+ */
+function firstLike(run: RecordedRun, last: Attempt, all: readonly Attempt[]): Attempt {
+  const { hangsSinceMs } = run;
+  if (hangsSinceMs === undefined || last.rpc.answer === undefined) return last;
+  const outcomeOf = ({ rpc: { answer }, applied }: Attempt) => {
+    if (answer === undefined) return undefined;
+    const tests = run.pathTo(answer).filter((record) => record.kind === "test");
+    const path = tests.map(({ text, isTrue }) => `${text} ${isTrue}`);
+    return [serverId(answer.server), contentOf(answer.message), !!applied, ...path].join();
+  };
+  const outcome = outcomeOf(last);
+  return all.find((it) => it.rpc.call.atMs >= hangsSinceMs && outcomeOf(it) === outcome) ?? last;
+}
+
+/**
  * Starts the slice at the reply of the server that recently made the most progress on the request.
  */
 function handlerClues(run: RecordedRun, all: readonly Attempt[]): Clues {
@@ -89,7 +106,7 @@ function handlerClues(run: RecordedRun, all: readonly Attempt[]): Clues {
     answered.findLast(isAtLeader) ??
     answered.at(-1);
   if (best === undefined) return sliceFrom(all.slice(-1).map(({ rpc }) => rpc.call));
-  const { rpc, start, applied } = best;
+  const { rpc, start, applied } = firstLike(run, best, all);
   const handlerRecords = run.ofGoroutine(rpc.handle!);
   const end = rpc.answer
     ? showAndSlice(rpc.answer, keysIn(rpc.answer.message, isStatus))

@@ -23,7 +23,7 @@ const longHandlerWaitMs = 20_000;
  * briefly, and the test's own calls, and nothing else.
  */
 export function stuckGoroutines(
-  { run, failure, processes, baseline }: RunEvidence,
+  { run, failure, processes, baseline, stacksAtMs = run.endMs }: RunEvidence,
   { hasPendingRequest = false, isCallOverdue = false } = {},
 ): Clues & { readonly isIdle: boolean } {
   const isLab = run.records.length > 0 || processes.flat().some(({ server }) => server);
@@ -38,8 +38,8 @@ export function stuckGoroutines(
     if (!server?.isKilled) return false;
     // A long run has dropped its early records, which may include that of the restart.
     if (living.some((other) => isSameServer(other, server))) return true;
-    const later = run.ofServer(server).filter(({ atMs }) => atMs > run.endMs - waitedMs);
-    const livedMs = (later.at(-1)?.atMs ?? 0) - (run.endMs - waitedMs);
+    const later = run.ofServer(server).filter(({ atMs }) => atMs > stacksAtMs - waitedMs);
+    const livedMs = (later.at(-1)?.atMs ?? 0) - (stacksAtMs - waitedMs);
     return livedMs < longWaitMs / 2 || later.some(({ kind }) => kind === "boot");
   };
   const hasWaited = (each: Goroutine) =>
@@ -59,8 +59,11 @@ export function stuckGoroutines(
     if (frames.some(isDispatch)) return waitedMs >= longHandlerWaitMs;
     return isNew ?? looksUnusual(each, frameOf(each)!);
   };
+  // A wait that began long after the hang is a consequence of it.
+  const isRecorded = ({ waitedMs }: Goroutine) => stacksAtMs - waitedMs <= run.endMs;
   const chains = processes
     .flatMap((all) => all.filter(hasWaited).map((each) => followWaits(each, all, hasWaited)))
+    .filter(({ links }) => links.every(isRecorded))
     .filter(({ links }) =>
       isCallOverdue ? isOpenCall(links[0]!) : links.length > 1 || isUnusual(links[0]!),
     )
@@ -75,7 +78,7 @@ export function stuckGoroutines(
   const reported = [...byRoot.values()]
     .slice(0, 2)
     .filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
-  const endMs = Math.max(run.endMs, ...chains.map(({ links }) => links[0]!.waitedMs));
+  const endMs = Math.max(stacksAtMs, ...chains.map(({ links }) => links[0]!.waitedMs));
   const stepOf = (each: Goroutine, before: Goroutine | undefined): ShownEvent => {
     const { server, id, waitedMs } = each;
     const last = run.ofServer(server ?? null).findLast(({ goroutine }) => goroutine === id);

@@ -22,6 +22,8 @@ export interface RunEvidence {
   readonly crash?: readonly [number, Goroutine] | undefined;
   /** The goroutines of each process at the failure, and the goroutines of a passing run. */
   readonly processes: readonly (readonly Goroutine[])[];
+  /** The time of `processes`, if the records end earlier. */
+  readonly stacksAtMs?: number | undefined;
   readonly baseline?: readonly Goroutine[] | undefined;
 }
 

@@ -23,6 +23,8 @@ export class RecordedRun {
   readonly hasGroups: boolean;
   /** The time of the failure. It is later than the last record if all goroutines were blocked. */
   readonly endMs: number;
+  /** If set, the run has continued after `endMs`, without progress since this time. */
+  readonly hangsSinceMs: number | undefined;
   /** The group that the first sentence names, so that later sentences can omit it. */
   namedGroup: string | undefined;
   /** The position from which all conditions are recorded. */
@@ -32,7 +34,13 @@ export class RecordedRun {
   readonly #rpcs = new Map<ExecutionRecord, Rpc>();
 
   /** `others` are servers that are known from another source, such as the stacks. */
-  constructor(records: readonly ExecutionRecord[], others: readonly ServerLabel[], endMs = 0) {
+  constructor(
+    records: readonly ExecutionRecord[],
+    others: readonly ServerLabel[],
+    endMs = 0,
+    hangsSinceMs?: number,
+  ) {
+    this.hangsSinceMs = hangsSinceMs;
     const gap = records.find((record) => record.kind === "gap");
     this.isTruncated = gap?.isTruncated ?? false;
     this.detailsFrom = gap?.position ?? 0;
