@@ -125,6 +125,7 @@ function failureFields(failure: RunFailure | undefined): object {
     statements: undefined,
     formerly: undefined,
     leads: undefined,
+    hang: undefined,
   };
   const { field, value, isStall } = failure.observed ?? {};
   return {

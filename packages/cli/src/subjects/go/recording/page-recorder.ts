@@ -49,6 +49,9 @@ export class PageRecorder {
 
   async record(run: RunResult, scope: Scope, signal: AbortSignal) {
     const recorded = await this.#recordedRun(run, signal);
+    const end = run.failure?.hang?.recorded;
+    const beginning = end && (await recorded.recordUntil(end, scope));
+    if (beginning !== undefined) return beginning;
     // The roles in the diagram of a plain test come from the writes of its nodes.
     const hasNodes = recorded.isPlainTest && (run.servers ?? 0) > 0;
     return recorded.record(hasNodes ? { ...scope, query: { topics: ["STAT"] } } : scope);

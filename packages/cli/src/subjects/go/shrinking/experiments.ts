@@ -12,6 +12,8 @@ export interface RecordOptions {
   /** The number of the report that revealed a violation in an earlier execution of the same run. */
   readonly violationAt?: number | undefined;
   readonly isRace: boolean;
+  /** Whether the original failure has a `hang`, so that only the beginning is recorded. */
+  readonly hangs?: boolean;
   /** An earlier execution of the same run. If it has an explanation, that is kept. */
   readonly earlier?: FailedRun | undefined;
   readonly signal: AbortSignal;

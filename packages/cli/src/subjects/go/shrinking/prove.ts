@@ -85,7 +85,8 @@ class Prover {
       const stalls = searched?.own?.stalls;
       // Recording a run up to its time limit would take long and show little.
       const isShortHang = failure!.observed?.isPlainTest && length <= maxHangEvents;
-      if (outcome === "timeout" && !isShortHang) return { type: "unrecorded", proof, stalls };
+      const isRecordable = isShortHang || failure!.hang !== undefined;
+      if (outcome === "timeout" && !isRecordable) return { type: "unrecorded", proof, stalls };
       return record({ seed, violationAt, proof, stalls });
     });
   }
@@ -192,6 +193,7 @@ async function recordRun(
     variation: variation ?? {},
     violationAt,
     isRace: run.failure?.kind === "race",
+    hangs: run.failure?.hang !== undefined,
     earlier: isNew ? undefined : run,
     signal,
   };
