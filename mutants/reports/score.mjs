@@ -52,6 +52,8 @@ export function firstReport(output) {
 
 /** @param {string} text */
 function labelOf(text) {
+  const basis = /^ {2}lead \d: .*\((\w+)(?:, #\d+)?\)$/m.exec(text)?.[1];
+  if (basis !== undefined) return `lead (${basis})`;
   const printed = /^ +([a-z]+(?: [a-z]+)?:) /.exec(text)?.[1];
   return printed ?? unlabelled.find(({ pattern }) => pattern.test(text))?.label ?? "sentence";
 }
@@ -75,12 +77,19 @@ function itemsOf(report) {
 }
 
 /**
- * Returns the text of the first item that names a place, apart from those of the failed check.
+ * Returns the text of `lead 1:`. A report without that, such as one of 1.9.0, leads with its first
+ * item that names a place. Of a list of events, that is the one with which `next:` begins.
+ * @param {string} report
  * @param {readonly Item[]} items
  */
-function firstLead(items) {
-  const lead = items.find(({ label, text }) => !failedCheck.includes(label) && text.match(place));
-  return lead?.text ?? "";
+function firstLead(report, items) {
+  const lead =
+    items.find(({ text }) => text.startsWith("  lead 1:")) ??
+    items.find(({ label, text }) => !failedCheck.includes(label) && text.match(place));
+  if (lead?.label !== "events") return lead?.text.split("meanwhile:")[0] ?? "";
+  const event = /^ {2}next: .* --code "?(\d+)/m.exec(report)?.[1];
+  const rows = items.flatMap(({ text }) => text.split(/\n(?= +#\d)/));
+  return rows.filter((row) => row.trimStart().startsWith(`#${event} `)).join("\n");
 }
 
 /**
@@ -127,7 +136,7 @@ export function scoreOf(directory, { group, name, source, lines }) {
   const near = lines.flatMap((range) => linesNear(range, resolve(directory, source)));
   const hasFault = (/** @type {string} */ text) => near.some((line) => showsLine(text, line));
   const items = itemsOf(report);
-  const lead = firstLead(items);
+  const lead = firstLead(report, items);
   // To say where a field was set is not to show that line.
   const answer = read("next.txt")
     .split("\n", answerLines)
