@@ -41,8 +41,7 @@ function delayLeads(failure: RunFailure): readonly Lead[] {
   const { lines = [], meanwhile = [] } = proof ?? {};
   const call = meanwhile.find(({ text }) => text.startsWith("called by"));
   const delayed = lines.map((line) => ({ ...line, caller: call?.place }));
-  const others = meanwhile.filter((line) => line !== call);
-  return [...delayed, ...ofStalls, ...others].map((line) => leadAt("experiment", line));
+  return [...delayed, ...ofStalls].map((line) => leadAt("experiment", line));
 }
 
 /** An explanation makes a fact of each step that a correct Raft would not take. */

@@ -131,8 +131,10 @@ export async function explain(
   const signal = recordingSignal(command, cancelSignal);
   for (const [key, cause] of latest) {
     const investigation = found.get(key);
-    const page = investigation && (await prepareRecording(command, investigation, signal));
-    if (investigation === undefined || page === undefined) continue;
+    if (investigation === undefined) continue;
+    const { leads } = cause.shortest;
+    const page = await prepareRecording(command, { ...investigation, leads }, signal);
+    if (page === undefined) continue;
     const { run, withEvents } = await withRecording(
       cause.shortest,
       page,

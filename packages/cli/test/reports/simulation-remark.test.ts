@@ -11,7 +11,6 @@ function reproducedWith(delaysMs: readonly number[]) {
   const proof = proofOf({
     type: "slowLines",
     lines: delaysMs.map((delayMs) => ({ ...line, found: line, phase: "before", delayMs })),
-    meanwhile: [],
     replay: { variation: {}, seeds: [] },
     rate: { failed: 20, runs: 20 },
     control: { failed: 0, runs: 20 },

@@ -23,13 +23,6 @@ export interface SwitchedLine extends Line {
   readonly isInBubble: boolean;
 }
 
-/** A line that another goroutine reached during the last switch. */
-export interface GapLine extends Line {
-  readonly visit: number;
-  /** Whether it took the lock that the delayed goroutine had last taken, or was about to take. */
-  readonly isSameLock: boolean;
-}
-
 export interface Stall extends Line {
   /** Absent in trials stored by 1.8.0. */
   readonly switchNumber?: number;
@@ -48,7 +41,6 @@ export interface Switches {
   readonly lines: readonly SwitchedLine[];
   /** The slow lines that actually delayed a goroutine. */
   readonly slowed: readonly Line[];
-  readonly meanwhile: readonly GapLine[];
   /** The call stack of the last switch, innermost first. */
   readonly callers: readonly Line[];
   /** The listed stalls before the test failed, oldest first. */
@@ -58,8 +50,6 @@ export interface Switches {
 const kinds = {
   switched: "s",
   slowed: "l",
-  meanwhile: "m",
-  sharedLock: "k",
   caller: "c",
   stallChosen: "p",
   stallFrame: "f",
@@ -70,7 +60,6 @@ export class SwitchCollector {
   readonly #delays = { count: 0, totalMs: 0 };
   readonly #lines = new Map<string, SwitchedLine>();
   readonly #slowed: Line[] = [];
-  readonly #meanwhile: GapLine[] = [];
   /** The call stack for each execution of the slow line, keyed by its visit number. */
   readonly #callers = new Map<number, Line[]>();
   /** By line and visit, because a new goroutine stalls some time after its go statement. */
@@ -94,12 +83,6 @@ export class SwitchCollector {
     else if (kind === kinds.slowed) this.#slowed.push(position);
     else if (kind === kinds.caller)
       this.#callers.set(Number(visit), [...(this.#callers.get(Number(visit)) ?? []), position]);
-    else if (kind !== kinds.switched)
-      this.#meanwhile.push({
-        ...position,
-        visit: Number(visit),
-        isSameLock: kind === kinds.sharedLock,
-      });
     else this.#count = Number(number);
     // A goroutine with no user code on its stack has no line.
     if (kind !== kinds.switched || position.line === 0) return;
@@ -130,7 +113,6 @@ export class SwitchCollector {
       lines,
       stalls: this.#stalls,
       slowed: this.#slowed,
-      meanwhile: this.#meanwhile,
       callers: this.#callers.get(lines[0]?.visit ?? 0) ?? [],
     };
     return { switches };

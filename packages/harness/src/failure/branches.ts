@@ -42,12 +42,12 @@ export interface BranchTrace {
 export interface SeparatingBranch extends Pick<Branch, "place" | "function" | "condition"> {
   /** The text of its line. */
   readonly source?: string | undefined;
-  /** What the failing runs do. */
+  /** What the failing runs do. Only results from before 1.10.0 have `skipped`. */
   readonly kind: "taken" | "skipped";
   /** How many of the failing runs do that, and how many of the passing ones. */
   readonly failing: number;
   readonly passing: number;
-  /** Where the run that is shown takes this branch or, if it is skipped, another one instead. */
+  /** Where the run that is shown takes this branch. */
   readonly shown?: { readonly event: number; readonly atMs: number; readonly place: string };
 }
 

@@ -13,9 +13,7 @@ export interface Proof {
   readonly sentence: string;
   /** The lines at which goroutines are delayed. */
   readonly lines?: readonly ProvenLine[];
-  /**
-   * Where the delayed goroutine came from, and what other goroutines did meanwhile, oldest first.
-   */
+  /** The caller of the slow line. Results before 1.10.0 also have lines of other goroutines. */
   readonly meanwhile?: readonly ProvenLine[];
   /**
    * Results of `command` with seeds that the search did not use. `control` has the results without

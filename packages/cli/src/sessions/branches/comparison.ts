@@ -16,7 +16,7 @@ import type { BranchRuns, TracedRun } from "../../running/branch-runs.ts";
 import type { Command } from "../../running/suite.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { failsAlways, type Gathered, gather, hasEnough } from "./gather.ts";
-import { type Difference, separatingBranches, visitOf } from "./separate.ts";
+import { type Difference, separatingBranches } from "./separate.ts";
 import { readGathered, saveGathered } from "./store.ts";
 
 /** Shrinking leaves at least this part of --explain-budget for the comparison. */
@@ -99,10 +99,7 @@ export class CauseComparison {
       if (failsAlways(gathered)) return undefined;
       const logs = [cause.shortest.log, shown.log].filter((log) => log !== undefined);
       saveGathered(new Set(logs), identity, gathered);
-      const found = separatingBranches(gathered, (branch) => guardsCrash(branch, shown));
-      // Goroutines that are blocked by a lock skip all that they would have done next.
-      const isBlocked = hasKnownBlocker(shown);
-      this.#differences = found.filter(({ kind }) => kind === "taken" || !isBlocked);
+      this.#differences = separatingBranches(gathered, (branch) => guardsCrash(branch, shown));
       return this.#resultWith(trace);
     } catch (error) {
       // The verdict is valid without a comparison, so the error is only noted.
@@ -169,22 +166,16 @@ export class CauseComparison {
   }
 
   #describe(difference: Difference, trace: BranchTrace | undefined): SeparatingBranch {
-    const { branch, kind, failing, passing } = difference;
+    const { branch, failing, passing } = difference;
     const { place, condition } = branch;
     const code = { place, function: branch.function, condition, source: sourceAt(place) };
-    const described = { ...code, kind, failing, passing };
-    const visit = trace && visitOf(difference, trace);
+    const described = { ...code, kind: "taken", failing, passing } as const;
+    const visit = trace?.visits.find((each) => each.branch.id === branch.id);
     if (visit === undefined) return described;
     if (visit.isOfTest && !this.#parts.source.recordsTests) return described;
     const { event, atMs } = visit;
     return { ...described, shown: { event, atMs, place: visit.branch.place } };
   }
-}
-
-/** Unless it violates an invariant, a plain test's explanation says who holds a lock it needs. */
-function hasKnownBlocker({ failure }: FailedRun): boolean {
-  const { observed, explanation, property } = failure ?? {};
-  return observed?.isPlainTest === true && explanation !== undefined && property === undefined;
 }
 
 /** The condition in front of a `panic` or a `throw` is an assertion. */

@@ -1,13 +1,9 @@
 // Finds the branches that separate failing runs from passing runs. It knows neither the language
 // nor the tested system.
 //
-// Most differences are consequences of the failure, so a run counts as evidence only for what it
-// does while the runs of the other group are still comparable:
-//
-// - A failing run counts until a passing run would have ended. After that, timers fire only because
-//   it hangs. Its test's own last steps, which lead to the failed assertion, do not count.
-// - A passing run counts until its test gets further than those of the failing runs, or until those
-//   have ended. All that follows, such as the clean-up, is missing from them anyway.
+// Most differences are consequences of the failure, so a failing run counts as evidence only until a
+// passing run would have ended. After that, timers fire only because it hangs. Its test's own last
+// steps, which lead to the failed assertion, do not count either.
 //
 // A run that fails early has had less time to take a rare branch. So the test for chance gives the
 // passing runs the same spans of time.
@@ -26,8 +22,7 @@ export interface Samples<Each = Sample> {
 
 export interface Difference {
   readonly branch: Branch;
-  readonly kind: "taken" | "skipped";
-  /** How many runs of each group take, or skip, the branch at any time. */
+  /** How many runs of each group take the branch at any time. */
   readonly failing: number;
   readonly passing: number;
 }
@@ -49,15 +44,12 @@ const similarEffect = 0.8;
 const maxBranches = 3;
 /** Fewer passing runs with a forced delay say nothing about its side effects. */
 const minForcedPasses = 5;
-/** A branch that more passing runs skip may depend on random delays, which forced runs lack. */
-const maxSkippingShare = 0.05;
 
 class Run {
   readonly sample: Sample;
   /** The position of each branch among the visits. */
   readonly positions: ReadonlyMap<string, number>;
-  readonly decisions: ReadonlySet<string | undefined>;
-  /** The branches that count as evidence. */
+  /** For a failing run, the branches that count as evidence. */
   comparable: ReadonlySet<string> = new Set();
   /** For a passing run, when the failing run that it is paired with has ended. */
   spanMs = Infinity;
@@ -65,7 +57,6 @@ class Run {
   constructor(sample: Sample) {
     this.sample = sample;
     this.positions = new Map(sample.visits.map(({ branch }, position) => [branch.id, position]));
-    this.decisions = new Set(sample.visits.map(({ branch }) => branch.decision));
   }
 
   takes({ id }: Branch): boolean {
@@ -110,14 +101,13 @@ export function separatingBranches(
 
 /**
  * Divides the rate of false alarms among the tests, as Tarone's variant of Bonferroni's correction
- * does: a test does not count if no split of its runs could pass it. Each branch is tested as taken
- * and as skipped, and branches that the same runs take are one test.
+ * does: a test does not count if no split of its runs could pass it. Branches that the same runs
+ * take are one test.
  */
 function thresholdFor(branches: readonly Branch[], { failing, passing }: Samples<Run>): number {
   const all = [...failing, ...passing];
-  const patternOf = (branch: Branch, isTaken: boolean) =>
-    all.map((run) => Number(isTaken ? run.takesInSpan(branch) : !run.takes(branch))).join("");
-  const patterns = new Set(branches.flatMap((it) => [patternOf(it, true), patternOf(it, false)]));
+  const patternOf = (branch: Branch) => all.map((run) => Number(run.takesInSpan(branch))).join("");
+  const patterns = new Set(branches.map(patternOf));
   const lowestPValues = [...patterns].map((pattern) => {
     const count = pattern.replaceAll("0", "").length;
     const inFailing = Math.min(count, failing.length);
@@ -138,15 +128,8 @@ function isStrong(failingShare: number, passingShare: number): boolean {
 
 function markComparable({ failing, passing }: Samples<Run>, branches: readonly Branch[]): void {
   const usual = branches.filter((branch) => shareOf(passing, (run) => run.takes(branch)) >= 0.9);
-  const unreached = usual.filter(
-    (branch) => shareOf(failing, (run) => !run.takes(branch)) >= minFailingShare,
-  );
   const isUsual = isAmong(usual);
-  const isUnreached = isAmong(unreached);
   const isUsualStep = (visit: BranchVisit) => visit.isOfTest && isUsual(visit);
-  // A test may run its body in another goroutine, to limit its time.
-  const isUnreachedStep = (visit: BranchVisit) =>
-    (visit.isOfTest || visit.branch.decision === undefined) && isUnreached(visit);
   const endsOf = (runs: readonly Run[]) => runs.map(({ sample }) => sample.endMs);
   const idsOf = (visits: readonly BranchVisit[]) => new Set(visits.map(({ branch }) => branch.id));
 
@@ -156,14 +139,6 @@ function markComparable({ failing, passing }: Samples<Run>, branches: readonly B
     const lastUsualStep = visits.findLastIndex(isUsualStep);
     const kept = visits.filter(({ isOfTest }, position) => !isOfTest || position < lastUsualStep);
     run.comparable = idsOf(kept.filter(isBefore(passingEndMs)));
-  }
-
-  const failingEndMs = quantile(endsOf(failing), 0.2);
-  for (const run of passing) {
-    const { visits } = run.sample;
-    const end = visits.findIndex(isUnreachedStep);
-    const kept = end === -1 ? visits : visits.slice(0, end);
-    run.comparable = idsOf(kept.filter(isBefore(failingEndMs)));
   }
 }
 
@@ -188,39 +163,31 @@ function isBefore(endMs: number) {
 function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candidate | undefined {
   const takes = (run: Run) => run.takes(branch);
   const takesInTime = (run: Run) => run.comparable.has(branch.id);
-  const choosesOther = (run: Run) => !takes(run) && run.decisions.has(branch.decision);
-  const isTaken = shareOf(failing, takes) > shareOf(passing, takes);
-  const supports = isTaken ? takesInTime : choosesOther;
-  const contradicts = isTaken ? takes : (run: Run) => !takesInTime(run);
 
-  const failingShare = shareOf(failing, supports);
-  const passingShare = shareOf(passing, contradicts);
+  const failingShare = shareOf(failing, takesInTime);
+  const passingShare = shareOf(passing, takes);
   if (!isStrong(failingShare, passingShare)) return undefined;
 
   // A mere side effect of a forced delay is missing from the other failing runs, or also occurs in
   // the runs that pass despite the delay.
   const unforced = failing.filter(({ sample }) => !sample.isForced);
-  if (unforced.length > 0 && shareOf(unforced, supports) < minFailingShare) return undefined;
+  if (unforced.length > 0 && shareOf(unforced, takesInTime) < minFailingShare) return undefined;
   const forced = passing.filter(({ sample }) => sample.isForced);
-  const forcedEffect = failingShare - shareOf(forced, contradicts);
+  const forcedEffect = failingShare - shareOf(forced, takes);
   if (forced.length >= minForcedPasses && forcedEffect < minEffect) return undefined;
-  const isUncontrolled = unforced.length < failing.length / 2 && forced.length < minForcedPasses;
-  const mayNeedDelays = !isTaken && shareOf(passing, contradicts) > maxSkippingShare;
-  if (isUncontrolled && mayNeedDelays) return undefined;
 
-  const counterexamples = passing.filter(isTaken ? (run) => run.takesInSpan(branch) : contradicts);
-  const positions = (isTaken ? failing : passing).flatMap(
+  const counterexamples = passing.filter((run) => run.takesInSpan(branch));
+  const positions = failing.flatMap(
     (run) => run.positions.get(branch.id) ?? [],
   );
   return {
     branch,
-    kind: isTaken ? "taken" : "skipped",
-    failing: failing.filter((run) => takes(run) === isTaken).length,
-    passing: passing.filter((run) => takes(run) === isTaken).length,
+    failing: failing.filter(takes).length,
+    passing: passing.filter(takes).length,
     effect: failingShare - passingShare,
     pValue: pValueOfRise(
       { failed: counterexamples.length, total: passing.length },
-      { failed: failing.filter(supports).length, total: failing.length },
+      { failed: failing.filter(takesInTime).length, total: failing.length },
     ),
     position: quantile(positions, 0.5),
   };
@@ -229,27 +196,14 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
 function choose(candidates: readonly Candidate[]): readonly Candidate[] {
   const best = Math.max(...candidates.map(({ effect }) => effect));
   const byTime = (a: Candidate, b: Candidate) => a.position - b.position;
-  // If failing runs take one result of a condition, they often skip the other.
-  const isMirror = ({ kind, branch }: Candidate) =>
-    kind === "skipped" &&
-    candidates.some((it) => it.kind === "taken" && it.branch.decision === branch.decision);
   const strong = candidates
-    .filter((each) => !isMirror(each) && each.effect >= best * similarEffect)
+    .filter((each) => each.effect >= best * similarEffect)
     .toSorted(byTime);
   // A later branch of the same function is mostly within the first.
   const functionOf = ({ branch }: Candidate) => branch.place.replace(/\d+$/, branch.function);
-  // A run that has left the usual path misses much of it, so a later skip is only a consequence.
-  const leads = strong.filter(({ kind }, i) => kind === "taken" || i === 0);
-  return leads
-    .filter((each) => each === leads.find((other) => functionOf(other) === functionOf(each)))
+  return strong
+    .filter((each) => each === strong.find((other) => functionOf(other) === functionOf(each)))
     .slice(0, maxBranches);
-}
-
-/** Returns where a run shows a difference; undefined if it is among the runs that do not. */
-export function visitOf({ branch, kind }: Difference, { visits }: BranchTrace) {
-  const own = visits.find((visit) => visit.branch.id === branch.id);
-  if (kind === "taken") return own;
-  return own ? undefined : visits.findLast((visit) => visit.branch.decision === branch.decision);
 }
 
 function shareOf(runs: readonly Run[], holds: (run: Run) => boolean): number {

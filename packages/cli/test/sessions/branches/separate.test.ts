@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
-import { separatingBranches, visitOf } from "../../../src/sessions/branches/separate.ts";
+import { separatingBranches } from "../../../src/sessions/branches/separate.ts";
 
 /**
  * `drop+@5` is the result `+` of the decision `drop`, at 5 ms. A word without a result is a
@@ -21,40 +21,32 @@ const times = (count: number, ...args: Parameters<typeof run>): Runs =>
   Array(count).fill(run(...args));
 const named = (failing: Runs, passing: Runs) =>
   separatingBranches({ failing, passing }).map(
-    (it) => `${it.kind} ${it.branch.id} ${it.failing} ${it.passing}`,
+    (it) => `${it.branch.id} ${it.failing} ${it.passing}`,
   );
 
 it("names a branch of three failing runs, with the counts", () => {
   const passing = [...times(193, "drop-"), ...times(4, "drop+")];
-  expect(named(times(3, "drop+"), passing)).toEqual(["taken drop+ 3 4"]);
+  expect(named(times(3, "drop+"), passing)).toEqual(["drop+ 3 4"]);
 });
 
 it("names the earliest three", () => {
   const found = named(times(9, "d+ c+ b+ a+"), times(50, "a- b- c- d-"));
-  expect(found).toEqual(["taken d+ 9 0", "taken c+ 9 0", "taken b+ 9 0"]);
-});
-
-it("names a skipped branch, and finds what the failing run chose instead", () => {
-  const failing = times(9, "a+ select-");
-  const [found] = separatingBranches({ failing, passing: times(50, "a+ select+ select-") });
-  expect(found).toMatchObject({ kind: "skipped", failing: 9, passing: 0 });
-  expect(visitOf(found!, failing[0]!)?.branch.id).toBe("select-");
-  expect(visitOf(found!, run("select+ select-"))).toBeUndefined();
+  expect(found).toEqual(["d+ 9 0", "c+ 9 0", "b+ 9 0"]);
 });
 
 it("leaves out what failing runs skip after they have left the usual path", () => {
   const found = named(times(9, "drop+ commit-"), times(50, "drop- commit- commit+"));
-  expect(found).toEqual(["taken drop+ 9 0"]);
+  expect(found).toEqual(["drop+ 9 0"]);
 });
 
 it("names a branch that all failing runs need, although most passing runs take it too", () => {
   const passing = [...times(62, "truncate+"), ...times(38, "truncate-")];
-  expect(named(times(30, "truncate+"), passing)).toEqual(["taken truncate+ 30 62"]);
+  expect(named(times(30, "truncate+"), passing)).toEqual(["truncate+ 30 62"]);
 });
 
 it("takes into account that passing runs have had more time for a branch", () => {
   const passing = [...times(8, "cut+@5"), ...times(16, "cut+@70"), ...times(16, "cut-")];
-  expect(named(times(8, "cut+@5", 10), passing)).toEqual(["taken cut+ 8 24"]);
+  expect(named(times(8, "cut+@5", 10), passing)).toEqual(["cut+ 8 24"]);
   expect(named(times(8, "cut+@5"), passing)).toEqual([]);
 });
 
@@ -66,7 +58,7 @@ it("leaves out the second round of a test whose runs mostly fail in the first", 
 
 it("names a choice of the test after which the test goes on as usual", () => {
   const found = named(times(9, "testCoin+ test2"), times(50, "testCoin- test2 test3"));
-  expect(found).toEqual(["taken testCoin+ 9 0"]);
+  expect(found).toEqual(["testCoin+ 9 0"]);
 });
 
 it.each([
@@ -82,13 +74,7 @@ it.each([
 it("leaves out the side effects of a forced delay", () => {
   const failing = [run("slow+ lost+"), ...times(19, "retry+ slow+ lost+", 100, true)];
   const passing = [...times(90, "lost-"), ...times(10, "slow+ lost-", 100, true)];
-  expect(named(failing, passing)).toEqual(["taken lost+ 20 0"]);
-});
-
-it("leaves out what forced runs skip only because they have no random delays", () => {
-  const failing = times(20, "retry- tick-", 100, true);
-  const passing = [...times(85, "retry+ retry- tick+ tick-"), ...times(15, "retry- tick+ tick-")];
-  expect(named(failing, passing)).toEqual(["skipped tick+ 20 0"]);
+  expect(named(failing, passing)).toEqual(["lost+ 20 0"]);
 });
 
 it("says nothing without passing runs, or with too few runs", () => {

@@ -166,9 +166,7 @@ func raftStressAddressOfMix() uintptr {
 // raftStressVisit counts a visit of a line by the running goroutine.
 func raftStressVisit(line uint16) raftStressPosition {
 	raftStressLines.all[line].visits++
-	at := raftStressPosition{line, raftStressLines.all[line].visits}
-	raftStressShowInGap(at)
-	return at
+	return raftStressPosition{line, raftStressLines.all[line].visits}
 }
 
 // raftStressParking is called before a goroutine waits. When it can run again and others go first,

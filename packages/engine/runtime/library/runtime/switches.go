@@ -14,26 +14,14 @@ const (
 	raftStressSwitched = 's'
 	// A slow line has delayed a goroutine for the first time.
 	raftStressSlowed = 'l'
-	// Another goroutine has reached a line during the last switch, or has taken the same lock there.
-	raftStressMeanwhile  = 'm'
-	raftStressSharedLock = 'k'
 	// A stall is chosen, and then each line of its stack. Its switch follows if it takes place.
 	raftStressStallChosen = 'p'
 	raftStressStallFrame  = 'f'
 	// A line from which a visit of a slow line was reached.
 	raftStressCalledFrom  = 'c'
-	raftStressMostInGap   = 200
 	raftStressMostYields  = 1000
 	raftStressSwitchBytes = 1024
 )
-
-// The last switch, while its goroutine is late.
-var raftStressGap struct {
-	goid   uint64
-	server int32
-	lock   uintptr
-	shown  int
-}
 
 // The goroutines that let all others go first at slow lines.
 var raftStressYielding uint32
@@ -89,9 +77,7 @@ func raftStressBeSlow(gp *g) {
 		line.wasSlow = true
 		raftStressTell(raftStressSlowed, gp, own.at, ns)
 	}
-	gap := &raftStressGap
 	if s := &raftStressSchedule; s.isListed != 0 && *raftStressSwitches() == s.lastSwitch {
-		gap.goid, gap.server, gap.lock = gp.goid, own.server, own.lock
 		raftStressTellCallers(gp, own.at)
 	}
 	// Nothing overtakes a goroutine if all others wait or yield too.
@@ -104,9 +90,6 @@ func raftStressBeSlow(gp *g) {
 		raftStressLetAllPass(gp)
 	} else {
 		raftStressYield(gp, [...]int{1, 1, 2, 16}[own.draw()>>62])
-	}
-	if gap.goid == gp.goid {
-		gap.goid = 0
 	}
 }
 
@@ -150,22 +133,6 @@ func raftStressLetAllPass(gp *g) {
 		raftStressYield(gp, 1)
 	}
 	raftStressYielding--
-}
-
-// raftStressShowInGap is called at each visit of a line. In a lab, only the same server matters.
-func raftStressShowInGap(at raftStressPosition) {
-	gap, gp := &raftStressGap, getg()
-	own := &gp.raftStress
-	if gap.goid == 0 || gap.goid == gp.goid || at.line == 0 || gap.shown == raftStressMostInGap ||
-		gap.server != 0 && own.server != gap.server {
-		return
-	}
-	gap.shown++
-	if own.isLocking && own.lock == gap.lock {
-		raftStressTell(raftStressSharedLock, gp, at, 0)
-	} else {
-		raftStressTell(raftStressMeanwhile, gp, at, 0)
-	}
 }
 
 var raftStressSwitchBuffer [raftStressSwitchBytes]byte

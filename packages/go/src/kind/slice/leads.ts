@@ -27,7 +27,7 @@ export function leadOfEntry(basis: LeadBasis, timeline: Timeline, entry: Timelin
   return { basis, event, atMs, place, text: textOf(entry), ...(server >= 0 && { server }) };
 }
 
-/** `checks` are where the test has failed or hangs. */
+/** `checks` are where the test has failed, hangs, or has taken the wrong branch. */
 export async function sliceLeads(
   checks: readonly Lead[],
   record: (scope: Scope) => Promise<Timeline | undefined>,

@@ -2,7 +2,7 @@
 
 import { leadOfEntry, sliceLeads } from "@raft-stress/go";
 import type { ShownEvent } from "@raft-stress/harness";
-import { leadAt, type RunFailure } from "@raft-stress/harness/failure";
+import { type Lead, leadAt, type RunFailure } from "@raft-stress/harness/failure";
 import { endless, type Scope, type Timeline, textOf } from "@raft-stress/harness/timeline";
 import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
 import type { Investigation } from "../../../running/reduction.ts";
@@ -27,11 +27,11 @@ export class PageRecorder {
   }
 
   /** See `Backend.prepareRecording`. */
-  async prepare({ run, log }: Investigation, signal: AbortSignal): Promise<Investigation["page"]> {
+  async prepare({ run, log, leads }: Investigation, signal: AbortSignal): Promise<Investigation["page"]> {
     const { job, variation = {}, failure, traceHash } = run;
     if (failure === undefined || traceHash === undefined) return undefined;
     const noCode = await (await this.#recordedRun(run, signal)).whyNoCode();
-    if (noCode === undefined) return { run: await this.#withOutline(run, signal) };
+    if (noCode === undefined) return { run: await this.#withOutline(run, signal, leads) };
     const sought = log !== undefined && { job, variation, cause: failure.cause, log };
     const maySearch = sought && noCode.hasOtherRuns;
     const other = maySearch
@@ -70,8 +70,8 @@ export class PageRecorder {
     return this.#byHash.get(key)!;
   }
 
-  /** A plain test has no trace and no key events, by which the page chooses what to record. */
-  async #withOutline(run: RunResult, signal: AbortSignal): Promise<RunResult> {
+  /** A plain test has no trace, so only a recording gives it an outline and the events of leads. */
+  async #withOutline(run: RunResult, signal: AbortSignal, known: readonly Lead[] = []): Promise<RunResult> {
     const recorded = await this.#recordedRun(run, signal);
     if (!recorded.isPlainTest) return { ...run, servers: serversIn(run.entries ?? []) };
     const outline = await recorded.record(outlineOf(run));
@@ -98,7 +98,9 @@ export class PageRecorder {
     // The reports of a data race and of a lock that is never released have their lines already.
     const isExplained = run.failure!.kind === "race" || run.failure!.explanation !== undefined;
     const isSliced = timeline.whyNoCode === undefined && !isExplained;
-    const dependences = isSliced ? await sliceLeads(checks, record) : [];
+    // Where failing runs part from passing ones is nearer to the bug than the check.
+    const branch = known.find(({ basis, event }) => basis === "correlation" && event !== undefined);
+    const dependences = isSliced ? await sliceLeads(branch ? [branch] : checks, record) : [];
     const hasSlowLines = !!(run.variation?.slowLines ?? this.#opened.options.slowLines);
     const delays = delayLeads({ outline: timeline, failure: run.failure!, failedAt, hasSlowLines });
     const leads = [...delays, ...dependences, ...checks];

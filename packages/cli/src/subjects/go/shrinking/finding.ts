@@ -35,7 +35,7 @@ interface PlanSize {
 type SlowLinesFinding = Arms & {
   readonly type: "slowLines";
   readonly lines: readonly TunedLine[];
-  readonly meanwhile: readonly Row[];
+  readonly caller: Row | undefined;
   /** How often the lines delayed a goroutine in the run that is shown, and the total delay. */
   readonly delays?: { readonly count: number; readonly totalMs: number } | undefined;
   readonly withGoTest?: string | undefined;
@@ -95,7 +95,7 @@ export function proofOf(finding: ExperimentFinding, hungAfterMs?: number): Omit<
     ...("rate" in finding && finding.rate.runs > 0 && { rate: counts(finding.rate) }),
     ...("rate" in finding && "control" in finding && { control: counts(finding.control) }),
     ...(lines.length > 0 && { lines }),
-    ...(finding.type === "slowLines" && { meanwhile: finding.meanwhile }),
+    ...(finding.type === "slowLines" && { meanwhile: finding.caller ? [finding.caller] : [] }),
     ...(needsNoDelay && { needsNoDelay }),
     ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
     ...(finding.type === "unproven" &&

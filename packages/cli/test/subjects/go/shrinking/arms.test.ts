@@ -62,7 +62,7 @@ it("a control that fails at the same line with other words has failed", async ()
 
 it("no line is named that does nothing without the user's schedules", async () => {
   const line = { file: "/m/a.go", line: 1, phase: "before", lastSwitch: 1, visit: 1, longestMs: 0 };
-  const switches = { count: 1, lines: [line], slowed: [], meanwhile: [], callers: [] };
+  const switches = { count: 1, lines: [line], slowed: [], callers: [] };
   // Without `schedules`, a run has those of the command, with which it fails.
   const trials = await trialsOf(
     1,

@@ -23,15 +23,23 @@ function testsOn(engine: string): void {
 
   it("is marked without a budget, and next: opens it instead of later stalls", async () => {
     const stdout = await report("0", "TestLease", "--report", "--schedules", "stalls");
-    expect(stdout).toMatch(/node.go:18, called from node_test.go:12 +<-\sneeded\n.*\d+ more/);
+    expect(stdout).toMatch(/lead 1: node.go:18 .*\n +the failure needs the stall/);
     expect(await answerToNext(stdout)).toMatch(/n\.mu\.Lock\(\) +SLOW/);
   });
 
   it("leads to what a goroutine did after its late start", async () => {
     const slowStart = ["--slow-lines", "start:node_test.go:25=30ms"];
     const stdout = await report("0", "TestTick", "--report", ...slowStart);
-    expect(stdout).toMatch(/--code "?\d+@node.go:27,/);
+    expect(stdout).toMatch(/--code \S*\d+@node.go:27\b/);
     expect(await answerToNext(stdout)).toContain("case <-n.stop:");
+  });
+
+  it.each([
+    ["TestPolledAlarm", /lead \d: slice_test.go:12 .*\n.* armed .* = 0 \(was 2\)/],
+    ["TestTakenToken", /lead 1: slice_test.go:44 +<-in /],
+    ["TestEarlyRead", /lead 1: slice_test.go:54 .*\n +after g\d+ used count at slice_test.go:56/],
+  ])("is not needed to go backwards from the check of %s", { tags: "ci" }, async (test, lead) => {
+    expect(await report("0", test, "--report", "--schedules", "in-turn")).toMatch(lead);
   });
 
   it("is found for a hang with runs that end early, and keeps its cause", async () => {

@@ -23,11 +23,11 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     tickets = await runFlaky([...args, "--stats"], { cwd });
   });
 
-  it("names the line, and who acts in the gap", () => {
+  it("names the line, its caller, and what the other goroutine wrote", () => {
     expect(tickets.text).toContain(uses);
     expect(tickets.text).toMatch(/lead 1: .*? called from \S*flaky_test.go:\d+ lead 2/);
     expect(tickets.text).toMatch(
-      new RegExp(`${placeOf("checks")} [^:]* meanwhile: left takes s.mu`),
+      /lead 2: .*\(dependence, #\d+\) before g\d+ used .* wrote s\./,
     );
   });
 

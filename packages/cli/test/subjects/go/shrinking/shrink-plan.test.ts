@@ -37,7 +37,6 @@ it("a plan that fails with one seed gets slow lines, and then shrinks", async ()
     type: "slowLines",
     replay: { seeds: [run.seed], variation: { plan: run.variation.plan, slowLines } },
     lines: [],
-    meanwhile: [],
     rate,
     control: { ...rate, failed: 0 },
   }));

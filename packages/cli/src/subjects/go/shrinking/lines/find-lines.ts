@@ -11,7 +11,7 @@ import { Arm, failsMoreOften } from "../arms.ts";
 import type { ExperimentFinding } from "../finding.ts";
 import { findTimeOfDay, startDependence } from "../time-of-day.ts";
 import { type FailingRun, proofRuns, type Trials } from "../trials.ts";
-import { gapRows } from "./gap.ts";
+import { callerOf } from "./caller.ts";
 import { searchLines } from "./search.ts";
 import { linesOfOtherRuns, neededSwitches } from "./switches.ts";
 import { goodScore, type LineCandidate, type SearchContext, score, slowLineAt } from "./tuning.ts";
@@ -100,7 +100,7 @@ async function proveLines(
   const slow = control.with({ slowLines: formatSlowLines(lines) });
   if (!(await failsMoreOften(trials, slow, control))) return undefined;
   const { rate } = slow;
-  trials.stage = "finding what other goroutines do during the delay";
+  trials.stage = "finding the caller of the slow line";
   const listed = await trials.run({ ...slow.variation, probe: { isListed: true } }, rate.seeds[0]!);
   return {
     delays: listed?.switches?.delays,
@@ -110,7 +110,7 @@ async function proveLines(
     control: control.asControl,
     replay: { variation: optionsOf(slow.variation), seeds: rate.seeds },
     withGoTest: await adviceFor(lines, context, rate.failed / rate.runs),
-    meanwhile: await gapRows(lines, context, rate.seeds[0]!),
+    caller: await callerOf(lines, context, rate.seeds[0]!),
   };
 }
 

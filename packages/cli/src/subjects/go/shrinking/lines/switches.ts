@@ -31,7 +31,7 @@ export async function neededSwitches(
   return failsWith({ lastSwitch: enough, isListed: true });
 }
 
-const noSwitches: Switches = { count: 0, lines: [], slowed: [], meanwhile: [], callers: [] };
+const noSwitches: Switches = { count: 0, lines: [], slowed: [], callers: [] };
 
 /**
  * Returns a minimal set of lines at which goroutines must be preempted for the run to fail.

@@ -59,26 +59,6 @@ export function rowOf(slow: TunedLine): Row {
   return { place: placeOf(slow.found), text };
 }
 
-/** Returns a row such as `meanwhile: left takes s.mu`. */
-export function actionRow(role: string, line: Line): Row {
-  return { place: placeOf(line), text: `${role}: ${actionAt(line)}` };
-}
-
-const maxActionLength = 44;
-
-/** Describes a line. A bare call of Lock is not informative, so its function is named too. */
-function actionAt(line: Line): string {
-  const lines = readLines(line.file).slice(0, line.line);
-  const source = sourceOf(line).replace(/\s+\/\/.*| \{$/, "");
-  const [, name] =
-    /^func (?:\(.*?\) )?(\w+)/.exec(lines.findLast((text) => /^func /.test(text)) ?? "") ?? [];
-  const action =
-    name && /^[\w.]+Lock\(\)$/.test(source)
-      ? `${name} takes ${source.replace(/\.R?Lock\(\)/, "")}`
-      : source;
-  return action.length > maxActionLength ? `${action.slice(0, maxActionLength - 3)}...` : action;
-}
-
 /** A slow line also delays between the steps of these calls, where no sleep can be put. */
 const severalFileOperations =
   /\b(?:os|io|ioutil|fs|filepath)\.(?:(?:Read|Write)(?:File|Dir)|\w+All|Copy\w*|Walk\w*)\(/;

@@ -1,0 +1,57 @@
+import type { RunComparison, RunFailure } from "@raft-stress/harness/failure";
+import { expect, it } from "vitest";
+import { collectLeads } from "../../src/results/collect-leads.ts";
+import { rankLeads } from "../../src/results/rank-leads.ts";
+
+const step = (event: number, more = {}) => ({
+  event,
+  atMs: 0,
+  text: `step ${event}`,
+  place: `a.go:${event}`,
+  ...more,
+});
+const explained = (steps: object[], facts: string[] = []) => ({ explanation: { facts, steps } });
+const dependences = (...events: number[]) => events.map((it) => step(it, { basis: "dependence" }));
+
+function ranked(failure: object, branch?: object): string {
+  const taken = { kind: "taken", place: "a.go:2", shown: step(2), failing: 20, ...branch };
+  const comparison = branch && { failing: 20, passing: 100, forced: 0, branches: [taken] };
+  return rankLeads(collectLeads(failure as RunFailure, comparison as RunComparison))
+    .map(({ basis, event }) => `${basis} ${event}`)
+    .join(", ");
+}
+
+it("ranks the leads of all mechanisms, and has each step once", () => {
+  const steps = [step(3, { isCause: true }), step(4), step(5), step(9)];
+  const failure = { ...explained(steps, ["step 4"]), state: { steps: [step(1)] } };
+  expect(ranked(failure, { passing: 0 })).toBe(
+    "violation 1, correlation 2, experiment 3, dependence 4, check 9, guess 5",
+  );
+});
+
+it("keeps the failed check among the first three if only one mechanism has leads", () => {
+  expect(ranked({ ...explained([step(9)]), leads: dependences(7, 5, 3) })).toBe(
+    "dependence 7, dependence 5, check 9, dependence 3",
+  );
+});
+
+it("puts the save before the check if a restart has lost something", () => {
+  const save = step(3, { action: { kind: "save" } });
+  expect(ranked(explained([save, step(8), step(9)]))).toBe("dependence 3, check 9, guess 8");
+});
+
+it.each([{ passing: 30 }, { passing: 0, kind: "skipped" }])("a branch with %o never leads", (it) => {
+  expect(ranked(explained([step(9)]), it)).toBe("check 9, guess 2");
+});
+
+it("gives a slow line the event of its delay", () => {
+  const proof = { lines: [{ place: "a.go:6", text: "overtaken" }] };
+  expect(ranked({ proof, leads: [step(6, { basis: "experiment" })] })).toBe("experiment 6");
+});
+
+it("has a stall only if an experiment has shown that it is needed", () => {
+  const stall = { atMs: 0, delayMs: 1, phase: "before", place: "a.go:1", callers: [] };
+  const stalls = [stall, { ...stall, place: "a.go:2", isNeeded: true }];
+  expect(collectLeads({ stalls } as never)).toMatchObject([{ place: "a.go:2" }]);
+  expect(ranked({ stalls, proof: { needsNoDelay: true } })).toBe("");
+});
