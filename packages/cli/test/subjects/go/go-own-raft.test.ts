@@ -195,7 +195,8 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const results = await ask("--topics", "RETN");
     const [, event, server] = /#(\d+) +(S\d) +RETN write .*: done/.exec(results.stdout)!;
     const { stdout, stderr } = await ask("--code", event!);
-    expect(stdout).toMatch(new RegExp(`^#\\d+ \\S+ s +${server} .*\\n\\S*(?:main|store)\\.go:`));
+    const calls = stdout.slice(stdout.search(/^#\d+ \S+ s /m));
+    expect(calls).toMatch(new RegExp(`^#\\d+ \\S+ s +${server} .*\\n\\S*(?:main|store)\\.go:`));
     expect(stderr).not.toContain("invariants");
   });
 
