@@ -25,12 +25,12 @@ describe("the selection of files", () => {
     expect(await namesIn(select(root))).toEqual(["a", "b", "go.mod"]);
   });
 
-  it("has Git's state as it was at the start, without its locks", async () => {
-    const root = moduleWith(".git/HEAD", ".git/index.lock");
+  it.each(["HEAD", "index"])("has Git's %s as it was at the start, and no lock", async (name) => {
+    const root = moduleWith(".git/HEAD", ".git/index", ".git/index.lock");
     const files = select(root);
-    expect(await namesIn(files, ".git")).toEqual(["HEAD"]);
-    for (const top of [root, await restored(files)]) write(join(top, ".git/HEAD"), "later");
-    expect(read(await restored(files), ".git/HEAD")).toBe(".git/HEAD");
+    expect(await namesIn(files, ".git")).toEqual(["HEAD", "index"]);
+    for (const top of [root, await restored(files)]) write(join(top, ".git", name), "later");
+    expect(read(await restored(files), `.git/${name}`)).toBe(`.git/${name}`);
   });
 
   it("keeps all files of a repository that is a fixture", async () => {

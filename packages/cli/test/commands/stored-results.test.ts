@@ -1,6 +1,7 @@
 // What compare, merge and accept decide about the results of earlier commands.
-import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { join, resolve } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi, onTestFinished } from "vitest";
+import { FailureAcceptance } from "../../src/results/accepted/acceptance.ts";
 import { run as accept } from "../../src/commands/accept.ts";
 import { run as compare } from "../../src/commands/compare.ts";
 import { run as merge } from "../../src/commands/merge.ts";
@@ -168,4 +169,13 @@ describe("accept", () => {
   ])("refuses a file whose entry has %o", async (wrong) => {
     await expect(edited([entry, { ...entry, ...wrong }], [])).rejects.toThrow("in entry 2");
   });
+});
+
+it("prefers the accepted failures of the current directory to those of the tested one", () => {
+  const files = { ".git": "", "raft-stress.accepted.json": '{"version":1,"failures":[]}' };
+  const [before, own] = [process.cwd(), project(files)];
+  onTestFinished(() => process.chdir(before));
+  process.chdir(own);
+  const { file } = FailureAcceptance.of({ accepted: undefined, go: project(files) })!;
+  expect(resolve(file, "..")).toBe(own);
 });

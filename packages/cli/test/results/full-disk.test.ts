@@ -27,3 +27,9 @@ it.for([
   expect(readFileSync(join(cwd, "json"), "utf8").match(/"status":\d+/g)).toEqual(['"status":74']);
   expect(readFileSync(join(cwd, "junit"), "utf8")).toMatch(/errors="1".*no space left/s);
 });
+
+it("has the status of a failed run, although a report is not written", async ({ skip }) => {
+  skip(!existsSync("/dev/full"));
+  const { exitCode } = await start(["--exec", "sh -c false", "-n", "1", "--summary", "/dev/full"]);
+  expect(exitCode).toBe(1);
+});

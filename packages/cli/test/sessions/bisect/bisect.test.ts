@@ -78,12 +78,15 @@ describe.runIf(has("git"))("bisect", () => {
     expect(exitCode).toBe(2);
   });
 
-  it.runIf(has("coreutils"))("removes its work tree when it is interrupted", async () => {
+  it.runIf(has("coreutils")).each([
+    ["SIGINT", 130],
+    ["SIGTERM", 143],
+  ] as const)("removes its work tree after %s", async (signal, status) => {
     const cwd = repository();
     const running = start(["bisect", "HEAD~4", "HEAD", "--", "sleep", "60"], { cwd });
     await expect.poll(() => workTrees(cwd)).toHaveLength(2);
-    running.kill("SIGINT");
-    expect((await running).exitCode).toBe(130);
+    running.kill(signal);
+    expect((await running).exitCode).toBe(status);
     expect(workTrees(cwd)).toHaveLength(1);
   });
 

@@ -254,6 +254,7 @@ func TestUnreadable(t *testing.T) {
     expect(results).toEqual({ "prints.TestRoles": "pass" });
     expect(stderr).toContain("undefined: y");
     expect(exitCode).toBe(74);
+    expect((await start(["--go", "prints", "./returns", "--dry-run"], { cwd })).exitCode).toBe(74);
   });
 
   it.each([
