@@ -66,6 +66,8 @@ export class VirtualExecutor implements Executor {
   /** The keys of the warnings for which a log has been saved. */
   readonly #logged = new Set<string>();
   readonly #hangs = new Map<string, Hangs>();
+  /** By test, in virtual time. */
+  readonly #longestPassMs = new Map<string, number>();
   readonly #cancelStop: (() => void) | undefined;
 
   constructor(dependencies: VirtualExecutorDependencies) {
@@ -147,7 +149,7 @@ export class VirtualExecutor implements Executor {
     const { stopped, failedBeforeStop } = judged.run;
     if (stopped !== "late" || failedBeforeStop) return false;
     const { test } = judged.result.job;
-    return isUnfinished(test, outputOf(judged), this.#explained.passed.longestMs(test));
+    return isUnfinished(test, outputOf(judged), this.#longestPassMs.get(test) ?? 0);
   }
 
   async #finish(judged: JudgedRun, onResult: OnResult): Promise<void> {
@@ -162,7 +164,10 @@ export class VirtualExecutor implements Executor {
         this.#dependencies.pending.push({ kind: "unfinished", test, key, text, rank: -run.cpuMs });
       return;
     }
-    if (run.exitCode === 0) this.#explained.passed.add(result.job, run);
+    if (run.exitCode === 0) {
+      const knownMs = this.#longestPassMs.get(test) ?? 0;
+      this.#longestPassMs.set(test, Math.max(knownMs, run.virtualMs ?? 0));
+    }
     this.hangsOf(test).add(result);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#explained.check(judged) : result;
