@@ -3,7 +3,7 @@
 import { callText, innermostText, isGoFrame, type StackCall } from "../verdict/frames.ts";
 import { parseGoroutines } from "../verdict/goroutines.ts";
 import { processStacks } from "../verdict/processes.ts";
-import { followWaits, holderOf } from "../verdict/waits.ts";
+import { followLocks, holderOf } from "../verdict/waits.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** Matches goroutines that wait for another goroutine, as opposed to a timer or a socket. */
@@ -17,11 +17,7 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
       parseGoroutines(text).flatMap((waiter, _, all) => {
         if (!blockedStatePattern.test(waiter.state)) return [];
         // The waiters for a lock vary from run to run, but the defect is in its holder.
-        const {
-          links,
-          end: chainEnd,
-          other,
-        } = followWaits(waiter, all, ({ holders }) => holders.length > 0);
+        const { links, end: chainEnd, other } = followLocks(waiter, all);
         const holder = waiter.holders.length > 0 && chainEnd === "busy" ? other : undefined;
         const frame = (holder ?? waiter).frames.find((each) => !isGoFrame(each));
         if (frame === undefined) return [];

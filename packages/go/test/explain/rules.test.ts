@@ -229,13 +229,6 @@ describe("a general finding", () => {
   });
 });
 
-it("finds an index that Start has returned twice in one term", () => {
-  const second = (term: number) =>
-    explained("wrong", `S0 1 start "a", 3, 1, true\nS0 1 start "b", 3, ${term}, true`);
-  expect(second(1)[0]).toBe("- Start of S0 returned index 3 in term 1 for two commands");
-  expect(second(2)).toEqual([]);
-});
-
 it("finds Puts that have taken effect although they were refused, or share a version", () => {
   const put = (who: string, value: string, error: string) =>
     `${who} 0 begin "Put", "k", "${value}", 4\n${who} 0 end "${error}"\n`;
@@ -394,16 +387,7 @@ describe("goroutines that wait", () => {
     `goroutine ${id} [${state}]:\nlab/raft.(*Raft).f${id}()\n\t/lab/raft/${file}:${id}\n` +
     `server: ["raft",0,1,false]\nwaited: 5000 ms\n${more}\n`;
   const lock = (holder: number) => `lock: taken by goroutine ${holder} at /lab/raft/raft.go:7\n`;
-  const stuck = (stacks: string, usual?: string) =>
-    explained("timed out", "", { stacks, ...(usual && { usual }) });
-
-  it("are left out if a run that passes has them, too", () => {
-    const idle = waiting(10, "sync.Cond.Wait");
-    expect(stuck(idle + waiting(20, "sync.Cond.Wait"), idle)).toEqual([
-      "- S1 has waited for a condition for 5.0 s",
-      "S1 began to wait for a condition at raft.go:20",
-    ]);
-  });
+  const stuck = (stacks: string) => explained("timed out", "", { stacks });
 
   it("keep their time, and get no event, if the record of the wait was dropped", () => {
     const records = `
@@ -418,9 +402,9 @@ describe("goroutines that wait", () => {
 
   it("have waited for at least the time that is stated", () => {
     const [one, other] = [11_600, 13_000].map((ms) =>
-      waiting(20, "chan send").replace("5000", `${ms}`).replace("20 [", `${ms} [`),
+      waiting(20, "sync.Mutex.Lock", lock(1)).replace("5000", `${ms}`).replace("20 [", `${ms} [`),
     );
-    expect(stuck(one! + other, "none")[0]).toMatch(/ for 11 s or more$/);
+    expect(stuck(one! + other)[0]).toMatch(/ for 11 s or more;/);
   });
 
   it("include every handler if the test says that a call did not return", () => {
@@ -473,32 +457,14 @@ describe("goroutines that wait", () => {
     expect(stuck(short.replace("[chan send", "[sleep")).join()).not.toContain("took it");
   });
 
-  it("do not count in a killed server whose successor shows only in the stacks", () => {
-    const killed = waiting(20, "chan send").replace('"raft",0,1,false', '"kv",0,1,true');
-    const stacks = killed + waiting(30, "sleep").replace('"raft"', '"kv"');
-    const records = "@6000 S1 9 leave\n@9000 clerk 1 leave";
-    expect(explained("timed out", records, { stacks, usual: "none" }).join()).not.toContain("send");
-  });
-
-  it("count in a killed server only if it was stuck before, and has no successor", () => {
-    const stacks = waiting(20, "chan send").replace('"raft",0,1,false', '"kv",0,1,true');
-    const first = (records: string) =>
-      explained("timed out", `${records}\n@9000 clerk 1 leave`, { stacks, usual: "none" })[0];
-    expect(first("@6000 S1 9 leave")).toBe("- S1 has waited to send to a channel for 5.0 s");
-    expect(first("@4000 S1 9 leave")).toBeUndefined();
-    expect(first("@6000 S1 9 leave\nS1 0 boot null")).toBeUndefined();
+  it("do not count in a killed server", () => {
+    const stacks = waiting(20, "sync.Mutex.Lock", lock(20));
+    expect(stuck(stacks.replace("1,false", "1,true"))).toEqual([]);
   });
 
   it("explain a log that is not trimmed", () => {
     const stacks = waiting(20, "sync.Mutex.Lock", lock(20));
     expect(explained("logs were not trimmed", "", { stacks })[0]).toMatch(/waited for a lock/);
-  });
-
-  it("show how far the holder of their lock got before it ended", () => {
-    const stacks = waiting(10, "sync.Mutex.Lock", lock(1)).replace('"raft"', '"kv"');
-    expect(explained("timed out", "S1 9 leave", { stacks })).toContain(
-      "S1 reached this line at kv.go:9",
-    );
   });
 
   it("are the user's in a config.go that belongs to no lab", () => {

@@ -63,7 +63,6 @@ export const recordedRunOf = (text: string) =>
 
 interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable"> {
   readonly output?: string;
-  readonly usual?: string;
   readonly failure?: Partial<RunFailure>;
 }
 
@@ -71,7 +70,7 @@ export function explainedFailure(reason: string, text: string, more: More = {}):
   const failure = { kind: "failed", cause: reason, reason, ...more.failure } as const;
   const run = { ...more, ...(text && { notes: Buffer.from(recordsOf(text)) }) };
   const verdict = { outcome: "fail", seconds: 99, failure } as const;
-  return explainFailure(verdict, run, more.output ?? "", more.usual).failure!;
+  return explainFailure(verdict, run, more.output ?? "").failure!;
 }
 
 /** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */

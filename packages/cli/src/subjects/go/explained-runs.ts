@@ -10,7 +10,6 @@ import { isBareReplay } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { FailedRun } from "../../results/tally.ts";
-import { PassedRuns } from "./passed-runs.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
 import { mayHaveStateEvidence, withStateEvidence } from "./state-evidence.ts";
 import {
@@ -39,7 +38,6 @@ const testVerdictTimeoutMs = 20_000;
  * explain a failure.
  */
 export class ExplainedRuns {
-  readonly passed = new PassedRuns();
   readonly #runs: VirtualRuns;
   readonly #checksDeterminism: boolean;
   readonly #isBare: boolean;
@@ -285,16 +283,13 @@ export class ExplainedRuns {
     if (recorded.cluster && result.failure.kind === "violation") return result;
     // So have the checks of state, with the writes behind a violation.
     if (result.failure.kind === "violation" && result.failure.explanation) return result;
-    const mayBeBlocked =
-      !!recorded.notes && ["failed", "timeout", "deadlock"].includes(result.failure.kind ?? "");
-    const baseline = mayBeBlocked ? await this.#baselineStacks(result.job.test) : undefined;
     // The trace of real servers is only for report.html: the explainer assumes a lab's messages.
     const run = recorded.cluster ? { ...recorded, entries: [] } : recorded;
     const { signal } = this.#closing;
     try {
       return {
         ...result,
-        ...(await explainInThread(signal, result, run, outputOf(first), baseline)),
+        ...(await explainInThread(signal, result, run, outputOf(first))),
       };
     } catch (error) {
       if (signal.aborted) return result;
@@ -303,12 +298,6 @@ export class ExplainedRuns {
       const [, ...stack] = ((error as Error).stack ?? "").split(/\n\s*/);
       return { ...result, failure: { ...result.failure, notes: [note, ...stack.slice(0, 3)] } };
     }
-  }
-
-  #baselineStacks(test: string): Promise<string | undefined> {
-    return this.passed.stacksOf(test, (job, timeoutMs) =>
-      this.#runs.runAndDiscard(job, { timeoutMs }, outputOf),
-    );
   }
 
   /**

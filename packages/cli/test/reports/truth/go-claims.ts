@@ -284,25 +284,8 @@ function atSomeStart(
 }
 
 const state: readonly Claim[] = [
-  claim(
-    /(\S+) of WHO fell from (\d+) to (-?\d+)/,
-    (c, target, who, old, value) =>
-      Number(value) < Number(old) &&
-      entriesOf(who, c).some(is("SETS", `${target} = ${value} (was ${old})`)),
-  ),
   claim(/WHO has not saved since it set (.+)/, (c, who, targets) =>
     itemsOf(targets).every((target) => isUnsaved(entriesOf(who, c), target)),
-  ),
-  claim(
-    /Start of WHO returned index (\d+) in term (\d+) for two commands/,
-    (c, who, index, term) => {
-      const starts = new Set(
-        entriesOf(who, c)
-          .filter(is("PROP"))
-          .map(({ text }) => text),
-      );
-      return [...starts].filter((it) => it.endsWith(`: index ${index}, term ${term}`)).length > 1;
-    },
   ),
   claim(
     /for MSG, (\S+) was set to (.+) at WHO, but (.+) at WHO/,
@@ -523,6 +506,15 @@ const operations: readonly Claim[] = [
   claim(
     /the command of \w+\((.*)\), or an equal one, was committed at index (.*)/,
     (c, args, list) => indicesOf(c, args).join() === itemsOf(list).join(),
+  ),
+  claim(
+    /WHO got index (\d+) from Start, but did not receive it from Raft for TIME/,
+    (c, who, index) => {
+      const { untilMs } = c.failure.hang!.explained;
+      const own = entriesOf(who, c).filter(({ atMs }) => atMs < untilMs);
+      const start = own.findLast((it) => it.topic === "PROP" && indexOf(it) === Number(index));
+      return start && !hasReceived(after(own, start), index);
+    },
   ),
   claim(/WHO got index (\d+) from Start, but has not received it from Raft/, (c, who, index) => {
     const own = entriesOf(who, c);

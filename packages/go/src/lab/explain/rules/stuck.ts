@@ -10,7 +10,6 @@ import { placeOf } from "../describe/steps.ts";
 import { activityOf, waitText } from "../describe/waits.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
 import type { Finding } from "../slice/finding.ts";
-import { framesOf, isSameServer } from "../slice/recorded-run.ts";
 import { addTo } from "../slice/values.ts";
 
 const longWaitMs = 2000;
@@ -23,41 +22,24 @@ const longHandlerWaitMs = 20_000;
  * briefly, and the test's own calls, and nothing else.
  */
 export function stuckGoroutines(
-  { run, failure, processes, baseline, stacksAtMs = run.endMs }: RunEvidence,
+  { run, failure, processes, stacksAtMs = run.endMs }: RunEvidence,
   { hasPendingRequest = false, isCallOverdue = false } = {},
 ): Clues & { readonly isIdle: boolean } {
   const isLab = run.records.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
   const lineOf = (goroutine: Goroutine) => placeOf(frameOf(goroutine)!);
-  const living = processes
-    .flat()
-    .flatMap(({ server }) => (server?.isKilled === false ? server : []));
-  // Ignore a killed server, unless it was already stuck before the kill and has not been restarted.
-  // In that case the test may be blocked in Kill.
-  const isObsolete = ({ server, waitedMs }: Goroutine) => {
-    if (!server?.isKilled) return false;
-    // A long run has dropped its early records, which may include that of the restart.
-    if (living.some((other) => isSameServer(other, server))) return true;
-    const later = run.ofServer(server).filter(({ atMs }) => atMs > stacksAtMs - waitedMs);
-    const livedMs = (later.at(-1)?.atMs ?? 0) - (stacksAtMs - waitedMs);
-    return livedMs < longWaitMs / 2 || later.some(({ kind }) => kind === "boot");
-  };
   const hasWaited = (each: Goroutine) =>
     (isWaiting(each) || (isCallOverdue && isBlockedHandler(each))) &&
-    (isCalledByTest(each) || !isObsolete(each)) &&
+    (isCalledByTest(each) || !each.server?.isKilled) &&
     !!frameOf(each);
-  const baselineLines = baseline && new Set(baseline.filter(frameOf).map(lineOf));
   const isUnusual = (each: Goroutine) => {
     const { holders, frames, server, waitedMs } = each;
     if (holders.length > 0) return true;
-    if (server === undefined || isObsolete(each)) return isLab && isCalledByTest(each);
+    if (server === undefined || server.isKilled) return isLab && isCalledByTest(each);
     // Many loops just wait for work, so prefer the evidence from the messages.
-    if (isIdle(each) && hasPendingRequest && !baselineLines) return false;
-    const isNew = baselineLines && !baselineLines.has(lineOf(each));
-    if (isIdle(each) && failure.explanation?.steps.length)
-      return failure.explanation.stalled?.server === server.me && isNew;
+    if (isIdle(each) && (hasPendingRequest || failure.explanation?.steps.length)) return false;
     if (frames.some(isDispatch)) return waitedMs >= longHandlerWaitMs;
-    return isNew ?? looksUnusual(each, frameOf(each)!);
+    return looksUnusual(each, frameOf(each)!);
   };
   // A wait that began long after the hang is a consequence of it.
   const isRecorded = ({ waitedMs }: Goroutine) => stacksAtMs - waitedMs <= run.endMs;
@@ -102,20 +84,9 @@ export function stuckGoroutines(
     chain!.links.map((each, i, links) => stepOf(each, links[i - 1])),
   );
   const findings = reported.map((chains) => ({ kind: "blocked", chains, isLab }) as const);
-  const exits = reported.flatMap((sameRoot) => {
-    const { links, end } = sameRoot.find((it) => it.links.at(-1)!.server) ?? sameRoot[0]!;
-    const waiter = links.at(-1)!;
-    if (end !== "ended" || waiter.holders.length === 0) return [];
-    const records = waiter.server ? run.ofServer(waiter.server) : run.records;
-    const record = records.findLast(
-      (it) => it.goroutine === holderOf(waiter).id && framesOf(it)[0],
-    );
-    return record ? [{ record }] : [];
-  });
   return {
     findings,
     steps,
-    shown: exits,
     isIdle: chains.every(({ links }) => links.every(isIdle)),
   };
 }
@@ -169,9 +140,8 @@ function isWaiting(goroutine: Goroutine): boolean {
 }
 
 /**
- * Guesses whether a wait is abnormal when there is no passing run to compare with. Normally a loop
- * waits for work, and a goroutine started for one RPC may block forever on a result that is no
- * longer needed.
+ * Guesses whether a wait is abnormal. Normally a loop waits for work, and a goroutine started for
+ * one RPC may block forever on a result that is no longer needed.
  */
 function looksUnusual({ state, creator, partner }: Goroutine, frame: GoFrame): boolean {
   if (!/\.(?:Make|New|Start\w*Server)\w*$/.test(creator)) return false;

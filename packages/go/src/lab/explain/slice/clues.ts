@@ -20,11 +20,10 @@ export interface RunEvidence {
   readonly startMs?: number | undefined;
   /** The process and the goroutine that panicked or called log.Fatal. */
   readonly crash?: readonly [number, Goroutine] | undefined;
-  /** The goroutines of each process at the failure, and the goroutines of a passing run. */
+  /** The goroutines of each process at the failure. */
   readonly processes: readonly (readonly Goroutine[])[];
   /** The time of `processes`, if the records end earlier. */
   readonly stacksAtMs?: number | undefined;
-  readonly baseline?: readonly Goroutine[] | undefined;
 }
 
 /** What the failed check observed. The backward slice starts there. */
@@ -51,8 +50,6 @@ interface ShownRecord {
   readonly keys?: readonly Key[];
   /** How the check or the trace has worded this event. */
   readonly text?: string;
-  /** Whether `next:` begins with it, and a short report keeps it. */
-  readonly isDeciding?: boolean;
 }
 
 export function mergeClues(...parts: readonly (Clues | Finding | false | undefined)[]): Clues {
