@@ -31,7 +31,13 @@ it("takes neither inner calls nor committed retries for progress", () => {
 });
 
 it("begins a hang only after the tester's last action", () => {
-  expect(hangOf((at) => (at === 20 ? ['["enable"]'] : stuckAt3(at)))?.sinceMs).toBe(20_000);
+  const links: Record<number, readonly string[]> = {
+    10: ['["enable",1,false]'],
+    20: ['["enable",1,true]'],
+    // A clerk makes a new end.
+    30: ['["enable",2,true]'],
+  };
+  expect(hangOf((at) => links[at] ?? stuckAt3(at))?.sinceMs).toBe(20_000);
   expect(hangOf(() => [], { waitedSinceMs: 40_000 })?.sinceMs).toBe(40_000);
 });
 

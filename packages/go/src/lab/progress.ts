@@ -11,8 +11,8 @@ const checkpointEveryMs = 1000;
 /** A note on a call of a clerk; see `raftStressMarkOperation` in notes.go. */
 export const isOperationMark = (note: Buffer) => note[0] === 2;
 
-/** The tester starts or stops a server, changes a link, takes a step of a plan, or fails. */
-const testerAction = /^\["(?:make|kill|stop|enable|plan|failed)"/;
+/** The tester starts or stops a server, takes a step of a plan, or fails. */
+const testerAction = /^\["(?:make|kill|stop|plan|failed)"/;
 
 /**
  * A test makes progress when the tester acts, or when one of its calls of a clerk begins or
@@ -21,6 +21,7 @@ const testerAction = /^\["(?:make|kill|stop|enable|plan|failed)"/;
 export class Progress {
   /** By goroutine. A clerk may call other clerks, and only the outermost call counts. */
   readonly #openCalls = new Map<string, { readonly sinceMs: number; depth: number }>();
+  readonly #disabledEnds = new Set<number>();
   #hasClerks = false;
   #lastMs = 0;
   readonly #checkpoints: Checkpoint[] = [];
@@ -32,9 +33,19 @@ export class Progress {
       // Texts are not hashed, because they have addresses.
       const isCommand = !this.#hasClerks && report.startsWith('["received"');
       if (isCommand || testerAction.test(report)) this.#lastMs = atMs;
+      if (report.startsWith('["enable"')) this.#takeLink(report, atMs);
     } else {
       for (let i = 0; i < report.length; i++) this.#mix(report[i]!);
     }
+  }
+
+  /** A new link is no progress, because a sharded clerk gets one for each attempt. */
+  #takeLink(report: string, atMs: number): void {
+    const [, end, isEnabled] = JSON.parse(report) as [string, number, boolean];
+    const wasEnabled = !this.#disabledEnds.has(end);
+    if (isEnabled !== wasEnabled) this.#lastMs = atMs;
+    if (isEnabled) this.#disabledEnds.delete(end);
+    else this.#disabledEnds.add(end);
   }
 
   mark(note: Buffer, atMs: number, event: number): void {
