@@ -12,7 +12,7 @@ describe.runIf(has("linux", "go"))("a lab that hangs", () => {
   it.each(engines)("is explained where the hang began, on %s", async (engine) => {
     const output = newDirectory();
     const options = { cwd: faultyLab(), env: { BUG: "endless-retry" } };
-    const command = "--go kv TestHistory -n 1 -p 1 -T 9s --seed 1 --explain-budget 0";
+    const command = "--go kv TestHistory -n 1 -p 1 -T 9s --seed 1 --explain-budget 0 --report";
     await start([...command.split(" "), "--engine", engine, "-o", output], options);
     const { failure, log } = reportsIn(output)[0]!;
     const last = failure.explanation!.steps.at(-1)!;
