@@ -16,6 +16,8 @@ import (
 type accesses struct {
 	Uses    []string `json:"uses"`
 	Changes []string `json:"changes"`
+	// Whether the statement chooses what runs next, although it has no condition.
+	Decides bool `json:"decides,omitempty"`
 }
 
 // The objects of these packages hold state, but their methods have no steps.
@@ -47,7 +49,8 @@ func (s stepper) accessesOf(statement ast.Node) *accesses {
 		// Only the case that is taken changes anything, and it has a step of its own.
 		finder.changes = keySet{}
 	}
-	return &accesses{finder.uses.sorted(), finder.changes.sorted()}
+	decides := is[*ast.RangeStmt](statement) || is[*ast.SwitchStmt](statement)
+	return &accesses{finder.uses.sorted(), finder.changes.sorted(), decides}
 }
 
 func (a accessFinder) visit(node ast.Node) {

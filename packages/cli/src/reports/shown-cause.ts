@@ -84,7 +84,7 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const { comparison } = cause.shortest;
   const hasBranch = comparison !== undefined && comparison.branches.length > 0;
   const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
-  const mainLeads = mainLeadsOf(leads, sites);
+  const mainLeads = mainLeadsOf(leads, steps.length > 0);
   const usefulSites = sites.filter(({ wait = "" }) => mainLeads.length === 0 || !mayBeIdle(wait));
   const asked = { ...run, recorded: cause.shortest.recorded };
   return {
@@ -115,11 +115,11 @@ export function leadsOf(run: FailedRun, cause: string): readonly Lead[] {
 
 const maxMainLeads = 3;
 
-/** Without a better lead, the best is the failed check, unless the report has that line anyway. */
-function mainLeadsOf(leads: readonly Lead[], sites: readonly Site[]): readonly Lead[] {
+/** The failed check leads if nothing better does, and if it has to stand out among other events. */
+function mainLeadsOf(leads: readonly Lead[], hasSteps: boolean): readonly Lead[] {
   const placed = leads.filter(({ place }) => place !== undefined);
-  const isMain = ({ basis, place }: Lead, rank: number) => {
-    if (basis === "check") return rank === 0 && !sites.some((site) => site.place === place);
+  const isMain = ({ basis }: Lead, rank: number) => {
+    if (basis === "check") return rank === 0 && hasSteps;
     return basis !== "guess";
   };
   return placed.slice(0, maxMainLeads).filter(isMain);

@@ -38,10 +38,13 @@ function delayLeads(failure: RunFailure): readonly Lead[] {
     const text = `the failure needs the stall ${stallText({ ...stall, callers })}`;
     return { place: stall.place, text };
   });
-  const { lines = [], meanwhile = [] } = proof ?? {};
+  const { lines = [], meanwhile = [], lastPreemption } = proof ?? {};
   const call = meanwhile.find(({ text }) => text.startsWith("called by"));
   const delayed = lines.map((line) => ({ ...line, caller: call?.place }));
-  return [...delayed, ...ofStalls].map((line) => leadAt("experiment", line));
+  // In the long run of a cluster, almost any preemption changes what follows.
+  const isTelling = lastPreemption !== undefined && failure.observed?.isPlainTest;
+  const preempted = isTelling ? [{ place: lastPreemption, text: "this run needs a preemption here" }] : [];
+  return [...delayed, ...ofStalls, ...preempted].map((line) => leadAt("experiment", line));
 }
 
 /** An explanation makes a fact of each step that a correct Raft would not take. */

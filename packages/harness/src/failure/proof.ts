@@ -33,6 +33,8 @@ export interface Proof {
   readonly goOn?: string;
   /** Whether an inconclusive search at least showed that the failure depends on preemption. */
   readonly needsPreemption?: boolean;
+  /** The place of the last preemption that the failed run needs, if no slow line is proven. */
+  readonly lastPreemption?: string;
   /** Whether its goroutines need only be overtaken, which can happen on a machine of any speed. */
   readonly needsNoDelay?: boolean;
 }

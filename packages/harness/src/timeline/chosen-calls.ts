@@ -136,7 +136,7 @@ const isInEndlessLoop = memoized((call: Call): boolean => {
 
 function exactAnchorsOf(timeline: Timeline, event: number): readonly number[] {
   const { entries, pinned = [] } = timeline;
-  const named = [...new Set(pinned.map(({ entry }) => entry))].filter((it) => it.event === event);
+  const named = [...new Set(pinned.filter((it) => it.event === event).map(({ entry }) => entry))];
   const isDelay = (it: TimelineEntry) => it.event === event && it.isAnchor && it.topic === "SLOW";
   return (named.length > 0 ? named : entries.filter(isDelay)).flatMap(
     (entry) => stepNear(timeline, statementsOf(timeline), entries.indexOf(entry)) ?? [],

@@ -1,7 +1,7 @@
 // An event can run hundreds of lines. A pinned one is always shown, with the calls around it.
-import { positionsIn, statementsOf, stepOf } from "./calls.ts";
+import { isSameActor, positionsIn, statementsOf, stepOf } from "./calls.ts";
 import { fieldsSetEarlier } from "./code-reads.ts";
-import { splitPlace, type Timeline } from "./timeline.ts";
+import { splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 
 export interface PinnedLine {
   readonly event: number;
@@ -13,7 +13,7 @@ export interface PinnedLine {
 export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]): Timeline {
   const pinned = lines.flatMap((each) => {
     const entry = timeline.entries[stepAtLine(timeline, each) ?? -1];
-    return entry === undefined ? [] : { entry, line: splitPlace(each.place).line };
+    return entry === undefined ? [] : { event: each.event, entry, line: splitPlace(each.place).line };
   });
   return { ...timeline, pinned };
 }
@@ -34,13 +34,18 @@ export function stepAtLine(timeline: Timeline, { event, place }: PinnedLine): nu
   let found: { readonly position: number; readonly result: string } | undefined;
   // A statement may span several lines, or only finish its write in this event.
   let inStatement: number | undefined;
+  // A lab's message is an event of its own, after that of the code which has made it.
+  const inEvent = timeline.entries.filter((entry) => entry.event === event);
+  const message = inEvent.find(({ topic }) => topic === "SEND" || topic === "ANSW");
+  const hasMadeMessage = (entry: TimelineEntry) =>
+    message?.goroutine !== undefined && entry.event < event && isSameActor(entry, message);
   for (const [position, statement] of statementsOf(timeline)) {
     if (line < statement.line || statement.lastLine < line) continue;
     if (!slashed(statement.call.function.file).endsWith(slashed(file))) continue;
     const entry = timeline.entries[position]!;
     // Several real servers may run the line in one event.
     if (entry.event === event && entry.isAnchor) return position;
-    if (entry.event === event) inStatement = position;
+    if (entry.event === event || hasMadeMessage(entry)) inStatement = position;
     const step = stepOf(entry);
     if (step?.line !== line) continue;
     const result = step.step === "condition" ? `${step.source} ${step.isTrue}` : "";

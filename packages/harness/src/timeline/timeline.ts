@@ -188,6 +188,13 @@ export interface GoroutineWait extends Actor {
   readonly locks: readonly string[];
 }
 
+interface PinnedStep {
+  /** As in the question. The step may be in an event just before it. */
+  readonly event: number;
+  readonly entry: TimelineEntry;
+  readonly line: number;
+}
+
 export interface Timeline {
   /** In the order in which they happened. */
   readonly entries: readonly TimelineEntry[];
@@ -202,7 +209,7 @@ export interface Timeline {
   /** The first of each series of visits that is left out; see `Scope.repeats`. */
   readonly omittedVisits?: readonly Origin[] | undefined;
   /** The steps at the lines that a question names. They replace the anchors of their events. */
-  readonly pinned?: readonly { readonly entry: TimelineEntry; readonly line: number }[] | undefined;
+  readonly pinned?: readonly PinnedStep[] | undefined;
   /** Whether the run has several Raft groups. */
   readonly hasGroups: boolean;
   /** Whether it has numbered objects, which any goroutine may use. */

@@ -64,7 +64,7 @@ export class Steps {
     if (own.length > 0) {
       const uses = [...new Set(own.flatMap((each) => each.uses))];
       const changes = [...new Set(own.flatMap((each) => each.changes))];
-      this.#accessesByPlace.set(place, { uses, changes });
+      this.#accessesByPlace.set(place, { uses, changes, decides: own.some((it) => it.decides) });
     }
     const effect = Math.max(
       entries.findIndex(({ topic }) => topic === "SETS"),

@@ -141,10 +141,10 @@ function addExplanation(
   return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation, leads };
 }
 
-/** The last steps only read a wrong result. It is due to a repeated line, or to the first write. */
+/** The last steps only read a wrong result. It is due to a repeated line, or to the first steps. */
 function originsOfResult(steps: readonly ShownEvent[]): readonly ShownEvent[] {
   const repeated = steps.filter(({ place }) => place && place === steps.at(-1)!.place);
-  return [...(repeated.length > 1 ? repeated.reverse() : []), ...steps.slice(0, 1)];
+  return [...(repeated.length > 1 ? repeated.reverse() : []), ...steps.slice(0, 2)];
 }
 
 /**

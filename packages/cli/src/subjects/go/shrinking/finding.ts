@@ -11,7 +11,7 @@ import { formatDuration } from "../../../options/durations.ts";
 import { formatPercent } from "../../../results/statistics.ts";
 import { pluralise } from "../../../terminal/text.ts";
 import type { TunedLine } from "./lines/tuning.ts";
-import { clauseOf, namedPlaceOf, type Row, rowOf } from "./lines/wording.ts";
+import { clauseOf, namedPlaceOf, placeOf, type Row, rowOf } from "./lines/wording.ts";
 import type { FailingRun, Rate } from "./trials.ts";
 
 /** Options that reproduce a failure, and seeds that fail under those options. */
@@ -100,6 +100,7 @@ export function proofOf(finding: ExperimentFinding, hungAfterMs?: number): Omit<
     ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
     ...(finding.type === "unproven" &&
       (finding.last !== undefined || finding.control.runs > 0) && { needsPreemption: true }),
+    ...(finding.type === "unproven" && finding.last && { lastPreemption: placeOf(finding.last) }),
     ...("isUnfinished" in finding && { isUnfinished: finding.isUnfinished }),
   };
 }
