@@ -54,7 +54,7 @@ function annotationLocation(
 ): Readonly<Record<string, string>> {
   const { failure, leads, mainLeads } = shownCause(cause, options);
   const places = [
-    ...mainLeads,
+    ...mainLeads.filter(({ basis }) => basis !== "check"),
     ...[failure, ...(failure.sites ?? [])],
     // Results from 1.3.0 have no id, so the location is parsed from their cause.
     ...(failure.id

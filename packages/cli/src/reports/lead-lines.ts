@@ -3,11 +3,9 @@ import type { Lead } from "@raft-stress/harness/failure";
 import { hardWrap, truncate } from "./rows.ts";
 import type { ShownCause } from "./shown-cause.ts";
 
-const minCodeWidth = 30;
-
-/** A lead's sentence is left out if the block has it among its events or as its headline. */
+/** A lead's sentence is left out if the block has it among its events. */
 export function leadLines({ mainLeads, failure }: ShownCause, width: number): readonly string[] {
-  const steps = [...(failure.explanation?.steps ?? []), ...(failure.state?.steps ?? [])];
+  const steps = [...(failure.explanation?.steps ?? failure.evidence ?? []), ...(failure.state?.steps ?? [])];
   const isTold = (lead: Lead) => steps.some(({ text }) => text === lead.text);
   return mainLeads.flatMap((lead, i) => {
     const label = `  lead ${i + 1}: `;
@@ -20,10 +18,10 @@ export function leadLines({ mainLeads, failure }: ShownCause, width: number): re
 function placeLines({ place, source, basis, event }: Lead, width: number): readonly string[] {
   const origin = event === undefined ? `(${basis})` : `(${basis}, #${event})`;
   const bare = `${place}  ${origin}`;
-  if (!source) return [bare];
-  const room = width - bare.length - 2;
-  if (room < Math.min(minCodeWidth, source.length)) return [bare, shortened(source, width)];
-  return [`${place}  ${shortened(source, room)}  ${origin}`];
+  const rows = bare.length > width ? [place!, origin] : [bare];
+  if (!source) return rows;
+  const whole = `${place}  ${shortened(source, width)}  ${origin}`;
+  return whole.length <= width ? [whole] : [...rows, shortened(source, width)];
 }
 
 /** The result of a branch's condition must stay. */

@@ -29,7 +29,9 @@ function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonl
   const code = `--code ${shellWord(codeList(leads, failure))}`;
   if (isPlainTest) {
     if (line !== undefined) return `${code} --grep ${shellWord(line)}`;
-    return leads.length === 0 && hasStalled ? "--state end" : `${code} --state end`;
+    if (leads.length === 0 && hasStalled) return "--state end";
+    const hasOnlyCheck = leads.every(({ basis }) => basis === "check" || basis === "guess");
+    return hasOnlyCheck ? `${code} --state end` : code;
   }
 
   const [first] = leads;

@@ -107,10 +107,12 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
 
 /** Ranks the leads of a run for one of its causes. */
 export function leadsOf(run: FailedRun, cause: string): readonly Lead[] {
-  return rankLeads(collectLeads(failureOf(run, cause), run.comparison)).map((lead) => ({
-    ...lead,
-    source: lead.source ?? run.sources?.[lead.place ?? ""],
-  }));
+  const failure = failureOf(run, cause);
+  // The events of real servers name their files without a directory.
+  const sourceAt = (place = "") =>
+    run.sources?.[place] ?? failure.sites?.find((site) => basename(site.place) === place)?.source;
+  const leads = rankLeads(collectLeads(failure, run.comparison));
+  return leads.map((lead) => ({ ...lead, source: lead.source ?? sourceAt(lead.place) }));
 }
 
 const maxMainLeads = 3;

@@ -3,7 +3,7 @@ import type { Lead } from "@raft-stress/harness/failure";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { leadsOf } from "../reports/shown-cause.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
-import { sourceAt } from "../results/proven-sources.ts";
+import { sourceAt } from "../results/source-line.ts";
 import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
   type Cause,

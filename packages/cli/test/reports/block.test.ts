@@ -1,7 +1,6 @@
-import { writeFileSync } from "node:fs";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import fc from "fast-check";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { withPlan } from "../../../go/src/plans/report.ts";
 import { clusterLanguage } from "../../../go/src/servers/steps.ts";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
@@ -12,7 +11,6 @@ import { junitReport } from "../../src/reports/junit.ts";
 import { markdownSummary } from "../../src/reports/markdown.ts";
 import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
 import { createPaints } from "../../src/terminal/output.ts";
-import { newDirectory } from "../support/command.ts";
 import { ending, finished, someTests } from "../support/tests.ts";
 
 /** Each failure is a run, and each is longer than the one before. */
@@ -28,7 +26,7 @@ function tallyOf(failures: readonly Partial<RunFailure>[], checkCounts?: readonl
 const blocksOf = (tally: Tally) =>
   causesOf(tally).map((cause) => causeBlock(cause, ending).join("\n"));
 
-it("a brief block has 12 lines, names one log, and prefers events at other lines", () => {
+it("a brief block has 12 lines and its lead, names one log, and prefers events at other lines", () => {
   const steps = Array.from({ length: 12 }, (_, i) => ({
     ...{ event: i + 1, atMs: i, server: 0, text: `step ${i}` },
     place: `raft.ts:${Math.min(i, 3)}`,
@@ -41,7 +39,8 @@ it("a brief block has 12 lines, names one log, and prefers events at other lines
   }
   const [cause] = causesOf(tally);
   const brief = causeBlock(cause!, ending, true);
-  expect(brief).toHaveLength(12);
+  expect(brief).toHaveLength(13);
+  expect(brief[2]).toBe("  lead 1: raft.ts:3  (check, #12)");
   expect(new Set(brief.join(" ").match(/\d\.log/g)).size).toBe(1);
   expect(new Set(brief.join(" ").match(/raft\.ts:\d/g)).size).toBe(4);
   expect(causeBlock(cause!, ending).filter((line) => /step \d|- [abc]/.test(line))).toHaveLength(
@@ -55,7 +54,8 @@ it("a brief block keeps how a result became wrong, and both executions of a dupl
     place: `kv.go:${i % 11}`,
   }));
   const explanation = { sentence: "wrong", facts: ["occurs twice", "committed twice"], steps };
-  const [cause] = causesOf(tallyOf([{ explanation, observed: { isWrongResult: true } }]));
+  const leads = [steps[11]!, steps[0]!].map((step) => ({ ...step, basis: "dependence" }) as const);
+  const [cause] = causesOf(tallyOf([{ explanation, leads }]));
   expect(causeBlock(cause!, ending, true).join()).toMatch(/committed twice.*step 0 .*step 11 /);
 });
 
@@ -92,31 +92,26 @@ it("a block has at most 100 columns in a pipe, and few lines, whatever its texts
 });
 
 it("a proof stands first, with the code of its line, in every report and after merge", () => {
-  // An absolute path would wrap the lines if TMPDIR is long.
-  const before = process.cwd();
-  process.chdir(newDirectory());
-  onTestFinished(() => process.chdir(before));
-  const file = "a.go";
-  writeFileSync(file, "close(done)\n\tsaved.Add(1)\n");
   const proof = {
     sentence: "fails in 20 of 20 runs if the goroutine at a.go:2 is late, and in 0 of 20 otherwise",
-    lines: [{ place: `${file}:2`, text: "5 ms late" }],
-    meanwhile: [{ place: "a_test.go:9", text: "meanwhile the test reads" }],
+    lines: [{ place: "a.go:2", text: "5 ms late" }],
+    meanwhile: [{ place: "a_test.go:9", text: "called by: save()" }],
     rate: { failed: 20, runs: 20 },
     command: "raft-stress --slow a.go:2 -n 2",
     withGoTest: "put time.Sleep(5 * time.Millisecond) before a.go:2",
   };
   const cause = { cause: "saved #", reason: "saved 0" };
   const shards = [tallyOf([cause]), tallyOf([{ ...cause, plan: ["S0 crashes", "wait"], proof }])];
-  writeFileSync(file, "// The code has changed.\n\n");
+  // As 1.9.0 has stored it.
+  Object.assign(causesOf(shards[1]!)[0]!.shortest, { sources: { "a.go:2": "saved.Add(1)" } });
   const tally = mergeTallies(shards);
   const [block] = blocksOf(tally) as [string];
   expect(block.replaceAll(/(?<=\S) {2,}/g, "  ")).toBe(
     `saved 0
   ${proof.sentence}
-    > saved.Add(1)  a.go:2
-    meanwhile the test reads  a_test.go:9
   2 of 2 runs of TestInitialElection2A (95% interval 34.2 to 100%)
+  lead 1: a.go:2  saved.Add(1)  (experiment)
+          5 ms late, called from a_test.go:9
   plan:  S0 crashes
           wait
   try:  with plain go test: ${proof.withGoTest}

@@ -10,7 +10,7 @@ import { splitPlace } from "@raft-stress/harness/timeline";
 import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
 import { startSearchProgress } from "../../reports/search-progress.ts";
-import { sourceAt } from "../../results/proven-sources.ts";
+import { sourceAt } from "../../results/source-line.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
 import type { BranchRuns, TracedRun } from "../../running/branch-runs.ts";
 import type { Command } from "../../running/suite.ts";
