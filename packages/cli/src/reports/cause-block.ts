@@ -215,10 +215,11 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
     event === undefined || atMs === undefined ? "" : `, event ${event} at ${formatSeconds(atMs)}`;
   return [
     ...(place === undefined ? [] : labelledLines("at", `${place}${when}`, width)),
-    ...sites.flatMap(({ role, place, source = "", wait }) => {
+    ...sites.flatMap(({ role, place, source = "", wait, callers }) => {
       const code = space < 20 ? "" : truncate(source, space);
       const line = `${`  ${role}: `.padEnd(labelWidth)}${place.padEnd(column)}${code}`.trimEnd();
-      return wait === undefined ? [line] : [line, ...labelledLines("", `(${wait})`, width)];
+      const detail = callers ? `called from ${callers.join(", ")}` : wait;
+      return detail === undefined ? [line] : [line, ...labelledLines("", `(${detail})`, width)];
     }),
   ];
 }

@@ -151,7 +151,10 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       },
     }),
     ...(plan && { plan }),
-    sites: shown.sites.map(({ role, wait, ...site }) => ({ text: wait ?? role, ...site })),
+    sites: shown.sites.map(({ role, wait, callers, ...site }) => ({
+      text: callers ? `${role}, called from ${callers.join(", ")}` : (wait ?? role),
+      ...site,
+    })),
     ...((timeline ?? excerpt) && { timeline: timeline ?? excerpt! }),
     ...((sentence !== headline || property !== undefined) && { source: title }),
     tests: cause.tests.map(({ tally, found }) => ({
@@ -159,8 +162,8 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       failed: found.count,
       total: tally.total,
     })),
-    leads: shown.mainLeads.map(({ basis, text, place, source }, i) => ({
-      text: `lead ${i + 1} (${basis}): ${text}`,
+    leads: shown.mainLeads.map(({ basis, text, place, caller, source }, i) => ({
+      text: `lead ${i + 1} (${basis}): ${text}${caller ? `, called from ${caller}` : ""}`,
       place: place!,
       ...(source && { source }),
     })),

@@ -5,7 +5,10 @@ import type { ShownCause } from "./shown-cause.ts";
 
 /** A lead's sentence is left out if the block has it among its events. */
 export function leadLines({ mainLeads, failure }: ShownCause, width: number): readonly string[] {
-  const steps = [...(failure.explanation?.steps ?? failure.evidence ?? []), ...(failure.state?.steps ?? [])];
+  const steps = [
+    ...(failure.explanation?.steps ?? failure.evidence ?? []),
+    ...(failure.state?.steps ?? []),
+  ];
   const isTold = (lead: Lead) => steps.some(({ text }) => text === lead.text);
   return mainLeads.flatMap((lead, i) => {
     const label = `  lead ${i + 1}: `;

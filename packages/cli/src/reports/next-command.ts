@@ -5,6 +5,7 @@ import { isTesterFile } from "@raft-stress/go/diagnose";
 import type { Lead, RunFailure, Site } from "@raft-stress/harness/failure";
 import { commandForLog } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
+import { isRepeatedGuess } from "../results/rank-leads.ts";
 import type { FailedRun } from "../results/tally.ts";
 
 const maxEvents = 3;
@@ -28,7 +29,7 @@ function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonl
   const line = accessedLine(failure);
   const code = `--code ${shellWord(codeList(leads, failure))}`;
   if (isPlainTest) {
-    if (line !== undefined) return `${code} --grep ${shellWord(line)}`;
+    if (line !== undefined) return `--code end --grep ${shellWord(line)}`;
     if (leads.length === 0 && hasStalled) return "--state end";
     const hasOnlyCheck = leads.every(({ basis }) => basis === "check" || basis === "guess");
     return hasOnlyCheck ? `${code} --state end` : code;
@@ -46,16 +47,23 @@ function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonl
   return field === undefined ? around : `--field ${shellWord(field)} ${around}`;
 }
 
-/** Returns the first events of the leads, each with the line of its best lead. */
-function codeList(leads: readonly Lead[], { event: last }: RunFailure): string {
+/** Returns the first events of the leads. */
+function codeList(leads: readonly Lead[], { event: last, observed }: RunFailure): string {
+  // A pinned line opens all calls around it, which leaves less room for the first lead. But an
+  // event of a plain test may run any amount of code.
+  const isPinned = (lead: Lead) =>
+    lead === leads[0] || lead.basis === "correlation" || observed?.isPlainTest;
   const words = leads
-    .filter((lead) => lead === leads.find(({ event }) => event === lead.event))
+    .filter((lead) => !isRepeatedGuess(lead, leads))
+    .filter((lead, _, all) => lead === all.find(({ event }) => event === lead.event))
     .slice(0, maxEvents)
-    .map(({ event, place }) => (place ? `${event}@${basename(place)}` : event));
+    .map((lead) =>
+      lead.place && isPinned(lead) ? `${lead.event}@${basename(lead.place)}` : lead.event,
+    );
   return words.join() || `${last || "end"}`;
 }
 
-/** Go names the write of a data race and the close of a channel by their lines, without an event. */
+/** Go names the write of a data race and the close of a channel only by their lines. */
 function accessedLine({ sites = [], plan, notes, observed }: RunFailure): string | undefined {
   const isAccess = ({ role, source = "" }: Site) =>
     role === "write" || (role === "closed" && source.startsWith("close("));

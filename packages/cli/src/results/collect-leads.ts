@@ -9,11 +9,13 @@ import {
 } from "@raft-stress/harness/failure";
 import { needsNoStalls, stallText } from "./stalls.ts";
 
-/** The least difference between the shares of failing and passing runs that is more than a guess. */
+/** If the shares of failing and passing runs differ by less, a branch is only a guess. */
 const minSeparation = 0.8;
 
 /** Among the leads with one basis, the likelier come first. */
 export function collectLeads(failure: RunFailure, comparison?: RunComparison): readonly Lead[] {
+  // Its two accesses are the bug, and a slow line only makes them meet.
+  if (failure.kind === "race") return [];
   return [
     ...stateLeads(failure),
     ...delayLeads(failure),
@@ -43,7 +45,9 @@ function delayLeads(failure: RunFailure): readonly Lead[] {
   const delayed = lines.map((line) => ({ ...line, caller: call?.place }));
   // In the long run of a cluster, almost any preemption changes what follows.
   const isTelling = lastPreemption !== undefined && failure.observed?.isPlainTest;
-  const preempted = isTelling ? [{ place: lastPreemption, text: "this run needs a preemption here" }] : [];
+  const preempted = isTelling
+    ? [{ place: lastPreemption, text: "this run needs a preemption here" }]
+    : [];
   return [...delayed, ...ofStalls, ...preempted].map((line) => leadAt("experiment", line));
 }
 

@@ -24,10 +24,14 @@ export function rankLeads(leads: readonly Lead[]): readonly Lead[] {
     return first + further * steps.filter(({ basis }) => basis === lead.basis).indexOf(lead);
   };
   const ranked = steps.toSorted((a, b) => rankOf(a) - rankOf(b));
-  // Another guess at the same line would mostly show the same code.
-  const isRepetition = (lead: Lead) =>
-    lead.basis === "guess" && lead !== ranked.find(({ place }) => place === lead.place);
-  return [...ranked.filter((lead) => !isRepetition(lead)), ...ranked.filter(isRepetition)];
+  const repeated = ranked.filter((lead) => isRepeatedGuess(lead, ranked));
+  return [...ranked.filter((lead) => !repeated.includes(lead)), ...repeated];
+}
+
+/** Another guess at the same line would mostly show the same code. */
+export function isRepeatedGuess(lead: Lead, ranked: readonly Lead[]): boolean {
+  if (lead.basis !== "guess" || lead.place === undefined) return false;
+  return lead !== ranked.find(({ place }) => place === lead.place);
 }
 
 /** Keeps the first lead of each step. It gets its event from another one if it has only a line. */

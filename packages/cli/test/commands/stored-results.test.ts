@@ -1,11 +1,11 @@
 // What compare, merge and accept decide about the results of earlier commands.
 import { join, resolve } from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi, onTestFinished } from "vitest";
-import { FailureAcceptance } from "../../src/results/accepted/acceptance.ts";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { run as accept } from "../../src/commands/accept.ts";
 import { run as compare } from "../../src/commands/compare.ts";
 import { run as merge } from "../../src/commands/merge.ts";
 import { defaultOptions } from "../../src/options/scopes.ts";
+import { FailureAcceptance } from "../../src/results/accepted/acceptance.ts";
 import { readAccepted } from "../../src/results/accepted/file.ts";
 import { testRecord, writeRecord } from "../../src/results/runs-record.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";

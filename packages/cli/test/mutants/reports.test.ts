@@ -19,6 +19,8 @@ it.each(["lab-style", "adapted"])(
   expectNoFewer,
 );
 
-it.runIf(has("linux", "go"))("shows the lines of Go mutants", { tags: "nightly" }, () =>
-  expectNoFewer("go-lab"),
+it.runIf(has("linux", "go")).each(["go-lab", "go-lab-shrunk", "service", "server", "flaky"])(
+  "shows the lines of %s mutants",
+  { tags: "nightly" },
+  expectNoFewer,
 );

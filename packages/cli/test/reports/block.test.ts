@@ -26,7 +26,7 @@ function tallyOf(failures: readonly Partial<RunFailure>[], checkCounts?: readonl
 const blocksOf = (tally: Tally) =>
   causesOf(tally).map((cause) => causeBlock(cause, ending).join("\n"));
 
-it("a brief block has 12 lines and its lead, names one log, and prefers events at other lines", () => {
+it("a brief block has 12 lines and its lead, names one log, and prefers other lines", () => {
   const steps = Array.from({ length: 12 }, (_, i) => ({
     ...{ event: i + 1, atMs: i, server: 0, text: `step ${i}` },
     place: `raft.ts:${Math.min(i, 3)}`,

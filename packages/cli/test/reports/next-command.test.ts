@@ -19,9 +19,7 @@ function question(more: Partial<RunFailure>, steps: ShownEvent[] = [], ofRun = {
 
 it("asks about what the check has observed", () => {
   const steps = [step(3, 0), step(20, 2), step(22, 1)];
-  expect(question({ observed: { field: "votedFor" } }, steps)).toBe(
-    "--field votedFor --around 22",
-  );
+  expect(question({ observed: { field: "votedFor" } }, steps)).toBe("--field votedFor --around 22");
   expect(question({ observed: { value: "k3" } })).toBe("--grep k3 --around end");
   expect(question({ observed: { isStall: true } }, steps)).toBe("--state end --around 22");
   expect(question({ observed: {} }, steps)).toBe("--around 22");
@@ -44,6 +42,11 @@ it("asks about the line of a data race only if the timeline has it", () => {
   expect(of("raft/config.go:7", "cfg.n = 1")).toBe("--around end");
 });
 
+it("searches the whole run of a plain test for the write of a data race", () => {
+  const failure = { observed: { isPlainTest: true }, ...write("a.go:7", "n++") };
+  expect(question(failure, [step(9)])).toBe("--code end --grep a.go:7");
+});
+
 it("has a question for the results of earlier releases", () => {
   expect(question({ event: 17 })).toBe("--around 17");
   expect(question({ plan: [] })).toBe("--around end");
@@ -59,5 +62,7 @@ it("has none for a run without a timeline", () => {
 
 it("asks for no code of a plain test's waits that have no event numbers", () => {
   const steps = [step(0, undefined, { place: "a.go:3" })];
-  expect(question({ observed: { isPlainTest: true } }, steps, { outcome: "stuck" })).toBe("--state end");
+  expect(question({ observed: { isPlainTest: true } }, steps, { outcome: "stuck" })).toBe(
+    "--state end",
+  );
 });

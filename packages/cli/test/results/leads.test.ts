@@ -1,4 +1,4 @@
-import type { RunComparison, RunFailure } from "@raft-stress/harness/failure";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { expect, it } from "vitest";
 import { collectLeads } from "../../src/results/collect-leads.ts";
 import { rankLeads } from "../../src/results/rank-leads.ts";
@@ -16,7 +16,7 @@ const dependences = (...events: number[]) => events.map((it) => step(it, { basis
 function ranked(failure: object, branch?: object): string {
   const taken = { kind: "taken", place: "a.go:2", shown: step(2), failing: 20, ...branch };
   const comparison = branch && { failing: 20, passing: 100, forced: 0, branches: [taken] };
-  return rankLeads(collectLeads(failure as RunFailure, comparison as RunComparison))
+  return rankLeads(collectLeads(failure as RunFailure, comparison as never))
     .map(({ basis, event }) => `${basis} ${event}`)
     .join(", ");
 }
@@ -40,9 +40,12 @@ it("puts the save before the check if a restart has lost something", () => {
   expect(ranked(explained([save, step(8), step(9)]))).toBe("dependence 3, check 9, guess 8");
 });
 
-it.each([{ passing: 30 }, { passing: 0, kind: "skipped" }])("a branch with %o never leads", (it) => {
-  expect(ranked(explained([step(9)]), it)).toBe("check 9, guess 2");
-});
+it.each([{ passing: 30 }, { passing: 0, kind: "skipped" }])(
+  "a branch with %o never leads",
+  (it) => {
+    expect(ranked(explained([step(9)]), it)).toBe("check 9, guess 2");
+  },
+);
 
 it("gives a slow line the event of its delay", () => {
   const proof = { lines: [{ place: "a.go:6", text: "overtaken" }] };

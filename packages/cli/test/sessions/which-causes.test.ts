@@ -21,6 +21,7 @@ it.each([
   await explain({ session, tally, backend } as never, {
     found: new Map(),
     cancelSignal: new AbortController().signal,
+    onExplained: async () => {},
     onReduced: () => reduced++,
   });
   expect(reduced).toBe(expected);

@@ -5,6 +5,7 @@ import {
   type Origin,
   type Scope,
   type Timeline,
+  type TimelineEntry,
 } from "@raft-stress/harness/timeline";
 import { isDependencyFrame, isGoFrame, positionOf } from "../verdict/frames.ts";
 import { handWrittenFrames } from "./generated-files.ts";
@@ -66,11 +67,18 @@ export class CodeTimeline {
   }
 }
 
+const atStart = " at its start";
+
+/** Reports whether an entry is the delay of a goroutine that has not taken a step yet. */
+export function isDelayedStart({ topic, content }: TimelineEntry): boolean {
+  return topic === "SLOW" && typeof content === "string" && content.includes(atStart);
+}
+
 /** An entry's stack has only the user's frames, so the text names those of a dependency. */
 function delayText({ delayNs, callers }: ExecutionRecord<"+delay">): string {
   const how = delayNs > 0 ? `by ${durationText(delayNs)}` : "until the others wait";
   // A new goroutine has only its go statement as a stack. Any other is delayed inside the runtime.
-  const when = callers.some(isGoFrame) ? "" : " at its start";
+  const when = callers.some(isGoFrame) ? "" : atStart;
   const text = `raft-stress delays this goroutine ${how}${when}`;
   const innermost = callers.find((frame) => !isGoFrame(frame));
   if (innermost === undefined || !isDependencyFrame(innermost)) return text;

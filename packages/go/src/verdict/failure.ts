@@ -16,7 +16,7 @@ import {
 } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { labFatal } from "./lab-fatal.ts";
-import { siteOf, stackSites } from "./sites.ts";
+import { isNetwork, siteOf, stackSites } from "./sites.ts";
 
 /**
  * Returns `panic: MESSAGE` or `fatal error: MESSAGE` of a Go program, with the innermost function
@@ -89,7 +89,13 @@ function raceIn(report: string): NewFailure {
     if (frame === undefined) return [];
     // The course's encoder and network only access what their caller has passed to them.
     const caller = moduleFrames(calls).find(({ file }) => !/\/lab(?:gob|rpc)\//.test(file));
-    return [siteOf(role, frame), ...(caller && caller !== frame ? [siteOf("from", caller)] : [])];
+    if (caller && caller !== frame) return [siteOf(role, frame), siteOf("from", caller)];
+    // The bug is often in a caller that should not run at the same time.
+    const outer = moduleFrames(calls)
+      .slice(1, 3)
+      .filter((call) => !isNetwork(call));
+    const callers = outer.map((call) => siteOf("from", call).place);
+    return [{ ...siteOf(role, frame), ...(callers.length > 0 && { callers }) }];
   });
   const cause = places.length === 0 ? "data race" : `data race in ${places.join(" and ")}`;
   const id = idAt("data-race", ...places.map((text) => byText.get(text)));

@@ -50,6 +50,8 @@ export interface Site {
   readonly source?: string;
   /** For a line at which goroutines hang: how many, on what, and for how long. */
   readonly wait?: string;
+  /** For an access of a data race, the places of its nearest callers. */
+  readonly callers?: readonly string[];
 }
 
 /** A pause that the schedule has imposed on a goroutine. */

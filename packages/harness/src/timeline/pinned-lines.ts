@@ -13,7 +13,9 @@ export interface PinnedLine {
 export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]): Timeline {
   const pinned = lines.flatMap((each) => {
     const entry = timeline.entries[stepAtLine(timeline, each) ?? -1];
-    return entry === undefined ? [] : { event: each.event, entry, line: splitPlace(each.place).line };
+    return entry === undefined
+      ? []
+      : { event: each.event, entry, line: splitPlace(each.place).line };
   });
   return { ...timeline, pinned };
 }

@@ -1,9 +1,9 @@
 // Finds the branches that separate failing runs from passing runs. It knows neither the language
 // nor the tested system.
 //
-// Most differences are consequences of the failure, so a failing run counts as evidence only until a
-// passing run would have ended. After that, timers fire only because it hangs. Its test's own last
-// steps, which lead to the failed assertion, do not count either.
+// Most differences are consequences of the failure, so a failing run counts as evidence only until
+// a passing run would have ended. After that, timers fire only because it hangs. Its test's own
+// last steps, which lead to the failed assertion, do not count either.
 //
 // A run that fails early has had less time to take a rare branch. So the test for chance gives the
 // passing runs the same spans of time.
@@ -177,9 +177,7 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
   if (forced.length >= minForcedPasses && forcedEffect < minEffect) return undefined;
 
   const counterexamples = passing.filter((run) => run.takesInSpan(branch));
-  const positions = failing.flatMap(
-    (run) => run.positions.get(branch.id) ?? [],
-  );
+  const positions = failing.flatMap((run) => run.positions.get(branch.id) ?? []);
   return {
     branch,
     failing: failing.filter(takes).length,
@@ -196,9 +194,7 @@ function candidateFor(branch: Branch, { failing, passing }: Samples<Run>): Candi
 function choose(candidates: readonly Candidate[]): readonly Candidate[] {
   const best = Math.max(...candidates.map(({ effect }) => effect));
   const byTime = (a: Candidate, b: Candidate) => a.position - b.position;
-  const strong = candidates
-    .filter((each) => each.effect >= best * similarEffect)
-    .toSorted(byTime);
+  const strong = candidates.filter((each) => each.effect >= best * similarEffect).toSorted(byTime);
   // A later branch of the same function is mostly within the first.
   const functionOf = ({ branch }: Candidate) => branch.place.replace(/\d+$/, branch.function);
   return strong

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { repetition } from "../../../../../scripts/tiers.mjs";
 import { has } from "../../../../../scripts/programs.mjs";
+import { repetition } from "../../../../../scripts/tiers.mjs";
 import { newDirectory, start } from "../../support/command.ts";
 import { fileOf } from "../../support/rafts.ts";
 

@@ -56,7 +56,10 @@ function conditionsBefore(steps: Steps, { statement }: Step): readonly Step[] {
   const end = statements.lastIndexOf(statement);
   return steps
     .of(statements.slice(Math.max(end - maxLookBack, 0), end))
-    .filter(({ condition, decides, uses }) => condition !== undefined || decides || uses.some(isChannelKey))
+    .filter(
+      ({ condition, decides, uses }) =>
+        condition !== undefined || decides || uses.some(isChannelKey),
+    )
     .reverse()
     .filter((step, _, all) => step === all.find(({ place }) => place === step.place))
     .slice(0, maxConditions);

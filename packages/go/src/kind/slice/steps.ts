@@ -25,6 +25,7 @@ const noAccesses: Accesses = { uses: [], changes: [] };
 
 export class Steps {
   readonly #timeline: Timeline;
+  readonly #failedAt: number;
   readonly #byStatement = new Map<Statement, Step>();
   readonly #byPlace = new Map<string, Step[]>();
   readonly #byChange = new Map<string, Step[]>();
@@ -34,6 +35,8 @@ export class Steps {
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
+    const failure = timeline.entries.findIndex(({ topic }) => topic === "FAIL");
+    this.#failedAt = failure === -1 ? Infinity : failure;
     for (const statement of new Set(statementsOf(timeline).values())) {
       const step = this.#stepOf(statement);
       this.#byStatement.set(statement, step);
@@ -70,7 +73,9 @@ export class Steps {
       entries.findIndex(({ topic }) => topic === "SETS"),
       0,
     );
-    const returns = statement.calls.flatMap(({ statements }) => statements.slice(-1));
+    // `t.Fatal` runs the deferred calls of the test, on which the check does not depend.
+    const calls = statement.calls.filter(({ start }) => start < this.#failedAt);
+    const returns = calls.flatMap(({ statements }) => statements.slice(-1));
     // A call that began before the recording, such as a long poll, is not linked to its caller.
     const previous = this.#latestByGoroutine.get(entries[0]!.goroutine);
     const isResumed =

@@ -1,7 +1,11 @@
 // Finds the events of the delays that experiments have shown a plain test to need.
-import { leadOfEntry } from "@raft-stress/go";
+import { isDelayedStart, leadOfEntry } from "@raft-stress/go";
 import type { InjectedStall, Lead, RunFailure } from "@raft-stress/harness/failure";
-import type { Timeline, TimelineEntry } from "@raft-stress/harness/timeline";
+import type { Scope, Timeline, TimelineEntry } from "@raft-stress/harness/timeline";
+import { sourceAt } from "../../../results/source-line.ts";
+
+/** The numbers of events after its delay in which a goroutine's first step is sought, in turn. */
+const startWindows = [300, 10_000];
 
 interface DelayedRun {
   readonly outline: Timeline;
@@ -9,14 +13,11 @@ interface DelayedRun {
   /** The event in which it has failed, or has begun to hang. */
   readonly failedAt: number;
   readonly hasSlowLines: boolean;
+  record(scope: Scope): Promise<Timeline | undefined>;
 }
 
-export function delayLeads({
-  outline,
-  failure,
-  failedAt,
-  hasSlowLines,
-}: DelayedRun): readonly Lead[] {
+export async function delayLeads(run: DelayedRun): Promise<readonly Lead[]> {
+  const { outline, failure, failedAt, hasSlowLines } = run;
   const { stalls = [], proof } = failure;
   const delays = outline.entries.filter(({ topic }) => topic === "SLOW");
   const needed = stalls.findIndex(({ isNeeded }) => isNeeded);
@@ -25,6 +26,7 @@ export function delayLeads({
     ? (delays.findLast(({ event }) => event <= failedAt) ?? delays[0])
     : entryOfLast(stalls.slice(0, needed + 1), delays);
   if (delay === undefined) return [];
+  if (isDelayedStart(delay)) return lateStartLeads(delay, run);
 
   // The entry of a deferred call has the line of the return, and that of a dependency its caller's.
   const lead = leadOfEntry("experiment", outline, delay);
@@ -36,4 +38,45 @@ export function delayLeads({
 function entryOfLast(stalls: readonly InjectedStall[], delays: readonly TimelineEntry[]) {
   const isSimultaneous = ({ atMs }: { readonly atMs: number }) => atMs === stalls.at(-1)?.atMs;
   return delays.filter(isSimultaneous)[stalls.filter(isSimultaneous).length - 1];
+}
+
+/**
+ * A delay before a goroutine's first step has no code. Returns what the goroutine then did.
+ */
+async function lateStartLeads(delay: TimelineEntry, run: DelayedRun): Promise<readonly Lead[]> {
+  if (run.outline.whyNoCode !== undefined) return [];
+  for (const length of startWindows) {
+    const lastEvent = delay.event + length;
+    const windows = [[delay.event, lastEvent]] as const;
+    const timeline = await run.record({ windows, code: windows });
+    if (timeline === undefined) break;
+    const step = firstDecisionOf(delay.goroutine, timeline);
+    if (step !== undefined) {
+      const text = `g${delay.goroutine} got here after its start was delayed in #${delay.event}`;
+      return [{ ...leadOfEntry("experiment", timeline, step.entry), place: step.place, text }];
+    }
+    if (lastEvent >= run.failedAt) break;
+  }
+  return [];
+}
+
+/**
+ * A goroutine often begins in a wrapper, whose lines say little. Its lateness shows in the case
+ * that its first select takes, or else in its first condition.
+ */
+function firstDecisionOf(goroutine: number | undefined, { entries }: Timeline) {
+  const files = new Map<number, string>();
+  const firstSteps = new Map<string, { entry: TimelineEntry; place: string }>();
+  const checked = new Set<string>();
+  for (const entry of entries.filter((each) => each.goroutine === goroutine)) {
+    const { content } = entry;
+    if (typeof content === "string" || content.kind !== "code") continue;
+    if (content.step === "enter") files.set(content.call, content.function.file);
+    const place = `${files.get(content.call)}:${content.line}`;
+    if (!firstSteps.has(content.step)) firstSteps.set(content.step, { entry, place });
+    if (content.step !== "statement" || checked.has(place)) continue;
+    checked.add(place);
+    if (/^case\b.*<-/.test(sourceAt(place) ?? "")) return { entry, place };
+  }
+  return firstSteps.get("condition") ?? firstSteps.get("statement");
 }

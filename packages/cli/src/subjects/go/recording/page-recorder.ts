@@ -27,7 +27,10 @@ export class PageRecorder {
   }
 
   /** See `Backend.prepareRecording`. */
-  async prepare({ run, log, leads }: Investigation, signal: AbortSignal): Promise<Investigation["page"]> {
+  async prepare(
+    { run, log, leads }: Investigation,
+    signal: AbortSignal,
+  ): Promise<Investigation["page"]> {
     const { job, variation = {}, failure, traceHash } = run;
     if (failure === undefined || traceHash === undefined) return undefined;
     const noCode = await (await this.#recordedRun(run, signal)).whyNoCode();
@@ -71,7 +74,11 @@ export class PageRecorder {
   }
 
   /** A plain test has no trace, so only a recording gives it an outline and the events of leads. */
-  async #withOutline(run: RunResult, signal: AbortSignal, known: readonly Lead[] = []): Promise<RunResult> {
+  async #withOutline(
+    run: RunResult,
+    signal: AbortSignal,
+    known: readonly Lead[] = [],
+  ): Promise<RunResult> {
     const recorded = await this.#recordedRun(run, signal);
     if (!recorded.isPlainTest) return { ...run, servers: serversIn(run.entries ?? []) };
     const outline = await recorded.record(outlineOf(run));
@@ -102,7 +109,13 @@ export class PageRecorder {
     const branch = known.find(({ basis, event }) => basis === "correlation" && event !== undefined);
     const dependences = isSliced ? await sliceLeads(branch ? [branch] : checks, record) : [];
     const hasSlowLines = !!(run.variation?.slowLines ?? this.#opened.options.slowLines);
-    const delays = delayLeads({ outline: timeline, failure: run.failure!, failedAt, hasSlowLines });
+    const delays = await delayLeads({
+      outline: timeline,
+      failure: run.failure!,
+      failedAt,
+      hasSlowLines,
+      record,
+    });
     const leads = [...delays, ...dependences, ...checks];
     const failure = { ...run.failure!, leads };
     const outlined = { ...run, failure, entries, servers };

@@ -35,7 +35,7 @@ interface PlanSize {
 type SlowLinesFinding = Arms & {
   readonly type: "slowLines";
   readonly lines: readonly TunedLine[];
-  readonly caller: Row | undefined;
+  readonly caller?: Row | undefined;
   /** How often the lines delayed a goroutine in the run that is shown, and the total delay. */
   readonly delays?: { readonly count: number; readonly totalMs: number } | undefined;
   readonly withGoTest?: string | undefined;

@@ -30,13 +30,14 @@ function testsOn(engine: string): void {
   it("leads to what a goroutine did after its late start", async () => {
     const slowStart = ["--slow-lines", "start:node_test.go:25=30ms"];
     const stdout = await report("0", "TestTick", "--report", ...slowStart);
-    expect(stdout).toMatch(/--code \S*\d+@node.go:27\b/);
+    expect(stdout).toMatch(/--code "?\d+@node.go:27,/);
     expect(await answerToNext(stdout)).toContain("case <-n.stop:");
   });
 
   it.each([
     ["TestPolledAlarm", /lead \d: slice_test.go:12 .*\n.* armed .* = 0 \(was 2\)/],
     ["TestTakenToken", /lead 1: slice_test.go:44 +<-in /],
+    ["TestCleanUp", /: always\n {2}(?!lead)/],
     ["TestEarlyRead", /lead 1: slice_test.go:54 .*\n +after g\d+ used count at slice_test.go:56/],
   ])("is not needed to go backwards from the check of %s", { tags: "ci" }, async (test, lead) => {
     expect(await report("0", test, "--report", "--schedules", "in-turn")).toMatch(lead);

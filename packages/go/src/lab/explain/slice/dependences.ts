@@ -112,7 +112,7 @@ export function siteFor(
 }
 
 /** Returns the records that produced the values which `keys` have at `record`. */
-export function readDependences(
+function readDependences(
   context: SliceContext,
   record: ExecutionRecord,
   keys: readonly Key[],
