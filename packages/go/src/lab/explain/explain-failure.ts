@@ -144,7 +144,7 @@ function addExplanation(
 /** The last steps only read a wrong result. It is due to a repeated line, or to the first steps. */
 function originsOfResult(steps: readonly ShownEvent[]): readonly ShownEvent[] {
   const repeated = steps.filter(({ place }) => place && place === steps.at(-1)!.place);
-  return [...(repeated.length > 1 ? repeated.reverse() : []), ...steps.slice(0, 2)];
+  return repeated.length > 1 ? repeated.reverse() : steps.slice(0, 2);
 }
 
 /**
