@@ -132,7 +132,9 @@ export async function explain(
   for (const [key, cause] of latest) {
     const investigation = found.get(key);
     if (investigation === undefined) continue;
-    const { leads } = cause.shortest;
+    const { leads, failure } = cause.shortest;
+    // Real servers have their leads already.
+    if (!options.report && !failure?.observed?.isPlainTest) continue;
     const page = await prepareRecording(command, { ...investigation, leads }, signal);
     if (page === undefined) continue;
     const { run, withEvents } = await withRecording(
