@@ -15,7 +15,7 @@ import {
 import type { ChosenCall, Focus } from "./chosen-calls.ts";
 import { gapText, isEffect, notesOf, stillWaitsText, unrecordedStartText } from "./code-notes.ts";
 import { latestInput } from "./code-reads.ts";
-import { isLiteral, isLogger, isPlain, isStub, onlyLogs, roleOf } from "./code-roles.ts";
+import { isLiteral, isLogger, isStub, onlyLogs, roleOf } from "./code-roles.ts";
 import { hasExactAnchor, nearAnchors, type Part, statementsIn } from "./exact-anchors.ts";
 import { memoized } from "./memoized.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
@@ -78,9 +78,6 @@ const rankSteps = { decides: 0.3, yieldsResult: 0.6, acts: 1.25, routine: Infini
 
 /** A loop that takes longer is a ticker, an applier or a series of retries. */
 const longLoopMs = 100;
-
-/** Fewer statements without a decision or an effect are not worth a remark. */
-const minPlainStatements = 8;
 
 /** The rest of a call on the way to an anchor gets room before any further call does. */
 const distantRank = 0.2;
@@ -200,32 +197,10 @@ export class Layout {
   }
 
   #addParts(parts: readonly Part[], context: Context): void {
-    const plain: Statement[] = [];
     for (const part of parts) {
-      const mayFold = this.#isBrief && !("rounds" in part) && isPlain(this.#timeline, part);
-      if (mayFold && !hasExactAnchor(context.block.chosen, part.positions)) {
-        plain.push(part);
-        continue;
-      }
-      this.#addPlain(plain.splice(0), context);
       if ("rounds" in part) this.#addLoop(part, context);
       else this.#addStatement(part, context);
     }
-    this.#addPlain(plain, context);
-  }
-
-  /** A long series of plain statements is folded to its first and its last. */
-  #addPlain(statements: readonly Statement[], context: Context): void {
-    const isLong = statements.length >= minPlainStatements;
-    const isOpen = !isLong || this.#offer(statements[0]!.calls, context.rank + rankSteps.acts);
-    if (isOpen) {
-      for (const statement of statements) this.#addStatement(statement, context);
-      return;
-    }
-    this.#addStatement(statements[0]!, context);
-    this.#addRemark(`${statements.length - 2} statements left out`, context);
-    this.#addStatement(statements.at(-1)!, context);
-    this.#page.isFolded = true;
   }
 
   #addRemark(remark: string, { block, depth }: Context, isGap = false): void {

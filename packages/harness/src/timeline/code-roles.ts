@@ -78,12 +78,6 @@ export function onlyLogs(timeline: Timeline, statement: Statement): boolean {
   return own.every(isSilent) && !acts && !isLast;
 }
 
-/** Reports whether a statement has neither a condition nor an effect, and calls nothing. */
-export function isPlain(timeline: Timeline, { positions, calls }: Statement): boolean {
-  const steps = entriesAt(timeline, positions).map((entry) => stepOf(entry)?.step);
-  return calls.length === 0 && steps.every((step) => step === "statement" || step === "assign");
-}
-
 /** Reports whether a statement builds an object on several lines, and its value is shown. */
 export function isLiteral(timeline: Timeline, { line, lastLine, positions }: Statement): boolean {
   const hasObject = (entry: TimelineEntry) => {

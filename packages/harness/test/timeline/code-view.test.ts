@@ -142,7 +142,7 @@ describe("the code as it ran", () => {
     expect(run.pin(22).view([1]).calls).toEqual(unpinned.calls);
   });
 
-  it("does not fold a pinned line among plain statements, or within a literal", () => {
+  it("does not fold a pinned line within a literal", () => {
     const run = new Run().enter(1, "build", 10).run(1, 11, 12, 13, 14, 15, 16, 17, 18).pin(14);
     run.step(1, 19, "statement", { lastLine: 23 }).pin(21);
     run.step(1, 19, "assign", { values: [{ source: "args", value: { term: 1 } }] });
@@ -349,13 +349,10 @@ describe("the code as it ran", () => {
     expect(lines(Infinity)).toEqual([11, 21, 12, 31, 13, 14, 15, 16, 17, 41, 18]);
   });
 
-  it("shows each given event without room, and folds a long series of plain statements", () => {
-    const run = new Run().enter(1, "build", 10).run(1, 11, 12, 13, 14, 15, 16, 17, 18);
+  it("shows each given event without room", () => {
+    const run = new Run().enter(1, "build", 10).run(1, 11);
     run.compare(1, 19, 1, 2).leave(1).at(2).enter(2, "fail", 20).run(2, 21).leave(2);
-    expect(run.rows([1, 2], 0)).toEqual([
-      ["11", "6 statements left out", "18", "19 yes: 1 < 2"],
-      ["21"],
-    ]);
+    expect(run.rows([1, 2], 0)).toEqual([["11", "19 yes: 1 < 2"], ["21"]]);
   });
 
   it("does not take the initial values of fields for changes during a wait", () => {
