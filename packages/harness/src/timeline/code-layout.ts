@@ -260,17 +260,12 @@ export class Layout {
     return !isAsked && !this.#entriesAt(positions).some(this.#isWanted);
   }
 
-  /** Folds a literal to its lines that have values, unless it may be the message in question. */
-  #linesOf(statement: Statement, { block, rank, end }: Context): readonly number[] {
-    const { line, lastLine, start } = statement;
+  /** Folds a literal to its lines that have values, unless it is pinned or delayed. */
+  #linesOf(statement: Statement, { block, end }: Context): readonly number[] {
+    const { line, lastLine } = statement;
     const all = Array.from({ length: lastLine - line + 1 }, (_, i) => line + i);
     if (!this.#isBrief || !isLiteral(this.#timeline, statement)) return all;
     if (hasExactAnchor(block.chosen, statement.positions)) return all;
-    const mayBeAsked = block.chosen.foci.some(
-      (it) => it.reason === "origin" || (it.rank === 0 && it.positions.includes(start)),
-    );
-    const isOpen = this.#offer(statement.positions, mayBeAsked ? rank + rankSteps.acts : Infinity);
-    if (isOpen) return all;
     this.#page.isFolded = true;
     const noted = notesOf(this.#timeline, statement, [], end).map((note) => note.line);
     return all.filter((each) => each === line || noted.includes(each));
