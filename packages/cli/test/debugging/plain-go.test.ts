@@ -324,7 +324,10 @@ func TestLate(t *testing.T) {
     const report = await run(cwd, ...oneRun, ...slow, "--report", "-o", "logs");
     const [, next] = /next: \S+ (logs .*)/.exec(report.text)!;
     const { text } = await run(cwd, ...next!.split(" "));
-    expect(text).toContain("raft-stress delays this goroutine by 10ms");
+    const delay = "raft-stress delays this goroutine by 10ms";
+    expect(report.text).toContain(delay);
+    const [, event] = /\(#(\d+)\) delayed by the schedule/.exec(text)!;
+    expect((await run(cwd, "logs", "logs/TestLate_0.log", "--code", event!)).text).toContain(delay);
     expect(text).toMatch(/IO wait .* at late_test.go:5/);
   });
 

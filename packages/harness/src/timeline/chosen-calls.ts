@@ -180,6 +180,8 @@ function stepsByCall(timeline: Timeline, event: number, anchor: number | undefin
 
 /** Beside its main call, an event may have one that caused it, or wake an idle loop. */
 function partOf(timeline: Timeline, steps: readonly number[], main: readonly number[]) {
+  // A pinned line may be in an adapter that only hands a message to the call that does the work.
+  if (steps.length > main.length) return "cause";
   const entries = steps.map((position) => timeline.entries[position]!);
   const { start } = outerAt(timeline, steps[0]!);
   const beginsEvent = start < main[0]! && timeline.entries[start]!.event === entries[0]!.event;

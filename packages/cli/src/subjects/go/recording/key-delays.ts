@@ -26,10 +26,12 @@ export async function delayLeads(run: DelayedRun): Promise<readonly Lead[]> {
     ? (delays.findLast(({ event }) => event <= failedAt) ?? delays[0])
     : entryOfLast(stalls.slice(0, needed + 1), delays);
   if (delay === undefined) return [];
-  if (isDelayedStart(delay)) return lateStartLeads(delay, run);
+  const lead = leadOfEntry("experiment", outline, delay);
+  // The event of a late start has no code to ask for.
+  if (isDelayedStart(delay))
+    return [{ ...lead, event: undefined }, ...(await lateStartLeads(delay, run))];
 
   // The entry of a deferred call has the line of the return, and that of a dependency its caller's.
-  const lead = leadOfEntry("experiment", outline, delay);
   const [named, ...others] = proof?.lines ?? stalls.slice(needed, needed + 1);
   return [named && others.length === 0 ? { ...lead, place: named.place } : lead];
 }
@@ -40,9 +42,7 @@ function entryOfLast(stalls: readonly InjectedStall[], delays: readonly Timeline
   return delays.filter(isSimultaneous)[stalls.filter(isSimultaneous).length - 1];
 }
 
-/**
- * A delay before a goroutine's first step has no code. Returns what the goroutine then did.
- */
+/** Returns what a goroutine did after its late start, if it ran at all. */
 async function lateStartLeads(delay: TimelineEntry, run: DelayedRun): Promise<readonly Lead[]> {
   if (run.outline.whyNoCode !== undefined) return [];
   for (const length of startWindows) {
