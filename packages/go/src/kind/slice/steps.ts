@@ -25,7 +25,6 @@ const noAccesses: Accesses = { uses: [], changes: [] };
 
 export class Steps {
   readonly #timeline: Timeline;
-  readonly #failedAt: number;
   readonly #byStatement = new Map<Statement, Step>();
   readonly #byPlace = new Map<string, Step[]>();
   readonly #byChange = new Map<string, Step[]>();
@@ -35,10 +34,12 @@ export class Steps {
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
-    const failure = timeline.entries.findIndex(({ topic }) => topic === "FAIL");
-    this.#failedAt = failure === -1 ? Infinity : failure;
+    const failedAt = timeline.entries.findIndex(({ topic }) => topic === "FAIL");
+    const failure = timeline.entries[failedAt];
     for (const statement of new Set(statementsOf(timeline).values())) {
       const step = this.#stepOf(statement);
+      // What the test does after its check, such as its clean-up, cannot have made it fail.
+      if (statement.start > failedAt && step.entry.goroutine === failure?.goroutine) continue;
       this.#byStatement.set(statement, step);
       this.#latestByGoroutine.set(step.entry.goroutine, statement);
       append(this.#byPlace, step.place, step);
@@ -73,9 +74,7 @@ export class Steps {
       entries.findIndex(({ topic }) => topic === "SETS"),
       0,
     );
-    // `t.Fatal` runs the deferred calls of the test, on which the check does not depend.
-    const calls = statement.calls.filter(({ start }) => start < this.#failedAt);
-    const returns = calls.flatMap(({ statements }) => statements.slice(-1));
+    const returns = statement.calls.flatMap(({ statements }) => statements.slice(-1));
     // A call that began before the recording, such as a long poll, is not linked to its caller.
     const previous = this.#latestByGoroutine.get(entries[0]!.goroutine);
     const isResumed =

@@ -63,7 +63,7 @@ describe.runIf(isNative())("a proof", () => {
   it("has its code with -trimpath", async () => {
     const env = { ...unhurried, GOFLAGS: "-trimpath" };
     const { text, stderr } = await run("something", ["TestSlowAndFrequent", ...first], { env });
-    expect(text).toContain("> isSaved.Store(true)");
+    expect(text).toMatch(/lead \d: .*isSaved\.Store\(true\)/);
     expect(stderr).toContain("-trimpath in GOFLAGS is ignored");
   });
 
