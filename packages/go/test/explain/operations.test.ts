@@ -160,3 +160,12 @@ it("explains the result that the test has rejected, while another clerk waits", 
   expect(lines.join()).not.toContain("plum");
   expect(explained("no result", `${waits}${read}\n@5500 S0/a 3 true "x"`).join()).toContain("plum");
 });
+
+it("leaves the election out of the failure of a service", () => {
+  const records = (field: string) => `S0/a 0 boot null
+    S0/t 201 set "rf.${field}", 1 | Raft.${field} <-
+    ${get("S0", "wrong").replace("<- KV.data", `<- Raft.${field}`)}`;
+  const text = (field: string) => explained("Get has failed", records(field)).join();
+  expect(text("commitIndex")).toContain("set rf.commitIndex");
+  expect(text("role")).not.toContain("set rf.role");
+});

@@ -86,6 +86,22 @@ describe("an entry that is acknowledged before it is saved", () => {
   });
 });
 
+it("shows an assignment to the log between the making of a request and its sending", () => {
+  const lines = (list: string) =>
+    violated(
+      { kind: "logTerms" },
+      "AppendEntries",
+      [[4, "request", entries]],
+      `S0/h 201 set "rf.log", {"#length": 1} | Raft.log <-
+      S0 205 make | ~Args.* ~Args.Entries <- Raft.log
+      S0/h 208 set "rf.log", {"#length": 2} | Raft.log <-
+      S0 210 call 1, "Raft.AppendEntries", T("Args", {Entries: ${list}})`,
+    );
+  const write = "S0 set rf.log to <length 2> at raft.go:208";
+  expect(lines('{"#length": 1}')).toContain(write);
+  expect(lines('{"#length": 0}')).not.toContain(write);
+});
+
 it("follows a leaderCommit to the assignment of commitIndex", () => {
   const records = `S0 205 true "count >= 1", 207, 1, 1 | <- Raft.match
     S0 206 set "rf.commitIndex", 1 | Raft.commitIndex <-
@@ -123,6 +139,42 @@ it("shows the first vote that a second one overwrites", () => {
       "S1 broke it at raft.go:222",
     ]
   `);
+});
+
+it("shows a restart between two votes", () => {
+  const evidence = [0, 4].map((event) => ({
+    event,
+    atMs: event,
+    server: 0,
+    text: `vote ${event}`,
+  }));
+  const failure = { kind: "violation", server: 0, symptom: { kind: "oneVote" }, evidence } as never;
+  const records = `S0 0 boot null
+    S0/a 220 set "rf.votedFor", 2 | Raft.votedFor <-
+    S0/b 0 boot null
+    S0/t 221 set "rf.isVoting", true | Raft.isVoting <-
+    S0/t 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})`;
+  const entries = traceOf("RequestVote", [[4, "request", { term: 1 }]]);
+  expect(explained("broken", records, { failure, entries }).join()).toContain("S0 restarted");
+});
+
+it("shows an assignment that lowered the term, whichever invariant it led to", () => {
+  const lines = (between: string) =>
+    violated(
+      { kind: "oneVote" },
+      "RequestVote",
+      [[5, "request", { term: 1 }]],
+      `S0/t 201 set "rf.currentTerm", 5 | Raft.currentTerm <-
+      ${between}
+      S0/r 202 set "rf.currentTerm", 0 | Raft.currentTerm <-
+      S0/t 201 set "rf.currentTerm", 1 | Raft.currentTerm <-
+      S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})`,
+    );
+  expect(lines("S0/b 0 leave").slice(0, 2)).toEqual([
+    "- rf.currentTerm of S0 fell from 5 to 0",
+    "S0 set rf.currentTerm to 0 at raft.go:202",
+  ]);
+  expect(lines("S0/b 0 boot null").join()).not.toContain("fell");
 });
 
 it("shows both deliveries of an index with two commands", () => {

@@ -229,6 +229,13 @@ describe("a general finding", () => {
   });
 });
 
+it("finds an index that Start has returned twice in one term", () => {
+  const second = (term: number) =>
+    explained("wrong", `S0 1 start "a", 3, 1, true\nS0 1 start "b", 3, ${term}, true`);
+  expect(second(1)[0]).toBe("- Start of S0 returned index 3 in term 1 for two commands");
+  expect(second(2)).toEqual([]);
+});
+
 it("finds Puts that have taken effect although they were refused, or share a version", () => {
   const put = (who: string, value: string, error: string) =>
     `${who} 0 begin "Put", "k", "${value}", 4\n${who} 0 end "${error}"\n`;

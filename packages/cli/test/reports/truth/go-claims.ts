@@ -284,8 +284,25 @@ function atSomeStart(
 }
 
 const state: readonly Claim[] = [
+  claim(
+    /(\S+) of WHO fell from (\d+) to (-?\d+)/,
+    (c, target, who, old, value) =>
+      Number(value) < Number(old) &&
+      entriesOf(who, c).some(is("SETS", `${target} = ${value} (was ${old})`)),
+  ),
   claim(/WHO has not saved since it set (.+)/, (c, who, targets) =>
     itemsOf(targets).every((target) => isUnsaved(entriesOf(who, c), target)),
+  ),
+  claim(
+    /Start of WHO returned index (\d+) in term (\d+) for two commands/,
+    (c, who, index, term) => {
+      const starts = new Set(
+        entriesOf(who, c)
+          .filter(is("PROP"))
+          .map(({ text }) => text),
+      );
+      return [...starts].filter((it) => it.endsWith(`: index ${index}, term ${term}`)).length > 1;
+    },
   ),
   claim(
     /for MSG, (\S+) was set to (.+) at WHO, but (.+) at WHO/,

@@ -22,7 +22,14 @@ import { backwardSlice, type Slice, type SliceNode } from "./slice/backward-slic
 import { type Clues, mergeClues, type RunEvidence } from "./slice/clues.ts";
 import { decidingRecords } from "./slice/deciding.ts";
 import { siteFor } from "./slice/dependences.ts";
-import { frameOf, groupOf, isSameServer, RecordedRun } from "./slice/recorded-run.ts";
+import {
+  frameOf,
+  groupOf,
+  isInRaftPackage,
+  isRaftCall,
+  isSameServer,
+  RecordedRun,
+} from "./slice/recorded-run.ts";
 
 /** Size limits for the steps of a report. A step longer than `shortStep` takes two lines. */
 const maxLines = 8;
@@ -99,13 +106,18 @@ function addExplanation(
   const deciding = failure.kind === "violation" ? decidingRecords(run, slice) : [];
   const withDeciding = mergeClues({ shown: deciding.map((record) => ({ record })) }, clues);
   const steps = chooseSteps(run, withDeciding, slice, deciding.length);
+  // The code of a load shows its whole restart, which must not take the place of the save.
+  const triggers = new Set<unknown>(deciding.map((record) => run.triggerOf(record)));
+  const named = (clues.shown ?? [])
+    .filter(({ isDeciding, record }) => isDeciding && !triggers.has(record))
+    .map(({ record }) => record);
   const isWrongResult = ["wrongValue", "wrongCount", "notLinearizable"].includes(category.kind);
   const asShown = (record: ExecutionRecord) => {
     const step = stepOf(run, record, []);
     return steps.find(({ event, place }) => event === step.event && place === step.place) ?? step;
   };
   const leads = [
-    ...[...unsaved, ...deciding].map(asShown),
+    ...[...unsaved, ...named, ...deciding].map(asShown),
     ...(isWrongResult ? originsOfResult(steps) : []),
   ].map((step) => leadAt("dependence", step));
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
@@ -180,8 +192,12 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice,
     })),
   ];
   const added: SliceNode[] = [];
+  const calls = shown.flatMap(({ record }) => run.rpcOf(record)?.call ?? []);
+  const isInService = calls.length > 0 && !calls.some(isRaftCall);
   for (const each of ranked) {
     const { record, keys } = each;
+    // Every request depends on who leads, but how that came about is no fault of a service.
+    if (isInService && isInRaftPackage(record) && isOfElection(run, record)) continue;
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // Take at least two steps from the slice, even if the clues already use all the space.
     const isFull = rows.length >= maxSteps || used >= maxLines;
@@ -203,4 +219,13 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice,
   // A message's record precedes its trace event.
   rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
   return rows.map(({ step }) => step);
+}
+
+function isOfElection(run: RecordedRun, record: ExecutionRecord): boolean {
+  const { reads = [], writes = [] } = siteFor(run, record, undefined) ?? {};
+  const { method = "" } = (run.rpcOf(record) ?? run.rpcOf(run.triggerOf(record)))?.call ?? {};
+  const names = [method, ...(record.kind === "set" ? writes : reads)];
+  return names.some((it) =>
+    /vote|elect|deadline|timeout|\.(?:role|state|(?:cur\w*)?term)$/i.test(it),
+  );
 }

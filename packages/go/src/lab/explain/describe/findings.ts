@@ -12,9 +12,17 @@ import { blockedText, heldLockText } from "./waits.ts";
 export function factsOf(run: RecordedRun, it: Finding): string | readonly string[] {
   const name = ({ server }: ExecutionRecord) => run.name(server);
   switch (it.kind) {
+    case "loweredTerm": {
+      const { before, after } = it;
+      return `${targetOf(after)} of ${name(after)} fell from ${before.value} to ${after.value}`;
+    }
     case "unsaved": {
       const fields = formatList(it.writes.map(targetOf));
       return `${name(it.saves.from!)} has not saved since it set ${fields}`;
+    }
+    case "duplicateIndex": {
+      const { index, term } = it.start;
+      return `Start of ${name(it.start)} returned index ${index} in term ${term} for two commands`;
     }
     case "divergence": {
       const [own, other] = [it.write, it.other].map(

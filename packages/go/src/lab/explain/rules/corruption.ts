@@ -2,9 +2,24 @@
 // none.
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { type Clues, mergeClues, showAndSlice } from "../slice/clues.ts";
-import { groupOf, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
+import { groupOf, isSameServer, type RecordedRun, serverId } from "../slice/recorded-run.ts";
 import type { AssignmentRecord } from "../slice/state.ts";
 import { indexOf, isEqual } from "../slice/values.ts";
+
+/** Finds two calls of Start for which a server returned the same index in the same term. */
+export function duplicateIndex(run: RecordedRun): Clues {
+  const startsByIndex = new Map<string, ExecutionRecord<"start">>();
+  for (const record of run.records) {
+    if (record.kind === "boot") startsByIndex.clear();
+    if (record.kind !== "start" || !record.isLeader || record.server === null) continue;
+    const { message, index, term, server } = record;
+    const other = startsByIndex.get(`${serverId(server)} ${index} ${term}`);
+    if (other && !isEqual(other.message, message))
+      return mergeClues({ kind: "duplicateIndex", start: record }, showAndSlice(record));
+    startsByIndex.set(`${serverId(server)} ${index} ${term}`, record);
+  }
+  return {};
+}
 
 /**
  * Finds the first command after which two servers of a group hold different numeric values in the

@@ -6,6 +6,7 @@ import type { ExecutionRecord, ServerLabel, Value } from "../../../recorder/reco
 import { targetOf } from "../describe/steps.ts";
 import type { Clues, RunEvidence } from "../slice/clues.ts";
 import { keysIn, mergeClues, showAndSlice, sliceFrom } from "../slice/clues.ts";
+import { readDependences } from "../slice/dependences.ts";
 import { isSameServer, outermostOf, type RecordedRun } from "../slice/recorded-run.ts";
 import {
   type AssignmentRecord,
@@ -67,6 +68,7 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
     explanation?.stalled?.part === "commitIndex" ? /commit/i : logPositionFields;
   const steps = all.filter(isLast).slice(-4);
   return mergeClues(
+    symptom?.kind === "oneVote" ? restartBetween(evidence, steps) : {},
     ...steps.map((step, i) => {
       const { event, server } = step;
       const { detail } = entries.findLast((it) => it.event === event && it.server === server) ?? {};
@@ -99,9 +101,12 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
       if (rpc?.answer && (detail?.kind === "answer" || detail?.kind === "arrival")) {
         const isWanted = (name: string, value: Value) =>
           typeof value === "boolean" || (symptom?.kind === "stableStorage" && name === "Term");
+        const replied = symptom || !rpc.return ? [] : run.pathFrom(rpc.return);
         return mergeClues(
           showAndSlice(rpc.answer, keysIn(rpc.answer.message, isWanted), distance, step.text),
+          sliceFrom(replied.filter(isStateWrite).slice(-1), startDistance.close),
           symptom?.kind === "oneVote" ? overwrittenVote(run, rpc.answer, distance) : {},
+          symptom?.kind === "logTerms" ? lastLogWrite(run, rpc.answer) : {},
         );
       }
       const afterReply = detail?.kind === "reply" && rpc?.return && run.pathFrom(rpc.return);
@@ -125,9 +130,31 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
         return deliveryClues(run, applied, wanted, distance, step.text);
       }
       const group = label && run.hasGroups && { group: label.group };
-      return { steps: [{ ...step, ...group }] };
+      const last = serverRecords.findLast((it) => it.event <= event);
+      // A violation without a message was detected through GetState.
+      const reads = symptom && last && distance === 0 ? run.code.readsFor("GetState()") : [];
+      const context = { run, hints: new Set<string>(), isStall: false };
+      const starts = last
+        ? readDependences(context, { ...last, position: last.position + 1 }, reads, 0)
+        : [];
+      return { steps: [{ ...step, ...group }], starts };
     }),
   );
+}
+
+/** Shows a restart between two votes. The slice misses it if the second does not read votedFor. */
+function restartBetween(evidence: RunEvidence, votes: readonly ShownEvent[]): Clues {
+  const voter = labelOf(evidence, votes.at(-1)?.server);
+  const boot = voter && evidence.run.last(voter, "boot");
+  const isBetween = boot && votes[0]!.event < boot.event && boot.event < votes.at(-1)!.event;
+  return isBetween ? { shown: [{ record: boot, isDeciding: true }] } : {};
+}
+
+/** The slice from a wrong term leads to the entry's append, not to the handler that kept it. */
+function lastLogWrite(run: RecordedRun, answer: ExecutionRecord): Clues {
+  const writes = run.pathTo(answer).filter(isStateWrite);
+  const record = writes.findLast((it) => /(?:entries|logs?)$/i.test(targetOf(it)));
+  return record ? { shown: [{ record, isDeciding: true }] } : {};
 }
 
 /** A handler that votes a second time overwrites the field that held its first vote. */
@@ -183,4 +210,29 @@ export function unsavedState(evidence: RunEvidence, me: number | undefined): Clu
     { kind: "unsaved", writes, saves },
     ...writes.map((record) => showAndSlice(record, [], startDistance.showOnly)),
   );
+}
+
+/**
+ * Finds the last assignment that lowered the term of a server in the failure. No message need show
+ * it, and it can lead to the violation of any invariant, or to a stall.
+ */
+export function loweredTerm(evidence: RunEvidence): Clues {
+  const { run, failure } = evidence;
+  const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
+  const { alias } = checkedFields.monotoneTerm!;
+  const latest = new Map<string, AssignmentRecord>();
+  let found: Clues = {};
+  for (const me of new Set(steps.flatMap(({ server }) => server ?? []))) {
+    for (const after of run.ofServer(labelOf(evidence, me) ?? null)) {
+      if (after.kind === "boot") latest.clear();
+      if (!isStateWrite(after) || !isRaftWrite(after) || typeof after.value !== "number") continue;
+      if (!alias.test(after.target.slice(after.target.indexOf(".") + 1))) continue;
+      const before = latest.get(after.target);
+      if (before && Number(before.value) > after.value && run.triggerOf(after)?.kind !== "boot")
+        found = mergeClues({ kind: "loweredTerm", before, after }, { shown: [{ record: after }] });
+      latest.set(after.target, after);
+    }
+    latest.clear();
+  }
+  return found;
 }

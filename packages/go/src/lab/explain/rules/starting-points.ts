@@ -8,10 +8,11 @@ import { isInGroup } from "../slice/recorded-run.ts";
 import { indexOf, isEqual } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import type { FailureCategory } from "./categories.ts";
+import { duplicateIndex } from "./corruption.ts";
 import { contradictionIn } from "./history.ts";
 import { requestsIn } from "./operations.ts";
 import { wrongCount } from "./puts.ts";
-import { deliveryClues, labelOf, traceClues, unsavedState } from "./raft.ts";
+import { deliveryClues, labelOf, loweredTerm, traceClues, unsavedState } from "./raft.ts";
 import { replyClues } from "./replies.ts";
 import { pendingRequest } from "./retries.ts";
 import { latencyBreakdown } from "./slowness.ts";
@@ -25,7 +26,7 @@ import { wrongValue } from "./wrong-values.ts";
 const maxCheckMs = 5;
 
 export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clues {
-  const clues = observedBy(category, evidence);
+  const clues = mergeClues(loweredTerm(evidence), observedBy(category, evidence));
   // At a time limit, handlers wait for many reasons. A test's own deadline is about one call.
   if (category.kind !== "noAnswer" || evidence.failure.kind !== "failed") return clues;
   const handlers = stuckGoroutines(evidence, { isCallOverdue: true });
@@ -38,7 +39,8 @@ export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clue
 function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   const { run, entries, crash } = evidence;
   const requests = requestsIn(run);
-  const findCorruption = () => mergeClues(unreadSnapshot(run), snapshotRollback(run));
+  const findCorruption = () =>
+    mergeClues(duplicateIndex(run), unreadSnapshot(run), snapshotRollback(run));
   switch (category.kind) {
     case "violation":
       return violationClues(evidence);

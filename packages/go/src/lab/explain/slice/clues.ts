@@ -50,6 +50,8 @@ interface ShownRecord {
   readonly keys?: readonly Key[];
   /** How the check or the trace has worded this event. */
   readonly text?: string;
+  /** Whether `next:` begins with it, and a short report keeps it. */
+  readonly isDeciding?: boolean;
 }
 
 export function mergeClues(...parts: readonly (Clues | Finding | false | undefined)[]): Clues {

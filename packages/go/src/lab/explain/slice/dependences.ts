@@ -22,7 +22,7 @@ import {
   unrestoredSnapshot,
   writersOf,
 } from "./state.ts";
-import { indexOf, isEqual, snapshotIndexOf, structsIn } from "./values.ts";
+import { fieldsOf, indexOf, isEqual, lengthOf, snapshotIndexOf, structsIn } from "./values.ts";
 import { edgeDistance } from "./weights.ts";
 
 /** A record, or the part of it that `key` names, such as a field of its message. */
@@ -75,6 +75,7 @@ export function dependencesOf(context: SliceContext, { record, key }: Dependence
       return [
         ...readDependences(context, record, key ? [key] : [], 0),
         ...conditionsOf(run, record, edgeDistance.sending),
+        ...(key ? sharedWrites(context, record, key) : []),
       ];
     case "answer":
       return [
@@ -96,6 +97,24 @@ export function dependencesOf(context: SliceContext, { record, key }: Dependence
   }
 }
 
+/**
+ * Returns the writes to a field whose backing array is shared with a slice in a message, made
+ * between building the message and sending it.
+ */
+function sharedWrites(
+  { run, hints }: SliceContext,
+  record: ExecutionRecord<"call" | "offer">,
+  key: Key,
+) {
+  const origin = originOfTransient(run, record, key);
+  const value = fieldsOf(record.message).find(([name]) => name === partsOf(key)[1])?.[1];
+  if (origin?.kind !== "make" || !lengthOf(value)) return [];
+  return (siteFor(run, origin, key)?.reads ?? [])
+    .flatMap((read) => writersOf(run, record, read, hints))
+    .filter((it) => it.kind === "set" && it.position > origin.position && lengthOf(it.value))
+    .map((it) => ({ record: it, distance: edgeDistance.invalidation }));
+}
+
 /** Returns the site of a record within its statement, or the site that assigns `key`. */
 export function siteFor(
   run: RecordedRun,
@@ -112,7 +131,7 @@ export function siteFor(
 }
 
 /** Returns the records that produced the values which `keys` have at `record`. */
-function readDependences(
+export function readDependences(
   context: SliceContext,
   record: ExecutionRecord,
   keys: readonly Key[],

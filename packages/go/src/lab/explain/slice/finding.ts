@@ -13,7 +13,9 @@ type Call = ExecutionRecord<"call">;
 type Operation = ExecutionRecord<"begin">;
 
 interface Fields {
+  loweredTerm: { before: Write; after: Write };
   unsaved: { writes: readonly Write[]; saves: Absence };
+  duplicateIndex: { start: ExecutionRecord<"start"> };
   divergence: { applied: Apply; write: Write; other: Write };
   /** The interval lies between a leader's last request and an election. */
   silentLeader: { wait: ExecutionRecord; requests: Absence };
