@@ -32,7 +32,8 @@ describe.runIf(has("go")).each(["native", "wasm"])("the first report on %s", (en
 
   it("names the stalls before the failure, with their callers", async () => {
     const stdout = await report("TestLease", ...stalls);
-    const stall = /\d+ ms, (before|after) node.go:1[123], called from node.go:17, node_test.go:25/;
+    const stall =
+      /\d+ ms, (before|after) node.go:1[123], called from\s+node.go:17, node_test.go:25/;
     const log = readFileSync(logOf(stdout), "utf8");
     expect(stdout).toMatch(stall);
     expect(stdout).toContain("node_test.go:27: the lease ran out");
@@ -42,7 +43,7 @@ describe.runIf(has("go")).each(["native", "wasm"])("the first report on %s", (en
 
   it("names the caller of a go statement that stalls", async () => {
     expect(await report("TestStart", ...stalls)).toMatch(
-      /at the start of the goroutine of node.go:26, called from\s+node_test.go:36/,
+      /at the start of the goroutine of\s+node.go:26, called from node_test.go:36/,
     );
   });
 
