@@ -64,8 +64,8 @@ beforeAll(async () => {
         facts: ["a fact"],
         proof: {
           sentence: "fails in 20 of 20 runs",
-          rows: [{ text: "5 ms late", place: "raft.go:534", source: "rf.wake <- true" }],
         },
+        leads: [{ text: "5 ms late", place: "raft.go:534", source: "rf.wake <- true" }],
         plan: ["start 3 servers", "crash S0"],
         tests,
         keyEvents,
