@@ -1,13 +1,10 @@
 // Patches to Go's standard library. The program in packages/engine/patcher applies them with
 // go/parser.
-
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
-import { cachedFile, keepInCache, writeInCache } from "./cache.ts";
 import { firstError, type GoSettings, NotSupported, replaceableRoot } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
-import { ownProgram, programSources } from "./own-programs.ts";
+import { ownProgram } from "./own-programs.ts";
 
 /** The range of Go 1 minor versions to which an edit applies. Default: all. */
 interface Versions {
@@ -98,20 +95,13 @@ export function doesNotCompile(settings: GoSettings, output: string): NotSupport
 /** Returns the patched standard library sources. Throws NotSupported if a patch does not apply. */
 export async function changedSources(
   settings: GoSettings,
-  { system, architecture, tags = [] }: Platform,
+  platform: Platform,
   ...tables: readonly Changes[]
 ): Promise<Overlay> {
   const root = join(replaceableRoot(settings), "src");
-  const { version, experiment } = settings;
-  const platform = { system, architecture, tags };
-  // Parsing the library takes half a second, which each edit of the user's code would cost again.
-  const file = cachedFile([root, version, experiment, platform, tables, programSources("patcher")]);
-  await keepInCache(file, async (workDirectory) => {
-    const { files, missing } = await runPatcher(settings, platform, { root }, tables);
-    if (missing !== "") throw notSupported(settings, missing);
-    writeInCache(file, JSON.stringify(files), workDirectory);
-  });
-  return new Map(Object.entries(JSON.parse(readFileSync(file, "utf8"))));
+  const { files, missing } = await runPatcher(settings, platform, { root }, tables);
+  if (missing !== "") throw notSupported(settings, missing);
+  return new Map(Object.entries(files));
 }
 
 /** See `Request` and `Reply` in patcher/main.go. */
