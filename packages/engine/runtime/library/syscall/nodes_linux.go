@@ -1,5 +1,5 @@
 // What the driver of real servers shares with the hooks in their Raft library: the role of each
-// node, and the faults of single messages. ../../rafts has the hooks.
+// node, requests for snapshots, and the faults of single messages. ../../rafts has the hooks.
 
 package syscall
 
@@ -33,6 +33,25 @@ type raftStressNode struct {
 	name, term uint64
 	// By the machine of the receiver and by type.
 	outgoing [raftStressMachines][RaftStressMessageTypes]RaftStressMessageFaults
+
+	snapshots RaftStressSnapshots
+}
+
+// RaftStressSnapshots is how the driver asks a node for a snapshot.
+type RaftStressSnapshots struct {
+	// The node sets IsOffered if it accepts requests, and clears IsRequested when it has got one.
+	IsOffered, IsRequested bool
+	// How many of the entries in the snapshot also stay in the log.
+	KeptEntries uint64
+	// The time between capturing the state and writing it.
+	PersistDelayNs int64
+	// How many requests have led to a snapshot, in all processes of the machine.
+	Taken int
+}
+
+// RaftStressSnapshotsOf returns memory that the driver shares with the node on a machine.
+func RaftStressSnapshotsOf(machine int) *RaftStressSnapshots {
+	return &raftStressFaults.machines[machine].node.snapshots
 }
 
 // RaftStressSetRole records the role of a machine's server, for the driver to read.

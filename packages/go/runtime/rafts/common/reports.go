@@ -30,6 +30,13 @@ const (
 	raftStressKindReceive
 	raftStressKindUnsupported
 	raftStressKindTermRace
+	_ // The host uses this number for damaged files.
+	raftStressKindProposing
+	raftStressKindApplying
+	raftStressKindRestoring
+	raftStressKindRestored
+	raftStressKindRestoreFailed
+	raftStressKindNoSnapshot
 )
 
 // The reasons for raftStressKindUnsupported.
@@ -109,7 +116,14 @@ func raftStressReport(kind int32, values ...uint64) {
 	}
 	defer raftStressAtomically()()
 	raftStressShareRole(kind, values)
-	site := raftStressSite()
+	raftStressReportAt(raftStressSite(), kind, values...)
+}
+
+func raftStressReportAt(site, kind int32, values ...uint64) {
+	if raftStressServer < 0 {
+		return
+	}
+	defer raftStressAtomically()()
 	numbers := append(raftStressBuffer[:0], kind, raftStressServer, site)
 	for _, value := range values {
 		if value > raftStressMaxNumber {
@@ -120,6 +134,22 @@ func raftStressReport(kind int32, values ...uint64) {
 	}
 	raftStressBuffer = numbers
 	runtime.RaftStressReportNumbers(numbers)
+}
+
+// raftStressBytes returns the beginning of a command or an error as the values of a report.
+func raftStressBytes[Bytes ~string | ~[]byte](bytes Bytes) []uint64 {
+	const maxBytes = 512
+	values := make([]uint64, 0, 64)
+	for i := 0; i < len(bytes) && i < maxBytes; i++ {
+		values = append(values, uint64(bytes[i]))
+	}
+	return values
+}
+
+// raftStressProposing reports a command that the application hands to the library.
+func raftStressProposing(command []byte) {
+	values := append([]uint64{raftStressHash(command)}, raftStressBytes(command)...)
+	raftStressReport(raftStressKindProposing, values...)
 }
 
 // raftStressShareRole lets the driver find the leader, and the peers find this node's machine.

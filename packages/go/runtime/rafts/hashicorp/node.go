@@ -14,6 +14,7 @@ func raftStressBoot(r *Raft) {
 		return
 	}
 	raftStressDescribeStores(r)
+	raftStressFindApply(r.fsm)
 	logs := &raftStressLogs{LogStore: r.logs, known: map[uint64][2]uint64{}}
 	stable := &raftStressStable{StableStore: r.stable, known: map[uint64]uint64{}}
 	// Stores report a missing key with an error, and return the zero value.

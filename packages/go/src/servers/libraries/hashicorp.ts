@@ -27,6 +27,7 @@ const edits: Changes[string] = {
   "(r *Raft) processHeartbeat(rpc)": { begin: "r.raftStressHandle(rpc)" },
   "(r *RPC) Respond(resp, err)": { begin: "raftStressRespond(r, resp, err)" },
   "(r *Raft) pipelineDecode": { from: "ready.Response()", to: "raftStressPipelined(p, ready)" },
+  "(r *Raft) ApplyLog(log, timeout)": { begin: "raftStressProposing(log.Data)" },
   "(r *Raft) restoreUserSnapshot": { begin: rewritesLog },
   RecoverCluster: { begin: rewritesLog },
   "*": [
@@ -41,6 +42,22 @@ const edits: Changes[string] = {
   ],
 };
 
+/** Later versions have moved the calls of Restore into helper functions. */
+function fsmEdits(source: string): Changes[string] {
+  const restorer = (meta: string) => `(raftStressRestorer{r.fsm, ${meta}.Index})`;
+  const use = source.includes("func fsmRestoreAndMeasure(") ? "," : ".Restore";
+  const helper = "(r *Raft) tryRestoreSingleSnapshot";
+  const atStart = source.includes(helper) ? helper : "(r *Raft) restoreSnapshot";
+  return {
+    [atStart]: { from: `r.fsm${use}`, to: restorer("snapshot") + use },
+    "(r *Raft) runFSM": [
+      { from: "r.fsm.Apply(", to: "r.raftStressApply(" },
+      { from: "batchingFSM.ApplyBatch(", to: "r.raftStressApplyBatch(batchingFSM, " },
+      { from: `r.fsm${use}`, to: restorer("meta") + use },
+    ],
+  };
+}
+
 export const hashicorp: Library = {
   name: "hashicorp/raft",
   importPath: "github.com/hashicorp/raft",
@@ -49,8 +66,9 @@ export const hashicorp: Library = {
   traits: { doesIo: true, membersChangeWhen: "appended" },
   snapshotAdvice: "lower SnapshotThreshold, SnapshotInterval and TrailingLogs",
   hooks(source) {
-    const names = ["node", "stores", "messages", "faults"];
+    const names = ["node", "stores", "messages", "faults", "fsm"];
     if (source.includes("type WithPreVote ")) names.push("prevote");
-    return { edits, files: names.map((name) => `hashicorp/${name}.go`) };
+    const files = names.map((name) => `hashicorp/${name}.go`);
+    return { edits: { ...edits, ...fsmEdits(source) }, files };
   },
 };

@@ -33,6 +33,17 @@ export const reportKinds = {
   termRace: 14,
   /** Not from the library: the driver has damaged the server's files. */
   damaged: 15,
+  /** Hash, the first bytes of the command. */
+  proposing: 16,
+  /** Index, hash. The stack of this kind and the next three is the user's method. */
+  applying: 17,
+  /** The last index of the snapshot. */
+  restoring: 18,
+  restored: 19,
+  /** The first bytes of the error. */
+  restoreFailed: 20,
+  /** Why the step `snapshot` does nothing, as bytes. */
+  noSnapshot: 21,
 } as const;
 
 export interface LibraryReport {
@@ -57,13 +68,15 @@ export function isFrameReport(report: string): boolean {
 
 export class LibraryReports {
   readonly all: LibraryReport[] = [];
+  /** The reports about the state machine, which no invariant uses. They are not in `all`. */
+  readonly ofService: LibraryReport[] = [];
   /** Set when the reports so far have decided the verdict. */
   isClosed = false;
   /** By server and call site. A restarted server renumbers its call sites. */
   readonly #stacks: GoFrame[][][] = [];
 
   get isFull(): boolean {
-    return this.all.length >= maxReports;
+    return this.all.length + this.ofService.length >= maxReports;
   }
 
   /** Returns false if the report is not from a library. */
@@ -71,8 +84,10 @@ export class LibraryReports {
     if (typeof report !== "string") {
       const [kind = 0, server = 0, site = 0, ...values] = report;
       const stack = this.stackOf(server, site);
+      const isOfService = kind >= reportKinds.proposing && kind <= reportKinds.noSnapshot;
+      const list = isOfService ? this.ofService : this.all;
       if (!this.isFull && !this.isClosed)
-        this.all.push({ kind, server, atMs, engineEvent, values, stack });
+        list.push({ kind, server, atMs, engineEvent, values, stack });
       return true;
     }
     if (!isFrameReport(report)) return false;
