@@ -15,6 +15,7 @@ import type { Investigation } from "../running/reduction.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { pluralise } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { knownBugNotes } from "./known-bug.ts";
 import { leadLines } from "./lead-lines.ts";
 import { formatSeconds, hardWrap, stepLines, truncate } from "./rows.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
@@ -301,6 +302,7 @@ export function notesOf(
   const hint = waitedSinceMs === undefined ? [] : timeoutHint(tests, waitedSinceMs / 1000);
   const nearMisses = new Set(tests.flatMap(({ found }) => found.nearMiss ?? []));
   return [
+    ...(failure.knownBug ? knownBugNotes(failure.knownBug) : []),
     ...[...nearMisses].slice(0, maxNamedTests),
     ...notes,
     ...hint,

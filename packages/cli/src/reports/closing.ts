@@ -8,7 +8,7 @@ import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
-import { causesOf, hasFailed, type Tally } from "../results/tally.ts";
+import { byImportance, causesOf, hasFailed, type Tally } from "../results/tally.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { UnmetRequirement } from "../running/conclusion.ts";
 import { type CommandGoal, isClaimShown, isSkipped, runsOnCurrentCode } from "../running/goal.ts";
@@ -19,6 +19,7 @@ import type { Paints } from "../terminal/output.ts";
 import { formatNumber, pluralise, wrap } from "../terminal/text.ts";
 import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
+import { knownBugName } from "./known-bug.ts";
 import { remarks, summarySentence } from "./remarks.ts";
 import { hardWrap } from "./rows.ts";
 import { shownCause } from "./shown-cause.ts";
@@ -130,7 +131,7 @@ export function causeLines(
 ): readonly string[] {
   const width = blockWidth(options);
   const causes = causesOf(tally);
-  const frequent = causes.toSorted((a, b) => b.count - a.count);
+  const frequent = causes.toSorted(byImportance);
   const others = isWhole(options) ? [] : frequent.slice(maxBlocks);
   const blocks = causes.flatMap((cause) => {
     if (others.includes(cause)) return [];
@@ -140,9 +141,10 @@ export function causeLines(
     return ["", ...head.map(paint.red), ...lines];
   });
   const brief = others.flatMap((cause) => {
-    const { headline, run } = shownCause(cause, options);
+    const { headline, run, failure } = shownCause(cause, options);
+    const known = failure.knownBug ? ` (${knownBugName(failure.knownBug)})` : "";
     return [
-      ...hardWrap(`  ${headline}: ${pluralise(cause.count, "run")}`, width),
+      ...hardWrap(`  ${headline}${known}: ${pluralise(cause.count, "run")}`, width),
       `    ${run.log ?? options.replayCommand(run.job.test, run.job.seed)}`,
     ];
   });

@@ -155,7 +155,10 @@ function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
   const logs = ({ log }: FailedRun) => Number(log !== undefined);
   const branches = ({ comparison }: FailedRun) => Math.sign(comparison?.branches.length ?? 0);
+  // A cause is a known bug only if all of its runs are.
+  const own = ({ failure }: FailedRun) => Number(failure?.knownBug === undefined);
   const order =
+    own(second) - own(first) ||
     rank(second) - rank(first) ||
     branches(second) - branches(first) ||
     logs(second) - logs(first) ||

@@ -369,7 +369,7 @@ export function causeKey(test: TestInfo, cause: string, isInLab: boolean): strin
 export const explainedCauses = 5;
 
 /**
- * Returns the causes that are not accepted, most frequent first. Among those that are explained in
+ * Returns the causes that are not accepted, by importance. Among those that are explained in
  * full, the one with the shortest run comes first: it is the easiest to read, and may lead to the
  * others.
  */
@@ -392,10 +392,22 @@ export function causesOf(totals: Pick<Tally, "tests">): readonly Cause[] {
     .map(([key, group]) => combineCause(key, group))
     .toSorted(
       (a, b) =>
-        b.count - a.count || testIndex(a) - testIndex(b) || a.key.localeCompare(b.key, "en"),
+        byImportance(a, b) || testIndex(a) - testIndex(b) || a.key.localeCompare(b.key, "en"),
     );
   const explained = causes.splice(0, explainedCauses);
-  return [...explained.toSorted((a, b) => a.shortest.length - b.shortest.length), ...causes];
+  explained.sort((a, b) => ownBugsFirst(a, b) || a.shortest.length - b.shortest.length);
+  return [...explained, ...causes];
+}
+
+/** Orders causes by frequency, but a library's known bugs must not bury those of the user. */
+export function byImportance(a: Cause, b: Cause): number {
+  return ownBugsFirst(a, b) || b.count - a.count;
+}
+
+function ownBugsFirst(a: Cause, b: Cause): number {
+  const isKnown = ({ shortest: { failure }, text }: Cause) =>
+    failure?.knownBug !== undefined && failure.cause === text;
+  return Number(isKnown(a)) - Number(isKnown(b));
 }
 
 function combineCause(key: string, all: Cause["tests"]): Cause {

@@ -117,6 +117,11 @@ func (c *cluster) reportEffects() {
 			c.effects[verb] = effect.Total()
 		}
 	}
+	for _, s := range c.servers {
+		if taken := snapshotsOf(s).Taken; taken > 0 {
+			c.effects["snapshot"] += taken
+		}
+	}
 	c.tell("effects", c.effects)
 }
 

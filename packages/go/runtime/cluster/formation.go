@@ -40,6 +40,7 @@ func (c *cluster) form() {
 		role, _ := syscall.RaftStressRoleOf(machineOf(s.id))
 		return role == syscall.RaftStressUnknownRole || !syscall.RaftStressHasLibrary(machineOf(s.id))
 	}))
+	c.reportSnapshotOffer(members)
 	c.nameRoles()
 }
 

@@ -160,6 +160,7 @@ var commonSteps = handlers{
 			go c.act(st.values[0], s)
 		}
 	},
+	"snapshot":     (*cluster).requestSnapshots,
 	"progress":     func(c *cluster, _ step) { c.demandProgress() },
 	"shutDown":     onServers(func(c *cluster, s *server, _ step) { c.demandExit(s) }),
 	"overlap":      func(c *cluster, _ step) { c.locked(func() { c.mayOverlap = true }) },

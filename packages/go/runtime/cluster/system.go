@@ -42,6 +42,7 @@ type system struct {
 	ElectionTimeout func() time.Duration
 	RecoveryTime    func() time.Duration
 	StaleReads      func() bool
+	ForceSnapshots  func() bool
 }
 
 // settings are what the methods without a server have returned.

@@ -11,6 +11,7 @@ export type CoveredEvent =
   | "leaderChanges"
   | "truncations"
   | "snapshotsInstalled"
+  | "restores"
   | "membershipChanges"
   | "lostDiskWrites";
 
@@ -65,7 +66,8 @@ export function eventCoverage(
     add("elections", elections);
     add("truncations", truncations, "run TestClusterLeaderChurn");
     if (snapshotsInstalled !== undefined)
-      add("snapshotsInstalled", snapshotsInstalled, raftRun.snapshotAdvice);
+      add("snapshotsInstalled", snapshotsInstalled, snapshotAdvice(record, raftRun));
+    if (raftRun.restores !== undefined) add("restores", raftRun.restores);
   } else if (has("Leads")) {
     const changes = leaders.filter(({ server }, i) => i > 0 && server !== leaders[i - 1]!.server);
     add("leaderChanges", changes.length);
@@ -76,6 +78,12 @@ export function eventCoverage(
   const lost = losses.reduce((sum, it) => sum + (it.isKept ? 0 : (it.writes?.lost ?? 1)), 0);
   add("lostDiskWrites", lost, "run more plans of TestClusterPowerLoss");
   return covered;
+}
+
+function snapshotAdvice({ snapshots }: ClusterRecord, raftRun: RaftRun): string {
+  if (raftRun.whyNoSnapshot !== undefined) return raftRun.whyNoSnapshot;
+  if (snapshots === "turnedOff") return "ForceSnapshots returns false";
+  return snapshots === "forced" ? "run TestClusterSnapshotCrashes" : raftRun.snapshotAdvice;
 }
 
 /** Returns how often each fault of a plan took effect, including counts of 0. */

@@ -12,28 +12,36 @@ import type { RaftEvent } from "../raft/event.ts";
 import type { LibraryTraits } from "../raft/library-invariants.ts";
 import { Recording } from "../raft/recording.ts";
 import type { Moment } from "../recorder/event-numbering.ts";
+import { siteOf } from "../verdict/sites.ts";
 import type { Ending } from "./failure.ts";
 import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
+import type { ServiceEvent } from "./service-events.ts";
 import { clusterLanguage } from "./steps.ts";
 
-type Entry = Omit<TimelineEntry, "event"> & { readonly ending?: Ending };
+/** What an entry stands for. */
+type Origin = Ending | ServiceEvent;
+
+interface Entry extends Omit<TimelineEntry, "event">, Moment {
+  readonly origin?: Origin;
+}
 
 export interface DriverRun {
   readonly record: ClusterRecord;
   readonly steps: readonly ExecutedStep[];
   readonly plan: string;
   readonly endMs: number;
+  readonly service?: readonly ServiceEvent[];
 }
 
 export class EventSequence {
   readonly recording: Recording | undefined;
   readonly driverEvents: number;
   readonly #run: DriverRun;
-  /** The driver's entries that are not yet in the sequence, the earliest last. */
+  /** The entries of the driver and the service that are not yet numbered, the earliest last. */
   readonly #pending: Entry[];
   #events = 0;
-  readonly #endingEntries = new Map<Ending, Entry & { readonly event: number }>();
+  readonly #numbered = new Map<Origin, Entry & { readonly event: number }>();
   /** When each event began, if the run is recorded. */
   readonly moments: Moment[] = [];
 
@@ -48,7 +56,7 @@ export class EventSequence {
 
   /** Begins an event within a server, after all that came before it. Returns its number. */
   begin({ atMs, engineEvent }: Moment): number {
-    this.#advanceTo(atMs);
+    this.#advanceTo(atMs, engineEvent);
     this.#count({ atMs, engineEvent });
     this.recording?.begin(this.#events, atMs);
     return this.#events;
@@ -83,9 +91,13 @@ export class EventSequence {
   /** Call it after `finish`. Only a recorded run has numbered all of its events. */
   leadsAt(endings: readonly Ending[]): readonly Lead[] {
     if (this.recording === undefined) return [];
-    return endings
-      .flatMap((ending) => this.#endingEntries.get(ending) ?? [])
-      .map((entry) => leadAt("dependence", { ...entry, text: textOf(entry) }));
+    return endings.flatMap((ending) => {
+      const entry = this.#numbered.get(ending);
+      if (entry === undefined) return [];
+      const site = "frame" in ending && ending.frame ? siteOf("in", ending.frame) : undefined;
+      const lead = leadAt("dependence", { ...entry, text: textOf(entry), place: site?.place });
+      return { ...lead, source: site?.source };
+    });
   }
 
   #count(moment: Moment): void {
@@ -93,13 +105,14 @@ export class EventSequence {
     if (this.recording !== undefined) this.moments.push(moment);
   }
 
-  #advanceTo(nowMs: number): void {
-    while (this.#pending.length > 0 && this.#pending.at(-1)!.atMs <= nowMs) {
+  #advanceTo(nowMs: number, nowEvent = Infinity): void {
+    const isDue = ({ atMs, engineEvent = 0 }: Entry) => atMs <= nowMs && engineEvent <= nowEvent;
+    while (this.#pending.length > 0 && isDue(this.#pending.at(-1)!)) {
       const entry = this.#pending.pop()!;
-      const { atMs, topic, server, content, detail, ending } = entry;
+      const { atMs, engineEvent, topic, server, content, detail, origin } = entry;
       // Output is no event, so that a new print statement changes no number.
-      if (topic !== "LOGS") this.#count({ atMs });
-      if (ending !== undefined) this.#endingEntries.set(ending, { ...entry, event: this.#events });
+      if (topic !== "LOGS") this.#count({ atMs, engineEvent });
+      if (origin !== undefined) this.#numbered.set(origin, { ...entry, event: this.#events });
       this.recording?.begin(this.#events, atMs);
       const isOutput = topic === "LOGS" && typeof content === "string";
       this.recording?.trace.line(topic, server, isOutput ? shownLine(content) : content, detail);
@@ -107,7 +120,7 @@ export class EventSequence {
   }
 }
 
-function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
+function entriesOf({ record, steps, plan, endMs, service = [] }: DriverRun): Entry[] {
   const descriptions = describePlan(clusterLanguage, plan, steps);
   return [
     ...steps.map(({ position, atMs }) => testEntry(atMs, descriptions[position] ?? "")),
@@ -125,6 +138,7 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
     ...[...record.invocations.values()].flatMap((call) =>
       callEntries(call.workload, [], call, endMs),
     ),
+    ...service.map(serviceEntry),
     ...record.workloadLogs.map(({ server, atMs, text }) =>
       server < 0 ? testEntry(atMs, text) : { server, atMs, content: text, topic: "WORK" },
     ),
@@ -144,6 +158,21 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
     ...record.lines.map((line) => ({ ...line, content: line.text, topic: "LOGS" })),
     ...(record.end ? [testEntry(record.end.atMs, "the run ends")] : []),
   ];
+}
+
+function serviceEntry(origin: ServiceEvent): Entry {
+  const { atMs, engineEvent, server } = origin;
+  const where = { atMs, engineEvent, server, origin };
+  switch (origin.kind) {
+    case "proposal":
+      return { ...where, topic: "PROP", content: "proposes a command" };
+    case "apply":
+      return { ...where, topic: "APPL", content: `applies entry ${origin.index}` };
+    case "restore": {
+      const content = `calls Restore for the snapshot up to index ${origin.index}`;
+      return { ...where, topic: "SNAP", content };
+    }
+  }
 }
 
 function testEntry(atMs: number, text: string): Entry {
@@ -168,7 +197,7 @@ function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entr
     const { server, peer = server, fault, fromMs, toMs } = span;
     // The engine also cuts the links of the server that may be added next.
     if (!servers.has(server) || !servers.has(peer)) return [];
-    if (fault === "down") return [{ ...changeEntry("crash", server, fromMs), ending: span }];
+    if (fault === "down") return [{ ...changeEntry("crash", server, fromMs), origin: span }];
     const ends = toMs === undefined ? [] : [toMs];
     if (fault === "paused")
       return [
@@ -200,5 +229,5 @@ function callEntries(
   const detail = { kind: "span", type: outcome, toMs: atMs } as const;
   const called = { atMs: callMs, server, topic: "CALL", content, detail };
   const ended = { ...content, outcome, result };
-  return end ? [called, { atMs, server, topic: "RETN", content: ended, ending: end }] : [called];
+  return end ? [called, { atMs, server, topic: "RETN", content: ended, origin: end }] : [called];
 }

@@ -1,8 +1,9 @@
 import type { NewFailure } from "@raft-stress/harness/failure";
 import type { ClusterRecord, DriverCall } from "./record.ts";
+import type { Restore } from "./service-events.ts";
 
-/** The end of a client's call, or of a server's process. */
-export type Ending = NonNullable<DriverCall["end"]> | ClusterRecord["faults"][number];
+/** The end of a client's call or of a server's process, or the beginning of a restore. */
+export type Ending = NonNullable<DriverCall["end"]> | ClusterRecord["faults"][number] | Restore;
 
 /** Hints for choosing the notes, events and plan steps that are shown with a failure. */
 export interface FailureHints {

@@ -13,6 +13,7 @@ import { type Swarm, underFaults } from "./episodes.ts";
 import type { Fault } from "./faults.ts";
 import type { System } from "./record.ts";
 import { type ClusterScenario, clusterScenarios } from "./scenarios.ts";
+import { snapshotOpening } from "./snapshot-plans.ts";
 import { clusterLanguage } from "./steps.ts";
 import { withWorkloads } from "./workload-plans.ts";
 import { ClusterWriter } from "./writer.ts";
@@ -31,6 +32,7 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
   w.add("cluster", system.servers);
   if (mode !== undefined) w.add(mode);
   if (w.chance(50)) w.add("latency", w.ms(0.01, 0.2));
+  w.steps.push(...snapshotOpening(test, seed, system));
   for (let round = 0; round < rounds; round++) {
     // Roles are not reassigned while a fault is active, because its end step refers to them.
     if (round > 0 && w.pendingEndSteps.length === 0) w.add("leader");

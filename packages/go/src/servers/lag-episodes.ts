@@ -1,6 +1,7 @@
 // The episodes in which a follower falls behind and returns. Times are in election timeouts.
 import { recover, type Swarm } from "./episodes.ts";
 import { type Fault, isolation, minorityKill, pause } from "./faults.ts";
+import { forceSnapshots } from "./snapshot-plans.ts";
 import type { ClusterWriter } from "./writer.ts";
 
 /** A follower falls behind the leader's snapshot, and crashes while it installs that snapshot. */
@@ -12,6 +13,7 @@ export function crashInSnapshot(w: ClusterWriter, swarm: Swarm): void {
     w.add("write", "L", w.logUniformInt(24, 96)).wait(0.5, 1);
   w.growState();
   for (const action of w.system.actions) w.add("do", action, "L").wait(0.2, 0.5);
+  forceSnapshots(w, victim);
   // Otherwise TCP would deliver the missed entries, and no snapshot would be needed.
   w.add("reset", victim, "all");
   w.setLoad(w.pick(swarm.gapsMs));
@@ -37,6 +39,7 @@ export function catchUp(w: ClusterWriter, swarm: Swarm): void {
       w.add("write", "L", w.logUniformInt(24, 96)).wait(0.5, 1);
     w.growState();
     for (const action of w.subset(w.system.actions)) w.add("do", action, "L").wait(0.2, 0.5);
+    forceSnapshots(w, victim);
     if (w.chance(70)) w.add("reset", victim, "all");
   }
   w.setLoad(w.pick(swarm.gapsMs));

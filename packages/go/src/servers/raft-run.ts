@@ -2,6 +2,7 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
 import type { EventSequence } from "./event-sequence.ts";
 import type { Library } from "./libraries/library.ts";
+import type { ReportedEvent } from "./libraries/translation.ts";
 import type { ClusterRecord } from "./record.ts";
 
 export interface RaftRunChecks {
@@ -24,6 +25,11 @@ export interface RaftRun {
    */
   readonly tornVote?: RunFailure | undefined;
   readonly events?: number;
+  /** The events of a library. */
+  readonly history?: readonly ReportedEvent[];
+  /** How often a library's application has loaded a snapshot. */
+  readonly restores?: number;
+  readonly whyNoSnapshot?: string | undefined;
   readonly checkCounts?: readonly number[];
   readonly counts?: {
     readonly elections: number;

@@ -18,13 +18,16 @@ import { type ClusterRun, clusterCheckers, isTestFileError } from "./checkers.ts
 import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
 import { EventSequence } from "./event-sequence.ts";
 import type { FailureHints } from "./failure.ts";
+import { withKnownBug } from "./libraries/known-bugs.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { LibraryRunChecks } from "./libraries/run-checks.ts";
+import { serviceEventsOf } from "./libraries/service.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
 import { StateRunChecks } from "./own-raft/run-checks.ts";
 import { readingOfTrial } from "./own-raft/trial.ts";
 import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
+import { withBrokenRestore } from "./restores.ts";
 import type { Routine } from "./routine.ts";
 import { ServerTimeline } from "./server-timeline.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
@@ -185,7 +188,8 @@ export function serversReader(
       // A run with a data race is never repeated to record it.
       const isRace = blackBox.failure?.kind === "race";
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
-      const driven = { record, steps: planRun.steps, plan, endMs };
+      const service = serviceEventsOf(reports);
+      const driven = { record, steps: planRun.steps, plan, endMs, service };
       const sequence = new EventSequence(driven, isRecorded || isRace);
       const raftRun = invariants.finish(sequence, record);
       if (record.end?.kind === "decided" && raftRun?.failure === undefined)
@@ -195,7 +199,9 @@ export function serversReader(
       const found = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
       const recorded = recordingOf(sequence, found.failure);
       const annotate = (failure: RunFailure) => {
-        const observed = withStates(withLeads(failure, sequence), raftRun);
+        const named = withKnownBug({ failure, record, raftRun, reports, output });
+        const hinted = withBrokenRestore(named, service, record);
+        const observed = withStates(withLeads(hinted, sequence), raftRun);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
         return withSteps(withInterventions(withDisks, record), plan, planRun);
       };

@@ -13,7 +13,12 @@ export interface System {
   readonly workloads?: readonly string[];
   /** Whether every server has the hooks in a Raft library. The trial run determines this. */
   readonly hasHooks?: boolean;
+  /** Undefined if the step `snapshot` cannot work. The trial run determines this too. */
+  readonly snapshots?: SnapshotUse | undefined;
 }
+
+/** Whether generated plans have the step `snapshot`, or ForceSnapshots has returned false. */
+type SnapshotUse = "forced" | "turnedOff";
 
 /**
  * Why the driver ended a run. `none`: a trial passed. `decided`: the host found a violation.
@@ -46,6 +51,7 @@ export type ClusterReport =
       "calm" | "lagging" | "demand" | "changed" | "unchecked" | "unstopped" | "unrecovered",
     ]
   | readonly ["cluster", "formed", hasHooks: boolean]
+  | readonly ["cluster", "snapshots", SnapshotUse]
   | readonly ["cluster", "effects", Readonly<Record<string, number>>]
   | readonly ["cluster", "recovered", hasHashes: boolean]
   | readonly ["cluster", "fresh" | "stale" | "unstored"]
@@ -127,6 +133,7 @@ export interface ClusterRecord {
   effects?: Readonly<Record<string, number>>;
   /** Whether every server had the hooks in a Raft library when the cluster formed. */
   hasHooks?: boolean;
+  snapshots?: SnapshotUse;
   /** When processes have started, and when `Leads` has returned true. */
   starts?: Omit<LogLine, "text">[];
   leaders?: Omit<LogLine, "text">[];
@@ -229,6 +236,9 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
     case "formed":
       record.hasHooks = report[2];
       record.formedMs = atMs;
+      break;
+    case "snapshots":
+      record.snapshots = report[2];
       break;
     case "effects":
       record.effects = report[2];

@@ -125,6 +125,11 @@ const generalSteps = {
     describe: (name, set) => `${name} on ${set}`,
     method: "Actions",
   },
+  snapshot: {
+    values: setAndCount,
+    describe: (set, count) =>
+      `make ${set} take a snapshot, and keep ${count} of its entries in the log`,
+  },
   add: {
     addsServer: true,
     values: [],
@@ -166,5 +171,5 @@ export const clusterLanguage: Language<ClusterStepDefinition> = {
 /** The steps for which the driver counts how often they take effect. */
 export const countedVerbs: readonly string[] = [
   ...Object.keys(faultSteps),
-  ...["transfer", "add", "addLearner", "promote", "remove", "progress", "shutDown"],
+  ...["transfer", "add", "addLearner", "promote", "remove", "progress", "shutDown", "snapshot"],
 ];

@@ -41,6 +41,7 @@ export type {
   FailureKind,
   Hang,
   InjectedStall,
+  KnownBug,
   NewFailure,
   RunFailure,
   Site,

@@ -90,6 +90,14 @@ export interface StateEvidence extends Explanation {
   readonly property?: string | undefined;
 }
 
+/** A bug of a dependency whose mechanism a failed run has shown. */
+export interface KnownBug {
+  readonly library: string;
+  /** Its number in the library's issue tracker, if it has one. */
+  readonly issue?: number | undefined;
+  readonly summary: string;
+}
+
 /** Why a run did not pass, for every kind of test. Plain data, which runs.json stores. */
 export interface RunFailure {
   /** Absent in results that were stored before 1.4.0. */
@@ -105,6 +113,7 @@ export interface RunFailure {
   /** The lines in `id.location` that are in a dependency, whatever their files are called. */
   readonly dependencyLines?: readonly string[];
   readonly kind?: FailureKind;
+  readonly knownBug?: KnownBug;
   /** The other failures of the run, such as data races. Each counts as a separate cause. */
   readonly further?: readonly RunFailure[];
   /** Lets the accepted failures and histories of earlier releases keep matching. */

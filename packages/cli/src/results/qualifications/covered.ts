@@ -12,6 +12,7 @@ const eventNames: Readonly<Record<CoveredEvent, readonly [one: string, many: str
   leaderChanges: ["observed leader change", "observed leader changes"],
   truncations: ["log truncation", "log truncations"],
   snapshotsInstalled: ["snapshot installation", "snapshot installations"],
+  restores: ["restore from a snapshot", "restores from snapshots"],
   membershipChanges: ["membership change", "membership changes"],
   lostDiskWrites: ["disk write lost to a power failure", "disk writes lost to power failures"],
 };
@@ -124,10 +125,12 @@ export function idleWorkloads(tally: Pick<Tally, "facts">): readonly string[] {
   return idle.map(([name]) => `The workload ${name} completed no operation during a fault`);
 }
 
+const noRestore = "No passing run restored a snapshot, so that code of your servers is untested";
+
 function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
   const { counts = {}, advice } = coveredSummary(tally) ?? {};
   const never = (Object.entries(counts) as [CoveredEvent, number][])
-    .filter(([, count]) => count === 0)
+    .filter(([event, count]) => count === 0 && event !== "restores")
     .map(([event]) => eventNames[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
   const named = [...ineffectiveTests(tally).values()].flat();
   const unfired = Object.entries(faultCounts(tally))
@@ -136,5 +139,6 @@ function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
   return [
     ...listLine("Steps that had no effect", unfired),
     ...listLine("Never happened in the passing runs", never, "; "),
+    ...(counts.restores === 0 ? [noRestore] : []),
   ];
 }

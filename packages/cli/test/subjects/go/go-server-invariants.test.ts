@@ -171,6 +171,7 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     const { text } = await run(folder, "add wait:1000 kill:all");
     expect(text).toMatch(/\d\d invariants checked(?!,)/);
     expect(text).toMatch(/Not covered: .*Write-Ahead Rule, Member Changes, Log Members/);
+    expect(text).toContain("No passing run restored a snapshot");
   });
 
   it("checks a node that a process stops and starts again", async () => {

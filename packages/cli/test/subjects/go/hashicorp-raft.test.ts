@@ -15,7 +15,7 @@ const example = ["--go", fileOf("examples/hashicorp-raft")];
 /** A new verb needs a step here. */
 const everyStep = [
   "cluster:3 oldVersion upgrade:all leader latency:1 load:100 write:L:2 read:L wait:200",
-  "do:snapshot:L wait:100 transfer:L:F wait:300 leader",
+  "do:snapshot:L wait:100 snapshot:all:4 wait:200 transfer:L:F wait:300 leader",
   "isolate:L successor heal wait:500 leader split:F wait:50 heal",
   "cut:L:F wait:50 mend:L:F slow:L:G:20 reset:L:F wait:50 heal",
   "pause:F wait:50 resume:F stallDisk:G wait:50 resumeDisk:G",
@@ -92,6 +92,14 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(state.atMs).toBe(all.find(({ event }) => event === printed.event).atMs);
   });
 
+  it("names the issue of a known bug, and still fails", async () => {
+    const plan = "cluster:3 isolate:L write:L:64 successor write:FG:15 wait:178 do:snapshot:all";
+    const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
+    const { stdout, exitCode } = await start([...example, ...args, "-o", newDirectory()]);
+    expect(stdout).toMatch(/known bug of hashicorp.raft, its issue 697: .* raft-stress accept /s);
+    expect(exitCode).toBe(1);
+  });
+
   it.runIf(has("chromium"))("has a report that opens at the failure", async () => {
     // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
     const plan =
@@ -100,6 +108,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
     const { stdout } = await start([...example, ...args, "-o", logs, "--report"]);
     expect(stdout).toContain("a server stays behind");
+    expect(stdout).toContain("a known bug of hashicorp/raft: a follower rejects");
 
     const executablePath = pathOf("chromium")!;
     const browser = await chromium.launch({ executablePath, timeout: waitLimitMs });

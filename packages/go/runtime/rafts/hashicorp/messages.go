@@ -55,6 +55,7 @@ func raftStressReadReply(request, response any) raftStressMessage {
 }
 
 func (r *Raft) raftStressHandle(rpc RPC) {
+	raftStressPollSnapshots()
 	defer raftStressHide()()
 	if m, sender := raftStressRead(rpc.Command); m.kind != 0 && r.raftStressIsNode() {
 		from := raftStressAddress(sender)
@@ -81,6 +82,7 @@ func raftStressRespond(rpc *RPC, response any, err error) {
 type raftStressCaller struct{ r *Raft }
 
 func (c raftStressCaller) send(to ServerID, request any) {
+	raftStressPollSnapshots()
 	if c.r.raftStressIsNode() {
 		m, _ := raftStressRead(request)
 		m.report(raftStressKindSend, raftStressHash(to), 0)

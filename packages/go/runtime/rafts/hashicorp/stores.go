@@ -89,6 +89,7 @@ func (s *raftStressLogs) store(entries []*Log, write func() error) error {
 	if len(entries) == 0 {
 		return write()
 	}
+	raftStressPollSnapshots()
 	first, last := entries[0].Index, entries[len(entries)-1].Index
 	values := []uint64{first}
 	for _, entry := range entries {

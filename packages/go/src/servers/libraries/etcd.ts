@@ -11,6 +11,8 @@ const edits: Changes[string] = {
       "if raftStressIntercepts(r, m, r.Step) { return nil }; " +
       "r.raftStressPass(raftStressKindReceive, m)",
   },
+  "(n *node) Propose(ctx, data)": { begin: "raftStressProposing(data)" },
+  "(rn *RawNode) Propose(data)": { begin: "raftStressProposing(data)" },
   "(rn *RawNode) Tick": { begin: "rn.raft.raftStressDeliverLate()" },
   // The closure sees the term, which `send` fills in.
   "(r *raft) send(m)": { begin: "defer func() { r.raftStressPass(raftStressKindSend, m) }()" },

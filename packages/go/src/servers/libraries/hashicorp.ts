@@ -14,7 +14,7 @@ const rewritesLog = "raftStressReport(raftStressKindUnsupported, raftStressRewri
 const edits: Changes[string] = {
   NewRaft: {
     from: "trans.SetHeartbeatHandler(",
-    to: "if !conf.skipStartup { raftStressBoot(r) }; $&",
+    to: "if !conf.skipStartup { raftStressBoot(r); r.raftStressOfferSnapshots(conf) }; $&",
   },
   "(r *raftState) setState": { begin: "defer r.raftStressState()" },
   "(r *raftState) setCurrentTerm": { begin: "defer r.raftStressState()" },
@@ -28,6 +28,14 @@ const edits: Changes[string] = {
   "(r *RPC) Respond(resp, err)": { begin: "raftStressRespond(r, resp, err)" },
   "(r *Raft) pipelineDecode": { from: "ready.Response()", to: "raftStressPipelined(p, ready)" },
   "(r *Raft) ApplyLog(log, timeout)": { begin: "raftStressProposing(log.Data)" },
+  "(r *Raft) runSnapshots": {
+    from: "case future := <-r.userSnapshotCh:",
+    to: "case request := <-r.raftStressSnapshotRequests(): r.raftStressSnapshot(request); $&",
+  },
+  "(r *Raft) takeSnapshot": {
+    from: "defer snapReq.snapshot.Release()",
+    to: "$&; r.raftStressDelayPersist()",
+  },
   "(r *Raft) restoreUserSnapshot": { begin: rewritesLog },
   RecoverCluster: { begin: rewritesLog },
   "*": [
@@ -66,7 +74,7 @@ export const hashicorp: Library = {
   traits: { doesIo: true, membersChangeWhen: "appended" },
   snapshotAdvice: "lower SnapshotThreshold, SnapshotInterval and TrailingLogs",
   hooks(source) {
-    const names = ["node", "stores", "messages", "faults", "fsm"];
+    const names = ["node", "stores", "messages", "faults", "fsm", "snapshots"];
     if (source.includes("type WithPreVote ")) names.push("prevote");
     const files = names.map((name) => `hashicorp/${name}.go`);
     return { edits: { ...edits, ...fsmEdits(source) }, files };

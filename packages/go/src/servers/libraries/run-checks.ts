@@ -8,6 +8,7 @@ import { failureOf, isTornVote } from "./failure.ts";
 import { libraries } from "./instrumentation.ts";
 import type { Library } from "./library.ts";
 import { type LibraryReports, reportKinds } from "./reports.ts";
+import { countRestores, whyNoSnapshot } from "./service.ts";
 import { type ReportedEvent, ReportTranslation } from "./translation.ts";
 
 /** One pass over the events, up to the first violation. */
@@ -65,6 +66,7 @@ class CheckPass {
         : undefined,
       startedMs,
       events: events.length,
+      history: events,
       hasSeenLearner: this.translation.hasSeenLearner,
       ...(events.length > 0 && { checkCounts: this.#checks.checkCounts(), counts }),
       whyIncomplete: whyIncomplete ?? (isFull ? "a run has too many events" : undefined),
@@ -100,7 +102,11 @@ export class LibraryRunChecks implements RaftRunChecks {
     const internalError = this.#internalError;
     if (internalError !== undefined)
       return { library, snapshotAdvice: "", internalError, startedMs: [] };
-    return this.#pass!.result(this.#reports.isFull);
+    return {
+      ...this.#pass!.result(this.#reports.isFull),
+      restores: countRestores(this.#reports, library.traits.doesIo),
+      whyNoSnapshot: whyNoSnapshot(this.#reports),
+    };
   }
 
   #library(): Library | undefined {

@@ -101,6 +101,11 @@ export function checkClusterPlan(plan: string, system: System): void {
           `the step ${verb} needs ${supportedLibraries}; to lose data in transit without them, ` +
             "use reset during a partition",
         );
+      if (verb === "snapshot" && system.snapshots === undefined)
+        throw new BadPlan(
+          "the step snapshot needs the hooks in hashicorp/raft, and servers that have not " +
+            "disabled snapshots; otherwise define an action, and use do:NAME:S",
+        );
       if (verb === "upgrade" && steps[1]![0] !== "oldVersion")
         throw new BadPlan("the step upgrade needs oldVersion as the second step");
       if (method !== undefined && !methods.includes(method))

@@ -127,7 +127,7 @@ function trialOf(run: GoRun, output: string, warnings: readonly TrialWarning[]):
   const loop = run.idleMs! < run.virtualMs! / 2 && busyLoopIn(output);
   const slow = `runs will be slow, because a server never sleeps in ${loop}`;
   return {
-    system: { ...record.system!, hasHooks: record.hasHooks === true },
+    system: { ...record.system!, hasHooks: record.hasHooks === true, snapshots: record.snapshots },
     usualWaits,
     stateReading: run.stateReading,
     routine: routineOf(record, output),

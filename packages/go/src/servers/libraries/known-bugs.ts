@@ -1,0 +1,143 @@
+// Recognizes the bugs of hashicorp/raft in docs/reference/bugs-found.md. A bug of the application
+// can have the same symptom, so each needs evidence of its mechanism.
+import type { KnownBug, RunFailure } from "@raft-stress/harness/failure";
+import { functionOf } from "../../verdict/frames.ts";
+import type { RaftRun } from "../raft-run.ts";
+import type { ClusterRecord } from "../record.ts";
+import { isCutOff } from "../routine.ts";
+import { waitsIn } from "../waits.ts";
+import { hashicorp } from "./hashicorp.ts";
+import { type LibraryReports, reportKinds } from "./reports.ts";
+
+interface FailedRun {
+  readonly failure: RunFailure;
+  readonly record: ClusterRecord;
+  readonly raftRun: RaftRun | undefined;
+  readonly reports: LibraryReports;
+  readonly output: string;
+}
+
+interface Signature extends Omit<KnownBug, "library"> {
+  matches(run: FailedRun): boolean;
+}
+
+const signatures: readonly Signature[] = [
+  {
+    issue: 661,
+    summary: "a vote is saved in two writes",
+    matches: (run) => violates(run, ["Stable Storage"], ["persistVote"]),
+  },
+  {
+    issue: 695,
+    summary: "a heartbeat changes the term concurrently with the main loop",
+    matches: (run) =>
+      (violates(run, ["Log Matching", "Entry Origin"], ["dispatchLogs"]) ||
+        violates(run, ["Monotone Term"], ["requestVote", "electSelf", "appendEntries"])) &&
+      hasTermFromHeartbeat(run),
+  },
+  {
+    issue: 697,
+    summary: "installing a snapshot leaves conflicting entries in the log",
+    matches: (run) => violates(run, ["Log Matching"], ["installSnapshot"]),
+  },
+  {
+    issue: 696,
+    summary: "a leadership transfer never ends",
+    matches: hasEndlessTransfer,
+  },
+  {
+    issue: 503,
+    summary: "a leader with a blocked disk keeps sending heartbeats",
+    matches: hasLeaderWithBlockedDisk,
+  },
+  {
+    summary: "a follower rejects entries that follow one which it has compacted",
+    matches: (run) => awaitedServers(run).some((server) => rejectsCompacted(server, run)),
+  },
+];
+
+export function withKnownBug(run: FailedRun): RunFailure {
+  const { failure, raftRun } = run;
+  if (raftRun?.library !== hashicorp || hasOtherSuspect(run)) return failure;
+  const found = signatures.find(({ matches }) => matches(run));
+  if (found === undefined) return failure;
+  const { issue, summary } = found;
+  return { ...failure, knownBug: { library: hashicorp.name, issue, summary } };
+}
+
+function hasOtherSuspect({ raftRun, record, reports }: FailedRun): boolean {
+  const hasSoundStores = raftRun!.serversWithLostState?.length === 0 && record.damages.length === 0;
+  const hasFailedRestore = reports.ofService.some(({ kind }) => kind === reportKinds.restoreFailed);
+  return !hasSoundStores || hasFailedRestore;
+}
+
+function violates({ failure }: FailedRun, invariants: string[], functions: string[]): boolean {
+  const isBlamed = (name: string) => failure.id?.component === `${hashicorp.name} (${name})`;
+  return invariants.includes(failure.property ?? "") && functions.some(isBlamed);
+}
+
+/** Reports whether the heartbeat handler made one of the violator's changes to or from its term. */
+function hasTermFromHeartbeat({ failure, reports }: FailedRun): boolean {
+  const violator = failure.explanation?.steps.at(-1)?.server;
+  const states = reports.all.filter(
+    ({ kind, server, atMs }) =>
+      kind === reportKinds.state && server === violator && atMs <= failure.atMs!,
+  );
+  const terms = states.map(({ values }) => values[1]!);
+  const raise = states[terms.indexOf(Math.max(...terms))];
+  return [raise, states.at(-1)].some((report) =>
+    report?.stack.some((frame) => functionOf(frame) === "processHeartbeat"),
+  );
+}
+
+function hasEndlessTransfer({ failure, record, output }: FailedRun): boolean {
+  if (!failure.observed?.isStall) return false;
+  if (!failure.reason.includes("leadership transfer in progress")) return false;
+  return waitsIn(record, output).some(
+    ({ frame, sinceMs, isSend }) =>
+      isSend &&
+      frame.name.startsWith(hashicorp.importPath) &&
+      functionOf(frame) === "leadershipTransfer" &&
+      sinceMs < middleOfLastCheck(record),
+  );
+}
+
+const middleOfLastCheck = ({ checkStartMs, end }: ClusterRecord) => (checkStartMs + end!.atMs) / 2;
+
+function hasLeaderWithBlockedDisk({ failure, record, raftRun }: FailedRun): boolean {
+  if (failure.id?.check !== "liveness/progress") return false;
+  const leader = raftRun!.history!.findLast(
+    ({ event }) => event.type === "role" && event.role === "leader",
+  )?.event.server;
+  return record.faults.some(
+    ({ server, fault, toMs }) =>
+      server === leader && fault === "disk stalled" && toMs === undefined,
+  );
+}
+
+/** Returns the servers of which each one can make the failed check wait in vain. */
+function awaitedServers({ failure, record }: FailedRun): readonly number[] {
+  const check = failure.id?.check;
+  if (check === "liveness/behind" || check === "liveness/lead") return [record.end!.server];
+  if (check !== "liveness/majority") return [];
+  return [...new Set(record.processes.values())].filter((server) => !isCutOff(record, server));
+}
+
+/** Reports whether a server ends up accepting no entries, not even after one in its snapshot. */
+function rejectsCompacted(server: number, { record, raftRun }: FailedRun): boolean {
+  let snapshotIndex = 0;
+  let isRejecting = false;
+  const requests = new Map<number, { term: number; prevLogIndex: number }>();
+  for (const { event, report } of raftRun!.history!) {
+    if (event.type === "requestSent" && event.message.type === "AppendEntries")
+      requests.set(event.call, event.message);
+    if (event.server !== server) continue;
+    if (event.type === "snapshot") snapshotIndex = event.index;
+    if (event.type !== "replySent" || report.atMs < middleOfLastCheck(record)) continue;
+    const request = requests.get(event.call);
+    if (request === undefined || request.term !== event.message.term) continue;
+    if (event.message.success) return false;
+    isRejecting ||= snapshotIndex > 0 && request.prevLogIndex <= snapshotIndex;
+  }
+  return isRejecting;
+}

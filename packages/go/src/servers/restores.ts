@@ -1,0 +1,40 @@
+// Points at a Restore that has failed or hangs. Its symptoms appear later, and in other code.
+import type { RunFailure } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
+import type { FailureHints } from "./failure.ts";
+import type { ClusterRecord } from "./record.ts";
+import type { Restore, ServiceEvent } from "./service-events.ts";
+
+export function withBrokenRestore(
+  failure: RunFailure & FailureHints,
+  events: readonly ServiceEvent[],
+  record: ClusterRecord,
+): RunFailure & FailureHints {
+  const isExit = record.end?.kind === "exit" && failure.atMs === undefined;
+  if (!failure.observed?.isStall && !isExit) return failure;
+  const restores = events.filter((event) => event.kind === "restore");
+  const latest = new Map(restores.map((restore) => [restore.server, restore]));
+  for (const restore of latest.values()) {
+    const { server, index, atMs } = restore;
+    const problem = problemOf(restore, record);
+    if (problem === undefined || (isExit && server !== record.end!.server)) continue;
+    const call = `S${server} called Restore for the snapshot up to index ${index}`;
+    return {
+      ...failure,
+      reason: `${failure.reason}\n${call} at ${formatSeconds(atMs)}, which ${problem}`,
+      endings: [...(failure.endings ?? []), restore],
+    };
+  }
+  return failure;
+}
+
+function problemOf({ server, atMs, result }: Restore, record: ClusterRecord): string | undefined {
+  const hasRestarted = record.starts?.some((start) => start.server === server && start.atMs > atMs);
+  if (hasRestarted) return undefined;
+  if (result !== undefined) return result.error && `returned the error "${result.error}"`;
+  const isInterrupted = record.faults.some(
+    (span) => span.server === server && span.peer === undefined && span.toMs === undefined,
+  );
+  const isOverdue = record.end!.atMs - atMs > record.system!.electionMs;
+  return isOverdue && !isInterrupted ? "never returned" : undefined;
+}

@@ -1,0 +1,32 @@
+// What the application on top of a server's Raft does, whichever hooks have seen it.
+import type { Moment } from "../recorder/event-numbering.ts";
+import type { GoFrame } from "../verdict/frames.ts";
+
+interface InServer extends Moment {
+  readonly server: number;
+  /** The user's line, if it is known. */
+  readonly frame?: GoFrame | undefined;
+}
+
+export interface Proposal extends InServer {
+  readonly kind: "proposal";
+  readonly hash: number;
+  /** The beginning of the command, with one character for each byte. */
+  readonly command: string;
+}
+
+interface Apply extends InServer {
+  readonly kind: "apply";
+  readonly index: number;
+  readonly hash: number;
+}
+
+export interface Restore extends InServer {
+  readonly kind: "restore";
+  /** The last index of the snapshot. */
+  readonly index: number;
+  /** Undefined if the call has not returned. */
+  result?: { readonly error?: string };
+}
+
+export type ServiceEvent = Proposal | Apply | Restore;
