@@ -21,6 +21,8 @@ export interface GoRunnerOptions extends Omit<EngineOptions, "instrument" | "wor
   readonly assertions?: AssertionMode | undefined;
   /** Whether a violation in the nodes' state fails a run. It requires compiling with the same. */
   readonly checksState?: boolean | undefined;
+  /** If it is given, each run compares its replicas, and fails if one of these fields differs. */
+  readonly checkedFields?: readonly string[] | undefined;
   /** The lab's names for the paper's RPCs and fields, such as `LeaderCommit=Committed`. */
   readonly names?: string | undefined;
   /** Whether the user's -run pattern selects subtests. */
@@ -46,6 +48,8 @@ export interface GoJob extends EngineJob {
   readonly listsCalls?: boolean;
   /** Whether a failure gets the evidence of the nodes' state. A plain test needs code hooks. */
   readonly observesState?: boolean;
+  /** Whether to read the replicas after each write, as a recorded run does. */
+  readonly followsReplicas?: boolean;
   /** Overrides the runner's `skippedInvariants`. */
   readonly skippedInvariants?: readonly string[] | undefined;
 }

@@ -7,6 +7,7 @@ import { lineFileResolver } from "@raft-stress/engine/run/line-files";
 import { wholeOutput } from "@raft-stress/engine/run/output";
 import type { RunSetup } from "@raft-stress/engine/run/runner";
 import { currentCheckouts } from "@raft-stress/harness/failure";
+import { SuspectFields } from "@raft-stress/harness/replicas";
 import { compileTests } from "./compile.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 import { observingEnvironment } from "./kind/state.ts";
@@ -25,6 +26,7 @@ import { withoutInferences } from "./lab/recognition/handlers.ts";
 import { layoutOf } from "./lab/recognition/layout.ts";
 import { type Recognition, recognise } from "./lab/recognition/recognise.ts";
 import { openEngine } from "./open-engine.ts";
+import { type ReplicaRequest, replicaEnvironment } from "./replicas/comparison.ts";
 import { verdictBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /** The race detector slows a run down by at most about this factor. */
@@ -51,6 +53,7 @@ export class GoRunner {
   readonly #otherEngines = new Map<string, Promise<BaseRunner>>();
   /** By test, the minimum CPU time of a run with the race detector that passed or found a race. */
   readonly #minCpuMs = new Map<string, number>();
+  readonly #suspects = new SuspectFields();
   readonly #stopWatching: (() => void) | undefined;
   readonly #fileOfLine: ReturnType<typeof lineFileResolver>;
   #known: PackageFacts;
@@ -146,10 +149,22 @@ export class GoRunner {
   }
 
   async run(job: GoJob): Promise<GoRun> {
-    const plain = await this.#run(job);
+    const plain = await this.#withConfirmedReplicas(job, await this.#run(job));
     const run = plain.gaps ? { ...plain, gaps: withAdvice(plain.gaps, this.#recognition) } : plain;
     const blocks = this.#options.tests.coverage?.blocks;
     return blocks ? { ...run, reachedBlocks: (run.reached ?? []).map((i) => blocks[i]!) } : run;
+  }
+
+  async #withConfirmedReplicas(job: GoJob, run: GoRun): Promise<GoRun> {
+    const isSampled = this.#replicaRequestOf(job)?.followsWrites === false;
+    if (!isSampled || run.replicas === undefined || run.verdict.outcome !== "pass") return run;
+    const replicas = await this.#suspects.confirm(run.replicas, async () => {
+      const outputFile = `${job.outputFile}-followed`;
+      const followed = await this.#run({ ...job, outputFile, followsReplicas: true });
+      rmSync(outputFile, { force: true });
+      return followed.traceHash === run.traceHash ? followed.replicas : undefined;
+    });
+    return { ...run, replicas };
   }
 
   async #run(job: GoJob): Promise<GoRun> {
@@ -239,8 +254,10 @@ export class GoRunner {
     const [kind, { plan }] = [this.kindOf(test), variation];
     const limit = this.#options.formatLimit?.(timeoutMs) ?? `${timeoutMs}ms`;
     const stateUse = this.#stateUseOf(job);
+    const replicas = this.#replicaRequestOf(job);
     const reading: ReaderConfig = {
       stateUse,
+      replicas,
       checkouts: currentCheckouts(),
       known: this.#known,
       directory,
@@ -264,11 +281,21 @@ export class GoRunner {
     const environment = {
       ...(plan !== undefined && { RAFT_STRESS_PLAN: plan }),
       ...(stateUse && observingEnvironment),
+      ...replicaEnvironment(replicas, this.#known.isLab),
       ...kind.environment?.(variation, this.#known),
       RAFT_STRESS_NAMES: this.#layout,
     };
     const profile = { ...kind.profile(test, plan), fileOfLine: this.#fileOfLine };
     return { profile, environment, reading };
+  }
+
+  #replicaRequestOf(job: Partial<GoJob>): ReplicaRequest | undefined {
+    const { checkedFields } = this.#options;
+    // A verdict must not depend on what a repetition records.
+    if (checkedFields?.length) return { followsWrites: true, checkedFields };
+    if (job.scope !== undefined || job.isTrial) return undefined;
+    if (job.isRecorded || job.followsReplicas) return { followsWrites: true, checkedFields: [] };
+    return checkedFields && { followsWrites: false, checkedFields };
   }
 
   #stateUseOf({ observesState }: Partial<GoJob>): StateUse | undefined {

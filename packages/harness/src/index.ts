@@ -6,6 +6,7 @@ export type { Explanation, ShownEvent, ShownEvent as Step } from "./failure/expl
 export type { Failure } from "./failure/run-failure.ts";
 export type { StepSite } from "./fields/frames.ts";
 export { type RecorderSetup, TimelineRecorder, type WriteSite } from "./fields/recorder.ts";
+export { ServiceReader } from "./fields/service-reader.ts";
 export { type ProbeEnd, probe } from "./probe.ts";
 export * from "./results.ts";
 export { runIteration, runTest, type ServiceImplementation } from "./run.ts";

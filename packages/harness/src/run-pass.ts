@@ -114,6 +114,7 @@ export async function runPass(
       : new Monitor(simulation, { ...setup, thorough, diskAt, skippedInvariants });
 
   const service = test.service?.of(kv);
+  if (service !== undefined) settings.observeService?.(service, simulation);
   const cluster = new SimCluster(simulation, makeRaft, { ...setup, monitor, service });
   const lab = new Lab(simulation, cluster, test);
   // If the run fails, the script never settles and is garbage-collected.

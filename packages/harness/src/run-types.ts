@@ -1,4 +1,5 @@
 // The input and the result of a run. Plain data, since both are sent between threads.
+import type { Service } from "./cluster/service.ts";
 import type { RecordRun } from "./explain/source-lines.ts";
 import type { Failure, Outcome } from "./failure/run-failure.ts";
 import type { UnreadableMessage } from "./net/message-reader.ts";
@@ -52,6 +53,10 @@ export interface RunSettings {
   readonly beforeEvent?: BeforeEvent;
   /** Called before each pass. */
   readonly beforePass?: (simulation: Simulation) => void;
+  /** If it is given, a service's replicas are compared. A run fails if these fields differ. */
+  readonly checkedFields?: readonly string[] | undefined;
+  /** Called before the servers of a pass start their service. */
+  readonly observeService?: (service: Service, simulation: Simulation) => void;
   /** Without it, the steps of an explanation have no source lines. */
   readonly recordTimeline?: RecordRun;
 }

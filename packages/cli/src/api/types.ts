@@ -40,6 +40,7 @@ export interface CommandOptions {
   maxStall: Duration;
   startTime: string;
   checkState: boolean;
+  checkFields: List;
   codeHooks: boolean;
   coverprofile: string;
 

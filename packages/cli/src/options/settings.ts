@@ -13,7 +13,13 @@ export function traceLevel(raftLog: string | undefined, verbose: number): TraceL
   return levels[Math.min(levels.length - 1, levels.indexOf(named) + verbose)]!;
 }
 
+/** Returns undefined if passing runs do not compare their replicas. */
+export function checkedFieldsOf({ checkState, checkFields }: Options): string[] | undefined {
+  return checkFields?.split(",") ?? (checkState ? [] : undefined);
+}
+
 export function runSettings(options: Options, raftLog: string | undefined): RunSettings {
+  const checkedFields = checkedFieldsOf(options);
   return {
     clock: options.clock,
     traceLevel: traceLevel(raftLog, options.verbose),
@@ -21,6 +27,7 @@ export function runSettings(options: Options, raftLog: string | undefined): RunS
     checkDeterminism: options.checkDeterminism,
     measureCpu: options.timing,
     ...(options.skipInvariants && { skippedInvariants: options.skipInvariants }),
+    ...(checkedFields && { checkedFields }),
     ...(isAdversarial(options) && { checks: "race" }),
   };
 }

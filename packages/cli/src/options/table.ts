@@ -176,8 +176,18 @@ const go = {
   ),
   checkState: toggle(
     "Check Raft's invariants on the fields of the nodes in every run of a Go lab or a plain Go " +
-      "test, and fail a run that violates one.",
+      "test, and fail a run that violates one. Also compare the replicas of a service, in Go " +
+      "or TypeScript, and warn if they differ.",
   ),
+  checkFields: option<string>({
+    argument: "LIST",
+    expected: "names of fields, such as data,lastSeq or Store.data",
+    isList: true,
+    parse: (text) => (/^[\p{L}\w$#.:-]+(?:,[\p{L}\w$#.:-]+)*$/u.test(text) ? text : undefined),
+    description:
+      "Fail a run in which one of these fields of a service differs between two replicas that " +
+      "have applied the same entries.",
+  }),
   schedules: option<string>({
     argument: "LIST",
     defaultText: "a mix",

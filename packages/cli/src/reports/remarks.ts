@@ -2,7 +2,7 @@ import { distinct } from "../results/facts.ts";
 import { assertionLines } from "../results/qualifications/assertions.ts";
 import { coveredLines } from "../results/qualifications/covered.ts";
 import { inherentGapLines } from "../results/qualifications/invariants.ts";
-import { stateCheckedLines } from "../results/qualifications/state-checks.ts";
+import { comparedFieldLines, stateCheckedLines } from "../results/qualifications/state-checks.ts";
 import type { Tally } from "../results/tally.ts";
 import type { UnmetRequirement } from "../running/conclusion.ts";
 import { pluralise } from "../terminal/text.ts";
@@ -23,6 +23,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...inherentGapLines(tally),
     ...assertionLines(tally),
     ...stateCheckedLines(tally),
+    ...comparedFieldLines(tally),
     ...caseLines(tally),
     ...discardedLines(tally),
     ...busyLines(tally),

@@ -29,7 +29,8 @@ export function collectLeads(failure: RunFailure, comparison?: RunComparison): r
 /** The last write breaks the invariant, and the earlier ones are what it contradicts. */
 function stateLeads({ state }: RunFailure): readonly Lead[] {
   const writes = state?.steps.toReversed() ?? [];
-  return writes.map((write, i) => leadAt(i === 0 ? "violation" : "guess", write));
+  const basis = state?.field === undefined ? "violation" : "divergence";
+  return writes.map((write, i) => leadAt(i === 0 ? basis : "guess", write));
 }
 
 function delayLeads(failure: RunFailure): readonly Lead[] {

@@ -33,6 +33,9 @@ import type { QualificationKind } from "./qualification.ts";
  * - `notCovered`: something that a passing run of real servers has not checked or simulated.
  * - `stateChecked`: empty. `runs` counts the runs whose state --check-state has checked.
  * - `stateGap`, `stateUnchecked`: why it has checked a run only in part, or not at all.
+ * - `comparedField`: a field in which the replicas of a service were compared.
+ * - `namedField`: a name in --check-fields. `runs` counts the runs that compared such a field.
+ * - `replicaGap`: why replicas were compared only in part, or not at all.
  * - `stopped`: how far a run got before --for stopped it, such as `after 3.0 s`.
  * - `unfinished`: like `stopped`, for a long run, and kept until --resume finishes it. `key` is
  *   its iteration, and `rank` is minus its CPU milliseconds.
@@ -74,6 +77,9 @@ export type FactKind =
   | "stateChecked"
   | "stateGap"
   | "stateUnchecked"
+  | "comparedField"
+  | "namedField"
+  | "replicaGap"
   | "lostCheck"
   | "unknownRunner"
   | "unknownTest"

@@ -20,6 +20,7 @@ func RaftStressConstruct(string, int, int, any, any) int32     { return 0 }
 func RaftStressEnter(any) int32                                { return 0 }
 func RaftStressLeave(int32)                                    {}
 func RaftStressKill(any)                                       {}
+func RaftStressDeliver(any, string, int64, any)                {}
 func RaftStressWatch(any)                                      {}
 func RaftStressValueAt(any) any                                { return nil }
 func RaftStressUseObjects(string, []string)                    {}

@@ -5,6 +5,7 @@ import type { EnvVariables } from "@raft-stress/engine/run/variables";
 import type { Variation } from "@raft-stress/engine/run/variation";
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { BranchTrace, Verdict } from "@raft-stress/harness/failure";
+import type { ReplicaComparison } from "@raft-stress/harness/replicas";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
 import type { PlanRun } from "../plans/executed.ts";
@@ -12,6 +13,7 @@ import type { Gap } from "../raft/calls.ts";
 import type { StateCheck } from "../raft/observer/test-checks.ts";
 import type { FoundViolation } from "../raft/violation.ts";
 import type { EventNumbering } from "../recorder/event-numbering.ts";
+import type { ReplicaRequest } from "../replicas/comparison.ts";
 import type { VerdictContext } from "../verdict/outcome.ts";
 
 /**
@@ -73,6 +75,8 @@ export interface ReadRequest {
   readonly skippedInvariants: readonly string[];
   /** Undefined if the state of a lab or a plain test is not observed. */
   readonly stateUse?: StateUse | undefined;
+  /** Undefined if the replicas of a service are not read. */
+  readonly replicas?: ReplicaRequest | undefined;
   /** Undefined if assertions are not checked. */
   readonly assertions?: AssertionReports | undefined;
 }
@@ -88,6 +92,8 @@ export interface KindFindings {
   readonly gaps?: readonly Gap[];
   /** Only if the state of a lab or a plain test decides the verdict. */
   readonly stateCheck?: StateCheck;
+  /** Only if it was requested, and the run has a service. */
+  readonly replicas?: ReplicaComparison | undefined;
   /** An internal error of the checks, after which nothing was checked. */
   readonly fault?: string | undefined;
   /** The number of its last event, if its events have numbers. */

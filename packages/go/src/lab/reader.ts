@@ -13,6 +13,8 @@ import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
 import { raftLayoutOf } from "../raft/state-layout.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
 import { RecordCollector } from "../recorder/collector.ts";
+import { compareNoted } from "../replicas/comparison.ts";
+import { ReplicaNotes } from "../replicas/notes.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { categorize } from "./explain/rules/categories.ts";
@@ -21,6 +23,7 @@ import { labLanguage } from "./plans/steps.ts";
 import { isOperationMark, Progress } from "./progress.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
+import { nameReplicas } from "./replicas.ts";
 import { deposalBefore, withRoles } from "./roles.ts";
 import { checkedLabCluster } from "./state-cluster.ts";
 import { LabTimeline } from "./timeline/lab-timeline.ts";
@@ -107,6 +110,7 @@ export function labReader(
     isEnabled: plan === undefined,
     mayRefuseSnapshots: hooks.includes("refuse"),
   };
+  const machines = new ReplicaNotes((channel) => reports.groups.byAddress.get(channel)?.group);
   const timeline = request.scope && new LabTimeline(reports.groups, request.scope);
   return {
     take(report, virtualMs, event) {
@@ -117,11 +121,12 @@ export function labReader(
       return violation !== undefined;
     },
     note(part, virtualMs, event = reports.events) {
-      if (isOperationMark(part)) progress.mark(part, virtualMs, event);
+      if (machines.owns(part)) machines.add(part, virtualMs, event);
+      else if (isOperationMark(part)) progress.mark(part, virtualMs, event);
       else if (!isStateNote(part)) (timeline ?? records).add(part, virtualMs, event);
       else if (violation === undefined) state.reports.take(part, virtualMs, event);
     },
-    noteHasSourcePaths: isFrameNote,
+    noteHasSourcePaths: (part) => machines.owns(part) || isFrameNote(part),
     wantedNotes: (event) => timeline?.wantedAt(event),
     isVolatile: (report) => addressReports.test(report),
     handlerOf(report) {
@@ -143,9 +148,11 @@ export function labReader(
         return { ...cluster, voteReplies: reports.voteReplies() };
       });
       const hasRoles = violation !== undefined && groups.length === 1;
-      const verdict = hasRoles
+      const ofRaft = hasRoles
         ? withRoles(findings.verdict, state.reports.states)
         : findings.verdict;
+      nameReplicas(machines, groups.length > 1);
+      const { verdict, replicas } = compareNoted(ofRaft, machines, request.replicas);
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
       const hang = verdict.failure && progress.hangOf(verdict.failure, run.virtualMs ?? 0);
       const failure = hasTimeline &&
@@ -164,6 +171,7 @@ export function labReader(
       return {
         ...findings,
         verdict: withPlan(labLanguage, failure ? { ...verdict, failure } : verdict, plan, planRun),
+        replicas,
         violation,
         planRun,
         events: run.lastEvent ?? reports.events,

@@ -12,6 +12,7 @@ import type { FieldChoice } from "../raft/observer/candidates.ts";
 import type { StateReading } from "../raft/observer/confirmation.ts";
 import { StateReports } from "../raft/observer/reports.ts";
 import { eventNumbering, type Moment } from "../recorder/event-numbering.ts";
+import { ReplicaNotes } from "../replicas/notes.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { checkRace, endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { type ClusterRun, clusterCheckers, isTestFileError } from "./checkers.ts";
@@ -27,6 +28,7 @@ import { StateRunChecks } from "./own-raft/run-checks.ts";
 import { readingOfTrial } from "./own-raft/trial.ts";
 import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
+import { compareServers } from "./replicas.ts";
 import { withBrokenRestore } from "./restores.ts";
 import type { Routine } from "./routine.ts";
 import { ServerTimeline } from "./server-timeline.ts";
@@ -118,6 +120,7 @@ export function serversReader(
       : new LibraryRunChecks(reports, skippedInvariants);
   const isUpgrade = plan?.includes("oldVersion") === true;
   const timeline = scope && request.numbering && new ServerTimeline(scope, request.numbering);
+  const machines = new ReplicaNotes(() => "the cluster");
   const reported: Required<Moment>[] = [];
   const recordingOf = (sequence: EventSequence, failure: RunFailure | undefined) => {
     const entries = sequence.finish(failure) ?? [];
@@ -128,7 +131,9 @@ export function serversReader(
   };
   return {
     isDecided: () => invariants.isViolated(),
-    note: (part, virtualMs, event = 0) => timeline?.add(part, virtualMs, event),
+    note: (part, virtualMs, event = 0) =>
+      (machines.owns(part) ? machines : timeline)?.add(part, virtualMs, event),
+    noteHasSourcePaths: (part) => machines.owns(part),
     wantedNotes: (event) => timeline?.wantedAt(event),
     take(text, virtualMs, engineEvent) {
       if (isRecorded) reported.push({ atMs: virtualMs, engineEvent });
@@ -196,7 +201,9 @@ export function serversReader(
         throw new Error(
           `a run was ended for a violation that is not found again ${raftRun?.internalError}`,
         );
-      const found = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
+      const own = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
+      const compared = { request, record, sequence, reported };
+      const { verdict: found, replicas } = compareServers(own, machines, compared);
       const recorded = recordingOf(sequence, found.failure);
       const annotate = (failure: RunFailure) => {
         const named = withKnownBug({ failure, record, raftRun, reports, output });
@@ -210,6 +217,7 @@ export function serversReader(
       return {
         verdict: failure ? { ...found, failure: { ...annotate(failure), ...further } } : found,
         planRun: further ? planRun : executedUntil(failure?.atMs, planRun),
+        replicas,
         earlyCauses: earlyCausesOf(failure, record),
         cluster: record,
         covered: eventCoverage(record, raftRun),

@@ -4,6 +4,7 @@
  * - `violation`: the state first breaks an invariant here
  * - `experiment`: the failure comes and goes with this step or this delay
  * - `correlation`: failing and passing runs differ here
+ * - `divergence`: the replicas of a service differ from here on
  * - `dependence`: the failed check has read or awaited the result of this step
  * - `check`: the failure was noticed here
  * - `guess`: it has only happened on the way to the failure
@@ -12,6 +13,7 @@ export type LeadBasis =
   | "violation"
   | "experiment"
   | "correlation"
+  | "divergence"
   | "dependence"
   | "check"
   | "guess";

@@ -84,10 +84,12 @@ export interface Observation {
   readonly isPlainTest?: boolean | undefined;
 }
 
-/** What the state of a Go test's nodes shows about its failure. */
+/** What the state of a Go test's nodes or of a service's replicas shows about its failure. */
 export interface StateEvidence extends Explanation {
-  /** The first invariant that the state violates; absent if it only shows a server's role. */
+  /** The first invariant that the state violates, if any. */
   readonly property?: string | undefined;
+  /** The field in which replicas differ, or `a command` if one changed after it was proposed. */
+  readonly field?: string | undefined;
 }
 
 /** A bug of a dependency whose mechanism a failed run has shown. */

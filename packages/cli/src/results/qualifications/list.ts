@@ -16,7 +16,7 @@ import { unsatisfiedAssertions } from "./assertions.ts";
 import { idleWorkloads, serverChecksOff, testsWithoutFault } from "./covered.ts";
 import { gapLines, invariantsOffLines } from "./invariants.ts";
 import { lostCheckLines } from "./lost-checks.ts";
-import { stateLimits, stateNeverChecked } from "./state-checks.ts";
+import { fieldsNeverCompared, stateLimits, stateNeverChecked } from "./state-checks.ts";
 import {
   excusedLine,
   fastMachineLine,
@@ -42,6 +42,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     ...gapLines(tally, skipped),
     ...serverChecksOff(tally),
     ...stateNeverChecked(tally),
+    ...fieldsNeverCompared(tally),
     ...lostCheckLines(tally),
   ],
   skippedInvariants: (_, skipped) => listLine("Turned off by --skip-invariants", skipped),

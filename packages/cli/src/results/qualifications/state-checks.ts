@@ -1,5 +1,5 @@
 // Says in which tests --check-state has checked the state, and why not in the others.
-import { pluralise } from "../../terminal/text.ts";
+import { listLine, pluralise } from "../../terminal/text.ts";
 import { type CommandFact, distinct, type FactKind, runsOf } from "../facts.ts";
 import type { QualificationText } from "../qualification.ts";
 import type { Tally } from "../tally.ts";
@@ -15,8 +15,23 @@ export function stateCheckedLines({ facts, tests }: Tally): readonly string[] {
 
 /** Most packages also have unit tests, so only a command that has checked nothing lacks a check. */
 export function stateNeverChecked({ facts }: Tally): readonly string[] {
-  const isOff = facts.of("stateUnchecked").length > 0 && facts.of("stateChecked").length === 0;
+  const has = (...kinds: FactKind[]) => kinds.some((kind) => facts.of(kind).length > 0);
+  const isOff = has("stateUnchecked", "replicaGap") && !has("stateChecked", "comparedField");
   return isOff ? ["--check-state has checked no run"] : [];
+}
+
+export function comparedFieldLines({ facts }: Tally): readonly string[] {
+  const names = distinct(facts.of("comparedField")).map(({ text }) => text);
+  return listLine("Compared between replicas", names.toSorted());
+}
+
+export function fieldsNeverCompared({ facts }: Tally): readonly string[] {
+  const named = facts.of("namedField");
+  return distinct(named)
+    .filter(({ text }) => runsOf(named.filter((each) => each.text === text)) === 0)
+    .map(
+      ({ text }) => `--check-fields: no run compared '${text}'; name a field that commands change`,
+    );
 }
 
 export function stateLimits({ facts, tests }: Tally): readonly QualificationText[] {
@@ -31,6 +46,7 @@ export function stateLimits({ facts, tests }: Tally): readonly QualificationText
   return [
     ...lines("State not checked", facts.of("stateUnchecked")),
     ...lines("State partly checked", facts.of("stateGap")),
+    ...lines("Replicas not fully compared", facts.of("replicaGap")),
   ];
 }
 

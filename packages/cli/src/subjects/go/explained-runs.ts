@@ -5,13 +5,14 @@ import { injectedStall } from "@raft-stress/go/diagnose";
 import { explainInThread } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import type { Checkpoint } from "@raft-stress/harness/failure";
+import { replicaCheck } from "@raft-stress/harness/replicas";
 import { invariants } from "@raft-stress/harness/results";
 import { isBareReplay } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { FailedRun } from "../../results/tally.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
-import { mayHaveStateEvidence, withStateEvidence } from "./state-evidence.ts";
+import { mayHaveStateEvidence, withComparison, withStateEvidence } from "./state-evidence.ts";
 import {
   discard,
   hasNoVerdict,
@@ -138,7 +139,9 @@ export class ExplainedRuns {
     const result = await this.#withState(judged, described, options);
     if (this.#closing.signal.aborted) return void discard(judged);
     const { failure } = result;
-    const annotated = failure?.kind === "violation" && {
+    // A difference between replicas does not end a run.
+    const hasStopped = failure?.kind === "violation" && failure.id?.check !== replicaCheck;
+    const annotated = hasStopped && {
       ...failure,
       notes: judged.run.cluster
         ? await this.#otherChecks(judged, options)
@@ -276,6 +279,12 @@ export class ExplainedRuns {
   }
 
   async #explainFrom(first: JudgedRun, recorded: JudgedRun["run"]): Promise<RunResult> {
+    const result = await this.#explainEvents(first, recorded);
+    // The samples of a run that was not repeated may show a local field.
+    return recorded.notes || recorded.numbering ? withComparison(result, recorded) : result;
+  }
+
+  async #explainEvents(first: JudgedRun, recorded: JudgedRun["run"]): Promise<RunResult> {
     const { result } = first;
     if (result.failure === undefined) return result;
     // For real servers, the checks have already described what each goroutine is waiting for.

@@ -228,7 +228,7 @@ async function openPackage(
     const lostChecks = [
       "the virtual clock",
       ...(options.assertions === "on" ? ["assertions"] : []),
-      ...(options.checkState ? ["the checks of state"] : []),
+      ...(options.checkState || options.checkFields ? ["the checks of state"] : []),
     ];
     const lost = options.clock !== "real" && { lostChecks };
     return processSuite(opened, { ...target, ...lost, warnings }, scratch, async () =>

@@ -1,6 +1,7 @@
 import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/engine/run/variation";
 import { type BusyLoop, type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
 import { type CommandFact, discardedFacts } from "../../results/facts.ts";
+import { replicaFacts, uncomparedFacts } from "../../results/replica-facts.ts";
 import { sourceOf } from "./shrinking/lines/wording.ts";
 
 /** Whether a passing run was CPU-bound. Only native runs know their CPU time. */
@@ -44,6 +45,15 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
     if (found) facts.push({ kind: "slowed", key: formatSlowLines([given]), text: sourceOf(found) });
   }
   return facts;
+}
+
+/** `names` is undefined unless the user has asked to compare the replicas. */
+export function comparisonFacts(run: GoRun, names: readonly string[] | undefined): CommandFact[] {
+  if (names === undefined) return [];
+  if (run.replicas) return replicaFacts(run.replicas, run.verdict.outcome);
+  if (run.cluster) return uncomparedFacts("no FSM of hashicorp/raft was found", names);
+  // Without a service, --check-state is about Raft alone.
+  return names.length > 0 ? uncomparedFacts("no service of a lab was found", names) : [];
 }
 
 const stateParts: Readonly<Record<string, string>> = {

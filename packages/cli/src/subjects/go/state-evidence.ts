@@ -1,6 +1,7 @@
 // Adds what the nodes' state shows to the failed run of a report.
 import type { GoRun } from "@raft-stress/go";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import { withReplicaEvidence } from "@raft-stress/harness/replicas";
 import type { RunResult } from "../../results/run-result.ts";
 
 /** The race detector may find other races in a run that is observed. */
@@ -16,6 +17,16 @@ export function withStateEvidence(result: RunResult, observed: GoRun): RunResult
     return { ...result, failure: withFault(failure, observed.fault) };
   const state = observed.verdict.failure?.state;
   return state === undefined ? result : { ...result, failure: { ...failure, state } };
+}
+
+/** Adds what a recorded repetition has found in the replicas of a service. */
+export function withComparison(result: RunResult, { replicas, verdict }: GoRun): RunResult {
+  const { failure } = result;
+  if (failure === undefined || replicas === undefined) return result;
+  // Only a recorded run of real servers numbers its events.
+  const isAboutField = replicas.failures.some(({ cause }) => cause === failure.cause);
+  if (isAboutField) return { ...result, failure: verdict.failure! };
+  return { ...result, failure: withReplicaEvidence(failure, replicas) };
 }
 
 function withFault(failure: RunFailure, fault: string): RunFailure {

@@ -14,6 +14,7 @@ import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
+import { checkedFieldsOf } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { CommandFact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -24,7 +25,7 @@ import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../process/lab-line.ts";
 import { RunLog } from "../process/run-log.ts";
 import { assertionFacts, lacksAssertions } from "./assertion-facts.ts";
-import { factsOf } from "./run-facts.ts";
+import { comparisonFacts, factsOf } from "./run-facts.ts";
 
 /** Overrides of the defaults for a run of a job. */
 export type RunOptions = Omit<GoJob, keyof Job | "isHarsh" | "outputFile">;
@@ -259,6 +260,7 @@ export class VirtualRuns {
       ...(lostChecks.length > 0 && { lostChecks }),
       facts: [
         ...factsOf(run, this.#options.slowLines),
+        ...comparisonFacts(run, checkedFieldsOf(this.#options)),
         ...assertionFacts(run, this.#runner.binaries),
       ],
       ...(run.violationAt !== undefined && { violationAt: run.violationAt }),

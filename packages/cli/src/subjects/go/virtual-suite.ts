@@ -117,6 +117,7 @@ export async function openVirtual(
       onBusyLoop: (loop) => announce(busyLoopLine(loop)),
       assertions: options.assertions,
       checksState,
+      checkedFields: opened.settings.checkedFields,
       onReplace,
       names: options.goNames,
       outputLimitBytes: options.logLimit,

@@ -20,6 +20,9 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 	} else if kind == "end" {
 		systemstack(func() { raftStressMarkOperation("end") })
 	}
+	if raftStressAllowance != 0 && raftStressIsLab() {
+		raftStressFollowService(kind, values)
+	}
 	if !RaftStressHasNotes() || !raftStressIsNoted(kind) {
 		return
 	}

@@ -18,6 +18,7 @@ func RaftStressHasNotes() bool                             { return false }
 func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
 func RaftStressNextGoroutine() int64                       { return 0 }
 func RaftStressValueAt(any) any                            { return nil }
+func RaftStressDeliver(any, string, int64, any)            {}
 func RaftStressWatch(any)                                  {}
 func RaftStressOwn(any)                                    {}
 func RaftStressEnter(any) int32                            { return 0 }

@@ -16,14 +16,20 @@ var raftStressApplySite int32
 
 func (r *Raft) raftStressApply(entry *Log) any {
 	r.raftStressApplying(entry)
-	return r.fsm.Apply(entry)
+	raftStressReadMachine(r.fsm, "command", entry.Index, raftStressApplySite)
+	result := r.fsm.Apply(entry)
+	raftStressReadMachine(r.fsm, "return", entry.Index, raftStressApplySite)
+	return result
 }
 
 func (r *Raft) raftStressApplyBatch(fsm BatchingFSM, entries []*Log) []any {
 	for _, entry := range entries {
 		r.raftStressApplying(entry)
 	}
-	return fsm.ApplyBatch(entries)
+	raftStressReadMachine(r.fsm, "command", entries[0].Index, raftStressApplySite)
+	results := fsm.ApplyBatch(entries)
+	raftStressReadMachine(r.fsm, "return", entries[len(entries)-1].Index, raftStressApplySite)
+	return results
 }
 
 func (r *Raft) raftStressApplying(entry *Log) {
@@ -46,10 +52,12 @@ func (s raftStressRestorer) Restore(source io.ReadCloser) error {
 		return typ.MethodByName("Restore")
 	})
 	raftStressReportAt(site, raftStressKindRestoring, s.index)
+	raftStressReadMachine(s.FSM, "restore", s.index, site)
 	if err := s.FSM.Restore(source); err != nil {
 		raftStressReportAt(site, raftStressKindRestoreFailed, raftStressBytes(err.Error())...)
 		return err
 	}
+	raftStressReadMachine(s.FSM, "return", s.index, site)
 	raftStressReportAt(site, raftStressKindRestored)
 	return nil
 }
@@ -86,6 +94,7 @@ func raftStressMethodSite(fsm FSM, find func(reflect.Type) (reflect.Method, bool
 	if raftStressSitesByLines[lines] == 0 {
 		site := len(raftStressSitesByLines) + 1
 		raftStressSitesByLines[lines] = int32(site)
+		raftStressMethods[int32(site)] = pc
 		raftStressDescribe(site, 0, frame)
 	}
 	return raftStressSitesByLines[lines]

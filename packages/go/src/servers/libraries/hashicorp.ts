@@ -74,7 +74,7 @@ export const hashicorp: Library = {
   traits: { doesIo: true, membersChangeWhen: "appended" },
   snapshotAdvice: "lower SnapshotThreshold, SnapshotInterval and TrailingLogs",
   hooks(source) {
-    const names = ["node", "stores", "messages", "faults", "fsm", "snapshots"];
+    const names = ["node", "stores", "messages", "faults", "fsm", "replicas", "snapshots"];
     if (source.includes("type WithPreVote ")) names.push("prevote");
     const files = names.map((name) => `hashicorp/${name}.go`);
     return { edits: { ...edits, ...fsmEdits(source) }, files };

@@ -1,4 +1,4 @@
-// Inserts the calls of `TimelineRecorder` into the user's bundle.
+// Inserts the calls of `TimelineRecorder` or `ServiceReader` into the user's bundle.
 import { parse as parsePath } from "node:path";
 import type { StepSite, WriteSite } from "@raft-stress/harness";
 import { type AnyNode, type ClassBody, type Identifier, type NewExpression, parse } from "acorn";
@@ -15,18 +15,22 @@ const mutatingFunction = /^(?:Object|Reflect)\.(?:assign|set|(?:define|delete)Pr
 /** The functions that tsc, esbuild and Babel add to a file. */
 const helperName = /^(?:__[a-z]\w*|_class(?:Private|Apply|Static)\w+)$/;
 
+export const serviceReaderName = `${recorderName}Service`;
+
 export class Instrumenter {
   readonly #edits: SourceEdits;
   readonly #sites: WriteSite[];
-  readonly #steps: StepHooks;
+  readonly #steps: StepHooks | undefined;
+  readonly #receiver: string;
   /** The nodes around the one that is being visited, innermost last. */
   readonly #ancestors: AnyNode[] = [];
 
-  /** The sites of the hooks are appended to the lists. */
-  constructor(edits: SourceEdits, sites: WriteSite[], stepSites: StepSite[]) {
+  /** The sites are appended to the lists. Without lists, the hooks are for `ServiceReader`. */
+  constructor(edits: SourceEdits, sites: WriteSite[] = [], stepSites?: StepSite[]) {
     this.#edits = edits;
     this.#sites = sites;
-    this.#steps = new StepHooks(edits, stepSites, this.#ancestors);
+    this.#steps = stepSites && new StepHooks(edits, stepSites, this.#ancestors);
+    this.#receiver = stepSites ? recorderName : serviceReaderName;
   }
 
   /** Returns the code with its hooks. Throws SyntaxError for what only V8 can parse. */
@@ -43,7 +47,7 @@ export class Instrumenter {
       return;
     }
     if ("id" in node && node.id?.type === "Identifier") this.#edits.noteName(node.id);
-    this.#steps.visit(node, outer);
+    this.#steps?.visit(node, outer);
     const variables = this.#declare(node, outer);
     if (node.type === "NewExpression") this.#hookWeakMap(node);
     else if (this.#edits.sourceOf(start)) this.#hook(node, variables);
@@ -76,11 +80,11 @@ export class Instrumenter {
     }
     const first = node.body.find((statement) => !("directive" in statement));
     if (exposed.length === 0 || first === undefined) return variables;
-    const closure = `${recorderName}${node.start}`;
+    const closure = `${this.#receiver}${node.start}`;
     for (const { name } of exposed) variables.set(name, closure);
     const accessors = exposed.map((id) => `${this.#edits.textOf(id)}: () => ${id.name}`);
     const name = JSON.stringify(this.#functionName());
-    const call = `${recorderName}.closure(${name}, () => ({${accessors}}))`;
+    const call = `${this.#receiver}.closure(${name}, () => ({${accessors}}))`;
     this.#edits.insert(first.start, `const ${closure} = ${call};`);
     return variables;
   }
@@ -102,13 +106,16 @@ export class Instrumenter {
       const isMethod = this.#ancestors.at(-2)!.type === "MethodDefinition";
       const first = node.body.find((statement) => !("directive" in statement));
       if (first && !isMethod && /\bthis\b/.test(this.#edits.textOf(node)))
-        this.#edits.insert(first.start, `new.target && ${recorderName}.created(this, new.target);`);
+        this.#edits.insert(
+          first.start,
+          `new.target && ${this.#receiver}.created(this, new.target);`,
+        );
     } else if (node.type === "AssignmentExpression") {
       // `a ??= b` writes only if it evaluates b.
       const kind = /[|&?]{2}/.test(node.operator) ? "setIf" : "set";
       const [site] = this.#hookTargets(node, node.left, variables, kind);
-      if (site !== undefined && kind === "setIf")
-        this.#edits.surround(node.right, `(${recorderName}.assigns(${site}), (`, "))");
+      if (this.#steps && site !== undefined && kind === "setIf")
+        this.#edits.surround(node.right, `(${this.#receiver}.assigns(${site}), (`, "))");
     } else if (node.type === "UpdateExpression")
       this.#hookTargets(node, node.argument, variables, "set");
     else if (node.type === "UnaryExpression" && node.operator === "delete")
@@ -118,7 +125,7 @@ export class Instrumenter {
 
   /** A compiler turns the field `#term` of the class `Raft` into the WeakMap `_Raft_term`. */
   #hookWeakMap(node: NewExpression): void {
-    if (this.#edits.textOf(node.callee) !== "WeakMap") return;
+    if (!this.#steps || this.#edits.textOf(node.callee) !== "WeakMap") return;
     const parent = this.#ancestors.at(-1)!;
     const [holder] = targetsIn(parent.type === "AssignmentExpression" ? parent.left : parent);
     if (holder?.type !== "Identifier") return;
@@ -135,10 +142,10 @@ export class Instrumenter {
         ? `"#${it.key.name}": (it) => it.#${it.key.name}`
         : [],
     );
-    this.#edits.insert(start + 1, `static { ${recorderName}.declare(this, {${accessors}}) }`);
+    this.#edits.insert(start + 1, `static { ${this.#receiver}.declare(this, {${accessors}}) }`);
     this.#edits.insert(
       start + 1,
-      `#${recorderName} = ${recorderName}.created(this, this.constructor);`,
+      `#${this.#receiver} = ${this.#receiver}.created(this, this.constructor);`,
     );
   }
 
@@ -181,17 +188,21 @@ export class Instrumenter {
   }
 
   #wrapWrite(node: AnyNode, sites: readonly number[], closures: readonly unknown[]): void {
-    const begun = sites.map((site, i) => `${recorderName}.begin(${site}, ${closures[i] || ""})`);
+    if (!this.#steps) {
+      this.#edits.surround(node, ` ${this.#receiver}.wrote((`, "))");
+      return;
+    }
+    const begun = sites.map((site, i) => `${this.#receiver}.begin(${site}, ${closures[i] || ""})`);
     this.#wrap(node, "wrote", `[${begun}]`);
   }
 
   #wrapOperands(site: number, owner: AnyNode, key: AnyNode | undefined): void {
-    if (owner.type === "Super" || this.#edits.textOf(owner).includes("?.")) return;
+    if (!this.#steps || owner.type === "Super" || this.#edits.textOf(owner).includes("?.")) return;
     this.#wrap(owner, "on", `${site}`);
     if (key) this.#wrap(key, "at", `${site}`);
   }
 
   #wrap(node: AnyNode, method: string, first: string): void {
-    this.#edits.surround(node, ` ${recorderName}.${method}(${first}, (`, "))");
+    this.#edits.surround(node, ` ${this.#receiver}.${method}(${first}, (`, "))");
   }
 }

@@ -18,6 +18,7 @@ import { recorderName } from "../loading/step-hooks.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
 export { BranchTracer } from "./branch-tracer.ts";
+export { ComparedRuns } from "./compared-runs.ts";
 
 interface Subject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;

@@ -4,15 +4,19 @@ import type { Scope } from "@raft-stress/harness/timeline";
 import { loadEngine } from "../../../bundles.ts";
 import { describeUserTest } from "../../../jobs/describe-tests.ts";
 import type { TestInfo } from "../../../jobs/select.ts";
+import { uncomparedFacts } from "../../../results/replica-facts.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Implementation } from "../loading/load.ts";
 import type { BranchTracer } from "./branch-tracer.ts";
+import type { ComparedRuns } from "./compared-runs.ts";
 import type { WorkerSetup } from "./task.ts";
 import { tuneEngine } from "./thread-settings.ts";
 
 /** The code that the runs of this thread test, and the function that executes a run. */
 export interface LoadedSubject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;
+  /** Like `run`, but it also compares a service's replicas, for a check or for a report. */
+  judge(job: Job, settings: RunSettings): Promise<RunResult>;
   /** Executes a run with instrumented code. Its result has `timelineJson`. */
   record(job: Job, settings: RunSettings, scope: Scope): Promise<RunResult>;
   /** Executes a run whose result has `branches`. */
@@ -57,6 +61,7 @@ export async function loadSubject(
   const load = (instrumented: WorkerSetup) => loadSubject(instrumented, engine);
   const isUsers = raft !== undefined || kv !== undefined;
   let tracer: BranchTracer | undefined;
+  let compared: ComparedRuns | undefined;
   return {
     run(job, plain) {
       const recordTimeline = (scope: Scope) =>
@@ -68,6 +73,26 @@ export async function loadSubject(
           ? runIteration(job, implementation.makeRaft, given, services)
           : runTest(userTest, job, implementation.makeRaft, { ...given, synchronous: false });
       return isUsers ? result.then(withCode) : result;
+    },
+    async judge(this: LoadedSubject, job, settings) {
+      const { checkedFields, record, confirmFailures = true } = settings;
+      const isShown = record && confirmFailures && clock === "virtual";
+      if (!checkedFields && !isShown) return this.run(job, settings);
+      const uncompared = async (why: string) => ({
+        ...(await this.run(job, settings)),
+        ...(checkedFields && { facts: uncomparedFacts(why, checkedFields) }),
+      });
+      if (kv === undefined || !engine.kvTests.some(({ name }) => name === job.test))
+        return uncompared("the test has no service from --kv");
+      try {
+        compared ??= new (loadRecording().ComparedRuns)(setup, load, this.run);
+      } catch (error) {
+        return uncompared(`the service cannot be instrumented (${error})`);
+      }
+      const result = await (checkedFields
+        ? compared.check(job, settings)
+        : this.run(job, settings));
+      return isShown && result.failure ? compared.explain(result, settings) : result;
     },
     async record(job, settings, scope) {
       const request = { setup, job, settings, scope, load };

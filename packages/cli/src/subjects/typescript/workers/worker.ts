@@ -67,7 +67,7 @@ async function runBatch(
   };
   const run = (job: Job) => {
     if (batch.scope) return subject.record(job, settings, batch.scope);
-    return batch.notesBranches ? subject.noteBranches(job, settings) : subject.run(job, settings);
+    return batch.notesBranches ? subject.noteBranches(job, settings) : subject.judge(job, settings);
   };
   const failuresLeft: Record<string, number> = { ...(start ?? batch).failuresLeft };
   const results: BatchResults[number][] = [];

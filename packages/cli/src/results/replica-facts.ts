@@ -1,0 +1,40 @@
+// Says what --check-state has found when it compared the replicas of a service.
+import type { Outcome } from "@raft-stress/harness";
+import type { StateEvidence } from "@raft-stress/harness/failure";
+import type { ReplicaComparison } from "@raft-stress/harness/replicas";
+import type { CommandFact } from "./facts.ts";
+
+export function replicaFacts(comparison: ReplicaComparison, outcome: Outcome): CommandFact[] {
+  const { compared, limits, named, findings } = comparison;
+  return [
+    ...compared.map((text): CommandFact => ({ kind: "comparedField", text })),
+    ...limits.map((why): CommandFact => ({ kind: "replicaGap", text: `because ${why}` })),
+    ...named.map(
+      ({ name, isCompared }): CommandFact => ({
+        kind: "namedField",
+        text: name,
+        runs: Number(isCompared),
+      }),
+    ),
+    // The report of a failure has its own paragraph.
+    ...(outcome === "pass" && findings.length > 0 ? [warningOf(findings)] : []),
+  ];
+}
+
+/** For a run whose replicas cannot be read at all. */
+export function uncomparedFacts(why: string, names: readonly string[]): CommandFact[] {
+  const named = names.map((name) => ({ name, isCompared: false }));
+  return replicaFacts({ compared: [], limits: [why], named, findings: [], failures: [] }, "pass");
+}
+
+function warningOf(findings: readonly StateEvidence[]): CommandFact {
+  const { sentence, facts, steps, field } = findings[0]!;
+  const others = findings.slice(1).map((each) => each.field);
+  const lines = [
+    `Warning from a passing run: ${sentence}`,
+    ...facts,
+    ...steps.map(({ text, place }) => (place ? `${text}, at ${place}` : text)),
+    ...(others.length > 0 ? [`other fields that differ: ${others.join(", ")}`] : []),
+  ];
+  return { kind: "note", key: `replicas ${field}`, needsReplay: true, text: lines.join("\n  ") };
+}

@@ -1,0 +1,11 @@
+// Names the replicas of a lab's service as its reports do.
+import type { ReplicaNotes } from "../replicas/notes.ts";
+import { groupOf } from "./explain/slice/recorded-run.ts";
+
+export function nameReplicas({ noted }: ReplicaNotes, hasGroups: boolean): void {
+  for (const { replica, label } of noted.values()) {
+    if (label === undefined) continue;
+    const group = hasGroups ? { number: label.group, name: groupOf(label) } : undefined;
+    replica.name = { server: label.me, group };
+  }
+}

@@ -1,0 +1,56 @@
+// Compares the replicas of a Go run, and adds the result to its verdict.
+import type { Explanation } from "@raft-stress/harness";
+import type { Verdict } from "@raft-stress/harness/failure";
+import {
+  compareReplicas,
+  type ReplicaComparison,
+  withFieldFailures,
+} from "@raft-stress/harness/replicas";
+import type { ReplicaNotes } from "./notes.ts";
+
+export interface ReplicaRequest {
+  /** Whether to read after each write, instead of taking samples. */
+  readonly followsWrites: boolean;
+  /** The fields whose difference fails the run. */
+  readonly checkedFields: readonly string[];
+}
+
+/** See raftStressAllowance. Each command of a real server costs far more than one of a lab. */
+const allowances = { lab: 32, servers: 512, followed: 16_384 };
+
+/** The variable has one length, so that it takes the same memory in all runs. */
+export function replicaEnvironment(request: ReplicaRequest | undefined, isLab: boolean) {
+  const sampled = isLab ? allowances.lab : allowances.servers;
+  const allowance = request?.followsWrites ? allowances.followed : sampled;
+  return { RAFT_STRESS_REPLICAS: String(request ? allowance : 0).padStart(5, "0") };
+}
+
+export interface ComparedRun {
+  readonly verdict: Verdict;
+  readonly replicas?: ReplicaComparison | undefined;
+}
+
+/** The replicas must have their names. `eventOf` gets the engine's events. */
+export function compareNoted(
+  verdict: Verdict,
+  { replicas: read }: ReplicaNotes,
+  request: ReplicaRequest | undefined,
+  eventOf = (event: number) => event,
+): ComparedRun {
+  if (request === undefined || read.all.length === 0) return { verdict };
+  const renumbered = <Each extends Explanation>(each: Each): Each => ({
+    ...each,
+    steps: each.steps.map((step) => ({ ...step, event: eventOf(step.event) })),
+  });
+  const found = compareReplicas(read, request.checkedFields);
+  const failures = found.failures.map((each) => ({
+    ...each,
+    kind: "violation" as const,
+    event: eventOf(each.event!),
+    explanation: renumbered(each.explanation!),
+  }));
+  const replicas = { ...found, findings: found.findings.map(renumbered), failures };
+  const failure = withFieldFailures(verdict.failure, failures);
+  if (failure === undefined || failure === verdict.failure) return { verdict, replicas };
+  return { verdict: { outcome: "fail", failure }, replicas };
+}

@@ -1,0 +1,24 @@
+// To keep passing runs cheap, their replicas are only sampled. Samples show that a field differs,
+// but rarely who writes it. So a warning needs a repetition that follows each write.
+import type { ReplicaComparison } from "./compare.ts";
+
+/** A field that has proved harmless so often is not examined again. */
+const maxRepetitions = 3;
+
+export class SuspectFields {
+  readonly #repetitions = new Map<string | undefined, number>();
+
+  /** Returns a comparison without findings if all its fields have been examined before. */
+  async confirm(
+    sampled: ReplicaComparison,
+    repeat: () => Promise<ReplicaComparison | undefined>,
+  ): Promise<ReplicaComparison> {
+    const countOf = (field: string | undefined) => this.#repetitions.get(field) ?? 0;
+    const open = sampled.findings.filter(({ field }) => countOf(field) < maxRepetitions);
+    if (open.length === 0) return { ...sampled, findings: [] };
+    const followed = (await repeat()) ?? sampled;
+    for (const { field } of open) this.#repetitions.set(field, countOf(field) + 1);
+    for (const { field } of followed.findings) this.#repetitions.set(field, maxRepetitions);
+    return followed;
+  }
+}
