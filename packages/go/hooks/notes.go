@@ -161,6 +161,12 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 		f.begin("label", function.Body, "defer raftStressLeave(raftStressEnter(%s))",
 			f.names(function.Recv)[0])
 	}
+	if directOperation.MatchString(name) && !raft.has(receiver) && !pointsTo(receiver, "Clerk") &&
+		!f.IsTester {
+		// In a handler, the call is only a part of a clerk's operation.
+		f.begin("noteOperation", function.Body, "if raftStressIsTester() { %s }",
+			operationHooks(f, function))
+	}
 	switch count := parameters.NumFields(); {
 	case name == "Kill" || name == "Stop" && member(receiver, "PutCommand") != nil:
 		f.begin("label", function.Body, "raftStressKilled(%s)", f.names(function.Recv)[0])
@@ -171,10 +177,7 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 	case pointsTo(receiver, "Persister") && name == "ReadSnapshot":
 		f.begin("noteLoad", function.Body, `raftStressNote("load")`)
 	case pointsTo(receiver, "Clerk") && function.Name.IsExported() && !trifle.MatchString(name):
-		values := append([]string{strconv.Quote(name)}, f.names(parameters)...)
-		f.begin("noteOperation", function.Body,
-			`raftStressNoteWhole("begin", %s); defer raftStressNoteReturn(raftStressUnwinding(), %s)`,
-			strings.Join(values, ", "), strings.Join(append([]string{`"end"`}, f.names(results)...), ", &"))
+		f.begin("noteOperation", function.Body, "%s", operationHooks(f, function))
 	case raft.has(receiver) && isStart(name) && count == 1 && results.NumFields() == 3:
 		enter()
 		f.begin("noteStart", function.Body,
@@ -187,6 +190,18 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 		f.pkg.testerNames[name] && f.pkg.isServer(receiver):
 		enter()
 	}
+}
+
+// The operations that a test calls without a clerk.
+var directOperation = regexp.MustCompile(`^(Submit|ChangeConfigTo|InitController)$`)
+
+// operationHooks returns the statements that note the arguments and the results of a method.
+func operationHooks(f *File, function *ast.FuncDecl) string {
+	arguments := append([]string{strconv.Quote(function.Name.Name)}, f.names(function.Type.Params)...)
+	results := append([]string{`"end"`}, f.names(function.Type.Results)...)
+	return fmt.Sprintf(
+		`raftStressNoteWhole("begin", %s); defer raftStressNoteReturn(raftStressUnwinding(), %s)`,
+		strings.Join(arguments, ", "), strings.Join(results, ", &"))
 }
 
 func (p *Package) isServer(receiver types.Type) bool {

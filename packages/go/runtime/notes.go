@@ -126,6 +126,9 @@ func raftStressLeave(before int32)             { runtime.RaftStressLeave(before)
 func raftStressKilled(object interface{})      { runtime.RaftStressKill(object) }
 func raftStressWatch(object interface{})       { runtime.RaftStressWatch(object) }
 
+// raftStressIsTester reports whether the goroutine works for no server.
+func raftStressIsTester() bool { return runtime.RaftStressEnter(nil) == 0 }
+
 // raftStressWatchResult is deferred by a constructor.
 func raftStressWatchResult(address interface{}) {
 	runtime.RaftStressWatch(runtime.RaftStressValueAt(address))

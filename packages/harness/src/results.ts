@@ -21,7 +21,13 @@ export {
   withScriptPositions,
   withSourcePositions,
 } from "./failure/source-positions.ts";
-export { formatSeconds, pluralise } from "./failure/wording.ts";
+export {
+  formatDuration,
+  formatList,
+  formatLowerBound,
+  formatSeconds,
+  pluralise,
+} from "./failure/wording.ts";
 export {
   type CoverageCounter,
   coverageCounters,

@@ -5,6 +5,7 @@ import type { MakeRaft } from "@raft-stress/raft/api";
 import { describeSchedule, drawSchedule } from "./adversary/schedule.ts";
 import { explain, explanationLines } from "./explain/explain.ts";
 import { explainRun, type Repeat } from "./explain/explain-run.ts";
+import { withServiceStory } from "./explain/service-story.ts";
 import type { Explanation } from "./failure/explanation.ts";
 import type { Failure } from "./failure/run-failure.ts";
 import { checkedFields } from "./failure/symptom.ts";
@@ -74,10 +75,13 @@ export async function runTest(
   const { first, difference } = await runFirstPass(settings, pass);
   const realMs = performance.now() - startMs;
   const cpu = startCpu === undefined ? undefined : process.cpuUsage(startCpu);
-  const { outcome, failure, log } = await conclude(first, difference, settings, pass);
+  const { outcome, failure: found, log } = await conclude(first, difference, settings, pass);
   // Repeat a run whose servers shared changes of built-in objects: the sandbox now isolates them.
   if (sharedChanges && repeatsLeft > 0)
     return runTest(test, job, makeRaft, settings, kv, repeatsLeft - 1);
+  const { recordTimeline, confirmFailures = true } = settings;
+  const hasStory = found && test.service && recordTimeline && confirmFailures;
+  const failure = hasStory ? await withServiceStory(found, recordTimeline) : found;
   const { simulation, counts, monitor, excused, goals, unreadable } = first;
   return {
     job,

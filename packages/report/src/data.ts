@@ -81,7 +81,11 @@ export interface CauseReport {
   /** The first leads, as the terminal lists them. */
   readonly leads?: readonly CodeRow[];
   /** The events that led to the failure, oldest first. The first lead has the rank 0. */
-  readonly keyEvents: readonly (Explanation["steps"][number] & { readonly rank?: number })[];
+  readonly keyEvents: readonly (Explanation["steps"][number] & {
+    readonly rank?: number;
+    /** Whether it is a step of the operation that went wrong. */
+    readonly isOnPath?: boolean;
+  })[];
   /** Command lines to copy. */
   readonly commands: readonly { readonly label: string; readonly line: string }[];
   /** The recorded run that has the key events. */

@@ -49,7 +49,8 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   if (text === undefined)
     throw new UserError(`logs: '${file}' is not the log of a run: it has no header`);
   const isWhole = given.topics?.toLowerCase() === "all";
-  const question = questionOf(given, isWhole);
+  const question =
+    given.operation === undefined ? questionOf(given, isWhole) : operationQuestion(given, isWhole);
   // Only --json on the command line counts, because a configured file is for the results of tests.
   const json = chosen.given.includes("json") ? chosen.options.json : undefined;
   const options = { ...chosen.options, json, accepted: "none" };
@@ -85,6 +86,16 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
 function rowsOf(lines: readonly string[], width: number): number {
   const rowsOfLine = (line: string) => Math.ceil(stripVTControlCharacters(line).length / width);
   return lines.reduce((sum, line) => sum + Math.max(rowsOfLine(line), 1), 0);
+}
+
+function operationQuestion({ operation = "", ...given }: GivenFlags, isWhole: boolean): Question {
+  const others = Object.entries(questionOf(given, isWhole));
+  const [other] = others.find(([, value]) => value !== undefined) ?? [];
+  if (other !== undefined)
+    throw new UserError(`logs: --operation does not combine with --${other}; ask them one by one`);
+  if (operation === "") throw new UserError("logs: --operation needs an event or a text, got none");
+  const event = /^#?(\d+)$/.exec(operation)?.[1];
+  return { operation: event === undefined ? operation : Number(event) };
 }
 
 function questionOf(

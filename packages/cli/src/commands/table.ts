@@ -65,6 +65,7 @@ export const commands: readonly CommandSpec[] = [
       "--field <NAME>": "Show each write of this field, with its value, line and callers.",
       "--state <EVENT>": "Show the fields of all servers after this event.",
       "--grep <TEXT>": "Show all that mentions this text, or a line such as raft.go:120.",
+      "--operation <WHICH>": "Follow the client operations that have this event, or this text.",
       "--around <EVENT>": "Show only the 20 events before and after this one.",
       "--servers <LIST>": "Show only these servers, such as 0,2.",
       "--topics <LIST>": "Show only these topics, such as VOTE,LEAD; all leaves nothing out.",

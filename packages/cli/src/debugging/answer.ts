@@ -72,6 +72,10 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
   return [...lines, ...remarks.flatMap((text) => (text ? format.paint.dim(text) : []))];
 }
 
+export const codeChangeCaveat = (change: string) =>
+  `${change} since the log was written: the events are the same, but lines and values are those ` +
+  "of the current code";
+
 /** Returns what limits the answer to a question. */
 export function caveats(
   timeline: LoggedTimeline,
@@ -94,9 +98,7 @@ export function caveats(
   const visits =
     isWholeSearch && omittedVisits(timeline, select(timeline, { grep, topics, servers }));
   return [
-    codeChange !== undefined &&
-      `${codeChange} since the log was written: the events are the same, but lines and ` +
-        "values are those of the current code",
+    codeChange !== undefined && codeChangeCaveat(codeChange),
     codeChange === undefined &&
       timeline.hasOtherOutput === true &&
       "this answer is about a replay with the events of the log but other output, so its values " +

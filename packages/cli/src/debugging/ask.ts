@@ -1,6 +1,11 @@
 // Answers a question about a log from replays of its run, or else from the log's own lines.
 
-import { type Scope, sourceLines, type Timeline } from "@raft-stress/harness/timeline";
+import {
+  allOperations,
+  type Scope,
+  sourceLines,
+  type Timeline,
+} from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { checkReportFiles } from "../options/report-names.ts";
 import type { TraceLine } from "../results/log-file.ts";
@@ -13,6 +18,7 @@ import { answer, caveats, type Format } from "./answer.ts";
 import { codeAnswer, codeTimeline, maxShortRun } from "./code-question.ts";
 import { LongRun } from "./long-run.ts";
 import { type LoggedRun, type LoggedTimeline, loggedRun } from "./of-log.ts";
+import { operationAnswer, operationCaveats } from "./operation-answer.ts";
 import { Progress } from "./progress.ts";
 import {
   asksAboutCode,
@@ -118,6 +124,11 @@ export async function ask(
     return ask({ ...log, file }, question, format, output, signal);
   };
   try {
+    if (question.operation !== undefined) {
+      const timeline = await record(allOperations);
+      for (const caveat of operationCaveats(timeline)) warn(caveat);
+      return { lines: operationAnswer(timeline, question.operation, format), advice: advice() };
+    }
     // The lines of a TypeScript log may answer even if its run cannot be opened.
     const opened = isGo ? await open().catch(noteMismatch) : undefined;
     progress.activity = "replaying the run to compare it with the log";
@@ -160,7 +171,8 @@ function repeatsFor({ query }: Scope, { code }: Question, format: Format): Scope
   return format.isWhole || format.isJson ? "recorded" : "marked";
 }
 
-function subjectOf({ windows, code, query }: Scope): string {
+function subjectOf({ windows, code, query, operations }: Scope): string {
+  if (operations) return "the operations of the run";
   if (code !== undefined) return "the code of the run";
   return windows.length === 0 && query !== undefined ? "what matches in the run" : "the run";
 }

@@ -53,6 +53,7 @@ export async function loggedRun(
   return {
     close: async () => subject.close?.(),
     async record(scope) {
+      if (scope.operations) return subject.record(scope);
       // The steps or the repeats of a whole run would be too many.
       if (scope.code !== undefined || scope.repeats === "recorded") return subject.record(scope);
       if (whole === undefined) {

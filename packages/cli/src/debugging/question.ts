@@ -19,6 +19,8 @@ export interface Question extends Omit<Query, "around"> {
   readonly state?: Moment | undefined;
   /** The events whose code to show, the most important first. */
   readonly code?: readonly Moment[] | undefined;
+  /** An event of the operation to follow, or a text in its call. */
+  readonly operation?: number | string | undefined;
   /** The lines that must be shown of some of those events. */
   readonly pinned?: readonly PinnedLine[] | undefined;
 }

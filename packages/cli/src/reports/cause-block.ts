@@ -26,7 +26,7 @@ import { simulationRemark } from "./simulation-remark.ts";
 export const blockWidth = ({ width }: Pick<ClosingOptions, "width">) => Math.min(width, 100);
 
 /** A brief block leaves out facts and events beyond these, unless it has room for them. */
-const brief = { lines: 12, evidence: 6, facts: 2 };
+const brief = { lines: 12, evidence: 6, facts: 2, besideStory: 4 };
 
 /** The maximum number of a cause's tests that are listed by name. */
 const maxNamedTests = 3;
@@ -158,7 +158,10 @@ function evidenceLines(
   width: number,
   space: number | undefined,
 ) {
-  const all = evidenceByImportance(shown);
+  const { story } = shown.failure;
+  // A story is never cut, because each of its rows needs the others.
+  const all = [...new Set([...(story?.steps ?? []), ...evidenceByImportance(shown)])];
+  const minCount = Math.max(brief.evidence, (story?.steps.length ?? 0) + brief.besideStory);
   const linesOf = (count: number) => {
     const kept = new Set(all.slice(0, count));
     const facts = shown.facts.filter((fact) => typeof fact === "string" && kept.has(fact));
@@ -167,12 +170,12 @@ function evidenceLines(
     return [
       ...facts.flatMap((fact) => hardWrap(`  - ${fact}`, width)),
       ...plan,
+      ...(story ? hardWrap(`  ${story.sentence}`, width) : []),
       ...events.map((line) => `  ${line}`),
     ];
   };
   let count = all.length;
-  while (count > brief.evidence && linesOf(count).length - plan.length > (space ?? Infinity))
-    count--;
+  while (count > minCount && linesOf(count).length - plan.length > (space ?? Infinity)) count--;
   return linesOf(count);
 }
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { ShownEvent } from "@raft-stress/harness";
-import type { Lead } from "@raft-stress/harness/failure";
+import type { Lead, Story } from "@raft-stress/harness/failure";
 import type { PageData, ReportData } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
@@ -89,9 +89,14 @@ function asInPage(found: Investigation): Investigation {
   return { ...found, run: { ...run, failure }, log: otherLog };
 }
 
-/** Gives the events of the story their ranks, and adds the other leads. */
-function keyEventsOf(story: readonly ShownEvent[], leads: readonly Lead[]): readonly KeyEvent[] {
-  const events: KeyEvent[] = [...story];
+/** Marks the events on the path of the story's operation. */
+function withPath(events: readonly ShownEvent[], story: Story | undefined): readonly KeyEvent[] {
+  return events.map((it) => (story?.steps.includes(it) ? { ...it, isOnPath: true } : it));
+}
+
+/** Gives the steps their ranks, and adds the other leads. */
+function keyEventsOf(steps: readonly ShownEvent[], leads: readonly Lead[]): readonly KeyEvent[] {
+  const events: KeyEvent[] = [...steps];
   for (const [rank, lead] of leads.entries()) {
     const { event, atMs, text, server, place } = lead;
     if (event === undefined || atMs === undefined) continue;
@@ -127,7 +132,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   // For real servers, a violation's headline also says whose code is at fault.
   const isInLibrary = property !== undefined && failure.headline !== undefined;
   const title = property === undefined || isInLibrary ? headline : `${property}, ${failure.source}`;
-  const story =
+  const events =
     recorded && steps.length === 0 ? landmarkEvents(recorded, failure.observed?.value) : steps;
   const { state } = failure;
   return {
@@ -137,6 +142,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     facts: [
       ...(remark ? [`${remark.sentence} ${remark.command ?? ""}`.trim()] : []),
       ...others,
+      ...(failure.story ? [failure.story.sentence] : []),
       ...(state ? [state.sentence, ...state.facts] : []),
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),
@@ -167,7 +173,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       place: place!,
       ...(source && { source }),
     })),
-    keyEvents: keyEventsOf(story, shown.leads),
+    keyEvents: keyEventsOf(withPath(events, failure.story), shown.leads),
     commands: [
       ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       {

@@ -135,6 +135,7 @@ function failureFields(failure: RunFailure | undefined): object {
     further: failure.further?.map(failureFields),
     evidence: evidence?.map(plain),
     state: stateFields(failure),
+    story: failure.story && { ...failure.story, steps: failure.story.steps.map(plain) },
     explanation: explanation && {
       ...explanation,
       stalled: undefined,

@@ -7,6 +7,7 @@ import type { ShownCause } from "./shown-cause.ts";
 export function leadLines({ mainLeads, failure }: ShownCause, width: number): readonly string[] {
   const steps = [
     ...(failure.explanation?.steps ?? failure.evidence ?? []),
+    ...(failure.story?.steps ?? []),
     ...(failure.state?.steps ?? []),
   ];
   const isTold = (lead: Lead) => steps.some(({ text }) => text === lead.text);

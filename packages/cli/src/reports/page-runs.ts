@@ -31,6 +31,7 @@ const maxCodeLines = 200;
 
 const stepsOf = ({ run: { failure }, leads = [] }: Investigation) => [
   ...(failure?.explanation?.steps ?? failure?.evidence ?? []),
+  ...(failure?.story?.steps ?? []),
   ...leads,
 ];
 

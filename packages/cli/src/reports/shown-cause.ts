@@ -11,6 +11,7 @@ import {
   type RunFailure,
   type Site,
   storedCauses,
+  withStorySteps,
 } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
@@ -69,7 +70,8 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   // The first sentence of a stall may be about an event, but the run does not fail in that.
   const ofCheck = texts.all.filter((text) => failure.reason.includes(text));
   const leads = cause.shortest.leads ?? leadsOf(cause.shortest, cause.text);
-  const steps = withoutRepeats(explanation?.steps ?? evidence, ofCheck, leads[0]);
+  const explaining = withoutRepeats(explanation?.steps ?? evidence, ofCheck, leads[0]);
+  const steps = withStorySteps(explaining, failure.story);
   const known = [...sites, ...steps, ...(failure.proof?.lines ?? [])];
   const withFullPath = (text: string) => withPath(text, known, packageDirectory);
   const facts = [...new Set(explanation?.facts)]
@@ -157,7 +159,7 @@ function failureOf({ failure, outcome }: FailedRun, cause: string): RunFailure {
     const { observed, stalls, proof } = failure;
     return { observed, ...(stalls && { stalls }), ...(proof && { proof }), ...other };
   }
-  const { headline: _, ...runFields } = failure;
+  const { headline: _, story: __, ...runFields } = failure;
   return { ...runFields, excerpt: [], sites: [], ...other };
 }
 

@@ -4,6 +4,7 @@ import type { Gap, ViolationReport } from "../raft/calls.ts";
 import type { RaftEvent } from "../raft/event.ts";
 import { RaftGroupChecks } from "../raft/group-checks.ts";
 import { Recording } from "../raft/recording.ts";
+import type { Endpoints, ServerChange } from "./endpoints.ts";
 
 /**
  * The servers of one Raft group. A test can have several. The servers of a group have the same
@@ -58,6 +59,7 @@ export class RaftGroups {
   readonly ends: End[] = [];
   /** Instances by the address of their Raft, their `Persister` and their apply channel. */
   readonly byAddress = new Map<number, Instance>();
+  readonly #changes: ServerChange[] = [];
   /** Keyed by reason. */
   readonly gaps = new Map<string, Gap>();
   /** Methods that are not in the paper, or whose messages lack the fields of the paper. */
@@ -90,6 +92,10 @@ export class RaftGroups {
   /** The group whose trace explains the failure, or else the one that started last. */
   get shownGroup(): RaftGroup | undefined {
     return this.#failed ?? this.#latest;
+  }
+
+  get endpoints(): Endpoints {
+    return { names: Array.from(this.ends, (end) => end?.name), changes: this.#changes };
   }
 
   testFailed(): void {
@@ -174,6 +180,7 @@ export class RaftGroups {
     this.emit(group, { type: "started", server });
     const instance = { group, server, constructors: 1, isKilled: false };
     this.#running.set(ownName, instance);
+    this.#changes.push({ name: ownName, server, isUp: true, event: this.events, atMs: this.nowMs });
     for (const address of addresses) this.byAddress.set(address, instance);
     for (const [to, end] of ends.entries()) {
       Object.assign(end, { from: instance, to });
@@ -186,7 +193,9 @@ export class RaftGroups {
     if (instance === undefined) return;
     this.#running.delete(name);
     instance.isKilled = true;
-    this.emit(instance.group, { type: "crashed", server: instance.server });
+    const { group, server } = instance;
+    this.#changes.push({ name, server, isUp: false, event: this.events, atMs: this.nowMs });
+    this.emit(group, { type: "crashed", server });
   }
 
   #newGroup(names: readonly string[]): RaftGroup {

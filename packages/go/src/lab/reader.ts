@@ -15,6 +15,8 @@ import { checkViolation, type FoundViolation, foundViolation } from "../raft/vio
 import { RecordCollector } from "../recorder/collector.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
+import type { Endpoints } from "./endpoints.ts";
+import { operationsInNotes } from "./explain/operations/feed.ts";
 import { categorize } from "./explain/rules/categories.ts";
 import type { LabFacts } from "./instrumentation.ts";
 import { labLanguage } from "./plans/steps.ts";
@@ -34,6 +36,8 @@ export interface LabFindings extends KindFindings {
    */
   readonly notes?: Uint8Array;
   readonly layout?: RaftLayout | undefined;
+  /** Only for a recorded run. */
+  readonly endpoints?: Endpoints | undefined;
   /** Only for a failed run. */
   readonly checkpoints?: readonly Checkpoint[] | undefined;
   /** Only if the job asks for them. */
@@ -107,7 +111,8 @@ export function labReader(
     isEnabled: plan === undefined,
     mayRefuseSnapshots: hooks.includes("refuse"),
   };
-  const timeline = request.scope && new LabTimeline(reports.groups, request.scope);
+  const { scope } = request;
+  const timeline = scope && !scope.operations ? new LabTimeline(reports.groups, scope) : undefined;
   return {
     take(report, virtualMs, event) {
       records.onReport(report, violation !== undefined);
@@ -161,6 +166,12 @@ export function labReader(
         verdict.failure,
         plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
       );
+      const collected = records.result(violation);
+      const endpoints = isRecorded ? reports.groups.endpoints : undefined;
+      const service = scope?.operations
+        ? operationsInNotes(collected.notes, endpoints!)
+        : undefined;
+      const operations = service && { entries: [], stacks: [], hasGroups: false, service };
       return {
         ...findings,
         verdict: withPlan(labLanguage, failure ? { ...verdict, failure } : verdict, plan, planRun),
@@ -173,10 +184,11 @@ export function labReader(
         fault: reports.fault ?? findings.fault,
         checkpoints: verdict.failure && progress.checkpoints,
         calls: reports.listedCalls,
-        timeline: recorded && { ...recorded, layout },
+        timeline: recorded ? { ...recorded, layout } : operations,
+        endpoints,
         layout,
         entries: timeline ? [] : reports.entries(run.virtualMs ?? 0),
-        ...records.result(violation),
+        ...collected,
       };
     },
   };

@@ -72,8 +72,9 @@ interface Fields {
   /**
    * The stages of an RPC. The caller's goroutine records the first and the last. `call` is its
    * number in the trace, negative for an RPC that is not in the paper, and 0 if it is not known.
+   * `end` is the number of its ClientEnd.
    */
-  call: { call: number; method: string; message: Value };
+  call: { call: number; method: string; message: Value; end: number };
   handle: { call: number; message: Value };
   answer: { call: number; message: Value };
   return: { call: number; hasReply: boolean; message: Value };
@@ -194,7 +195,7 @@ export type Kind = keyof Fields;
 const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   code: ["sites"],
   boot: ["persister"],
-  call: ["call", "method", "message"],
+  call: ["call", "method", "message", "end"],
   handle: ["call", "message"],
   answer: ["call", "message"],
   return: ["call", "hasReply", "message"],

@@ -7,7 +7,7 @@
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 // What follows the bar describes the statement, as hooks/code.go does.
 
-import type { RunFailure } from "@raft-stress/harness/failure";
+import { type RunFailure, withStorySteps } from "@raft-stress/harness/failure";
 import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
 import { RecordedRun } from "../../src/lab/explain/slice/recorded-run.ts";
@@ -61,7 +61,7 @@ function recordsOf(text: string): string {
 export const recordedRunOf = (text: string) =>
   new RecordedRun(parseRecords(Buffer.from(recordsOf(text))), []);
 
-interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable"> {
+interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable" | "endpoints"> {
   readonly output?: string;
   readonly failure?: Partial<RunFailure>;
 }
@@ -75,11 +75,14 @@ export function explainedFailure(reason: string, text: string, more: More = {}):
 
 /** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
 export function explained(reason: string, text: string, more: More = {}): readonly string[] {
-  const { explanation } = explainedFailure(reason, text, more);
+  const { explanation, story } = explainedFailure(reason, text, more);
   const { sentence = reason, facts = [], steps = [] } = explanation ?? {};
   return [
     ...(sentence === reason ? [] : [sentence]),
     ...facts.map((fact) => `- ${fact}`),
-    ...steps.map(({ text, place }) => `${text}${place?.replace(/.*\//, " at ") ?? ""}`),
+    ...(story ? [story.sentence] : []),
+    ...withStorySteps(steps, story).map(
+      ({ text, place }) => `${text}${place?.replace(/.*\//, " at ") ?? ""}`,
+    ),
   ];
 }

@@ -1,5 +1,6 @@
 import type { RaftBelow, Server, ServerEnv } from "@raft-stress/kv/api";
 import type { ApplyMessage, Clock, StartResult } from "@raft-stress/raft/api";
+import { toValue } from "../net/trace-packet.ts";
 import { serverClock } from "../sim/clock.ts";
 import { ImplementationError } from "../sim/errors.ts";
 import { randomKeys } from "../sim/random.ts";
@@ -62,7 +63,8 @@ function environmentOf({ maxRaftState }: Service, parts: ServiceParts): ServerEn
       if (incarnation.raft !== undefined)
         throw new Error("startRaft() was called before: a server has one Raft");
       const lastApplied = snapshotIndexOf(saved.readSnapshot());
-      parts.startRaft(serviceApplier(incarnation, lastApplied, apply));
+      if (lastApplied > 0) traceApply(simulation, incarnation, lastApplied);
+      parts.startRaft(serviceApplier(simulation, incarnation, lastApplied, apply));
       return raftForService(parts);
     },
     persister: {
@@ -97,6 +99,7 @@ function serviceClock(simulation: Simulation, incarnation: ServerIncarnation): C
 
 /** Passes the messages that Raft delivers to the service. */
 function serviceApplier(
+  simulation: Simulation,
   incarnation: ServerIncarnation,
   lastApplied: number,
   apply: (message: ApplyMessage) => void,
@@ -105,6 +108,7 @@ function serviceApplier(
     lastApplied,
     apply(message) {
       incarnation.lastApplied = message.index;
+      traceApply(simulation, incarnation, message.index, message);
       try {
         if (message.type === "command") apply(message);
         else apply({ ...message, snapshot: withoutSnapshotIndex(message.snapshot) });
@@ -114,6 +118,18 @@ function serviceApplier(
       }
     },
   };
+}
+
+/** Without a message, the service starts with a snapshot. */
+function traceApply(
+  { trace }: Simulation,
+  { server }: ServerIncarnation,
+  index: number,
+  message?: ApplyMessage,
+): void {
+  if (!trace.followsOperations) return;
+  const value = message?.type === "command" ? toValue(message.command) : undefined;
+  trace.aside("APPL", server, { kind: "applied", index, value });
 }
 
 const notLeading: StartResult = { index: -1, term: -1, isLeader: false };
@@ -127,7 +143,13 @@ function raftForService({ cluster, machine, incarnation }: ServiceParts): RaftBe
   const hasCrashed = () =>
     incarnation.killed || !incarnation.alive || machine.incarnation !== incarnation;
   return {
-    start: (command) => (hasCrashed() ? notLeading : cluster.callStart(server, command)),
+    start(command) {
+      const accepted = hasCrashed() ? notLeading : cluster.callStart(server, command);
+      const { trace } = cluster.simulation;
+      if (trace.followsOperations && accepted.isLeader)
+        trace.aside("PROP", server, { kind: "proposal", command: toValue(command), accepted });
+      return accepted;
+    },
     getState: () => (hasCrashed() ? { term: -1, isLeader: false } : cluster.callGetState(server)),
     snapshot(index, snapshot) {
       if (hasCrashed()) return;

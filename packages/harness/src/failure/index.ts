@@ -46,5 +46,6 @@ export type {
   Site,
   StateEvidence,
 } from "./run-failure.ts";
+export { type Story, withStorySteps } from "./story.ts";
 export { checkedFields } from "./symptom.ts";
 export { type TimedVerdict, type Verdict, verdict } from "./verdict.ts";

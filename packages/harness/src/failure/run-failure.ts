@@ -3,6 +3,7 @@ import type { Explanation } from "./explanation.ts";
 import type { FailureId, FormerIdentity } from "./id.ts";
 import type { Lead } from "./lead.ts";
 import type { Proof } from "./proof.ts";
+import type { Story } from "./story.ts";
 import type { Symptom } from "./symptom.ts";
 
 /**
@@ -76,6 +77,8 @@ export interface Observation {
   readonly field?: string | undefined;
   /** A key or a value of a client's operation, as the run's timeline has it. */
   readonly value?: string | undefined;
+  /** The operations that contradict each other, with the times at which they began. */
+  readonly calls?: readonly { readonly client: string; readonly atMs: number }[];
   /** Whether nothing made progress. */
   readonly isStall?: boolean | undefined;
   /** Whether the steps of the user's code can be recorded. */
@@ -150,6 +153,8 @@ export interface RunFailure {
   readonly statements?: readonly string[];
   /** The events that led to the failure, if they were found. */
   readonly explanation?: Explanation;
+  /** For a service, the operation that went wrong. */
+  readonly story?: Story | undefined;
   /** What the checker or the slice has found, unranked. */
   readonly leads?: readonly Lead[] | undefined;
   readonly state?: StateEvidence | undefined;

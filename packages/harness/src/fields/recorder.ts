@@ -30,6 +30,7 @@ import {
 import { CallStack, type StepSink, type StepSite } from "./frames.ts";
 import { Mirror } from "./mirror.ts";
 import { type Accessors, absent, Closure, isCollection, ObjectReader } from "./object-reader.ts";
+import { isRaftMessage, operationsOf } from "./operations.ts";
 
 /** One target of an expression that writes. */
 export interface WriteSite {
@@ -120,6 +121,7 @@ export class TimelineRecorder implements StepSink {
     this.#simulation = simulation;
     this.#builder = new TimelineBuilder(this.#setup.scope);
     this.#moveTo(0, 0);
+    simulation.trace.followsOperations = this.#setup.scope.operations === true;
     simulation.trace.listen((line) => this.#addLine(line));
   }
 
@@ -150,6 +152,7 @@ export class TimelineRecorder implements StepSink {
   }
 
   #addLine(line: TraceEntry): void {
+    if (this.#setup.scope.operations && isRaftMessage(line.content)) return;
     const kind = line.detail?.kind;
     // The entry of a start discards all fields, so it must precede the first reported state.
     if (kind === "state") this.#incarnationOf(this.#simulation!.hosts[line.server]);
@@ -395,6 +398,8 @@ export class TimelineRecorder implements StepSink {
     this.#endEvent();
     this.#builder.addEnd(this.#now, failure?.reason, excused);
     const timeline = this.#builder.result();
+    if (this.#setup.scope.operations)
+      return { ...timeline, entries: timeline.entries.slice(-1), service: operationsOf(timeline) };
     // An exception is traced after its stack has unwound.
     const error = timeline.entries.find(
       (it) => it.topic === "ERRO" && it.content === failure?.reason,

@@ -59,6 +59,8 @@ export class Trace {
   debugOn = false;
   /** Whether packets, saves and states are recorded. Check it before formatting one. */
   traceOn = false;
+  /** Whether a timeline wants what passes between a service and its Raft. */
+  followsOperations = false;
   readonly #current: CurrentEvent;
   #entries: TraceEntry[] = [];
   #characters = 0;

@@ -43,6 +43,8 @@ export interface Scope {
    * visits can be `marked` in `Timeline.omittedVisits`, or `recorded` up to a limit in each event.
    */
   readonly repeats?: "marked" | "recorded" | undefined;
+  /** Whether only `Timeline.service` is wanted. */
+  readonly operations?: boolean | undefined;
   /** What else is recorded. Its `around` is ignored. */
   readonly query?: Query | undefined;
 }
@@ -51,6 +53,13 @@ export interface Scope {
 export const endless = 2 ** 31 - 1;
 
 export const wholeRun: Scope = { windows: [[0, endless]] };
+
+export const allOperations: Scope = {
+  windows: [],
+  operations: true,
+  isOutline: true,
+  query: { topics: "CALL RETN SEND RECV ANSW REPL DROP PROP APPL SETS".split(" ") },
+};
 
 export function windowAt({ windows }: Scope, event: number): EventWindow | undefined {
   return windows.find((window) => window[0] <= event && event <= window[1]);

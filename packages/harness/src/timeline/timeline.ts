@@ -1,6 +1,7 @@
 // What happened in one run, for every kind of subject. `logs`, `replay --step` and report.html are
 // views of it, so this directory must not use Node's modules.
 import type { Members } from "@raft-stress/raft/api";
+import type { ServiceHistory } from "../operations/model.ts";
 import type { CodeStep, Operand } from "./code-step.ts";
 import type { Detail, PacketDetail, StateDetail } from "./detail.ts";
 import type { RaftLayout } from "./layout.ts";
@@ -106,6 +107,8 @@ export type Content =
       readonly method: string;
       readonly args: readonly Value[];
       readonly results?: readonly Value[];
+      /** Numbers the calls that a test makes on a server itself, several at a time. */
+      readonly directCall?: number;
     }
   // `Start` returns. It has `accepted` the command if the server is the leader.
   | {
@@ -210,6 +213,8 @@ export interface Timeline {
   readonly omittedVisits?: readonly Origin[] | undefined;
   /** The steps at the lines that a question names. They replace the anchors of their events. */
   readonly pinned?: readonly PinnedStep[] | undefined;
+  /** The operations of clients, if the scope asks for them. */
+  readonly service?: ServiceHistory | undefined;
   /** Whether the run has several Raft groups. */
   readonly hasGroups: boolean;
   /** Whether it has numbered objects, which any goroutine may use. */

@@ -140,20 +140,22 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
   if (cause.keyEvents.length === 0) return null;
   return (
     <ol class="key-events" ref={list}>
-      {cause.keyEvents.map(({ event, atMs, text, place, caller, rank }, position, all) => (
-        <li key={position} class={rank === 0 ? "cause" : ""}>
-          <button
-            type="button"
-            aria-current={all[position] === selected}
-            onClick={() => select(all[position])}
-          >
-            <span class="faint">{secondsText(atMs)}</span>
-            {event > 0 && <span class="faint">#{event}</span>}
-            <span class="text">{text}</span>
-            {place !== undefined && <code title={place}>{placeText(place, caller)}</code>}
-          </button>
-        </li>
-      ))}
+      {cause.keyEvents.map(
+        ({ event, atMs, text, place, caller, rank, isOnPath }, position, all) => (
+          <li key={position} class={rank === 0 ? "cause" : ""} data-on-path={isOnPath}>
+            <button
+              type="button"
+              aria-current={all[position] === selected}
+              onClick={() => select(all[position])}
+            >
+              <span class="faint">{secondsText(atMs)}</span>
+              {event > 0 && <span class="faint">#{event}</span>}
+              <span class="text">{text}</span>
+              {place !== undefined && <code title={place}>{placeText(place, caller)}</code>}
+            </button>
+          </li>
+        ),
+      )}
     </ol>
   );
 }

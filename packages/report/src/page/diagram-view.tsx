@@ -55,6 +55,9 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
   const y = (server = -1) => ((server < 0 ? servers : Math.min(server, servers)) + 0.6) * rowHeight;
   const shown = new Set(axis.columns.map((column) => column.event));
   const keyColumns = axis.columns.flatMap(({ keyEvent, x }) => (keyEvent ? { keyEvent, x } : []));
+  const path = keyColumns
+    .filter(({ keyEvent }) => keyEvent.isOnPath)
+    .map(({ keyEvent, x }) => `${x},${y(keyEvent.server)}`);
   const cursor = keyColumns.find((it) => it.keyEvent === chosen)?.x ?? x(event);
 
   const arrow = ({ sent, to, arrival, kind, fate }: DiagramMessage) => {
@@ -112,6 +115,11 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
           <text class="key name" x={x(failedAt) + 3} y={y() - 5} text-anchor="end">
             {shown.has(failedAt) && "fails ▾"}
           </text>
+          {path.length > 1 && (
+            <polyline class="operation" points={path.join(" ")}>
+              <title>the path of the operation</title>
+            </polyline>
+          )}
           <path class="cursor" d={`M${cursor} 0V${height}`} />
           {axis.columns.map(({ keyEvent, x, event, atMs, server, text }, i) => (
             <g key={i} onPointerDown={() => select(keyEvent ?? event)}>

@@ -157,7 +157,8 @@ async function stopIn(
   const entries = timeline.entries.filter((entry) => entry.event === event);
   if (entries.length === 0)
     throw new UserError(`replay: nothing is recorded in event ${event}; the next is ${next.event}`);
-  const places = failure?.explanation?.steps.flatMap((it) => (it.event === event ? it.place : []));
+  const steps = [...(failure?.explanation?.steps ?? []), ...(failure?.story?.steps ?? [])];
+  const places = steps.flatMap((it) => (it.event === event ? it.place : []));
   const statements = entries.filter(({ record, stack }) => record && stack !== undefined);
   const cited = statements.findLast((entry) => places?.includes(placesOf(timeline, entry)[0]));
   const { record } = cited ?? statements.find(({ changes }) => changes) ?? statements[0] ?? {};

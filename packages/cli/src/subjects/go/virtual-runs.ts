@@ -279,8 +279,9 @@ export class VirtualRuns {
   ) {
     const files = { ...this.#scratch.newDirectory(), output: outputFile };
     try {
-      const explanation = result.failure?.explanation;
+      const { explanation, story } = result.failure ?? {};
       const why = explanation === undefined ? [] : ["", ...explanationLines(explanation), ""];
+      if (story) why.push("", ...explanationLines({ ...story, facts: [] }), "");
       const stalls = result.failure?.stalls?.map(stallText);
       if (stalls) why.push("", "Injected stalls:", ...stalls, "");
       writeFileSync(outputFile, Buffer.concat([run.output, Buffer.from(why.join("\n"))]), {

@@ -2,7 +2,6 @@
 // determines where to start, and backward-slice.ts chooses the events from there.
 import { isDeepStrictEqual } from "node:util";
 import type { RunEnd } from "@raft-stress/engine/run/runner";
-import type { ShownEvent } from "@raft-stress/harness/explain";
 import { leadAt, type RunFailure, type TimedVerdict } from "@raft-stress/harness/failure";
 import { isField, type Key, overlap } from "../../recorder/code.ts";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
@@ -43,7 +42,7 @@ const shortStep = 48;
 export function explainFailure(
   verdict: TimedVerdict,
   run: Pick<RunEnd, "stacks" | "virtualMs" | "startMs"> &
-    Pick<LabFindings, "notes" | "entries" | "unreadable" | "layout">,
+    Pick<LabFindings, "notes" | "entries" | "unreadable" | "layout" | "endpoints">,
   output: string,
 ): TimedVerdict {
   const result = explainMessages(verdict, run.entries ?? [], !run.unreadable?.length);
@@ -69,6 +68,7 @@ export function explainFailure(
     stacksAtMs: failure.hang && 1000 * verdict.seconds,
     entries: run.entries ?? [],
     layout: run.layout,
+    endpoints: run.endpoints,
     crash,
     processes,
     startMs: run.startMs,
@@ -111,30 +111,43 @@ function addExplanation(
   const named = (clues.shown ?? [])
     .filter(({ isDeciding, record }) => isDeciding && !triggers.has(record))
     .map(({ record }) => record);
-  const isWrongResult = ["wrongValue", "wrongCount", "notLinearizable"].includes(category.kind);
   const asShown = (record: ExecutionRecord) => {
     const step = stepOf(run, record, []);
     return steps.find(({ event, place }) => event === step.event && place === step.place) ?? step;
   };
+  const { told } = clues;
+  const leadsAt = (records: readonly ExecutionRecord[]) =>
+    records.map((record) => leadAt("dependence", asShown(record)));
+  // A story says what went wrong, and the closest step of its slice why.
+  const [first, ...later] = told?.leads ?? [];
+  const reasons = slice.ranked
+    .map(({ record }) => record)
+    .filter((it) => steps.includes(asShown(it)));
   const leads = [
-    ...[...unsaved, ...named, ...deciding].map(asShown),
-    ...(isWrongResult ? originsOfResult(steps) : []),
-  ].map((step) => leadAt("dependence", step));
+    ...leadsAt([...unsaved, ...named, ...deciding]),
+    ...(first ? [first, ...leadsAt(reasons.slice(0, 1)), ...later] : []),
+  ];
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
   });
-  const lock = failure.kind === "failed" || isStall ? heldLock(evidence, findings) : undefined;
+  // Locks are held all the time, which explains nothing about a wrong result.
+  const mayBeBlocked = isStall || (failure.kind === "failed" && !told);
+  const lock = mayBeBlocked ? heldLock(evidence, findings) : undefined;
   const found = [...(lock ? [lock] : []), ...findings].flatMap((it) => factsOf(run, it));
   const facts = [...found, ...labgobErrors];
   const observation = failure.observed && {
     ...failure.observed,
-    value: clues.key,
     // If a request or a goroutine is stuck, its own events say more than the servers' states.
-    isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !steps[0]),
+    isStall:
+      isStall && !failure.symptom && (category.kind === "noProgress" || !(steps[0] ?? first)),
   };
-  const annotated = { ...failure, ...(observation && { observed: observation }) };
-  if (facts.length + steps.length === 0) return annotated;
+  const annotated = {
+    ...failure,
+    ...(told && { story: told.story }),
+    ...(observation && { observed: observation }),
+  };
+  if (facts.length + steps.length === 0 && !told) return annotated;
   const { place: reported, ...rest } = annotated;
   const [headline, ...others] = failure.statements ?? [failure.reason];
   const known = traced ?? { sentence: headline!, facts: others };
@@ -151,12 +164,6 @@ function addExplanation(
       ? deliveryOf(observed, 0)
       : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
   return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation, leads };
-}
-
-/** The last steps only read a wrong result. It is due to a repeated line, or to the first steps. */
-function originsOfResult(steps: readonly ShownEvent[]): readonly ShownEvent[] {
-  const repeated = steps.filter(({ place }) => place && place === steps.at(-1)!.place);
-  return repeated.length > 1 ? repeated.reverse() : steps.slice(0, 2);
 }
 
 /**
@@ -180,7 +187,9 @@ function keysRead(run: RecordedRun, { reached }: Slice): readonly Key[] {
  * records of the slice. `taken` of the clues come from the slice already.
  */
 function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice, taken: number) {
-  const shown = [...new Map(clues.shown?.map((each) => [each.record, each])).values()];
+  const distinct = [...new Map(clues.shown?.map((each) => [each.record, each])).values()];
+  const told = new Set(clues.told?.steps.map(({ order }) => order));
+  const shown = distinct.filter(({ record }) => !told.has(record.position));
   const rows = [
     ...(clues.steps ?? []).map((step) => ({
       step,
@@ -192,15 +201,16 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice,
     })),
   ];
   const added: SliceNode[] = [];
-  const calls = shown.flatMap(({ record }) => run.rpcOf(record)?.call ?? []);
-  const isInService = calls.length > 0 && !calls.some(isRaftCall);
+  const calls = distinct.flatMap(({ record }) => run.rpcOf(record)?.call ?? []);
+  const isInService = (told.size > 0 || calls.length > 0) && !calls.some(isRaftCall);
   for (const each of ranked) {
     const { record, keys } = each;
+    if (told.has(record.position)) continue;
     // Every request depends on who leads, but how that came about is no fault of a service.
     if (isInService && isInRaftPackage(record) && isOfElection(run, record)) continue;
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // Take at least two steps from the slice, even if the clues already use all the space.
-    const isFull = rows.length >= maxSteps || used >= maxLines;
+    const isFull = rows.length + told.size >= maxSteps || used >= maxLines;
     if (isFull && taken + added.length >= 2) break;
     const step = stepOf(run, record, [...keys]);
     const isShown = rows.some(

@@ -8,6 +8,7 @@ import type {
 } from "@raft-stress/kv/api";
 import type { Service } from "../../cluster/service.ts";
 import { wrongResult } from "../../cluster/shape.ts";
+import { toValue } from "../../net/trace-packet.ts";
 import { TestFailure } from "../../sim/errors.ts";
 import { expect } from "../lab/expect.ts";
 import type { Lab } from "../lab/lab.ts";
@@ -77,13 +78,20 @@ export class RsmLab extends KvLab {
 
   /** Calls submit() on a server. Returns ErrWrongLeader if it is down. */
   async submit(server: number, operation: CounterOperation): Promise<Submitted> {
-    this.operations++;
-    const submit = () => this.#counters.rsms[server]!.submit(operation);
+    const directCall = this.operations++;
+    const { trace } = this.lab.simulation;
+    const call = { kind: "operation", method: "submit", args: [operation], directCall } as const;
+    const submit = () => {
+      if (trace.followsOperations) trace.aside("CALL", server, call);
+      return this.#counters.rsms[server]!.submit(operation);
+    };
     const client = {
       pendingOperation: () => `submit(${operation}) on S${server} has not returned`,
     };
     this.clients.push(client);
     const answer = await this.lab.cluster.callServer(server, "submit()", submit, notSubmitted);
+    if (trace.followsOperations)
+      trace.aside("RETN", server, { ...call, results: [toValue(answer)] });
     this.clients.splice(this.clients.indexOf(client), 1);
     if (typeof answer?.error === "string") return answer;
     throw wrongResult(server, "submit()", "{ error, result }", answer);

@@ -13,6 +13,7 @@ import {
   versionedStore,
 } from "../../linearizability/index.ts";
 import { TestFailure } from "../../sim/errors.ts";
+import { firstClient, machineName } from "../../timeline/names.ts";
 import type { ServiceUnderTest } from "../lab/lab-test.ts";
 import { Client, type StoreInput } from "./client.ts";
 import type { KvLab } from "./kv-lab.ts";
@@ -57,10 +58,14 @@ function newClients<C, State, Input extends StoreInput, Output>(
       const [violation] = findViolations(model, history.operations);
       if (violation === undefined) return;
       const counterexample = explainViolation(model, violation);
+      const calls = counterexample.operations.map(({ client, callMs }) => ({
+        client: machineName(firstClient + client),
+        atMs: callMs,
+      }));
       throw new TestFailure(`not linearizable: ${counterexample.sentence}`, {
         cause: "the clients' operations are not linearizable",
         aspect: "safety",
-        observed: { value: `"${violation[0]!.input.key}"` },
+        observed: { value: `"${violation[0]!.input.key}"`, calls },
         timeline: drawHistory(counterexample, diagramWidth),
       });
     },

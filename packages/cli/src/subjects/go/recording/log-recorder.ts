@@ -81,7 +81,7 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       const { checkpoint } = header;
       // A scope without windows is a search of the whole run, or asks for its end.
       const [, lastEvent = Infinity] = scope.windows.at(-1) ?? [];
-      const isEarly = checkpoint !== undefined && lastEvent <= checkpoint.event;
+      const isEarly = checkpoint && (scope.operations || lastEvent <= checkpoint.event);
       const beginning = isEarly ? await recorded.recordUntil(checkpoint, scope) : undefined;
       const run = beginning ?? (await recorded.record(scope));
       signal.throwIfAborted();

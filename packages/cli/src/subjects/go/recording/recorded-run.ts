@@ -129,7 +129,7 @@ export class RecordedRun {
   async record(scope: Scope): Promise<GoRun> {
     const { hasCodeHooks } = this.#original;
     if (this.#isLab) {
-      const run = await this.#repeat(recording(scope));
+      const run = await this.#repeat(labRecording(scope));
       return (await this.#asOriginal(run)) ?? run;
     }
     if (this.#needsNumbering && scope.isOutline) {
@@ -160,12 +160,14 @@ export class RecordedRun {
    */
   async recordUntil(end: Checkpoint, scope: Scope): Promise<GoRun | undefined> {
     const { repeat, traceHash, outputHash } = this.#original;
-    const run = await repeat({ ...recording(scope), ...this.#machine, hangsAfterMs: end.untilMs });
+    const job = { ...labRecording(scope), ...this.#machine, hangsAfterMs: end.untilMs };
+    const run = await repeat(job);
     const { timeline } = run;
     if (!timeline || traceHash === undefined || !passesThrough(run, end)) return undefined;
     const content = "the recording ends here; the run continues until its time limit";
     const entries = timeline.entries.map((it) => (it.topic === "FAIL" ? { ...it, content } : it));
-    return { ...run, traceHash, outputHash, timeline: { ...timeline, entries } };
+    const service = timeline.service && { ...timeline.service, isPartial: true };
+    return { ...run, traceHash, outputHash, timeline: { ...timeline, entries, service } };
   }
 
   async #recordWithoutCode(scope: Scope, whyNoCode: string): Promise<GoRun> {
@@ -223,6 +225,9 @@ export class RecordedRun {
     return traceHash === this.#original.traceHash;
   }
 }
+
+/** A lab's operations come from the records of an explanation, which cost less than a timeline. */
+const labRecording = (scope: Scope) => ({ ...recording(scope), hasTimeline: !scope.operations });
 
 /** The race detector may find further races in one of two equal runs. */
 function hasFailureOf(original: GoRun, other: GoRun): boolean {

@@ -95,7 +95,9 @@ export async function recordRun(
 }
 
 /** Records only the windows of a scope, for an explanation. The rest of the run is not traced. */
-export async function recordWindows({ setup, job, settings, scope, load }: RecordRequest) {
+export async function recordWindows(request: RecordRequest) {
+  const { setup, job, settings, scope, load } = request;
+  if (scope.operations) return { ...(await recordRun(request)), lines: new Map() };
   const { instrumented, recorder, lines } = prepareRecording(setup, scope, true);
   const subject = await load(instrumented);
   let setLevel: (level: TraceLevel) => void;

@@ -1,12 +1,11 @@
 // Words the findings of the rules. A sentence says only what the records in its finding show.
-import { pluralise } from "@raft-stress/harness/results";
+import { formatDuration, formatList } from "@raft-stress/harness/results";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
 import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import type { Finding } from "../slice/finding.ts";
 import { frameOf, framesOf, methodOf, type RecordedRun } from "../slice/recorded-run.ts";
-import { formatDuration, formatList, formatLowerBound } from "../slice/values.ts";
-import { applyText, messageText, operationText, targetOf, valueText } from "./steps.ts";
+import { applyText, targetOf, valueText } from "./steps.ts";
 import { blockedText, heldLockText } from "./waits.ts";
 
 export function factsOf(run: RecordedRun, it: Finding): string | readonly string[] {
@@ -63,7 +62,7 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
       return `${name(from)} has saved no snapshot since it ${since} at #${from.event}`;
     }
     case "wrongValue":
-      return wrongValueText(it.wrong, it.part);
+      return wrongValueText(it.wrong);
     case "contradiction": {
       const time = (ms: number) => (ms / 1000).toFixed(3);
       const operations = it.operations.map(
@@ -72,53 +71,11 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
       );
       return [it.sentence, ...operations];
     }
-    case "sameVersion":
-      return `${operationText(it.put)} returned OK, as did another Put with that version`;
-    case "refusedPut":
-      return (
-        `${operationText(it.put)} returned ErrVersion, ` +
-        "but a Get read its value with the next version"
-      );
-    case "committed": {
-      const slots = formatList(it.applies.found.map((applied) => run.slotOf(applied)));
-      const operation = operationText(it.operation);
-      if (slots === "") return `no ApplyMsg for ${operation} is recorded`;
-      return `the command of ${operation}, or an equal one, was committed at index ${slots}`;
-    }
-    case "notReceived": {
-      const { to } = it.applies;
-      const started = `${name(it.at)} got index ${it.index} from Start`;
-      if (to === undefined && run.hangsSinceMs !== undefined)
-        return `${started}, but did not receive it from Raft for ${timeSince(run, it.at)}`;
-      if (to === undefined) return `${started}, but has not received it from Raft`;
-      const when = to.kind === "answer" ? "it answered" : `the ${methodOf(run.rpcOf(to)!)} arrived`;
-      return `${name(it.at)} had not received index ${it.index} from Raft when ${when}`;
-    }
     case "keptFields":
       return (
         `the reply was sent with a zero value in ${formatList(it.names)}, which gob omits, ` +
         "and read with another value"
       );
-    case "openCall": {
-      const time = timeSince(run, it.call);
-      return `${name(it.call)} has waited for ${requestText(it.request)} for ${time}`;
-    }
-    case "retries": {
-      const { from, found } = it.returns;
-      const counts = new Map<string, number>();
-      for (const { hasReply, message } of found) {
-        const reply = hasReply ? messageText(message, []) : "no reply";
-        counts.set(reply, (counts.get(reply) ?? 0) + 1);
-      }
-      const bound = isPartial(run) ? "at least " : "";
-      const replies = [...counts]
-        .toSorted((a, b) => b[1] - a[1])
-        .map(([reply, count]) => `${bound}${pluralise(count, "time")} ${reply}`);
-      const what =
-        requestText(it.request) + (it.server ? `, always at ${run.name(it.server)},` : "");
-      const time = timeSince(run, from!);
-      return `${name(from!)} has repeated ${what} for ${time}: ${formatList(replies)}`;
-    }
     case "latency":
       return latencyTexts(it.phasesMs);
     case "blocked":
@@ -128,21 +85,7 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
   }
 }
 
-const requestText = (request: ExecutionRecord<"begin" | "call">) =>
-  request.kind === "begin"
-    ? operationText(request)
-    : `${methodOf({ call: request })} ${messageText(request.message, [])}`;
-
-/** Reports whether there may be attempts before the records or after them. */
-const isPartial = (run: RecordedRun) => run.isTruncated || run.hangsSinceMs !== undefined;
-
-const timeSince = (run: RecordedRun, { atMs }: ExecutionRecord) =>
-  (isPartial(run) ? formatLowerBound : formatDuration)(run.endMs - atMs);
-
-function wrongValueText(
-  { expected = "", received, difference }: WrongValue,
-  part?: string,
-): string {
+function wrongValueText({ expected = "", received, difference, part }: WrongValue): string {
   if (part !== undefined) {
     const count = occurrences(received, part);
     if (difference === "order") return `${valueText(part)} is out of order`;

@@ -22,8 +22,13 @@ import {
   structsIn,
 } from "../slice/values.ts";
 
-export const placeOf = ({ file, line }: Pick<GoFrame, "file" | "line">): string =>
-  `${shownPath(file)}:${line}`;
+/** Every step of every operation needs a place, and records share their frames. */
+const places = new WeakMap<object, string>();
+
+export function placeOf(frame: Pick<GoFrame, "file" | "line">): string {
+  if (!places.has(frame)) places.set(frame, `${shownPath(frame.file)}:${frame.line}`);
+  return places.get(frame)!;
+}
 
 /** Formats a value as `logs` does, without its middle if it is long. */
 export const valueText = (value: Value, maxLength = 32): string =>
@@ -146,7 +151,7 @@ export const operationText = ({ method, args }: ExecutionRecord<"begin">): strin
 /** Formats an assignment's target with its indices, such as `rf.nextIndex[2]`. */
 export const targetOf = (record: AssignmentRecord): string => writeOf(record).target!;
 
-function assignmentText(run: RecordedRun, record: AssignmentRecord): string {
+export function assignmentText(run: RecordedRun, record: AssignmentRecord): string {
   const { operation, value } = record;
   if (operation !== "set") return `${operation}d ${targetOf(record)}`;
   const to = run.siteOf(record)?.constant ?? (value !== null && valueText(value));

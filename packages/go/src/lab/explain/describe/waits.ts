@@ -1,10 +1,11 @@
 // Words what blocked goroutines wait for, from their stacks at the failure.
+
+import { formatDuration, formatList, formatLowerBound } from "@raft-stress/harness/results";
 import { lineOf, ownFrames } from "../../../verdict/frames.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import { siteOf } from "../../../verdict/sites.ts";
 import { holderOf, type WaitChain } from "../../../verdict/waits.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
-import { formatDuration, formatList, formatLowerBound } from "../slice/values.ts";
 import { placeOf } from "./steps.ts";
 
 const purposes: readonly (readonly [RegExp, string])[] = [

@@ -1,23 +1,25 @@
 // Finds the operations that contradict each other in a history that a lab's tester has rejected.
 import type { Model, Operation } from "@raft-stress/harness/linearizability";
 import * as checker from "@raft-stress/harness/linearizability";
+import type { ServiceHistory } from "@raft-stress/harness/operations";
 import type { Struct, Value } from "../../../recorder/records.ts";
 import { type Clues, mergeClues } from "../slice/clues.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
-import { isStruct } from "../slice/values.ts";
-import type { Requests } from "./operations.ts";
-import { traceWrite } from "./writes.ts";
+import { addTo, isStruct } from "../slice/values.ts";
+import { wrongResult } from "./operations.ts";
 
 type Strings = checker.StringStoreInput;
 type Versioned = checker.VersionedStoreInput;
+type Checked = Operation<Strings | Versioned, unknown>;
+type ClerkCall = ServiceHistory["operations"][number];
 
-export function contradictionIn(run: RecordedRun, requests: Requests, startMs = 0): Clues {
+export function contradictionIn(run: RecordedRun, service: ServiceHistory, startMs = 0): Clues {
   const history = run.all("history").at(-1)?.operations;
   if (!Array.isArray(history) || !history.every(isKeyValueOperation)) return {};
   const operations = history.map((each) => operationOf(each, startMs));
   return "Version" in (operations[0]?.input ?? {})
-    ? explain(run, requests, checker.versionedStore, operations.map(withVersions))
-    : explain(run, requests, checker.stringStore, operations.map(withStrings));
+    ? explain(run, service, checker.versionedStore, operations.map(withVersions))
+    : explain(run, service, checker.stringStore, operations.map(withStrings));
 }
 
 /** Reports whether a value is an operation in the course's key/value model. */
@@ -55,36 +57,49 @@ function withVersions(operation: Operation<Struct, Struct>) {
 
 function explain<State, Input extends Strings | Versioned, Output>(
   run: RecordedRun,
-  requests: Requests,
+  service: ServiceHistory,
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
 ): Clues {
   const [part] = checker.findViolations(model, operations);
   if (part === undefined) return {};
   const contradiction = checker.explainViolation(model, part);
+  const calls = callsOf(service, operations, part);
+  for (const [{ client }, call] of calls) call.client = `client ${client}`;
+  const rejected = contradiction.operations.flatMap(({ callMs, client }) => {
+    const checked = part.find((it) => it.callMs === callMs && it.client === client)!;
+    return calls.get(checked) ?? [];
+  });
+  return mergeClues(
+    { kind: "contradiction", ...contradiction },
+    wrongResult(run, service, rejected),
+  );
+}
+
+/** Returns the call of a clerk for each operation in `part`, by its arguments and its times. */
+function callsOf(service: ServiceHistory, all: readonly Checked[], part: readonly Checked[]) {
+  const byArguments = new Map<string, ClerkCall[]>();
+  for (const call of service.operations) addTo(byArguments, argumentsOf(call.access, call), call);
+  const candidatesFor = ({ input }: Checked) =>
+    byArguments.get(argumentsOf(input.type === "get" ? "read" : input.type, input)) ?? [];
   // The tester reads the clock just before it calls the clerk, but its time origin may differ.
-  const offsetMs =
-    (requests.operations.find(({ begin }) => !begin.server)?.begin.atMs ?? 0) -
-    Math.min(...operations.map(({ callMs }) => callMs));
-  const inputs = contradiction.operations.map(
-    ({ callMs, client }) => part.find((it) => it.callMs === callMs && it.client === client)!,
-  );
-  const find = (operation: Operation<Input, Output> | undefined) => {
-    if (operation === undefined) return undefined;
-    const { input, callMs } = operation;
-    const texts = input.type === "get" ? [input.key] : [input.key, input.value];
-    const timeDifference = ({ begin }: Requests["operations"][number]) =>
-      Math.min(Math.abs(begin.atMs - callMs), Math.abs(begin.atMs - callMs - offsetMs));
-    return requests.operations
-      .filter(
-        ({ begin }) =>
-          (begin.method === "Get") === (input.type === "get") &&
-          texts.every((it) => begin.args.includes(it)),
-      )
-      .toSorted((a, b) => timeDifference(a) - timeDifference(b))[0];
-  };
-  const [write, read] = [false, true].map((isRead) =>
-    find(inputs.findLast(({ input }) => (input.type === "get") === isRead)),
-  );
-  return mergeClues({ kind: "contradiction", ...contradiction }, traceWrite(run, write, read));
+  const unique = all.find((checked) => candidatesFor(checked).length === 1);
+  const offsetMs = unique ? candidatesFor(unique)[0]!.begin.atMs - unique.callMs : 0;
+  const calls = new Map<Checked, ClerkCall>();
+  for (const checked of part) {
+    const distance = ({ begin, reply }: ClerkCall) =>
+      Math.abs(begin.atMs - offsetMs - checked.callMs) +
+      Math.abs((reply?.atMs ?? Infinity) - offsetMs - checked.returnMs);
+    const [first, ...others] = candidatesFor(checked);
+    if (first === undefined) continue;
+    calls.set(
+      checked,
+      others.reduce((a, b) => (distance(b) < distance(a) ? b : a), first),
+    );
+  }
+  return calls;
+}
+
+function argumentsOf(access: string, { key, value, version }: Partial<ClerkCall>): string {
+  return JSON.stringify(access === "read" ? [key] : [access, key, value, version]);
 }

@@ -1,121 +1,155 @@
-// Reconstructs the clerks' operations, and what happened to their requests at the servers.
-import type { ExecutionRecord } from "../../../recorder/records.ts";
-import { operationText } from "../describe/steps.ts";
+// Starts the slice at the steps of the guilty operation, so that it finds why they went wrong.
 import {
-  frameOf,
-  goroutineOf,
-  isRaftCall,
-  type RecordedRun,
-  type Rpc,
-  serverId,
-} from "../slice/recorded-run.ts";
-import { type AssignmentRecord, isStateWrite } from "../slice/state.ts";
-import { addTo, indexOf, leavesOf } from "../slice/values.ts";
+  type Anomaly,
+  type Apply,
+  type Attempt,
+  anomalyBehind,
+  appliesOf,
+  isOverdue,
+  type Operation,
+  pendingAnomaly,
+  type ServiceHistory,
+  tell,
+} from "@raft-stress/harness/operations";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
+import { isRepeated } from "../operations/feed.ts";
+import { recordAt } from "../operations/steps.ts";
+import {
+  type Clues,
+  isStatus,
+  keysIn,
+  mergeClues,
+  showAndSlice,
+  sliceFrom,
+  sliceFromSkips,
+} from "../slice/clues.ts";
+import { frameOf, isInRaftPackage, type RecordedRun } from "../slice/recorded-run.ts";
+import { isStateWrite, keysOf, recentRecords, skipsAmong } from "../slice/state.ts";
+import { startDistance } from "../slice/weights.ts";
+import { acceptedRpc, replyClues } from "./replies.ts";
 
-/** A call of a clerk's method. All requests that it sends belong to it, even if they differ. */
-export interface ClerkOperation {
-  readonly begin: ExecutionRecord<"begin">;
-  end?: ExecutionRecord<"end">;
-  readonly attempts: Attempt[];
-}
-
-/** A request to a service. */
-export interface Attempt {
-  readonly rpc: Rpc;
-  /** Set only if `Start` accepted a command. */
-  start?: ExecutionRecord<"start">;
-  /** The command that the same server applied at the index that `Start` returned. */
-  applied?: ExecutionRecord<"apply">;
-}
-
-export interface Requests {
-  readonly operations: readonly ClerkOperation[];
-  readonly attempts: readonly Attempt[];
-}
-
-export function requestsIn(run: RecordedRun): Requests {
-  const operations: ClerkOperation[] = [];
-  const attempts = new Map<Rpc | undefined, Attempt>();
-  // Per goroutine: the stack of clerk operations in progress, and the request being handled.
-  const open = new Map<string, ClerkOperation[]>();
-  const handled = new Map<string, Attempt | undefined>();
-  const applies = new Map<string, ExecutionRecord<"apply">[]>();
-  for (const record of run.records) {
-    if (record.kind === "test" || record.kind === "set") continue;
-    const id = goroutineOf(record);
-    if (record.kind === "go") {
-      const child = goroutineOf({ ...record, goroutine: record.child });
-      open.set(child, open.get(id)?.slice(-1) ?? []);
-      handled.set(child, handled.get(id));
-    } else if (record.kind === "begin") {
-      // Nested calls in one file, such as Put calling PutAppend, are one operation, and so is a
-      // call that is passed on to the clerk of a shard group. Any other call to another clerk, such
-      // as the shard controller's Query, is a separate operation.
-      const outer = open.get(id)?.at(-1);
-      const isNested =
-        outer &&
-        (frameOf(outer.begin)?.file === frameOf(record)?.file ||
-          operationText(outer.begin) === operationText(record));
-      if (!isNested) operations.push({ begin: record, attempts: [] });
-      addTo(open, id, isNested ? outer : operations.at(-1)!);
-    } else if (record.kind === "end") {
-      const operation = open.get(id)?.pop();
-      if (operation && operation !== open.get(id)!.at(-1)) operation.end = record;
-    } else if (record.kind === "call" && !isRaftCall(record)) {
-      const attempt = { rpc: run.rpcOf(record)! };
-      attempts.set(attempt.rpc, attempt);
-      // A clerk may hand its operations to a goroutine of its own.
-      const leaves = leavesOf(record.message);
-      const matchesRequest = ({ begin, end }: ClerkOperation) =>
-        !end &&
-        !record.server &&
-        begin.args.length > 0 &&
-        begin.args.slice(0, 2).every((it) => leaves.includes(it));
-      (open.get(id)?.at(-1) ?? operations.slice(-50).findLast(matchesRequest))?.attempts.push(
-        attempt,
-      );
-    } else if (record.kind === "handle") handled.set(id, attempts.get(run.rpcOf(record)));
-    else if (record.kind === "start" && record.isLeader && handled.get(id))
-      handled.get(id)!.start = record;
-    else if (record.kind === "apply")
-      addTo(applies, `${serverId(record.server)} ${indexOf(record)}`, record);
-  }
-  for (const attempt of attempts.values()) {
-    const { start, rpc } = attempt;
-    // The command may be applied before Start has returned.
-    const applied = applies
-      .get(`${serverId(start?.server ?? null)} ${start?.index}`)
-      ?.find(({ position }) => position > rpc.handle!.position);
-    if (applied) attempt.applied = applied;
-  }
-  return { operations, attempts: [...attempts.values()] };
-}
-
-/** Returns the assignment that stored a command's value, recognised by its key or value. */
-export function writeOf(
+/** `rejected` are the operations whose results the test has found wrong, the main one last. */
+export function wrongResult(
   run: RecordedRun,
-  applied: ExecutionRecord<"apply">,
-): AssignmentRecord | undefined {
-  const leaves = leavesOf(applied.message.Command ?? null)
-    .flat()
-    .filter((it) => typeof it === "string" && it);
-  const path = run.pathFrom(applied);
-  // A service may copy its keys when it makes a snapshot.
-  const isInSnapshotCode = ({ callers }: ExecutionRecord) =>
-    callers
-      .filter(({ name }) => !applied.callers.some((it) => it.name === name))
-      .some(({ name }) => /snapshot|persist|encode/i.test(name.split(".").at(-1)!));
-  const writes = path.filter(
-    (record): record is AssignmentRecord =>
-      record.kind === "set" &&
-      record.operation === "set" &&
-      (record.owner === "object" || record.owner === "local") &&
-      !isInSnapshotCode(record) &&
-      (leaves.includes(record.indices.at(-1)!) ||
-        // An index with a call, as in `kv.data[shardOf(op.Key)][op.Key]`, is not recorded.
-        /\.key\]$/i.test(record.target) ||
-        (isStateWrite(record) && /\.val/i.test(record.target) && leaves.includes(record.value))),
+  history: ServiceHistory,
+  rejected: readonly Operation[],
+): Clues {
+  const anomaly = anomalyBehind(history, rejected);
+  if (anomaly !== undefined) return storyClues(run, history, anomaly);
+  const last = rejected.at(-1);
+  return last ? mergeClues(argumentsOf(run, last), replyClues(run, last)) : {};
+}
+
+/** Finds the request that has still not succeeded at the end of a run. */
+export function pendingRequest(run: RecordedRun, history: ServiceHistory): Clues {
+  const pending = history.operations.filter((operation) => {
+    const last = operation.attempts.at(-1);
+    if (last === undefined || operation.reply) return false;
+    if (!run.isTruncated && !isOverdue(history, operation)) return false;
+    // A restart ends a server's requests.
+    const { server } = recordAt(run, last.sent);
+    return !server || (run.last(server, "boot")?.position ?? -1) < last.sent.order;
+  });
+  const isBetweenServers = ({ begin }: Operation) => recordAt(run, begin).kind === "call";
+  const isInner = (operation: Operation) =>
+    pending.findLast((it) => it.attempts.at(-1) === operation.attempts.at(-1)) === operation;
+  // A clerk that waits for a blocked server says less than what that server waits for.
+  const repeated = pending.filter((it) => isBetweenServers(it) && isRepeated(run, it));
+  const ofClerks = pending.filter((it) => !isBetweenServers(it) && isInner(it));
+  const anomaly = pendingAnomaly(history, [...repeated, ...ofClerks], run.hangsSinceMs);
+  return anomaly ? storyClues(run, history, anomaly) : {};
+}
+
+function storyClues(run: RecordedRun, history: ServiceHistory, anomaly: Anomaly): Clues {
+  const told = tell(history, anomaly);
+  return mergeClues({ told }, argumentsOf(run, anomaly.operation), startsOf(run, history, anomaly));
+}
+
+function argumentsOf(run: RecordedRun, { begin }: Operation): Clues {
+  const record = recordAt(run, begin);
+  return record.kind === "begin" ? { values: record.args } : {};
+}
+
+function startsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Clues {
+  const { operation } = it;
+  switch (it.kind) {
+    case "refusedButApplied": {
+      const path = run.pathTo(recordAt(run, operation.reply!));
+      return sliceFrom(path.filter(({ kind }) => kind === "test").slice(0, 2));
+    }
+    case "appliedTwice":
+      return sliceFrom([recordAt(run, it.second.change!)]);
+    case "noEffect":
+      return skippedWrite(run, history, it.apply) ?? replyClues(run, operation);
+    case "lostWrite":
+      return mergeClues(replyClues(run, it.read), tableAtAnswer(run, operation, it.read));
+    case "unanswered":
+      return missedWakeUp(run, it.attempt, it.apply);
+    case "serversDown":
+      return sliceFrom([recordAt(run, operation.attempts.at(-1)!.sent)]);
+    case "waiting":
+    case "retrying":
+      return handlerClues(run, it.attempt);
+    default:
+      return replyClues(run, operation);
+  }
+}
+
+/** Returns the fields in which the first effective one of some operations has stored its data. */
+function dataKeys(run: RecordedRun, operations: readonly Operation[]) {
+  const { change } = operations.flatMap(appliesOf).find(({ change }) => change) ?? {};
+  return change ? keysOf(run, recordAt(run, change) as ExecutionRecord<"set">) : [];
+}
+
+const decidingClues = (record: ExecutionRecord): Clues =>
+  mergeClues({ shown: [{ record, isDeciding: true }] }, sliceFrom([record]));
+
+/** Finds the condition that has kept a service from executing a command. */
+function skippedWrite(run: RecordedRun, { operations }: ServiceHistory, apply: Apply) {
+  const keys = dataKeys(run, operations);
+  const path = run.pathFrom(recordAt(run, apply));
+  const skips = skipsAmong(run, path, (key) => keys.includes(key));
+  // The earlier ones only dispatch on the kind of the command.
+  const last = path.findLast((record) => record.kind === "test" && skips.includes(record));
+  return last && decidingClues(last);
+}
+
+/** A reply such as ErrNoKey does not depend on the table, so the slice starts there too. */
+function tableAtAnswer(run: RecordedRun, write: Operation, read: Operation): Clues {
+  const record = acceptedRpc(run, read)?.answer;
+  if (!record?.server) return {};
+  const distance = startDistance.close;
+  return { starts: dataKeys(run, [write]).map((key) => ({ record, key, distance })) };
+}
+
+/** Shows what a caller set up only after its command was applied, and what the applier found. */
+function missedWakeUp(run: RecordedRun, { proposals }: Attempt, apply: Apply): Clues {
+  const caller = run.pathFrom(recordAt(run, proposals.at(-1)!));
+  const registration = caller.find((it) => isStateWrite(it) && it.operation === "set");
+  const isLate = registration !== undefined && registration.position > apply.order;
+  const decisions = run
+    .pathFrom(recordAt(run, apply))
+    .filter((record) => record.kind === "test" && !isInRaftPackage(record));
+  return mergeClues(
+    isLate && decidingClues(registration),
+    sliceFrom(decisions.reverse().slice(0, 3)),
   );
-  // A clerk's id may be a string too, so skip assignments of sequence numbers and flags.
-  return writes.find(({ value }) => typeof value !== "number" && typeof value !== "boolean");
+}
+
+/** Starts at a refusal, or where the handler or the applier has stopped. */
+function handlerClues(run: RecordedRun, { sent, proposals, entries }: Attempt): Clues {
+  const call = recordAt(run, sent);
+  const { handle, answer, return: returned } = run.rpcOf(call) ?? { handle: call };
+  if (handle === undefined) return sliceFrom([call]);
+  const end = answer
+    ? showAndSlice(answer, keysIn(answer.message, isStatus))
+    : showAndSlice(run.ofGoroutine(handle).findLast(frameOf));
+  if (proposals.length === 0 || entries.length > 0) {
+    const check = returned && run.pathFrom(returned).find(({ kind }) => kind === "test");
+    return mergeClues(end, check && sliceFrom([check], startDistance.remote));
+  }
+  const last = run.ofServer(recordAt(run, proposals[0]!).server).at(-1)!;
+  // A handler that is still blocked may not have noticed that its server lost leadership.
+  const handler = answer ? sliceFrom([answer], startDistance.remote) : end;
+  return mergeClues(handler, sliceFromSkips(run, recentRecords(run, last), ["apply()"]));
 }

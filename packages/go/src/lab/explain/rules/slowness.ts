@@ -1,26 +1,33 @@
 // Breaks the latency of a service's operations down into phases.
-import type { TraceEntry } from "@raft-stress/harness/explain";
-import type { Clues } from "../slice/clues.ts";
-import type { Attempt, Requests } from "./operations.ts";
+import { type Attempt, isAt, type ServiceHistory } from "@raft-stress/harness/operations";
+import { recordAt } from "../operations/steps.ts";
+import type { Clues, RunEvidence } from "../slice/clues.ts";
 
 const minOperations = 10;
 
-export function latencyBreakdown({ attempts }: Requests, entries: readonly TraceEntry[]): Clues {
-  const done = attempts.filter(({ start, applied, rpc }) => start && applied && rpc.answer);
+/** Returns the steps of an attempt at its leader; nothing unless it has got through all of them. */
+function stepsOf({ arrival, proposals: [start], entries, answer }: Attempt) {
+  const applied = entries[0]?.applies.find((apply) => isAt(apply, start?.replica));
+  return arrival && start && applied && answer ? [{ arrival, start, applied, answer }] : [];
+}
+
+export function latencyBreakdown({ run, entries }: RunEvidence, history: ServiceHistory): Clues {
+  const attempts = new Set(history.operations.flatMap((operation) => operation.attempts));
+  const done = [...attempts].flatMap(stepsOf).sort((a, b) => a.arrival.order - b.arrival.order);
   const sends = entries.flatMap(({ server, atMs, detail }) => {
     if (detail?.kind !== "request" || !(Number(detail.fields.entries) > 0)) return [];
     const { prevLogIndex, entries: count } = detail.fields;
     return { server, atMs, last: Number(prevLogIndex) + Number(count) };
   });
-  const sentMs = ({ rpc, start }: Attempt) =>
+  const sentMs = ({ arrival, start }: (typeof done)[number]) =>
     sends.find(
       ({ server, atMs, last }) =>
-        server === start!.server?.me && atMs >= rpc.handle!.atMs && last >= start!.index,
+        server === start.replica.numbers.server && atMs >= arrival.atMs && last >= start.index,
     )?.atMs;
   const rows = done.slice(0, -1).flatMap((each, i) => {
-    const { rpc, start, applied } = each;
-    const later = [applied, rpc.answer, done[i + 1]!.rpc.handle].map((record) => record!.atMs);
-    const times = [rpc.handle!.atMs, start!.atMs, sentMs(each), ...later];
+    const { arrival, start, applied, answer } = each;
+    const later = [applied, answer, done[i + 1]!.arrival].map(({ atMs }) => atMs);
+    const times = [arrival.atMs, start.atMs, sentMs(each), ...later];
     if (times.includes(undefined) || times[5]! < times[4]!) return [];
     // A goroutine may send the entry before Start has returned.
     const ordered = times.map((_, phase) => Math.min(...(times.slice(phase) as number[])));
@@ -31,7 +38,7 @@ export function latencyBreakdown({ attempts }: Requests, entries: readonly Trace
   const phasesMs = rows[0]!.map(
     (_, i) => rows.reduce((sum, row) => sum + row[i]!, 0) / rows.length,
   );
-  const { start, applied, rpc } = done.at(-2)!;
-  const shown = [start!, applied!, rpc.answer!].map((record) => ({ record }));
+  const { start, applied, answer } = done.at(-2)!;
+  const shown = [start, applied, answer].map((step) => ({ record: recordAt(run, step) }));
   return { findings: [{ kind: "latency", phasesMs }], shown };
 }

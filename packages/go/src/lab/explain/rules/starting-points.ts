@@ -1,8 +1,11 @@
 // For each category of failure, finds what the failed check observed. The slice starts there.
 
+import { appliesOf, type ToldStory } from "@raft-stress/harness/operations";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
 import { triggerText } from "../describe/steps.ts";
+import { operationsIn } from "../operations/feed.ts";
+import { recordAt } from "../operations/steps.ts";
 import { type Clues, mergeClues, type RunEvidence, showAndSlice } from "../slice/clues.ts";
 import { isInGroup } from "../slice/recorded-run.ts";
 import { indexOf, isEqual } from "../slice/values.ts";
@@ -10,17 +13,12 @@ import { startDistance } from "../slice/weights.ts";
 import type { FailureCategory } from "./categories.ts";
 import { duplicateIndex } from "./corruption.ts";
 import { contradictionIn } from "./history.ts";
-import { requestsIn } from "./operations.ts";
-import { wrongCount } from "./puts.ts";
+import { pendingRequest, wrongResult } from "./operations.ts";
 import { deliveryClues, labelOf, loweredTerm, traceClues, unsavedState } from "./raft.ts";
-import { replyClues } from "./replies.ts";
-import { pendingRequest } from "./retries.ts";
 import { latencyBreakdown } from "./slowness.ts";
 import { lastCompaction, snapshotRollback, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
 import { stuckGoroutines } from "./stuck.ts";
-import { appliesOf } from "./writes.ts";
-import { wrongValue } from "./wrong-values.ts";
 
 /** A test that rejects a result fails within this time. */
 const maxCheckMs = 5;
@@ -37,13 +35,14 @@ export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clue
 }
 
 function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
-  const { run, entries, crash } = evidence;
-  const requests = requestsIn(run);
+  const { run, crash, endpoints } = evidence;
+  if (category.kind === "violation") return violationClues(evidence);
+  const history = operationsIn(run, endpoints);
+  const returned = history.operations.filter(({ reply }) => reply);
+  returned.sort((a, b) => a.reply!.order - b.reply!.order);
   const findCorruption = () =>
     mergeClues(duplicateIndex(run), unreadSnapshot(run), snapshotRollback(run));
   switch (category.kind) {
-    case "violation":
-      return violationClues(evidence);
     case "outOfOrder":
     case "otherCommand":
       return commandClues(evidence, category);
@@ -52,18 +51,22 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       const traced = traceClues(evidence);
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
       if (waits.shown) return mergeClues(traceClues(evidence, true), waits);
-      const pending = pendingRequest(run, requests);
-      const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.findings?.length });
-      const isKnown = evidence.failure.explanation || pending.findings?.length;
+      const pending = pendingRequest(run, history);
+      const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.told });
+      const isKnown = evidence.failure.explanation || pending.told;
       const stall = category.kind === "noProgress" && !isKnown ? stallFromRecords(evidence) : {};
       // An applier that waits for entries is a result of the stall, not its cause.
       if (stall.shown?.length && stuck.isIdle) return stall;
       if (stuck.steps?.length) {
         // The messages only show consequences of the blocked goroutine, so it is reported first.
-        return mergeClues(stuck, pending.findings?.[0], { isBlocked: !stuck.isIdle });
+        return mergeClues(
+          stuck,
+          { told: pending.told && withoutRows(pending.told) },
+          { isBlocked: !stuck.isIdle },
+        );
       }
       // Operations are still completing, so the test simply ran out of time.
-      if (!isKnown) return latencyBreakdown(requests, entries);
+      if (!isKnown) return latencyBreakdown(evidence, history);
       const { part } = evidence.failure.explanation?.stalled ?? {};
       // If only committing or applying stalls, the requests themselves are correct.
       const isAfterReplication = part === "commitIndex" || part === "lastApplied";
@@ -78,7 +81,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
     case "tooManyIdleRpcs":
       return busiestSender(run);
     case "tooSlow":
-      return latencyBreakdown(requests, entries);
+      return latencyBreakdown(evidence, history);
     case "notTrimmed": {
       const stuck = stuckGoroutines(evidence);
       return stuck.steps?.length && !stuck.isIdle ? stuck : lastCompaction(run);
@@ -86,11 +89,17 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
     case "largeSnapshot":
       return showAndSlice(run.all("snapshot").at(-1));
     case "notLinearizable":
-      return mergeClues(findCorruption(), contradictionIn(run, requests, evidence.startMs));
-    case "wrongCount":
-      return mergeClues(findCorruption(), wrongCount(run, requests));
-    case "wrongValue":
-      return mergeClues(findCorruption(), wrongValue(run, requests, category.wrong));
+      return mergeClues(findCorruption(), contradictionIn(run, history, evidence.startMs));
+    case "wrongCount": {
+      const reads = returned.filter(({ access }) => access === "read");
+      return mergeClues(findCorruption(), wrongResult(run, history, reads.slice(-1)));
+    }
+    case "wrongValue": {
+      const { wrong } = category;
+      const reads = returned.filter(({ reply }) => reply!.value === wrong.received);
+      const clues = wrongResult(run, history, reads.slice(-1));
+      return mergeClues(findCorruption(), !clues.told && { kind: "wrongValue", wrong }, clues);
+    }
   }
   if (crash && ownFrames(crash[1].frames).length > 0) return crashClues(evidence, crash);
   // The tester's goroutine that receives from applyCh has rejected a message.
@@ -111,22 +120,26 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       (record.kind === "end" && !record.server) ||
       (record.kind === "start" && record.callers.some(({ file }) => file.endsWith("_test.go"))),
   );
-  const pending = pendingRequest(run, requests);
+  const pending = pendingRequest(run, history);
   if (last === undefined || last.atMs < run.endMs - 1000) return pending;
   // Another clerk may be waiting meanwhile, for a partition to heal or for a lock.
   const isChecked = last.kind === "end" && last.atMs > run.endMs - maxCheckMs;
-  if (pending.findings?.length && !isChecked) return pending;
+  if (pending.told && !isChecked) return pending;
   if (last.kind === "start") return last.isLeader ? showAndSlice(last) : {};
-  const operation = requests.operations.findLast(({ end }) => end === last);
-  const change = requests.operations.findLast(({ end }) => end?.results.length === 0);
-  // The result may be wrong because of the last update, such as a Join.
-  const record = change && change !== operation && (appliesOf(run, change)?.found[0] ?? change.end);
-  return mergeClues(
-    { values: operation?.begin.args ?? [] },
-    record && { shown: [{ record }] },
-    replyClues(run, operation, 0),
-  );
+  const rejected = returned.filter(({ reply }) => reply!.order === last.position);
+  const clues = wrongResult(run, history, rejected);
+  // Otherwise the result may be wrong because of the last update, such as a Join.
+  const update = returned.findLast(({ access }) => access === "update");
+  const applies = update && !clues.told ? appliesOf(update) : [];
+  const step = applies[0]?.change ?? applies[0];
+  return mergeClues(step && { shown: [{ record: recordAt(run, step) }] }, clues);
 }
+
+const withoutRows = ({ story }: ToldStory): ToldStory => ({
+  story: { ...story, steps: [] },
+  leads: [],
+  steps: [],
+});
 
 function violationClues(evidence: RunEvidence): Clues {
   const { symptom, server: me } = evidence.failure;

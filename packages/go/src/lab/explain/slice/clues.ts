@@ -1,9 +1,11 @@
 import type { ShownEvent, TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import type { ToldStory } from "@raft-stress/harness/operations";
 import type { RaftLayout } from "@raft-stress/harness/timeline";
 import type { Key } from "../../../recorder/code.ts";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
+import type { Endpoints } from "../../endpoints.ts";
 import type { Dependence } from "./dependences.ts";
 import type { Finding } from "./finding.ts";
 import type { RecordedRun } from "./recorded-run.ts";
@@ -17,6 +19,7 @@ export interface RunEvidence {
   readonly run: RecordedRun;
   readonly entries: readonly TraceEntry[];
   readonly layout?: RaftLayout | undefined;
+  readonly endpoints?: Endpoints | undefined;
   readonly startMs?: number | undefined;
   /** The process and the goroutine that panicked or called log.Fatal. */
   readonly crash?: readonly [number, Goroutine] | undefined;
@@ -39,8 +42,8 @@ export interface Clues {
    * elements.
    */
   readonly values?: readonly Value[];
-  /** A key whose history says more than the events around the last step. */
-  readonly key?: string | undefined;
+  /** The story of the guilty operation. Its steps are not repeated among the others. */
+  readonly told?: ToldStory | undefined;
   /** Whether a goroutine is blocked, so that the messages show only the consequences. */
   readonly isBlocked?: boolean;
 }
@@ -57,7 +60,7 @@ interface ShownRecord {
 export function mergeClues(...parts: readonly (Clues | Finding | false | undefined)[]): Clues {
   const all = parts.map((it): Clues => (it && "kind" in it ? { findings: [it] } : it || {}));
   return {
-    key: all.find((each) => each.key)?.key,
+    told: all.find((each) => each.told)?.told,
     isBlocked: all.some((each) => each.isBlocked),
     findings: all.flatMap((each) => each.findings ?? []),
     shown: all.flatMap((each) => each.shown ?? []),

@@ -9,8 +9,6 @@ import type { Absence, Tally } from "./tally.ts";
 
 type Write = ExecutionRecord<"set">;
 type Apply = ExecutionRecord<"apply">;
-type Call = ExecutionRecord<"call">;
-type Operation = ExecutionRecord<"begin">;
 
 interface Fields {
   loweredTerm: { before: Write; after: Write };
@@ -28,21 +26,9 @@ interface Fields {
   erasedSnapshot: { boot: ExecutionRecord };
   /** The interval begins at a start of the server, or at a call of Snapshot. */
   noSnapshot: { saves: Absence };
-  wrongValue: { wrong: WrongValue; part: string | undefined };
+  wrongValue: { wrong: WrongValue };
   contradiction: ReturnType<typeof explainViolation>;
-  sameVersion: { put: Operation };
-  refusedPut: { put: Operation };
-  committed: { operation: Operation; applies: Tally<"apply"> };
-  /** The interval ends at the arrival of a request, at its answer, or at the failure. */
-  notReceived: { at: ExecutionRecord; index: number; applies: Absence };
   keptFields: { names: readonly string[] };
-  openCall: { request: Operation | Call; call: Call };
-  /** The interval begins at the first call. `server` is set if it got all of them. */
-  retries: {
-    request: Operation | Call;
-    returns: Tally<"return">;
-    server: ExecutionRecord["server"];
-  };
   /** The mean duration of each phase of an operation. */
   latency: { phasesMs: readonly number[] };
   /** The chains end at the same line. `isLab` is needed to tell which frames are the user's. */

@@ -4,7 +4,7 @@ import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { countBefore, type RecordedRun } from "./recorded-run.ts";
 
 /** Only a truncated run loses these. */
-type LastingKind = "call" | "return" | "apply" | "save" | "load";
+type LastingKind = "call" | "save" | "load";
 
 /** Both ends are excluded. They default to the start of the run and to its failure. */
 interface Interval {

@@ -1,0 +1,81 @@
+// Answers `logs --operation`: each attempt of an operation, and its effect on each replica.
+import { allRows, type Operation, summaryOf } from "@raft-stress/harness/operations";
+import { jsonLine, pluralise } from "@raft-stress/harness/results";
+import { hardWrap, stepLines } from "../reports/rows.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { codeChangeCaveat, type Format } from "./answer.ts";
+import type { LoggedTimeline } from "./of-log.ts";
+
+const maxOperations = 5;
+const maxRows = 40;
+
+/** Throws UserError if no operation matches. */
+export function operationAnswer(
+  { service }: Pick<LoggedTimeline, "service">,
+  which: number | string,
+  format: Format,
+): readonly string[] {
+  const operations = service?.operations ?? [];
+  const last = operations.at(-1);
+  if (last === undefined)
+    throw new UserError(
+      "logs: --operation follows the clients of a service, and this run has none; try --grep",
+    );
+  const found =
+    typeof which === "number" ? atEvent(operations, which) : withText(operations, which);
+  if (found.length === 0) {
+    const wanted =
+      typeof which === "number" ? `a step in event ${which}` : `'${which}' in its call`;
+    throw new UserError(
+      `logs: no operation has ${wanted}. Give an event or a part of a call; the last of ` +
+        `${operations.length} is ${last.call} at #${last.begin.event}`,
+    );
+  }
+  if (format.isJson) return found.map((operation) => jsonLine(operationJson(operation)));
+  const shown = format.isWhole ? found : found.slice(-maxOperations);
+  return [
+    ...leftOut(found.length - shown.length, "earlier operation", format),
+    ...shown.flatMap((operation) => [...operationLines(operation, format), ""]),
+  ].slice(0, -1);
+}
+
+export function operationCaveats({ codeChange, service }: LoggedTimeline): readonly string[] {
+  return [
+    ...(codeChange === undefined ? [] : [codeChangeCaveat(codeChange)]),
+    ...(service?.isPartial ? ["only a part of this long run is recorded"] : []),
+  ];
+}
+
+const stepsOf = (operation: Operation) => allRows(operation).map(({ shown }) => shown);
+
+function atEvent(operations: readonly Operation[], event: number): readonly Operation[] {
+  const begun = operations.filter(({ begin }) => begin.event <= event);
+  return begun.filter((operation) => stepsOf(operation).some((step) => step.event === event));
+}
+
+/** A call shows only a part of a long value. */
+function withText(operations: readonly Operation[], text: string): readonly Operation[] {
+  return operations.filter(({ call, value }) => call.includes(text) || value?.includes(text));
+}
+
+function operationJson(operation: Operation): object {
+  const { begin, client, call, reply } = operation;
+  const story = { event: begin.event, sentence: summaryOf(operation), steps: stepsOf(operation) };
+  return { ...story, client, call, outcome: reply?.outcome ?? "pending" };
+}
+
+function operationLines(operation: Operation, format: Format): readonly string[] {
+  const all = stepsOf(operation);
+  const isCut = !format.isWhole && all.length > maxRows;
+  const steps = isCut ? [...all.slice(0, maxRows / 2), ...all.slice(-maxRows / 2)] : all;
+  return [
+    ...hardWrap(summaryOf(operation), format.width).map((line) => format.paint.bold(line)),
+    ...stepLines(steps, format.width - 2, false).map((line) => `  ${line}`),
+    ...leftOut(all.length - steps.length, "middle step", format),
+  ];
+}
+
+function leftOut(count: number, noun: string, { paint }: Format): readonly string[] {
+  if (count === 0) return [];
+  return [paint.dim(`Left out: ${pluralise(count, noun)}. To see them, add --topics all`)];
+}

@@ -1,0 +1,59 @@
+// Finds the assignment with which a service has executed an operation.
+import type { Apply, Operation } from "@raft-stress/harness/operations";
+import type { ExecutionRecord } from "../../../recorder/records.ts";
+import { assignmentText } from "../describe/steps.ts";
+import { countBefore, isInRaftPackage, type RecordedRun } from "../slice/recorded-run.ts";
+import type { AssignmentRecord } from "../slice/state.ts";
+import { contentOf, lengthOf } from "../slice/values.ts";
+import { stepAt } from "./steps.ts";
+
+/** The length to which values.go cuts an assigned string. */
+const shortText = 100;
+
+/** `received` is the operation's ApplyMsg or, without Raft, its request. */
+export function effectOf(
+  run: RecordedRun,
+  received: ExecutionRecord,
+  operation: Operation,
+): Pick<Apply, "change" | "isObserved"> {
+  if (operation.access === "read" || operation.access === "other") return { isObserved: false };
+  const path = run.pathFrom(received);
+  const write = path.find(
+    (record): record is AssignmentRecord =>
+      record.kind === "set" && storesData(record, operation) && !isInSnapshotCode(record, received),
+  );
+  if (write === undefined) return { isObserved: isFinished(run, received, path) };
+  return { change: { ...stepAt(run, write), text: assignmentText(run, write) }, isObserved: true };
+}
+
+function storesData(write: AssignmentRecord, { key, value = "" }: Operation): boolean {
+  const { operation, owner, indices, target } = write;
+  if (operation !== "set" || (owner !== "object" && owner !== "local")) return false;
+  const isField = owner === "object" && indices.length === 0;
+  // A controller adds to its list of configurations.
+  if (key === undefined) return isField && !!lengthOf(write.value) && !isInRaftPackage(write);
+  // A number is a version or a count, and an empty value only makes room for the key.
+  if (typeof write.value === "number" || typeof write.value === "boolean") return false;
+  if (value !== "" && write.value !== null && contentOf(write.value) === "") return false;
+  // An index with a call, as in `kv.data[shardOf(op.Key)][op.Key]`, is not recorded.
+  if (indices.at(-1) === key.slice(0, shortText) || /[.[]key\]$/i.test(target)) return true;
+  // An entry that is changed through a pointer has no key.
+  return owner === "object" && value !== "" && write.value === value.slice(0, shortText);
+}
+
+/** A service may copy its keys when it makes a snapshot. */
+function isInSnapshotCode({ callers }: ExecutionRecord, received: ExecutionRecord): boolean {
+  return callers
+    .filter(({ name }) => !received.callers.some((outer) => outer.name === name))
+    .some(({ name }) => /snapshot|persist|encode/i.test(name.split(".").at(-1)!));
+}
+
+/** A crash may interrupt the handling of a command. */
+function isFinished(run: RecordedRun, received: ExecutionRecord, path: readonly unknown[]) {
+  if (!run.isPathComplete(received)) return false;
+  const own = run.ofGoroutine(received);
+  const next = own[countBefore(own, received) + path.length + 1];
+  if (next !== undefined) return next.kind === received.kind;
+  if (received.server === null) return true;
+  return (run.last(received.server, "boot")?.position ?? -1) < received.position;
+}

@@ -1,0 +1,33 @@
+// Relates the names that the network has for servers to the labels of their records.
+import type { Progress, Replica } from "@raft-stress/harness/operations";
+import type { Endpoints } from "../../endpoints.ts";
+import type { RecordedRun } from "../slice/recorded-run.ts";
+import { replicaOf } from "./steps.ts";
+
+export interface Servers {
+  /** Returns the server behind a ClientEnd, if it has ever started. */
+  behind(end: number): Replica | undefined;
+  readonly stops: readonly Progress[];
+}
+
+export function serversOf(run: RecordedRun, endpoints: Endpoints | undefined): Servers {
+  const { names = [], changes = [] } = endpoints ?? {};
+  const replicas = new Map<string | undefined, Replica>();
+  const stops: Progress[] = [];
+  let next = 0;
+  for (const { name, server, isUp, event, atMs } of changes) {
+    while (next < run.records.length && run.records[next]!.event < event) next++;
+    // The records end at the failure, after which the test stops all servers.
+    const later = run.records[next];
+    if (later === undefined) break;
+    if (isUp) {
+      // A service's constructor is recorded just before its Raft reports that it starts.
+      const boot = run.all("boot").findLast((it) => it.event <= event && it.server?.me === server);
+      if (boot !== undefined) replicas.set(name, replicaOf(run, boot.server));
+      continue;
+    }
+    const replica = replicas.get(name);
+    if (replica) stops.push({ kind: "stop", order: later.position - 0.5, event, atMs, replica });
+  }
+  return { behind: (end) => replicas.get(names[end]), stops };
+}

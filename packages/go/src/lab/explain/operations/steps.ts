@@ -1,0 +1,27 @@
+// Converts between a lab's records and the steps of its operations.
+import type { Replica, ServerStep, Step } from "@raft-stress/harness/operations";
+import type { Key } from "../../../recorder/code.ts";
+import type { ExecutionRecord, ServerLabel } from "../../../recorder/records.ts";
+import { stepOf } from "../describe/steps.ts";
+import { countBefore, groupOf, type RecordedRun } from "../slice/recorded-run.ts";
+
+export function stepAt(run: RecordedRun, record: ExecutionRecord, keys: readonly Key[] = []): Step {
+  const { event, atMs, place, caller } = stepOf(run, record, keys, "");
+  return { order: record.position, event, atMs, place, caller };
+}
+
+export function serverStepAt(...located: Parameters<typeof stepAt>): ServerStep {
+  const [run, { server }] = located;
+  return { ...stepAt(...located), replica: replicaOf(run, server) };
+}
+
+/** A server without Raft has no label. */
+export function replicaOf(run: RecordedRun, label: ServerLabel | null): Replica {
+  if (label === null) return { name: "the server", group: "the server", numbers: {} };
+  const numbers = { server: label.me, ...(run.hasGroups && { group: label.group }) };
+  return { name: run.name(label), group: groupOf(label), numbers };
+}
+
+export function recordAt({ records }: RecordedRun, { order }: Step): ExecutionRecord {
+  return records[countBefore(records, { position: order })]!;
+}

@@ -1,0 +1,39 @@
+// Adds the story of the guilty operation to the failure of a TypeScript service.
+import type { Failure } from "../failure/run-failure.ts";
+import type { Anomaly } from "../operations/anomaly.ts";
+import type { Operation, ServiceHistory } from "../operations/model.ts";
+import { isOverdue, pendingAnomaly } from "../operations/pending.ts";
+import { withStory } from "../operations/story.ts";
+import { anomalyBehind } from "../operations/wrong-results.ts";
+import { allOperations } from "../timeline/scope.ts";
+import type { RecordRun } from "./source-lines.ts";
+
+export async function withServiceStory(failure: Failure, record: RecordRun): Promise<Failure> {
+  const isAboutOperations = failure.aspect === "safety" || failure.aspect === "progress";
+  if (!isAboutOperations || failure.property !== undefined) return failure;
+  try {
+    const { timeline } = await record(allOperations);
+    const lastEvent = timeline.cutAt ?? timeline.entries.at(-1)!.event;
+    if (lastEvent < failure.event) throw new Error(`the recording ends at event ${lastEvent}`);
+    return withStory(failure, timeline.service!, anomalyOf(failure, timeline.service!));
+  } catch (error) {
+    const note = `raft-stress could not follow the operations of this run: ${error}`;
+    return { ...failure, notes: [...(failure.notes ?? []), note] };
+  }
+}
+
+function anomalyOf(failure: Failure, history: ServiceHistory): Anomaly | undefined {
+  const { operations } = history;
+  if (failure.aspect === "progress") {
+    // A client that has crashed leaves its operation behind.
+    const latest = new Map(operations.map((operation) => [operation.client, operation]));
+    const overdue = [...latest.values()].filter((it) => isOverdue(history, it));
+    return pendingAnomaly(history, overdue);
+  }
+  const { calls } = failure.observed ?? {};
+  const isRejected = ({ client, begin, reply }: Operation) =>
+    calls === undefined
+      ? reply?.atMs === failure.atMs
+      : calls.some((call) => call.client === client && call.atMs === begin.atMs);
+  return anomalyBehind(history, operations.filter(isRejected));
+}

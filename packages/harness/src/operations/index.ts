@@ -1,0 +1,10 @@
+// Follows the operations of a service's clients; see model.ts. This module loads no simulation.
+export type { Anomaly } from "./anomaly.ts";
+export { EntryLinker, type Owner, soleOwner } from "./linker.ts";
+export * from "./model.ts";
+export { isOverdue, minWaitMs, pendingAnomaly } from "./pending.ts";
+export { allRows } from "./rows.ts";
+export { summaryOf } from "./sentences.ts";
+export { type ToldStory, tell, withStory } from "./story.ts";
+export { meaningOf, outcomeOf } from "./vocabulary.ts";
+export { anomalyBehind } from "./wrong-results.ts";
