@@ -17,6 +17,8 @@ import { compareNoted } from "../replicas/comparison.ts";
 import { ReplicaNotes } from "../replicas/notes.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
+import type { Endpoints } from "./endpoints.ts";
+import { operationsInNotes } from "./explain/operations/feed.ts";
 import { categorize } from "./explain/rules/categories.ts";
 import type { LabFacts } from "./instrumentation.ts";
 import { labLanguage } from "./plans/steps.ts";
@@ -37,6 +39,8 @@ export interface LabFindings extends KindFindings {
    */
   readonly notes?: Uint8Array;
   readonly layout?: RaftLayout | undefined;
+  /** Only for a recorded run. */
+  readonly endpoints?: Endpoints | undefined;
   /** Only for a failed run. */
   readonly checkpoints?: readonly Checkpoint[] | undefined;
   /** Only if the job asks for them. */
@@ -111,7 +115,8 @@ export function labReader(
     mayRefuseSnapshots: hooks.includes("refuse"),
   };
   const machines = new ReplicaNotes((channel) => reports.groups.byAddress.get(channel)?.group);
-  const timeline = request.scope && new LabTimeline(reports.groups, request.scope);
+  const { scope } = request;
+  const timeline = scope && !scope.operations ? new LabTimeline(reports.groups, scope) : undefined;
   return {
     take(report, virtualMs, event) {
       records.onReport(report, violation !== undefined);
@@ -168,6 +173,12 @@ export function labReader(
         verdict.failure,
         plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
       );
+      const collected = records.result(violation);
+      const endpoints = isRecorded ? reports.groups.endpoints : undefined;
+      const service = scope?.operations
+        ? operationsInNotes(collected.notes, endpoints!)
+        : undefined;
+      const operations = service && { entries: [], stacks: [], hasGroups: false, service };
       return {
         ...findings,
         verdict: withPlan(labLanguage, failure ? { ...verdict, failure } : verdict, plan, planRun),
@@ -181,10 +192,11 @@ export function labReader(
         fault: reports.fault ?? findings.fault,
         checkpoints: verdict.failure && progress.checkpoints,
         calls: reports.listedCalls,
-        timeline: recorded && { ...recorded, layout },
+        timeline: recorded ? { ...recorded, layout } : operations,
+        endpoints,
         layout,
         entries: timeline ? [] : reports.entries(run.virtualMs ?? 0),
-        ...records.result(violation),
+        ...collected,
       };
     },
   };
