@@ -13,6 +13,7 @@ import {
   storedCauses,
   withStorySteps,
 } from "@raft-stress/harness/failure";
+import { replicaCheck } from "@raft-stress/harness/replicas";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { collectLeads } from "../results/collect-leads.ts";
@@ -154,7 +155,7 @@ function failureOf({ failure, outcome }: FailedRun, cause: string): RunFailure {
   if (failure === undefined) return { cause: outcome, reason: outcome };
   const other = failure.further?.find((each) => each.cause === cause);
   if (other === undefined) return failure;
-  if (failure.kind === "violation") {
+  if (failure.kind === "violation" || failure.id?.check === replicaCheck) {
     // Its other fields describe the violation, and not the run.
     const { observed, stalls, proof } = failure;
     return { observed, ...(stalls && { stalls }), ...(proof && { proof }), ...other };

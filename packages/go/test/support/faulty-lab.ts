@@ -30,6 +30,7 @@ function sources(): Map<string, string> {
   add("../../../../examples/go-lab", "");
   add("../fixtures/kv", "kv/");
   add("../fixtures/rsm", "rsm/");
+  add("../fixtures/replicas", "replicas/");
   add("../fixtures/faults", "raft/");
   for (const name of ["raft", "kv"])
     files.set(`${name}/bug.go`, `package ${name}\n\nimport "os"\n\nvar bug = os.Getenv("BUG")\n`);

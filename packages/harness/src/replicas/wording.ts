@@ -35,7 +35,8 @@ export function describeDifference(difference: Difference, replicas: Replicas): 
   const last = suspect.load ? loadStep(difference, suspect.load) : writeStep(suspect)!;
   const first = writeStep(other);
   const steps = first?.place && first.event <= last.event ? [first, last] : [last];
-  return { sentence, facts: laterValueFacts(difference), steps, field: shownName(cell.field) };
+  const facts = [...olderSnapshotFacts(suspect), ...laterValueFacts(difference)];
+  return { sentence, facts, steps, field: shownName(cell.field) };
 }
 
 function writeStep({ change, reading }: Side): ShownEvent | undefined {
@@ -75,6 +76,13 @@ function loadStep({ cell, suspect }: Difference, load: Input): ShownEvent {
   const outcome = own === undefined ? "did not set" : own.hash === 0 ? "cleared" : "set";
   const target = formatPath(cell.path.slice(1));
   return stepAt(replica, spot, `${action}; ${spot.functionName ?? "that"} ${outcome} ${target}`);
+}
+
+function olderSnapshotFacts({ load, reading: { replica } }: Side): string[] {
+  if (load === undefined || load.index === 0) return [];
+  const before = replica.inputs[replica.inputs.indexOf(load) - 1]!;
+  if (before.index <= load.index) return [];
+  return [`S${replica.name.server} had received index ${before.index} before that snapshot`];
 }
 
 /** A snapshot that shares memory with the state gets the effects of later commands. */

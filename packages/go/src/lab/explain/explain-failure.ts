@@ -11,7 +11,6 @@ import type { LabFindings } from "../reader.ts";
 import { factsOf } from "./describe/findings.ts";
 import { stepOf } from "./describe/steps.ts";
 import { categorize, type FailureCategory } from "./rules/categories.ts";
-import { divergence } from "./rules/corruption.ts";
 import { explainMessages } from "./rules/messages.ts";
 import { labelOf } from "./rules/raft.ts";
 import { erasedSnapshot, hasNothingToApply } from "./rules/snapshots.ts";
@@ -84,23 +83,16 @@ function addExplanation(
 ): RunFailure {
   const { run, failure } = evidence;
   const isStall = category.kind === "noProgress" || category.kind === "noAnswer";
-  const sliceOf = (clues: Clues) => backwardSlice(run, clues, isStall);
   const observed = cluesFor(category, evidence);
   const traced = observed.isBlocked ? undefined : failure.explanation;
   const label = traced || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
   run.namedGroup = label && groupOf(label);
   // Corruption is reported only if the failed check depends on the corrupted state.
-  const firstSlice = sliceOf(observed);
-  const isRead = (key: Key) => keysRead(run, firstSlice).some((each) => overlap(each, key));
+  const slice = backwardSlice(run, observed, isStall);
+  const isRead = (key: Key) => keysRead(run, slice).some((each) => overlap(each, key));
   const isInvolved = ({ server }: ExecutionRecord) =>
     observed.shown?.some(({ record }) => isSameServer(record.server, server)) ?? false;
-  const dependsOnState = !isStall && failure.kind !== "violation" && firstSlice.reached.size > 0;
-  const corruption = mergeClues(
-    erasedSnapshot(run, isInvolved),
-    dependsOnState ? divergence(run, isRead) : {},
-  );
-  const clues = mergeClues(corruption, observed);
-  const slice = corruption.starts?.length ? sliceOf(clues) : firstSlice;
+  const clues = mergeClues(erasedSnapshot(run, isInvolved), observed);
   const { findings = [] } = clues;
   const unsaved = findings.flatMap((it) => (it.kind === "unsaved" ? it.writes : []));
   const deciding = failure.kind === "violation" ? decidingRecords(run, slice) : [];

@@ -23,12 +23,6 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
       const { index, term } = it.start;
       return `Start of ${name(it.start)} returned index ${index} in term ${term} for two commands`;
     }
-    case "divergence": {
-      const [own, other] = [it.write, it.other].map(
-        (write) => `${valueText(write.value)} at ${name(write)}`,
-      );
-      return `for ${applyText(it.applied)}, ${targetOf(it.write)} was set to ${own}, but ${other}`;
-    }
     case "silentLeader": {
       const time = formatDuration(it.requests.to!.atMs - it.requests.from!.atMs);
       const line = lineOf(frameOf(it.wait)!);
@@ -50,10 +44,6 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
         `${name(it.first)} restarted with a snapshot, and its service began with ` +
         `${applyText(it.first)}; no call of ReadSnapshot by the service is recorded in between`
       );
-    case "olderSnapshot": {
-      const [before, snapshot, next] = [it.before, it.snapshot, it.next].map(applyText);
-      return `${name(it.snapshot)} received ${before}, then ${snapshot}, and then ${next}`;
-    }
     case "erasedSnapshot":
       return `${name(it.boot)} saved an empty snapshot over its last, and restarted without one`;
     case "noSnapshot": {

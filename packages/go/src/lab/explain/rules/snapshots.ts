@@ -2,9 +2,9 @@
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { type Clues, mergeClues, type RunEvidence, sliceFromSkips } from "../slice/clues.ts";
 import { isInRaftPackage, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
-import { type AssignmentRecord, isStateWrite, recentRecords } from "../slice/state.ts";
+import { recentRecords } from "../slice/state.ts";
 import { absence } from "../slice/tally.ts";
-import { indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
+import { indexOf, lengthOf } from "../slice/values.ts";
 import { labelOf } from "./raft.ts";
 
 /** Returns the records of the server instance that begins with `boot`. */
@@ -46,26 +46,6 @@ export function hasNothingToApply(evidence: RunEvidence): boolean {
   const { server, part } = evidence.failure.explanation?.stalled ?? {};
   const last = evidence.run.last(labelOf(evidence, server) ?? null, "boot", "apply");
   return part === "lastApplied" && last?.kind === "boot" && !!lengthOf(last.persister?.snapshot);
-}
-
-/** Finds a service that restored an old snapshot, and so lost later commands. */
-export function snapshotRollback(run: RecordedRun): Clues {
-  const restores = (it: AssignmentRecord) =>
-    it.indices.length === 0 && run.siteOf(it)?.reads.includes("saved") && !isInRaftPackage(it);
-  for (const boot of run.all("boot")) {
-    const applies = instanceRecords(run, boot).filter(
-      (it): it is ExecutionRecord<"apply"> => it.kind === "apply" && lastIndexOf(it) !== undefined,
-    );
-    for (const [i, record] of applies.entries()) {
-      const [index, before, next] = [snapshotIndexOf(record), applies[i - 1], applies[i + 1]];
-      if (index === undefined || !before || !next || lastIndexOf(before)! <= index) continue;
-      const restore = run.pathFrom(record).filter(isStateWrite).find(restores);
-      if (restore === undefined || (indexOf(next) ?? 0) <= index + 1) continue;
-      const shown = [{ record: restore }];
-      return mergeClues({ kind: "olderSnapshot", before, snapshot: record, next }, { shown });
-    }
-  }
-  return {};
 }
 
 /** Finds a server that overwrote its snapshot with an empty one, and then restarted. */

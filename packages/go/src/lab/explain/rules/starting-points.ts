@@ -16,7 +16,7 @@ import { contradictionIn } from "./history.ts";
 import { pendingRequest, wrongResult } from "./operations.ts";
 import { deliveryClues, labelOf, loweredTerm, traceClues, unsavedState } from "./raft.ts";
 import { latencyBreakdown } from "./slowness.ts";
-import { lastCompaction, snapshotRollback, unreadSnapshot } from "./snapshots.ts";
+import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
 import { stuckGoroutines } from "./stuck.ts";
 
@@ -40,8 +40,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   const history = operationsIn(run, endpoints);
   const returned = history.operations.filter(({ reply }) => reply);
   returned.sort((a, b) => a.reply!.order - b.reply!.order);
-  const findCorruption = () =>
-    mergeClues(duplicateIndex(run), unreadSnapshot(run), snapshotRollback(run));
+  const findCorruption = () => mergeClues(duplicateIndex(run), unreadSnapshot(run));
   switch (category.kind) {
     case "outOfOrder":
     case "otherCommand":

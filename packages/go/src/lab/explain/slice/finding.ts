@@ -14,7 +14,6 @@ interface Fields {
   loweredTerm: { before: Write; after: Write };
   unsaved: { writes: readonly Write[]; saves: Absence };
   duplicateIndex: { start: ExecutionRecord<"start"> };
-  divergence: { applied: Apply; write: Write; other: Write };
   /** The interval lies between a leader's last request and an election. */
   silentLeader: { wait: ExecutionRecord; requests: Absence };
   /** `sender` is the statement that starts the goroutines of the calls, or one of the calls. */
@@ -22,7 +21,6 @@ interface Fields {
   senderLoops: { starts: readonly ExecutionRecord<"go">[] };
   /** The interval lies between a restart and the first command. */
   unreadSnapshot: { first: Apply; loads: Absence };
-  olderSnapshot: { before: Apply; snapshot: Apply; next: Apply };
   erasedSnapshot: { boot: ExecutionRecord };
   /** The interval begins at a start of the server, or at a call of Snapshot. */
   noSnapshot: { saves: Absence };

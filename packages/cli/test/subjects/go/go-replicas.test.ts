@@ -1,0 +1,62 @@
+// The comparison of the replicas of a lab's service, through the command.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
+import { newDirectory, runLines, start } from "../../support/command.ts";
+
+async function run(BUG: string, command: string) {
+  const options = { cwd: newDirectory(), env: { BUG } };
+  const args = `${command} -n 1 --seed 1 --explain-budget 1ms --json runs.jsonl`.split(" ");
+  const { stdout, exitCode } = await start(
+    ["--go", join(faultyLab(), "replicas"), ...args],
+    options,
+  );
+  const runs = runLines(readFileSync(join(options.cwd, "runs.jsonl"), "utf8"));
+  return { text: stdout.replaceAll(/\s+/g, " "), exitCode, runs, options };
+}
+
+describe.runIf(has("linux", "go"))("the replicas of a lab's service", () => {
+  it("are equal in a correct one, and reading them leaves the run as it is", async () => {
+    const { text, runs } = await run("", "TestCatchUp --check-fields Values,Writes");
+    expect(text).toContain("Compared between replicas: Store.Values, Store.Writes");
+    expect(text).toContain("the contents of Store.cache (sync.Map) cannot be read");
+    expect(text).not.toContain("Warning");
+    const { traceHash } = (await run("", "TestCatchUp")).runs[0]!;
+    expect(runs).toMatchObject([{ outcome: "pass", traceHash }]);
+  });
+
+  it.each([
+    ["clock", "native", /changed Changed for the command at index 1, at \S+server\.go:52/],
+    ["keeps-old", "native", /Store\.Values\["old"\] is "a" at S2, but absent or zero/],
+    ["shared-command", "native", /changed memory of the command at index 1, at \S+server\.go:46/],
+    ["omits-field", "wasm", /up to index 5; restore did not set Writes, at \S+server\.go:64/],
+  ])("give a warning for %s on %s", async (bug, engine, warning) => {
+    const { text, exitCode } = await run(bug, `TestCatchUp --check-state --engine ${engine}`);
+    expect(text).toMatch(warning);
+    expect(exitCode).toBe(0);
+  });
+
+  it("give the first lead of a failed run, which next: opens", async () => {
+    const { text, options } = await run("omits-field", "TestCount");
+    expect(text).toMatch(/after index 5: Store\.Writes is 1 at S2, but 5 at S[01]/);
+    const [, log, code] = /next: \S+ logs (\S+) --code "?(\d+@server\.go:64)/.exec(text)!;
+    const { stdout } = await start(["logs", log!, "--code", code!], options);
+    expect(stdout).toContain('bug != "omits-field"');
+  });
+
+  it("fail for a named field, beside the test's own failure", async () => {
+    const { text, options } = await run("omits-field", "TestCount --check-fields Writes");
+    expect(text).toContain("3 writes");
+    const { stdout } = await start(["replay", /log: (\S+)/.exec(text)![1]!], options);
+    expect(stdout).toContain("Store.Writes differs between replicas after a restore");
+  });
+
+  it.runIf(has("cc"))("neither hide nor cause a data race", async () => {
+    const { runs, text } = await run("", "TestCatchUp TestUnlocked --check-fields Values -r");
+    const failed = runs.filter(({ outcome }) => outcome !== "pass");
+    expect(failed).toMatchObject([{ test: "TestUnlocked" }]);
+    expect(text).toMatch(/data race/i);
+  });
+});
