@@ -30,8 +30,7 @@ func (r *Raft) raftStressApplying(entry *Log) {
 	if entry.Type != LogCommand || !r.raftStressIsNode() {
 		return
 	}
-	hash := raftStressHash(entry.Data)
-	raftStressReportAt(raftStressApplySite, raftStressKindApplying, entry.Index, hash)
+	raftStressReportAt(raftStressApplySite, raftStressKindApplying, entry.Index)
 }
 
 // raftStressRestorer restores the snapshot that ends at an index. When a node starts, this happens

@@ -35,7 +35,7 @@ export const reportKinds = {
   damaged: 15,
   /** Hash, the first bytes of the command. */
   proposing: 16,
-  /** Index, hash. The stack of this kind and the next three is the user's method. */
+  /** Index. The stack of this kind and the next three is the user's method. */
   applying: 17,
   /** The last index of the snapshot. */
   restoring: 18,
