@@ -29,6 +29,7 @@ it("a plan has only steps that its system can take", () => {
       ...["AddLearner", "OldCommand", "LargeValueSize"],
     ]),
     hasHooks: fc.boolean(),
+    snapshots: fc.constantFrom(undefined, "forced" as const, "turnedOff" as const),
   });
   const seeds = fc.stringMatching(/^[\da-f]{16}$/);
   const property = fc.property(systems, seeds, (own, seed) => {
@@ -42,6 +43,7 @@ it("a plan has only steps that its system can take", () => {
       expect(own.methods).toEqual(expect.arrayContaining(called));
       const needHooks = steps.filter(([verb]) => clusterLanguage.definitions[verb]!.needsHooks);
       if (!own.hasHooks) expect(needHooks).toEqual([]);
+      if (own.snapshots !== "forced") expect(plan).not.toContain("snapshot");
       expect(planLines(clusterLanguage, plan).join()).not.toContain("undefined");
     }
   });
@@ -57,6 +59,17 @@ it("only the opt-in tests have faults that Raft does not promise to survive", ()
       expect(plan).not.toMatch(optIn);
       if (!/PowerLoss|TornWrites|LooseFolders/.test(test)) expect(plan).not.toContain("power");
     }
+});
+
+it("some plans of a test begin with snapshots, and keep the faults of their seeds", () => {
+  const plans = [..."0123456789"].map((digit) => {
+    const seed = digit.repeat(16);
+    const plan = clusterPlanOf("TestClusterKills", seed, { ...system, snapshots: "forced" });
+    const rest = plan.replace(/ write:L.* snapshot:.*? leader/, "");
+    expect(rest).toBe(clusterPlanOf("TestClusterKills", seed, system));
+    return plan;
+  });
+  expect(new Set(plans.map((plan) => plan.includes("snapshot:"))).size).toBe(2);
 });
 
 it("a plan can name the servers that it adds", () => {

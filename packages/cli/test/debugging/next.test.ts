@@ -192,11 +192,11 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     return faultyServer;
   }
 
-  it("shows the states of real servers that make no progress", async () => {
+  it("shows the handler of real servers that never answers", async () => {
     const command = "--go . TestClusterPartitions -n 1 --plan 'cluster:3 wait:31000'";
-    const { question, answer } = await next(command, server(), { BUG: "hangs" });
-    expect(question).toBe("--state end --around end");
-    expect(answer).toMatch(/^raft.role .*leader/m);
+    const { report, answer } = await next(command, server(), { BUG: "hangs" });
+    expect(report).toContain("was applied, but returned no answer in time");
+    expect(answer).toContain("select {}");
   });
 
   it("shows the write that real servers have lost", async () => {
@@ -204,7 +204,7 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     const { report, answer } = await next(`--go . TestClusterPartitions -n 5 ${plan}`, server());
     const [, key, value] = /but Put\((k\d+), (v\d+)\)/.exec(report)!;
     expect(answer).toContain(`${early}  yes: "${value}" != ""`);
-    // One call is that of the write, and the other that of the read.
-    expect(answer.match(/(?<=Key\W+)k\d+/g)).toEqual([key, key]);
+    expect(report).toContain(`Put(${key}, ${value}) was acknowledged, but no replica applied it`);
+    expect(answer.match(/(?<=Key\W+)k\d+/g)).toEqual([key]);
   });
 });

@@ -205,3 +205,12 @@ it.each([
     formerly: [{ cause: expect.stringContaining(".go:") }],
   });
 });
+
+it("lists a library's known bug last, unless a run with its cause lacks the evidence", () => {
+  const knownBug = { library: "a/raft", issue: 7, summary: "it forgets" };
+  const known = { cause: "a stall", knownBug };
+  const failures = [known, known, { cause: "a lost write" }];
+  expect(causesOf(tallyOf(failures)).map(({ text }) => text)).toEqual(["a lost write", "a stall"]);
+  expect(blocksOf(tallyOf(failures))[1]).toContain("a known bug of a/raft, its issue 7");
+  expect(blocksOf(tallyOf([known, { cause: "a stall" }])).join()).not.toContain("known bug");
+});

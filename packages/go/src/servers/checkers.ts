@@ -231,7 +231,7 @@ function lastServedMs({ calls }: ClusterRecord, isRead: boolean): number {
 }
 
 /** See errNoAnswer in runtime/cluster. */
-const noAnswer = "no answer in time";
+export const noAnswer = "no answer in time";
 
 /**
  * Returns up to two unusual waits, preferring those of the failing server and those outside a

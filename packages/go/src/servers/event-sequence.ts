@@ -19,11 +19,9 @@ import type { ClusterRecord, DriverCall } from "./record.ts";
 import type { ServiceEvent } from "./service-events.ts";
 import { clusterLanguage } from "./steps.ts";
 
-/** What an entry stands for. */
-type Origin = Ending | ServiceEvent;
-
 interface Entry extends Omit<TimelineEntry, "event">, Moment {
-  readonly origin?: Origin;
+  /** The call, reply, start, exit or service event that it stands for. */
+  readonly origin?: object;
 }
 
 export interface DriverRun {
@@ -41,7 +39,7 @@ export class EventSequence {
   /** The entries of the driver and the service that are not yet numbered, the earliest last. */
   readonly #pending: Entry[];
   #events = 0;
-  readonly #numbered = new Map<Origin, Entry & { readonly event: number }>();
+  readonly #numbered = new Map<object, Entry & { readonly event: number }>();
   /** When each event began, if the run is recorded. */
   readonly moments: Moment[] = [];
 
@@ -88,6 +86,15 @@ export class EventSequence {
     });
   }
 
+  get service(): readonly ServiceEvent[] {
+    return this.#run.service ?? [];
+  }
+
+  /** Returns undefined for what the sequence has not reached. */
+  eventOf(origin: object): number | undefined {
+    return this.#numbered.get(origin)?.event;
+  }
+
   /** Call it after `finish`. Only a recorded run has numbered all of its events. */
   leadsAt(endings: readonly Ending[]): readonly Lead[] {
     if (this.recording === undefined) return [];
@@ -112,7 +119,7 @@ export class EventSequence {
       const { atMs, engineEvent, topic, server, content, detail, origin } = entry;
       // Output is no event, so that a new print statement changes no number.
       if (topic !== "LOGS") this.#count({ atMs, engineEvent });
-      if (origin !== undefined) this.#numbered.set(origin, { ...entry, event: this.#events });
+      if (origin && this.recording) this.#numbered.set(origin, { ...entry, event: this.#events });
       this.recording?.begin(this.#events, atMs);
       const isOutput = topic === "LOGS" && typeof content === "string";
       this.recording?.trace.line(topic, server, isOutput ? shownLine(content) : content, detail);
@@ -124,16 +131,16 @@ function entriesOf({ record, steps, plan, endMs, service = [] }: DriverRun): Ent
   const descriptions = describePlan(clusterLanguage, plan, steps);
   return [
     ...steps.map(({ position, atMs }) => testEntry(atMs, descriptions[position] ?? "")),
-    ...(record.starts ?? []).flatMap(({ server, atMs }) => [
-      changeEntry("start", server, atMs),
-      changeEntry("connect", server, atMs),
+    ...(record.starts ?? []).flatMap((origin) => [
+      { ...changeEntry("start", origin.server, origin.atMs), origin },
+      changeEntry("connect", origin.server, origin.atMs),
     ]),
     ...record.interventions.map(({ atMs, text }) => testEntry(atMs, `raft-stress ${text}`)),
     ...faultEntries(record, endMs),
-    ...[...record.calls.values()].flatMap(({ key, value, ...call }) =>
-      value === undefined
-        ? callEntries("read", [key], call, endMs, '""')
-        : callEntries("write", [key, value], call, endMs),
+    ...[...record.calls.values()].flatMap((call) =>
+      call.value === undefined
+        ? callEntries("read", [call.key], call, endMs, '""')
+        : callEntries("write", [call.key, call.value], call, endMs),
     ),
     ...[...record.invocations.values()].flatMap((call) =>
       callEntries(call.workload, [], call, endMs),
@@ -227,7 +234,7 @@ function callEntries(
   const content = { kind: "clientCall", name, args } as const;
   const result = end?.text || (outcome === "done" ? empty : "");
   const detail = { kind: "span", type: outcome, toMs: atMs } as const;
-  const called = { atMs: callMs, server, topic: "CALL", content, detail };
+  const called = { atMs: callMs, server, topic: "CALL", content, detail, origin: driverCall };
   const ended = { ...content, outcome, result };
   return end ? [called, { atMs, server, topic: "RETN", content: ended, origin: end }] : [called];
 }

@@ -2,8 +2,8 @@ import type { NewFailure } from "@raft-stress/harness/failure";
 import type { ClusterRecord, DriverCall } from "./record.ts";
 import type { Restore } from "./service-events.ts";
 
-/** The end of a client's call or of a server's process, or the beginning of a restore. */
-export type Ending = NonNullable<DriverCall["end"]> | ClusterRecord["faults"][number] | Restore;
+/** The end of a server's process, or the beginning of a restore. */
+export type Ending = ClusterRecord["faults"][number] | Restore;
 
 /** Hints for choosing the notes, events and plan steps that are shown with a failure. */
 export interface FailureHints {
@@ -13,6 +13,8 @@ export interface FailureHints {
   readonly beganMs?: number | undefined;
   /** The code that ran up to these shows how it went wrong. The likeliest comes first. */
   readonly endings?: readonly Ending[];
+  /** The calls whose results are wrong or contradict each other. */
+  readonly rejectedCalls?: readonly DriverCall[];
 }
 
 export type ClusterFailure = NewFailure & FailureHints;

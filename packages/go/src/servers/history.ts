@@ -9,7 +9,7 @@ import {
   type StringStoreOutput,
   stringStore,
 } from "@raft-stress/harness/linearizability";
-import type { ClusterFailure, Ending } from "./failure.ts";
+import type { ClusterFailure } from "./failure.ts";
 import type { ClientCall, ClusterRecord } from "./record.ts";
 
 type KeyOperation = Operation<StringStoreInput, StringStoreOutput>;
@@ -84,7 +84,7 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     ...(!lost && healed.length > 0 && { formerly: [lostWrite] }),
     reason: example.sentence,
     observed: { value: key },
-    endings: lastReplies(contradicting, lost ? "write" : "read"),
+    rejectedCalls: contradicting,
     atMs,
     ...(promoted && {
       notes: [`this was read in the final check, through S${promoted.server}`],
@@ -93,14 +93,6 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     suspectDisks: [{ sinceMs: Math.min(...writes.map(({ callMs }) => callMs)) }],
     timeline: drawHistory(example, 96).map((row) => row.replace(/^client (\d)/, "  via S$1")),
   };
-}
-
-/** Returns the replies to the last write and the last read, beginning with the suspect. */
-function lastReplies(calls: readonly ClientCall[], suspect: "write" | "read"): readonly Ending[] {
-  const write = calls.findLast(({ value }) => value !== undefined);
-  const read = calls.findLast(({ value }) => value === undefined);
-  const ordered = suspect === "write" ? [write, read] : [read, write];
-  return ordered.flatMap((call) => call?.end ?? []);
 }
 
 /** Whether the history becomes non-linearizable only after the final checks change the leader. */
@@ -128,7 +120,7 @@ function findInvalidRead(calls: readonly ClientCall[]): ClusterFailure | undefin
         cause: "a write takes effect although it was refused",
         reason: `${readText}, but S${write.server} had answered that write with: ${write.end.text}`,
         ...seen,
-        endings: [write.end],
+        rejectedCalls: [write],
         notes: [
           "if the write may still take effect after this error, Refused must return false for it",
         ],

@@ -4,12 +4,15 @@ import type { EventSequence } from "./event-sequence.ts";
 import type { Library } from "./libraries/library.ts";
 import type { ReportedEvent } from "./libraries/translation.ts";
 import type { ClusterRecord } from "./record.ts";
+import type { ServiceLog } from "./service-log.ts";
 
 export interface RaftRunChecks {
   /** Reports whether an invariant is violated so far. */
   isViolated(): boolean;
   /** Returns undefined if no server has hooks. Advances `sequence` up to the first violation. */
   finish(sequence: EventSequence, record: ClusterRecord): RaftRun | undefined;
+  /** Call it when the checks and the sequence of a recorded run are finished. */
+  serviceLog(sequence: EventSequence): ServiceLog;
 }
 
 export interface RaftRun {

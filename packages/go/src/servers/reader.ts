@@ -2,6 +2,7 @@
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
+import type { ServiceHistory } from "@raft-stress/harness/operations";
 import { formatSeconds } from "@raft-stress/harness/results";
 import { withAssertions } from "../assertions/reports.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
@@ -23,6 +24,7 @@ import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { LibraryRunChecks } from "./libraries/run-checks.ts";
 import { serviceEventsOf } from "./libraries/service.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
+import { ClusterOperations } from "./operations.ts";
 import { StateRunChecks } from "./own-raft/run-checks.ts";
 import { readingOfTrial } from "./own-raft/trial.ts";
 import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
@@ -31,6 +33,7 @@ import { withBrokenRestore } from "./restores.ts";
 import type { Routine } from "./routine.ts";
 import { ServerTimeline } from "./server-timeline.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
+import { withOperationStory } from "./story.ts";
 
 /** What the build and the fault-free trial have found out about the user's servers. */
 export interface ServerFacts {
@@ -49,6 +52,8 @@ export interface ServerFacts {
 export interface ServerFindings extends KindFindings {
   /** What the servers and their clients have done. */
   readonly cluster?: ClusterRecord;
+  /** The operations of the clients, if the run was traced. */
+  readonly service?: ServiceHistory | undefined;
   readonly covered?: readonly EventCoverage[];
   /** For each fault of the plan, by its verb, how often it has taken effect. */
   readonly faultCounts?: Readonly<Record<string, number>>;
@@ -121,10 +126,15 @@ export function serversReader(
   const reported: Required<Moment>[] = [];
   const recordingOf = (sequence: EventSequence, failure: RunFailure | undefined) => {
     const entries = sequence.finish(failure) ?? [];
-    if (timeline) return { timeline: timeline.finish(entries, request.codeHooks === true) };
-    if (!isRecorded) return { entries };
-    const numbering = eventNumbering(sequence.moments, reported, recorder.record.processes);
-    return { entries, numbering };
+    const { record } = recorder;
+    const operations =
+      sequence.recording &&
+      new ClusterOperations(record, sequence, invariants.serviceLog(sequence));
+    if (timeline)
+      return { operations, timeline: timeline.finish(entries, request.codeHooks === true) };
+    if (!isRecorded) return { operations, entries };
+    const numbering = eventNumbering(sequence.moments, reported, record.processes);
+    return { operations, entries, numbering, service: operations?.history };
   };
   return {
     isDecided: () => invariants.isViolated(),
@@ -176,9 +186,9 @@ export function serversReader(
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
         const sequence = new EventSequence(driven, isRecorded);
-        const recorded = recordingOf(sequence, found.failure);
-        const failure =
-          found.failure && withInterventions(withLeads(found.failure, sequence), record);
+        const { operations, ...recorded } = recordingOf(sequence, found.failure);
+        const told = found.failure && withOperationStory(found.failure, operations, record);
+        const failure = told && withInterventions(withLeads(told, sequence), record);
         const verdict = failure ? { ...found, failure } : found;
         const stateReading = readingOfTrial(states, record);
         const trialFailure = setUp.failure;
@@ -197,10 +207,14 @@ export function serversReader(
           `a run was ended for a violation that is not found again ${raftRun?.internalError}`,
         );
       const found = judge(checkers, { blackBox, raftRun, assertions: assertionFailures });
-      const recorded = recordingOf(sequence, found.failure);
+      const { operations, ...recorded } = recordingOf(sequence, found.failure);
       const annotate = (failure: RunFailure) => {
         const named = withKnownBug({ failure, record, raftRun, reports, output });
-        const hinted = withBrokenRestore(named, service, record);
+        const hinted = withBrokenRestore(
+          withOperationStory(named, operations, record),
+          service,
+          record,
+        );
         const observed = withStates(withLeads(hinted, sequence), raftRun);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
         return withSteps(withInterventions(withDisks, record), plan, planRun);
@@ -234,7 +248,7 @@ const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workloa
 
 function withLeads(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
   const { endings = [], ...failure } = found;
-  const leads = sequence.leadsAt(endings);
+  const leads = [...sequence.leadsAt(endings), ...(failure.leads ?? [])];
   if (leads.length === 0) return failure;
   return { ...failure, leads, observed: { ...failure.observed, hasCode: true } };
 }

@@ -8,7 +8,7 @@ interface InServer extends Moment {
   readonly frame?: GoFrame | undefined;
 }
 
-export interface Proposal extends InServer {
+interface Proposal extends InServer {
   readonly kind: "proposal";
   readonly hash: number;
   /** The beginning of the command, with one character for each byte. */
@@ -18,7 +18,6 @@ export interface Proposal extends InServer {
 interface Apply extends InServer {
   readonly kind: "apply";
   readonly index: number;
-  readonly hash: number;
 }
 
 export interface Restore extends InServer {

@@ -77,7 +77,8 @@ export function timelineOf(run: GoRun): Timeline | undefined {
   const timeline = run.timeline ?? timelineOfTrace(entries);
   const observed = new Set([
     ...(timeline.hasObjects ? codeTopics : []),
-    ...(hooks ? libraryTopics : []),
+    ...(hooks ? [...libraryTopics, "PROP"] : []),
+    ...(hooks?.library === "hashicorp/raft" ? ["APPL"] : []),
     ...(ownRaft?.isRead ? ["SETS", "STAT"] : []),
   ]);
   // With etcd-io/raft the application persists the state, so the hooks see no saves.

@@ -60,6 +60,13 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(text).not.toMatch(/Log Matching|One Vote per Term|define Leads/);
   });
 
+  it("has operations that can be followed into its log", async () => {
+    const { cwd } = await run(example, [...plan("write:L:1 wait:200"), "--archive"]);
+    const question = ["logs", "logs/TestClusterWeather_0.log", "--operation", "Put"];
+    const { stdout, stderr } = await start(question, { cwd });
+    expect(stdout, stderr).toMatch(/S\d proposed it as entry \d+ +\S+\.go:\d+/);
+  });
+
   it("is checked although its names mislead and its log is behind a store", async () => {
     const directory = newDirectory();
     cpSync(example, directory, { recursive: true });

@@ -168,7 +168,11 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
   });
 
   it("passes a joint change and restarts, and names the checks that are off", async () => {
-    const { text } = await run(folder, "add wait:1000 kill:all");
+    const logs = newDirectory();
+    const { text } = await run(folder, "add wait:1000 kill:all", "", "--archive", "-o", logs);
+    const question = ["logs", join(logs, "TestClusterWeather_0.log"), "--operation", "Put"];
+    const { stdout, stderr } = await start(question, { env: { FAULT: "" }, cwd: newDirectory() });
+    expect(stdout, stderr).toMatch(/S\d proposed it as entry \d+ +\S*main\.go:\d+/);
     expect(text).toMatch(/\d\d invariants checked(?!,)/);
     expect(text).toMatch(/Not covered: .*Write-Ahead Rule, Member Changes, Log Members/);
     expect(text).toContain("No passing run restored a snapshot");

@@ -23,6 +23,8 @@ type change struct {
 	// The entries replace the log's elements from this position on.
 	from    int
 	entries []entry
+	// In JSON, if a server has appended the entries as a leader.
+	commands string
 }
 
 func (n *node) read(flags int) change {
@@ -40,6 +42,10 @@ func (n *node) read(flags int) change {
 		for i := now.from; i < log.Len(); i++ {
 			now.entries = append(now.entries, readEntry(log.Index(i)))
 			n.localHashes = append(n.localHashes, hashInInterfaces(log.Index(i)))
+		}
+		isAppend := len(now.entries) > 0 && now.from == len(n.reportedLog)
+		if isServer && isAppend && roleOf(now.role) == "leader" {
+			now.commands = commandsOf(log, now.from)
 		}
 	}
 	return now
@@ -102,6 +108,9 @@ func (n *node) report(c change, site int32, line int) {
 	}
 	if c.truncates {
 		r = r.json("truncates", "true")
+	}
+	if c.commands != "" {
+		r = r.json("commands", c.commands)
 	}
 	r.send()
 }

@@ -45,6 +45,8 @@ export class CheckPass {
   readonly gaps: StateGaps;
   readonly checks: StateChecks;
   readonly history = new WriteHistory();
+  /** In a recorded run, the settled states by their last writes. */
+  readonly settled = new Map<Write, SettledState>();
   failure: StateFailure | undefined;
   readonly #reading: StateReading;
   readonly #sequence: WriteSequence | undefined;
@@ -115,7 +117,9 @@ export class CheckPass {
     this.checks.events = number;
     this.checks.nowUs = write.atMs * 1000;
     this.checks.take(event);
-    if (event.type === "settled") this.#draw(event);
+    if (event.type !== "settled" || this.#sequence?.recording === undefined) return;
+    if (!this.settled.has(write)) this.settled.set(write, event);
+    this.#draw(event);
   }
 
   /** Records the role, term and log for the diagram. */

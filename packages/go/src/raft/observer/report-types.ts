@@ -32,6 +32,8 @@ export interface WrittenState {
   /** The elements replace those of the slice from this position on. */
   readonly from: number;
   readonly entries: readonly Element[];
+  /** The strings in each of these elements, if a real server has appended them as a leader. */
+  readonly commands?: readonly string[];
   /** Whether the slice is known to have lost its end, even if all elements look alike. */
   readonly truncates?: true;
 }

@@ -62,7 +62,10 @@ export function withKnownBug(run: FailedRun): RunFailure {
   const found = signatures.find(({ matches }) => matches(run));
   if (found === undefined) return failure;
   const { issue, summary } = found;
-  return { ...failure, knownBug: { library: hashicorp.name, issue, summary } };
+  // The only fact of such a violation is that the user's code may be at fault instead.
+  const explanation = failure.explanation && { ...failure.explanation, facts: [] };
+  const knownBug = { library: hashicorp.name, issue, summary };
+  return { ...failure, ...(explanation && { explanation }), knownBug };
 }
 
 function hasOtherSuspect({ raftRun, record, reports }: FailedRun): boolean {

@@ -4,11 +4,13 @@ import type { RunFailure } from "@raft-stress/harness/failure";
 import { LibraryChecks } from "../../raft/library-checks.ts";
 import type { EventSequence } from "../event-sequence.ts";
 import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
+import { ServiceLog } from "../service-log.ts";
 import { failureOf, isTornVote } from "./failure.ts";
 import { libraries } from "./instrumentation.ts";
 import type { Library } from "./library.ts";
 import { type LibraryReports, reportKinds } from "./reports.ts";
 import { countRestores, whyNoSnapshot } from "./service.ts";
+import { serviceLogOf } from "./service-log.ts";
 import { type ReportedEvent, ReportTranslation } from "./translation.ts";
 
 /** One pass over the events, up to the first violation. */
@@ -51,6 +53,12 @@ class CheckPass {
       this.#byNumber.set(checks.events, reported);
       checks.take(event);
     }
+  }
+
+  serviceLog(sequence: EventSequence, isFull: boolean): ServiceLog {
+    const log = serviceLogOf(this.#byNumber, sequence, this.#library);
+    log.isComplete = this.translation.whyIncomplete === undefined && !isFull;
+    return log;
   }
 
   result(isFull: boolean): RaftRun {
@@ -107,6 +115,11 @@ export class LibraryRunChecks implements RaftRunChecks {
       restores: countRestores(this.#reports, library.traits.doesIo),
       whyNoSnapshot: whyNoSnapshot(this.#reports),
     };
+  }
+
+  serviceLog(sequence: EventSequence): ServiceLog {
+    if (this.#pass === undefined || this.#internalError !== undefined) return new ServiceLog();
+    return this.#pass.serviceLog(sequence, this.#reports.isFull);
   }
 
   #library(): Library | undefined {

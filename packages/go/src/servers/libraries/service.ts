@@ -30,7 +30,7 @@ function eventOf(report: LibraryReport): ServiceEvent | undefined {
     case reportKinds.proposing:
       return { ...where, kind: "proposal", hash: first, command: String.fromCharCode(...rest) };
     case reportKinds.applying:
-      return { ...where, kind: "apply", index: first, hash: rest[0]! };
+      return { ...where, kind: "apply", index: first };
     case reportKinds.restoring:
       return { ...where, kind: "restore", index: first };
     default:

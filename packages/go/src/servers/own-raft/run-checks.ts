@@ -8,7 +8,9 @@ import type { EventSequence } from "../event-sequence.ts";
 import type { ClusterFailure } from "../failure.ts";
 import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
 import type { ClusterRecord } from "../record.ts";
+import type { ServiceLog } from "../service-log.ts";
 import { clusterLanguage } from "../steps.ts";
+import { serviceLogOf } from "./service-log.ts";
 import { stallLines } from "./stall.ts";
 
 const membershipVerbs = ["add", "addLearner", "remove"];
@@ -73,6 +75,13 @@ export class StateRunChecks implements RaftRunChecks {
       ownRaft: { isRead: history.all.length > 0, gaps: gapTexts(gaps), notes: this.#pass.notes() },
       stallLines: isComplete && record.end !== undefined ? this.#stallLines(record) : [],
     };
+  }
+
+  serviceLog(): ServiceLog {
+    const { gaps } = this.#pass;
+    const log = serviceLogOf(this.#pass, this.#settings.reading.log?.commitShift ?? 0);
+    log.isComplete = (gaps.role ?? gaps.log ?? this.#internalError) === undefined;
+    return log;
   }
 
   #stallLines(record: ClusterRecord): readonly string[] {

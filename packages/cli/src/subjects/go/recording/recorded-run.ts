@@ -134,7 +134,9 @@ export class RecordedRun {
     }
     if (this.#needsNumbering && scope.isOutline) {
       const run = await this.#trace(hasCodeHooks);
-      return { ...run, timeline: timelineOf(run) };
+      const timeline = timelineOf(run);
+      const service = scope.operations ? run.service : undefined;
+      return { ...run, timeline: timeline && { ...timeline, service } };
     }
     if (this.isPlainTest && !hasCodeHooks) {
       const plain = await this.#trace(false);

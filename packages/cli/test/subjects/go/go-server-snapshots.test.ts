@@ -1,0 +1,81 @@
+// Forces snapshots in an application of hashicorp/raft that would never take one in a test.
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, start } from "../../support/command.ts";
+import { fileOf } from "../../support/rafts.ts";
+
+/** Only F has the last write when L is killed, so it is the one to lead and to answer reads. */
+const install =
+  "wait:500 isolate:F overwrite:L write:L:8 wait:500 snapshot:LG:2 write:L:2 wait:1000 " +
+  "reset:F:all heal wait:3000 kill:G write:L:1 wait:500 kill:L start:G successor";
+const restart = "write:L:8 wait:500 snapshot:all:2 write:L:2 wait:1000 kill:all";
+
+describe.runIf(has("linux", "go"))("forced snapshots", () => {
+  let cwd: string;
+  beforeAll(() => {
+    cwd = newDirectory();
+    for (const name of ["go.mod", "go.sum"])
+      cpSync(fileOf(`examples/hashicorp-raft/${name}`), join(cwd, name));
+    for (const name of ["main.go", "cluster_test.go"])
+      cpSync(fileOf(`packages/go/test/fixtures/faulty-fsm/${name}.txt`), join(cwd, name));
+  });
+
+  async function command(FAULT: string, args: readonly string[]) {
+    const { stdout, stderr } = await start([...args], { cwd, env: { FAULT } });
+    return `${stderr} ${stdout}`.replaceAll(/\s+/g, " ");
+  }
+
+  function run(fault: string, steps?: string) {
+    const plan = steps === undefined ? [] : ["--plan", `cluster:3 ${steps}`];
+    const options = ["-n", "1", "-p", "1", "--stats", "-o", newDirectory()];
+    return command(fault, ["--go", ".", "TestClusterSnapshotCrashes", ...plan, ...options]);
+  }
+
+  it("find a Restore that drops its data in a generated plan, and lead to it", async () => {
+    const report = await run("drops-data");
+    expect(report).toMatch(/lead 1: main\.go:\d+ .*? func \(s \*store\) Restore/);
+    expect(report).toContain("without it, after it had got a snapshot");
+    const [, log, code] = /next: \S+ logs (\S+) --code '?([^' ]+)/.exec(report)!;
+    expect(await command("drops-data", ["logs", log!, "--code", code!])).toContain("&restored");
+    const [call] = /Put\(k\d+, v\d+\)(?= was acknowledged)/.exec(report)!;
+    expect(await command("drops-data", ["logs", log!, "--operation", call])).toMatch(
+      /proposed it as entry (\d+) main\.go:.* applied it as entry \1 main\.go:/,
+    );
+  });
+
+  it.each([
+    ["keeps-old", install],
+    ["omits-field", restart],
+    ["shares-map", restart],
+  ])("find the bug %s", async (fault, steps) => {
+    expect(await run(fault, steps)).toMatch(/lead \d: .* Restore\(from.* 0 passed, 1 failed/);
+  });
+
+  it.each([
+    ["fails", 'which returned the error "unknown format"'],
+    ["hangs", "which never returned"],
+  ])("name a Restore that %s, and no bug of the library", async (fault, text) => {
+    const report = await run(fault, install.replace(/ heal.*/, ""));
+    expect(report).toContain(text);
+    expect(report).not.toContain("known bug");
+  });
+
+  it.each([
+    ["batches", restart, /3 restores from snapshots.* snapshot 3/],
+    ["restores-itself", install, /1 restore from a snapshot/],
+    ["refuses", restart, /not supported\).* No passing run restored a snapshot/],
+    ["own-discarding-store", restart, /discards snapshots\).* No passing run restored/],
+    ["discards", "wait:1", /the SnapshotStore discards snapshots/],
+    ["turned-off", "wait:1", /ForceSnapshots returns false/],
+  ])("pass the correct variant %s", async (variant, steps, summary) => {
+    const report = await run(variant, steps);
+    expect(report).toContain("1 passed, 0 failed");
+    expect(report).toMatch(summary);
+  });
+
+  it("are refused for servers that have disabled them", async () => {
+    expect(await run("never", restart)).toContain("--plan: the step snapshot needs");
+  });
+});
