@@ -7,6 +7,7 @@ import {
   type RunFailure,
   type SeparatingBranch,
 } from "@raft-stress/harness/failure";
+import { replicaCheck } from "@raft-stress/harness/replicas";
 import { needsNoStalls, stallText } from "./stalls.ts";
 
 /** If the shares of failing and passing runs differ by less, a branch is only a guess. */
@@ -27,9 +28,10 @@ export function collectLeads(failure: RunFailure, comparison?: RunComparison): r
 }
 
 /** The last write breaks the invariant, and the earlier ones are what it contradicts. */
-function stateLeads({ state }: RunFailure): readonly Lead[] {
-  const writes = state?.steps.toReversed() ?? [];
-  const basis = state?.field === undefined ? "violation" : "divergence";
+function stateLeads({ state, id, explanation }: RunFailure): readonly Lead[] {
+  const isNamedField = id?.check === replicaCheck;
+  const writes = (isNamedField ? explanation : state)?.steps.toReversed() ?? [];
+  const basis = isNamedField || state?.field ? "divergence" : "violation";
   return writes.map((write, i) => leadAt(i === 0 ? basis : "guess", write));
 }
 

@@ -160,6 +160,7 @@ const effects: Record<OptionName, Effect | string> = {
   plan: "subjects/go/go-short-plans",
   workloads: "subjects/go/go-server-workloads",
   checkState: "subjects/go/go-state",
+  checkFields: "subjects/typescript/replicas",
   assertions: "subjects/go/go-assertions",
   schedules: {
     group: "main",

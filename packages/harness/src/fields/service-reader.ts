@@ -26,9 +26,12 @@ interface Server {
   readonly cells: ServiceCells;
   readonly host: Host | undefined;
   credit: number;
+  /** That of its latest message, unless that is a snapshot or is stale. */
+  index: number | undefined;
   highest: number;
   /** The event in which it has got its latest message. */
   event: number;
+  hasApplied?: boolean;
   /** Whether the latest reading has seen all writes before it. */
   isFollowed: boolean;
 }
@@ -80,8 +83,10 @@ export class ServiceReader {
       },
       startRaft: (apply) => {
         const observed = (message: ApplyMessage) => {
-          this.deliver(this.servers[env.me]!, message);
+          this.deliver(server, message);
+          server.hasApplied = false;
           apply(message);
+          server.hasApplied = host!.incarnation.alive;
         };
         return env.startRaft(typeof apply === "function" ? observed : apply);
       },
@@ -93,27 +98,42 @@ export class ServiceReader {
     const roots = rootsAmong(start.created, reader);
     const cells = new ServiceCells({ ...this.setup, reader, replicas }, replica, roots);
     const host = simulation!.hosts[env.me];
-    const unread = { credit: 0, highest: 0, event: 0, isFollowed: false };
-    this.servers[env.me] = { replica, cells, host, ...unread };
-    return started;
+    const unread = { credit: 0, index: undefined, highest: 0, event: 0, isFollowed: false };
+    const server: Server = { replica, cells, host, ...unread };
+    this.servers[env.me] = server;
+    // The cluster reports a service without kill().
+    if (typeof started?.kill !== "function") return started;
+    const kill = () => {
+      // An exception or a crash within a save may leave a command half applied.
+      if (server.hasApplied) this.readAt(server, server.index);
+      server.isFollowed = false;
+      started.kill();
+    };
+    return { handlers: started.handlers, kill };
+  }
+
+  private readAt({ cells, replica }: Server, index: number | undefined): void {
+    if (this.replicas.isTooLarge) return;
+    cells.read(() => ({ writer: "unknown", spot: this.now() }));
+    if (index !== undefined && !this.replicas.isTooLarge) replica.reach(index);
   }
 
   private deliver(server: Server, { type, index }: ApplyMessage): void {
     const { replica, cells } = server;
     const allowance = this.followsWrites ? allowances.followed : allowances.sampled;
     const isNewCommand = type === "command" && index > server.highest;
+    server.index = isNewCommand ? index : undefined;
     server.highest = Math.max(server.highest, index);
     server.event = this.simulation!.events;
     server.credit += allowance;
     server.isFollowed = this.followsWrites && server.credit > -overdraft * allowance;
-    const stride = 1 << (32 - Math.clz32(cells.cost / allowance));
+    // A short run needs some readings too.
+    const stride = 1 << (32 - Math.clz32(Math.min(cells.cost / allowance, index / 4)));
     const isAtLoad = type === "snapshot" || replica.inputs.at(-1)!.kind !== "command";
     const isDue = (index - 1) % stride === 0 || (isAtLoad && this.followsWrites);
-    if (this.replicas.isTooLarge || !(isDue || server.isFollowed)) return;
-    const spot = this.now();
-    cells.read(() => ({ writer: "unknown", spot }));
-    if (isNewCommand && !this.replicas.isTooLarge) replica.reach(index - 1);
-    replica.begin({ kind: type === "command" ? type : "restore", index, spot });
+    if (!isDue && !server.isFollowed) return;
+    this.readAt(server, isNewCommand ? index - 1 : undefined);
+    replica.begin({ kind: type === "command" ? type : "restore", index, spot: this.now() });
   }
 
   private now(): Spot {
@@ -130,8 +150,7 @@ export class ServiceReader {
     const { currentServer, hosts, events } = this.simulation!;
     const server = this.servers[currentServer];
     if (!server?.isFollowed || server.host !== hosts[currentServer]) return;
-    // kill() may empty the state.
-    if (!server.host?.incarnation.alive || this.replicas.isTooLarge) return;
+    if (this.replicas.isTooLarge) return;
     const writer: Writer = events === server.event ? "applier" : "other";
     server.cells.read(() => ({ writer, spot: this.here() }));
     server.credit -= server.cells.cost;

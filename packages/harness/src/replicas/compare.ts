@@ -62,6 +62,7 @@ function byLikelihood(a: Difference, b: Difference): number {
   return (
     Number(!isRestored(a)) - Number(!isRestored(b)) ||
     timeOf(a) - timeOf(b) ||
+    a.cell.path.length - b.cell.path.length ||
     a.cell.field.name.localeCompare(b.cell.field.name, "en")
   );
 }

@@ -7,6 +7,7 @@ const maxRepetitions = 3;
 
 export class SuspectFields {
   readonly #repetitions = new Map<string | undefined, number>();
+  readonly #local = new Set<string | undefined>();
 
   /** Returns a comparison without findings if all its fields have been examined before. */
   async confirm(
@@ -14,11 +15,15 @@ export class SuspectFields {
     repeat: () => Promise<ReplicaComparison | undefined>,
   ): Promise<ReplicaComparison> {
     const countOf = (field: string | undefined) => this.#repetitions.get(field) ?? 0;
-    const open = sampled.findings.filter(({ field }) => countOf(field) < maxRepetitions);
-    if (open.length === 0) return { ...sampled, findings: [] };
+    const open = sampled.findings.filter(
+      ({ field }) => !this.#local.has(field) && countOf(field) < maxRepetitions,
+    );
+    const compared = sampled.compared.filter((field) => !this.#local.has(field));
+    if (open.length === 0) return { ...sampled, compared, findings: [] };
     const followed = (await repeat()) ?? sampled;
     for (const { field } of open) this.#repetitions.set(field, countOf(field) + 1);
     for (const { field } of followed.findings) this.#repetitions.set(field, maxRepetitions);
+    for (const field of compared) if (!followed.compared.includes(field)) this.#local.add(field);
     return followed;
   }
 }

@@ -29,9 +29,11 @@ export function describeDifference(difference: Difference, replicas: Replicas): 
   const holding = ({ change, reading }: Side) =>
     `${replicas.formatValue(change?.value)} at S${reading.replica.name.server}`;
   const isSameServer = replica.name.server === other.reading.replica.name.server;
+  const isEarlier = other.reading.load.spot.event < suspect.reading.load.spot.event;
+  const when = isEarlier ? " before a restart" : " after a restart";
   const sentence =
     `The replicas${ofGroup(replica)} differ after index ${index}: ${formatPath(cell.path)} is ` +
-    `${holding(suspect)}, but ${holding(other)}${isSameServer ? " across a restart" : ""}.`;
+    `${holding(suspect)}, but ${holding(other)}${isSameServer ? when : ""}.`;
   const last = suspect.load ? loadStep(difference, suspect.load) : writeStep(suspect)!;
   const first = writeStep(other);
   const steps = first?.place && first.event <= last.event ? [first, last] : [last];
@@ -73,7 +75,7 @@ function loadStep({ cell, suspect }: Difference, load: Input): ShownEvent {
   const spot = nearest?.spot.place ? nearest.spot : load.spot;
   const upTo = load.index > 0 ? ` up to index ${load.index}` : "";
   const action = load.kind === "start" ? "started" : `restored a snapshot${upTo}`;
-  const outcome = own === undefined ? "did not set" : own.hash === 0 ? "cleared" : "set";
+  const outcome = own === undefined ? "did not change" : own.hash === 0 ? "cleared" : "set";
   const target = formatPath(cell.path.slice(1));
   return stepAt(replica, spot, `${action}; ${spot.functionName ?? "that"} ${outcome} ${target}`);
 }

@@ -6,6 +6,7 @@ import {
   type SeparatingBranch,
   testMistakeCheck,
 } from "@raft-stress/harness/failure";
+import { replicaCheck } from "@raft-stress/harness/replicas";
 import { splitPlace } from "@raft-stress/harness/timeline";
 import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
@@ -73,6 +74,8 @@ export function openComparison(
 function isComparable({ failure, external, outcome, length }: FailedRun): boolean {
   const isRepeatable = external === undefined && outcome !== "nondeterministic" && length > 0;
   if (failure === undefined || !isRepeatable) return false;
+  // Runs that note their branches do not compare replicas, and would all seem to pass.
+  if (failure.id?.check === replicaCheck) return false;
   // A data race does not end its run, and its report has both lines already.
   const hasNoMoment = ["race", "spinning", "memory"].includes(failure.kind ?? "");
   return !hasNoMoment && failure.id?.check !== testMistakeCheck;

@@ -31,7 +31,7 @@ describe.runIf(has("linux", "go"))("the replicas of a lab's service", () => {
     ["clock", "native", /changed Changed for the command at index 1, at \S+server\.go:52/],
     ["keeps-old", "native", /Store\.Values\["old"\] is "a" at S2, but absent or zero/],
     ["shared-command", "native", /changed memory of the command at index 1, at \S+server\.go:46/],
-    ["omits-field", "wasm", /up to index 5; restore did not set Writes, at \S+server\.go:64/],
+    ["omits-field", "wasm", /up to index 5; restore did not change Writes, at \S+server\.go:64/],
   ])("give a warning for %s on %s", async (bug, engine, warning) => {
     const { text, exitCode } = await run(bug, `TestCatchUp --check-state --engine ${engine}`);
     expect(text).toMatch(warning);

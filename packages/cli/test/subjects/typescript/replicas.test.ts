@@ -30,7 +30,7 @@ describe("the replicas of a TypeScript service", { tags: "ci" }, () => {
     const cwd = newDirectory();
     const args = [...test, "--check-fields", "writes"];
     const { text } = await run("omits-field", [...args, "-o", "out"], cwd);
-    expect(text).toContain("restore did not set stats.writes");
+    expect(text).toContain("restore did not change stats.writes");
     const [, log, code] = /next: \S+ logs (\S+) --code "?([^ "]+)/.exec(text)!;
     const answer = await run("omits-field", ["logs", log!, "--code", code!], cwd);
     expect(answer.text).toContain("table.load(pairs)");
@@ -41,7 +41,7 @@ describe("the replicas of a TypeScript service", { tags: "ci" }, () => {
   });
 
   it("give a lead in a failed run, without an option", async () => {
-    const { text } = await run("keeps-old", test);
+    const { text } = await run("keeps-old", test.with(2, "TestSnapshotUnreliableRecover3B"));
     expect(text).toMatch(/lead 1: \S+\.mjs:23 .*divergence/);
   });
 });

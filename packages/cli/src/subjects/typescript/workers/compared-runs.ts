@@ -28,7 +28,6 @@ const setReader = runInThisContext(
   `let ${serviceReaderName}; (it) => { ${serviceReaderName} = it; }`,
 );
 
-/** A thread has one of these. */
 export class ComparedRuns {
   readonly #reader: ServiceReader;
   readonly #hooked: Promise<{ run: Run }>;
@@ -77,6 +76,7 @@ export class ComparedRuns {
   }
 
   async #compare(job: Job, { checkedFields, ...settings }: RunSettings, followsWrites: boolean) {
+    setReader(this.#reader);
     const result = await (await this.#hooked).run(job, {
       ...settings,
       archive: false,

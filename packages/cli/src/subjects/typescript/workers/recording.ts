@@ -2,6 +2,7 @@
 // that passing runs do not need.
 import { runInThisContext } from "node:vm";
 import {
+  type Failure,
   type IterationResult,
   type Job,
   type RunSettings,
@@ -12,6 +13,7 @@ import {
   type WriteSite,
 } from "@raft-stress/harness";
 import { type Scope, type Timeline, windowAt } from "@raft-stress/harness/timeline";
+import type { RunResult } from "../../../results/run-result.ts";
 import { Instrumenter } from "../loading/instrument.ts";
 import { SourceEdits } from "../loading/source-edits.ts";
 import { recorderName } from "../loading/step-hooks.ts";
@@ -22,6 +24,7 @@ export { ComparedRuns } from "./compared-runs.ts";
 
 interface Subject {
   run(job: Job, settings: RunSettings): Promise<IterationResult>;
+  judge(job: Job, settings: RunSettings): Promise<RunResult>;
 }
 
 interface RecordRequest {
@@ -84,7 +87,7 @@ export async function recordRun(
   const { setup, job, settings, scope, load } = request;
   const { instrumented, recorder } = prepareRecording(setup, scope);
   const subject = await load(instrumented);
-  const { entries: _, ...result } = await subject.run(job, {
+  const { entries: _, ...recorded } = await subject.run(job, {
     ...settings,
     record: true,
     confirmFailures: false,
@@ -92,7 +95,19 @@ export async function recordRun(
     beforePass: (simulation) => recorder.beforePass(simulation),
     beforeEvent: (event, timeUs, owner) => recorder.beforeEvent(event, timeUs, owner),
   });
+  const result = await withFieldChecks(recorded, request);
   return { result, timeline: recorder.finish(result.failure, result.excused) };
+}
+
+/** The verdict of --check-fields needs other hooks than a timeline, and so a run of its own. */
+async function withFieldChecks(
+  recorded: IterationResult,
+  { setup, job, settings, load }: RecordRequest,
+): Promise<IterationResult> {
+  if (!settings.checkedFields?.length) return recorded;
+  const subject = await load(setup);
+  const { outcome, failure } = await subject.judge(job, { ...settings, confirmFailures: false });
+  return failure ? { ...recorded, outcome, failure: failure as Failure } : recorded;
 }
 
 /** Records only the windows of a scope, for an explanation. The rest of the run is not traced. */
