@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { warmUpGo } from "./go-warm-up.mjs";
 import { withLock } from "./lock.mjs";
@@ -79,17 +79,28 @@ const testsPass = run(
 const isReported = !coverage || run("scripts/test-coverage.mjs", [coverage]);
 if (coverage && isReported) console.log("Coverage by file: test-results/coverage/index.html");
 
+/** Names the failed tests of a file, or the file if it has failed outside of them. */
+function failureLines({ name, status, message, assertionResults }) {
+  if (status !== "failed") return [];
+  const lineOf = (title, error = "") =>
+    `failed: ${relative(root, name)} ${title}: ${error.split("\n")[0].slice(0, 200)}`;
+  const failed = assertionResults.filter((test) => test.status === "failed");
+  if (failed.length === 0) return [lineOf("outside of its tests", message)];
+  return failed.map(({ fullName, failureMessages }) => lineOf(fullName, failureMessages[0]));
+}
+
 /** The numbers in vitest's report; zeros if it wrote none. */
 function vitestCounts() {
   try {
     const report = JSON.parse(readFileSync(vitestReport, "utf8"));
     const failed = report.numFailedTests || report.numFailedTestSuites;
+    const failures = report.testResults.flatMap(failureLines);
     const skipped = report.testResults
       .flatMap((file) => file.assertionResults)
       .filter(({ status, tags }) => status === "skipped" && tags.every(includesTier));
-    return { passed: report.numPassedTests, failed, skipped: skipped.length };
+    return { passed: report.numPassedTests, failed, skipped: skipped.length, failures };
   } catch {
-    return { passed: 0, failed: 0, skipped: 0 };
+    return { passed: 0, failed: 0, skipped: 0, failures: [] };
   }
 }
 
@@ -107,5 +118,10 @@ if (!includesTier("ci")) process.stdout.write("\nleft out the CI tier: npm test 
 else if (!includesTier("nightly"))
   process.stdout.write("\nleft out the nightly tier: npm test -- --nightly runs it");
 for (const line of skips) process.stdout.write(`\n${line}`);
+// The details are far above, and CI services often show only the end of a log.
+if (!checksPass) process.stdout.write("\nfailed: the static checks");
+if (!testsPass && tests.failures.length === 0)
+  process.stdout.write("\nfailed: Vitest, outside of any test file");
+for (const line of tests.failures) process.stdout.write(`\n${line}`);
 process.stdout.write(`\n${tests.passed} passed, ${failed} failed\n`);
 process.exitCode = failed === 0 && tests.passed > 0 ? 0 : 1;
