@@ -108,7 +108,7 @@ function retriedCases(result: RunResult): readonly object[] | undefined {
   return nonEmpty(flaky.map((each) => ({ test: caseName(each), ...failureFields(each.retried) })));
 }
 
-const plain = (step: object) => ({ ...step, action: undefined });
+const plain = (step: object) => ({ ...step, action: undefined, order: undefined });
 
 function stateFields({ state }: Partial<RunFailure> = {}): object | undefined {
   return state && { ...state, steps: state.steps.map(plain) };

@@ -120,18 +120,19 @@ describe("a missing value", () => {
   const executed = `${apply("S1/a", 1, op("(one)"))}\n${write("(one)").replace("S0", "S1")}`;
 
   it("was read from a server that had not got it yet", () => {
-    expect(missing("")).toContain("- S1 had not received index 1 from Raft when the Get arrived");
-    expect(missing(executed).join()).not.toContain("had not received");
+    expect(missing("")[0]).toMatch(/Get\("k"\) was answered at applied index 0, .* is entry 1$/);
+    expect(missing(executed).join()).not.toContain("applied index");
   });
 
   it("was left out by the server that answered", () => {
     const skipped = 'S1/a 4 true "kv.leads", 7 | <- KV.leads ! KV.data';
     expect(missing(`${apply("S1/a", 1, op("(one)"))}\n${skipped}`)).toMatchInlineSnapshot(`
       [
-        "- "(one)" is missing",
-        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1",
-        "S1 received index 1",
-        "S1 answered Get with {Value:""} at kv.go:9",
+        "a clerk's Append("k", "(one)") was acknowledged, but had no effect on S1",
+        "S0 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
+        "S0 answered it with {Err:"OK"} at kv.go:2",
+        "S1 applied it as entry 1",
+        "S1 found \`kv.leads\` true at kv.go:4",
       ]
     `);
   });
@@ -140,12 +141,10 @@ describe("a missing value", () => {
     const early = get("S1", "").replace("S1/get 9", `S1/get 8 pick "data", "k"\n${executed}\n$&`);
     expect(missing("", early)).toMatchInlineSnapshot(`
       [
-        "- "(one)" is missing",
-        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1",
-        "- S1 had not received index 1 from Raft when the Get arrived",
-        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "a clerk's Append("k", "(one)") was acknowledged, but S1 answered Get("k") without it",
+        "S0 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
         "S1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-        "S1 answered Get with {Value:""} at kv.go:9",
+        "S1 answered Get("k") with {Value:""} at kv.go:9",
       ]
     `);
   });

@@ -1,7 +1,7 @@
 // Failures that concern many operations; ../support/records.ts has the format of the texts.
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { expect, it } from "vitest";
-import { explained, explainedFailure } from "../support/records.ts";
+import { explained } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
 it("finds the operations that a history cannot order, and follows them", () => {
@@ -21,10 +21,9 @@ it("finds the operations that a history cannot order, and follows them", () => {
       "- Get(k) returned "" at 0.02 s, but Put(k, one) had returned at 0.01 s",
       "- client 1, from 0.002 to 0.011 s: Put(k, one)",
       "- client 0, from 0.012 to 0.021 s: Get(k) = """,
-      "- the command of Put("k", "one"), or an equal one, was committed at index 1",
-      "- S1 had not received index 1 from Raft when the Get arrived",
-      "S0 set kv.data["k"] to "one" for index 1 at kv.go:5",
-      "S1 answered Get with {Value:""} at kv.go:9",
+      "client 0's Get("k") was answered at applied index 0, but Put("k", "one") had returned before, and is entry 1",
+      "S0 applied Put("k", "one") as entry 1, and set kv.data["k"] to "one" at kv.go:5",
+      "S1 answered it with {Value:""} at kv.go:9",
     ]
   `);
   expect(lines("one")).toEqual([]);
@@ -89,35 +88,36 @@ it("shows why another group has answered for a shard that it lacks", () => {
     clerk 0 end
     ${apply("2:S0/a", 2, '"config"')}
     2:S0/a 30 set "kv.shards[]", true, 3 | KV.shards <-${read}`;
-  const output = "Get(k): expected:\n        (one)\n        received:\n        \n";
-  const more = { output, failure: { observed: {} } };
-  const reason = "Get returned a value in which a part is missing";
-  expect(explainedFailure(reason, records, more).observed!.value).toBe('"k"');
   expect(wrongValue("(one)", "", "is missing", records)).toMatchInlineSnapshot(`
     [
-      "- "(one)" is missing",
-      "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 of group 1",
-      "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+      "a clerk's Append("k", "(one)") was acknowledged, but S0 of group 2 answered Get("k") without it, and it was committed in another group",
+      "S0 of group 1 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
       "S0 of group 2 set kv.shards[3] to true for index 2 at kv.go:30",
       "S0 of group 2 found \`kv.owns(key)\` true at kv.go:7",
-      "S0 of group 2 answered Get with {Value:""} at kv.go:9",
+      "S0 of group 2 answered Get("k") with {Value:""} at kv.go:9",
     ]
   `);
 });
 
 it("follows a change that a later query does not show", () => {
+  const adds = 'S0/a 5 set "kv.configs", {"#length": 2} | KV.data <- KV.data';
   const lines = (work: string) =>
     explained(
       "wanted 2 groups, got 1",
-      `clerk 0 begin "Join", 1${attempt(1, op("first"), write("first"))}
+      `clerk 0 begin "Join", 1${attempt(1, op("first"), adds)}
       clerk 0 end
       clerk 0 begin "Join", 2${work}
-      clerk 0 end${get("S0", "first")}`,
+      clerk 0 end${get("S0", "first").replace('"Get", "k"', '"Query", -1')}`,
     );
   const skip = 'S0/a 4 true "op.Id <= kv.seen", 7, 7, 7 | <- KV.seen ! KV.data';
-  expect(lines(attempt(2, op("second"), skip))).toContain("S0 received index 2");
-  expect(lines("")).toContain("a clerk returned from its operation");
-  expect(lines(attempt(2, op("second"), write("second"))).join()).not.toMatch(/found|Join/);
+  expect(lines(attempt(2, op("second"), skip))).toEqual([
+    "a clerk's Join(2) was acknowledged, but had no effect",
+    "S0 applied it as entry 2",
+    "S0 found `op.Id <= kv.seen` true (7 and 7) at kv.go:4",
+    'S0 answered it with {Err:"OK"} at kv.go:2',
+  ]);
+  expect(lines("")).toContain("a clerk's Join(2) was acknowledged, but no replica applied it");
+  expect(lines(attempt(2, op("second"), adds)).join()).not.toMatch(/found|Join/);
 });
 
 it("shows the condition that led to an unwanted snapshot", () => {

@@ -2,7 +2,9 @@
 // format.
 import { describe, expect, it } from "vitest";
 import { messageText } from "../../src/lab/explain/describe/steps.ts";
-import { explained, explainedFailure } from "../support/records.ts";
+import { entriesOf } from "@raft-stress/harness/operations";
+import { operationsIn } from "../../src/lab/explain/operations/feed.ts";
+import { explained, explainedFailure, recordedRunOf } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
 const tableWrite = 'S0/a 6 set "kv.seen[]", 1, 7 | KV.seen <- ~Op.Id';
@@ -27,12 +29,10 @@ describe("a value that occurs twice", () => {
   it("belongs to one operation although its attempts differ", () => {
     expect(twice("", "")).toMatchInlineSnapshot(`
       [
-        "- "(one)" occurs twice",
-        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2",
-        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-        "S0 answered Append with {Err:"OK"} at kv.go:2",
-        "a clerk got no reply from Append at kv.go:1",
-        "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
+        "a clerk's Append("k", "(one)") took effect twice",
+        "S0 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
+        "S0 answered it with {Err:"OK"}; the reply was lost at kv.go:2",
+        "S0 applied it as entry 2, and set kv.data["k"] to "(one)(one)" at kv.go:5",
       ]
     `);
   });
@@ -50,7 +50,7 @@ describe("a value that occurs twice", () => {
       clerk 1 end
       ${get("S0", "(one)(one)")}`;
     expect(wrongValue("(one)", "(one)(one)", "occurs twice", records)).toContain(
-      '- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2',
+      "a clerk sent it to S0 as a new request",
     );
   });
 
@@ -61,14 +61,13 @@ describe("a value that occurs twice", () => {
       S0/b 3 set "kv.data", {"#length": 1} | KV.data <- saved`;
     expect(twice(restart, check)).toMatchInlineSnapshot(`
       [
-        "- "(one)" occurs twice",
-        "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 and 2",
-        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
-        "a clerk got no reply from Append at kv.go:1",
+        "a clerk's Append("k", "(one)") took effect twice",
+        "S0 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
+        "S0 answered it with {Err:"OK"}; the reply was lost at kv.go:2",
         "S0 restarted",
         "S0 set kv.data to <length 1> at its start at kv.go:3",
         "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
-        "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
+        "S0 applied it as entry 2, and set kv.data["k"] to "(one)(one)" at kv.go:5",
       ]
     `);
   });
@@ -88,7 +87,7 @@ describe("a value that occurs twice", () => {
       ).join();
     expect(lines(false)).toContain("has saved no snapshot");
     expect(lines(true)).toBe("");
-    expect(twice(`${boot}\nclerk 0 gap true`, check).join()).not.toMatch(/committed/);
+    expect(twice(`${boot}\nclerk 0 gap true`, check).join()).not.toMatch(/Append/);
   });
 
   it("goes back to a snapshot from which the record was not restored", () => {
@@ -124,12 +123,11 @@ it("follows a missing value through the request that has moved its shard", () =>
   );
   expect(lines).toMatchInlineSnapshot(`
     [
-      "- "(one)" is missing",
-      "- the command of Append("k", "(one)"), or an equal one, was committed at index 1 of group 1",
-      "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+      "a clerk's Append("k", "(one)") was acknowledged, but S0 of group 2 answered Get("k") without it, and it was committed in another group",
+      "S0 of group 1 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
       "S0 of group 1 answered Pull with {Data:{}} at kv.go:21",
       "S0 of group 2 set kv.data to <length 0> for index 4 at kv.go:23",
-      "S0 of group 2 answered Get with {Value:"(two)"} at kv.go:9",
+      "S0 of group 2 answered Get("k") with {Value:"(two)"} at kv.go:9",
     ]
   `);
 });
@@ -141,17 +139,17 @@ it("blames the Put that should have removed a value", () => {
     clerk 0 begin "Put", "k", "abcd"
     ${attempt(2, op("abcd"), 'S0/a 4 false "op.Id > kv.seen", 7, 7, 7 | <- KV.seen ! KV.data')}
     clerk 0 end${get("S0", "wxyz")}`;
-  const output = "get wrong value, key k, wanted:\nabcd\n, got\n        abcdwxyz\n";
+  const output = "get wrong value, key k, wanted:\nabcd\n, got\n        wxyz\n";
   expect(
-    explained("Get returned a wrong value", records.replace(/"wxyz"$/, '"abcdwxyz"'), {
+    explained("Get returned a wrong value", records, {
       output,
     }),
   ).toMatchInlineSnapshot(`
     [
-      "- "wxyz" should not be in the value",
-      "- the command of Put("k", "abcd"), or an equal one, was committed at index 2",
-      "S0 received index 2",
-      "S0 answered Append with {Err:"OK"} at kv.go:2",
+      "a clerk's Put("k", "abcd") was acknowledged, but had no effect",
+      "S0 applied it as entry 2",
+      "S0 found \`op.Id > kv.seen\` false (7 and 7) at kv.go:4",
+      "S0 answered it with {Err:"OK"} at kv.go:2",
     ]
   `);
 });
@@ -163,9 +161,9 @@ it("does not count the Query of a sharded clerk as a part of its operation", () 
     clerk 100 begin "Query", -1${query}
     clerk 100 end 1${attempt(3, op("(one)"), write("(one)"))}
     clerk 3 end${get("S0", "")}`;
-  expect(wrongValue("(one)", "", "is missing", records)).toContain(
-    '- the command of Append("k", "(one)"), or an equal one, was committed at index 3',
-  );
+  const [append, ofController] = operationsIn(recordedRunOf(records), undefined).operations;
+  expect(entriesOf(append!)).toMatchObject([{ index: 3 }]);
+  expect(entriesOf(ofController!)).toMatchObject([{ index: 2 }]);
 });
 
 it("finds a clerk that does not wait for its request", () => {
@@ -173,7 +171,7 @@ it("finds a clerk that does not wait for its request", () => {
     clerk 3 begin "Append", "k", "(one)"
     clerk 4 end${get("S0", "")}`;
   expect(wrongValue("(one)", "", "is missing", records)).toContain(
-    "a clerk returned from its operation at kv.go:4",
+    "it returned at kv.go:4",
   );
   const throughAnother = records.replace(
     "clerk 4 end",
@@ -184,7 +182,7 @@ it("finds a clerk that does not wait for its request", () => {
     $&`,
   );
   expect(wrongValue("(one)", "", "is missing", throughAnother).join()).not.toContain(
-    "returned from",
+    "it returned",
   );
 });
 
@@ -237,20 +235,22 @@ it("finds an index that Start has returned twice in one term", () => {
 });
 
 it("finds Puts that have taken effect although they were refused, or share a version", () => {
-  const put = (who: string, value: string, error: string) =>
-    `${who} 0 begin "Put", "k", "${value}", 4\n${who} 0 end "${error}"\n`;
+  const put = (who: string, value: string, error: string) => {
+    const request = attempt(who === "other" ? 1 : 2, op(value), "").replaceAll("clerk", who);
+    return `${who} 0 begin "Put", "k", "${value}", 4${request}\n${who} 0 end "${error}"\n`;
+  };
   const read = 'reader 0 begin "Get", "k"\nreader 0 end "mine", 5, "OK"';
-  const first = (records: string) => explained("Wrong number of puts", records)[0];
+  const first = (records: string) => explainedFailure("Wrong number of puts", records).story?.sentence;
   expect(first(put("clerk", "mine", "ErrVersion") + read)).toBe(
-    '- Put("k", "mine", 4) returned ErrVersion, but a Get read its value with the next version',
+    `a clerk's Put("k", "mine", 4) returned "ErrVersion", but Get("k") returned its value`,
   );
   expect(first(put("clerk", "mine", "ErrMaybe") + read)).toBeUndefined();
   // Another clerk has written what was read.
   expect(
     first(put("other", "mine", "OK") + put("clerk", "mine", "ErrVersion") + read),
   ).toBeUndefined();
-  expect(first(put("other", "theirs", "OK") + put("clerk", "mine", "OK"))).toBe(
-    '- Put("k", "mine", 4) returned OK, as did another Put with that version',
+  expect(first(put("other", "theirs", "OK") + put("clerk", "mine", "OK") + read)).toBe(
+    `a clerk's Put("k", "mine", 4) succeeded, as did a clerk's Put("k", "theirs", 4) ` + "with the same version",
   );
 });
 
@@ -273,11 +273,11 @@ describe("a request that does not end", () => {
       ${[1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map(pull).join("")}`;
     expect(explained("still running", records, timeout)).toMatchInlineSnapshot(`
       [
-        "- S0 of group 2 has repeated Pull {Num:2} for 1.8 s: 10 times {Err:""}",
+        "S0 of group 2 has repeated Pull {Num:2} for 1.8 s: 10 times {Err:""}",
         "S0 of group 1 set kv.num to 1 at kv.go:30",
         "S0 of group 1 found \`kv.pending == 0\` false (3) at kv.go:29",
         "S0 of group 1 found \`kv.num < args.Num\` true (1 and 2) at kv.go:21",
-        "S0 of group 1 answered Pull with {Err:""} at kv.go:22",
+        "S0 of group 1 answered it with {Err:""} at kv.go:22",
       ]
     `);
   });
@@ -292,10 +292,11 @@ describe("a request that does not end", () => {
       clerk 1 return -${i}, true, T("Reply", {Err: "no"})`;
     const first = (servers: number) => {
       const attempts = [1, 2, 3, 4, 5, 6].map(refused(servers)).join("");
-      return explained("still running", `clerk 0 begin "Get", "k"${attempts}`, timeout)[0];
+      const begin = 'S0 0 boot null\nS1 0 boot null\nclerk 0 begin "Get", "k"';
+      return explained("still running", begin + attempts, timeout)[0];
     };
     expect(first(1)).toMatch(
-      /^- a clerk has repeated Get\("k"\), always at S0, for 1.0 s: 6 times/,
+      /^a clerk has repeated Get\("k"\), always at S0, for 1.0 s: 6 times/,
     );
     expect(first(2)).not.toContain("always");
   });
@@ -307,7 +308,7 @@ describe("a request that does not end", () => {
       @1000 clerk 1 call -2, "KV.Get", T("Args", {})
       @9000 S0 1 leave`;
     expect(explained("still running", records, timeout)[0]).toBe(
-      '- a clerk has waited for Get("k") for 8.0 s',
+      'a clerk has waited for Get("k") for 8.0 s',
     );
   });
 
@@ -318,7 +319,7 @@ describe("a request that does not end", () => {
       clerk/b 1 return -2, false, null
       @9000 S0 1 leave`;
     expect(explained("still running", records, timeout)[0]).toBe(
-      '- a clerk has waited for Get("k") for 8.0 s',
+      'a clerk has waited for Get("k") for 8.0 s',
     );
   });
 
@@ -331,9 +332,8 @@ describe("a request that does not end", () => {
       @5000 S0/r 40 false "rf.applied < rf.commit", 42, 7, 7 | <- Raft.commit ! apply()`;
     expect(explained("still running", records, timeout)).toMatchInlineSnapshot(`
       [
-        "- a clerk has waited for Append("k", "v") for 5.0 s",
-        "- S0 got index 8 from Start, but has not received it from Raft",
-        "S0 got index 8 in term 1 from Start at kv.go:2",
+        "a clerk has waited for Append("k", "v") for 5.0 s",
+        "S0 proposed it as entry 8, which no replica was seen to apply at kv.go:2",
         "S0 found \`rf.applied < rf.commit\` false (7 and 7) at kv.go:40",
       ]
     `);

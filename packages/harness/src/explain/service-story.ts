@@ -8,6 +8,9 @@ import { anomalyBehind } from "../operations/wrong-results.ts";
 import { allOperations } from "../timeline/scope.ts";
 import type { RecordRun } from "./source-lines.ts";
 
+/** Attempts within this time may be refused for a good reason. */
+const electionMs = 2000;
+
 export async function withServiceStory(failure: Failure, record: RecordRun): Promise<Failure> {
   const isAboutOperations = failure.aspect === "safety" || failure.aspect === "progress";
   if (!isAboutOperations || failure.property !== undefined) return failure;
@@ -27,8 +30,11 @@ function anomalyOf(failure: Failure, history: ServiceHistory): Anomaly | undefin
   if (failure.aspect === "progress") {
     // A client that has crashed leaves its operation behind.
     const latest = new Map(operations.map((operation) => [operation.client, operation]));
-    const overdue = [...latest.values()].filter((it) => isOverdue(history, it));
-    return pendingAnomaly(history, overdue);
+    const overdue = operations
+      .filter((it) => isOverdue(history, it))
+      .filter((it) => it.access === "other" || it === latest.get(it.client));
+    const lastReplyMs = operations.reduce((ms, { reply }) => Math.max(ms, reply?.atMs ?? 0), 0);
+    return pendingAnomaly(history, overdue, lastReplyMs + electionMs);
   }
   const { calls } = failure.observed ?? {};
   const isRejected = ({ client, begin, reply }: Operation) =>

@@ -26,6 +26,8 @@ export interface ShownEvent {
   /** Event number, as in the log. */
   readonly event: number;
   readonly atMs: number;
+  /** Orders the steps of one event, if a story has some of them. */
+  readonly order?: number;
   /** The server that acted; undefined for the test. */
   readonly server?: number;
   /** The Raft group that `server` and `from` belong to, if a Go test has several. */

@@ -9,11 +9,11 @@ export interface Story {
   readonly steps: readonly ShownEvent[];
 }
 
-/** Merges the steps of a story into others. Within one event, a condition precedes its result. */
+/** Merges the steps of a story into others. */
 export function withStorySteps(
   steps: readonly ShownEvent[],
   story: Story | undefined,
 ): readonly ShownEvent[] {
   if (story === undefined) return steps;
-  return [...steps, ...story.steps].toSorted((a, b) => a.atMs - b.atMs || a.event - b.event);
+  return [...steps, ...story.steps].toSorted((a, b) => a.atMs - b.atMs || a.event - b.event || (a.order ?? 0) - (b.order ?? 0));
 }

@@ -97,8 +97,11 @@ class OperationFeed {
       if (operation === undefined) return;
       const [result] = results;
       const value = typeof result === "string" ? result : valueAt(result, ["value"]);
+      // The test gets the result one event after the clerk has returned it.
+      const end = operation.attempts.at(-1)?.end;
       operation.reply = {
         ...step,
+        ...(end?.atMs === step.atMs && { event: end.event }),
         outcome: outcomeOf(operation, [valueAt(result, ["error"])]),
         text: result === null ? "" : valueText(result, 60),
         value: typeof value === "string" ? value : undefined,
@@ -164,10 +167,9 @@ class OperationFeed {
     const effectOn = ({ key, access }: Operation) => {
       if (key === undefined || access === "read") return { isObserved: false };
       const isOfKey = (part: string) => part === key || part === `[${JSON.stringify(key)}]`;
-      const write = writes.find(({ change }) => change?.path.some(isOfKey));
-      const change = write && { ...write.step, text: changeText(write.change!) };
-      // A write of the value that is already there has no changes, and so names no key.
-      return { change, isObserved: writes.every((it) => it.change !== undefined) };
+      const write = writes.find(({ change }) => change.path.some(isOfKey));
+      const change = write && { ...write.step, text: changeText(write.change) };
+      return { change, isObserved: true };
     };
     this.#linker.apply(index, { content: JSON.stringify(command) }, { step: received, effectOn });
   }
@@ -175,9 +177,9 @@ class OperationFeed {
   /** Returns the writes in the rest of an event. */
   #writesAfter({ order, event }: ServerStep) {
     const { entries } = this.#timeline;
-    const writes: { step: ServerStep; change: Change | undefined }[] = [];
+    const writes: { step: ServerStep; change: Change }[] = [];
     for (let next = order + 1; entries[next]?.event === event; next++) {
-      const { topic, changes = [undefined] } = entries[next]!;
+      const { topic, changes = [] } = entries[next]!;
       if (topic !== "SETS") continue;
       const step = this.#stepAt(next);
       writes.push(...changes.map((change) => ({ step, change })));

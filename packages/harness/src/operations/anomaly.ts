@@ -3,6 +3,8 @@ import type { Apply, Attempt, Entry, Operation, Progress } from "./model.ts";
 interface Fields {
   /** It changed the state, but its caller got a definite refusal. */
   refusedButApplied: { apply: Apply };
+  /** The same, if the state is out of sight. */
+  refusedButRead: { read: Operation };
   appliedTwice: { first: Apply; second: Apply };
   /** It was acknowledged, and these say what it lacks. */
   neverCommitted: unknown;

@@ -19,9 +19,9 @@ export interface Row {
 }
 
 function rowAt(step: Step, text: string, numbers: Replica["numbers"] | undefined): Row {
-  const { event, atMs, place, caller } = step;
+  const { event, atMs, order, place, caller } = step;
   const lines = { ...(place && { place }), ...(caller && { caller }) };
-  return { step, shown: { event, atMs, text, ...numbers, ...lines } };
+  return { step, shown: { event, atMs, order, text, ...numbers, ...lines } };
 }
 
 const serverRow = (step: ServerStep, text: string): Row =>
@@ -63,7 +63,7 @@ export function sentRow(operation: Operation, attempt: Attempt): Row {
 
 export function replyRows(operation: Operation): readonly Row[] {
   const { reply } = operation;
-  return reply ? [clientRow(operation, reply, `returned ${reply.text || "from it"}`)] : [];
+  return reply ? [rowAt(reply, `it returned ${reply.text}`.trim(), operation.numbers)] : [];
 }
 
 export function progressRow(progress: Progress): Row {

@@ -21,6 +21,8 @@ export function sentenceOf(history: ServiceHistory, it: Anomaly): string {
   switch (it.kind) {
     case "refusedButApplied":
       return `${name} took effect, but returned ${reply!.text}`;
+    case "refusedButRead":
+      return `${name} returned ${reply!.text}, but ${it.read.call} returned its value`;
     case "appliedTwice": {
       const groups = [it.first, it.second].map(({ replica }) => replica.group);
       const where = groups[0] === groups[1] ? "" : `, in ${formatList(groups)}`;

@@ -74,6 +74,8 @@ function rowsOf(it: Anomaly): Rows {
         others: [...executionRows(operation, it.apply), ...renewed],
       };
     }
+    case "refusedButRead":
+      return { deciding: [...replyRows(operation), ...answer], others: effectRows(operation) };
     case "appliedTwice": {
       const [first, second] = [it.first, it.second].map((apply) => attemptOf(operation, apply));
       return {

@@ -49,7 +49,7 @@ export function anomalyBehind(
     { among: missing, checks: [staleRead] },
     { among: writes, checks: writeChecks },
     { among: missing, checks: [lostWrite] },
-    { among: writes, checks: [sameVersion] },
+    { among: writes, checks: [refusedButRead, sameVersion] },
     { among: related.toReversed(), checks: [unanswered] },
   ];
   for (const { among, checks } of stages) {
@@ -111,7 +111,7 @@ function missingWrites(context: Context): readonly Operation[] {
       it.access === "put" && it.reply?.outcome !== "refused" && shows(witness, it, isExtended),
   );
   const missing = related
-    .filter((write) => isWrite(write) && isDone(write) && precedes(write, witness))
+    .filter((write) => write.value !== undefined && isDone(write) && precedes(write, witness))
     .filter((write) => bases.every((base) => precedes(base, write)))
     .filter((write) => !shows(witness, write, isExtended));
   // What a missing put has replaced is not missed.
@@ -129,6 +129,14 @@ function refusedButApplied(operation: Operation): Anomaly | undefined {
   const [apply] = changesOf(operation);
   if (apply === undefined || operation.reply?.outcome !== "refused") return undefined;
   return { kind: "refusedButApplied", operation, apply };
+}
+
+function refusedButRead(operation: Operation, { related }: Context): Anomaly | undefined {
+  const { value, reply } = operation;
+  if (!value || reply?.outcome !== "refused") return undefined;
+  const read = related.find((it) => it.access === "read" && it.reply?.value === value);
+  if (!read || related.some((it) => it !== operation && it.value === value)) return undefined;
+  return { kind: "refusedButRead", operation, read };
 }
 
 function appliedTwice(operation: Operation, { history, answer }: Context): Anomaly | undefined {
@@ -157,10 +165,15 @@ function neverCommitted(operation: Operation): Anomaly | undefined {
   return { kind: "neverCommitted", operation };
 }
 
+/** Reports whether a write may leave the value as it is. */
+function isRedundant(write: Operation, { related }: Context): boolean {
+  if (write.access !== "put") return write.value === "";
+  const previous = related.findLast((it) => isWrite(it) && it.begin.order < write.begin.order);
+  return (previous?.value ?? "") === write.value;
+}
+
 function noEffect(operation: Operation, context: Context): Anomaly | undefined {
   if (!isDone(operation) || !context.hasChanges) return undefined;
-  // Appending nothing changes nothing.
-  if (operation.access === "append" && operation.value === "") return undefined;
   const applies = appliesOf(operation);
   const observed = applies.filter(({ isObserved }) => isObserved);
   if (changesOf(operation).length === 0) {
@@ -168,6 +181,7 @@ function noEffect(operation: Operation, context: Context): Anomaly | undefined {
       entry.applies.some(({ isObserved }) => isObserved),
     );
     if (!observed[0] || !isEachObserved || wasRead(operation, context)) return undefined;
+    if (isRedundant(operation, context)) return undefined;
     return { kind: "noEffect", operation, apply: observed[0], isEverywhere: true };
   }
   // Otherwise it matters only if the reader has skipped an entry that others have executed.

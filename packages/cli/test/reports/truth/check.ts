@@ -46,7 +46,8 @@ export function untrueStatements(
   return [
     ...(isReplaced ? [`not the check's sentence: ${sentence}`] : verify(sentence)),
     ...facts.flatMap((fact) => verify(fact)),
-    ...steps.flatMap((step) => [...misplaced(step, recording), ...verify(step.text, step)]),
+    ...(failure.story ? verify(failure.story.sentence) : []),
+    ...[...steps, ...(failure.story?.steps ?? [])].flatMap((step) => [...misplaced(step, recording), ...verify(step.text, step)]),
   ];
 }
 

@@ -25,7 +25,7 @@ const applyMessage = /(?:a snapshot up to )?index \d+/;
 
 /** Each of these words stands for one group in a pattern. */
 const words: Readonly<Record<string, RegExp>> = {
-  WHO: /a clerk|S\d+(?: of (?:group )?\w+)?/,
+  WHO: /a clerk|client \d+|S\d+(?: of (?:group )?\w+)?/,
   TIME: /[\d.]+ m?s(?: or more)?/,
   LINE: /\S+\.go:\d+/,
   MSG: applyMessage,
@@ -407,9 +407,6 @@ function indicesOf({ entries }: Context, args: string): readonly number[] {
   return [...new Set(applies.map(indexOf))];
 }
 
-const hasReceived = (entries: readonly Entry[], index: string) =>
-  entries.some((it) => it.topic === "APPL" && indexOf(it) >= Number(index));
-
 /** A history shows strings without quotes. */
 const isOperation = (topic: string, text: string, seconds: string) => (it: Entry) =>
   it.topic === topic &&
@@ -503,57 +500,6 @@ const operations: readonly Claim[] = [
       entries.some(isOperation("RETN", `${call} returned${result}`, to)),
   ),
   claim(
-    /Put\((".*"), (".*"), (\d+)\) returned OK, as did another Put with that version/,
-    (c, key, value, version) => {
-      const puts = c.entries
-        .filter(is("RETN", `Put(${key}, `))
-        .filter(({ text }) => text.endsWith(`, ${version}) returned "OK"`));
-      return puts.length > 1 && puts.some(({ text }) => hasValue(text, value));
-    },
-  ),
-  claim(
-    /Put\((.*), (.*), (\d+)\) returned ErrVersion, but a Get read its value with the next version/,
-    (c, key, value, version) =>
-      [
-        `Put(${key}, ${value}, ${version}) returned "ErrVersion"`,
-        `Get(${key}) returned ${value}, ${Number(version) + 1}`,
-      ].every((text) => c.entries.some((it) => beginsWith(it.text, text))),
-  ),
-  claim(/no ApplyMsg for \w+\((.*)\) is recorded/, (c, args) => indicesOf(c, args).length === 0),
-  claim(
-    /the command of \w+\((.*)\), or an equal one, was committed at index (.*)/,
-    (c, args, list) => indicesOf(c, args).join() === itemsOf(list).join(),
-  ),
-  claim(
-    /WHO got index (\d+) from Start, but did not receive it from Raft for TIME/,
-    (c, who, index) => {
-      const { untilMs } = c.failure.hang!.explained;
-      const own = entriesOf(who, c).filter(({ atMs }) => atMs < untilMs);
-      const start = own.findLast((it) => it.topic === "PROP" && indexOf(it) === Number(index));
-      return start && !hasReceived(after(own, start), index);
-    },
-  ),
-  claim(/WHO got index (\d+) from Start, but has not received it from Raft/, (c, who, index) => {
-    const own = entriesOf(who, c);
-    const start = own.findLast((it) => it.topic === "PROP" && indexOf(it) === Number(index));
-    return start && !hasReceived(after(own, start), index);
-  }),
-  claim(
-    /WHO had not received index (\d+) from Raft when (?:it answered|the (\w+) arrived)/,
-    (c, who, index, method) => {
-      const [own, shown] = [
-        entriesOf(who, c),
-        c.failure.explanation!.steps.map(({ event }) => event),
-      ];
-      const answer = own.findLast((it) => it.topic === "ANSW" && shown.includes(it.event));
-      const end =
-        answer && method
-          ? own.filter(isRpc("RECV", method)).find((it) => callOf(it) === callOf(answer))
-          : answer;
-      return end && !hasReceived(before(own, end), index);
-    },
-  ),
-  claim(
     /the reply was sent with a zero value in (.*), which gob omits, and read with another value/,
     (c, names) => {
       const zeros = itemsOf(names).map((name) => new RegExp(`\\b${name}:(""|0|false)[ }]`));
@@ -595,4 +541,77 @@ const operations: readonly Claim[] = [
   }),
 ];
 
-export const goClaims: readonly Claim[] = [...steps, ...waits, ...state, ...operations];
+/** Reports whether an entry has the arguments of the operation whose story is told. */
+function isOfStory({ text }: Entry, { failure }: Context): boolean {
+  const [, args, message] = /\w\((.*?)\)[ ,]|(\{.*?\})/.exec(failure.story!.sentence)!;
+  return (args?.split(", ") ?? [message!]).every((arg) => hasValue(text, arg));
+}
+
+/** Returns the indices at which the story's operation has led to a write of its key. */
+function effectsOf(c: Context, args: string): ReadonlySet<number> {
+  const [key] = args.split(", ");
+  const triggers = c.entries
+    .filter((it) => it.topic === "SETS" && it.text.includes(`[${key}]`))
+    .flatMap((it) => triggerOf(it, c) ?? []);
+  return new Set(triggers.filter((it) => it.topic === "APPL" && isOfStory(it, c)).map(indexOf));
+}
+
+const hasReturned = (c: Context) => c.entries.some((it) => it.topic === "RETN" && isOfStory(it, c));
+
+const stories: readonly Claim[] = [
+  claim(/WHO's \w+\((.*)\) took effect twice/, (c, _, args) => effectsOf(c, args).size > 1),
+  claim(
+    /WHO's \w+\((.*)\) was acknowledged, but no replica applied it/,
+    (c, _, args) => hasReturned(c) && indicesOf(c, args).length === 0,
+  ),
+  claim(
+    /WHO's \w+\((.*)\) was acknowledged, but had no effect/,
+    (c, _, args) => hasReturned(c) && effectsOf(c, args).size === 0,
+  ),
+  claim(
+    /WHO's \w+\(.*, "(.*)"\) was acknowledged, but WHO answered Get\(.*\) without it(?:, after .*)?/,
+    (c, _, value) => hasReturned(c) && !lastResult(c).includes(value),
+  ),
+  step(
+    /applied it as entry (\d+)/,
+    (it, c, index) => receives(`index ${index}`)(it) && isOfStory(it, c),
+  ),
+  step(
+    /applied it as entry (\d+), and set (\S+)(?: to (.+))?/,
+    (it, c, index, target, value) =>
+      assigns(it, target, value) &&
+      happened(` for index ${index}`, it, c) &&
+      isOfStory(triggerOf(it, c)!, c),
+  ),
+  step(/proposed it as entry (\d+)(, but another .*|, which no .*)?/, (it, c, index, fate) => {
+    const applied = c.entries.find(receives(`index ${index}`));
+    const actual = applied === undefined ? ", which" : isOfStory(applied, c) ? "" : ", but a";
+    const isProposal = it.topic === "PROP" && indexOf(it) === Number(index) && isOfStory(it, c);
+    return isProposal && fate.slice(0, 7) === actual;
+  }),
+  step(
+    /answered (it|the retry|Get\(.*?\)) with (\{.*\})(; the reply was lost)?/,
+    (it, c, what, value, lost) => {
+      const stages = c.entries.filter((stage) => callOf(stage) === callOf(it));
+      return (
+        it.topic === "ANSW" &&
+        hasValue(it.text, value) &&
+        (what.startsWith("Get") || stages.some((stage) => isOfStory(stage, c))) &&
+        (!lost || stages.some(is("DROP")))
+      );
+    },
+  ),
+  step(
+    /sent it to S\d+(, and got no reply)?/,
+    (it, c, lost) =>
+      it.topic === "SEND" && isOfStory(it, c) && (!lost || repliesTo([it], c).some(is("DROP"))),
+  ),
+  step(/got a snapshot(?: up to entry (\d+))?/, (it, _, index) =>
+    index ? receives(`a snapshot up to index ${index}`)(it) : /snapshot:<length [1-9]/.test(it.text),
+  ),
+  claim(/it returned(.*)/, (c, result) =>
+    c.own.some((it) => it.topic === "RETN" && isOfStory(it, c) && it.text.endsWith(result)),
+  ),
+];
+
+export const goClaims: readonly Claim[] = [...stories, ...steps, ...waits, ...state, ...operations];

@@ -5,7 +5,7 @@ import type { Entry } from "./recording.ts";
 
 /** Returns the name in `logs` of a report's `S1`, `S1 of group 100` or `a clerk`. */
 export function serverOf(who: string, { failure }: Context): string {
-  if (who === "a clerk") return "test";
+  if (/^(?:a clerk|client \d+)$/.test(who)) return "test";
   const named = /^In group (\d+),/.exec(failure.explanation!.sentence)?.[1];
   const [name, group = named] = who.split(/ of (?:group )?/);
   return group === undefined ? name! : `${group}/${name}`;

@@ -7,7 +7,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
-import type { RunFailure } from "@raft-stress/harness/failure";
+import { type RunFailure, withStorySteps } from "@raft-stress/harness/failure";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { includesTier } from "../../../../../scripts/tiers.mjs";
@@ -19,12 +19,13 @@ import { untrueIn } from "../../reports/truth/reports.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 
 /** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
-function textOf({ cause, explanation, place }: RunFailure): string {
+function textOf({ cause, explanation, story, place }: RunFailure): string {
   const { sentence = cause, facts = [], steps = [] } = explanation ?? {};
   const lines = [
     ...(sentence === cause ? [] : [sentence]),
     ...facts.map((fact) => `- ${fact}`),
-    ...steps.map(({ text, place }) => `  ${text}${place ? ` (${basename(place)})` : ""}`),
+    ...(story ? [story.sentence] : []),
+    ...withStorySteps(steps, story).map(({ text, place }) => `  ${text}${place ? ` (${basename(place)})` : ""}`),
     ...(place ? [`at: ${place}`] : []),
   ];
   const text = [cause, ...lines.map((line) => `  ${line}`), ""].join("\n");

@@ -228,7 +228,7 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice,
   }
   // A message's record precedes its trace event.
   rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
-  return rows.map(({ step }) => step);
+  return rows.map(({ step, position }) => (told.size > 0 && position < Infinity ? { ...step, order: position } : step));
 }
 
 function isOfElection(run: RecordedRun, record: ExecutionRecord): boolean {

@@ -19,6 +19,8 @@ export class Callers {
   readonly operations: Operation[] = [];
   /** The equal requests that a server sends without a clerk are the attempts of one operation. */
   readonly requests = new Map<string, Operation>();
+  /** These have called another clerk to write, whose entries may do their work. */
+  readonly delegating = new Set<Operation>();
   readonly #run: RecordedRun;
   /** By goroutine, the outermost first. */
   readonly #open = new Map<string, OpenCall[]>();
@@ -45,6 +47,7 @@ export class Callers {
     }
     const meaning = meaningOf(begin.method, begin.args);
     const operation = this.#add(begin, { ...meaning, call: operationText(begin) });
+    if (outer !== undefined && meaning.access !== "read") this.delegating.add(outer.operation);
     if (directMethods.includes(begin.method)) operation.client = "the test";
     const call = { begin, operation };
     addTo(this.#open, goroutineOf(begin), call);
@@ -74,7 +77,7 @@ export class Callers {
   }
 
   senderOf(request: ExecutionRecord<"call">): Operation {
-    const call = this.#open.get(goroutineOf(request))?.at(-1) ?? this.#delegating(request);
+    const call = this.#open.get(goroutineOf(request))?.at(-1) ?? this.#soleCaller(request);
     if (call !== undefined) return call.operation;
     const { server, method, message } = request;
     const id = `${this.#run.name(server)} ${method} ${contentOf(message)}`;
@@ -93,7 +96,7 @@ export class Callers {
   }
 
   /** A clerk may hand its operations to a goroutine of its own. */
-  #delegating({ server, message }: ExecutionRecord<"call">): OpenCall | undefined {
+  #soleCaller({ server, message }: ExecutionRecord<"call">): OpenCall | undefined {
     if (server !== null) return undefined;
     const fields = leavesOf(message);
     const matching = [...this.#unfinished].filter(

@@ -83,9 +83,10 @@ class OperationFeed {
   }
 
   finish(): ServiceHistory {
-    const { operations, requests } = this.#callers;
+    const { operations, requests, delegating } = this.#callers;
     const { endMs, isTruncated, hangsSinceMs } = this.#run;
     this.#linker.link(operations);
+    for (const operation of delegating) operation.hasAllEntries = false;
     for (const request of requests.values()) {
       const { end } = request.attempts.at(-1)!;
       if (end && !isRepeated(this.#run, request))

@@ -73,6 +73,7 @@ function argumentsOf(run: RecordedRun, { begin }: Operation): Clues {
 function startsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Clues {
   const { operation } = it;
   switch (it.kind) {
+    case "refusedButRead":
     case "refusedButApplied": {
       const path = run.pathTo(recordAt(run, operation.reply!));
       return sliceFrom(path.filter(({ kind }) => kind === "test").slice(0, 2));
@@ -86,7 +87,7 @@ function startsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Clues
     case "unanswered":
       return missedWakeUp(run, it.attempt, it.apply);
     case "serversDown":
-      return sliceFrom([recordAt(run, operation.attempts.at(-1)!.sent)]);
+      return sliceFrom([recordAt(run, it.attempt.sent)]);
     case "waiting":
     case "retrying":
       return handlerClues(run, it.attempt);
