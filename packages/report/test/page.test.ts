@@ -46,7 +46,14 @@ beforeAll(async () => {
     .slice(0, 3)
     .map((entry, i) => {
       const { event, atMs, server } = entry;
-      return { event, atMs, server, text: textOf(entry), ...(i === 1 && { rank: 0 }) };
+      return {
+        event,
+        atMs,
+        server,
+        text: textOf(entry),
+        isOnPath: i > 0,
+        ...(i === 1 && { rank: 0 }),
+      };
     });
   const tests = [{ test: "TestReElection2A", failed: 1, total: 50 }];
   const output = "--- FAIL: TestQueue";
@@ -118,6 +125,8 @@ describe.runIf(has("chromium"))("the report", () => {
       "S1 voted twice </script><b>in term 1</b>",
     );
     expect(await page.locator(".key-events li.cause").count()).toBe(1);
+    expect(await page.locator('.key-events [data-on-path="true"]').count()).toBe(2);
+    expect(await page.locator(".operation").getAttribute("points")).toMatch(/^\S+ \S+$/);
   });
 
   it("opens a run of real servers at its failure, with its leader and faults", async () => {

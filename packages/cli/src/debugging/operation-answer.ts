@@ -60,7 +60,7 @@ function withText(operations: readonly Operation[], text: string): readonly Oper
 
 function operationJson(operation: Operation): object {
   const { begin, client, call, reply } = operation;
-  const steps = stepsOf(operation).map(({ order: _, ...step }) => step);
+  const steps = stepsOf(operation);
   const story = { event: begin.event, sentence: summaryOf(operation), steps };
   return { ...story, client, call, outcome: reply?.outcome ?? "pending" };
 }

@@ -108,7 +108,7 @@ function retriedCases(result: RunResult): readonly object[] | undefined {
   return nonEmpty(flaky.map((each) => ({ test: caseName(each), ...failureFields(each.retried) })));
 }
 
-const plain = (step: object) => ({ ...step, action: undefined, order: undefined });
+const plain = (step: object) => ({ ...step, action: undefined });
 
 function stateFields({ state }: Partial<RunFailure> = {}): object | undefined {
   return state && { ...state, steps: state.steps.map(plain) };
@@ -135,7 +135,6 @@ function failureFields(failure: RunFailure | undefined): object {
     further: failure.further?.map(failureFields),
     evidence: evidence?.map(plain),
     state: stateFields(failure),
-    story: failure.story && { ...failure.story, steps: failure.story.steps.map(plain) },
     explanation: explanation && {
       ...explanation,
       stalled: undefined,

@@ -283,6 +283,10 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(found).toEqual(
       expect.arrayContaining(["CALL", "SEND", "RECV", "PROP", "APPL", "SETS", "RETN"]),
     );
+    const [{ outcome, steps }] = await json("--operation", value!);
+    expect(outcome).toBe("done");
+    const effect = /^S\d of group \d+ applied it as entry \d+, and set kv.data/;
+    expect(steps.filter(({ text }) => effect.test(text)).length).toBeGreaterThanOrEqual(3);
     const states = await json("--state", "end");
     expect(states.filter(({ down }) => down)).toEqual([]);
     expect(new Set(states.map(({ server }) => server.split("/")[0])).size).toBe(2);

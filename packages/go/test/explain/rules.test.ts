@@ -1,8 +1,9 @@
 // Each rule of the explanations, from a short text of records; ../support/records.ts has the
 // format.
+
+import { entriesOf } from "@raft-stress/harness/operations";
 import { describe, expect, it } from "vitest";
 import { messageText } from "../../src/lab/explain/describe/steps.ts";
-import { entriesOf } from "@raft-stress/harness/operations";
 import { operationsIn } from "../../src/lab/explain/operations/feed.ts";
 import { explained, explainedFailure, recordedRunOf } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
@@ -41,7 +42,7 @@ describe("a value that occurs twice", () => {
     const records = `
       S0/a 0 boot null
       clerk 1 begin "Append", "k", "(one)"
-      clerk 100 begin "Append", "k", "(one)"
+      clerk 100 begin "Append", 3, "k", "(one)"
       ${attempt(1, op("(one)"), write("(one)"), false)}
       clerk 100 end
       clerk 100 begin "Append", "k", "(one)"
@@ -170,9 +171,7 @@ it("finds a clerk that does not wait for its request", () => {
   const records = `S0/a 0 boot null
     clerk 3 begin "Append", "k", "(one)"
     clerk 4 end${get("S0", "")}`;
-  expect(wrongValue("(one)", "", "is missing", records)).toContain(
-    "it returned at kv.go:4",
-  );
+  expect(wrongValue("(one)", "", "is missing", records)).toContain("it returned at kv.go:4");
   const throughAnother = records.replace(
     "clerk 4 end",
     `clerk 100 begin "Put", "j", 1
@@ -181,9 +180,7 @@ it("finds a clerk that does not wait for its request", () => {
     clerk 102 end
     $&`,
   );
-  expect(wrongValue("(one)", "", "is missing", throughAnother).join()).not.toContain(
-    "it returned",
-  );
+  expect(wrongValue("(one)", "", "is missing", throughAnother).join()).not.toContain("it returned");
 });
 
 it("shows a reply that was used again only if it has kept a field", () => {
@@ -240,7 +237,8 @@ it("finds Puts that have taken effect although they were refused, or share a ver
     return `${who} 0 begin "Put", "k", "${value}", 4${request}\n${who} 0 end "${error}"\n`;
   };
   const read = 'reader 0 begin "Get", "k"\nreader 0 end "mine", 5, "OK"';
-  const first = (records: string) => explainedFailure("Wrong number of puts", records).story?.sentence;
+  const first = (records: string) =>
+    explainedFailure("Wrong number of puts", records).story?.sentence;
   expect(first(put("clerk", "mine", "ErrVersion") + read)).toBe(
     `a clerk's Put("k", "mine", 4) returned "ErrVersion", but Get("k") returned its value`,
   );
@@ -250,7 +248,8 @@ it("finds Puts that have taken effect although they were refused, or share a ver
     first(put("other", "mine", "OK") + put("clerk", "mine", "ErrVersion") + read),
   ).toBeUndefined();
   expect(first(put("other", "theirs", "OK") + put("clerk", "mine", "OK") + read)).toBe(
-    `a clerk's Put("k", "mine", 4) succeeded, as did a clerk's Put("k", "theirs", 4) ` + "with the same version",
+    `a clerk's Put("k", "mine", 4) succeeded, as did a clerk's Put("k", "theirs", 4) ` +
+      "with the same version",
   );
 });
 
@@ -295,9 +294,7 @@ describe("a request that does not end", () => {
       const begin = 'S0 0 boot null\nS1 0 boot null\nclerk 0 begin "Get", "k"';
       return explained("still running", begin + attempts, timeout)[0];
     };
-    expect(first(1)).toMatch(
-      /^a clerk has repeated Get\("k"\), always at S0, for 1.0 s: 6 times/,
-    );
+    expect(first(1)).toMatch(/^a clerk has repeated Get\("k"\), always at S0, for 1.0 s: 6 times/);
     expect(first(2)).not.toContain("always");
   });
 

@@ -41,7 +41,7 @@ export function anomalyBehind(
   const { witness, related } = context;
   const writes = related.filter(isWrite).toReversed();
   const missing = missingWrites(context);
-  const repeated = writes.filter((write) => isRepeatedIn(witness, write));
+  const repeated = related.filter((write) => isRepeatedIn(witness, write));
   // A run may have several faulty operations, so those that the result points to come first.
   const stages = [
     { among: [...missing, ...repeated, ...rejected.filter(isWrite)], checks: writeChecks },

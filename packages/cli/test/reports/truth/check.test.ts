@@ -22,7 +22,7 @@ async function reported(BUG: string, command: string) {
       recording,
       goClaims,
     );
-  return { ...explanation, untrueWith };
+  return { ...explanation, story: report.failure.story, untrueWith };
 }
 
 describe.runIf(has("linux", "go"))("the check of a report", () => {
@@ -64,7 +64,7 @@ describe.runIf(has("linux", "go"))("the check of a report", () => {
   it("rejects a wrong absence", () => {
     const save = `S${append.server} has not saved since it set rf.currentTerm`;
     expect(unsaved.untrueWith({ facts: [save] })).toEqual([`false: ${save}`]);
-    const apply = 'no ApplyMsg for Append("k", "x0") is recorded';
+    const apply = `a clerk's Append("k", "x0") was acknowledged, but no replica applied it`;
     expect(retries.untrueWith({ facts: [apply] })).toEqual([`false: ${apply}`]);
   });
 
@@ -72,7 +72,7 @@ describe.runIf(has("linux", "go"))("the check of a report", () => {
     ["count", /\d+(?= times)/],
     ["duration", /\d(?=\.\d s)/],
   ])("rejects a wrong %s", (_, number) => {
-    const fact = retries.facts[0]!.replace(number, (it) => `${Number(it) + 1}`);
+    const fact = retries.story!.sentence.replace(number, (it) => `${Number(it) + 1}`);
     expect(retries.untrueWith({ facts: [fact] })).toEqual([`false: ${fact}`]);
   });
 

@@ -47,11 +47,14 @@ export function untrueStatements(
     ...(isReplaced ? [`not the check's sentence: ${sentence}`] : verify(sentence)),
     ...facts.flatMap((fact) => verify(fact)),
     ...(failure.story ? verify(failure.story.sentence) : []),
-    ...[...steps, ...(failure.story?.steps ?? [])].flatMap((step) => [...misplaced(step, recording), ...verify(step.text, step)]),
+    ...[...steps, ...(failure.story?.steps ?? [])].flatMap((step) => [
+      ...misplaced(step, recording),
+      ...verify(step.text, step),
+    ]),
   ];
 }
 
-const bare = (text: string) => text.replace(/^In group \d+, |\.$/g, "");
+const bare = (text: string) => text.replace(/^In group \d+, |(?<!\.)\.$/g, "");
 
 function statementsOfCheck({ statements, reason, property, cause }: RunFailure): readonly string[] {
   return [...(statements ?? [reason.replace(`${property ?? cause}: `, "")]), reason].map(bare);

@@ -43,6 +43,9 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
       expect(matching(/^count \d/).length).toBeGreaterThan(15);
       expect(matching(/^count 40/)).toMatchObject([{ server: "S1" }]);
       expect(matching(/counters/)).toEqual([]);
+
+      const submits = await ask("--operation", "Submit(Null");
+      expect(submits.at(-1).steps.filter(({ text }) => /applied it/.test(text))).toHaveLength(3);
     });
 
     it("fails if its Raft repeats commands", async () => {

@@ -2,7 +2,9 @@
 // determines where to start, and backward-slice.ts chooses the events from there.
 import { isDeepStrictEqual } from "node:util";
 import type { RunEnd } from "@raft-stress/engine/run/runner";
+import type { ShownEvent } from "@raft-stress/harness/explain";
 import { leadAt, type RunFailure, type TimedVerdict } from "@raft-stress/harness/failure";
+import type { ToldStory } from "@raft-stress/harness/operations";
 import { isField, type Key, overlap } from "../../recorder/code.ts";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
@@ -116,16 +118,12 @@ function addExplanation(
     return steps.find(({ event, place }) => event === step.event && place === step.place) ?? step;
   };
   const { told } = clues;
-  const leadsAt = (records: readonly ExecutionRecord[]) =>
-    records.map((record) => leadAt("dependence", asShown(record)));
-  // A story says what went wrong, and the closest step of its slice why.
-  const [first, ...later] = told?.leads ?? [];
-  const reasons = slice.ranked
-    .map(({ record }) => record)
-    .filter((it) => steps.includes(asShown(it)));
+  const ranked = slice.ranked
+    .map(({ record }) => asShown(record))
+    .filter((it) => steps.includes(it));
   const leads = [
-    ...leadsAt([...unsaved, ...named, ...deciding]),
-    ...(first ? [first, ...leadsAt(reasons.slice(0, 1)), ...later] : []),
+    ...[...unsaved, ...named, ...deciding].map((record) => leadAt("dependence", asShown(record))),
+    ...(told ? storyLeads(told, ranked) : []),
   ];
   const labgobErrors = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
@@ -139,8 +137,7 @@ function addExplanation(
   const observation = failure.observed && {
     ...failure.observed,
     // If a request or a goroutine is stuck, its own events say more than the servers' states.
-    isStall:
-      isStall && !failure.symptom && (category.kind === "noProgress" || !(steps[0] ?? first)),
+    isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !(steps[0] ?? told)),
   };
   const annotated = {
     ...failure,
@@ -164,6 +161,19 @@ function addExplanation(
       ? deliveryOf(observed, 0)
       : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
   return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation, leads };
+}
+
+/**
+ * A story says what went wrong, and its slice why: by a decision at that moment, or by the last
+ * change before it. `ranked` are the shown steps of the slice.
+ */
+function storyLeads({ leads: [first, ...later] }: ToldStory, ranked: readonly ShownEvent[]) {
+  if (first === undefined) return [];
+  const decision = ranked.find(({ event }) => event === first.event);
+  const earlier = ranked.filter(({ event }) => event < first.event!);
+  const change = earlier.toSorted((a, b) => b.event - a.event)[0];
+  const reasons = [decision, change].flatMap((step) => (step ? leadAt("dependence", step) : []));
+  return [first, ...reasons, ...later];
 }
 
 /**
@@ -228,7 +238,9 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice,
   }
   // A message's record precedes its trace event.
   rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
-  return rows.map(({ step, position }) => (told.size > 0 && position < Infinity ? { ...step, order: position } : step));
+  return rows.map(({ step, position }) =>
+    told.size > 0 && position < Infinity ? { ...step, order: position } : step,
+  );
 }
 
 function isOfElection(run: RecordedRun, record: ExecutionRecord): boolean {

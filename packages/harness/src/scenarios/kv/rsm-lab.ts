@@ -90,7 +90,8 @@ export class RsmLab extends KvLab {
     };
     this.clients.push(client);
     const answer = await this.lab.cluster.callServer(server, "submit()", submit, notSubmitted);
-    if (trace.followsOperations)
+    // The shutdown after a failure ends all calls.
+    if (trace.followsOperations && this.lab.simulation.error === undefined)
       trace.aside("RETN", server, { ...call, results: [toValue(answer)] });
     this.clients.splice(this.clients.indexOf(client), 1);
     if (typeof answer?.error === "string") return answer;

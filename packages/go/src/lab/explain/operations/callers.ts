@@ -122,6 +122,9 @@ export class Callers {
  */
 function isPartOf({ begin: outer, operation }: OpenCall, inner: ExecutionRecord<"begin">): boolean {
   if (operation.call === operationText(inner)) return true;
+  const { key, value = key } = operation;
+  // The inner clerk may take further arguments, such as the shard.
+  if (key !== undefined && inner.args.includes(key) && inner.args.includes(value!)) return true;
   const { access } = meaningOf(inner.method, inner.args);
   return access === "other" && frameOf(outer)?.file === frameOf(inner)?.file;
 }

@@ -149,7 +149,8 @@ class OperationFeed {
     const all = keysIn(answer.message, () => true);
     // The answer is placed at the statement that filled in the fields that the clerk uses.
     const keys = [isRead ? data : [], status].find(({ length }) => length > 0) ?? all;
-    const text = messageText(answer.message, []);
+    // The reply to an append may repeat the whole value.
+    const text = messageText(answer.message, owner.operation.access === "append" ? status : []);
     owner.attempt.answer = { ...serverStepAt(this.#run, answer, keys), text };
     this.#unanswered.delete(owner);
   }

@@ -1,0 +1,125 @@
+// Which operation a lab's report follows; ../support/records.ts has the format of the texts.
+import { describe, expect, it } from "vitest";
+import { explained, explainedFailure } from "../support/records.ts";
+import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
+
+const inGroup = (group: number, records: string) => records.replaceAll("S0/", `${group}:S0/`);
+const append = (value: string, index: number, work = write(value)) => `
+  clerk 0 begin "Append", "k", "${value}"${attempt(index, op(value), work)}
+  clerk 0 end`;
+
+it("follows a refused Put that took effect, and not one that was rightly refused", () => {
+  const refusal = (index: number, value: string, error: string) =>
+    attempt(index, op(value), "").replaceAll('"OK"', `"${error}"`);
+  const records = `1:S0/a 0 boot null
+    7:S0/a 0 boot null
+    clerk 3 begin "Put", "k", "mine", 61
+    clerk 100 begin "Put", "k", "mine", 61
+    ${inGroup(1, attempt(1, op("mine"), write("mine"), false) + refusal(2, "mine", "ErrWrongGroup"))}
+    clerk 100 end "ErrWrongGroup"
+    clerk 100 begin "Put", "k", "mine", 61${inGroup(7, refusal(3, "mine", "ErrVersion"))}
+    clerk 100 end "ErrVersion"
+    clerk 4 end "ErrVersion"
+    clerk 3 begin "Put", "k", "late", 61${inGroup(7, refusal(4, "late", "ErrVersion"))}
+    clerk 4 end "ErrVersion"${get("7:S0", "mine")}`;
+  expect(explained("Wrong number of puts", records)).toMatchInlineSnapshot(`
+    [
+      "a clerk's Put("k", "mine", 61) took effect, but returned "ErrVersion"",
+      "S0 of group 1 applied it as entry 1, and set kv.data["k"] to "mine" at kv.go:5",
+      "S0 of group 1 answered it with {Err:"OK"}; the reply was lost at kv.go:2",
+      "S0 of group 1 answered the retry with {Err:"ErrWrongGroup"} at kv.go:2",
+      "a clerk sent it to S0 of group 7 as a new request",
+      "S0 of group 7 answered the retry with {Err:"ErrVersion"} at kv.go:2",
+      "it returned "ErrVersion" at kv.go:4",
+    ]
+  `);
+});
+
+it("shows a waiter that was registered after its command had been applied", () => {
+  const submit = (index: number, between: string, result: string) => `
+    S0/t 1 begin "Submit", ${index}
+    S0/t 2 start ${index}, ${index}, 1, true
+    ${between}
+    S0/t 9 end "${result}"`;
+  const register = 'S0/t 4 set "kv.waiting[]", null, 1 | KV.waiting <-';
+  const failure = (between: string) =>
+    explainedFailure(
+      "expected 1 instead of 2",
+      `${submit(1, between, "ErrWrongLeader")}\nclerk 1 begin "Submit", 2\nclerk 9 end "OK"`,
+    );
+  const late = failure(`${apply("S0/a", 1, "1")}\n${register}`);
+  expect(late.story!.sentence).toBe(
+    `the test's Submit(1) was applied, but returned "ErrWrongLeader"`,
+  );
+  expect(late.leads![0]!.place).toMatch(/kv.go:4$/);
+  expect(failure(`${register}\n${apply("S0/a", 1, "5")}`).story).toBeUndefined();
+});
+
+it("says that the servers which a clerk asks are down, unless they have restarted", () => {
+  const call = (i: number) => `
+    @${500 * i} clerk 1 call -${i}, "KV.Get", T("Args", {}), 1
+    clerk 1 return -${i}, false, null`;
+  const changes = [true, false].map((isUp) => ({ name: "a", server: 0, isUp, event: 1, atMs: 1 }));
+  const sentence = (end: string) =>
+    explained(
+      "still running",
+      `S0 0 boot null\nclerk 0 begin "Get", "k"${[1, 2, 3].map(call).join("")}\n${end}`,
+      { failure: { kind: "timeout" }, endpoints: { names: [undefined, "a"], changes } },
+    )[0];
+  expect(sentence("")).toBe(
+    'a clerk has sent Get("k") only to servers that are down for 1.0 s: S0',
+  );
+  expect(sentence("S0 0 boot null")).toContain("has repeated");
+});
+
+describe("a write that a read lacks", () => {
+  const sentence = (records: string) =>
+    wrongValue("(one)", "", "is missing", records + get("S1", "")).find((it) => /'s /.test(it));
+
+  it("may have reached the reader only in a snapshot", () => {
+    const snapshot = 'S1/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 4})';
+    expect(sentence(`${append("(one)", 1)}\n${snapshot}`)).toMatch(/after it had got a snapshot$/);
+  });
+
+  it("is not blamed if a Put may have replaced it", () => {
+    expect(sentence(`${append("(one)", 1)}\nother 0 begin "Put", "k", ""`)).toBeUndefined();
+  });
+
+  it("is not called uncommitted if it may be in a batch", () => {
+    const unlinked = 'clerk 0 begin "Append", "k", "(one)"\nclerk 0 end';
+    expect(sentence(unlinked)).toContain("no replica applied it");
+    expect(sentence(`${unlinked}\n${apply("S1/a", 1, `[${op("(one)")}]`)}`)).toBeUndefined();
+  });
+
+  it("is not said to have no effect if no write was seen to have one", () => {
+    expect(sentence(append("(one)", 1, ""))).not.toContain("no effect");
+  });
+});
+
+it("tells the replay of a log from an entry that is executed twice", () => {
+  const story = (between: string) =>
+    explainedFailure(
+      "wrong",
+      `${append("(one)", 1)}\n${between}
+      ${apply("S0/a", 1, op("(one)"))}\n${write("(one)")}${get("S0", "(one)")}`,
+    ).story;
+  expect(story("")!.sentence).toContain("took effect twice");
+  expect(story("S0/a 0 boot null")).toBeUndefined();
+});
+
+it("finds a read that was answered before its own entry was applied", () => {
+  const read = get("S0", "old").replace("S0/get 9", 'S0/get 2 start "get", 5, 1, true\n$&');
+  expect(explained("wrong", read)[0]).toContain("was answered by S0, which had not applied it");
+});
+
+it("follows a service without Raft through its handlers", () => {
+  const request = (id: number) => `
+    clerk 1 call -${id}, "KV.Append", ${op("(one)")}
+    handler/${id} 0 handle -${id}, ${op("(one)")}
+    ${write("(one)").replace("S0/a", `handler/${id}`)}
+    handler/${id} 0 answer -${id}, T("Reply", {})
+    clerk 1 return -${id}, ${id === 2}, T("Reply", {})`;
+  const records = `clerk 0 begin "Append", "k", "(one)"${request(1)}${request(2)}
+    clerk 0 end${get("handler", "(one)(one)")}`;
+  expect(wrongValue("(one)", "(one)(one)", "occurs twice", records)[0]).toContain("effect twice");
+});
