@@ -56,5 +56,15 @@ export function stepAtLine(timeline: Timeline, { event, place }: PinnedLine): nu
     if (entry.event !== event) continue;
     if (isNew || found === undefined || found.result === result) found = { position, result };
   }
-  return found?.position ?? inStatement;
+  return found?.position ?? inStatement ?? firstStepOfFunction(timeline, { event, place });
+}
+
+/** The line of a function's signature has no statement, and stands for its first one. */
+function firstStepOfFunction(timeline: Timeline, { event, place }: PinnedLine): number | undefined {
+  const { file, line } = splitPlace(place);
+  for (const [position, { call }] of statementsOf(timeline)) {
+    if (call.function.line !== line || timeline.entries[position]!.event !== event) continue;
+    if (slashed(call.function.file).endsWith(slashed(file))) return position;
+  }
+  return undefined;
 }

@@ -27,18 +27,20 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
     return `${stderr} ${stdout}`.replaceAll(/\s+/g, " ");
   }
 
-  function run(fault: string, steps?: string) {
-    const plan = steps === undefined ? [] : ["--plan", `cluster:3 ${steps}`];
+  function run(fault: string, steps: string) {
+    const plan = ["--plan", `cluster:3 ${steps}`];
     const options = ["-n", "1", "-p", "1", "--stats", "-o", newDirectory()];
-    return command(fault, ["--go", ".", "TestClusterSnapshotCrashes", ...plan, ...options]);
+    return command(fault, ["--go", ".", "TestClusterKills", ...plan, ...options]);
   }
 
-  it("find a Restore that drops its data in a generated plan, and lead to it", async () => {
-    const report = await run("drops-data");
-    expect(report).toMatch(/lead 1: main\.go:\d+ .*? func \(s \*store\) Restore/);
+  it("find a Restore that drops its data, and lead to it", async () => {
+    const report = await run("drops-data", install);
+    expect(report).toMatch(/lead 1: main\.go:\d+ func \(s \*store\) Restore/);
     expect(report).toContain("without it, after it had got a snapshot");
     const [, log, code] = /next: \S+ logs (\S+) --code '?([^' ]+)/.exec(report)!;
-    expect(await command("drops-data", ["logs", log!, "--code", code!])).toContain("&restored");
+    const answer = await command("drops-data", ["logs", log!, "--code", code!]);
+    expect(answer).toContain("Decode(&restored)");
+    expect(answer).not.toContain("was not seen to run");
     const [call] = /Put\(k\d+, v\d+\)(?= was acknowledged)/.exec(report)!;
     expect(await command("drops-data", ["logs", log!, "--operation", call])).toMatch(
       /proposed it as entry (\d+) main\.go:.* applied it as entry \1 main\.go:/,

@@ -135,6 +135,7 @@ function rejectsCompacted(server: number, { record, raftRun }: FailedRun): boole
     if (event.type === "requestSent" && event.message.type === "AppendEntries")
       requests.set(event.call, event.message);
     if (event.server !== server) continue;
+    if (event.type === "started") snapshotIndex = event.state!.snapshot.index;
     if (event.type === "snapshot") snapshotIndex = event.index;
     if (event.type !== "replySent" || report.atMs < middleOfLastCheck(record)) continue;
     const request = requests.get(event.call);
