@@ -15,14 +15,18 @@ export interface ReplicaRequest {
   readonly checkedFields: readonly string[];
 }
 
-/** See raftStressAllowance. Each command of a real server costs far more than one of a lab. */
-const allowances = { lab: 32, servers: 512, followed: 16_384 };
+/** See raftStressAllowance. */
+function allowanceOf({ followsWrites, checkedFields }: ReplicaRequest, isLab: boolean): number {
+  // Every run pays for named fields, but only a repetition for the rest.
+  if (followsWrites) return checkedFields.length > 0 ? 2048 : 16_384;
+  // A command of a real server costs far more than one of a lab.
+  return isLab ? 32 : 512;
+}
 
 /** The variable has one length, so that it takes the same memory in all runs. */
 export function replicaEnvironment(request: ReplicaRequest | undefined, isLab: boolean) {
-  const sampled = isLab ? allowances.lab : allowances.servers;
-  const allowance = request?.followsWrites ? allowances.followed : sampled;
-  return { RAFT_STRESS_REPLICAS: String(request ? allowance : 0).padStart(5, "0") };
+  const allowance = request ? allowanceOf(request, isLab) : 0;
+  return { RAFT_STRESS_REPLICAS: String(allowance).padStart(5, "0") };
 }
 
 export interface ComparedRun {

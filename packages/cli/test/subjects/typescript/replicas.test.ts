@@ -37,11 +37,13 @@ describe("the replicas of a TypeScript service", { tags: "ci" }, () => {
     const replayed = await run("omits-field", ["replay", log!], cwd);
     expect(replayed.text).toContain("stats.writes differs between replicas after a restore");
     await run("", ["accept", "out", "--accepted", "known.json"], cwd);
-    expect((await run("omits-field", [...args, "--accepted", "known.json"], cwd)).exitCode).toBe(0);
+    const known = await run("omits-field", [...args, "-n", "2", "--accepted", "known.json"], cwd);
+    expect(known.exitCode).toBe(0);
   });
 
   it("give a lead in a failed run, without an option", async () => {
-    const { text } = await run("keeps-old", test.with(2, "TestSnapshotUnreliableRecover3B"));
-    expect(text).toMatch(/lead 1: \S+\.mjs:23 .*divergence/);
+    const name = "kv2024:TestSnapshotUnreliableRecoverConcurrentPartition3B";
+    const { text } = await run("keeps-old", [...test.with(2, name), "--explain-budget", "1ms"]);
+    expect(text).toMatch(/lead 1: \S+\.mjs:\d+ .*divergence.*The replicas differ .*table\.#values/);
   });
 });

@@ -17,7 +17,8 @@ export function coveredFacts(
     hooks,
     cluster,
     ownRaft,
-  }: Pick<GoRun, "covered" | "ownRaft" | "hooks" | "cluster">,
+    replicas,
+  }: Pick<GoRun, "covered" | "ownRaft" | "hooks" | "cluster" | "replicas">,
   binaries: readonly (BinaryFacts & OwnRaftFacts)[],
   checksInvariants: boolean,
 ): readonly CommandFact[] {
@@ -37,7 +38,8 @@ export function coveredFacts(
   }
   const lacks = (method: string) => cluster?.system?.methods.includes(method) === false;
   if (cluster?.system?.hasStaleReads) limits.push("linearizable reads, because of StaleReads");
-  if (lacks("State")) checksOff.push("comparing replicas (define State)");
+  if (lacks("State") && !replicas?.compared.length)
+    checksOff.push("comparing replicas (define State)");
   else if (cluster?.hasHashes === false)
     checksOff.push("comparing the contents of replicas (return a hash from State)");
   if (cluster?.unrecovered) limits.push("the data of those damaged servers that never recovered");

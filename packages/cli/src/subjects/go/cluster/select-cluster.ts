@@ -65,10 +65,11 @@ export function runnableClusterTests(
   const skipReasons = selected.flatMap((test) => skipReason(test) ?? []);
   if (runnable.length === 0)
     throw new UserError(`${shownPath(file.path)}: ${skipReasons.join("; ")}`, exitCodes.noTest);
+  const withoutState = system.hasHooks ? ", or --check-state with hashicorp/raft" : "";
   const gaps = [
     ...skipReasons,
     ...file.conflictingTests.map((name) => `the package has its own ${name}`),
-    ...(has("State") ? [] : ["comparing replicas needs State"]),
+    ...(has("State") ? [] : [`comparing replicas needs State${withoutState}`]),
     ...(has("Transfer") || system.servers === 1
       ? []
       : ["making each server the leader needs Transfer"]),
