@@ -141,19 +141,8 @@ func (a accessFinder) add(set keySet, name *ast.Ident) {
 
 // variableIn returns the last variable or field of an expression such as &a.b[i], or nil.
 func variableIn(expression ast.Expr) *ast.Ident {
-	switch n := expression.(type) {
-	case *ast.Ident:
-		return n
-	case *ast.SelectorExpr:
-		return n.Sel
-	case *ast.IndexExpr:
-		return variableIn(n.X)
-	case *ast.StarExpr:
-		return variableIn(n.X)
-	case *ast.ParenExpr:
-		return variableIn(n.X)
-	case *ast.UnaryExpr:
-		return variableIn(n.X)
+	if unary, ok := expression.(*ast.UnaryExpr); ok {
+		return variableIn(unary.X)
 	}
-	return nil
+	return lastIdentifier(expression)
 }

@@ -39,19 +39,26 @@ func callIn(statement ast.Stmt) (call *ast.CallExpr) {
 
 // lastName returns c for the expressions c, a.b.c, *c, (c) and c[T], and otherwise "".
 func lastName(expression ast.Expr) string {
-	switch e := expression.(type) {
-	case *ast.Ident:
-		return e.Name
-	case *ast.SelectorExpr:
-		return e.Sel.Name
-	case *ast.StarExpr:
-		return lastName(e.X)
-	case *ast.ParenExpr:
-		return lastName(e.X)
-	case *ast.IndexExpr:
-		return lastName(e.X)
+	if identifier := lastIdentifier(expression); identifier != nil {
+		return identifier.Name
 	}
 	return ""
+}
+
+func lastIdentifier(expression ast.Expr) *ast.Ident {
+	switch e := expression.(type) {
+	case *ast.Ident:
+		return e
+	case *ast.SelectorExpr:
+		return e.Sel
+	case *ast.StarExpr:
+		return lastIdentifier(e.X)
+	case *ast.ParenExpr:
+		return lastIdentifier(e.X)
+	case *ast.IndexExpr:
+		return lastIdentifier(e.X)
+	}
+	return nil
 }
 
 // fullName returns the name of a function, or Type.Name for a method.

@@ -120,7 +120,9 @@ describe("a missing value", () => {
   const executed = `${apply("S1/a", 1, op("(one)"))}\n${write("(one)").replace("S0", "S1")}`;
 
   it("was read from a server that had not got it yet", () => {
-    expect(missing("")[0]).toMatch(/Get\("k"\) was answered at applied index 0, .* is entry 1$/);
+    expect(missing("").slice(0, 3).join(" ")).toMatch(
+      /Get\("k"\) was answered at applied index 0, .* is entry 1$/,
+    );
     expect(missing(executed).join()).not.toContain("applied index");
   });
 

@@ -21,7 +21,9 @@ it("finds the operations that a history cannot order, and follows them", () => {
       "- Get(k) returned "" at 0.02 s, but Put(k, one) had returned at 0.01 s",
       "- client 1, from 0.002 to 0.011 s: Put(k, one)",
       "- client 0, from 0.012 to 0.021 s: Get(k) = """,
-      "client 0's Get("k") was answered at applied index 0, but Put("k", "one") had returned before, and is entry 1",
+      "client 0's Get("k") was answered at applied index 0,",
+      "but Put("k", "one") had returned before,",
+      "and is entry 1",
       "S0 applied Put("k", "one") as entry 1, and set kv.data["k"] to "one" at kv.go:5",
       "S1 answered it with {Value:""} at kv.go:9",
     ]
@@ -90,7 +92,9 @@ it("shows why another group has answered for a shard that it lacks", () => {
     2:S0/a 30 set "kv.shards[]", true, 3 | KV.shards <-${read}`;
   expect(wrongValue("(one)", "", "is missing", records)).toMatchInlineSnapshot(`
     [
-      "a clerk's Append("k", "(one)") was acknowledged, but S0 of group 2 answered Get("k") without it, and it was committed in another group",
+      "a clerk's Append("k", "(one)") was acknowledged,",
+      "but S0 of group 2 answered Get("k") without it,",
+      "and it was committed in another group",
       "S0 of group 1 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
       "S0 of group 2 set kv.shards[3] to true for index 2 at kv.go:30",
       "S0 of group 2 found \`kv.owns(key)\` true at kv.go:7",

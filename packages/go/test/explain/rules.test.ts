@@ -124,7 +124,9 @@ it("follows a missing value through the request that has moved its shard", () =>
   );
   expect(lines).toMatchInlineSnapshot(`
     [
-      "a clerk's Append("k", "(one)") was acknowledged, but S0 of group 2 answered Get("k") without it, and it was committed in another group",
+      "a clerk's Append("k", "(one)") was acknowledged,",
+      "but S0 of group 2 answered Get("k") without it,",
+      "and it was committed in another group",
       "S0 of group 1 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
       "S0 of group 1 answered Pull with {Data:{}} at kv.go:21",
       "S0 of group 2 set kv.data to <length 0> for index 4 at kv.go:23",

@@ -15,7 +15,8 @@ it("follows a refused Put that took effect, and not one that was rightly refused
     7:S0/a 0 boot null
     clerk 3 begin "Put", "k", "mine", 61
     clerk 100 begin "Put", "k", "mine", 61
-    ${inGroup(1, attempt(1, op("mine"), write("mine"), false) + refusal(2, "mine", "ErrWrongGroup"))}
+    ${inGroup(1, attempt(1, op("mine"), write("mine"), false))}
+    ${inGroup(1, refusal(2, "mine", "ErrWrongGroup"))}
     clerk 100 end "ErrWrongGroup"
     clerk 100 begin "Put", "k", "mine", 61${inGroup(7, refusal(3, "mine", "ErrVersion"))}
     clerk 100 end "ErrVersion"
@@ -74,7 +75,7 @@ it("says that the servers which a clerk asks are down, unless they have restarte
 
 describe("a write that a read lacks", () => {
   const sentence = (records: string) =>
-    wrongValue("(one)", "", "is missing", records + get("S1", "")).find((it) => /'s /.test(it));
+    explainedFailure("wrong", records + get("S1", "")).story?.sentence;
 
   it("may have reached the reader only in a snapshot", () => {
     const snapshot = 'S1/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 4})';

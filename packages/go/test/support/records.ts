@@ -73,6 +73,9 @@ export function explainedFailure(reason: string, text: string, more: More = {}):
   return explainFailure(verdict, run, more.output ?? "").failure!;
 }
 
+/** A long sentence would not fit into the line of a snapshot. */
+const clausesOf = (text: string) => (text.length > 105 ? text.split(/(?<=,) (?=and|but)/) : [text]);
+
 /** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
 export function explained(reason: string, text: string, more: More = {}): readonly string[] {
   const { explanation, story } = explainedFailure(reason, text, more);
@@ -80,7 +83,7 @@ export function explained(reason: string, text: string, more: More = {}): readon
   return [
     ...(sentence === reason ? [] : [sentence]),
     ...facts.map((fact) => `- ${fact}`),
-    ...(story ? [story.sentence] : []),
+    ...(story ? clausesOf(story.sentence) : []),
     ...withStorySteps(steps, story).map(
       ({ text, place }) => `${text}${place?.replace(/.*\//, " at ") ?? ""}`,
     ),

@@ -15,5 +15,7 @@ export function withStorySteps(
   story: Story | undefined,
 ): readonly ShownEvent[] {
   if (story === undefined) return steps;
-  return [...steps, ...story.steps].toSorted((a, b) => a.atMs - b.atMs || a.event - b.event || (a.order ?? 0) - (b.order ?? 0));
+  return [...steps, ...story.steps].toSorted(
+    (a, b) => a.atMs - b.atMs || a.event - b.event || (a.order ?? 0) - (b.order ?? 0),
+  );
 }

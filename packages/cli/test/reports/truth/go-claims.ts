@@ -569,7 +569,7 @@ const stories: readonly Claim[] = [
     (c, _, args) => hasReturned(c) && effectsOf(c, args).size === 0,
   ),
   claim(
-    /WHO's \w+\(.*, "(.*)"\) was acknowledged, but WHO answered Get\(.*\) without it(?:, after .*)?/,
+    /WHO's \w+\(.*, "(.*)"\) was acknowledged, but WHO answered Get\(.*\) without it.*/,
     (c, _, value) => hasReturned(c) && !lastResult(c).includes(value),
   ),
   step(
@@ -607,7 +607,9 @@ const stories: readonly Claim[] = [
       it.topic === "SEND" && isOfStory(it, c) && (!lost || repliesTo([it], c).some(is("DROP"))),
   ),
   step(/got a snapshot(?: up to entry (\d+))?/, (it, _, index) =>
-    index ? receives(`a snapshot up to index ${index}`)(it) : /snapshot:<length [1-9]/.test(it.text),
+    index
+      ? receives(`a snapshot up to index ${index}`)(it)
+      : /snapshot:<length [1-9]/.test(it.text),
   ),
   claim(/it returned(.*)/, (c, result) =>
     c.own.some((it) => it.topic === "RETN" && isOfStory(it, c) && it.text.endsWith(result)),

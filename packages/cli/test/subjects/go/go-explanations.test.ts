@@ -25,7 +25,9 @@ function textOf({ cause, explanation, story, place }: RunFailure): string {
     ...(sentence === cause ? [] : [sentence]),
     ...facts.map((fact) => `- ${fact}`),
     ...(story ? [story.sentence] : []),
-    ...withStorySteps(steps, story).map(({ text, place }) => `  ${text}${place ? ` (${basename(place)})` : ""}`),
+    ...withStorySteps(steps, story).map(
+      ({ text, place }) => `  ${text}${place ? ` (${basename(place)})` : ""}`,
+    ),
     ...(place ? [`at: ${place}`] : []),
   ];
   const text = [cause, ...lines.map((line) => `  ${line}`), ""].join("\n");

@@ -45,7 +45,9 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
       expect(matching(/counters/)).toEqual([]);
 
       const submits = await ask("--operation", "Submit(Null");
-      expect(submits.at(-1).steps.filter(({ text }) => /applied it/.test(text))).toHaveLength(3);
+      expect(
+        submits.at(-1).steps.filter(({ text }: { text: string }) => /applied it/.test(text)),
+      ).toHaveLength(3);
     });
 
     it("fails if its Raft repeats commands", async () => {
