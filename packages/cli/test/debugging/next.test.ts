@@ -193,7 +193,7 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
   }
 
   it("shows the handler of real servers that never answers", async () => {
-    const command = "--go . TestClusterPartitions -n 1 --plan 'cluster:3 wait:31000'";
+    const command = "--go . TestClusterPartitions -n 2 --plan 'cluster:3 wait:31000'";
     const { report, answer } = await next(command, server(), { BUG: "hangs" });
     expect(report).toContain("was applied, but returned no answer in time");
     expect(answer).toContain("select {}");

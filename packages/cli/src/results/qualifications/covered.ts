@@ -125,7 +125,7 @@ export function idleWorkloads(tally: Pick<Tally, "facts">): readonly string[] {
   return idle.map(([name]) => `The workload ${name} completed no operation during a fault`);
 }
 
-const noRestore = "No passing run restored a snapshot, so that code of your servers is untested";
+const noRestore = "No passing run restored a snapshot, so none has tested that code";
 
 function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
   const { counts = {}, advice } = coveredSummary(tally) ?? {};
