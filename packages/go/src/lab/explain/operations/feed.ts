@@ -83,9 +83,10 @@ class OperationFeed {
   }
 
   finish(): ServiceHistory {
-    const { operations, requests } = this.#callers;
+    const { operations, requests, delegating } = this.#callers;
     const { endMs, isTruncated, hangsSinceMs } = this.#run;
     this.#linker.link(operations);
+    for (const operation of delegating) operation.hasAllEntries = false;
     for (const request of requests.values()) {
       const { end } = request.attempts.at(-1)!;
       if (end && !isRepeated(this.#run, request))
@@ -148,7 +149,8 @@ class OperationFeed {
     const all = keysIn(answer.message, () => true);
     // The answer is placed at the statement that filled in the fields that the clerk uses.
     const keys = [isRead ? data : [], status].find(({ length }) => length > 0) ?? all;
-    const text = messageText(answer.message, []);
+    // The reply to an append may repeat the whole value.
+    const text = messageText(answer.message, owner.operation.access === "append" ? status : []);
     owner.attempt.answer = { ...serverStepAt(this.#run, answer, keys), text };
     this.#unanswered.delete(owner);
   }
