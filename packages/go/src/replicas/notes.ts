@@ -28,6 +28,7 @@ type CellValue =
   | { readonly length: number; readonly end: string }
   | { readonly floatBits: Integer }
   | { readonly unixNs: Integer }
+  | { readonly "#constant": "present" }
   | { readonly "#unread": string };
 
 type Head<Kind> = [kind: Kind, process: number, label: number, callers: Place[]];

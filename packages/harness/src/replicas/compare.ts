@@ -74,7 +74,7 @@ function limitsOf(replicas: Replicas, hasPairs: boolean, fields: readonly Field[
   if (replicas.isTooLarge) limits.push("a state became too large to be read");
   if (!hasPairs) limits.push("no two were read after the same command");
   else if (fields.length === 0)
-    limits.push("no field is changed only by the code that receives the commands from Raft");
+    limits.push("no field was found that holds data and that only the applier changes");
   return limits;
 }
 

@@ -43,7 +43,7 @@ it("does not fail a service that hands its commands to another goroutine, and sa
   expect(compare(["c1 n~5 c2", "c1 c2 n~5"], ["n"])).toMatchObject({
     failures: [],
     named: [{ name: "n", isCompared: false }],
-    limits: [expect.stringContaining("no field is changed only by")],
+    limits: [expect.stringContaining("only the applier changes")],
   });
 });
 

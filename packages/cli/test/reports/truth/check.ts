@@ -46,12 +46,24 @@ export function untrueStatements(
   return [
     ...(isReplaced ? [`not the check's sentence: ${sentence}`] : verify(sentence)),
     ...facts.flatMap((fact) => verify(fact)),
+    ...untrueOfReplicas(failure, recording),
     ...(failure.story ? verify(failure.story.sentence) : []),
     ...[...steps, ...(failure.story?.steps ?? [])].flatMap((step) => [
       ...misplaced(step, recording),
       ...verify(step.text, step),
     ]),
   ];
+}
+
+/** The replicas have their own reader, whose events, lines and writes must be the timeline's. */
+function untrueOfReplicas({ state }: RunFailure, recording: Recording): string[] {
+  if (state?.field === undefined) return [];
+  return state.steps.flatMap((step) => {
+    const [, name] = /^S\d+ changed (?!memory of)(\w+)/.exec(step.text) ?? [];
+    const changes = entriesOf(step, recording).flatMap((entry) => entry.changes);
+    const isFalse = name !== undefined && !changes.some(({ field }) => field.includes(name));
+    return isFalse ? `false: ${step.text}` : misplaced(step, recording);
+  });
 }
 
 const bare = (text: string) => text.replace(/^In group \d+, |(?<!\.)\.$/g, "");

@@ -77,6 +77,16 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
     expect(report).toMatch(summary);
   });
 
+  it("let the replicas be compared without a State method", async () => {
+    const args = ["--go", ".", "TestClusterSnapshotCrashes", "--plan", `cluster:3 ${restart}`];
+    const check = (fault: string) =>
+      command(fault, [...args, "-n", "1", "--check-fields", "Counts", "-o", newDirectory()]);
+    expect(await check("batches")).toMatch(/between replicas: \S+Counts.* 1 passed, 0 failed/);
+    const report = await check("shares-map");
+    expect(report).toContain("store.state.Counts differs between replicas after a restore");
+    expect(report).toMatch(/Restore set state\.Counts/);
+  });
+
   it("are refused for servers that have disabled them", async () => {
     expect(await run("never", restart)).toContain("--plan: the step snapshot needs");
   });

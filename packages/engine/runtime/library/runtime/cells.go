@@ -48,11 +48,11 @@ func (v raftStressValue) walk(id uint64) {
 	}
 	references := raftStressFields.references
 	v, shape := v.resolve()
-	kind := v.t.Kind()
-	if shape == raftStressNil || v.isUnmapped(references != raftStressFields.references) {
+	kind, isPointedTo := v.t.Kind(), references != raftStressFields.references
+	if shape == raftStressNil || v.isUnmapped(isPointedTo) {
 		return
 	}
-	if references != raftStressFields.references || kind != abi.Array && v.length() > 0 {
+	if isPointedTo || kind != abi.Array && v.length() > 0 {
 		w.hasReferences = true
 	}
 	if shape == raftStressNested && raftStressIsNoState(v.t) {
@@ -62,6 +62,11 @@ func (v raftStressValue) walk(id uint64) {
 	if shape < raftStressFlat || v.t.Size_ == 0 {
 		v.visitCell(id, shape)
 		return
+	}
+	// An application's table may hold only handles, such as the channels of goroutines.
+	isInMap := w.length > 0 && w.keys[w.length-1].owner.Kind() == abi.Map
+	if isInMap && isPointedTo && kind == abi.Struct && !raftStressIsLab() {
+		v.visitCell(id, shape)
 	}
 	v.each(0, func(position uint64, key unsafe.Pointer, part raftStressValue) {
 		if w.skipsUnexported && kind == abi.Struct && !v.isExported(position) {
@@ -247,8 +252,8 @@ func (v raftStressValue) putCell(shape raftStressShape) {
 		raftStressPut(`{"unixNs":`)
 		raftStressPutInt(v.unixNs())
 		raftStressPut("}")
-	case v.t.Size_ == 0:
-		raftStressPutBool(true)
+	case shape >= raftStressFlat:
+		raftStressPut(`{"#constant":"present"}`)
 	default:
 		v.putLeaf(shape)
 	}
