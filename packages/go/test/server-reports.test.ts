@@ -4,9 +4,14 @@ import type { RunEnd } from "../../engine/src/run/runner.ts";
 import { serversReader } from "../src/servers/reader.ts";
 
 /** The reports are one second apart. */
-function failureOf(reports: readonly unknown[][], output = "", plan = "cluster:3") {
+function failureOf(
+  reports: readonly unknown[][],
+  output = "",
+  plan = "cluster:3",
+  isRecorded = false,
+) {
   const context = { test: "TestClusterKills", limit: "1m", isGo: true, causeIn: () => undefined };
-  const reader = serversReader({ context, plan, isRecorded: false, skippedInvariants: [] }, {});
+  const reader = serversReader({ context, plan, isRecorded, skippedInvariants: [] }, {});
   const start = [
     ["system", { servers: 3, recoveryMs: 3000, methods: [], actions: [] }],
     ["process", 1, 2],
@@ -250,3 +255,15 @@ it.each(["idle", "form", "progress", "stop", "start", "majority", "read", "lead"
   "the stall '%s' has an identity of its own",
   (kind) => expect(failureOf([["failure", kind, 0, ["no"]]]).id!.check).toBe(`liveness/${kind}`),
 );
+
+it("tells the story of a refused write that a read returns, even without hooks", () => {
+  const calls = [
+    ["write", 1, 1, "k1", "v1"],
+    ["return", 1, "refused", "not the leader"],
+    ["read", 2, 1, "k1"],
+    ["return", 2, "done", "v1"],
+  ];
+  const { story, leads } = failureOf(calls, "", "cluster:3", true);
+  expect(story?.sentence).toContain("returned not the leader, but Get(k1) returned its value");
+  expect(leads!.map(({ text }) => text)).toContain("S1 answered it with not the leader");
+});

@@ -106,7 +106,8 @@ export function failsUnderOtherLeader(record: ClusterRecord): boolean {
 /** Finds a read of a value that no write can have stored. */
 function findInvalidRead(calls: readonly ClientCall[]): ClusterFailure | undefined {
   const writes = new Map(calls.map((call) => [call.value, call]));
-  for (const { key, value, end, server } of calls) {
+  for (const call of calls) {
+    const { key, value, end, server } = call;
     if (value !== undefined || end?.outcome !== "done" || end.text === "") continue;
     const write = writes.get(end.text);
     const readText = `S${server} returned ${JSON.stringify(end.text.slice(0, 80))} for ${key}`;
@@ -120,7 +121,7 @@ function findInvalidRead(calls: readonly ClientCall[]): ClusterFailure | undefin
         cause: "a write takes effect although it was refused",
         reason: `${readText}, but S${write.server} had answered that write with: ${write.end.text}`,
         ...seen,
-        rejectedCalls: [write],
+        rejectedCalls: [write, call],
         notes: [
           "if the write may still take effect after this error, Refused must return false for it",
         ],

@@ -46,9 +46,9 @@ function anomalyOf(
 ): Anomaly | undefined {
   switch (id?.check) {
     case "refused-write": {
-      // No hook sees the change, but a read has returned it.
-      const [apply] = rejected.flatMap(appliesOf);
-      return apply && { kind: "refusedButApplied", operation: rejected[0]!, apply };
+      // This check has already found the guilty operation.
+      const [operation, read] = rejected;
+      return operation && read && { kind: "refusedButRead", operation, read };
     }
     case "liveness/write":
     case "liveness/majority":
