@@ -3,6 +3,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { repetition } from "../../../../../scripts/tiers.mjs";
 import { newDirectory, start } from "../../support/command.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -11,6 +12,8 @@ const install =
   "wait:500 isolate:F overwrite:L write:L:8 wait:500 snapshot:LG:2 write:L:2 wait:1000 " +
   "reset:F:all heal wait:3000 kill:G write:L:1 wait:500 kill:L start:G successor";
 const restart = "write:L:8 wait:500 snapshot:all:2 write:L:2 wait:1000 kill:all";
+
+const atNight = <Row>(...rows: Row[]) => repetition({ usual: [], nightly: rows });
 
 describe.runIf(has("linux", "go"))("forced snapshots", () => {
   let cwd: string;
@@ -48,9 +51,8 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
   });
 
   it.each([
-    ["keeps-old", install],
-    ["omits-field", restart],
     ["shares-map", restart],
+    ...atNight<[string, string]>(["keeps-old", install], ["omits-field", restart]),
   ])("find the bug %s", async (fault, steps) => {
     expect(await run(fault, steps)).toMatch(/lead \d: .* Restore\(from.* 0 passed, 1 failed/);
   });
@@ -66,7 +68,7 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
 
   it.each([
     ["batches", restart, /3 restores from snapshots.* snapshot 3/],
-    ["restores-itself", install, /1 restore from a snapshot/],
+    ...atNight<[string, string, RegExp]>(["restores-itself", install, /1 restore from a/]),
     ["refuses", restart, /not supported\).* No passing run restored a snapshot/],
     ["own-discarding-store", restart, /discards snapshots\).* No passing run restored/],
     ["discards", "wait:1", /the SnapshotStore discards snapshots/],
