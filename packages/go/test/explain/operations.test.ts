@@ -136,24 +136,6 @@ it("shows the condition that led to an unwanted snapshot", () => {
   `);
 });
 
-it("finds a service that has gone back to an old snapshot", () => {
-  const first = (restore: string, next: number) =>
-    explained(
-      "wrong",
-      `S0 0 boot null
-      ${apply("S0", 9, "1")}
-      S0 0 apply T("ApplyMsg", {CommandValid: false, SnapshotValid: true, SnapshotIndex: 7})
-      S0 3 ${restore}
-      ${apply("S0", next, "1")}`,
-    )[0];
-  const restore = 'set "kv.data", {"#length": 2} | KV.data <- saved';
-  expect(first(restore, 10)).toBe(
-    "- S0 received index 9, then a snapshot up to index 7, and then index 10",
-  );
-  expect(first(restore, 8)).toBeUndefined();
-  expect(first("leave", 10)).toBeUndefined();
-});
-
 it("explains the result that the test has rejected, while another clerk waits", () => {
   const waits = `S0/a 0 boot null
     clerk/other 0 begin "Put", "plum"

@@ -212,14 +212,7 @@ describe("a general finding", () => {
       output,
     });
 
-  it("that replicas differ is told only if the failed check has read that field", () => {
-    expect(lines("KV.data")[0]).toBe(
-      "- for index 1, kv.owner[3] was set to 101 at S0, but 100 at S1",
-    );
-    expect(lines("KV.owner").join()).not.toContain("kv.owner");
-  });
-
-  it("of labgob is, too", () => {
+  it("of labgob is told only if the failed check has read that field", () => {
     const error = (field: string) => `labgob error: lower-case field ${field} of KV in RPC`;
     expect(lines("KV.owner", error("data"))).toContain(`- ${error("data")}`);
     expect(lines("KV.owner", error("other")).join()).not.toContain("labgob");

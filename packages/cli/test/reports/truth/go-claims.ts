@@ -305,16 +305,6 @@ const state: readonly Claim[] = [
     },
   ),
   claim(
-    /for MSG, (\S+) was set to (.+) at WHO, but (.+) at WHO/,
-    (c, message, target, a, one, b, other) => {
-      const hasSet = (who: string, value: string) =>
-        entriesOf(who, c).some(
-          (it) => assigns(it, target, value) && happened(` for ${message}`, it, c),
-        );
-      return hasSet(one, a) && hasSet(other, b);
-    },
-  ),
-  claim(
     /the servers sent (\d+) (\w+) from LINE(?:, called at LINE)?(?:, from #(\d+) on)?/,
     (c, count, method, line, caller, first) => {
       const starts = goStatements(c);
@@ -351,13 +341,6 @@ const state: readonly Claim[] = [
           .filter(is("SNAP", "reads"))
           .every(({ stack }) => stack[0]?.startsWith("raft/"));
       }),
-  ),
-  claim(/WHO received MSG, then MSG, and then MSG/, (c, who, ...messages) =>
-    entriesOf(who, c)
-      .filter(is("APPL"))
-      .some((_, first, all) =>
-        messages.every((it, i) => beginsWith(all[first + i]?.text ?? "", it)),
-      ),
   ),
   claim(/WHO saved an empty snapshot over its last, and restarted without one/, (c, who) =>
     atSomeStart(

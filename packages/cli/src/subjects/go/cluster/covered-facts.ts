@@ -40,7 +40,7 @@ export function coveredFacts(
   if (cluster?.system?.hasStaleReads) limits.push("linearizable reads, because of StaleReads");
   if (lacks("State") && !replicas?.compared.length)
     checksOff.push("comparing replicas (define State)");
-  else if (cluster?.hasHashes === false)
+  else if (!lacks("State") && cluster?.hasHashes === false)
     checksOff.push("comparing the contents of replicas (return a hash from State)");
   if (cluster?.unrecovered) limits.push("the data of those damaged servers that never recovered");
   const unused = cluster?.system?.workloads?.filter((name) => !cluster.workloads.includes(name));
