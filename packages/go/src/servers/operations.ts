@@ -52,6 +52,7 @@ export class ClusterOperations {
     this.history = {
       operations: [...this.byCall.values()].sort((a, b) => a.begin.order - b.begin.order),
       progress: this.#progress(record),
+      hidesApplies: log.applies.length === 0,
       endMs: sequence.moments.at(-1)?.atMs ?? 0,
     };
   }
@@ -119,13 +120,10 @@ export class ClusterOperations {
       const event = this.#sequence.eventOf(start);
       return event === undefined ? [] : { ...start, event };
     });
-    // If applies are not seen, one without an index says that a server may be at any.
-    const unseen = applies.length === 0 ? [...started, ...snapshots] : [];
     return [
       ...started.map((step) => progressOf("start", step)),
       ...snapshots.map((step) => progressOf("snapshot", step, step.index)),
       ...applies.map((step) => progressOf("apply", step, step.index)),
-      ...unseen.map((step) => progressOf("apply", step)),
     ].sort((a, b) => a.order - b.order);
   }
 }

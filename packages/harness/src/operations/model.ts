@@ -113,6 +113,8 @@ export interface ServiceHistory {
   readonly endMs: number;
   /** Whether the beginning or the end of the run is missing, so that counts are lower bounds. */
   readonly isPartial?: boolean;
+  /** Whether only commits are seen, because the application applies the entries itself. */
+  readonly hidesApplies?: boolean;
 }
 
 export const entriesOf = ({ attempts }: Operation): readonly Entry[] =>
@@ -139,6 +141,7 @@ export function progressBefore(history: ServiceHistory, step: ServerStep): reado
 
 /** Returns the highest index that a replica had been given at a step; undefined if unknown. */
 export function appliedIndexAt(history: ServiceHistory, step: ServerStep): number | undefined {
+  if (history.hidesApplies) return undefined;
   let highest: number | undefined = history.isPartial ? undefined : 0;
   for (const { kind, index } of progressBefore(history, step)) {
     if (kind === "apply" || kind === "snapshot")

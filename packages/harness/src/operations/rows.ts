@@ -27,7 +27,7 @@ function rowAt(step: Step, text: string, numbers: Replica["numbers"] | undefined
 const serverRow = (step: ServerStep, text: string): Row =>
   rowAt(step, `${step.replica.name} ${text}`, step.replica.numbers);
 
-export const clientRow = ({ client, numbers }: Operation, step: Step, text: string): Row =>
+const clientRow = ({ client, numbers }: Operation, step: Step, text: string): Row =>
   rowAt(step, `${client} ${text}`, numbers);
 
 export function applyRow({ index }: Entry, apply: Apply, what = "it"): Row {

@@ -28,8 +28,10 @@ export function sentenceOf(history: ServiceHistory, it: Anomaly): string {
       const where = groups[0] === groups[1] ? "" : `, in ${formatList(groups)}`;
       return `${name} took effect twice${where}`;
     }
-    case "neverCommitted":
-      return `${name} was acknowledged, but no replica applied it`;
+    case "neverCommitted": {
+      const lack = history.hidesApplies ? "never committed" : "no replica applied it";
+      return `${name} was acknowledged, but ${lack}`;
+    }
     case "noEffect": {
       const where = it.isEverywhere ? "" : ` on ${it.apply.replica.name}`;
       return `${name} was acknowledged, but had no effect${where}`;

@@ -48,8 +48,9 @@ export function anomalyBehind(
     { among: [witness], checks: [answeredEarly] },
     { among: missing, checks: [staleRead] },
     { among: writes, checks: writeChecks },
+    { among: writes, checks: [refusedButRead] },
     { among: missing, checks: [lostWrite] },
-    { among: writes, checks: [refusedButRead, sameVersion] },
+    { among: writes, checks: [sameVersion] },
     { among: related.toReversed(), checks: [unanswered] },
   ];
   for (const { among, checks } of stages) {
