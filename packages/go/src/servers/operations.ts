@@ -122,7 +122,10 @@ export class ClusterOperations {
     });
     return [
       ...started.map((step) => progressOf("start", step)),
-      ...snapshots.map((step) => progressOf("snapshot", step, step.index)),
+      ...snapshots.map((step) => ({
+        ...progressOf("snapshot", step, step.index),
+        bytes: step.bytes,
+      })),
       ...applies.map((step) => progressOf("apply", step, step.index)),
     ].sort((a, b) => a.order - b.order);
   }

@@ -15,10 +15,11 @@ export function withBrokenRestore(
   const restores = events.filter((event) => event.kind === "restore");
   const latest = new Map(restores.map((restore) => [restore.server, restore]));
   for (const restore of latest.values()) {
-    const { server, index, atMs } = restore;
+    const { server, index, atMs, bytes } = restore;
     const problem = problemOf(restore, record);
     if (problem === undefined || (isExit && server !== record.end!.server)) continue;
-    const call = `S${server} called Restore for the snapshot up to index ${index}`;
+    const snapshot = bytes === 0 ? "the empty snapshot" : "the snapshot";
+    const call = `S${server} called Restore for ${snapshot} up to index ${index}`;
     return {
       ...failure,
       reason: `${failure.reason}\n${call} at ${formatSeconds(atMs)}, which ${problem}`,

@@ -24,6 +24,7 @@ export interface Restore extends InServer {
   readonly kind: "restore";
   /** The last index of the snapshot. */
   readonly index: number;
+  readonly bytes: number | undefined;
   /** Undefined if the call has not returned. */
   result?: { readonly error?: string };
 }

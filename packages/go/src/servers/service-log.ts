@@ -25,7 +25,7 @@ export class ServiceLog {
   /** Empty unless the Raft calls the state machine itself. */
   readonly applies: IndexedStep[] = [];
   /** The snapshots that servers have got from a leader, or have started with. */
-  readonly snapshots: IndexedStep[] = [];
+  readonly snapshots: (IndexedStep & { readonly bytes?: number | undefined })[] = [];
   readonly roles: (LoggedStep & { readonly isLeader: boolean })[] = [];
   /** By index. */
   readonly committedTerms = new Map<number, number>();

@@ -73,6 +73,17 @@ it("says that the servers which a clerk asks are down, unless they have restarte
   expect(sentence("S0 0 boot null")).toContain("has repeated");
 });
 
+it("takes the reply that came last for the one that a clerk has used", () => {
+  const request = (id: number) => `
+    clerk 1 call -${id}, "KV.Get", T("Args", {})
+    S${id} 0 handle -${id}, T("Args", {})
+    S${id} 0 answer -${id}, T("Reply", {Value: "${id}"})`;
+  const reply = (id: number) => `\nclerk 1 return -${id}, true, T("Reply", {Value: "${id}"})`;
+  const records = `clerk 0 begin "Get", "k"${request(1) + request(2) + reply(2) + reply(1)}
+    clerk 0 end "1"`;
+  expect(explained("wrong", records)).toEqual(['S1 answered Get with {Value:"1"}']);
+});
+
 describe("a write that a read lacks", () => {
   const sentence = (records: string) =>
     explainedFailure("wrong", records + get("S1", "")).story?.sentence;

@@ -32,6 +32,8 @@ export interface Progress extends ServerStep {
   readonly kind: "start" | "stop" | "apply" | "snapshot";
   /** The index of an entry, or the last one of a snapshot if that is known. */
   readonly index?: number | undefined;
+  /** The size of a snapshot, which shows at once if nothing was saved. */
+  readonly bytes?: number | undefined;
 }
 
 /** A replica applies an entry. */
@@ -129,7 +131,9 @@ export const isAt = ({ replica }: ServerStep, other: Replica | undefined): boole
 /** Returns the attempt whose reply the client has used, which is the last that it received. */
 export function acceptedAttempt({ attempts, reply }: Operation): Attempt | undefined {
   const until = reply?.order ?? Infinity;
-  return attempts.findLast(({ end }) => end?.text !== undefined && end.order <= until);
+  const received = attempts.filter(({ end }) => end?.text !== undefined && end.order <= until);
+  // A client may ask several servers at once.
+  return received.sort((a, b) => a.end!.order - b.end!.order).at(-1);
 }
 
 /** Returns what a replica has been given from its last start up to a step, oldest first. */

@@ -1,5 +1,6 @@
 // Words the steps of an operation. A row says only what its step shows, and "it" is the operation.
 import type { ShownEvent } from "../failure/explanation.ts";
+import { pluralise } from "../failure/wording.ts";
 import {
   type Apply,
   type Attempt,
@@ -67,9 +68,10 @@ export function replyRows(operation: Operation): readonly Row[] {
 }
 
 export function progressRow(progress: Progress): Row {
-  const { kind, index } = progress;
+  const { kind, index, bytes } = progress;
   if (kind === "stop") return serverRow(progress, "went down");
-  return serverRow(progress, `got a snapshot${index ? ` up to entry ${index}` : ""}`);
+  const size = bytes === undefined ? "" : ` of ${pluralise(bytes, "byte")}`;
+  return serverRow(progress, `got a snapshot${size}${index ? ` up to entry ${index}` : ""}`);
 }
 
 /** Returns the apply that stands for an entry: one with a change, and then that of the proposer. */

@@ -40,6 +40,7 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
     const report = await run("drops-data", install);
     expect(report).toMatch(/lead 1: main\.go:\d+ func \(s \*store\) Restore/);
     expect(report).toContain("without it, after it had got a snapshot");
+    expect(report).toMatch(/got a snapshot of [1-9]\d+ bytes/);
     const [, log, code] = /next: \S+ logs (\S+) --code '?([^' ]+)/.exec(report)!;
     const answer = await command("drops-data", ["logs", log!, "--code", code!]);
     expect(answer).toContain("Decode(&restored)");

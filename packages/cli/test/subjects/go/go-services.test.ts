@@ -44,7 +44,7 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
       expect(matching(/^count 40/)).toMatchObject([{ server: "S1" }]);
       expect(matching(/counters/)).toEqual([]);
 
-      const submits = await ask("--operation", "Submit(Null");
+      const submits = await ask("--operation", 'Value:"c"');
       expect(
         submits.at(-1).steps.filter(({ text }: { text: string }) => /applied it/.test(text)),
       ).toHaveLength(3);

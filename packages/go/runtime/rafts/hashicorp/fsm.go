@@ -44,13 +44,14 @@ func (r *Raft) raftStressApplying(entry *Log) {
 type raftStressRestorer struct {
 	FSM
 	index uint64
+	size  int64
 }
 
 func (s raftStressRestorer) Restore(source io.ReadCloser) error {
 	site := raftStressMethodSite(s.FSM, func(typ reflect.Type) (reflect.Method, bool) {
 		return typ.MethodByName("Restore")
 	})
-	raftStressReportAt(site, raftStressKindRestoring, s.index)
+	raftStressReportAt(site, raftStressKindRestoring, s.index, uint64(s.size)&raftStressMaxNumber)
 	raftStressReadMachine(s.FSM, "restore", s.index, site)
 	if err := s.FSM.Restore(source); err != nil {
 		raftStressReportAt(site, raftStressKindRestoreFailed, raftStressBytes(err.Error())...)

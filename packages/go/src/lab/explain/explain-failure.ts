@@ -5,7 +5,7 @@ import type { RunEnd } from "@raft-stress/engine/run/runner";
 import type { ShownEvent } from "@raft-stress/harness/explain";
 import { leadAt, type RunFailure, type TimedVerdict } from "@raft-stress/harness/failure";
 import type { ToldStory } from "@raft-stress/harness/operations";
-import { isField, type Key, overlap } from "../../recorder/code.ts";
+import { isField, isTransient, type Key, overlap } from "../../recorder/code.ts";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
 import { isTesterFile } from "../../verdict/tester-files.ts";
@@ -30,6 +30,7 @@ import {
   isSameServer,
   RecordedRun,
 } from "./slice/recorded-run.ts";
+import { keysOf } from "./slice/state.ts";
 
 /** Size limits for the steps of a report. A step longer than `shortStep` takes two lines. */
 const maxLines = 8;
@@ -110,7 +111,9 @@ function addExplanation(
     return steps.find(({ event, place }) => event === step.event && place === step.place) ?? step;
   };
   const { told } = clues;
+  // To fill in a message changes no state.
   const ranked = slice.ranked
+    .filter(({ record }) => record.kind !== "set" || !keysOf(run, record).every(isTransient))
     .map(({ record }) => asShown(record))
     .filter((it) => steps.includes(it));
   const leads = [
@@ -163,7 +166,7 @@ function storyLeads({ leads: [first, ...later] }: ToldStory, ranked: readonly Sh
   if (first === undefined) return [];
   const decision = ranked.find(({ event }) => event === first.event);
   const earlier = ranked.filter(({ event }) => event < first.event!);
-  const change = earlier.toSorted((a, b) => b.event - a.event)[0];
+  const change = earlier.toSorted((a, b) => b.order! - a.order!)[0];
   const reasons = [decision, change].flatMap((step) => (step ? leadAt("dependence", step) : []));
   return [first, ...reasons, ...later];
 }

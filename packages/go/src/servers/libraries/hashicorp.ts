@@ -52,7 +52,7 @@ const edits: Changes[string] = {
 
 /** Later versions have moved the calls of Restore into helper functions. */
 function fsmEdits(source: string): Changes[string] {
-  const restorer = (meta: string) => `(raftStressRestorer{r.fsm, ${meta}.Index})`;
+  const restorer = (meta: string) => `(raftStressRestorer{r.fsm, ${meta}.Index, ${meta}.Size})`;
   const use = source.includes("func fsmRestoreAndMeasure(") ? "," : ".Restore";
   const helper = "(r *Raft) tryRestoreSingleSnapshot";
   const atStart = source.includes(helper) ? helper : "(r *Raft) restoreSnapshot";

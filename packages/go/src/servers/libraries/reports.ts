@@ -37,7 +37,7 @@ export const reportKinds = {
   proposing: 16,
   /** Index. The stack of this kind and the next three is the user's method. */
   applying: 17,
-  /** The last index of the snapshot. */
+  /** The last index of the snapshot, its size. */
   restoring: 18,
   restored: 19,
   /** The first bytes of the error. */

@@ -32,7 +32,7 @@ function eventOf(report: LibraryReport): ServiceEvent | undefined {
     case reportKinds.applying:
       return { ...where, kind: "apply", index: first };
     case reportKinds.restoring:
-      return { ...where, kind: "restore", index: first };
+      return { ...where, kind: "restore", index: first, bytes: rest[0] };
     default:
       return undefined;
   }

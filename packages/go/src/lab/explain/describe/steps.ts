@@ -8,7 +8,14 @@ import type { ExecutionRecord, GoFrame, Value } from "../../../recorder/records.
 import { shortValue } from "../../../recorder/values.ts";
 import { originOfTransient, siteFor } from "../slice/dependences.ts";
 import type { RecordedRun } from "../slice/recorded-run.ts";
-import { framesOf, isInGroup, methodOf, outermostOf } from "../slice/recorded-run.ts";
+import {
+  framesOf,
+  isInGroup,
+  isInRaftPackage,
+  isRaftCall,
+  methodOf,
+  outermostOf,
+} from "../slice/recorded-run.ts";
 import type { AssignmentRecord } from "../slice/state.ts";
 import { unsavedBefore } from "../slice/state.ts";
 import {
@@ -81,7 +88,7 @@ function linesOf(
     .toSorted(
       (a, b) => (b.origin?.position ?? record.position) - (a.origin?.position ?? record.position),
     );
-  const last = record.kind === "answer" ? outermostOf(run.pathTo(record)) : undefined;
+  const last = record.kind === "answer" ? outermostOf(handlerPath(run, record)) : undefined;
   // If a handler starts with `reply.Success = false`, the outcome is decided by where it returns.
   const isDefault = last?.kind === "leave" && origin?.kind === "set" && origin.value === false;
   if ((origin?.kind === "set" && !isDefault) || origin?.kind === "make") {
@@ -92,6 +99,13 @@ function linesOf(
   return record.kind === "answer"
     ? framesOf(last ?? record).slice(0, last ? 1 : 0)
     : framesOf(record);
+}
+
+/** What a service's handler has done within Raft does not decide its answer. */
+function handlerPath(run: RecordedRun, answer: ExecutionRecord): readonly ExecutionRecord[] {
+  const call = run.rpcOf(answer)?.call;
+  const path = run.pathTo(answer);
+  return call && !isRaftCall(call) ? path.filter((record) => !isInRaftPackage(record)) : path;
 }
 
 function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonly Key[]): string {

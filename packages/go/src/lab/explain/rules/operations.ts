@@ -57,7 +57,12 @@ export function pendingRequest(run: RecordedRun, history: ServiceHistory): Clues
   const repeated = pending.filter((it) => isBetweenServers(it) && isRepeated(run, it));
   const ofClerks = pending.filter((it) => !isBetweenServers(it) && isInner(it));
   const anomaly = pendingAnomaly(history, [...repeated, ...ofClerks], run.hangsSinceMs);
-  return anomaly ? storyClues(run, history, anomaly) : {};
+  if (anomaly === undefined) return {};
+  // Raft cannot be why a request fails that reaches no server.
+  const { attempts } = anomaly.operation;
+  const isUnheard = attempts.length > 1 && attempts.every(({ arrival }) => !arrival);
+  const isBlocked = isUnheard || anomaly.kind === "serversDown";
+  return mergeClues(storyClues(run, history, anomaly), { isBlocked });
 }
 
 function storyClues(run: RecordedRun, history: ServiceHistory, anomaly: Anomaly): Clues {

@@ -47,10 +47,11 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       return commandClues(evidence, category);
     case "noProgress":
     case "noAnswer": {
+      const pending = pendingRequest(run, history);
+      if (pending.isBlocked && category.kind === "noAnswer") return pending;
       const traced = traceClues(evidence);
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
-      if (waits.shown) return mergeClues(traceClues(evidence, true), waits);
-      const pending = pendingRequest(run, history);
+      if (waits.shown) return mergeClues(traceClues(evidence, true), waits, pending);
       const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.told });
       const isKnown = evidence.failure.explanation || pending.told;
       const stall = category.kind === "noProgress" && !isKnown ? stallFromRecords(evidence) : {};

@@ -44,7 +44,7 @@ export interface Clues {
   readonly values?: readonly Value[];
   /** The story of the guilty operation. Its steps are not repeated among the others. */
   readonly told?: ToldStory | undefined;
-  /** Whether a goroutine is blocked, so that the messages show only the consequences. */
+  /** Whether a goroutine or a request is blocked, so that Raft's messages explain nothing. */
   readonly isBlocked?: boolean;
 }
 
