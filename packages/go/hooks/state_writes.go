@@ -53,6 +53,8 @@ type stateHooks struct {
 	fields map[token.Pos]int
 	// The types of these fields, which may be written through a pointer.
 	types map[*types.TypeName]bool
+	// The types of the log's elements.
+	entries map[*types.TypeName]bool
 	// The number of candidates for the vote.
 	votes  int
 	stores map[*logStore]bool
@@ -95,7 +97,7 @@ func newStateHooks() *stateHooks {
 	return &stateHooks{
 		roots: map[*types.TypeName]int{}, fields: map[token.Pos]int{},
 		types: map[*types.TypeName]bool{}, stores: map[*logStore]bool{},
-		aliases: map[types.Object]bool{},
+		aliases: map[types.Object]bool{}, entries: map[*types.TypeName]bool{},
 	}
 }
 
@@ -137,6 +139,9 @@ func (h *stateHooks) addFields(found map[string][]fieldPath) {
 				h.fields[field.Pos()] |= flags
 				if name := typeNameOf(field.Type()); name != nil {
 					h.types[name] = true
+				}
+				if list, ok := field.Type().Underlying().(*types.Slice); ok && part == logPart.name {
+					h.entries[typeNameOf(list.Elem())] = true
 				}
 			}
 		}
@@ -311,7 +316,30 @@ func (h *stateHooks) hookFor(f *File, statement ast.Stmt) string {
 	return fmt.Sprintf("raftStressState.Wrote(%d, %d%s)", line, flags, voteFlags)
 }
 
+// overwritesEntry recognizes `*entry = other`, `entry.Term = term` and `log[i].Term = term`. The
+// pointer may come from anywhere, so its type decides.
+func (h *stateHooks) overwritesEntry(p *Package, target ast.Expr) bool {
+	var entry ast.Expr
+	switch e := target.(type) {
+	case *ast.StarExpr:
+		entry = e.X
+	case *ast.SelectorExpr:
+		isShared := is[*ast.IndexExpr](e.X) || is[*types.Pointer](p.info.TypeOf(e.X))
+		if !isShared || !strings.Contains(strings.ToLower(e.Sel.Name), "term") {
+			return false
+		}
+		entry = e.X
+	default:
+		return false
+	}
+	name := typeNameOf(p.info.TypeOf(entry))
+	return name != nil && h.entries[name]
+}
+
 func (h *stateHooks) flagsOf(p *Package, write write) (flags int, isState bool) {
+	if write.is(assigns) && h.overwritesEntry(p, write.target) {
+		return overwritesEntries, true
+	}
 	if field := fieldIn(p, write.target); field != nil {
 		flags, isState = h.fields[field.Pos()]
 	} else if element, ok := write.target.(*ast.IndexExpr); ok {

@@ -68,11 +68,15 @@ function operationJson(operation: Operation): object {
 function operationLines(operation: Operation, format: Format): readonly string[] {
   const all = stepsOf(operation);
   const isCut = !format.isWhole && all.length > maxRows;
-  const steps = isCut ? [...all.slice(0, maxRows / 2), ...all.slice(-maxRows / 2)] : all;
+  const linesOf = (steps: typeof all) =>
+    stepLines(steps, format.width - 2, false).map((line) => `  ${line}`);
+  const title = hardWrap(summaryOf(operation), format.width).map((line) => format.paint.bold(line));
+  if (!isCut) return [...title, ...linesOf(all)];
   return [
-    ...hardWrap(summaryOf(operation), format.width).map((line) => format.paint.bold(line)),
-    ...stepLines(steps, format.width - 2, false).map((line) => `  ${line}`),
-    ...leftOut(all.length - steps.length, "middle step", format),
+    ...title,
+    ...linesOf(all.slice(0, maxRows / 2)),
+    ...leftOut(all.length - maxRows, "step", format),
+    ...linesOf(all.slice(-maxRows / 2)),
   ];
 }
 

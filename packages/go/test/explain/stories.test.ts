@@ -71,6 +71,18 @@ it("says that the servers which a clerk asks are down, unless they have restarte
     'a clerk has sent Get("k") only to servers that are down for 1.0 s: S0',
   );
   expect(sentence("S0 0 boot null")).toContain("has repeated");
+  expect(sentence(`S0 0 boot null${call(4)}`)).toContain("only to S0 for 1.5 s, without reaching");
+});
+
+it("follows the call in which the test waits, and not one in the minority of a partition", () => {
+  const records = `minority 0 begin "Get", "other"
+    minority 1 call -1, "KV.Get", T("Args", {})
+    test 0 begin "Get", "k"
+    test 1 call -2, "KV.Get", T("Args", {})
+    @5000 S0 1 leave`;
+  const stacks = "goroutine 2 [chan receive]:\nlab/kv.TestPartition()\n\t/lab/kv_test.go:9\n\n";
+  const { story } = explainedFailure("late", records, { failure: { kind: "timeout" }, stacks });
+  expect(story!.sentence).toContain('has waited for Get("k")');
 });
 
 it("takes the reply that came last for the one that a clerk has used", () => {
@@ -117,6 +129,16 @@ it("tells the replay of a log from an entry that is executed twice", () => {
     ).story;
   expect(story("")!.sentence).toContain("took effect twice");
   expect(story("S0/a 0 boot null")).toBeUndefined();
+});
+
+it("finds a handler that repeats a write, although the message lacks the value", () => {
+  const again = write("(one)(one)").replace("S0/a", "S0/h1");
+  const records = append("(one)", 1, `${write("(one)")}\n${again}`) + get("S0", "(one)(one)");
+  const output = "duplicate element (one) in Append result\n";
+  const reason = "Get returned a value in which a part occurs twice";
+  expect(explainedFailure(reason, records, { output }).leads![0]!.text).toContain(
+    "S0 executed it in its handler",
+  );
 });
 
 it("finds a read that was answered before its own entry was applied", () => {

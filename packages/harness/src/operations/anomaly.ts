@@ -21,6 +21,7 @@ interface Fields {
   unanswered: { attempt: Attempt; apply: Apply };
   /** It has not returned. `attempt` says most about why. */
   serversDown: { attempt: Attempt; stops: readonly Progress[] };
+  unreachable: { attempt: Attempt };
   waiting: { attempt: Attempt };
   retrying: { attempt: Attempt };
 }

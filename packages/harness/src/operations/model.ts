@@ -46,7 +46,7 @@ export interface Apply extends ServerStep {
 
 export interface Entry {
   readonly group: string;
-  /** Undefined for a service without a log, whose handlers execute the requests. */
+  /** Undefined if a handler has executed the request itself, as in a service without a log. */
   readonly index: number | undefined;
   /** Oldest first. Empty if the entry is only known to be committed. */
   readonly applies: readonly Apply[];

@@ -9,6 +9,9 @@ const maxCallMs = 7000;
 /** Enough for a few rounds of all servers. */
 const recentAttempts = 15;
 
+/** An unreliable network rarely loses so many requests in a row. */
+const minUnheard = 4;
+
 /** `sinceMs` is when the run last made progress, if that is known. */
 export function pendingAnomaly(
   history: ServiceHistory,
@@ -28,6 +31,8 @@ function anomalyOf(history: ServiceHistory, operation: Operation, sinceMs?: numb
   const last = attempts.at(-1)!;
   const stopped = stoppedTargets(history, attempts);
   if (stopped !== undefined) return { kind: "serversDown", operation, ...stopped };
+  const unheard = firstUnheard(history, attempts);
+  if (unheard !== undefined) return { kind: "unreachable", operation, attempt: unheard };
   const isRetrying = attempts.length > 1 && last.sent.atMs >= history.endMs - maxCallMs;
   if (isRetrying) {
     const attempt = firstLike(furthest(history, attempts) ?? last, attempts, sinceMs);
@@ -54,6 +59,15 @@ function stoppedTargets({ progress, endMs }: ServiceHistory, attempts: readonly 
   const [attempt] = futile;
   if (!attempt || futile.length < 2 || attempt.sent.atMs > endMs - minWaitMs) return undefined;
   return { attempt, stops: [...new Set(futile.map((it) => stopOf(it)!))] };
+}
+
+/** Finds that the last attempts have all gone to one server for a long time, without arriving. */
+function firstUnheard({ endMs }: ServiceHistory, attempts: readonly Attempt[]) {
+  const name = attempts.at(-1)!.target?.name;
+  const isOther = ({ target, arrival }: Attempt) => arrival || target?.name !== name;
+  const unheard = attempts.slice(attempts.findLastIndex(isOther) + 1);
+  if (name === undefined || unheard.length < minUnheard) return undefined;
+  return unheard[0]!.sent.atMs <= endMs - minWaitMs ? unheard[0] : undefined;
 }
 
 /** Returns the recent attempt that got furthest. Followers refuse for a good reason. */

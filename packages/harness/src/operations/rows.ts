@@ -32,7 +32,8 @@ const clientRow = ({ client, numbers }: Operation, step: Step, text: string): Ro
   rowAt(step, `${client} ${text}`, numbers);
 
 export function applyRow({ index }: Entry, apply: Apply, what = "it"): Row {
-  const applied = index === undefined ? `executed ${what}` : `applied ${what} as entry ${index}`;
+  const applied =
+    index === undefined ? `executed ${what} in its handler` : `applied ${what} as entry ${index}`;
   const { change, replica } = apply;
   if (change === undefined) return serverRow(apply, applied);
   return rowAt(change, `${replica.name} ${applied}, and ${change.text}`, replica.numbers);

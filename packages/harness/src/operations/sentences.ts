@@ -54,6 +54,11 @@ export function sentenceOf(history: ServiceHistory, it: Anomaly): string {
       const time = timeSince(it.attempt.sent.atMs);
       return `${client} has sent ${call} only to servers that are down for ${time}: ${servers}`;
     }
+    case "unreachable": {
+      const { target, sent } = it.attempt;
+      const time = timeSince(sent.atMs);
+      return `${client} has sent ${call} only to ${target!.name} for ${time}, without reaching it`;
+    }
     case "waiting":
       return `${client} has waited for ${call} for ${timeSince(it.attempt.sent.atMs)}`;
     case "retrying": {

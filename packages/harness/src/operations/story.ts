@@ -113,6 +113,7 @@ function rowsOf(it: Anomaly): Rows {
       const lastStop = inOrder(it.stops.map(progressRow)).slice(-1);
       return { deciding: [sentRow(operation, it.attempt)], others: lastStop };
     }
+    case "unreachable":
     case "waiting":
     case "retrying":
       return { deciding: attemptRows(operation, it.attempt).toReversed(), others: [] };

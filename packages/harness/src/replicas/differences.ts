@@ -27,7 +27,7 @@ export interface Side {
 
 export interface Difference {
   readonly cell: Cell;
-  /** The side that has loaded its state, or else has written the cell last. */
+  /** The side that has loaded its state, or has written the cell outside its applier, or last. */
   readonly suspect: Side;
   readonly other: Side;
 }
@@ -96,7 +96,11 @@ export function differenceIn(pair: Pair, pairs: readonly Pair[], field: Field): 
   // A replica that has applied a command before the other may have written the cell earlier.
   const indexOf = ({ change }: Side) => change?.input.index ?? -1;
   const eventOf = ({ change }: Side) => change?.spot.event ?? -1;
-  const order = indexOf(later) - indexOf(reference) || eventOf(later) - eventOf(reference);
+  const strays = ({ change }: Side) => Number(change?.writer === "other");
+  const order =
+    strays(later) - strays(reference) ||
+    indexOf(later) - indexOf(reference) ||
+    eventOf(later) - eventOf(reference);
   const isLaterSuspect = later.load !== undefined || (reference.load === undefined && order >= 0);
   return isLaterSuspect
     ? { cell, suspect: later, other: reference }

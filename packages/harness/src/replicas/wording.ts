@@ -95,7 +95,10 @@ function laterValueFacts({ suspect: { change, load }, other: { reading } }: Diff
   );
   if (same?.writer !== "applier" || same.input.index <= reading.index) return [];
   const { server } = reading.replica.name;
-  return [`the snapshot has a value that S${server} got only at index ${same.input.index}`];
+  return [
+    `the snapshot has a value that S${server} got only at index ${same.input.index}, ` +
+      "so look where it was made",
+  ];
 }
 
 export function describeChangedCommand({ replica, index, spot }: ChangedCommand): StateEvidence {

@@ -54,7 +54,7 @@ it("lets a state on a disk be ahead after a restart, and ignores the offsets of 
 });
 
 it.each([
-  ["r1 n=6 c2", "the snapshot has a value that S0 got only at index 2"],
+  ["r1 n=6 c2", "the snapshot has a value that S0 got only at index 2, so look where it was made"],
   ["c1 n=5 c2 n=6 r1 n=5 c3", "S1 had received index 2 before that snapshot"],
 ])("explains the snapshot in %s", (script, fact) => {
   const [found] = compare(["c1 n=5 c2 n=6 c3", script]).findings;
@@ -70,6 +70,11 @@ it("blames a command, and not a restore after which the replicas agreed", () => 
       reason: "The replicas differ after index 2: KV.n is 7 at S1, but 6 at S0.",
     },
   ]);
+});
+
+it("blames the replica whose handler has written a named field", () => {
+  const [found] = compare(["c1 c2 n=5 n~6 c3", "c1 c2 n=5 c3"], ["n"]).findings;
+  expect(found!.steps.at(-1)!.text).toContain("S0 changed n outside its applier");
 });
 
 it("takes a counter that was lost for state, although it once equalled the index", () => {

@@ -16,6 +16,8 @@ export function withStateEvidence(result: RunResult, observed: GoRun): RunResult
   if (observed.fault !== undefined)
     return { ...result, failure: withFault(failure, observed.fault) };
   const state = observed.verdict.failure?.state;
+  // A broken Raft explains why replicas differ, but the role of a server does not.
+  if (failure.state?.field !== undefined && state?.property === undefined) return result;
   return state === undefined ? result : { ...result, failure: { ...failure, state } };
 }
 

@@ -43,3 +43,10 @@ func (rf *Raft) headers(terms chan int64) {
 }
 
 func (s *Service) join(config Config) { s.configs = append(s.configs, config) }
+
+func (rf *Raft) pointers(stored *Entry, copied Entry) {
+	*stored = copied
+	stored.Term = 1
+	rf.log[0].Term = 2
+	copied.Term = 3
+}

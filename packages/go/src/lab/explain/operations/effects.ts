@@ -1,11 +1,18 @@
 // Finds the assignment with which a service has executed an operation.
-import type { Apply, Operation } from "@raft-stress/harness/operations";
+import {
+  type Apply,
+  appliesOf,
+  isAt,
+  type Operation,
+  type Step,
+} from "@raft-stress/harness/operations";
+import { isTransient } from "../../../recorder/code.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { assignmentText } from "../describe/steps.ts";
 import { countBefore, isInRaftPackage, type RecordedRun } from "../slice/recorded-run.ts";
-import type { AssignmentRecord } from "../slice/state.ts";
+import { type AssignmentRecord, keysOf } from "../slice/state.ts";
 import { contentOf, lengthOf } from "../slice/values.ts";
-import { stepAt } from "./steps.ts";
+import { recordAt, stepAt } from "./steps.ts";
 
 /** The length to which values.go cuts an assigned string. */
 const shortText = 100;
@@ -20,13 +27,34 @@ export function effectOf(
   const path = run.pathFrom(received);
   const write = path.find(
     (record): record is AssignmentRecord =>
-      record.kind === "set" && storesData(record, operation) && !isInSnapshotCode(record, received),
+      record.kind === "set" &&
+      storesData(run, record, operation) &&
+      !isInSnapshotCode(record, received),
   );
   if (write === undefined) return { isObserved: isFinished(run, received, path) };
   return { change: { ...stepAt(run, write), text: assignmentText(run, write) }, isObserved: true };
 }
 
-function storesData(write: AssignmentRecord, { key, value = "" }: Operation): boolean {
+/** Adds the executions of a write by its handlers, where the applier has executed it too. */
+export function addHandlerEffects(run: RecordedRun, operation: Operation): void {
+  const fieldOf = (change: Step) => keysOf(run, recordAt(run, change) as AssignmentRecord)[0];
+  const applies = appliesOf(operation);
+  for (const { arrival, entries } of operation.attempts) {
+    const applied = applies.find((it) => it.change && isAt(it, arrival?.replica))?.change;
+    if (arrival?.replica.numbers.server === undefined || applied === undefined) continue;
+    const effect = effectOf(run, recordAt(run, arrival), operation);
+    const field = effect.change && fieldOf(effect.change);
+    if (field === undefined || field !== fieldOf(applied)) continue;
+    const apply = { ...arrival, ...effect.change, ...effect };
+    entries.push({ group: arrival.replica.group, index: undefined, applies: [apply] });
+  }
+}
+
+function storesData(
+  run: RecordedRun,
+  write: AssignmentRecord,
+  { key, value = "" }: Operation,
+): boolean {
   const { operation, owner, indices, target } = write;
   if (operation !== "set" || (owner !== "object" && owner !== "local")) return false;
   const isField = owner === "object" && indices.length === 0;
@@ -38,7 +66,8 @@ function storesData(write: AssignmentRecord, { key, value = "" }: Operation): bo
   // An index with a call, as in `kv.data[shardOf(op.Key)][op.Key]`, is not recorded.
   if (indices.at(-1) === key.slice(0, shortText) || /[.[]key\]$/i.test(target)) return true;
   // An entry that is changed through a pointer has no key.
-  return owner === "object" && value !== "" && write.value === value.slice(0, shortText);
+  const isLasting = owner === "object" && !keysOf(run, write).every(isTransient);
+  return isLasting && value !== "" && write.value === value.slice(0, shortText);
 }
 
 /** A service may copy its keys when it makes a snapshot. */

@@ -24,7 +24,7 @@ import {
 } from "../slice/recorded-run.ts";
 import { contentOf, indexOf, leavesOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
 import { Callers } from "./callers.ts";
-import { effectOf } from "./effects.ts";
+import { addHandlerEffects, effectOf } from "./effects.ts";
 import { type Servers, serversOf } from "./servers.ts";
 import { serverStepAt, stepAt } from "./steps.ts";
 
@@ -86,6 +86,7 @@ class OperationFeed {
     const { operations, requests, delegating } = this.#callers;
     const { endMs, isTruncated, hangsSinceMs } = this.#run;
     this.#linker.link(operations);
+    for (const operation of operations) addHandlerEffects(this.#run, operation);
     for (const operation of delegating) operation.hasAllEntries = false;
     for (const request of requests.values()) {
       const { end } = request.attempts.at(-1)!;

@@ -11,7 +11,7 @@ import {
   type ServiceHistory,
   tell,
 } from "@raft-stress/harness/operations";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
+import type { ExecutionRecord, GoFrame } from "../../../recorder/records.ts";
 import { isRepeated } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
 import {
@@ -19,6 +19,7 @@ import {
   isStatus,
   keysIn,
   mergeClues,
+  type RunEvidence,
   showAndSlice,
   sliceFrom,
   sliceFromSkips,
@@ -41,7 +42,7 @@ export function wrongResult(
 }
 
 /** Finds the request that has still not succeeded at the end of a run. */
-export function pendingRequest(run: RecordedRun, history: ServiceHistory): Clues {
+export function pendingRequest({ run, processes }: RunEvidence, history: ServiceHistory): Clues {
   const pending = history.operations.filter((operation) => {
     const last = operation.attempts.at(-1);
     if (last === undefined || operation.reply) return false;
@@ -56,14 +57,18 @@ export function pendingRequest(run: RecordedRun, history: ServiceHistory): Clues
   // A clerk that waits for a blocked server says less than what that server waits for.
   const repeated = pending.filter((it) => isBetweenServers(it) && isRepeated(run, it));
   const ofClerks = pending.filter((it) => !isBetweenServers(it) && isInner(it));
-  const anomaly = pendingAnomaly(history, [...repeated, ...ofClerks], run.hangsSinceMs);
+  // Other clerks may be meant to wait, as in the minority of a partition.
+  const test = processes[0]?.find(({ frames }) => isInTest(frames));
+  const ofTest = ofClerks.filter(({ begin }) => recordAt(run, begin).goroutine === test?.id);
+  const awaited = ofTest.length > 0 ? ofTest : ofClerks;
+  const anomaly = pendingAnomaly(history, [...repeated, ...awaited], run.hangsSinceMs);
   if (anomaly === undefined) return {};
   // Raft cannot be why a request fails that reaches no server.
-  const { attempts } = anomaly.operation;
-  const isUnheard = attempts.length > 1 && attempts.every(({ arrival }) => !arrival);
-  const isBlocked = isUnheard || anomaly.kind === "serversDown";
+  const isBlocked = anomaly.kind === "unreachable" || anomaly.kind === "serversDown";
   return mergeClues(storyClues(run, history, anomaly), { isBlocked });
 }
+
+const isInTest = (frames: readonly GoFrame[]) => frames.some(({ name }) => /\.Test\w+$/.test(name));
 
 function storyClues(run: RecordedRun, history: ServiceHistory, anomaly: Anomaly): Clues {
   const told = tell(history, anomaly);
@@ -91,6 +96,7 @@ function startsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Clues
       return mergeClues(replyClues(run, it.read), tableAtAnswer(run, operation, it.read));
     case "unanswered":
       return missedWakeUp(run, it.attempt, it.apply);
+    case "unreachable":
     case "serversDown":
       return sliceFrom([recordAt(run, it.attempt.sent)]);
     case "waiting":

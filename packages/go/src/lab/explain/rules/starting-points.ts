@@ -3,6 +3,7 @@
 import { appliesOf, type ToldStory } from "@raft-stress/harness/operations";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
+import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import { triggerText } from "../describe/steps.ts";
 import { operationsIn } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
@@ -47,7 +48,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       return commandClues(evidence, category);
     case "noProgress":
     case "noAnswer": {
-      const pending = pendingRequest(run, history);
+      const pending = pendingRequest(evidence, history);
       if (pending.isBlocked && category.kind === "noAnswer") return pending;
       const traced = traceClues(evidence);
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
@@ -96,7 +97,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
     }
     case "wrongValue": {
       const { wrong } = category;
-      const reads = returned.filter(({ reply }) => reply!.value === wrong.received);
+      const reads = returned.filter(({ reply }) => isRejectedValue(reply!.value, wrong));
       const clues = wrongResult(run, history, reads.slice(-1));
       return mergeClues(findCorruption(), !clues.told && { kind: "wrongValue", wrong }, clues);
     }
@@ -120,7 +121,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       (record.kind === "end" && !record.server) ||
       (record.kind === "start" && record.callers.some(({ file }) => file.endsWith("_test.go"))),
   );
-  const pending = pendingRequest(run, history);
+  const pending = pendingRequest(evidence, history);
   if (last === undefined || last.atMs < run.endMs - 1000) return pending;
   // Another clerk may be waiting meanwhile, for a partition to heal or for a lock.
   const isChecked = last.kind === "end" && last.atMs > run.endMs - maxCheckMs;
@@ -133,6 +134,15 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   const applies = update && !clues.told ? appliesOf(update) : [];
   const step = applies[0]?.change ?? applies[0];
   return mergeClues(step && { shown: [{ record: recordAt(run, step) }] }, clues);
+}
+
+/** Some messages name only the part that is wrong, and not the value. */
+function isRejectedValue(value: string | undefined, wrong: WrongValue): boolean {
+  const { received, part, difference } = wrong;
+  if (value === undefined || received !== "" || part === undefined) return value === received;
+  const count = occurrences(value, part);
+  if (difference === "twice") return count > 1;
+  return difference === "missing" ? count === 0 : count > 0;
 }
 
 const withoutRows = ({ story }: ToldStory): ToldStory => ({
