@@ -270,8 +270,8 @@ describe("other options and commands", () => {
       ...["--color", "--quiet", "--redis", "--config", "--profile"],
     ]);
     expect(await flagsOf("logs", "--help")).toEqual([
-      ...["--code", "--field"],
-      ..."--state --grep --around --servers --topics --commit --raft --kv --tests --go".split(" "),
+      ...["--code", "--field", "--state", "--grep", "--operation"],
+      ..."--around --servers --topics --commit --raft --kv --tests --go".split(" "),
       ..."--tags --go-names --engine --before --verbose --json --color --quiet".split(" "),
       ...["--config", "--profile"],
     ]);

@@ -60,6 +60,8 @@ export interface CauseReport {
   readonly title?: string;
   /** What went wrong, in a sentence. */
   readonly sentence: string;
+  /** What happened to the operation that the leads and key events call "it". */
+  readonly story?: string;
   /** Facts that support the sentence. */
   readonly facts: readonly string[];
   /** What experiments have shown. */

@@ -139,10 +139,10 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     key: cause.key,
     ...(isInLibrary && { title: headline }),
     sentence,
+    ...(failure.story && { story: failure.story.sentence }),
     facts: [
       ...(remark ? [`${remark.sentence} ${remark.command ?? ""}`.trim()] : []),
       ...others,
-      ...(failure.story ? [failure.story.sentence] : []),
       ...(state ? [state.sentence, ...state.facts] : []),
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),

@@ -8,8 +8,12 @@ const maxRepetitions = 3;
 export class SuspectFields {
   readonly #repetitions = new Map<string | undefined, number>();
   readonly #local = new Set<string | undefined>();
+  readonly #confirmed = new Set<string | undefined>();
 
-  /** Returns a comparison without findings if all its fields have been examined before. */
+  /**
+   * Returns only confirmed findings. Later runs report them again, because the run that has
+   * confirmed one may not count, like a trial run.
+   */
   async confirm(
     sampled: ReplicaComparison,
     repeat: () => Promise<ReplicaComparison | undefined>,
@@ -19,10 +23,12 @@ export class SuspectFields {
       ({ field }) => !this.#local.has(field) && countOf(field) < maxRepetitions,
     );
     const compared = sampled.compared.filter((field) => !this.#local.has(field));
-    if (open.length === 0) return { ...sampled, compared, findings: [] };
+    const findings = sampled.findings.filter(({ field }) => this.#confirmed.has(field));
+    if (open.every((finding) => findings.includes(finding)))
+      return { ...sampled, compared, findings };
     const followed = (await repeat()) ?? sampled;
     for (const { field } of open) this.#repetitions.set(field, countOf(field) + 1);
-    for (const { field } of followed.findings) this.#repetitions.set(field, maxRepetitions);
+    for (const { field } of followed.findings) this.#confirmed.add(field);
     for (const field of compared) if (!followed.compared.includes(field)) this.#local.add(field);
     return followed;
   }

@@ -1,5 +1,5 @@
-import { expect, it } from "vitest";
-import { type Cell, compareReplicas, Replicas } from "../../src/replicas/index.ts";
+import { expect, it, vi } from "vitest";
+import { type Cell, compareReplicas, Replicas, SuspectFields } from "../../src/replicas/index.ts";
 
 /**
  * Each script is a replica. `c3` applies the command at index 3, and `r3` restores a snapshot.
@@ -80,4 +80,13 @@ it("blames the replica whose handler has written a named field", () => {
 it("takes a counter that was lost for state, although it once equalled the index", () => {
   const { findings } = compare(["c1 n=1 c2 n=2 c3", "r1 c2 n=1 c3"]);
   expect(findings).toMatchObject([{ field: "KV.n" }]);
+});
+
+it("reports a confirmed difference in each run, and repeats only the first", async () => {
+  const differing = compare(["c1 n=5 c2", "c1 n=6 c2"]);
+  const suspects = new SuspectFields();
+  const repeat = vi.fn(async () => differing);
+  await suspects.confirm(differing, repeat);
+  expect((await suspects.confirm(differing, repeat)).findings).toHaveLength(1);
+  expect(repeat).toHaveBeenCalledOnce();
 });

@@ -77,6 +77,11 @@ function Summary({ cause, selected, select }: KeyEventsProps) {
             )}
           </section>
         )}
+        {cause.story !== undefined && (
+          <p>
+            <b>{cause.story}</b>
+          </p>
+        )}
         <CodeRows rows={cause.leads ?? []} />
         {cause.facts.map((fact) => (
           <p key={fact}>{fact}</p>
