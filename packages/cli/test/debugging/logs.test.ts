@@ -286,9 +286,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     const [{ outcome, steps }] = await json("--operation", value!);
     expect(outcome).toBe("done");
     const effect = /^S\d of group \d+ applied it as entry \d+, and set kv.data/;
-    expect(
-      steps.filter(({ text }: { text: string }) => effect.test(text)).length,
-    ).toBeGreaterThanOrEqual(3);
+    expect(steps.filter(({ text }: { text: string }) => effect.test(text)).length).toBe(1);
     const states = await json("--state", "end");
     expect(states.filter(({ down }) => down)).toEqual([]);
     expect(new Set(states.map(({ server }) => server.split("/")[0])).size).toBe(2);

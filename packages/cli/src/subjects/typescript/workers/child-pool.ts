@@ -42,7 +42,10 @@ export class ChildPool implements Executor {
   readonly #active = new Map<number, ActiveBatch>();
   #setup: PoolSetup | undefined;
   #process: ChildProcess;
+  #closed: Promise<unknown> | undefined;
   #hasEnded = false;
+  /** Whether the process has announced its own end, for which no further run may be blamed. */
+  #isEnding = false;
   #isClosing = false;
   #isStopped = false;
   #currentRuns: readonly CurrentRun[] = [];
@@ -72,6 +75,7 @@ export class ChildPool implements Executor {
       clearInterval(watch);
       this.#end(output.cause ?? (signal ? `was ended by ${signal}` : `exited with code ${code}`));
     });
+    this.#closed = new Promise((resolve) => child.on("close", resolve));
     return child;
   }
 
@@ -82,7 +86,8 @@ export class ChildPool implements Executor {
     this.#send({ type: "setup", ...setup });
   }
 
-  run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
+  async run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
+    if (this.#isEnding) await this.#closed;
     if (this.#hasEnded && !this.#isClosing) {
       this.#hasEnded = false;
       this.#process = this.#start();
@@ -120,6 +125,7 @@ export class ChildPool implements Executor {
 
   #receive(message: FromChild): void {
     if (message.type === "currentRuns") this.#currentRuns = message.runs;
+    else if (message.type === "ending") this.#isEnding = true;
     else if (message.type === "fault") this.#settleAll(message);
     else if (message.type === "end") {
       this.#active.get(message.id)?.settle(message.end);
@@ -141,7 +147,9 @@ export class ChildPool implements Executor {
     this.#hasEnded = true;
     this.#currentRuns = [];
     // A crash can be attributed to a run only if no other run was in progress.
-    const isKnown = this.#active.size === 1 && [...this.#active.values()][0]!.alone;
+    const isAlone = this.#active.size === 1 && [...this.#active.values()][0]!.alone;
+    const isKnown = isAlone && !this.#isEnding;
+    this.#isEnding = false;
     const blame = this.#isStopped ? "bystander" : isKnown ? "culprit" : "suspect";
     this.#isStopped = false;
     this.#settleAll(lostProcess(why, blame));

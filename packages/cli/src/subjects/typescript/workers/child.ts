@@ -27,7 +27,10 @@ process.on("uncaughtException", ({ stack, message }) =>
 function setUp(poolSetup: PoolSetup): void {
   // Source maps are needed to translate the stack traces of hung threads.
   for (const bundle of bundlesOf(poolSetup.setup)) registerSourceMap(bundle.scriptName, bundle.map);
-  pool = new Pool(poolSetup, () => void setTimeout(killProcess, sendTimeoutMs));
+  pool = new Pool(poolSetup, () => {
+    send({ type: "ending" });
+    setTimeout(killProcess, sendTimeoutMs);
+  });
   setInterval(() => send({ type: "currentRuns", runs: pool.currentRuns() }), reportEveryMs);
 }
 

@@ -61,5 +61,7 @@ export type FromChild =
   | { readonly type: "results"; readonly id: number; readonly results: BatchResults }
   | { readonly type: "end"; readonly id: number; readonly end: BatchEnd }
   | { readonly type: "currentRuns"; readonly runs: readonly CurrentRun[] }
+  /** The process is about to kill itself, because it cannot stop a thread. */
+  | { readonly type: "ending" }
   /** An internal raft-stress error, with its stack trace. */
   | { readonly type: "fault"; readonly stack: string };

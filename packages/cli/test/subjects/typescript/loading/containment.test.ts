@@ -215,6 +215,14 @@ export function makeRaft(env) {
     );
   });
 
+  // Its repetition must not be sent to the process that is ending because of it.
+  it("exceeds the memory in a native call, so that its thread cannot be stopped", async () => {
+    const code = `(process as any).getBuiltinModule('crypto')
+      .scryptSync('a', 'b', 8, { N: 2 ** 21, p: 1e4, maxmem: 2 ** 32 });`;
+    const { reason } = await failureOfCommand(withCode(code), "10m");
+    expect(reason).toMatch(/^out of memory in event \d+/);
+  });
+
   it("ends its process on the real clock, with parallel runs that wait", async () => {
     const cwd = project({
       "raft.ts": withCode("'x'.repeat(2 ** 27).split('');").replace(
