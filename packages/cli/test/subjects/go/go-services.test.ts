@@ -45,9 +45,11 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
       expect(matching(/counters/)).toEqual([]);
 
       const submits = await ask("--operation", 'Value:"c"');
-      expect(
-        submits.at(-1).steps.filter(({ text }: { text: string }) => /applied it/.test(text)),
-      ).toHaveLength(3);
+      const applies = submits.map(
+        ({ steps }) => steps.filter(({ text }: { text: string }) => /applied it/.test(text)).length,
+      );
+      // The test submits to each server, and only the leader accepts.
+      expect(applies.sort()).toEqual([0, 0, 3]);
     });
 
     it("fails if its Raft repeats commands", async () => {

@@ -26,7 +26,10 @@ describe.runIf(has("linux", "go"))("a proof", () => {
   it("names the line, its caller, and what the other goroutine wrote", () => {
     expect(tickets.text).toContain(uses);
     expect(tickets.text).toMatch(/lead 1: .*? called from \S*flaky_test.go:\d+ lead 2/);
-    expect(tickets.text).toMatch(/lead 2: .*\(dependence, #\d+\) before g\d+ used .* wrote s\./);
+    // After a long path, the statement moves from before the basis to the next line.
+    expect(tickets.text).toMatch(
+      /lead 2: .*\(dependence, #\d+\) (?:s\.tickets-- )?before g\d+ used .* wrote s\./,
+    );
   });
 
   it("is in the log, the JSON lines and the report", () => {
