@@ -1,15 +1,17 @@
-import { statSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { aborted } from "node:util";
+import { fileList } from "../results/tested-files.ts";
 import type { FinishedSession, SessionRequest } from "../running/request.ts";
+import type { WatchedFiles } from "../running/subject.ts";
 import { runTests } from "../sessions/run-tests.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { hasKeyboard, readKeys } from "../terminal/keys.ts";
+import { watchChanges } from "./file-changes.ts";
 
-/** Files are polled, because polling also works on network drives and in containers. */
-const pollMs = 200;
 /** The delay after a change, because editors and formatters may write a file twice. */
 const settleMs = 100;
 
@@ -25,7 +27,7 @@ const keyActions = new Map<string, Action>([
 ]);
 
 /**
- * Runs the tests, and reruns them whenever a source file changes. Failed tests run first, and keep
+ * Runs the tests, and reruns them whenever a file changes. Failed tests run first, and keep
  * their seeds until all tests pass. Returns the exit status for the signal that interrupted it, or
  * that of the last tests if the user quits.
  */
@@ -36,26 +38,39 @@ export async function watchTests(request: SessionRequest): Promise<number> {
   let last: FinishedSession = { failed: new Set(), seed: "", sources };
   let action = "runAll" as Action;
   let status: number = exitCodes.passed;
+  const subject = await subjectFor(options);
+  let listed: WatchedFiles | undefined;
   while (action !== "quit") {
     const startedMs = Date.now();
+    // A file that is already missing must not count as deleted again.
+    const missing = (listed ?? last).sources.filter((file) => !existsSync(file));
     const seed = options.seed ?? (last.failed.size > 0 ? last.seed : undefined);
     const only = action === "runFailed" ? last.failed : undefined;
     const next = { ...request, first: last.failed, only, options: { ...options, seed } };
     try {
+      listed = await subject.watchedFiles?.(request);
       status = await runTests({ ...next, finished: (end) => (last = end) });
       if (status >= exitCodes.interrupted) return status;
     } catch (error) {
       // Keep watching after a load error, which the user is about to fix. Other errors are fatal.
       if (!(error instanceof UserError) || error.exitCode !== exitCodes.notLoaded) throw error;
+      if (subject.watchedFiles && listed === undefined) throw error;
       process.stderr.write(`${error.message}\n`);
       status = error.exitCode;
-      const { sources } = await subjectFor(options);
-      if (sources) last = { ...last, sources: await sources(request) };
     }
-    if (last.sources.length === 0)
+    const all = listed ?? importedFiles(last.sources, status);
+    if (all.sources.length === 0)
       throw new UserError("--watch needs --raft, --kv, --tests or --go");
+    const isWatched = (file: string) => existsSync(file) || !missing.includes(file);
+    const watched = { ...all, sources: all.sources.filter(isWatched) };
     const waitStatus = await untilInterrupted(async (cancelSignal) => {
-      action = await nextAction(last, startedMs, cancelSignal);
+      const changes = await watchChanges(watched, startedMs, outputsOf(request));
+      try {
+        reportOutputs(changes.possibleOutputs, request.directory);
+        action = await nextAction({ ...last, sources: all.sources }, changes.changed, cancelSignal);
+      } finally {
+        await changes.close();
+      }
       return exitCodes.passed;
     });
     if (waitStatus !== exitCodes.passed) return waitStatus;
@@ -63,10 +78,27 @@ export async function watchTests(request: SessionRequest): Promise<number> {
   return status;
 }
 
+/** If the code did not load, the fix may be in a file that it has never imported successfully. */
+function importedFiles(sources: readonly string[], status: number): WatchedFiles {
+  const directories = status === exitCodes.notLoaded ? sources.map((file) => dirname(file)) : [];
+  return { sources, directories, depth: 1 };
+}
+
+function outputsOf({ options }: SessionRequest): readonly string[] {
+  const { history, json, junit, summary, output } = options;
+  return [history, json, junit, summary, output].flatMap((path) => (path ? resolve(path) : []));
+}
+
+function reportOutputs(files: readonly string[], directory: string): void {
+  if (files.length === 0) return;
+  const names = fileList(files.map((file) => relative(directory, file)));
+  process.stderr.write(`raft-stress: changed during the runs, and treated as output: ${names}\n`);
+}
+
 /** Waits for a key or a changed file. Rejects when the signal is aborted. */
 async function nextAction(
   last: FinishedSession,
-  sinceMs: number,
+  changed: Promise<void>,
   cancelSignal: AbortSignal,
 ): Promise<Action> {
   let stopReading = () => {};
@@ -79,13 +111,13 @@ async function nextAction(
     });
   });
   process.stderr.write(`\n${prompt(last)}\n`);
-  const ended = new AbortController();
-  const signal = AbortSignal.any([cancelSignal, ended.signal]);
-  const changed = waitForChange(last.sources, sinceMs, signal).then((): Action => "runAll");
+  const settled = changed.then(() => sleep<Action>(settleMs, "runAll"));
+  const cancelled = aborted(cancelSignal, cancelSignal).then((): Action => "quit");
   try {
-    return await Promise.race([pressed, changed]);
+    const action = await Promise.race([pressed, settled, cancelled]);
+    cancelSignal.throwIfAborted();
+    return action;
   } finally {
-    ended.abort();
     stopReading();
   }
 }
@@ -96,20 +128,4 @@ function prompt({ sources, failed }: FinishedSession): string {
   if (!hasKeyboard()) return `${watching}; press Ctrl-C to exit`;
   const forFailures = failed.size > 0 ? "f to rerun only the failed tests, " : "";
   return `${watching}\n  press r to rerun, ${forFailures}q to quit`;
-}
-
-/**
- * Resolves when one of the files has changed since `sinceMs`, which includes changes made while the
- * tests ran. Rejects when the signal is aborted.
- */
-async function waitForChange(
-  files: readonly string[],
-  sinceMs: number,
-  signal: AbortSignal,
-): Promise<void> {
-  // Uses ctime, because restoring an older file can also restore its mtime.
-  const changedMs = (file: string) => statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0;
-  while (files.every((file) => changedMs(file) < sinceMs))
-    await sleep(pollMs, undefined, { signal });
-  await sleep(settleMs, undefined, { signal });
 }

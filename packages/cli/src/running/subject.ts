@@ -10,6 +10,14 @@ import type { Output } from "../terminal/output.ts";
 import type { OpenRequest, PackageNames, Session, SessionRequest } from "./request.ts";
 import type { Suite } from "./suite.ts";
 
+export interface WatchedFiles {
+  readonly sources: readonly string[];
+  /** Where new files and fixtures are noticed. */
+  readonly directories: readonly string[];
+  /** The number of levels of their subdirectories that are watched. By default, all are. */
+  readonly depth?: number;
+}
+
 /**
  * A kind of tested code: TypeScript, Go, or a command. Shared code asks it what it can do; an
  * absent member is something that it cannot. All members may throw UserError.
@@ -28,7 +36,7 @@ export interface Subject {
   /** Present if the runs are processes that use the files of a checkout. */
   readonly checkout?: Checkout;
   /** Returns the files for --watch, also if the code does not compile. */
-  sources?(request: SessionRequest): Promise<readonly string[]>;
+  watchedFiles?(request: SessionRequest): Promise<WatchedFiles>;
   /** Returns the accepted failures whose tests no longer exist, if the command can tell. */
   entriesOfDeletedTests?(session: Session): ReadonlySet<AcceptedFailure> | undefined;
   /** Returns where the code of a log is now, if its directory is gone. */

@@ -8,7 +8,8 @@ export async function showInPager(input: string): Promise<boolean> {
   process.on("SIGINT", () => {});
   // Without -R, less shows colour codes as text.
   const env = { LESS: `-R ${LESS}` };
-  const options = { input, stdout: "inherit", env, reject: false } as const;
+  // `more` reads its keys from stderr.
+  const options = { input, stdout: "inherit", stderr: "inherit", env, reject: false } as const;
   const { exitCode } = await execa(PAGER ?? "less", { ...options, shell: PAGER !== undefined });
   return exitCode === 0;
 }

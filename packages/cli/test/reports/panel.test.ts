@@ -135,6 +135,11 @@ describe.runIf(has("tmux", "coreutils"))("the terminal", () => {
     await shows(/^Reading the manual\n─+$/m);
   });
 
+  it("gives a pager the terminal as its stderr, from which `more` reads keys", async () => {
+    type(`clear; PAGER='test -t 2 && echo has keys' ${command} help commands`);
+    await shows(/^has keys$/m);
+  });
+
   it("has no panel on a dumb terminal", async () => {
     type(`clear; TERM=dumb ${command} 2A -n 20 -p 2`);
     const text = await shows(/60 passed, 0 failed/);

@@ -282,6 +282,11 @@ async function openPackage(
 
 /** Returns the Go files of a directory's module or, without a module, those below it. */
 export function sourcesOfModule(directory: string): readonly string[] {
+  return sourcesBelow(moduleRoot(directory));
+}
+
+/** Outside a module, this is the directory itself. */
+export function moduleRoot(directory: string): string {
   const file = moduleFile(directory);
-  return sourcesBelow(file === undefined ? directory : dirname(file));
+  return file === undefined ? directory : dirname(file);
 }

@@ -90,14 +90,17 @@ describe.runIf(has("linux", "go"))("--go", () => {
     expect(exitCode).toBe(74);
   });
 
-  it("waits with --watch for the correction of a syntax error", async () => {
+  it("waits with --watch for the correction of a syntax error, and for a fixture", async () => {
     const broken = newModule(`${source}}`);
     const command = start(["--go", "-n", "1", "--watch"], { cwd: broken, env });
     await printed(command, /watching p_test.go/);
     const file = join(broken, "p_test.go");
     writeFileSync(file, readFileSync(file, "utf8").slice(0, -1));
     await printed(command, /watching .* for changes/);
+    const again = printed(command, /watching .* for changes/);
+    writeFileSync(join(broken, "input.txt"), "");
+    await again;
     command.kill("SIGINT");
-    expect((await command).stdout).toContain("1 passed, 0 failed");
+    expect((await command).stdout.match(/1 passed, 0 failed/g)).toHaveLength(2);
   });
 });
