@@ -69,7 +69,7 @@ const neverBacksUp: Edit = [
 
 it("the guide shows the example's adapter", () => {
   const adapter = readFileSync(fileOf("examples/existing/raft.ts"), "utf8");
-  expect(readFileSync(fileOf("docs/typescript/existing-raft.md"), "utf8")).toContain(
+  expect(readFileSync(fileOf("docs/guides/typescript-raft.md"), "utf8")).toContain(
     adapter.slice(adapter.indexOf("export")),
   );
 });

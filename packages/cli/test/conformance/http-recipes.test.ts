@@ -1,4 +1,4 @@
-// The stubs of docs/typescript/existing-raft.md, taken from that page, with the real axios and
+// The stubs of docs/guides/typescript-raft.md, taken from that page, with the real axios and
 // Express.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
 
-const page = readFileSync(fileOf("docs/typescript/existing-raft.md"), "utf8");
+const page = readFileSync(fileOf("docs/guides/typescript-raft.md"), "utf8");
 const recipe = (name: string) => new RegExp(`^// ${name}\n.*?(?=^\`{3})`, "ms").exec(page)![0];
 
 /** Routes, and requests for them that must end alike with the stubs and with sockets. */

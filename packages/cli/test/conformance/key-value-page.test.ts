@@ -6,9 +6,9 @@ import { includesTier } from "../../../../scripts/tiers.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
-// Builds my-kv.ts from the code in docs/typescript/key-value.md, and runs the commands of the page.
+// Builds my-kv.ts from the code in examples/tutorials/key-value.md, and runs its commands.
 
-const page = readFileSync(fileOf("docs/typescript/key-value.md"), "utf8");
+const page = readFileSync(fileOf("examples/tutorials/key-value.md"), "utf8");
 /** The numbered sections. */
 const steps = page.split("\n## ").filter((section) => /^\d/.test(section));
 

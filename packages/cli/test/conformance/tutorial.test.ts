@@ -8,7 +8,7 @@ import { newDirectory, start } from "../support/command.ts";
 import { failures, fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
 /** The sections of the tutorial, one for each part of the lab, and 2P. */
-const parts = ["docs/typescript/your-own-raft.md", "examples/members/README.md"]
+const parts = ["examples/tutorials/your-own-raft.md", "examples/members/README.md"]
   .map((page) => readFileSync(fileOf(page), "utf8"))
   .join("")
   .split(/^## (?=2[A-DP]: )/m);

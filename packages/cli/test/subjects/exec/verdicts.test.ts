@@ -1,4 +1,4 @@
-// The rules of docs/running/exec.md, for the combinations that no recording has.
+// The rules of docs/guides/exec.md, for the combinations that no recording has.
 import { expect, it } from "vitest";
 import { Project } from "../../../src/results/fingerprint/project.ts";
 import { judgeRun } from "../../../src/subjects/exec/judge-run.ts";

@@ -1,5 +1,5 @@
 // @ts-check
-// The test runners that docs/running/exec.md has a recipe for, and the faults that their projects
+// The test runners that docs/guides/exec.md has a recipe for, and the faults that their projects
 // can have.
 
 /**
