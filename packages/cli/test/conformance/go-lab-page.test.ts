@@ -1,4 +1,4 @@
-// Runs the example of docs/go/go-lab.md. The transcript go-lab.txt has its output.
+// Runs the example of docs/guides/go-lab.md. The transcript go-lab.txt has its output.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";

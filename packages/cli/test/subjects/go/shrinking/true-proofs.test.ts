@@ -146,7 +146,7 @@ describe.runIf(isNative())("a search", () => {
   });
 });
 
-// docs/reference/benchmarks.md has the count of PROOF_SEEDS=3 PROOF_KINDS=all.
+// bench/README.md has the count of PROOF_SEEDS=3 PROOF_KINDS=all.
 describe.runIf(isNative())("where there is nothing to prove", () => {
   const { PROOF_SEEDS = "1", PROOF_KINDS } = process.env;
   const mix = ["", "in-turn", "plain", "locks", "points", "starts", "stalls", "slow-line", "times"];
