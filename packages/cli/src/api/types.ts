@@ -153,7 +153,7 @@ export interface StressFailure {
   readonly test: string;
   /** With `exec`, the test that its runner has reported. `test` then names the command. */
   readonly case?: string | undefined;
-  /** What accepted failures and the history compare; see docs/running/accepted-failures.md. */
+  /** What accepted failures and the history compare; see docs/reference/nightly-reference.md. */
   readonly id?:
     | Readonly<Partial<Record<"check" | "component" | "location" | "message", string>>>
     | undefined;

@@ -1,7 +1,7 @@
 import { markdownTable } from "../options/document.ts";
 import { commands, nameOf } from "./table.ts";
 
-/** Returns the text of docs/reference/commands.md. */
+/** Returns the first part of docs/reference/commands.md. */
 export function commandsDocument(): string {
   const code = (text: string) => `\`${text.replaceAll("|", "\\|")}\``;
   const rows = commands.flatMap((command) => {

@@ -4,7 +4,8 @@ import { nearestNames } from "../options/nearest.ts";
 import { scopes } from "../options/scopes.ts";
 import { flagsOf, optionNames, optionTable } from "../options/table.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
-import { describeLink, findPage, manualPages } from "../terminal/manual.ts";
+import { describeLink, findPage, manualPages, resolveAlias } from "../terminal/manual.ts";
+import { sectionOf } from "../terminal/manual-topics.ts";
 import { createPaints, wantsColour } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
 import { textWidth, wrap } from "../terminal/text.ts";
@@ -15,11 +16,14 @@ import { commands, nameOf } from "./table.ts";
 export async function run([topic = "index"]: readonly string[]): Promise<number> {
   const file = findPage(topic);
   if (file === undefined) return showMatches(topic);
-  const source = readFileSync(file, "utf8");
+  const page = readFileSync(file, "utf8");
+  const [, anchor] = resolveAlias(topic).split("#");
+  const section = anchor === undefined ? undefined : sectionOf(page, anchor);
+  const source = section ?? page;
   const isFormatted = process.stdout.isTTY && file.endsWith(".md");
   const text = isFormatted ? await formatPage(source, file) : source;
   if (!(await showInPager(text))) process.stdout.write(text);
-  process.stderr.write(`raft-stress: this is ${file}\n`);
+  process.stderr.write(`raft-stress: this is ${section ? "a section of " : ""}${file}\n`);
   return exitCodes.passed;
 }
 

@@ -155,7 +155,7 @@ function withSource(rows: readonly CodeRow[], sources: Sources) {
   });
 }
 
-/** docs/failures/logs-reference.md describes these fields, which are stable. */
+/** docs/reference/logs-reference.md describes these fields, which are stable. */
 export function callJson({ rows, ...call }: ShownCall, sources: Sources): string {
   const noteJson = ({ line: _, ...note }: Note) => ({
     ...note,

@@ -54,7 +54,7 @@ function placesText(places: readonly string[]): string {
   return places.map(short).join(", from ");
 }
 
-/** docs/failures/logs-reference.md describes these fields, which are stable. */
+/** docs/reference/logs-reference.md describes these fields, which are stable. */
 export function entryJson(timeline: Timeline, entry: TimelineEntry): object {
   const { event, atMs, goroutine, topic } = entry;
   const changes = (entry.changes ?? [])

@@ -27,7 +27,7 @@ function groupsOf(timeline: Timeline, states: readonly ServerState[], event: num
   return [...groups.values()];
 }
 
-/** docs/failures/logs-reference.md describes these fields, which are stable. */
+/** docs/reference/logs-reference.md describes these fields, which are stable. */
 export function waitsJson(timeline: Timeline, state: ServerState, event: number) {
   return groupsOf(timeline, [state], event).map((group) => {
     const { reason, function: name, place, locks } = group[0]!;

@@ -3,6 +3,7 @@ import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
+import { topicAliases } from "./manual-topics.ts";
 
 const root = fileURLToPath(packageRoot);
 
@@ -15,6 +16,9 @@ export function manualPages(): ReadonlyMap<string, string> {
     readme: "README.md",
     changelog: "CHANGELOG.md",
     examples: "examples/README.md",
+    benchmarks: "bench/README.md",
+    "your-own-raft": "examples/tutorials/your-own-raft.md",
+    "key-value": "examples/tutorials/key-value.md",
     notices: "THIRD-PARTY-NOTICES.md",
     schema: "packages/cli/dist/config.schema.json",
   });
@@ -36,10 +40,17 @@ export function describeLink(
   return commands.includes(topic) ? `help ${topic}.md` : `help ${topic}`;
 }
 
+/** Returns the topic as PAGE or PAGE#ANCHOR if it is an alias, and otherwise as it is. */
+export function resolveAlias(topic: string): string {
+  return topicAliases.get(basename(topic.replace(/#.*/, ""), ".md")) ?? topic;
+}
+
 /** Accepts the name of a page, or the target of a link in a page. */
 export function findPage(topic: string): string | undefined {
   // The page that has the link is unknown, and so is the directory at which the link starts.
-  const target = topic.replace(/#.*/, "").replace(/^(?:\.\.[/\\])+/, "");
+  const target = resolveAlias(topic)
+    .replace(/#.*/, "")
+    .replace(/^(?:\.\.[/\\])+/, "");
   const pages = manualPages();
   if (!target.includes(".")) return pages.get(target);
   const files = [join(root, target), join(root, "docs", target), join(root, "examples", target)];

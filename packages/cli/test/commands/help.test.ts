@@ -34,10 +34,15 @@ describe("help", () => {
     });
   });
 
+  it("shows only the section that a former page has become", async () => {
+    const { stdout } = await start(["help", "go-part-x"]);
+    expect(stdout.match(/^##? .*/gm)).toEqual(["## Part X"]);
+  });
+
   it("searches for any other word", { tags: "ci" }, async () => {
     expect(await start(["help", "flaky"])).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringContaining("raft-stress help go-slow-lines\n  Debugging a flaky Go"),
+      stdout: expect.stringContaining("raft-stress help flaky-go-test\n  Debugging a flaky Go"),
     });
   });
 
@@ -47,7 +52,7 @@ describe("help", () => {
     ["exit", "options"],
     ["stress", "writing-tests"],
     ["around", "--around"],
-    ["regression", "replay.md"],
+    ["regression", "debugging"],
   ])("finds %s in %s", (word, topic) => {
     expect(searchHelp(word).map((match) => match.topic)).toContain(topic);
   });
@@ -83,7 +88,7 @@ describe("help", () => {
   });
 
   it("has every command in its reference", () => {
-    expect(read("docs/reference/commands.md")).toBe(commandsDocument());
+    expect(read("docs/reference/commands.md")).toContain(commandsDocument());
     expect(Object.keys(commandModules).slice(1)).toEqual(commands.map(nameOf).sort());
   });
 });

@@ -5,3 +5,7 @@ import { fileOf } from "./rafts.ts";
 export const docs = readdirSync(fileOf("docs"), { recursive: true, encoding: "utf8" })
   .filter((name) => name.endsWith(".md"))
   .map((name) => `docs/${name.replaceAll("\\", "/")}`);
+
+export const tutorials = ["your-own-raft", "key-value"].map(
+  (name) => `examples/tutorials/${name}.md`,
+);

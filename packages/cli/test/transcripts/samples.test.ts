@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { docs } from "../support/manual.ts";
+import { docs, tutorials } from "../support/manual.ts";
 import { fileOf } from "../support/rafts.ts";
 import { duration, here, names, withoutDurations, withoutTableTimes } from "./transcripts.ts";
 
@@ -72,7 +72,9 @@ function updated(sample: string): string {
     .join("...\n");
 }
 
-it.each(["README.md", ...docs])("the samples in %s come from transcripts", async (page) => {
+const pages = ["README.md", ...docs, ...tutorials];
+
+it.each(pages)("the samples in %s come from transcripts", async (page) => {
   const text = readFileSync(fileOf(page), "utf8").replaceAll(
     /^(```(\w*)\r?\n)(.*?)^```/gms,
     (block, fence: string, language: string, sample: string) =>

@@ -56,7 +56,7 @@ export interface StartWindow {
   readonly variant?: number;
 }
 
-/** The values of --schedules; docs/go/go-simulation.md describes them. */
+/** The values of --schedules; docs/reference/go-simulation.md describes them. */
 export const scheduleKinds = [
   ...["in-turn", "plain", "locks", "points", "starts", "replies", "held-replies"],
   ...["stalls", "slow-line", "times"],

@@ -1,6 +1,6 @@
 //go:build go1.23
 
-// The contract of the user's type RaftStressCluster; see docs/servers/go-server-reference.md. It
+// The contract of the user's type RaftStressCluster; see docs/reference/go-server-reference.md. It
 // uses Go's own types, so that the user imports nothing. Methods may be added, but never changed.
 
 package raftStressCluster

@@ -1,6 +1,6 @@
 //go:build go1.23
 
-// The user's own workloads; docs/servers/go-server-workloads.md describes them. An error that a
+// The user's own workloads; docs/reference/go-server-reference.md describes them. An error that a
 // method returns means that it did not complete. It reports a failure through its testing.TB.
 
 package raftStressCluster

@@ -1,4 +1,4 @@
-// Defines when two failures count as the same. The rule is in docs/running/accepted-failures.md.
+// Defines when two failures count as the same. The rule is in docs/reference/nightly-reference.md.
 
 /**
  * The identity of a failure, as data. Accepted failures and histories store it, so the fields of a

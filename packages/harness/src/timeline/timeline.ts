@@ -249,7 +249,7 @@ export interface TraceEntry {
   readonly atMs: number;
   /** Number of the server; `testerEntry` for the test. */
   readonly server: number;
-  /** A four-letter topic, from `env.log` or from the harness (docs/failures/logs-reference.md). */
+  /** A four-letter topic, from `env.log` or from the harness (docs/reference/logs-reference.md). */
   readonly topic: string;
   readonly text: string;
   /** What `text` was worded from, unless it is only text. */

@@ -1,4 +1,4 @@
-// Words the entries of a timeline, for every view. docs/failures/logs-reference.md lists the
+// Words the entries of a timeline, for every view. docs/reference/logs-reference.md lists the
 // topics.
 
 import type { Operand } from "./code-step.ts";

@@ -31,7 +31,7 @@ export interface Adapter<Id> {
 }
 
 /**
- * Connects one node of an existing Raft to the tests; see docs/typescript/existing-raft.md. `idOf`
+ * Connects one node of an existing Raft to the tests; see docs/guides/typescript-raft.md. `idOf`
  * returns the id of each server number. The default is "S0", "S1" and so on, as in the reports.
  */
 export function createAdapter<Id extends string | number | bigint = string>(

@@ -1,4 +1,4 @@
-/** The types of `raft-stress/test`. docs/typescript/writing-tests.md is the guide. */
+/** The types of `raft-stress/test`. docs/guides/writing-tests.md is the guide. */
 import type { Members, RaftReply, RaftRequest, RaftView } from "../api.ts";
 
 /** What only some Rafts support. */

@@ -20,13 +20,13 @@ export const gapTexts: Partial<Record<Counter, (count: number, example: string) 
     "service or of messages, which number them differently: add serviceIndex() to inspect()",
   unreadableMessages: (count, example) =>
     `${pluralise(count, "message")} could not be read, so the invariants on messages are off or ` +
-    `incomplete (raft-stress help existing-raft)${example}`,
+    `incomplete (raft-stress help typescript)${example}`,
   ambiguousReplies: (count) =>
     `For ${pluralise(count, "acknowledgement")} the request was uncertain, so Write-Ahead Rule, ` +
     "Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or requestId",
   repliesAsRequests: () =>
     "Replies were sent with request(), so the faults that aim at replies and snapshots missed " +
-    "them: use env.send() (raft-stress help existing-raft)",
+    "them: use env.send() (raft-stress help typescript)",
   ignoredSnapshots: () => "Snapshots were not tested, because the adapter has no compact()",
   opaqueStorage: () =>
     "Not covered, because the Raft stores its own snapshots: the limits on the size of its " +
