@@ -92,7 +92,8 @@ func (c *RaftStressCluster) Actions() map[string]func(context.Context, int) erro
 	}
 }
 
-// Workloads adds clients and checks beyond Write and Read; see docs/reference/go-server-reference.md.
+// Workloads adds clients and checks beyond Write and Read;
+// see docs/reference/go-server-reference.md.
 func (c *RaftStressCluster) Workloads() map[string]any {
 	return map[string]any{
 		"watch": &watches{clients: &c.clients, changes: map[int64]string{}},

@@ -1,8 +1,8 @@
 import type { MakeRaft, Raft, RaftEnv, RaftView, StartResult } from "@raft-stress/raft/api";
 
 /**
- * The Raft of examples/tutorials/your-own-raft.md and README.md, which explain it. Members change one
- * server at a time (§6 of the paper, chapter 4 of the dissertation).
+ * The Raft of examples/tutorials/your-own-raft.md and README.md, which explain it. Members change
+ * one server at a time (§6 of the paper, chapter 4 of the dissertation).
  */
 export const makeRaft: MakeRaft = (env) => new MyRaft(env);
 

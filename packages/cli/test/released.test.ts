@@ -23,6 +23,7 @@ const commits = [
   "fc176a85",
   "6976404a",
   "7480ec1a",
+  "a8cf285c",
 ];
 
 /** The earlier runs determine the seed. */
@@ -239,7 +240,7 @@ describe("fe9b20ff", () => {
   });
 });
 
-describe.each(["2530cc26", "fc176a85", "6976404a", "7480ec1a"])("%s", (commit) => {
+describe.each(["2530cc26", "fc176a85", "6976404a", "7480ec1a", "a8cf285c"])("%s", (commit) => {
   const options = { cwd: copyOf(commit), env };
   const run = (...args: string[]) => start(args, options);
   const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
