@@ -49,9 +49,9 @@ it("help finds the pages of earlier releases", () => {
   const names = `accepted-failures benchmarks branches bugs-found commands comparing debugging
     distributed exec existing-raft failure-reference from-dstest glossary go go-lab
     go-own-raft go-part-x go-server-faults go-server-invariants go-server-reference
-    go-server-workloads go-servers go-simulation go-slow-lines go-state key-value lab-
-    tests logs-reference nightly operations platforms qualified-results reading-a-
-    failure replay terminal what-is-checked writing-a-raft writing-tests your-own-raft`;
+    go-server-workloads go-servers go-simulation go-slow-lines go-state key-value lab-tests
+    logs-reference nightly operations platforms qualified-results reading-a-failure
+    replay terminal what-is-checked writing-a-raft writing-tests your-own-raft`;
   const topics = names.split(/\s+/).flatMap((name) => [name, `docs/go/${name}.md#part`]);
   expect(topics.filter((topic) => findPage(topic) === undefined)).toEqual([]);
   for (const [name, target] of topicAliases) {
