@@ -6,6 +6,7 @@ import type { OptionSpec } from "./spec.ts";
 import {
   environmentName,
   flagOf,
+  namesCode,
   type OptionName,
   type Options,
   optionNames,
@@ -84,6 +85,7 @@ export function completeOptions(
     coverage: coverage || coverprofile !== undefined,
   };
   checkCombination(options, isSet("until") && isSet("iter"));
+  if (options.watch) checkWatch(options, given.includes("watch"));
   if (exec !== undefined && go !== undefined && command !== "replay")
     throw new UserError("--exec and --go both select what to run: use only one of them");
   const isKnown = ![...findingSubject, ...withoutSubject].includes(command);
@@ -134,4 +136,22 @@ function checkCombination(options: Options, hasTwoCounts: boolean): void {
   };
   const found = Object.entries(problems).find(([, isProblem]) => isProblem);
   if (found) throw new UserError(found[0]);
+}
+
+/** Throws UserError if --watch could never rerun the tests. */
+function checkWatch(options: Options, isOnCommandLine: boolean): void {
+  const { exec, dryRun, resume, loop, bail, failFast, maxFailures } = options;
+  if (exec !== undefined)
+    throw new UserError("--watch does not know the source files of --exec: use only one of them");
+  if (!namesCode(options)) throw new UserError("--watch needs --raft, --kv, --tests or --go");
+  if (dryRun)
+    throw new UserError("--watch reruns tests, but --dry-run runs none: use only one of them");
+  if (resume !== undefined)
+    throw new UserError("--watch repeats the runs that --resume skips: use only one of them");
+  const mayEnd = !loop || bail || failFast || (maxFailures ?? options.for) !== undefined;
+  // A configured --watch does no harm to an endless loop.
+  if (!mayEnd && isOnCommandLine)
+    throw new UserError(
+      "--watch waits for the runs to end, but --loop never stops: add --for or --bail",
+    );
 }

@@ -8,7 +8,7 @@ import {
   rmSync,
   statSync,
 } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, resolve } from "node:path";
 import { nearestExisting } from "../terminal/directory.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import type { Options } from "./table.ts";
@@ -65,6 +65,27 @@ export function checkReportFiles(options: ReportOptions): boolean {
       `--${first} and --${second} both write to stdout: send one of them to a file`,
     );
   return first !== undefined;
+}
+
+/**
+ * Throws UserError if two options name one file, so that one would overwrite the other.
+ * `recordFile` has the counts of the output directory.
+ */
+export function checkDistinctFiles(options: Options, recordFile?: string): void {
+  const { json, junit, summary, history, coverprofile } = options;
+  const accepted = options.accepted === "none" ? undefined : options.accepted;
+  const files = { json, junit, summary, history, coverprofile, accepted, output: recordFile };
+  const owners = new Map<string, string>();
+  for (const [option, name] of Object.entries(files)) {
+    if (name === undefined || name === "-") continue;
+    // A device or a pipe, such as /dev/null, can take several reports.
+    if (existsSync(name) && !statSync(name, { bigint: true }).isFile()) continue;
+    const path = resolve(name);
+    const owner = owners.get(path);
+    if (owner !== undefined)
+      throw new UserError(`--${owner} and --${option} both use '${name}': give each its own file`);
+    owners.set(path, option);
+  }
 }
 
 export function openOrThrow<T>(kind: ReportKind, name: string, open: () => T): T {

@@ -127,6 +127,7 @@ const go = {
     "DIR",
     "Run the tests of the Go package in or below DIR. DIR can also be one or more package " +
       "patterns, such as ./..., and go test flags such as -short, -run and -args work too. " +
+      "Before a path such as ./... or ./store, --go can be left out. " +
       "If the package defines RaftStressCluster, fault injection tests for its servers are added.",
     { bare: "." },
   ),
@@ -486,6 +487,12 @@ export function isAdversarial(options: Pick<Options, "race" | "exec" | "go">): b
 /** Reports whether the tests are external commands (--exec, --go). */
 export function isExternal({ exec, go }: Partial<Options>): boolean {
   return exec !== undefined || go !== undefined;
+}
+
+/** Reports whether the options name any code of the user's, in place of the built-in code. */
+export function namesCode(values: Partial<Record<OptionName, unknown>>): boolean {
+  const { raft, kv, tests, go, exec } = values;
+  return (raft ?? kv ?? tests ?? go ?? exec) !== undefined;
 }
 
 /** Returns the options that affect which run a Go test's seed produces. */

@@ -1,7 +1,7 @@
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
-import { checkReportFiles } from "../options/report-names.ts";
+import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
 import { runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
 import { isAdversarial, variationOf } from "../options/table.ts";
@@ -26,6 +26,7 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
   const settings = runSettings(options, process.env.RAFT_LOG);
   const directory = options.output ?? options.resume;
   if (directory !== undefined) checkWritable(directory);
+  checkDistinctFiles(options, directory && join(directory, "runs.json"));
   if (options.history !== undefined)
     (await import("../results/history/file.ts")).checkHistory(options.history);
   // Worker threads and processes inherit the environment.

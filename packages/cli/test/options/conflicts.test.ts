@@ -1,0 +1,29 @@
+import { expect, it } from "vitest";
+import { commandLineSource, completeOptions, type RawOptions } from "../../src/options/complete.ts";
+import { openRequest } from "../../src/running/open-session.ts";
+import { newDirectory } from "../support/command.ts";
+
+const optionsOf = (values: RawOptions) => completeOptions([commandLineSource(values)]).options;
+
+it.each([
+  [{}, "needs --raft"],
+  [{ exec: "make" }, "--exec"],
+  [{ go: ".", dryRun: true }, "--dry-run"],
+  [{ go: ".", resume: "out" }, "--resume"],
+  [{ go: ".", loop: true }, "--loop"],
+])("refuses --watch with %o", (values, text) => {
+  expect(() => optionsOf({ watch: true, ...values })).toThrow(text);
+});
+
+it.each([{ for: "1m" }, { bail: true }, { failFast: true }])("watches a loop with %o", (end) => {
+  expect(optionsOf({ watch: true, go: ".", loop: true, ...end }).watch).toBe(true);
+});
+
+it("refuses options that would overwrite each other's file", async () => {
+  const output = newDirectory();
+  const json = `${output}/runs.json`;
+  for (const other of [{ junit: json }, { history: `${output}/./runs.json` }, { output }]) {
+    const request = { options: optionsOf({ json, ...other }), patterns: [], directory: "." };
+    await expect(openRequest(request)).rejects.toThrow("give each its own file");
+  }
+});
