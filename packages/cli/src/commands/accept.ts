@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { withFailuresOf } from "../results/accepted/add-entries.ts";
@@ -10,7 +11,7 @@ import {
   readAccepted,
 } from "../results/accepted/file.ts";
 import { countsOf, isRefusedAsBadInput, testNameOf } from "../results/accepted/matching.ts";
-import { readResults, readShard } from "../results/runs-record.ts";
+import { readResults } from "../results/runs-record.ts";
 import { rowsOf, type TestTally } from "../results/tally.ts";
 import { entriesOfDeletedTests } from "../subjects/go/modules.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -22,7 +23,7 @@ interface Flags {
   readonly prune?: boolean;
 }
 
-type Results = NonNullable<ReturnType<typeof readResults>>;
+type Results = ReturnType<typeof readResults>[number];
 
 /**
  * Adds the failures in some output directories to the file of --accepted, or with --prune removes
@@ -36,13 +37,13 @@ export async function run(
   const { print } = createOutput(options);
   const { accepted: file = findAcceptedFile(["."]) ?? defaultAcceptedFile } = options;
   if (file === "none") throw new UserError("accept: --accepted must name a file, got 'none'");
-  const results = directories.map(read);
+  const results = withoutCopies(directories.flatMap(read));
   const rows = results.flatMap(rowsOf);
   const before = existsSync(file) ? readAccepted(file) : [];
   // Collect the messages, and print them only after the file has been written.
   const changes: string[] = [];
   const note = (line: string) => void changes.push(line);
-  const shards = prune ? directories.flatMap((each) => readShard(each)?.plan.shard ?? []) : [];
+  const shards = prune ? results.flatMap(({ shard }) => shard ?? []) : [];
   const found = new Set(shards.map(({ index }) => index)).size;
   if (found < (shards[0]?.count ?? 0))
     note(
@@ -76,8 +77,16 @@ export async function run(
   return exitCodes.passed;
 }
 
-function read(directory: string): Results {
-  const results = readResults(directory);
+/** `accept *` finds a shard both in its own directory and in that of `merge`. */
+function withoutCopies(all: readonly Results[]): readonly Results[] {
+  const isCopy = (one: Results, index: number) =>
+    one.shard !== undefined && all.slice(0, index).some((other) => isDeepStrictEqual(one, other));
+  return all.filter((one, index) => !isCopy(one, index));
+}
+
+function read(directory: string): readonly Results[] {
+  const all = readResults(directory);
+  const [results] = all;
   if (results === undefined)
     throw new UserError(
       `accept: '${directory}' has no runs.json: pass the --output directory of an earlier command`,
@@ -90,7 +99,7 @@ function read(directory: string): Results {
       `accept: '${directory}' is from a version before 1.2.0, which did not record the package ` +
         "of each test: run the tests again, and accept those results",
     );
-  return results;
+  return all;
 }
 
 function pruneEntries(

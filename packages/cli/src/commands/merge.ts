@@ -1,10 +1,11 @@
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
-import { checkReportFiles } from "../options/report-names.ts";
+import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
 import { settingsOf } from "../options/scopes.ts";
 import { formatShard, rangesOf } from "../options/shard.ts";
 import { shellWord } from "../options/shell.ts";
+import { writeMergeDirectory } from "../reports/merge-directory.ts";
 import { openReportFiles } from "../reports/report-files.ts";
 import { printResults } from "../reports/reporting.ts";
 import { warningLines } from "../reports/warnings.ts";
@@ -15,7 +16,7 @@ import { isComparable, type NightlyRun, raceOf, readHistory } from "../results/h
 import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
 import { replaySeed, replayTest, type ShardedCommand } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
-import { hasFailed, mergeTallies } from "../results/tally.ts";
+import { mergeTallies } from "../results/tally.ts";
 import { differingFiles, fileList } from "../results/tested-files.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../running/conclusion.ts";
 import { goalOf } from "../running/goal.ts";
@@ -33,6 +34,7 @@ export async function run(
   { options, notices }: ChosenOptions,
 ): Promise<number> {
   const output = createOutput(options, checkReportFiles(options));
+  checkDistinctFiles(options);
   const acceptance = FailureAcceptance.of(options);
   const shards = readShards(directories, options, output.notify);
   const [first] = shards;
@@ -95,14 +97,11 @@ export async function run(
   const isReal = subject.startsWith("--exec ") || subject.includes(", real clock");
   const clock = isReal ? "real" : "virtual";
   const shown = { options: { ...options, ...first!.options, clock }, output } as const;
-  let report: string | undefined;
-  if (options.report && hasFailed(tally)) {
-    const { writeMergedPage } = await import("../reports/merged-page.ts");
-    const session = { subject: subjectName, seed, options: shown.options };
-    const history = failureRates(options.history, night);
-    const parts = { session, tally, history, replayCommand: ending.replayCommand };
-    report = await writeMergedPage(parts, distinct, output.notify);
-  }
+  const tested = commit === undefined ? subjectName : `${subjectName} · commit ${commit}`;
+  const session = { subject: tested, seed, options: shown.options };
+  const history = failureRates(options.history, night);
+  const parts = { session, tally, history, replayCommand: ending.replayCommand };
+  const report = await writeMergeDirectory(parts, distinct, output.notify);
   await printResults(
     tally,
     { ...ending, report },

@@ -79,7 +79,7 @@ export const commands: readonly CommandSpec[] = [
     description: "Combine the results of all shards (--shard).",
     options: {
       go: "Look for the accepted-failures file in this package, too.",
-      output: "The directory for report.html (default: a new one, named after the time).",
+      output: "The directory for report.html and for `accept` (default: named after the time).",
       report: "Do not write report.html.",
       until: "The same as --require.",
       stats: "Add failure rates and percentiles to the table.",

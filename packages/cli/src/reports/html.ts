@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Lead, Story } from "@raft-stress/harness/failure";
@@ -12,7 +13,7 @@ import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Investigation, Investigations } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
-import { replaceOwnFile } from "../terminal/own-files.ts";
+import { isOwnFile, replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
 import { notesOf, replayByLog, sameFailureTexts, sizeText } from "./cause-block.ts";
 import { logsCommand } from "./next-command.ts";
@@ -51,6 +52,15 @@ export async function writePage(path: string, data: PageData): Promise<string | 
     return undefined;
   }
   return path;
+}
+
+/** Removes the page of an earlier command. Any other file with its name stays. */
+export function removePage(path: string): void {
+  try {
+    if (isOwnFile(path, isReport)) rmSync(path);
+  } catch (error) {
+    markUnwritten(path, error);
+  }
 }
 
 /** The reports of all releases have this title. */

@@ -1,14 +1,12 @@
 // The report.html of `merge`. It needs no code: the recorded runs come from the shards' pages.
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type PageCause, type PageData, packReport, parsePage } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { formatShard } from "../options/shard.ts";
 import type { FoundShard } from "../results/found-shards.ts";
-import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import { relocated } from "../results/relocate.ts";
 import { type Cause, causesOf } from "../results/tally.ts";
-import { UserError } from "../terminal/exit-codes.ts";
 import { type ReportParts, reportData, writePage } from "./html.ts";
 
 interface ShardPage {
@@ -18,26 +16,14 @@ interface ShardPage {
 
 /** Returns the path of the page; undefined if it cannot be written. */
 export async function writeMergedPage(
-  parts: Omit<ReportParts, "directory" | "investigations">,
+  path: string,
+  parts: Omit<ReportParts, "investigations">,
   shards: readonly FoundShard[],
-  notify: (line: string) => void,
 ): Promise<string | undefined> {
-  const { output } = parts.session.options;
-  const store = new LogStore(output ?? directoryNameFor(new Date()));
-  try {
-    store.claim(output !== undefined);
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    notify(`raft-stress: merge: there is no report.html, because ${error.message}`);
-    return undefined;
-  }
-  const { directory } = store;
-  const data = packReport(reportData({ ...parts, directory, investigations: new Map() }));
+  const data = packReport(reportData({ ...parts, investigations: new Map() }));
   const pages = shards.map((shard) => ({ shard, causes: readPage(shard)?.causes ?? [] }));
   const causes = causesOf(parts.tally).map((cause, i) => withRun(data.causes[i]!, cause, pages));
-  // A directory with runs has a page of its own, which a later merge may need.
-  const name = existsSync(join(directory, "runs.json")) ? "merged-report.html" : "report.html";
-  return writePage(join(directory, name), { ...data, causes });
+  return writePage(path, { ...data, causes });
 }
 
 /** The data of a page is no stable format, and the page may be left from an earlier command. */

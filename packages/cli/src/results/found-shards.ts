@@ -3,7 +3,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileNames, type ReportOptions } from "../options/report-names.ts";
 import { UserError } from "../terminal/exit-codes.ts";
-import { readShard, type ShardRecord } from "./runs-record.ts";
+import { mergedFileName, readShard, recordFileName, type ShardRecord } from "./runs-record.ts";
 
 export interface FoundShard extends ShardRecord {
   readonly directory: string;
@@ -16,13 +16,16 @@ export function readShards(
   notify: (line: string) => void,
 ): readonly FoundShard[] {
   // A second `merge *` also matches the directory that the first one has made.
-  const ignored = directories.every(hasOnlyPage) ? [] : directories.filter(hasOnlyPage);
+  const ignored = directories.every(isFromMerge) ? [] : directories.filter(isFromMerge);
   for (const directory of ignored)
-    notify(`raft-stress: merge: ignoring '${directory}', which has only a report.html`);
+    notify(`raft-stress: merge: ignoring '${directory}', which an earlier merge has written`);
   return directories.filter((each) => !ignored.includes(each)).map((each) => read(each, options));
 }
 
-function hasOnlyPage(directory: string): boolean {
+function isFromMerge(directory: string): boolean {
+  if (existsSync(join(directory, recordFileName))) return false;
+  if (existsSync(join(directory, mergedFileName))) return true;
+  // Before version 1.10.0, `merge` wrote only a page.
   if (!existsSync(join(directory, "report.html"))) return false;
   const names = readdirSync(directory).filter((name) => !name.startsWith("."));
   return names.length === 1;

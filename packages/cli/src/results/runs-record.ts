@@ -6,6 +6,7 @@ import type { TestInfo } from "../jobs/select.ts";
 import { formatShard, type Shard } from "../options/shard.ts";
 import type { RateClaim } from "../options/spec.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
+import { markUnwritten } from "../terminal/output.ts";
 import { checkReplaceable, replaceOwnFile } from "../terminal/own-files.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
 import { caseInfo } from "./cases.ts";
@@ -27,6 +28,9 @@ import type { TestedCode } from "./tested-files.ts";
 /** The file in an output directory that counts all runs. Passing runs have no logs. */
 export const recordFileName = "runs.json";
 const version = 2;
+
+/** The file in the directory of `merge`. It has a copy of each shard's runs.json. */
+export const mergedFileName = "merged-runs.json";
 
 interface RunsRecordFile extends TestedCode {
   readonly v: typeof version;
@@ -107,16 +111,22 @@ export function readTests(directory: string): readonly TestRecord[] | undefined 
   return readRecord(directory)?.tests.filter(({ total }) => total > 0);
 }
 
-/** Reads the subject and the results from an output directory; undefined if it has no runs.json. */
+/**
+ * Reads the results in an output directory: those of its own runs, or else those of each shard that
+ * was merged into it. Throws UserError.
+ */
 export function readResults(directory: string) {
   const record = readRecord(directory);
-  if (record === undefined) return undefined;
+  return (record ? [record] : readMergedRecords(directory)).map(resultsOf);
+}
+
+function resultsOf(record: RunsRecordFile) {
   const unknown = { suite: "", alias: "", part: "", aliasPart: "", title: "", servers: 0 };
   const tests = record.tests.map((test) => {
     const { name, prefix, module } = test;
     return restoreTest({ ...unknown, name, prefix, module, package: test.package }, test);
   });
-  return { subject: record.subject, tests };
+  return { subject: record.subject, seed: record.seed, shard: record.plan?.shard, tests };
 }
 
 /**
@@ -164,17 +174,48 @@ function readRecord(directory: string): RunsRecordFile | undefined {
             tests: stored.tests.map(withShortestRuns) as TestRecord[],
           }
         : stored;
-    const isNumber = ({ mean }: MomentsState) => typeof mean === "number";
-    const isTest = ({ moments }: TestRecord) => Object.values(moments).every(isNumber);
-    const isFact = ({ text }: CommandFact) => typeof text === "string";
-    if (record.v === version && record.tests.every(isTest) && (record.facts ?? []).every(isFact))
-      return record;
+    if (isValid(record)) return record;
   } catch {
     // Reported below.
   }
   throw new UserError(
     `'${file}' is not a valid results file: restore it, or remove it to start again`,
   );
+}
+
+/** May also throw if the record is invalid. */
+function isValid(record: RunsRecordFile): boolean {
+  const isNumber = ({ mean }: MomentsState) => typeof mean === "number";
+  const isTest = ({ moments }: TestRecord) => Object.values(moments).every(isNumber);
+  const isFact = ({ text }: CommandFact) => typeof text === "string";
+  return record.v === version && record.tests.every(isTest) && (record.facts ?? []).every(isFact);
+}
+
+function readMergedRecords(directory: string): readonly RunsRecordFile[] {
+  const file = join(directory, mergedFileName);
+  if (!existsSync(file)) return [];
+  try {
+    const { v, shards } = parseJson(readText(file)) as { v: number; shards: RunsRecordFile[] };
+    if (v === 1 && shards.every(isValid)) return shards;
+  } catch {
+    // Reported below.
+  }
+  throw new UserError(`'${file}' is not a valid results file: remove it, and merge again`);
+}
+
+/** Saves copies, because the directory of `merge` is often downloaded without the shards. */
+export function writeMergedRecord(
+  directory: string,
+  shards: readonly { readonly directory: string }[],
+): void {
+  const file = join(directory, mergedFileName);
+  const text = JSON.stringify({ v: 1, shards: shards.map((each) => readRecord(each.directory)) });
+  const isMerged = (path: string) => /^\{"v":\d+,"shards":\[\{"v":/.test(readText(path, 100));
+  try {
+    replaceOwnFile(file, text, isMerged);
+  } catch (error) {
+    markUnwritten(file, error);
+  }
 }
 
 function restoreRuns(

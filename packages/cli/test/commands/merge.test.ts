@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parsePage } from "@raft-stress/report";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -146,6 +146,41 @@ describe("the page of merge", () => {
     const { stdout, stderr } = await merge();
     expect(stderr).toContain("ignoring 'all'");
     expect(stdout).toMatch(/0 passed, 2 failed$/);
+  });
+
+  it("comes with results that accept reads like those of the shards", async () => {
+    const exec = nodeScript('if (env.RAFT_STRESS_ITERATION == 3) throw new Error("late")');
+    const { cwd } = await merged(["--exec", exec, "-n", "4"], "-o", "all");
+    const accept = async (file: string, ...directories: string[]) => {
+      await start(["accept", ...directories, "--accepted", file], { cwd });
+      return readFileSync(join(cwd, file), "utf8");
+    };
+    const expected = await accept("shards.json", "got-1", "got-2");
+    expect(expected).toContain("maxRate");
+    expect(await accept("both.json", "all", "got-1", "got-2")).toBe(expected);
+    rmSync(join(cwd, "got-2"), { recursive: true });
+    expect(await accept("merged.json", "all")).toBe(expected);
+  });
+
+  it("names the commit, and is removed by a passing merge unless it is the user's", async () => {
+    const cwd = newDirectory();
+    for (const status of ["0", "1"]) {
+      const exec = nodeScript(`process.exit(${status})`);
+      await start(["--exec", exec, "-n1", "--seed=5", "--shard=1/1", "-o", status], { cwd });
+    }
+    const record = JSON.parse(readFileSync(join(cwd, "1", "runs.json"), "utf8"));
+    record.plan.commit = "abc123-dirty";
+    writeFileSync(join(cwd, "1", "runs.json"), JSON.stringify(record));
+    const merge = (shard: string) => start(["merge", shard, "--report", "-o", "all"], { cwd });
+    const page = join(cwd, "all", "report.html");
+    await merge("1");
+    expect(parsePage(readFileSync(page, "utf8")).subject).toContain("commit abc123-dirty");
+    await merge("0");
+    expect(existsSync(page)).toBe(false);
+    expect((await start(["accept", "all"], { cwd })).stdout).toContain("0 accepted failures");
+    writeFileSync(page, "mine");
+    expect((await merge("0")).exitCode).toBe(0);
+    expect(readFileSync(page, "utf8")).toBe("mine");
   });
 
   it("has the causes of all shards, and does not replace a shard's page", async () => {

@@ -1,0 +1,42 @@
+// The output directory of `merge`: its page, and the results that `accept` reads.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { FoundShard } from "../results/found-shards.ts";
+import { directoryNameFor, LogStore } from "../results/log-store.ts";
+import { recordFileName, writeMergedRecord } from "../results/runs-record.ts";
+import { hasFailed } from "../results/tally.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { type ReportParts, removePage } from "./html.ts";
+
+/** Replaces what an earlier merge has written. Returns the path of the page, if there is one. */
+export async function writeMergeDirectory(
+  parts: Omit<ReportParts, "directory" | "investigations">,
+  shards: readonly FoundShard[],
+  notify: (line: string) => void,
+): Promise<string | undefined> {
+  const { output, report } = parts.session.options;
+  const needsPage = report && hasFailed(parts.tally);
+  if (output === undefined && !needsPage) return undefined;
+  const store = new LogStore(output ?? directoryNameFor(new Date()));
+  try {
+    store.claim(output !== undefined);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    const loss = needsPage ? "there is no report.html" : "the results are not saved";
+    notify(`raft-stress: merge: ${loss}, because ${error.message}`);
+    return undefined;
+  }
+  const { directory } = store;
+  // A directory with runs has results and a page of its own, which a later merge may need.
+  const hasRuns = existsSync(join(directory, recordFileName));
+  if (hasRuns)
+    notify(`raft-stress: merge: '${directory}' has runs of its own, and accept reads only those`);
+  else writeMergedRecord(directory, shards);
+  const page = join(directory, hasRuns ? "merged-report.html" : "report.html");
+  if (!needsPage) {
+    removePage(page);
+    return undefined;
+  }
+  const { writeMergedPage } = await import("./merged-page.ts");
+  return writeMergedPage(page, { ...parts, directory }, shards);
+}
