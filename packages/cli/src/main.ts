@@ -4,6 +4,7 @@ import { commandModules } from "./commands/modules.ts";
 import { type CommandSpec, commands, nameOf } from "./commands/table.ts";
 import type { ChosenOptions } from "./options/applicable.ts";
 import type { RawOptions } from "./options/complete.ts";
+import { impliedGo } from "./options/go-paths.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
 import { endOfHelp, shortHelp } from "./options/help.ts";
 import { ownVersion } from "./options/invocation.ts";
@@ -12,6 +13,7 @@ import { defaultText, type OptionSpec, summaryOf } from "./options/spec.ts";
 import {
   flagsOf,
   longName,
+  namesCode,
   type OptionName,
   optionGroups,
   optionNames,
@@ -34,7 +36,8 @@ function buildProgram(perform: Perform, args: readonly string[]): Command {
     .usage("[TEST...] [options]")
     .argument(
       "[TEST...]",
-      "test names, lab parts (2A, 3A), globs or regular expressions (default: all lab tests)",
+      "test names, lab parts (2A, 3A), globs, regular expressions, or Go packages such as ./... " +
+        "(default: all lab tests)",
     )
     .version(ownVersion(), "-V, --version", "Print the version.")
     .helpOption("-h, --help", "Print the help.")
@@ -106,11 +109,23 @@ function addOption(program: Command, name: OptionName, group: string): void {
 
 const warn = (line: string) => process.stderr.write(`raft-stress: ${line}\n`);
 
-async function readOptions(values: RawOptions, command?: CommandKind): Promise<ChosenOptions> {
+/** Returns the position of a command's TEST arguments, if they may name Go packages. */
+function firstTestArgument(command: CommandKind): number | undefined {
+  // After `--`, bisect gets the command to test.
+  if (command === "bisect") return process.argv.includes("--") ? undefined : 2;
+  return ["run", "list", "serve"].includes(command) ? 0 : undefined;
+}
+
+/** Returns the options of a command, and the arguments that remain. */
+async function readOptions(
+  values: RawOptions,
+  words: readonly string[],
+  command?: CommandKind,
+): Promise<{ readonly chosen: ChosenOptions; readonly words: readonly string[] }> {
   const { commandLineSource, completeOptions, environmentSource, misspeltVariables } = await import(
     "./options/complete.ts"
   );
-  if (command === undefined) return completeOptions([]);
+  if (command === undefined) return { chosen: completeOptions([]), words };
   const { configSources } = await import("./options/config-file.ts");
   for (const warning of misspeltVariables(process.env)) warn(warning);
   const sources = [commandLineSource(values), environmentSource(process.env)];
@@ -121,8 +136,15 @@ async function readOptions(values: RawOptions, command?: CommandKind): Promise<C
       return { ...source, values: { config, profile } };
     }),
   ).options;
-  const configured = await configSources(config, profile, process.cwd(), warn);
-  return completeOptions([...sources, ...configured], command);
+  sources.push(...(await configSources(config, profile, process.cwd(), warn)));
+  const first = firstTestArgument(command);
+  const mayImplyGo = first !== undefined && !sources.some((source) => namesCode(source.values));
+  const implied = mayImplyGo ? impliedGo(words.slice(first), process.cwd()) : undefined;
+  if (implied === undefined) return { chosen: completeOptions(sources, command), words };
+  return {
+    chosen: completeOptions([commandLineSource({ go: implied.go }), ...sources], command),
+    words: [...words.slice(0, first), ...implied.others],
+  };
 }
 
 async function main(): Promise<number> {
@@ -135,12 +157,16 @@ async function main(): Promise<number> {
   let status: number = exitCodes.passed;
   const perform: Perform = async (command, isHelp) => {
     const kind = command === program ? "run" : (command.name() as CommandKind);
-    const chosen = await readOptions(program.opts(), isHelp ? undefined : kind);
+    const { chosen, words } = await readOptions(
+      program.opts(),
+      command.args,
+      isHelp ? undefined : kind,
+    );
     // A command that executes or judges runs may add notices, so it prints all of them itself.
     const reportsNotices = [...judging, "bisect", "compare"].includes(kind);
     if (!reportsNotices) for (const { text } of chosen.notices) warn(text);
     const action = await commandModules[command.name()]!();
-    status = await action.run(command.args, chosen, command.opts());
+    status = await action.run(words, chosen, command.opts());
   };
   const program = buildProgram(perform, args);
   await program.parseAsync(args, { from: "user" });

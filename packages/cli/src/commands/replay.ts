@@ -14,7 +14,7 @@ import {
   withOverrides,
 } from "../sessions/replay/log-request.ts";
 import { runTests } from "../sessions/run-tests.ts";
-import { subjectFor } from "../subjects/choose.ts";
+import { subjectFor, withUntestedGo } from "../subjects/choose.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
@@ -94,13 +94,13 @@ async function requestOf(
   if (test === undefined) throw new UserError(`replay: the seed '${first}' needs a test; ${usage}`);
   const { options, given, notices } = forSubject(withOverrides(oneRun, chosen));
   const unused = given.includes("seed") ? [noEffect("seed", `the seed is ${first}`)] : [];
-  return {
+  return withUntestedGo({
     options: { ...options, seed: first },
     given,
     notices: [...notices, ...unused],
     patterns: [test],
     directory: process.cwd(),
-  };
+  });
 }
 
 async function requestOfLog(log: string, chosen: ChosenOptions) {

@@ -2,6 +2,7 @@ import { NoTestError } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import type { SessionRequest } from "../running/request.ts";
 import { runTests } from "../sessions/run-tests.ts";
+import { withUntestedGo } from "../subjects/choose.ts";
 import { selectionNotices, withSuggestion } from "./mistaken-words.ts";
 
 /** Runs `raft-stress TEST...`. Returns the exit status. Throws UserError. */
@@ -15,7 +16,7 @@ export async function run(patterns: readonly string[], chosen: ChosenOptions): P
   };
   const perform = chosen.options.watch ? (await import("./watch.ts")).watchTests : runTests;
   try {
-    return await perform(request);
+    return await perform(await withUntestedGo(request));
   } catch (error) {
     throw error instanceof NoTestError ? withSuggestion(error, { patterns, args }) : error;
   }

@@ -79,6 +79,7 @@ export interface TestSelection {
 export function selectTests(
   patterns: readonly string[],
   catalogue: readonly TestInfo[],
+  listCommand?: string,
 ): TestSelection {
   const warnings: string[] = [];
   const words = patterns.flatMap((pattern) =>
@@ -88,7 +89,7 @@ export function selectTests(
     return { tests: catalogue.filter((test) => !test.onlyWhenNamed), warnings };
   const chosen = new Set<TestInfo>();
   for (const word of words) {
-    for (const test of expand(word, catalogue)) chosen.add(test);
+    for (const test of expand(word, catalogue, listCommand)) chosen.add(test);
   }
   return { tests: [...chosen], warnings };
 }
@@ -119,7 +120,11 @@ export function patternFor(name: string, tests: readonly TestInfo[]): string {
 
 const scriptFile = /\.[cm]?[jt]s$/;
 
-function expand(word: string, catalogue: readonly TestInfo[]): readonly TestInfo[] {
+function expand(
+  word: string,
+  catalogue: readonly TestInfo[],
+  listCommand?: string,
+): readonly TestInfo[] {
   const userTest = userTestNamed(word, catalogue);
   if (userTest !== undefined) return [userTest];
   // Refuse a file name, because as a regular expression `u.ts` would match a test named "puts".
@@ -149,7 +154,7 @@ function expand(word: string, catalogue: readonly TestInfo[]): readonly TestInfo
       return isPartX ? [...raftTests.filter(({ name }) => /[23]X$/.test(name)), ...found] : found;
     }
   }
-  throw noTestError(word, tests);
+  throw noTestError(word, tests, listCommand);
 }
 
 function byName(name: string, tests: readonly TestInfo[]): readonly TestInfo[] {
@@ -256,7 +261,7 @@ function similarNames(word: string, names: readonly string[]): readonly string[]
   return nearestNames(word, [...new Set(beginnings)], Math.min(word.length / 5, 2));
 }
 
-function noTestError(word: string, tests: readonly TestInfo[]): UserError {
+function noTestError(word: string, tests: readonly TestInfo[], listCommand?: string): UserError {
   // Different editions of a lab can have tests with the same name.
   const names = [...new Set(tests.flatMap((test) => [test.name, test.alias]))];
   const bare = word.replace(/^\w+:/, "");
@@ -272,7 +277,7 @@ function noTestError(word: string, tests: readonly TestInfo[]): UserError {
       `no test matches '${word}': write --tests before each test file, and --raft before a Raft`,
       exitCodes.noTest,
     );
-  return new NoTestError(word, similar);
+  return new NoTestError(word, similar, listCommand);
 }
 
 /** A word matches no test. */
@@ -281,11 +286,9 @@ export class NoTestError extends UserError {
   /** The names of tests that resemble it. */
   readonly similar: readonly string[];
 
-  constructor(word: string, similar: readonly string[]) {
-    const hint =
-      similar.length > 0
-        ? `nearest: ${similar.join(", ")}`
-        : "'raft-stress list' with the same options prints all tests";
+  constructor(word: string, similar: readonly string[], listCommand?: string) {
+    const list = listCommand ? `'${listCommand}'` : "'raft-stress list' with the same options";
+    const hint = similar.length > 0 ? `nearest: ${similar.join(", ")}` : `${list} prints all tests`;
     super(`no test matches '${word}'; ${hint}`, exitCodes.noTest);
     this.word = word;
     this.similar = similar;

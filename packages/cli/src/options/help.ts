@@ -4,7 +4,7 @@
 export const shortHelp = `Usage: raft-stress [TEST...] [options]
 
 Runs tests many times in simulated time, and explains their failures.
-TEST is a name, a part such as 3A, or a pattern.
+TEST is a name, a part such as 3A, a pattern, or Go packages such as ./...
 
 What to test (default: the built-in Raft):
   --go DIR      a Go lab, server or package; accepts ./... and go test flags

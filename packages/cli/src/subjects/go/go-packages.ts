@@ -1,10 +1,19 @@
 // Finds the packages that a command line names.
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { entriesOf } from "@raft-stress/engine/arguments";
+import { entriesOf, moduleFile } from "@raft-stress/engine/arguments";
 import { go } from "@raft-stress/engine/build/go-tool";
+import {
+  hasSlash,
+  isDirectory,
+  isInModuleOrWorkspace,
+  isPackagePath,
+} from "../../options/go-paths.ts";
+import { formatOptions, programCommand } from "../../options/invocation.ts";
+import { shellWord } from "../../options/shell.ts";
 import type { PackageNames, SessionRequest } from "../../running/request.ts";
 import { loadError, rethrowGoError } from "./go-package.ts";
+import { addedTests } from "./plans/plan-tests.ts";
 
 export interface NamedPackage extends PackageNames {
   /** The directory as the user typed it, or would type it, for --go. */
@@ -17,6 +26,8 @@ interface FoundPackages {
   readonly patterns: readonly string[];
   /** The number of additional packages that were selected but have no tests. */
   readonly untested: number;
+  /** The command that prints the tests of these packages. */
+  readonly listCommand: string;
 }
 
 /** Splits --go and the positional arguments into packages and test patterns. Throws UserError. */
@@ -24,28 +35,22 @@ export async function findPackages(
   given: string,
   { patterns: args, directory: cwd, options, packageNames }: SessionRequest,
 ): Promise<FoundPackages> {
-  const isDirectory = (word: string) =>
-    statSync(resolve(cwd, word), { throwIfNoEntry: false })?.isDirectory() === true;
-  const hasSlash = (word: string) => word.includes("/") || word.includes(sep);
   // Tests and parts begin with a capital or a digit: `--go TestBackup2B` names no package.
-  const isPackage = hasSlash(given) || /^[.a-z]/.test(given) || isDirectory(given);
-  // The name of a test may begin with the path of its package: `store/disk.TestSync`.
-  const isPath = (word: string) =>
-    /^(?:\.\.?|[a-z][\w.-]*)\//.test(word) && !/\.(?:Test|Fuzz|Example|\*)/.test(word);
-  const paths = args.filter((word) => hasSlash(word) && (isDirectory(word) || isPath(word)));
+  const isPackage = hasSlash(given) || /^[.a-z]/.test(given) || isDirectory(given, cwd);
+  const paths = args.filter((word) => isPackagePath(word, cwd));
   const patterns = [...(isPackage ? [] : [given]), ...args.filter((w) => !paths.includes(w))];
   const named = [...(isPackage ? [given] : []), ...paths];
   const found = new Map<string, string>();
   const untested = new Set<string>();
   for (const word of named.length === 0 ? ["."] : named) {
-    if (isDirectory(word) && !word.endsWith("...")) {
+    if (isDirectory(word, cwd) && !word.endsWith("...")) {
       const directory = findPackage(word, cwd, patterns);
       found.set(directory, word);
       continue;
     }
     const [, wildcardRoot] = /^(.*)[\\/]\.\.\.\/?$/.exec(word) ?? [];
     // The module may be in a subdirectory of the current directory, as it is in the labs.
-    const isBelow = wildcardRoot !== undefined && isDirectory(wildcardRoot);
+    const isBelow = wildcardRoot !== undefined && isDirectory(wildcardRoot, cwd);
     // The go tool would also treat it as a directory.
     if (!isBelow && !word.includes("...") && (/^\.\.?[\\/]/.test(word) || isAbsolute(word)))
       throw loadError(`--go: the directory '${word}' does not exist`);
@@ -67,7 +72,12 @@ export async function findPackages(
     const prefix = found.size === 1 ? "" : `${asPath(relative(parent, directory))}.`;
     return { go, directory, prefix, folderName: basename(directory), ...packageNames?.[i] };
   });
-  return { packages, patterns, untested: untested.size };
+  // Without the names of tests, a parent directory may no longer identify its package.
+  const listed = found.size === 1 ? packageArguments([...found.keys()], cwd) : named;
+  const listCommand =
+    `${programCommand()} list --go ${listed.map((word) => shellWord(word)).join(" ")}` +
+    formatOptions({ tags: options.tags });
+  return { packages, patterns, untested: untested.size, listCommand };
 }
 
 /** Returns the deepest common ancestor of these directories. */
@@ -123,14 +133,29 @@ function findPackage(directory: string, cwd: string, names: readonly string[]): 
     named.length === 0
       ? found
       : found.filter((path) => named.every((name) => declares(path, name)));
-  const candidates = matching.length > 0 ? matching : found;
+  const declaring = matching.length > 0 ? matching : found;
+  // The tests of part X and of real servers are declared nowhere.
+  const adding = declaring.filter((path) => names.some((name) => getsTest(path, name)));
+  const candidates = adding.length > 0 ? adding : declaring;
   if (candidates.length === 1) return candidates[0]!;
-  const choices = candidates.map((path) => `--go ${relative(cwd, path) || "."}`);
+  const choices = candidates.map((path) => `--go ${shellWord(asPath(relative(cwd, path)))}`);
+  const all = packageArguments(candidates, cwd, root).map((word) => shellWord(word));
   throw loadError(
     `--go: '${directory}' has several packages with tests: give ` +
       `${choices.slice(0, 8).join(" or ")}${choices.length > 8 ? " ..." : ""}, ` +
-      `or --go ${directory.replace(/\/$/, "")}/... for all`,
+      `or --go ${all.join(" ")} for all`,
   );
+}
+
+/** Returns the words after --go for these packages, as a wildcard below `root` if one is given. */
+export function packageArguments(directories: readonly string[], cwd: string, root?: string) {
+  const pathOf = (directory: string) => asPath(relative(cwd, directory));
+  if (root !== undefined && directories.length > 1) {
+    // In a module or workspace, a wildcard does not reach into other modules.
+    const isOneModule = directories.every((each) => moduleFile(each) === moduleFile(root));
+    if (isOneModule || !isInModuleOrWorkspace(root)) return [`${pathOf(root)}/...`];
+  }
+  return directories.map((each, i) => (i === 0 ? pathOf(each) : `./${pathOf(each)}`));
 }
 
 function testFiles(directory: string): readonly string[] {
@@ -139,15 +164,18 @@ function testFiles(directory: string): readonly string[] {
   );
 }
 
+/** Returns the packages with tests in and below a directory. */
+export function packagesIn(directory: string, levels = maxDepth): readonly string[] {
+  const own = testFiles(directory).length > 0 ? [directory] : [];
+  return [...own, ...packagesBelow(directory, levels)];
+}
+
 /** Returns the packages below a directory, without those that the go tool ignores. */
 function packagesBelow(directory: string, levels: number): readonly string[] {
   if (levels === 0) return [];
   return entriesOf(directory)
     .filter((entry) => entry.isDirectory() && entry.name !== "testdata")
-    .flatMap(({ name }) => {
-      const path = join(directory, name);
-      return [...(testFiles(path).length > 0 ? [path] : []), ...packagesBelow(path, levels - 1)];
-    });
+    .flatMap(({ name }) => packagesIn(join(directory, name), levels - 1));
 }
 
 /** Reports whether a package declares a function. `name` is a regular expression. */
@@ -155,5 +183,13 @@ function declares(directory: string, name: string): boolean {
   const pattern = new RegExp(`^func ${name}\\(`, "m");
   return testFiles(directory).some((file) =>
     pattern.test(readFileSync(join(directory, file), "utf8")),
+  );
+}
+
+/** Reports whether a word is a part, or begins a name, of the tests that raft-stress adds. */
+function getsTest(directory: string, word: string): boolean {
+  const isName = /^Test[A-Z]/.test(word);
+  return addedTests(directory).some(({ name, part, aliasPart }) =>
+    isName ? name.startsWith(word) : [part, aliasPart].includes(word),
   );
 }

@@ -23,7 +23,7 @@ export interface FlagSelection extends GoSelection {
 /** Matches -run and -skip against the tests of these packages, using Go. Throws UserError. */
 export async function selectByFlags(
   testArgs: string | undefined,
-  packages: readonly NamedPackage[],
+  packages: readonly Pick<NamedPackage, "prefix" | "directory">[],
   settings?: GoSettings,
   onCompile?: () => void,
 ): Promise<FlagSelection> {
@@ -57,6 +57,7 @@ export function selectGoTests(
   words: readonly string[],
   { isSelected, isNamed, testArgs, added }: FlagSelection,
   names: ReadonlyMap<string, readonly string[]>,
+  listCommand?: string,
 ): TestSelection {
   const patterns = words.map(withoutAnchors);
   const all = [...names].flatMap(([prefix, packageTests]) => {
@@ -83,7 +84,7 @@ export function selectGoTests(
   const selection =
     isWhole && all.length > 0
       ? { tests: catalogue.filter(isWanted), warnings: [] }
-      : selectTests(patterns, catalogue);
+      : selectTests(patterns, catalogue, listCommand);
   if (selection.tests.length > 0) return selection;
   const why = testArgs
     ? `-run and -skip leave no test to run: ${testArgs}`

@@ -60,7 +60,7 @@ export async function openGo(request: OpenRequest, given: string): Promise<GoSui
 
 async function openPackages(request: OpenRequest, given: string): Promise<GoSuite> {
   await prepareProcesses(request);
-  const { packages, patterns, untested } = await findPackages(given, request.request);
+  const { packages, patterns, untested, listCommand } = await findPackages(given, request.request);
   // Mention the packages without tests, because `go test` would fail if one did not compile.
   if (untested > 0)
     request.output.notify(
@@ -77,7 +77,7 @@ async function openPackages(request: OpenRequest, given: string): Promise<GoSuit
   });
   const opened = { ...withFlags, args: selection.args };
   const select: Select = (names) => {
-    const { tests, warnings } = selectGoTests(patterns, selection, names);
+    const { tests, warnings } = selectGoTests(patterns, selection, names, listCommand);
     for (const warning of warnings) opened.warn(warning);
     return tests;
   };

@@ -47,12 +47,12 @@ export const goSubject: Subject = {
 /** Reads the test names from the sources, which is faster than compiling them. */
 async function list(request: SessionRequest, output: Output): Promise<void> {
   const { options } = request;
-  const { packages, patterns } = await findPackages(options.go!, request);
+  const { packages, patterns, listCommand } = await findPackages(options.go!, request);
   const names = packages.map(({ prefix, directory }) => {
     return [prefix, testsIn(directory).filter((name) => name.startsWith("Test"))] as const;
   });
   const chosen = await selectByFlags(options.testArgs, packages);
-  const { tests } = selectGoTests(patterns, chosen, new Map(names));
+  const { tests } = selectGoTests(patterns, chosen, new Map(names), listCommand);
   const isAll = patterns.length === 0 && !options.testArgs;
   const added = [...chosen.added].map(([name, test]) => ({ ...test, name }));
   const unnamed = isAll ? added.filter(({ onlyWhenNamed }) => onlyWhenNamed) : [];

@@ -1,6 +1,6 @@
-import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { planTestsIn } from "@raft-stress/go/plans";
+import { isDirectory, isPackagePath } from "../../options/go-paths.ts";
 import { runCommand } from "../../options/invocation.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
@@ -12,12 +12,17 @@ const optInClusterTests = ["Liveness", "IOErrors", "Damage", "ClockJumps"].map(
 /** A suggestion drops these options, which may exclude its tests or fit only those that ran. */
 const forOtherTests = { testArgs: undefined, timeout: undefined };
 
+/** Returns the packages that follow that of --go. They may have the suggested tests. */
+function furtherPackages({ patterns, directory }: FinishedCommand["request"]): readonly string[] {
+  return patterns.filter((word) => isPackagePath(word, directory));
+}
+
 /** Suggests part X after one or more whole parts of a lab's own tests. */
 function suggestPartX({ options, request, tests }: FinishedCommand): Suggestion | undefined {
   const isWhole = request.patterns.every((pattern) => /^[23][A-D]$/i.test(pattern));
   if (!isWhole || tests.some(({ isBeyond }) => isBeyond)) return undefined;
+  if (!isDirectory(options.go!, request.directory)) return undefined;
   const directory = resolve(request.directory, options.go!);
-  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return undefined;
   const part = planTestsIn(directory)[0]?.slice(-2);
   if (part === undefined) return undefined;
   const command = runCommand([part], { ...options, ...forOtherTests });
@@ -37,7 +42,8 @@ function suggestForLab(session: FinishedCommand): Suggestion | undefined {
   );
   if ((schedules ?? maxStall) || patterns.length === 0) return partX;
   const stalls = { schedules: "stalls", maxStall: "500ms" };
-  const command = runCommand(patterns, { ...options, ...forOtherTests, ...stalls });
+  const words = [...furtherPackages(session.request), ...patterns];
+  const command = runCommand(words, { ...options, ...forOtherTests, ...stalls });
   return { why: "long stalls, as on a busy machine", command, also: partX };
 }
 
@@ -61,7 +67,7 @@ function suggestOtherSchedules({
   if (clusterTests.length > 0 && !clusterTests.some(({ onlyWhenNamed }) => onlyWhenNamed))
     return {
       why: "the opt-in tests of liveness, I/O errors, damaged disks and clock jumps",
-      command: runCommand(optInClusterTests, options),
+      command: runCommand([...furtherPackages(request), ...optInClusterTests], options),
     };
   if ((schedules ?? maxStall) !== undefined || tests.some(({ part }) => part !== "")) return;
   const why = "stalls longer than 50 ms, as on a busy machine";

@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { patternFor, selectTests, type TestInfo } from "../../jobs/select.ts";
-import { replayCommandFor, runCommand } from "../../options/invocation.ts";
+import { replayCommandFor } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
 import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
@@ -88,33 +87,24 @@ export async function selectBuiltIn(
   userTests: readonly TestInfo[],
 ): Promise<readonly TestInfo[]> {
   const catalogue = [...(await import("../../jobs/catalogue.ts")).catalogue, ...userTests];
-  const isBuiltIn = (options.raft ?? options.kv ?? options.tests) === undefined;
-  const goCommand = isBuiltIn && !request.replayedLog && goCommandFor(request);
-  if (goCommand) {
-    const text = `These tests ran on the built-in Raft, not on the Go code here. Run: ${goCommand}`;
-    facts.add({ kind: "note", text, runs: 0 });
-  }
+  const goCommand = request.untestedGo?.command;
   // With --kv and --tests the default tests are not those of the Raft lab.
   const defaults = [...(options.kv ? ["kv2024"] : []), ...userTests.map(({ name }) => name)];
   const patterns = request.patterns.length === 0 ? defaults : request.patterns;
   try {
     const { tests, warnings } = selectTests(patterns, catalogue);
     for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
+    if (request.untestedGo) {
+      const code = `the Go code here${goCommand ? `. Run: ${goCommand}` : ", which has no tests"}`;
+      if (!options.quiet) output.notify(`raft-stress: testing the built-in Raft, not ${code}`);
+      const text = `These tests ran on the built-in Raft, not on ${code}`;
+      facts.add({ kind: "note", text, runs: 0 });
+    }
     return tests;
   } catch (error) {
     if (goCommand) output.notify(`raft-stress: to test the Go code here, run: ${goCommand}`);
     throw error;
   }
-}
-
-/** Returns the same command with --go, if it was given in a Go package, module or lab. */
-function goCommandFor({ patterns, options }: OpenRequest["request"]): string | undefined {
-  const hasTests = readdirSync(".").some((name) => name.endsWith("_test.go"));
-  const raft = ["src/raft1", "src/raft", "raft1", "raft"].find((it) => existsSync(`${it}/raft.go`));
-  if (!hasTests && raft === undefined && !existsSync("go.mod")) return undefined;
-  // --go finds the package of a test or of a part by itself.
-  const isFound = hasTests || patterns.some((pattern) => /^(?:Test|\d[A-E]$)/.test(pattern));
-  return runCommand(patterns, { ...options, go: isFound ? "." : (raft ?? ".") });
 }
 
 /** The default of --explain-budget. */

@@ -158,9 +158,10 @@ describe.runIf(has("go", "ps"))("--go", () => {
     expect(await rows("--go", "TestAgree2B")).toEqual(["TestAgree2B"]);
     expect(await rows("--go", "other", "TestElection2A")).toEqual(["TestElection3A"]);
     const several = await go(["--go", "-n", "1"], { cwd });
+    // The lab is a module of its own, which ./... would leave out.
     expect(several.stderr).toBe(
       "raft-stress: --go: '.' has several packages with tests: give --go lab or --go other, " +
-        "or --go ./... for all",
+        "or --go lab ./other for all",
     );
     expect(several.exitCode).toBe(3);
     const misspelt = await go(["--go", "lab", "TestBakup2B"], { cwd });
@@ -328,17 +329,27 @@ it.runIf(has("go"))("--race says so if it cannot detect races", async () => {
 });
 
 describe("without --go", () => {
+  const moreTests = "func TestBackup2B(t *testing.T) {}\nfunc TestMine(t *testing.T) {}\n";
+
   it("a hint is printed in a Go module with tests", async () => {
     const cwd = labCopy();
     writeFileSync(join(cwd, "go.mod"), "module example.org/above\n");
-    const { stdout } = await start(["TestBackup2B", "-n", "1"], { cwd: join(cwd, "lab") });
+    writeFileSync(join(cwd, "lab", "more_test.go"), moreTests);
+    const { stdout, stderr } = await start(["TestBackup2B", "-n", "1"], { cwd: join(cwd, "lab") });
+    expect(stderr).toContain("testing the built-in Raft, not the Go code here");
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
       /ran on the built-in Raft, not on the Go code here\. Run: .* --go \. TestBackup2B -n 1/,
     );
     const unknown = await start(["TestMine"], { cwd });
-    expect(unknown.stderr).toMatch(/to test the Go code here, run: .* --go \. TestMine/);
+    expect(unknown.stderr).toMatch(/to test the Go code here, run: .* --go lab TestMine/);
     expect(unknown.exitCode).toBe(4);
     expect((await start(["2A", "-n", "1"])).stdout).not.toContain("--go");
+  });
+
+  it.runIf(has("go"))("a path selects the Go package", async () => {
+    const { stdout, exitCode } = await start(["2A", lab, "-count=1", "-short"]);
+    expect(stdout).toContain(" · --go ");
+    expect(exitCode).toBe(0);
   });
 
   it("a missing Go tool is reported", async () => {
