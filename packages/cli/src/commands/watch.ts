@@ -59,8 +59,6 @@ export async function watchTests(request: SessionRequest): Promise<number> {
       status = error.exitCode;
     }
     const all = listed ?? importedFiles(last.sources, status);
-    if (all.sources.length === 0)
-      throw new UserError("--watch needs --raft, --kv, --tests or --go");
     const isWatched = (file: string) => existsSync(file) || !missing.includes(file);
     const watched = { ...all, sources: all.sources.filter(isWatched) };
     const waitStatus = await untilInterrupted(async (cancelSignal) => {
