@@ -1,7 +1,7 @@
 import { distinct } from "../results/facts.ts";
 import { assertionLines } from "../results/qualifications/assertions.ts";
 import { coveredLines } from "../results/qualifications/covered.ts";
-import { inherentGapLines } from "../results/qualifications/invariants.ts";
+import { inherentGapLines, missedInvariantLines } from "../results/qualifications/invariants.ts";
 import { comparedFieldLines, stateCheckedLines } from "../results/qualifications/state-checks.ts";
 import type { Tally } from "../results/tally.ts";
 import type { UnmetRequirement } from "../running/conclusion.ts";
@@ -15,6 +15,7 @@ import { longRunLines } from "./long-runs.ts";
  */
 export function remarks(tally: Tally, isWhole = true): readonly string[] {
   return [
+    ...missedInvariantLines(tally),
     ...tally.facts
       .of("keptLog")
       .map(({ text }) => text)

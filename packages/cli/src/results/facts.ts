@@ -18,6 +18,7 @@ import type { QualificationKind } from "./qualification.ts";
  * - `busyLoop`: the iterations and times of a loop that slows down a lab's run. `key` is its line.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `unchecked`: the name of an invariant whose inputs a Go run did not expose.
+ * - `missedInvariant`: why a run did not check the invariant `key`, which had been announced.
  * - `unreadable`: an example of the messages that the invariants could not read. `key` is what is
  *   wrong with a field, or empty.
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
@@ -64,6 +65,7 @@ export type FactKind =
   | "discarded"
   | "outdated"
   | "unchecked"
+  | "missedInvariant"
   | "unreadable"
   | "covered"
   | "fault"

@@ -1,9 +1,13 @@
+import { invariantKeys } from "@raft-stress/harness/results";
 import { expect, it } from "vitest";
 import { Facts } from "../../src/results/facts.ts";
 import { coveredLines, coveredSummary } from "../../src/results/qualifications/covered.ts";
+import { missedInvariantLines } from "../../src/results/qualifications/invariants.ts";
 import { qualificationsOf } from "../../src/results/qualifications/list.ts";
-import { tallyOf } from "../../src/results/tally.ts";
-import { coveredFacts } from "../../src/subjects/go/cluster/covered-facts.ts";
+import { emptyTally, tallyOf } from "../../src/results/tally.ts";
+import { coveredFacts, missedInvariantFacts } from "../../src/subjects/go/cluster/covered-facts.ts";
+import { runnableClusterTests } from "../../src/subjects/go/cluster/select-cluster.ts";
+import { namedTest } from "../../src/subjects/process/target.ts";
 
 it("sums what the runs of all tests covered, and names what is missing", () => {
   const covered = [
@@ -46,4 +50,37 @@ it("does not miss invariants that the user has skipped", () => {
 it("says nothing for other kinds of tests", () => {
   expect(coveredLines({ facts: new Facts() })).toEqual([]);
   expect(coveredSummary({ facts: new Facts() })).toBeUndefined();
+});
+
+it("gives one reason for each announced invariant that no run has checked", () => {
+  const announced = ["oneVote", "stableStorage", "commitRule"] as const;
+  const tally = emptyTally([namedTest("go", "A")]);
+  const checkCounts = invariantKeys.map((key) => Number(key === "oneVote"));
+  Object.assign(tally.tests[0]!, { checkCounts });
+  const ownRaft = { isRead: true, gaps: [], notes: [] };
+  const withGap = { ...ownRaft, whyOff: { commitRule: "the peers changed" } };
+  for (const run of [{}, { checkCounts, ownRaft }, { checkCounts, ownRaft: withGap }])
+    for (const fact of missedInvariantFacts(announced, run)) tally.facts.add(fact);
+  expect(missedInvariantLines(tally)).toEqual([
+    "1 invariant not checked, because the peers changed: Commit Rule",
+    "1 invariant not checked, because no run had an event to check: Stable Storage",
+  ]);
+});
+
+it.each([
+  { hasHooks: true, checksState: false, notice: /needs State, or --check-state/ },
+  { hasHooks: true, checksState: true, notice: /^$/ },
+  { hasHooks: false, checksState: true, notice: /needs State$/ },
+])("says what comparing replicas needs: %o", ({ hasHooks, checksState, notice }) => {
+  const file = { path: "cluster_test.go", tests: [], conflictingTests: [] };
+  const system = { servers: 3, methods: ["Transfer"], hasHooks };
+  const lines: string[] = [];
+  runnableClusterTests(
+    file as never,
+    system as never,
+    [namedTest("go", "A")],
+    checksState,
+    (line) => lines.push(line),
+  );
+  expect(lines.join()).toMatch(notice);
 });

@@ -27,3 +27,12 @@ export function gapTexts(gaps: StateGaps): readonly string[] {
     return `${names.join(", ")}, because ${why}`;
   });
 }
+
+/** Returns, for each invariant that the gaps turn off, the reason of one of them. */
+export function reasonsOff(gaps: StateGaps): Partial<Record<InvariantKey, string>> {
+  const reasons = Object.entries(gaps).flatMap(([input, why]) => {
+    const checked = checkedWith({ [input]: why });
+    return stateInvariants.filter((key) => !checked.includes(key)).map((key) => [key, why]);
+  });
+  return Object.fromEntries(reasons);
+}

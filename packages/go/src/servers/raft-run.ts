@@ -54,6 +54,8 @@ export interface RaftRun {
     readonly isRead: boolean;
     /** Which checks were off, and why. */
     readonly gaps: readonly string[];
+    /** The same reasons, by the key of each invariant. */
+    readonly whyOff?: Readonly<Partial<Record<string, string>>>;
     /** What may explain any failure of the run. */
     readonly notes: readonly string[];
   };

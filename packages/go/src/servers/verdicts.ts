@@ -6,7 +6,13 @@ export { type CoveredEvent, type WorkloadCounts, workloadCounts } from "./covera
 export { failsUnderOtherLeader } from "./history.ts";
 export type { BinaryFacts } from "./libraries/instrumentation.ts";
 export { LogComparison, shownLine } from "./log-lines.ts";
-export { layoutIn, readingLines, unusedNameLines, whyNoReading } from "./own-raft/advice.ts";
+export {
+  announcedInvariants,
+  layoutIn,
+  readingLines,
+  unusedNameLines,
+  whyNoReading,
+} from "./own-raft/advice.ts";
 export { otherFailureNote } from "./reader.ts";
 export { type Routine, routineOf } from "./routine.ts";
 export { busyLoopIn, waitsIn } from "./waits.ts";

@@ -6,7 +6,7 @@ import {
   invariants,
 } from "@raft-stress/harness/results";
 import { pluralise } from "../../terminal/text.ts";
-import type { CommandFact } from "../facts.ts";
+import { type CommandFact, distinct } from "../facts.ts";
 import { checkCountsOf, type Tally } from "../tally.ts";
 
 type Counter = (typeof coverageKeys)[number];
@@ -95,6 +95,19 @@ export function invariantsOffLines(tally: Tally, skipped: readonly string[]): re
         ]
       : []),
   ];
+}
+
+/** Says why the summary counts fewer invariants than were announced before the runs. */
+export function missedInvariantLines(tally: Tally): readonly string[] {
+  const checked = invariantUsage(tally)?.checked ?? [];
+  const missed = distinct(tally.facts.of("missedInvariant")).filter(
+    ({ key }) => !checked.some(({ invariant }) => invariant.name === key),
+  );
+  return [...new Set(missed.map(({ text }) => text))].map((why) => {
+    const names = missed.filter(({ text }) => text === why).map(({ key }) => key);
+    const count = pluralise(names.length, "invariant");
+    return `${count} not checked, because ${why}: ${names.toSorted().join(", ")}`;
+  });
 }
 
 /** Write-Ahead Rule checks every granted vote, but only once some server has saved. */

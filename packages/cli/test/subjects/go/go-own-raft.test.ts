@@ -60,6 +60,16 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(text).not.toMatch(/Log Matching|One Vote per Term|define Leads/);
   });
 
+  it("says why it has checked fewer invariants than it announced", async () => {
+    const { text } = await run(example, [...plan("wait:10"), "--skip-invariants", "commit-rule"]);
+    expect(text).toContain("checking 12 invariants");
+    const [, checked, missed] = /(\d+) invariants checked (\d+) invariants? not checked/.exec(
+      text,
+    )!;
+    expect(Number(checked) + Number(missed)).toBe(12);
+    expect(text).toMatch(/because no run had an event to check: [^:]*Stable Storage/);
+  });
+
   it("has operations that can be followed into its log", async () => {
     const { cwd } = await run(example, [...plan("write:L:1 wait:200"), "--archive"]);
     const question = ["logs", "logs/TestClusterWeather_0.log", "--operation", "Put"];

@@ -1,5 +1,6 @@
 // Tells the user which fields of a hand-written Raft are read, and how to correct that.
 
+import { type InvariantKey, invariants } from "@raft-stress/harness/invariants";
 import type { StateReading } from "../../raft/observer/confirmation.ts";
 import type { OwnRaftFacts } from "../../raft/observer/instrumentation.ts";
 import { checkedWith, gapTexts } from "../../raft/state-invariants.ts";
@@ -9,18 +10,28 @@ import { type StateName, stateNames, statePairsIn } from "../../raft/state-names
 export const layoutIn = (binaries: readonly OwnRaftFacts[]) =>
   binaries.findLast(({ stateLayout }) => stateLayout)?.stateLayout;
 
+/** Returns the invariants that `readingLines` counts. `skipped` is from --skip-invariants. */
+export function announcedInvariants(
+  reading: StateReading | undefined,
+  skipped: readonly string[],
+): readonly InvariantKey[] {
+  if (reading === undefined) return [];
+  return checkedWith(reading.gaps).filter((key) => !skipped.includes(invariants[key].name));
+}
+
 /** Returns the lines to print once, after the trial run. `names` is the value of --go-names. */
 export function readingLines(
   reading: StateReading | undefined,
   binaries: readonly OwnRaftFacts[],
   names: string | undefined,
+  skipped: readonly string[] = [],
 ): readonly string[] {
   const layout = layoutIn(binaries);
   if (layout === undefined && !binaries.some(({ whyUnobserved }) => whyUnobserved)) return [];
   const gaps = reading?.gaps ?? { role: whyNoReading(binaries) };
   const lines = gapTexts(gaps).map((text) => `not checking ${text}`);
   if (reading !== undefined && gaps.role === undefined) {
-    const count = checkedWith(gaps).length;
+    const count = announcedInvariants(reading, skipped).length;
     lines.unshift(`checking ${count} invariants on ${sourcesOf(reading)}`);
     if (reading.isJoined && gaps.majority === undefined)
       lines.push("the servers are joined, so quorums are checked once a run shows that they vote");

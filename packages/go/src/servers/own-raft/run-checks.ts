@@ -3,7 +3,7 @@ import { parseSteps } from "../../plans/text.ts";
 import { CheckPass, type PassSettings } from "../../raft/observer/check-pass.ts";
 import type { StateFailure } from "../../raft/observer/failure.ts";
 import type { StateReports, Write } from "../../raft/observer/reports.ts";
-import { gapTexts, type StateGaps } from "../../raft/state-invariants.ts";
+import { gapTexts, reasonsOff, type StateGaps } from "../../raft/state-invariants.ts";
 import type { EventSequence } from "../event-sequence.ts";
 import type { ClusterFailure } from "../failure.ts";
 import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
@@ -72,7 +72,12 @@ export class StateRunChecks implements RaftRunChecks {
       checkCounts: checks.checkCounts(),
       ...(isComplete &&
         gaps.log === undefined && { counts: { ...checks.counts, snapshotsInstalled } }),
-      ownRaft: { isRead: history.all.length > 0, gaps: gapTexts(gaps), notes: this.#pass.notes() },
+      ownRaft: {
+        isRead: history.all.length > 0,
+        gaps: gapTexts(gaps),
+        whyOff: reasonsOff(gaps),
+        notes: this.#pass.notes(),
+      },
       stallLines: isComplete && record.end !== undefined ? this.#stallLines(record) : [],
     };
   }

@@ -5,13 +5,19 @@ import {
   primaryVerbsOf,
   type System,
 } from "@raft-stress/go/cluster";
-import { LogComparison, readingLines, unusedNameLines } from "@raft-stress/go/cluster-verdict";
+import {
+  announcedInvariants,
+  LogComparison,
+  readingLines,
+  unusedNameLines,
+} from "@raft-stress/go/cluster-verdict";
 import { invariantKeys } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../../jobs/select.ts";
+import { checkedFieldsOf } from "../../../options/settings.ts";
 import type { QualificationKind } from "../../../results/qualification.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { OpenRequest } from "../../../running/request.ts";
-import { coveredFacts, faultFacts } from "./covered-facts.ts";
+import { coveredFacts, faultFacts, missedInvariantFacts } from "./covered-facts.ts";
 import { restartWarning } from "./restart-trial.ts";
 import {
   checkClusterPlan,
@@ -27,6 +33,8 @@ export class ClusterRuns {
   readonly #file: ClusterFile;
   readonly #runner: GoRunner;
   readonly #checksInvariants: boolean;
+  readonly #skipped: readonly string[];
+  readonly #checksState: boolean;
   readonly #names: string | undefined;
   readonly #runTrial: (test: string) => Promise<ClusterTrial>;
   #trial: ClusterTrial | undefined;
@@ -40,7 +48,9 @@ export class ClusterRuns {
     this.#file = file;
     this.#runner = runner;
     this.#names = options.goNames;
-    this.#checksInvariants = (options.skipInvariants?.length ?? 0) < invariantKeys.length;
+    this.#skipped = options.skipInvariants ?? [];
+    this.#checksState = checkedFieldsOf(options) !== undefined;
+    this.#checksInvariants = this.#skipped.length < invariantKeys.length;
     this.#runTrial = async (test) => {
       const chosen = chosenWorkloads(options);
       const trial = await sharedTrial(opened, file.path, () => {
@@ -79,17 +89,18 @@ export class ClusterRuns {
     if (isTrialPlan(plan)) return selected;
     const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
     const { binaries } = this.#runner;
+    const { stateReading, warnings } = this.#trial!;
     if (this.#hasOwnTrial)
       for (const line of unusedNameLines(binaries, this.#names)) notify(line, "noEffect");
     if (this.#hasOwnTrial && this.#checksInvariants)
-      for (const line of readingLines(this.#trial!.stateReading, binaries, this.#names))
+      for (const line of readingLines(stateReading, binaries, this.#names, this.#skipped))
         advise(line);
-    for (const { text, kind } of this.#trial!.warnings) {
+    for (const { text, kind } of warnings) {
       if (kind === undefined) advise(text);
       else notify(text, kind);
     }
     if (plan !== undefined) checkClusterPlan(plan, system);
-    return runnableClusterTests(this.#file, system, selected, (line) =>
+    return runnableClusterTests(this.#file, system, selected, this.#checksState, (line) =>
       notify(line, "unsupportedTests"),
     );
   }
@@ -107,7 +118,8 @@ export class ClusterRuns {
     const sharedPlan = plan === this.#runner.planOf(result.job) ? undefined : plan;
     if (run.stopped === undefined && !(failure ? stopsLivelockEarly : skipsFinalChecks))
       this.#logComparison.add(record, sharedPlan, failure?.cause, result.job.seed);
-    const facts = [...(result.facts ?? [])];
+    const announced = announcedInvariants(this.#trial?.stateReading, this.#skipped);
+    const facts = [...(result.facts ?? []), ...missedInvariantFacts(announced, run)];
     const kept = record.losses.find(({ isKept }) => isKept)?.text;
     if (kept)
       facts.push({

@@ -5,6 +5,7 @@ import {
   whyNoReading,
   workloadCounts,
 } from "@raft-stress/go/cluster-verdict";
+import { invariantKeys, invariants } from "@raft-stress/harness/results";
 import type { CommandFact } from "../../../results/facts.ts";
 
 /**
@@ -81,6 +82,24 @@ export function coveredFacts(
     ...limits.map((text): CommandFact => ({ kind: "notCovered", text })),
     ...checksOff.map((text): CommandFact => ({ kind: "notCovered", qualifies: "checksOff", text })),
   ];
+}
+
+/** Says why a run, passing or not, has not checked some of the `announced` invariants. */
+export function missedInvariantFacts(
+  announced: readonly (keyof typeof invariants)[],
+  { checkCounts = [], ownRaft }: Pick<GoRun, "checkCounts" | "ownRaft">,
+): readonly CommandFact[] {
+  const hasChecks = ownRaft?.isRead && checkCounts.length > 0;
+  return announced
+    .filter((key) => !checkCounts[invariantKeys.indexOf(key)])
+    .map((key) => {
+      const fact = { kind: "missedInvariant", key: invariants[key].name } as const;
+      // A gap in one run comes first, because it may have hidden the events that others lack.
+      const gap = ownRaft?.whyOff?.[key];
+      if (gap !== undefined) return { ...fact, text: gap, rank: 0 };
+      if (hasChecks) return { ...fact, text: "no run had an event to check", rank: 1 };
+      return { ...fact, text: "no run's state could be checked", rank: 2 };
+    });
 }
 
 /** `primaryVerbs` are the faults that the test targets; undefined means all, as with --plan. */

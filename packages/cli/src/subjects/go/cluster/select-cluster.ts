@@ -48,6 +48,7 @@ export function runnableClusterTests(
   file: ClusterFile,
   system: System,
   selected: readonly TestInfo[],
+  checksState: boolean,
   notify: (line: string) => void,
 ): readonly TestInfo[] {
   const has = (method: string) => system.methods.includes(method);
@@ -65,11 +66,13 @@ export function runnableClusterTests(
   const skipReasons = selected.flatMap((test) => skipReason(test) ?? []);
   if (runnable.length === 0)
     throw new UserError(`${shownPath(file.path)}: ${skipReasons.join("; ")}`, exitCodes.noTest);
+  // If --check-state finds nothing to compare in the library, the summary says so.
+  const comparesReplicas = has("State") || (checksState && system.hasHooks);
   const withoutState = system.hasHooks ? ", or --check-state with hashicorp/raft" : "";
   const gaps = [
     ...skipReasons,
     ...file.conflictingTests.map((name) => `the package has its own ${name}`),
-    ...(has("State") ? [] : [`comparing replicas needs State${withoutState}`]),
+    ...(comparesReplicas ? [] : [`comparing replicas needs State${withoutState}`]),
     ...(has("Transfer") || system.servers === 1
       ? []
       : ["making each server the leader needs Transfer"]),
