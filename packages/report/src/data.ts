@@ -106,6 +106,8 @@ export interface RunData extends Partial<Timeline> {
   readonly entries: Timeline["entries"];
   /** By key event, the lines that ran in its calls. */
   readonly code?: Readonly<Record<number, readonly RanLine[]>>;
+  /** Why `code` has only the steps close to each key event. */
+  readonly whyNarrowCode?: string | undefined;
   /** By key event, the lines of getters, each with the line that used its value. */
   readonly getters?: Readonly<Record<number, Readonly<Record<string, string>>>>;
   /** The files that `stacks` and `code` name. */

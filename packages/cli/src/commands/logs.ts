@@ -137,7 +137,7 @@ function pinnedLine(text: string): readonly PinnedLine[] {
 function serverChoice(text: string): ServerChoice {
   const [, group, name] = /^(?:(\w+)\/)?S?(.*)$/is.exec(text)!;
   if (group !== undefined && name === "") return { group };
-  return { group, server: wholeNumber("--servers", name!, "server numbers (0,2)") };
+  return { group, server: wholeNumber("--servers", name!, "numbers (0,2)") };
 }
 
 function wholeNumber(option: string, text: string, expected: string): number {

@@ -45,12 +45,7 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
   const event = moment === undefined ? undefined : eventOf(timeline, moment);
   if (event !== undefined && event > last)
     throw new UserError(`logs: the last recorded event is ${last}, got ${event}`);
-  if (query.servers?.some((choice) => !timeline.entries.some((it) => isChosen([choice], it)))) {
-    const names = stateAt(timeline, timeline.entries.length - 1).map(({ name }) => name);
-    throw new UserError(
-      `logs: --servers names a server that this run lacks; it has ${names.join(", ")}`,
-    );
-  }
+  checkServers(timeline, query);
   if (state !== undefined) {
     const lines = stateLines(timeline, event!, question, format);
     if (lines === undefined) throw noMatch(timeline, { field: query.field });
@@ -72,6 +67,23 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
   return [...lines, ...remarks.flatMap((text) => (text ? format.paint.dim(text) : []))];
 }
 
+/** Throws UserError if --servers names what the run lacks. */
+function checkServers(timeline: Timeline, { servers = [] }: Query): void {
+  const { entries, isPlainTest } = timeline;
+  if (servers.every((choice) => entries.some((it) => isChosen([choice], it)))) return;
+  const states = stateAt(timeline, entries.length - 1);
+  const names = states.map(({ name }) => name).filter((name) => name !== "test");
+  if (isPlainTest && names.length === 0)
+    throw new UserError(
+      "logs: --servers selects the nodes of a Raft, and this test has none; " +
+        "select a goroutine as in --grep g7, or objects with --field TYPE",
+    );
+  const what = isPlainTest ? "node" : "server";
+  throw new UserError(
+    `logs: --servers names a ${what} that this run lacks; it has ${names.join(", ")}`,
+  );
+}
+
 export const codeChangeCaveat = (change: string) =>
   `${change} since the log was written: the events are the same, but lines and values are those ` +
   "of the current code";
@@ -88,6 +100,7 @@ export function caveats(
   const unknown = topics?.filter(
     (name) => !usualTopics.includes(name) && !entries.some(({ topic }) => topic === name),
   );
+  const possible = usualTopics.filter((topic) => !unobservedTopics.includes(topic));
   const isUnreadField = () =>
     select(timeline, { field }).some(({ changes }) =>
       changes?.every(
@@ -114,7 +127,7 @@ export function caveats(
     unobserved.length > 0 &&
       `this kind of run has no ${unobserved.join(" or ")} entries, whatever happened in it`,
     unknown?.[0] !== undefined &&
-      `no entry has the topic ${unknown.join(" or ")}; the usual ones are ${usualTopics.join(" ")}`,
+      `no entry has the topic ${unknown.join(" or ")}; the usual ones are ${possible.join(" ")}`,
     visits ? `a long loop has too many rounds in one event, so this lacks ${visits}` : undefined,
     /\.go:\d/.test(grep) && !code && "only --code shows local variables",
     /\.[cm]?[jt]sx?:\d/.test(grep) &&

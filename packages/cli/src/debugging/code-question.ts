@@ -1,9 +1,12 @@
 // Decides which events `logs --code` is about, and records their steps.
 import {
+  affordableMargin,
   codeView,
+  codeWindows,
   type EventWindow,
   hasWholeCalls,
   isChosen,
+  margins,
   matcher,
   type PinnedLine,
   type Query,
@@ -14,7 +17,6 @@ import {
   type TimelineEntry,
   textOf,
   unexplainedFields,
-  windowAt,
   windowsAround,
   withPinnedLines,
 } from "@raft-stress/harness/timeline";
@@ -23,14 +25,6 @@ import { wrap } from "../terminal/text.ts";
 import { type Format, noMatch } from "./answer.ts";
 import { callJson, callLines, keyLineRows, readSources, whyNoSource } from "./code-answer.ts";
 import { eventOf, lastEventOf, type Question } from "./question.ts";
-
-/** The events that are recorded before and after one that is asked for. A long call needs more. */
-export const margins = { before: [100, 800, 6400], after: 20 };
-/** A call may wait from one event to another, so nearer ones are recorded as one stretch. */
-const maxGap = 400;
-
-/** A wider recording aims at so many entries at most, well below those at which it is cut. */
-const affordableEntries = 100_000;
 
 /** Of a run with at most so many events, all writes are recorded, to say where fields were set. */
 export const maxShortRun = 3000;
@@ -87,19 +81,6 @@ export async function recordCode<Recorded extends Timeline>(
   return second.cutAt === undefined ? second : first;
 }
 
-/** Returns the widest margin that fits, if its events have as many entries as those recorded. */
-function affordableMargin({ entries, scope }: Timeline, asked: readonly number[]): number {
-  const windows = scope!.code!;
-  const recorded = entries.filter(({ event }) => windowAt({ windows }, event) !== undefined);
-  const perEvent = recorded.length / eventsIn(windows);
-  const fits = (before: number) =>
-    perEvent * eventsIn(codeWindows(asked, before)) <= affordableEntries;
-  return margins.before.findLast(fits) ?? margins.before[0]!;
-}
-
-const eventsIn = (windows: readonly EventWindow[]) =>
-  windows.reduce((sum, [first, last]) => sum + last - first + 1, 0);
-
 /** A search and `end` need a recording. */
 export async function askedEvents(
   { code = [], pinned = [], field, grep, servers }: Question,
@@ -112,13 +93,6 @@ export async function askedEvents(
   if (query === undefined) return events;
   const matches = lastMatches(found, query, events[0]!);
   return [...new Set([...pinned.map(({ event }) => event), ...matches])];
-}
-
-function codeWindows(asked: readonly number[], before: number): readonly EventWindow[] {
-  return windowsAround(asked, Math.max(before, maxGap), margins.after).map(
-    ([first, last]) =>
-      [Math.max(Math.min(...asked.filter((it) => it >= first)) - before, 0), last] as const,
-  );
 }
 
 /** Returns the last events up to `end` that match, and prefers those in which something changed. */

@@ -1,12 +1,13 @@
 // Answers all parts of a question about a long run of a plain Go test from few replays.
 import {
   type EventWindow,
+  margins,
   type Scope,
   type Timeline,
   windowAt,
   windowsAround,
 } from "@raft-stress/harness/timeline";
-import { askedEvents, type CodeTimeline, margins, recordCode } from "./code-question.ts";
+import { askedEvents, type CodeTimeline, recordCode } from "./code-question.ts";
 import { eventOf, firstMargin, type Moment, type Question, timelineFor } from "./question.ts";
 
 /**

@@ -2,16 +2,22 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { ShownEvent } from "@raft-stress/harness";
 import {
+  affordableMargin,
   codeView,
+  codeWindows,
+  type EventWindow,
   excerptOf,
+  filesIn,
   getterUses,
+  hasWholeCalls,
+  margins,
   type Scope,
   select,
-  splitPlace,
   type Timeline,
   textOf,
   timelineOfTrace,
   wholeRun,
+  windowAt,
   windowsAround,
   withPinnedLines,
 } from "@raft-stress/harness/timeline";
@@ -25,9 +31,10 @@ const maxSize = { events: 6000, diagram: 60_000 };
 /** Selects the entries that a diagram draws. */
 const diagramQuery = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", "CALL"] };
 
-/** The events around a key event whose steps are recorded. */
+/** The events around a key event whose steps the timeline of a long run has. */
 const codeMargin = { before: 20, after: 3 };
 const maxCodeLines = 200;
+const tooManySteps = "the run has too many steps";
 
 const stepsOf = ({ run: { failure }, leads = [] }: Investigation) => [
   ...(failure?.explanation?.steps ?? failure?.evidence ?? []),
@@ -40,11 +47,17 @@ const pinnedLinesOf = ({ leads = [] }: Investigation) =>
 
 const keyEventsOf = (found: Investigation) => stepsOf(found).flatMap(({ event }) => event || []);
 
-/** Returns, by key event, the lines that ran in its calls. */
-function codeOf(timeline: Timeline, events: readonly number[]): NonNullable<RunData["code"]> {
+/** Returns, by key event, the lines that ran in its calls. `windows` have the steps. */
+function codeOf(
+  recorded: Timeline,
+  found: Investigation,
+  windows: readonly EventWindow[],
+): NonNullable<RunData["code"]> {
+  const events = keyEventsOf(found);
+  const timeline = withPinnedLines(recorded, pinnedLinesOf(found));
   // A view scans its timeline many times, and needs only the part that has steps.
-  const first = Math.min(...events) - codeMargin.before;
-  const last = Math.max(...events) + codeMargin.after;
+  const first = windows[0]?.[0] ?? 0;
+  const last = windows.at(-1)?.[1] ?? 0;
   const entries = timeline.entries.filter(({ event }) => first <= event && event <= last);
   const part = { ...timeline, entries };
   const rowsOf = (event: number) =>
@@ -91,6 +104,40 @@ function scopeOf(found: Investigation, runs: number): Scope {
   };
 }
 
+/** Outside a lab, a few events can have so many entries that the failure would be cut off. */
+function scopesToTry(found: Investigation, runs: number): readonly Scope[] {
+  const events = keyEventsOf(found);
+  const usual = scopeOf(found, runs);
+  const windows = windowsAround([...events, found.run.entries!.at(-1)!.event], 3, 1);
+  const smallest = { windows, code: windows, query: diagramQuery };
+  if (usual.windows !== wholeRun.windows) return [usual, smallest];
+  // A run that is recorded whole usually needs no second replay for the waits of its calls.
+  return [{ ...usual, code: codeWindows(events, margins.before[0]!) }, usual, smallest];
+}
+
+/** Returns the windows that `logs --code` would record, unless a timeline has them already. */
+function widerWindowsOf(timeline: Timeline, found: Investigation) {
+  const windows = timeline.scope?.code;
+  if (windows === undefined || !timeline.entries.some(({ topic }) => topic === "CODE"))
+    return undefined;
+  const events = keyEventsOf(found);
+  const before = hasWholeCalls(timeline, events)
+    ? margins.before[0]!
+    : affordableMargin(timeline, events);
+  const end = timeline.entries.at(-1)!.event;
+  const isRecorded = ([first, last]: EventWindow) =>
+    (windowAt({ windows }, first)?.[1] ?? -1) >= Math.min(last, end);
+  const wider = codeWindows(events, before);
+  return wider.every(isRecorded) ? undefined : wider;
+}
+
+function recorderOf({ run }: Investigation, backend: Backend, signal: AbortSignal) {
+  const { backend: owner = backend, test = run.job.test } = backend.partOf?.(run.job.test) ?? {};
+  if (owner.recordTimeline === undefined) return undefined;
+  return (scope: Scope) =>
+    owner.recordTimeline!({ ...run, job: { ...run.job, test } }, scope, signal);
+}
+
 /** Records the fields and source lines of a cause's run. `causes` is how many share the page. */
 export async function withTimeline(
   found: Investigation,
@@ -100,18 +147,17 @@ export async function withTimeline(
 ): Promise<Investigation> {
   const { run } = found;
   if (!run.entries?.length) return found;
-  const { backend: owner = backend, test = run.job.test } = backend.partOf?.(run.job.test) ?? {};
-  if (owner.recordTimeline === undefined) return found;
-  let scope = scopeOf(found, causes);
-  const record = () => owner.recordTimeline!({ ...run, job: { ...run.job, test } }, scope, signal);
+  const record = recorderOf(found, backend, signal);
+  if (record === undefined) return found;
+  const scopes = scopesToTry(found, causes);
+  let scope = scopes[0]!;
   try {
     signal.throwIfAborted();
-    let recording = await record();
-    // Outside a lab, a few events can have so many entries that the failure would be cut off.
-    if (recording.timeline?.cutAt !== undefined) {
-      const windows = windowsAround([...keyEventsOf(found), run.entries.at(-1)!.event], 3, 1);
-      scope = { windows, code: windows, query: diagramQuery };
-      recording = await record();
+    let recording = await record(scope);
+    for (const smaller of scopes.slice(1)) {
+      if (recording.timeline?.cutAt === undefined) break;
+      scope = smaller;
+      recording = await record(scope);
     }
     const { timeline } = recording;
     signal.throwIfAborted();
@@ -119,7 +165,10 @@ export async function withTimeline(
       ? {
           ...found,
           timeline: forPage(timeline, scope, keyEventsOf(found)),
-          code: codeOf(withPinnedLines(timeline, pinnedLinesOf(found)), keyEventsOf(found)),
+          code: codeOf(timeline, found, scope.code!),
+          ...(scope === scopes[0]
+            ? { widerWindows: widerWindowsOf(timeline, found) }
+            : { whyNarrowCode: tooManySteps }),
         }
       : { ...found, whyNoTimeline: "the recording was another run" };
   } catch (error) {
@@ -133,9 +182,35 @@ export async function withTimeline(
   }
 }
 
+/**
+ * Records the calls of the key events again, with what changed while they waited. That is a
+ * recording of its own, because its windows would make the timeline too large for a page.
+ */
+export async function withWiderCode(
+  { widerWindows: windows, ...found }: Investigation,
+  backend: Backend,
+  signal: AbortSignal,
+): Promise<Investigation> {
+  if (windows === undefined) return found;
+  const record = recorderOf(found, backend, signal)!;
+  try {
+    signal.throwIfAborted();
+    const recording = await record({ windows, code: windows });
+    signal.throwIfAborted();
+    const { timeline } = recording;
+    if (timeline === undefined || !hasSameHashes(found.run, recording))
+      return { ...found, whyNarrowCode: "the recording was another run" };
+    const why = timeline.cutAt === undefined ? timeline.whyNoCode : tooManySteps;
+    if (why !== undefined) return { ...found, whyNarrowCode: why };
+    return { ...found, code: codeOf(timeline, found, windows) };
+  } catch (error) {
+    return { ...found, whyNarrowCode: signal.aborted ? "there was no time left" : String(error) };
+  }
+}
+
 /** Returns the shortest failing run, to which the key events refer. */
 export function pageRun(investigation: Investigation, causes: number): RunData | undefined {
-  const { run, whyNoTimeline, code = {} } = investigation;
+  const { run, whyNoTimeline, whyNarrowCode, code = {} } = investigation;
   // A run that ends its process cannot be recorded, and one without events has no diagram.
   if (!run.entries?.length) return undefined;
   const timelineFromTrace = () => ({
@@ -146,10 +221,16 @@ export function pageRun(investigation: Investigation, causes: number): RunData |
   });
   const timeline =
     investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(investigation, causes));
-  const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
+  const files = new Set(filesIn(timeline.stacks));
   for (const row of Object.values(code).flat()) if ("file" in row) files.add(row.file);
   const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
-  return { servers: run.servers ?? 0, ...timeline, code, sources: Object.fromEntries(sources) };
+  return {
+    servers: run.servers ?? 0,
+    ...timeline,
+    code,
+    whyNarrowCode,
+    sources: Object.fromEntries(sources),
+  };
 }
 
 /**

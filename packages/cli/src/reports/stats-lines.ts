@@ -23,7 +23,7 @@ function invariantLines(tally: Tally, skipped?: readonly string[]): readonly str
   const usage = invariantUsage(tally, skipped);
   if (!usage) return [];
   const { checked, notExercised, notVisible, missing, notInGo } = usage;
-  const subject = tally.facts.of("covered").length > 0 ? "these servers" : "this lab";
+  const subject = tally.facts.of("covered").length > 0 ? "these servers" : "these tests";
   const unchecked = notInGo ? `Not exercised, or not shown by ${subject}` : "Not exercised";
   const counts = checked.map(
     ({ invariant, checks }) => `${invariant.name} ${formatNumber(checks)}`,

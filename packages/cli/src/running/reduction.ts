@@ -1,6 +1,6 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
 import { type Proof, type RunFailure, storedCauses } from "@raft-stress/harness/failure";
-import type { CodeRow, Timeline } from "@raft-stress/harness/timeline";
+import type { CodeRow, EventWindow, Timeline } from "@raft-stress/harness/timeline";
 import type { ControlRun } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
@@ -40,6 +40,10 @@ export interface Investigation {
   readonly timeline?: Timeline;
   /** By key event, the lines that ran in it. */
   readonly code?: Readonly<Record<number, readonly CodeRow[]>>;
+  /** The events whose steps are yet to be recorded, so that `code` has the waits of its calls. */
+  readonly widerWindows?: readonly EventWindow[] | undefined;
+  /** Why they could not be recorded. */
+  readonly whyNarrowCode?: string;
   /** These are key events too. */
   readonly leads?: FailedRun["leads"];
   readonly whyNoTimeline?: string;

@@ -1,5 +1,5 @@
 // Records the runs that a report shows: first for the leads of Go tests, and then for report.html.
-import { withTimeline } from "../reports/page-runs.ts";
+import { withTimeline, withWiderCode } from "../reports/page-runs.ts";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { causesOf } from "../results/tally.ts";
@@ -52,13 +52,21 @@ export async function recordPages(
   signal: AbortSignal,
 ): Promise<void> {
   const causes = causesOf(command.tally);
+  const asShown = (key: string, investigation: Investigation) => ({
+    ...investigation,
+    run: investigation.page?.run ?? investigation.run,
+    leads: causes.find((cause) => cause.key === key)?.shortest.leads,
+  });
   await withProgress(command, "making report.html (Ctrl-C leaves out your fields)", async () => {
     for (const [key, { whyNoTimeline: _interrupted, ...investigation }] of found) {
       if (investigation.timeline !== undefined) continue;
-      const leads = causes.find((cause) => cause.key === key)?.shortest.leads;
-      const run = investigation.page?.run ?? investigation.run;
-      const shown = { ...investigation, run, leads };
+      const shown = asShown(key, investigation);
       const recorded = await withTimeline(shown, command.backend, found.size, signal);
+      found.set(key, { ...recorded, run: investigation.run });
+    }
+    // The time is limited, so every cause gets its timeline first.
+    for (const [key, investigation] of found) {
+      const recorded = await withWiderCode(asShown(key, investigation), command.backend, signal);
       found.set(key, { ...recorded, run: investigation.run });
     }
   });

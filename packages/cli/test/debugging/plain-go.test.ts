@@ -198,11 +198,37 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
       const text = await page.locator("article").textContent();
       expect(text).toContain('t.Fatal("two leaders")');
       expect(text).toMatch(/currentTerm\s*1\s*7/);
+      expect(text).not.toMatch(/server|heartbeat/i);
     });
   },
 );
 
 describe("the hooks of a plain Go test", { tags: "ci" }, () => {
+  it.runIf(has("linux", "go", "chromium"))(
+    "show a long wait in one of two files of one name",
+    async () => {
+      const cwd = newDirectory();
+      cpSync(fileOf("packages/go/test/fixtures/same-names"), cwd, { recursive: true });
+      await run(cwd, ..."--go front -n 1 --seed 1 --report -o logs".split(" "));
+      const browser = await chromium.launch({ executablePath: pathOf("chromium")! });
+      onTestFinished(() => browser.close());
+      const page = await browser.newPage();
+      page.setDefaultTimeout(waitLimitMs);
+      await page.goto(pathToFileURL(join(cwd, "logs/report.html")).href);
+      await page.locator(".key-events button", { hasText: "back/store.go:26" }).click();
+      const source = page.getByRole("region", { name: "Source" });
+      await source.getByText("from front/store.go:6").waitFor();
+      expect(await source.locator('[data-line="21"]').textContent()).toMatch(
+        /meanwhile Store#1.Stock 1 → 0/,
+      );
+      expect((await source.boundingBox())!.height).toBeGreaterThan(
+        0.75 * page.viewportSize()!.height,
+      );
+      const { stderr } = await run(cwd, "logs", "logs/TestBuy_0.log", "--servers", "1");
+      expect(stderr).toContain("this test has none; select a goroutine");
+    },
+  );
+
   it.runIf(has("linux", "go"))(
     "are left out with the real error if they do not compile",
     async () => {

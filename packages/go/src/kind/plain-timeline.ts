@@ -93,7 +93,8 @@ export class PlainTimeline {
     const call = failure?.kind === "failed" ? this.#firstFailure : undefined;
     recorder.addEnd(run, output, failure, call ?? recorder.panicOf(output, failure));
     const layout = this.#layout && raftLayoutOf(this.#layout);
-    return { ...this.#code.result(), layout, unobservedTopics, lastEvent: call && run.lastEvent };
+    const lastEvent = call && run.lastEvent;
+    return { ...this.#code.result(), isPlainTest: true, layout, unobservedTopics, lastEvent };
   }
 
   #addState({ event, atMs }: Origin, server: number, fields: Value): void {

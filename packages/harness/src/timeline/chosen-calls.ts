@@ -1,4 +1,5 @@
 // Finds the calls that ran in some events, and those that caused them.
+
 import {
   type Call,
   isSameActor,
@@ -13,6 +14,7 @@ import { latestInput } from "./code-reads.ts";
 import { isComparison, isStub } from "./code-roles.ts";
 import { memoized } from "./memoized.ts";
 import { isReplyEvent, stepOfObservation } from "./observed-steps.ts";
+import { windowAt } from "./scope.ts";
 import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 
 /** Some steps of one call that the reader should see. */
@@ -44,7 +46,7 @@ export interface ChosenCall {
   readonly foci: Focus[];
   /** Names the message that it handles, or the call that started its goroutine. */
   readonly origin: string | undefined;
-  /** False if it, or the message that it handles, began before the recorded steps. */
+  /** False if it, or the message that it handles, began before its window of recorded steps. */
   readonly isWhole: boolean;
 }
 
@@ -55,6 +57,8 @@ const justBeforeMs = 20;
 export function chooseCalls(timeline: Timeline, events: readonly number[]): readonly ChosenCall[] {
   const owners = statementsOf(timeline);
   const chosen = new Map<Call, ChosenCall>();
+  const recorded = { windows: timeline.scope?.code ?? [] };
+  const windowOf = (position: number) => windowAt(recorded, timeline.entries[position]!.event);
   for (const focus of fociOf(timeline, [...new Set(events)])) {
     const position = focus.anchor ?? focus.positions.at(-1)!;
     const outer = outerAt(timeline, position);
@@ -68,8 +72,9 @@ export function chooseCalls(timeline: Timeline, events: readonly number[]): read
     const shown = isInner ? aboveStubs(timeline, owners.get(position)!.call) : outer;
     const call = withoutWrappers(timeline, shown);
     const origin = originOf(timeline, outer, position);
+    const beginsInWindow = call.args !== undefined && windowOf(call.start) === windowOf(position);
     // A loop may have run since the server started.
-    const hasStart = call.args !== undefined || call.statements.some(({ loopEnd }) => loopEnd);
+    const hasStart = beginsInWindow || call.statements.some(({ loopEnd }) => loopEnd);
     const isWhole = hasStart && origin?.position !== -1;
     chosen.set(outer, { call, position, foci: [focus], origin: origin?.text, isWhole });
   }

@@ -1,6 +1,7 @@
 // Finds the writes whose values some steps have read.
 import { type Call, statementsOf, stepOf } from "./calls.ts";
 import { changesBefore } from "./change-index.ts";
+import { filesIn, shortPlace } from "./file-names.ts";
 import { changesValue } from "./state.ts";
 import { placesOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 import {
@@ -149,12 +150,13 @@ export function lastSet(
     const covers = (whole: string) => name.startsWith(`${whole}.`) || name.startsWith(`${whole}[`);
     if (!known.some(covers)) namesByWrite.set(position, [...known, name]);
   }
+  const files = filesIn(timeline.stacks);
   return [...namesByWrite]
     .sort(([a], [b]) => b - a)
     .map(([position, names]) => {
       const entry = timeline.entries[position]!;
       const [place] = placesOf(timeline, entry);
-      const where = place === undefined ? "" : ` at ${place.replace(/.*[\\/]/, "")}`;
+      const where = place === undefined ? "" : ` at ${shortPlace(place, files)}`;
       return `${names.join(", ")} in #${entry.event}${where}`;
     });
 }

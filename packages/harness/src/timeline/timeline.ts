@@ -219,6 +219,8 @@ export interface Timeline {
   readonly hasGroups: boolean;
   /** Whether it has numbered objects, which any goroutine may use. */
   readonly hasObjects?: boolean | undefined;
+  /** Whether it is of a plain Go test, which may have nodes but has no servers. */
+  readonly isPlainTest?: boolean | undefined;
   /** In Go, if the package has a Raft. */
   readonly layout?: RaftLayout | undefined;
   /** Why a Go run was recorded without the hooks in its code. */

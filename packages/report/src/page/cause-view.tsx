@@ -3,9 +3,9 @@ import type { CodeRow, PageCause } from "../data.ts";
 import { secondsText } from "./diagram-parts.tsx";
 import { scrollable } from "./layout.tsx";
 import type { Route } from "./location.ts";
+import { placeLabel } from "./places.ts";
 import type { KeyEvent } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
-import { withoutDirectory } from "./source-view.tsx";
 import { useKeys } from "./use-keys.ts";
 
 interface CauseProps {
@@ -139,8 +139,9 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
   }, [selected]);
   const placeText = (place: string, caller: string | undefined) => {
     const places = caller ? [place, caller] : [place];
+    const { run } = cause;
     // Beside a run, the list has little room, and a click shows the file.
-    return (cause.run ? places.map(withoutDirectory) : places).join(", from ");
+    return (run ? places.map((each) => placeLabel(run, each)) : places).join(", from ");
   };
   if (cause.keyEvents.length === 0) return null;
   return (

@@ -1,6 +1,7 @@
 import { select, type Timeline } from "@raft-stress/harness/timeline";
 import { useRef } from "preact/hooks";
 import { messageKinds } from "./messages.ts";
+import type { RunModel } from "./run-model.ts";
 import { useKeys } from "./use-keys.ts";
 
 /** Selects the part of a run that is shown. */
@@ -58,7 +59,7 @@ export function SearchBox({ words, search }: SearchProps) {
       ref={input}
       aria-keyshortcuts="/"
       onKeyDown={leave}
-      placeholder="/ searches for text, raft.go:12 or field:NAME"
+      placeholder="/ searches for text, FILE:LINE or field:NAME"
       aria-label="search events"
       value={words}
       onInput={({ currentTarget }) => search(currentTarget.value)}
@@ -67,8 +68,11 @@ export function SearchBox({ words, search }: SearchProps) {
 }
 
 /** Hides servers and kinds of messages. */
-export function FilterToggles({ servers, filter, setFilter }: FilterProps & { servers: number }) {
+export function FilterToggles({ model, filter, setFilter }: FilterProps & { model: RunModel }) {
+  const { servers, isPlainTest } = model;
   if (servers === 0) return null;
+  // The network of a plain test is not observed.
+  const kinds = isPlainTest ? [] : messageKinds;
   const { hidden } = filter;
   const toggle = (choice: number | string) => {
     const next = new Set(hidden);
@@ -77,7 +81,7 @@ export function FilterToggles({ servers, filter, setFilter }: FilterProps & { se
   };
   return (
     <>
-      {[...Array(servers).keys(), ...messageKinds].map((choice) => (
+      {[...Array(servers).keys(), ...kinds].map((choice) => (
         <button
           type="button"
           key={choice}

@@ -45,7 +45,10 @@ interface SplitProps {
   readonly direction: "row" | "column";
   /** Names the size of the first side, such as `Height of the diagram`. */
   readonly label: string;
-  /** That size in CSS, until the reader changes it. `auto` is what the second side leaves. */
+  /**
+   * That size in CSS, until the reader changes it. `auto` is what the second side leaves, and
+   * `content` is what the first one needs.
+   */
   readonly initial: string;
   /** If a side is `false`, the other one gets all the room. */
   readonly children: readonly [first: ComponentChildren, second: ComponentChildren];

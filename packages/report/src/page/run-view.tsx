@@ -1,8 +1,8 @@
 import {
   endOfEvent,
+  pathEndsWith,
   placesOf,
   type ServerState,
-  splitPlace,
   stateAt,
   type Timeline,
   type TimelineEntry,
@@ -15,6 +15,7 @@ import { EventList } from "./event-list.tsx";
 import { FieldTable } from "./field-table.tsx";
 import { type Filter, FilterToggles, SearchBox, shownPositions } from "./filter.tsx";
 import { Pane, Split, useChoice } from "./layout.tsx";
+import { placeInFull } from "./places.ts";
 import { failedEventOf, type KeyEvent, loadRun, modelOf, type RunModel } from "./run-model.ts";
 import { type FieldChoice, Selection } from "./selection.tsx";
 import { ServerTable } from "./server-table.tsx";
@@ -76,9 +77,8 @@ interface LoadedProps extends RunProps {
   readonly children: ComponentChildren;
 }
 
-/** The key events of real servers name their files without a directory. */
 const isAt = (place: string | undefined, wanted: string | undefined) =>
-  wanted !== undefined && `/${place}`.endsWith(`/${wanted}`);
+  place !== undefined && wanted !== undefined && pathEndsWith(place, wanted);
 
 /** Returns the entry of an event at a line or in a call from it, or else its last one. */
 function positionOf(model: RunModel, event: number, place: string | undefined): number {
@@ -108,13 +108,8 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
   const places = useMemo(() => {
     const own = entries[position] ? placesOf(model, entries[position]) : [];
     const { place, caller } = keyEvent ?? {};
-    const inFull = (named: string) => {
-      const { file, line } = splitPlace(named);
-      const [path = file, other] = Object.keys(run.sources ?? {}).filter((it) => isAt(it, file));
-      return other === undefined ? `${path}:${line}` : named;
-    };
     if (place !== undefined && !isAt(own[0], place))
-      return (caller ? [place, caller] : [place]).map(inFull);
+      return (caller ? [place, caller] : [place]).map((each) => placeInFull(run, each));
     // A message has no line when it arrives or is answered, but its handler has.
     const isRelated = ({ stack, goroutine, event }: (typeof entries)[number]) =>
       stack !== undefined &&
@@ -157,7 +152,7 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
   );
   const toggles = (
     <>
-      <FilterToggles servers={model.servers} filter={filter} setFilter={setFilter} />
+      <FilterToggles model={model} filter={filter} setFilter={setFilter} />
       {props.children}
     </>
   );
@@ -181,24 +176,55 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
     { title: "Logs", content: logs },
   ];
   const searchBox = <SearchBox words={filter.words} search={search} />;
+  const details = (
+    <Tabs label="Details" tabs={tabs} chosen={tab} choose={setTab} tools={searchBox} />
+  );
+  const Panes = model.isPlainTest && model.stacks.length > 0 ? PlainTestPanes : ClusterPanes;
   return (
     <>
-      <Split direction="row" label="Width of the left side" initial="55%">
-        <Split direction="column" label="Height of the failure" initial="auto">
-          {failure}
-          {diagram}
-        </Split>
-        <Split direction="column" label="Height of the source" initial="66%">
-          {source}
-          <Tabs label="Details" tabs={tabs} chosen={tab} choose={setTab} tools={searchBox} />
-        </Split>
-      </Split>
+      <Panes {...{ failure, diagram, source, details }} />
+      {run.whyNarrowCode && (
+        <p class="partial">Calls that waited long are shown only in part: {run.whyNarrowCode}.</p>
+      )}
       <ScopeNote model={model} command={logsCommand && `${logsCommand} --around ${event}`} />
       <p class="faint">
         Click a value to go to the write that set it, a fold to open it, or a title to collapse its
         pane. Keys: / search, j k events, n p key events, h l move the diagram, 0 key events or all.
       </p>
     </>
+  );
+}
+
+type PanesProps = Readonly<Record<"failure" | "diagram" | "source" | "details", ComponentChildren>>;
+
+function ClusterPanes({ failure, diagram, source, details }: PanesProps) {
+  return (
+    <Split direction="row" label="Width of the left side" initial="55%">
+      <Split direction="column" label="Height of the failure" initial="auto">
+        {failure}
+        {diagram}
+      </Split>
+      <Split direction="column" label="Height of the source" initial="66%">
+        {source}
+        {details}
+      </Split>
+    </Split>
+  );
+}
+
+/** The failure and the diagram of a plain test are small, so its source gets a whole side. */
+function PlainTestPanes({ failure, diagram, source, details }: PanesProps) {
+  return (
+    <Split direction="row" label="Width of the left side" initial="53%">
+      <Split direction="column" label="Height of the failure" initial="content">
+        {failure}
+        <Split direction="column" label="Height of the diagram" initial="content">
+          {diagram}
+          {details}
+        </Split>
+      </Split>
+      {source}
+    </Split>
   );
 }
 

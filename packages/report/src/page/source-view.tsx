@@ -1,6 +1,7 @@
-import { type CodeRow, notesText, splitPlace } from "@raft-stress/harness/timeline";
+import { type CodeRow, shortPlace, splitPlace } from "@raft-stress/harness/timeline";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Pane, scrollable } from "./layout.tsx";
+import { notesByLine } from "./line-notes.ts";
 import { tokensByLine } from "./syntax.ts";
 import { useSize } from "./use-size.ts";
 
@@ -17,24 +18,6 @@ interface SourceProps {
 }
 
 const linesAround = 60;
-
-export const withoutDirectory = (place: string) => place.replace(/.*[\\/]/, "");
-
-/** Returns the values of each line of a file that ran. A gap follows the line that waited. */
-function valuesByLine(ran: readonly CodeRow[], file: string, lines: readonly string[]) {
-  const found = new Map<number, string[]>();
-  let latest: string[] = [];
-  for (const row of ran) {
-    if ("remark" in row) {
-      if (row.isGap) latest.push(`… ${row.remark}`);
-    } else if (row.file === file) {
-      latest = found.get(row.line) ?? [];
-      found.set(row.line, latest);
-      latest.push(notesText(row.notes, lines[row.line - 1] ?? ""));
-    }
-  }
-  return found;
-}
 
 export function SourceView({ places: given, getters, ran, sources, search }: SourceProps) {
   const user = getters[given[0] ?? ""];
@@ -54,7 +37,7 @@ export function SourceView({ places: given, getters, ran, sources, search }: Sou
       onClick={() => choose(i)}
     >
       {i >= stack.length ? "also " : i > 0 && "from "}
-      {withoutDirectory(place)}
+      {shortPlace(place, Object.keys(sources))}
     </button>
   ));
   const remark = <span class="faint">This event has no line in your code.</span>;
@@ -90,13 +73,13 @@ function Code({ place, isInStack, ran, sources, search }: CodeProps) {
     const current = box.current!.querySelector<HTMLElement>(`[data-line="${line}"]`);
     if (current) box.current!.scrollTop = current.offsetTop - height * 0.6;
   }, [file, line, height]);
-  const values = valuesByLine(ran, file, sources[file]?.split("\n") ?? []);
-  const first = Math.max(1, Math.min(line - linesAround, ...values.keys()));
-  const last = Math.max(line + linesAround, ...values.keys());
+  const notes = notesByLine(ran, file, sources[file]?.split("\n") ?? []);
+  const first = Math.max(1, Math.min(line - linesAround, ...notes.keys()));
+  const last = Math.max(line + linesAround, ...notes.keys());
   const lines = tokensOf(file, sources[file]).slice(first - 1, last);
   const classOf = (number: number) => {
     if (number === line && isInStack) return "ran current";
-    if (values.has(number)) return "ran";
+    if (notes.has(number)) return "ran";
     return ran.length > 0 ? "skipped" : "";
   };
   return (
@@ -116,7 +99,12 @@ function Code({ place, isInStack, ran, sources, search }: CodeProps) {
               {text}
             </span>
           ))}
-          {[...new Set(values.get(first + i))].map((it) => it && <ins key={it}>{it}</ins>)}
+          {[...(notes.get(first + i)?.values ?? [])].map((it) => it && <ins key={it}>{it}</ins>)}
+          {[...(notes.get(first + i)?.waits ?? [])].map((it) => (
+            <ins key={it} class="wait">
+              … {it}
+            </ins>
+          ))}
         </div>
       ))}
     </div>

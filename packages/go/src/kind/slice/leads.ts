@@ -1,9 +1,10 @@
 // Goes backwards from the failed check of a plain test, to what other goroutines did or missed.
-import { basename } from "node:path";
 import type { Lead, LeadBasis } from "@raft-stress/harness/failure";
 import {
+  filesIn,
   placesOf,
   type Scope,
+  shortPlace,
   type Timeline,
   type TimelineEntry,
   textOf,
@@ -77,7 +78,8 @@ function slice(steps: Steps, checks: readonly Lead[]): readonly Dependence[] {
 function leadOf(timeline: Timeline, { step, kind, reader, key }: Dependence): Lead {
   const { entry, place } = step;
   const name = key!.replaceAll(/^local |@\d+$/g, "").replace(/^chan /, "a $&");
-  const use = `g${reader!.entry.goroutine} used ${name} at ${basename(reader!.place)}`;
+  const usedAt = shortPlace(reader!.place, filesIn(timeline.stacks));
+  const use = `g${reader!.entry.goroutine} used ${name} at ${usedAt}`;
   const order = kind === "late" ? "after" : "before";
   const [, caller] = placesOf(timeline, entry);
   const text = `${order} ${use}, g${entry.goroutine} ${actionOf(step)}`;

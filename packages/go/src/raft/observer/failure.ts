@@ -55,7 +55,7 @@ export function failureOf(
   const steps = details.evidence.map((step) => shownStep(step, writeBehind(step, history)));
   const isAboutLog = details.symptom?.index !== undefined || partOf(last) === "log";
   const isShifted = isAboutLog && reading.log?.commitShift === 1;
-  const facts = isShifted ? ["this report numbers entries from 1, and the server from 0"] : [];
+  const facts = isShifted ? ["this report numbers entries from 1, and your code from 0"] : [];
   if (details.property === invariants.electionRestriction.name && voteReplies === undefined)
     facts.push(unobservedReply);
   const name = namesByPart[partOf(last) ?? ""];

@@ -84,7 +84,7 @@ export class LogNumbering {
     if (baseIndex > Math.min(this.#highestCommit, maxLogIndex))
       throw new UncertainLog(
         hasHole
-          ? "a server restarted without the entries that follow its snapshot"
+          ? "a node restarted without the entries that follow its snapshot"
           : unknownStart(this.#conventions),
       );
     this.#ranges.set(server, range);
@@ -199,7 +199,7 @@ export class LogNumbering {
     if (covered === 0) return 1 - dummies;
     // A crash can hide the first compaction of a run.
     if (this.compactedDummies === undefined && before === undefined)
-      throw new UncertainLog("a server crashed during the first compaction of a run");
+      throw new UncertainLog("a node crashed during the first compaction of a run");
     this.compactedDummies ??= this.#dummiesAfterCompaction(image, covered);
     return covered + 1 - this.compactedDummies;
   }

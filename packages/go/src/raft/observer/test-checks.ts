@@ -52,7 +52,7 @@ function inTimeline(
   const facts = [...explanation.facts, ...renamings(steps, history, cluster)];
   const firstIndex = 1 - (cluster.reading.log?.commitShift ?? 0);
   if (firstIndex > 2)
-    facts.push(`this report numbers entries from 1, and the server from ${firstIndex}`);
+    facts.push(`this report numbers entries from 1, and your code from ${firstIndex}`);
   return {
     ...failure,
     event: eventOf(event),

@@ -11,7 +11,7 @@ export interface RunPrefix {
   readonly whyCut?: string | undefined;
 }
 
-export const severalGroups = "the nodes cannot be told apart as the servers of one Raft group";
+export const severalGroups = "the nodes cannot be told apart as the members of one Raft group";
 export const changingMembers = "the membership may change";
 
 export const isWrite = (report: StateReport) => report.kind === "write";

@@ -72,7 +72,7 @@ export class StateTranslation {
         break;
       case "formed":
         if (this.images.size < this.#servers)
-          this.gaps.role ??= "the state of some servers was not found";
+          this.gaps.role ??= "the state of some nodes was not found";
         for (const [server, { latest }] of this.images) this.#members.set(server, latest?.members);
         this.#joining.formed();
         this.#endJoiningIfOver();
@@ -148,7 +148,7 @@ export class StateTranslation {
     const hasOtherPeers = write.members !== (this.#members.get(server) ?? write.members);
     const mayNeedMajority = this.gaps.majority === undefined || this.#isJoining();
     if (hasOtherPeers && mayNeedMajority)
-      this.gaps.majority = "the number of a server's peers changed during a run";
+      this.gaps.majority = "the number of a node's peers changed during a run";
     if (this.#votesForItself(image)) this.#owners.set(write.vote, server);
     this.#emitSettled(image, false);
   }
