@@ -1,6 +1,6 @@
 // Compares the answer to a `next:` command with the recording of the whole run, which has no steps
 // and no gaps. It shares no code with the view.
-import { basename } from "node:path";
+import { pathEndsWith } from "@raft-stress/harness/timeline";
 import type { Entry } from "./recording.ts";
 
 /** A line of `logs --code --json`. It tells in which events the lines of a call ran. */
@@ -30,7 +30,7 @@ const touches = (entry: Entry, name: string) =>
   fieldsOf(entry).some((field) => isWithin(field, name) || isWithin(name, field));
 
 function isLastSet(name: string, event: number, place: string, { own, firstEvent }: Block) {
-  const isThere = (it: Entry) => it.event === event && basename(it.stack[0] ?? "") === place;
+  const isThere = (it: Entry) => it.event === event && pathEndsWith(it.stack[0] ?? "", place);
   const replaces = (it: Entry) =>
     it.topic === "BOOT" || (it.topic === "SETS" && fieldsOf(it).some((f) => isWithin(f, name)));
   const between = own.filter((it) => event < it.event && it.event < firstEvent);
