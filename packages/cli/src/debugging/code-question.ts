@@ -9,6 +9,8 @@ import {
   margins,
   matcher,
   type PinnedLine,
+  pathEndsWith,
+  placesOf,
   type Query,
   type Scope,
   select,
@@ -157,7 +159,7 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
     ...delays.map((entry) => `#${entry.event} g${entry.goroutine}: ${textOf(entry)}.`),
     ...pinned
       .filter((line) => stepAtLine(timeline, line) === undefined)
-      .map(({ place, event }) => `${place} was not seen to run in #${event}.`),
+      .map((line) => unrecordedLineText(timeline, line)),
     empty.length > 0 && `No step of your code was recorded in #${empty.join(", #")}.`,
     view.related[0] !== undefined && `For related calls, use --code ${view.related.slice(0, 4)}.`,
     view.isFolded && "To unfold all calls and loops, add --topics all",
@@ -171,4 +173,13 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
   ];
   if (rows.length <= firstScreen || view.keyLines.length === 0) return rows;
   return [...view.keyLines.flatMap((key) => keyLineRows(key, sources, format)), "", ...rows];
+}
+
+/** A slow line has no step if it is in a dependency, or is the case of a `select` not taken. */
+function unrecordedLineText(timeline: Timeline, { place, event }: PinnedLine): string {
+  const delay = timeline.entries
+    .filter((entry) => entry.event === event && entry.topic === "SLOW")
+    .find((entry) => placesOf(timeline, entry).some((each) => pathEndsWith(each, place)));
+  if (delay === undefined) return `${place} was not seen to run in #${event}.`;
+  return `#${event} g${delay.goroutine} at ${place}: ${textOf(delay)}.`;
 }

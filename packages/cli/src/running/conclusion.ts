@@ -232,6 +232,6 @@ function unreachedSlowLines(
       status: exitCodes.incomplete,
       text:
         `No goroutine was delayed at ${name}, so these runs do not verify a fix. Has the line ` +
-        "moved?",
+        "moved? To delay after an unlock, a wait or a go statement, write after:FILE:LINE.",
     }));
 }

@@ -59,9 +59,9 @@ export function hashOfOutput(output: Uint8Array, hasFailed: boolean, isTail: boo
  * runtime error. `isTail` is whether the beginning remains in the file.
  */
 function deterministicPart(output: Uint8Array, hasFailed: boolean, isTail: boolean): Uint8Array {
-  // A passing run has stacks to mask too, if a server panicked after an injected I/O error.
-  if (!hasFailed && !Buffer.from(output).includes("--- CRASH: ")) return output;
   const text = Buffer.from(output).toString("latin1");
+  // A passing process has stacks to mask too, if a server was allowed to panic or to exit.
+  if (!hasFailed && !/--- (?:CRASH|FATAL): /.test(text)) return output;
   const error = /^fatal error: .*$/m.exec(text);
   const upToError = error === null ? text : text.slice(0, error.index + error[0].length);
   const varying = /\b0x[\da-f]+\b|\t(?:[A-Z]:)?\/[^\t\n]*\/(?=[^/\n]+\.(?:go|s):\d)/g;

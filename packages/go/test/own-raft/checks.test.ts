@@ -317,6 +317,16 @@ describe("a vote that names no known candidate", () => {
     expect(gaps).toEqual({ vote: expect.stringContaining("not the ID of a known candidate") });
   });
 
+  it("turns them off if it is for server 0, which records its own vote only when it wins", () => {
+    const run = new WrittenStates();
+    // A constructor sets the field's zero value to -1.
+    run.write(1, { vote: 0 }, "load").update(1, { vote: -1 }, "load");
+    run.update(0, { term: 1, role: "candidate" }).update(1, { term: 1 }).update(1, { vote: 0 });
+    const { failure, gaps } = run.update(0, { role: "leader", vote: 0 }).form().check(reading);
+    expect(failure).toBeUndefined();
+    expect(gaps.vote).toContain("not the ID of a known candidate");
+  });
+
   it("leaves them on if a crash has interrupted a first candidacy", () => {
     const run = formed()
       .write(2, { term: 2, vote: 2 })

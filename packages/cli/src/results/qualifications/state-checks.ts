@@ -17,7 +17,7 @@ export function stateCheckedLines({ facts, tests }: Tally): readonly string[] {
 export function stateNeverChecked({ facts }: Tally): readonly string[] {
   const has = (...kinds: FactKind[]) => kinds.some((kind) => facts.of(kind).length > 0);
   const isOff = has("stateUnchecked", "replicaGap") && !has("stateChecked", "comparedField");
-  return isOff ? ["--check-state has checked no run"] : [];
+  return isOff ? ["The state was checked in no run"] : [];
 }
 
 export function comparedFieldLines({ facts }: Tally): readonly string[] {
@@ -30,7 +30,8 @@ export function fieldsNeverCompared({ facts }: Tally): readonly string[] {
   return distinct(named)
     .filter(({ text }) => runsOf(named.filter((each) => each.text === text)) === 0)
     .map(
-      ({ text }) => `--check-fields: no run compared '${text}'; name a field that commands change`,
+      ({ text }) =>
+        `--check-fields: no run compared '${text}'; name a field in memory that commands change`,
     );
 }
 
@@ -44,8 +45,8 @@ export function stateLimits({ facts, tests }: Tally): readonly QualificationText
       return isAll ? listed.map((each) => ({ ...each, text: `${start}: all tests` })) : listed;
     });
   return [
-    ...lines("State not checked", facts.of("stateUnchecked")),
-    ...lines("State partly checked", facts.of("stateGap")),
+    ...lines("Raft's state not checked", facts.of("stateUnchecked")),
+    ...lines("Raft's state partly checked", facts.of("stateGap")),
     ...lines("Replicas not fully compared", facts.of("replicaGap")),
   ];
 }

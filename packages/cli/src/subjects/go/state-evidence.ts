@@ -28,7 +28,11 @@ export function withComparison(result: RunResult, { replicas, verdict }: GoRun):
   // Only a recorded run of real servers numbers its events.
   const isAboutField = replicas.failures.some(({ cause }) => cause === failure.cause);
   if (isAboutField) return { ...result, failure: verdict.failure! };
-  return { ...result, failure: withReplicaEvidence(failure, replicas) };
+  // Only the repetition shows which of the sampled fields are local.
+  const facts = (result.facts ?? []).filter(
+    ({ kind, text }) => kind !== "comparedField" || replicas.compared.includes(text),
+  );
+  return { ...result, facts, failure: withReplicaEvidence(failure, replicas) };
 }
 
 function withFault(failure: RunFailure, fault: string): RunFailure {

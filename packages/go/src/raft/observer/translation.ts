@@ -40,6 +40,8 @@ export class StateTranslation {
    * had only begun to cast when it crashed.
    */
   readonly #blankVotes = new Set<string>();
+  /** Whether the Raft has a value such as -1 for nobody. Its initial 0 can then be an ID, too. */
+  #hasNobody = false;
   /** The processes that have begun to release their state. */
   readonly #closed = new Set<StateImage>();
   /** By server, `Write.members` when the cluster had formed. */
@@ -124,6 +126,7 @@ export class StateTranslation {
     this.#listener?.write(write);
     const isReset = write.vote !== image.latest?.vote && !write.assignsVote;
     if (isReset || term === 0) this.#blankVotes.add(write.vote);
+    if (isNobody(write.vote)) this.#hasNobody = true;
     image.apply(write);
     this.numbering?.sawWrite(write);
     if (this.#closed.has(image)) return;
@@ -159,7 +162,8 @@ export class StateTranslation {
     const { hasVoted, parts, commit } = image.update;
     const log = this.#logChangeOf(image, isFirst);
     const votedFor = this.#candidateOf(write);
-    const isBlank = isNobody(write.vote) || this.#blankVotes.has(write.vote);
+    const isCast = this.#hasNobody && hasVoted && !isFirst;
+    const isBlank = isNobody(write.vote) || (this.#blankVotes.has(write.vote) && !isCast);
     // The checks would take such a vote for none, and miss it in a quorum or after a restart.
     if (votedFor === undefined && !isBlank) this.gaps.vote ??= unattributedVote;
     const state: SettledState = {
