@@ -9,8 +9,6 @@ import {
   margins,
   matcher,
   type PinnedLine,
-  pathEndsWith,
-  placesOf,
   type Query,
   type Scope,
   select,
@@ -177,9 +175,7 @@ export function codeAnswer(timeline: CodeTimeline, question: Question, format: F
 
 /** A slow line has no step if it is in a dependency, or is the case of a `select` not taken. */
 function unrecordedLineText(timeline: Timeline, { place, event }: PinnedLine): string {
-  const delay = timeline.entries
-    .filter((entry) => entry.event === event && entry.topic === "SLOW")
-    .find((entry) => placesOf(timeline, entry).some((each) => pathEndsWith(each, place)));
+  const delay = timeline.entries.find((entry) => entry.event === event && entry.topic === "SLOW");
   if (delay === undefined) return `${place} was not seen to run in #${event}.`;
-  return `#${event} g${delay.goroutine} at ${place}: ${textOf(delay)}.`;
+  return `${place} has no recorded step in #${event}, where ${textOf(delay)}.`;
 }
