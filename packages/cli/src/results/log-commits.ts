@@ -11,6 +11,8 @@ export interface LoggedCommit {
   readonly hash: string;
   /** Whether the tested files may have differed from the commit's. */
   readonly isDirty: boolean;
+  /** One of the tested files that Git did not track, relative to the root of the checkout. */
+  readonly untrackedFile?: string | undefined;
 }
 
 /** Returns the path whose repository has the tested code; undefined if all of it is built in. */
@@ -49,7 +51,10 @@ function findCommit(root: string | undefined, files: readonly string[]): LoggedC
   const [hash, reflog] = answer?.split("\n") ?? [];
   if (hash === undefined || reflog === undefined) return undefined;
   const movedMs = statSync(resolve(root, reflog), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  if (movedMs <= startMs) return { hash, isDirty: hasChanges(root) || hasUntracked(root, files) };
+  if (movedMs <= startMs) {
+    const untrackedFile = firstUntracked(root, files);
+    return { hash, isDirty: untrackedFile !== undefined || hasChanges(root), untrackedFile };
+  }
   // The user has committed, stashed or switched during the runs, so the earlier state is unknown.
   const atStart = askGit(root, "rev-parse", `HEAD@{${Math.floor(startMs / 1000)}}`);
   return { hash: atStart ?? hash, isDirty: true };
@@ -66,7 +71,9 @@ function namedFiles({ raft, kv, go, tests = [] }: Partial<Options>, directory: s
   return names.flatMap((name) => (name ? resolve(directory, name) : []));
 }
 
-function hasUntracked(root: string, files: readonly string[]): boolean {
+function firstUntracked(root: string, files: readonly string[]): string | undefined {
   const patterns = files.filter((file) => isBelow(file, root)).map((file) => `:(glob)${file}`);
-  return patterns.length > 0 && Boolean(askGit(root, "ls-files", "--others", "--", ...patterns));
+  if (patterns.length === 0) return undefined;
+  const listed = askGit(root, "ls-files", "--others", "-z", "--", ...patterns);
+  return listed?.split("\0")[0] || undefined;
 }

@@ -115,6 +115,7 @@ export function formatLogHeader(
     directory,
     "directory in checkout": pathInCheckout(directory),
     commit: commit && commit.hash + (commit.isDirty ? "-dirty" : ""),
+    untracked: commit?.untrackedFile,
     flags: process.argv
       .slice(2)
       .map((word) => shellWord(word))
@@ -198,7 +199,7 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     directory: fields.get("directory") ?? ".",
     directoryInCheckout: fields.get("directory in checkout"),
     sourceHash: fields.get(external === undefined ? "code hash" : "source hash"),
-    commit: parseCommit(fields.get("commit")),
+    commit: parseCommit(fields),
     version: /^raft-stress ([^,]+)/.exec(fields.get("versions") ?? "")?.[1],
     plan: fields.get("generated plan"),
     runsToShowFix: runsToShowFix || undefined,
@@ -223,9 +224,10 @@ function parseCheckpoint(text = ""): Checkpoint | undefined {
 }
 
 /** Only a hash is accepted, because it becomes a part of commands. */
-function parseCommit(text = ""): LoggedCommit | undefined {
-  const [, hash, dirty] = /^([0-9a-f]{40,64})(-dirty)?$/.exec(text) ?? [];
-  return hash === undefined ? undefined : { hash, isDirty: dirty !== undefined };
+function parseCommit(fields: ReadonlyMap<string, string>): LoggedCommit | undefined {
+  const [, hash, dirty] = /^([0-9a-f]{40,64})(-dirty)?$/.exec(fields.get("commit") ?? "") ?? [];
+  if (hash === undefined) return undefined;
+  return { hash, isDirty: dirty !== undefined, untrackedFile: fields.get("untracked") };
 }
 
 /** Throws SyntaxError if the line of JSON is not what `formatLogHeader` writes. */

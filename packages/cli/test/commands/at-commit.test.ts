@@ -66,7 +66,8 @@ describe.runIf(has("git"))("the commit of a log", () => {
     resetCommits(Infinity);
     expect(commitForLog({}, cwd)).toBeUndefined();
     expect(commitForLog({ raft: "raft.ts" }, cwd)).toEqual({ hash, isDirty: false });
-    expect(commitForLog({ go: "kv" }, cwd)).toEqual({ hash, isDirty: true });
+    const untrackedFile = "kv/new_test.go";
+    expect(commitForLog({ go: "kv" }, cwd)).toEqual({ hash, isDirty: true, untrackedFile });
     write(cwd, { "raft.ts": "edited" });
     expect(commitForLog({ exec: "make" }, cwd)).toEqual({ hash, isDirty: true });
   });
@@ -134,6 +135,18 @@ describe.runIf(has("git"))("the commit of a log", () => {
     expect(then.stdout).not.toContain("exact:");
     const newLog = /log: +(.*)/.exec(then.stdout)![1]!;
     expect(readFileSync(newLog, "utf8")).toContain(`\ndirectory: ${cwd}\n`);
+  });
+
+  it("is not suggested if it lacks a tested file", async () => {
+    const cwd = newCheckout();
+    commit(cwd, { notes: "" });
+    cpSync(fileOf("examples/lab-style"), join(cwd, "src"), { recursive: true });
+    const log = await logOf(cwd, "--raft", "src/raft.ts", "TestInitialElection2A");
+    const raft = readFileSync(join(cwd, "src/raft.ts"), "utf8");
+    commit(cwd, { "src/raft.ts": raft.replace("min: 350", "min: 360") });
+    const { stderr } = await start(["logs", log, "--code", "end"], { cwd });
+    expect(stderr).toContain("Git cannot restore them, because src/raft.ts was untracked.");
+    expect(stderr).not.toContain("--commit");
   });
 
   it("removes its copy after Ctrl-C", async () => {

@@ -15,11 +15,16 @@ import { testedCheckout } from "./paths.ts";
  */
 export function commitAdvice(header: LogHeader, log: string, hasMismatch: boolean) {
   if (header.commit === undefined) return undefined;
-  const { hash, isDirty } = header.commit;
+  const { hash, isDirty, untrackedFile } = header.commit;
   const copy = commitCopy();
   if (copy !== undefined) return hasMismatch && copy.commit === hash ? notInCommit : undefined;
   const changes = isDirty ? " with uncommitted changes" : "";
   const origin = `The log is from commit ${shortCommit(hash)}${changes}.`;
+  // A copy of the commit would lack that file, and often the test with it.
+  if (untrackedFile !== undefined)
+    return hasMismatch
+      ? `${origin} Git cannot restore them, because ${untrackedFile} was untracked.`
+      : undefined;
   const root = testedCheckout(header, log);
   const head = root && askGit(root, "rev-parse", "HEAD");
   if (!root || !head) return `${origin} To use it, add --commit ${hash} in a clone that has it.`;
