@@ -46,3 +46,14 @@ it("orders the text as the events are given, and JSON by time", () => {
   ]);
   expect(answer(200, true).map((line) => JSON.parse(line).event)).toEqual([1, 2, 3]);
 });
+
+it("does not deny that a line ran if its goroutine was delayed there", () => {
+  const delay = { event: 1, atMs: 1, server: 0, topic: "SLOW", content: "g7 is overtaken" };
+  const entries = [...callIn(1), delay, ...callIn(2)];
+  const timeline = { entries, stacks: [], hasGroups: false, asked: [1, 2] };
+  const pinned = [1, 2].map((event) => ({ event, place: "pool.go:5" }));
+  const format = { width: 200, isJson: false, isWhole: false, paint: createPaints(false) };
+  const text = [codeAnswer(timeline, { code: [1, 2], pinned }, format)].flat().join("\n");
+  expect(text).toContain("pool.go:5 has no recorded step in #1, where g7 is overtaken.");
+  expect(text).toContain("pool.go:5 was not seen to run in #2.");
+});

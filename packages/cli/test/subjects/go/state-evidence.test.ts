@@ -1,0 +1,13 @@
+import { expect, it } from "vitest";
+import { withComparison } from "../../../src/subjects/go/state-evidence.ts";
+
+it("does not list a field as compared if the recorded repetition shows that it is local", () => {
+  const failure = { cause: "a wrong value", reason: "a wrong value" };
+  const data = { kind: "comparedField", text: "data" };
+  const local = { kind: "comparedField", text: "waiters" };
+  const other = { kind: "realTime", text: "waiters" };
+  const result = { outcome: "fail", failure, facts: [data, local, other] };
+  const replicas = { compared: ["data"], failures: [], findings: [] };
+  const { facts } = withComparison(result, { replicas, verdict: { outcome: "fail", failure } });
+  expect(facts).toEqual([data, other]);
+});
