@@ -151,7 +151,10 @@ const becausePrefix = /^this happened because /;
 /**
  * Returns the run's failure for this cause. A run with several data races has a failure for each.
  */
-function failureOf({ failure, outcome }: FailedRun, cause: string): RunFailure {
+export function failureOf(
+  { failure, outcome }: Pick<FailedRun, "failure" | "outcome">,
+  cause: string,
+): RunFailure {
   if (failure === undefined) return { cause: outcome, reason: outcome };
   const other = failure.further?.find((each) => each.cause === cause);
   if (other === undefined) return failure;

@@ -91,7 +91,7 @@ type ReducedRun =
 /**
  * Returns the run's failure with this cause. A run with several data races has a failure for each.
  */
-export function failureFor({ failure }: RunResult, cause: string) {
+export function failureFor({ failure }: Pick<RunResult, "failure">, cause: string) {
   return [failure, ...(failure?.further ?? [])].find(
     (each) => each && storedCauses(each).includes(cause),
   );

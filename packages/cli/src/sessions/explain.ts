@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import type { Lead } from "@raft-stress/harness/failure";
 import { startSearchProgress } from "../reports/search-progress.ts";
-import { leadsOf } from "../reports/shown-cause.ts";
+import { failureOf, leadsOf } from "../reports/shown-cause.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
 import { sourceAt } from "../results/source-line.ts";
 import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
@@ -135,7 +135,9 @@ export async function explain(
     const { leads, failure } = cause.shortest;
     // Real servers have their leads already.
     if (!options.report && !failure?.observed?.isPlainTest) continue;
-    const page = await prepareRecording(command, { ...investigation, leads }, signal);
+    // A run may have several causes, and each has its own leads.
+    const ofCause = { ...investigation.run, failure: failureOf(investigation.run, cause.text) };
+    const page = await prepareRecording(command, { ...investigation, run: ofCause, leads }, signal);
     if (page === undefined) continue;
     const { run, withEvents } = await withRecording(
       cause.shortest,

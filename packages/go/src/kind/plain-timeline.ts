@@ -88,8 +88,11 @@ export class PlainTimeline {
     return this.#code.recorder.wantedAt(event);
   }
 
-  finish(run: RunEnd, output: string, failure: RunFailure | undefined): Timeline {
+  finish(run: RunEnd, output: string, verdict: RunFailure | undefined): Timeline {
     const { recorder } = this.#code;
+    // A violation has its own events, so the timeline marks where the test itself has failed.
+    const own = verdict?.kind === "violation" ? verdict.further : undefined;
+    const failure = own?.find(({ kind }) => kind === "failed") ?? verdict;
     const call = failure?.kind === "failed" ? this.#firstFailure : undefined;
     recorder.addEnd(run, output, failure, call ?? recorder.panicOf(output, failure));
     const layout = this.#layout && raftLayoutOf(this.#layout);

@@ -1,8 +1,9 @@
 // Before a test is blamed for a failure in every run, it gets a run on the real machine.
 import type { Job } from "@raft-stress/harness";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import type { ControlRun } from "../../results/cause-count.ts";
-import type { ReduceRequest } from "../../running/reduction.ts";
+import { failureFor, type ReduceRequest } from "../../running/reduction.ts";
 import { isHang } from "./hangs.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
 
@@ -14,13 +15,13 @@ const hangingMs = 5000;
 /** Returns undefined if no control is needed. */
 export async function controlRun(
   experiments: Experiments,
-  { run: { job, failure, external }, failsAlways, cancelSignal }: ReduceRequest,
+  { run, cause, failsAlways, cancelSignal }: ReduceRequest,
   budgetMs: number,
 ): Promise<ControlRun | undefined> {
+  const { job, external } = run;
+  const failure = failureFor(run, cause) ?? run.failure;
   const isPlain = !experiments.isLab && experiments.planOf(job) === undefined;
-  // Races and the SDK's assertions get no control, because a run in real time can miss both.
-  const isComparable = failure?.kind !== "race" && failure?.id?.check !== "assertion";
-  if (!failsAlways || !isPlain || !isComparable || external) return undefined;
+  if (!failsAlways || !isPlain || external || mayPassUnnoticed(failure)) return undefined;
   const signal = AbortSignal.any([
     cancelSignal,
     AbortSignal.timeout(Math.min(Math.ceil(budgetMs), 2 ** 31 - 1)),
@@ -29,6 +30,15 @@ export async function controlRun(
   const hangs = isHang(failure);
   const control = await experiments.runInRealTime(job, signal, hangs ? hangingMs : undefined);
   return cancelSignal.aborted ? undefined : control;
+}
+
+/**
+ * Reports whether a run in real time could have this failure and pass. It checks neither invariants
+ * nor determinism, and it can miss races and the SDK's assertions.
+ */
+function mayPassUnnoticed(failure: RunFailure | undefined): boolean {
+  if (failure?.kind === "race" || failure?.kind === "violation") return true;
+  return failure?.id?.check === "assertion" || failure?.id?.check === "determinism";
 }
 
 async function failsWithoutDelays(experiments: Experiments, job: Job, signal: AbortSignal) {

@@ -1,6 +1,7 @@
 // The state of the nodes in labs and plain Go tests, through the command.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { parsePage } from "@raft-stress/report";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../../support/command.ts";
@@ -94,6 +95,18 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
     expect(exitCode).toBe(1);
     expect(stdout).toContain("node_test.go:32: the replicas disagree [2 runs]");
     expect(stdout).not.toContain("recorded its vote");
+  });
+
+  it("explains both causes of a run, and does not doubt the simulation", async () => {
+    const options = ["--check-state", "--report", "--explain-budget", "1h", "-o", "out"];
+    const { cwd, text } = await run(fixture, "TestAgreement", "TestUnnoticed", ...options);
+    expect(text).toContain("the test itself passes in this run");
+    expect(text).not.toContain("The simulation may be at fault");
+    expect(text).toMatch(/the replicas disagree lead 1: \S*node\.go:62 /);
+    const page = parsePage(readFileSync(join(cwd, "out/report.html"), "utf8"));
+    const files = page.causes.map((cause) => Object.keys(cause.run?.sources ?? {}));
+    const node = expect.arrayContaining([expect.stringMatching(/node\.go$/)]);
+    expect(files).toEqual([node, node]);
   });
 
   it("counts a lab's vote only if the reply grants it", async () => {
