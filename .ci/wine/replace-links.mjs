@@ -21,16 +21,23 @@ const entriesOf = (directory) =>
   existsSync(directory) ? readdirSync(directory).map((name) => join(directory, name)) : [];
 
 /**
+ * Returns the module of an export and its declarations, which TypeScript also finds beside it.
+ * @param {string | Record<string, string>} target
+ */
+const filesOf = (target) =>
+  typeof target === "string" ? [target, target.replace(/\.js$/, ".d.ts")] : Object.values(target);
+
+/**
  * Replaces the link to a workspace package with modules that re-export those of the package.
  * Through the link, Node would load a second instance of each module.
  * @param {string} link
  */
 function forwardPackage(link) {
   const target = realpathSync(link);
-  /** @type {{ name: string, exports: Record<string, Record<string, string>> }} */
+  /** @type {{ name: string, exports: Record<string, string | Record<string, string>> }} */
   const { name, exports } = manifestOf(target);
   rmSync(link);
-  for (const file of Object.values(exports).flatMap(Object.values)) {
+  for (const file of Object.values(exports).flatMap(filesOf)) {
     const path = join(link, file);
     const original = relative(dirname(path), join(target, file)).replace(/\.d\.ts$/, ".js");
     mkdirSync(dirname(path), { recursive: true });
