@@ -16,6 +16,8 @@ import (
 type accesses struct {
 	Uses    []string `json:"uses"`
 	Changes []string `json:"changes"`
+	// The local variables of which the statement creates a new instance.
+	Declares []string `json:"declares,omitempty"`
 	// Whether the statement chooses what runs next, although it has no condition.
 	Decides bool `json:"decides,omitempty"`
 }
@@ -27,8 +29,8 @@ var changingCall = regexp.MustCompile(
 	`^(Store|Add|Swap|CompareAnd|Delete|Done|Signal|Broadcast|Stop|Reset|Push|Remove|Write)`)
 
 type accessFinder struct {
-	info          *types.Info
-	uses, changes keySet
+	info                    *types.Info
+	uses, changes, declares keySet
 	// The expressions whose own values do not matter, such as the x of x.field.
 	unread map[ast.Node]bool
 }
@@ -38,7 +40,7 @@ func (s stepper) accessesOf(statement ast.Node) *accesses {
 	if !s.hasObjects || statement == nil {
 		return nil
 	}
-	finder := accessFinder{s.info, keySet{}, keySet{}, map[ast.Node]bool{}}
+	finder := accessFinder{s.info, keySet{}, keySet{}, keySet{}, map[ast.Node]bool{}}
 	inspectOwn(statement, finder.visit)
 	if choice, ok := statement.(*ast.SelectStmt); ok {
 		for _, clause := range choice.Body.List {
@@ -50,7 +52,7 @@ func (s stepper) accessesOf(statement ast.Node) *accesses {
 		finder.changes = keySet{}
 	}
 	decides := is[*ast.RangeStmt](statement) || is[*ast.SwitchStmt](statement)
-	return &accesses{finder.uses.sorted(), finder.changes.sorted(), decides}
+	return &accesses{finder.uses.sorted(), finder.changes.sorted(), finder.declares.sorted(), decides}
 }
 
 func (a accessFinder) visit(node ast.Node) {
@@ -79,6 +81,9 @@ func (a accessFinder) visit(node ast.Node) {
 	case *ast.SelectorExpr:
 		a.unread[variableIn(n.X)] = !a.isStateful(n) || lockers.MatchString("."+n.Sel.Name)
 	case *ast.Ident:
+		if a.info.Defs[n] != nil {
+			a.add(a.declares, n)
+		}
 		if !a.unread[n] {
 			a.add(a.uses, n)
 		}
@@ -130,6 +135,10 @@ func (a accessFinder) change(target ast.Expr) { a.add(a.changes, variableIn(targ
 func (a accessFinder) add(set keySet, name *ast.Ident) {
 	variable, ok := a.info.ObjectOf(name).(*types.Var)
 	if !ok || variable.Name() == "_" {
+		return
+	}
+	// The field C would connect all timers and tickers.
+	if variable.IsField() && variable.Pkg().Path() == "time" {
 		return
 	}
 	key := fmt.Sprintf("%s@%d", variable.Name(), variable.Pos())

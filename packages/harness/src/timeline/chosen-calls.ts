@@ -293,7 +293,8 @@ function handlerOf(call: Call): Call {
   return isReturned ? handlerOf(call.caller!) : call;
 }
 
-const childOf = ({ content }: TimelineEntry) =>
+/** Returns the goroutine that a `go` statement has started. */
+export const childOf = ({ content }: TimelineEntry) =>
   typeof content !== "string" && content.kind === "statement" ? content.child : undefined;
 
 /** The positions of the messages and `go` statements, which are few among the steps. */

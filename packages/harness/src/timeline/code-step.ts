@@ -21,6 +21,8 @@ export interface SourceFunction {
 export interface Accesses {
   readonly uses: readonly string[];
   readonly changes: readonly string[];
+  /** The local variables of which it creates a new instance. */
+  readonly declares?: readonly string[];
   /** Whether it is a `switch` or a loop over a range, which have no condition. */
   readonly decides?: boolean;
 }

@@ -1,5 +1,6 @@
 export * from "./builder.ts";
 export { type Statement, statementsOf, stepOf } from "./calls.ts";
+export { childOf } from "./chosen-calls.ts";
 export { type Note, notesText } from "./code-notes.ts";
 export * from "./code-step.ts";
 export * from "./code-view.ts";

@@ -66,14 +66,15 @@ function conditionsBefore(steps: Steps, { statement }: Step): readonly Step[] {
 }
 
 function changesOf(steps: Steps, reader: Step, key: string): readonly Dependence[] {
-  const all = steps.changing(key).filter((step) => step !== reader && mayShare(reader, step, key));
+  const changes = steps.changing(key).filter((it) => !steps.instances.areDistinct(reader, it, key));
+  const all = changes.filter((step) => step !== reader && mayShare(reader, step, key));
   const isOther = ({ entry }: Step) => entry.goroutine !== reader.entry.goroutine;
   const candidates = isChannelKey(key) ? all.filter(isOther) : all;
   const readAt = endOf(reader);
   const last = candidates.findLast(({ position }) => position < readAt);
   const late = candidates.find((step) => step.position >= readAt && isOther(step));
-  // The first change of a local variable is its declaration, which no goroutine can overtake.
-  const isDeclaration = key.startsWith("local ") && last === steps.changing(key)[0];
+  // No goroutine can overtake the declaration of a variable.
+  const isDeclaration = last?.declares?.includes(key) === true;
   // The rounds of an event loop race as goroutines do.
   const isEarlierRound = !key.startsWith("local ") && last?.entry.event !== reader.entry.event;
   const isShared = last !== undefined && (isOther(last) || isEarlierRound) && !isDeclaration;

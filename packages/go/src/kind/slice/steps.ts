@@ -7,6 +7,7 @@ import {
   type Timeline,
   type TimelineEntry,
 } from "@raft-stress/harness/timeline";
+import { Instances } from "./instances.ts";
 
 /** One execution of a line. */
 export interface Step extends Accesses {
@@ -24,6 +25,7 @@ export interface Step extends Accesses {
 const noAccesses: Accesses = { uses: [], changes: [] };
 
 export class Steps {
+  readonly instances: Instances;
   readonly #timeline: Timeline;
   readonly #byStatement = new Map<Statement, Step>();
   readonly #byPlace = new Map<string, Step[]>();
@@ -45,6 +47,7 @@ export class Steps {
       append(this.#byPlace, step.place, step);
       for (const key of step.changes) append(this.#byChange, key, step);
     }
+    this.instances = new Instances(timeline, this.#byStatement.values());
   }
 
   of(statements: readonly Statement[]): readonly Step[] {
@@ -68,7 +71,9 @@ export class Steps {
     if (own.length > 0) {
       const uses = [...new Set(own.flatMap((each) => each.uses))];
       const changes = [...new Set(own.flatMap((each) => each.changes))];
-      this.#accessesByPlace.set(place, { uses, changes, decides: own.some((it) => it.decides) });
+      const declares = own.flatMap((each) => each.declares ?? []);
+      const decides = own.some((each) => each.decides);
+      this.#accessesByPlace.set(place, { uses, changes, declares, decides });
     }
     const effect = Math.max(
       entries.findIndex(({ topic }) => topic === "SETS"),

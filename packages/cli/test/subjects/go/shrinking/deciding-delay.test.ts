@@ -43,6 +43,12 @@ function testsOn(engine: string): void {
     expect(await report("0", test, "--report", "--schedules", "in-turn")).toMatch(lead);
   });
 
+  it("has no lead in another subtest's variables or timers", { tags: "ci" }, async () => {
+    const stdout = await report("0", "TestParallelCounters", "--report", "--schedules", "in-turn");
+    expect(stdout).toMatch(/lead 1: slice_test.go:84 +count.Store\(1\)/);
+    expect(stdout).not.toMatch(/count.Add\(1\)|used C /);
+  });
+
   it("is found for a hang with runs that end early, and keeps its cause", async () => {
     const stdout = await report("1h", "TestRestart", "--schedules", "stalls");
     const text = stdout.replace(/\s+/g, " ");
