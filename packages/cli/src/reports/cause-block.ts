@@ -427,10 +427,7 @@ function fixCheckText(
   const logged = forcingOption ? 0 : (loggedRunsToShowFix ?? 0);
   const runs = Math.max(best.runs, Math.min(tally.total, runsForPartialFix), logged);
   const when = `when ${pluralise(runs, "new run")} of ${nameOf(tally)} pass${withOptions}`;
-  if (forcingOption)
-    return (
-      `${when}${withOptions ? " and" : " with"} this ${forcingOption}, ` +
-      "and many more pass without it"
-    );
-  return when;
+  if (forcingOption === undefined) return when;
+  const forced = `${when}${withOptions ? " and" : " with"} this ${forcingOption}`;
+  return `${forced}, and ${loggedRunsToShowFix ?? "many"} more pass without it`;
 }

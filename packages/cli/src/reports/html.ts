@@ -110,12 +110,14 @@ function keyEventsOf(steps: readonly ShownEvent[], leads: readonly Lead[]): read
   for (const [rank, lead] of leads.entries()) {
     const { event, atMs, text, server, place } = lead;
     if (event === undefined || atMs === undefined) continue;
-    const known = events.findIndex((step) => step.event === event && step.place === place);
+    // A landmark has no place.
+    const isSame = (step: KeyEvent) => step.place === place || (!step.place && step.text === text);
+    const known = events.findIndex((step) => step.event === event && isSame(step));
+    const origin = { ...(server !== undefined && { server }), ...(place && { place }) };
     if (known !== -1) {
-      events[known] = { ...events[known]!, rank };
+      events[known] = { ...origin, ...events[known]!, rank };
       continue;
     }
-    const origin = { ...(server !== undefined && { server }), ...(place && { place }) };
     const position = events.findLastIndex((step) => step.event < event) + 1;
     events.splice(position, 0, { event, atMs, text, rank, ...origin });
   }

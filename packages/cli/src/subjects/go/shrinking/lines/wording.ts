@@ -25,9 +25,11 @@ export function sourceOf({ file, line }: Line): string {
 const ordinals = new Intl.PluralRules("en", { type: "ordinal" });
 const ordinalSuffixes: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
 
+/** One execution of a line may have several operations, as `ctx.Done()` does. Each is a visit. */
 function frequencyText({ visit, rarity }: SlowLine): string {
-  if (visit) return ` the ${visit}${ordinalSuffixes[ordinals.select(visit)] ?? "th"} time`;
-  return rarity ? ` one time in ${rarity}` : "";
+  if (!visit) return rarity ? ` one time in ${rarity}` : "";
+  const suffix = ordinalSuffixes[ordinals.select(visit)] ?? "th";
+  return ` at the line's ${visit}${suffix} operation`;
 }
 
 function delayText({ delayMs }: SlowLine): string {
