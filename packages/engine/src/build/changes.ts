@@ -140,7 +140,13 @@ const closedChannelEdit = (message: string, count: number): Edit => ({
 export const commonChanges: Changes = {
   runtime: {
     // Most goroutines of servers need more than the smallest stack.
-    newproc1: { from: "malg(stackMin)", to: "malg(4 * stackMin)", since: 22 },
+    newproc1: [
+      { from: "malg(stackMin)", to: "malg(4 * stackMin)", since: 22 },
+      // Whether a finished goroutine can be reused depends on the garbage collector, whose workers
+      // take some. So allocating a new one is no work of the program; see runtime/work.go.
+      before("newg := gfget(", "raftStressLeft := *raftStressBytesLeft()"),
+      before("if newg.stack.hi == 0", "*raftStressBytesLeft() = raftStressLeft"),
+    ],
     "var startingStackSize": { from: "fixedStack", to: "4 * $&", since: 22 },
 
     // Allocation takes virtual time; see work.go.
