@@ -107,7 +107,7 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
     const files = page.causes.map((cause) => Object.keys(cause.run?.sources ?? {}));
     const node = expect.arrayContaining([expect.stringMatching(/node\.go$/)]);
     expect(files).toEqual([node, node]);
-    const checks = page.causes[1].keyEvents.filter(({ text }) => text.includes("disagree"));
+    const checks = page.causes[1]!.keyEvents.filter(({ text }) => text.includes("disagree"));
     expect(checks).toMatchObject([{ place: expect.stringMatching(/node_test\.go:32$/) }]);
   });
 

@@ -1,4 +1,6 @@
+import type { GoRun } from "@raft-stress/go";
 import { expect, it } from "vitest";
+import type { RunResult } from "../../../src/results/run-result.ts";
 import { withComparison } from "../../../src/subjects/go/state-evidence.ts";
 
 it("does not list a field as compared if the recorded repetition shows that it is local", () => {
@@ -6,8 +8,8 @@ it("does not list a field as compared if the recorded repetition shows that it i
   const data = { kind: "comparedField", text: "data" };
   const local = { kind: "comparedField", text: "waiters" };
   const other = { kind: "realTime", text: "waiters" };
-  const result = { outcome: "fail", failure, facts: [data, local, other] };
+  const result = { outcome: "fail", failure, facts: [data, local, other] } as unknown as RunResult;
   const replicas = { compared: ["data"], failures: [], findings: [] };
-  const { facts } = withComparison(result, { replicas, verdict: { outcome: "fail", failure } });
-  expect(facts).toEqual([data, other]);
+  const recorded = { replicas, verdict: { outcome: "fail", failure } } as unknown as GoRun;
+  expect(withComparison(result, recorded).facts).toEqual([data, other]);
 });
