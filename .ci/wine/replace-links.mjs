@@ -50,6 +50,10 @@ for (const workspace of ["examples", ...entriesOf("packages")])
   for (const path of entriesOf(join(workspace, "node_modules/@raft-stress")))
     if (lstatSync(path).isSymbolicLink()) forwardPackage(path);
 
+// Hoisting leaves a package without this directory, and launch.mjs would then install again.
+for (const workspace of entriesOf("packages"))
+  mkdirSync(join(workspace, "node_modules"), { recursive: true });
+
 // On Windows, pnpm writes a batch file for each command.
 for (const name of ["@biomejs/biome", "knip", "pnpm", "typescript", "vitest"])
   for (const [command, script] of Object.entries(manifestOf(join("node_modules", name)).bin)) {
