@@ -1,6 +1,6 @@
 // Notices the changes after which --watch reruns the tests.
 import { existsSync, type Stats } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, normalize } from "node:path";
 import { watch } from "chokidar";
 import type { WatchedFiles } from "../running/subject.ts";
 import { isCode } from "../subjects/process/sources.ts";
@@ -31,7 +31,9 @@ export async function watchChanges(
   outputs: readonly string[],
 ): Promise<FileChanges> {
   const named = new Set([...sources, ...directories]);
-  const isIgnored = (path: string, stats?: Stats) => {
+  const isIgnored = (withSlashes: string, stats?: Stats) => {
+    // chokidar gives this function forward slashes, also on Windows.
+    const path = normalize(withSlashes);
     if (named.has(path)) return false;
     if (ignoredName.test(basename(path)) || outputs.includes(path)) return true;
     return stats?.isDirectory() === true && existsSync(join(path, "runs.json"));
