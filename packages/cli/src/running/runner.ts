@@ -285,7 +285,8 @@ export class Runner {
       return;
     }
     if (loss.blame === "suspect") {
-      this.#unexplainedLoss = loss;
+      // A batch that only waited for the stopped thread does not know why that thread ended.
+      if (this.#unexplainedLoss?.why !== "memory") this.#unexplainedLoss = loss;
       if (loss.why === "memory" || loss.what === "process") this.#exclusive = true;
       for (const position of waiting) this.#suspects.push(runs[position]!);
       return;

@@ -181,14 +181,17 @@ describe("a faulty Raft only fails its own runs, with the fault and its position
   });
 
   it("is not blamed for the memory that earlier runs have left in its thread", async () => {
-    // The sandbox keeps a method that is added to a prototype.
-    const code = `Map.prototype.kept ??= Object.assign(() => {}, { all: [] });
-      Map.prototype.kept.all.push(new Uint8Array(128 << 20).fill(1));`;
+    // The sandbox keeps a method that is added to a prototype. The fifth run of a thread allocates
+    // until it is stopped. Otherwise all runs could end before the limit is checked.
+    const code = `const { all } = (Map.prototype.kept ??= Object.assign(() => {}, { all: [] }));
+      do all.push(new Uint8Array(128 << 20).fill(1));
+      while (all.length > 4);`;
     const cwd = project({ "raft.ts": withCode(code).replace("< 0.5", "< 1") });
-    const args = ["TestInitialElection2A", "-n", "16", "-p", "1", "--raft", "raft.ts"];
+    const args = ["TestInitialElection2A", "-n", "12", "-p", "1", "--raft", "raft.ts"];
     const { stdout, stderr } = await start(args, { cwd });
-    expect(stdout).toContain("16 passed, 0 failed");
-    expect(stderr).toContain("a worker thread was lost");
+    expect(stdout).toContain("12 passed, 0 failed");
+    // The process is replaced if a busy machine does not end the thread within a second.
+    expect(stderr).toMatch(/a worker (thread|process) was lost/);
   });
 
   it("ends its process in makeRaft, before the first run", async () => {
