@@ -97,7 +97,7 @@ function compare(...compared: Parameters<typeof compareWithLog>): string | undef
       ? "The log names no commit. Restore the code that wrote it or pass --commit, or run the test"
       : "For an answer about this code, run the test";
   throw new UserError(
-    `logs: the replay differs from the run in the log. ${sentence}\n${remedy} again and ask its ` +
-      "new log.",
+    `logs: the replay differs from the run in the log. ${sentence}\n${remedy} again and, if ` +
+      "it still fails, ask its new log.",
   );
 }

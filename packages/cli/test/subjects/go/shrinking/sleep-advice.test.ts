@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { sleepAdvice } from "../../../../src/subjects/go/shrinking/lines/wording.ts";
+import { clauseOf, sleepAdvice } from "../../../../src/subjects/go/shrinking/lines/wording.ts";
 import { newDirectory } from "../../../support/command.ts";
 
 const sleep = "time.Sleep(time.Millisecond)";
@@ -20,4 +20,12 @@ it.each([
   writeFileSync(file, `\t${source}\n`);
   const slow = { found: { file, line: 1 }, phase } as Parameters<typeof sleepAdvice>[0];
   expect(sleepAdvice(slow, 1)).toBe(advice);
+});
+
+it("counts a line's operations, because one execution may have several", () => {
+  const line = { file: "a.go", line: 1 };
+  const slow = { ...line, found: line, phase: "before", delayMs: 5, visit: 4 };
+  expect(clauseOf(slow as Parameters<typeof clauseOf>[0])).toBe(
+    "the goroutine at a.go:1 is 5 ms late at the line's 4th operation",
+  );
 });
