@@ -260,12 +260,21 @@ export class Layout {
     return !isAsked && !this.#entriesAt(positions).some(this.#isWanted);
   }
 
-  /** Folds a literal to its lines that have values, unless it is pinned or delayed. */
-  #linesOf(statement: Statement, { block, end }: Context): readonly number[] {
-    const { line, lastLine } = statement;
+  /**
+   * Folds a literal to its lines that have values, unless it is pinned or delayed. One in the first
+   * event is opened if there is room, because a wrong field of a saved state is often the bug.
+   */
+  #linesOf(statement: Statement, { block, rank, end }: Context): readonly number[] {
+    const { line, lastLine, start } = statement;
     const all = Array.from({ length: lastLine - line + 1 }, (_, i) => line + i);
     if (!this.#isBrief || !isLiteral(this.#timeline, statement)) return all;
     if (hasExactAnchor(block.chosen, statement.positions)) return all;
+    const isInFirstEvent = block.chosen.foci.some(
+      (it) => it.rank === 0 && it.positions.includes(start),
+    );
+    const openingRank = isInFirstEvent ? rank + rankSteps.acts : Infinity;
+    const isOpen = this.#offer(statement.positions, openingRank);
+    if (isOpen) return all;
     this.#page.isFolded = true;
     const noted = notesOf(this.#timeline, statement, [], end).map((note) => note.line);
     return all.filter((each) => each === line || noted.includes(each));

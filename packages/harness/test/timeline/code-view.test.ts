@@ -349,6 +349,17 @@ describe("the code as it ran", () => {
     expect(lines(Infinity)).toEqual([11, 21, 12, 31, 13, 14, 15, 16, 17, 41, 18]);
   });
 
+  it("opens a literal in the first event if there is room", () => {
+    const run = new Run().enter(1, "persist", 10).run(1, 11);
+    run.step(1, 12, "statement", { lastLine: 14 });
+    run.step(1, 12, "assign", { values: [{ source: "saved", value: { term: 1 } }] });
+    run.run(1, 15).leave(1);
+    const lines = (room: number) =>
+      run.view([1], room).calls[0]!.rows.flatMap((row) => ("line" in row ? row.line : []));
+    expect(lines(50)).toEqual([11, 12, 13, 14, 15]);
+    expect(lines(0)).toEqual([11, 12, 15]);
+  });
+
   it("shows each given event without room", () => {
     const run = new Run().enter(1, "build", 10).run(1, 11);
     run.compare(1, 19, 1, 2).leave(1).at(2).enter(2, "fail", 20).run(2, 21).leave(2);
