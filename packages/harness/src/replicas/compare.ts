@@ -2,7 +2,7 @@
 import type { NewFailure, StateEvidence } from "../failure/run-failure.ts";
 import { type Difference, differenceIn, differs, isOverwritten, pairsOf } from "./differences.ts";
 import type { Field, Replicas } from "./replica.ts";
-import { isNamedBy, isSingleValue, roleOf } from "./roles.ts";
+import { isNamedBy, isSingleValue, looksLocal, roleOf } from "./roles.ts";
 import { describeChangedCommand, describeDifference, shownName } from "./wording.ts";
 
 /** Plain data. */
@@ -26,8 +26,7 @@ export function compareReplicas(replicas: Replicas, names: readonly string[]): R
   const isNamed = (field: Field) => names.some((name) => isNamedBy(field, name));
   const isCompared = (field: Field) => {
     const role = roleOf(field, replicas);
-    if (role === "constant" || role === "unapplied") return false;
-    return role === "replicated" || isNamed(field);
+    return looksLocal(role) ? isNamed(field) : role === "replicated";
   };
   const hasPairs = pairs.some(({ reading }) => reading.index > 0);
   const fields = hasPairs ? [...replicas.fields.values()].filter(isCompared) : [];
@@ -73,9 +72,19 @@ function limitsOf(replicas: Replicas, hasPairs: boolean, fields: readonly Field[
   );
   if (replicas.isTooLarge) limits.push("a state became too large to be read");
   if (!hasPairs) limits.push("no two were read after the same command");
-  else if (fields.length === 0)
-    limits.push("no field was found that holds data and that only the applier changes");
+  else if (fields.length === 0) limits.push(whyNoField(replicas));
   return limits;
+}
+
+/** A field that looks local may be the state, such as a counter to which each command adds one. */
+function whyNoField(replicas: Replicas): string {
+  const local = [...replicas.fields.values()].filter((field) =>
+    looksLocal(roleOf(field, replicas)),
+  );
+  if (local.length === 0) return "no field was found that the applier changes";
+  const names = [...new Set(local.map(shownName))].sort().join(", ");
+  const advice = "--check-fields compares any that you name";
+  return `the applier changes only fields that look local (${names}; ${advice})`;
 }
 
 function failureOf({ field, ...explanation }: StateEvidence, { suspect }: Difference): NewFailure {

@@ -18,6 +18,9 @@ export function roleOf(field: Field, replicas: Replicas): Role {
   return isBookkeeping ? "bookkeeping" : "replicated";
 }
 
+/** Such a field has a value at each index, but is compared only if the user names it. */
+export const looksLocal = (role: Role) => role === "shared" || role === "bookkeeping";
+
 const isByCommand = ({ writer, input }: CellChange) =>
   writer === "applier" && input.kind === "command";
 

@@ -43,8 +43,17 @@ it("does not fail a service that hands its commands to another goroutine, and sa
   expect(compare(["c1 n~5 c2", "c1 c2 n~5"], ["n"])).toMatchObject({
     failures: [],
     named: [{ name: "n", isCompared: false }],
-    limits: [expect.stringContaining("only the applier changes")],
+    limits: ["no field was found that the applier changes"],
   });
+});
+
+it("names a counter that it takes for the index, and compares it on request", () => {
+  const scripts = ["me=1 c1 n=1 c2 n=2 c3", "me=2 c1 n=1 c2 n=2 c3"];
+  expect(compare(scripts)).toMatchObject({
+    compared: [],
+    limits: [expect.stringContaining("look local (KV.n; --check-fields")],
+  });
+  expect(compare(scripts, ["n"])).toMatchObject({ compared: ["KV.n"], limits: [] });
 });
 
 it("lets a state on a disk be ahead after a restart, and ignores the offsets of its store", () => {
