@@ -18,6 +18,7 @@ import { latestInput } from "./code-reads.ts";
 import { isLiteral, isLogger, isStub, onlyLogs, roleOf } from "./code-roles.ts";
 import { hasExactAnchor, nearAnchors, type Part, statementsIn } from "./exact-anchors.ts";
 import { memoized } from "./memoized.ts";
+import { isPinnedCall } from "./pinned-lines.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
 
 interface ShownStatement {
@@ -300,6 +301,9 @@ export class Layout {
     if (this.#holdsFocus(chosen, positions)) return depth === 0 ? "always" : rank;
     // A call that is still running at the end leads to the line of the failure, or of the wait.
     if (!call.results && call.detachedAt === Infinity && isInEvent) return rank;
+    // A function such as Restore often leaves all its work to another one.
+    const isDelegate = call.caller !== undefined && isPinnedCall(this.#timeline, call.caller);
+    if (isDelegate && !isLogger(this.#timeline, call)) return rank;
     const step = rankSteps[roleOf(this.#timeline, call, end)];
     if (this.#yieldsResult(chosen, call)) return rank + Math.min(step, rankSteps.yieldsResult);
     return rank + (isInEvent ? step : Math.max(step, rankSteps.acts));

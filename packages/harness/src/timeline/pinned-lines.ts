@@ -1,5 +1,5 @@
 // An event can run hundreds of lines. A pinned one is always shown, with the calls around it.
-import { isSameActor, positionsIn, statementsOf, stepOf } from "./calls.ts";
+import { type Call, isSameActor, positionsIn, statementsOf, stepOf } from "./calls.ts";
 import { fieldsSetEarlier } from "./code-reads.ts";
 import { splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 
@@ -18,6 +18,14 @@ export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]
       : { event: each.event, entry, line: splitPlace(each.place).line };
   });
   return { ...timeline, pinned };
+}
+
+/** Reports whether the signature of a call's function is pinned, which stands for all of it. */
+export function isPinnedCall(timeline: Timeline, call: Call): boolean {
+  const { entries, pinned = [] } = timeline;
+  const hasEntry = (entry: TimelineEntry) =>
+    call.statements.some(({ positions }) => positions.some((it) => entries[it] === entry));
+  return pinned.some(({ entry, line }) => line === call.function.line && hasEntry(entry));
 }
 
 /** Returns the fields that the lines or their calls read, if their last writes are unknown. */

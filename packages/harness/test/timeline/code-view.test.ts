@@ -156,6 +156,20 @@ describe("the code as it ran", () => {
     expect(run.rows([1])[0]).toContain(">21");
   });
 
+  it("opens the calls of a pinned function before the distant lines of its caller", () => {
+    const linesIfPinned = (line: number) => {
+      const run = new Run().enter(1, "main", 10).run(1, 11, 12, 13, 14, 15, 16);
+      run.enter(2, "restore", 20, 1).run(2, 21, 22).pin(line);
+      run.enter(3, "load", 30, 2).run(3, 31, 32, 33).leave(3).leave(2).leave(1);
+      return run.rows([1], 12)[0]!.map((row) => row.replace(/ (?!statements).*/, ""));
+    };
+    expect(linesIfPinned(20)).toEqual([
+      "4 statements",
+      ...["15", "16", ">21", ">22", ">>31", ">>32", ">>33"],
+    ]);
+    expect(linesIfPinned(21)).toEqual(["11", "12", "13", "14", "15", "16", ">21", ">22"]);
+  });
+
   it.each([
     ["returns", ["old"], 0],
     ["writes", [], 50],
