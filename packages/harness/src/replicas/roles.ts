@@ -18,7 +18,7 @@ export function roleOf(field: Field, replicas: Replicas): Role {
   return isBookkeeping ? "bookkeeping" : "replicated";
 }
 
-/** Such a field has a value at each index, but is compared only if the user names it. */
+/** Correct replicas may differ in such a field, so it is compared only if the user names it. */
 export const looksLocal = (role: Role) => role === "shared" || role === "bookkeeping";
 
 const isByCommand = ({ writer, input }: CellChange) =>

@@ -301,7 +301,7 @@ export class Layout {
     if (this.#holdsFocus(chosen, positions)) return depth === 0 ? "always" : rank;
     // A call that is still running at the end leads to the line of the failure, or of the wait.
     if (!call.results && call.detachedAt === Infinity && isInEvent) return rank;
-    // A function such as Restore often leaves all its work to another one.
+    // A function such as Restore often only delegates, so the bug is in what it calls.
     const isDelegate = call.caller !== undefined && isPinnedCall(this.#timeline, call.caller);
     if (isDelegate && !isLogger(this.#timeline, call)) return rank;
     const step = rankSteps[roleOf(this.#timeline, call, end)];

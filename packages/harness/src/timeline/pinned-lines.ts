@@ -20,7 +20,7 @@ export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]
   return { ...timeline, pinned };
 }
 
-/** Reports whether the signature of a call's function is pinned, which stands for all of it. */
+/** Reports whether a pinned line is the signature of the function that this call runs. */
 export function isPinnedCall(timeline: Timeline, call: Call): boolean {
   const { entries, pinned = [] } = timeline;
   const hasEntry = (entry: TimelineEntry) =>
