@@ -46,7 +46,7 @@ const subjectOf = (/** @type {string} */ file) =>
  * @param {boolean} isType Whether only types are imported.
  */
 export function whyForbidden(from, to, isType) {
-  // main.ts starts the commands, and bundles.ts names the types of what it loads.
+  // program.ts starts the commands, and bundles.ts names the types of what it loads.
   if (!from.includes("/")) return undefined;
   const layerOf = (/** @type {string} */ file) => layers.indexOf(file.replace(/\/.*/, ""));
   if (layerOf(from) < 0) return "its directory is not one of the layers";

@@ -85,7 +85,7 @@ const bundles = await Promise.all([
   }),
   build({
     ...shared,
-    entryPoints: [`${dist}main.js`],
+    entryPoints: [`${dist}entry.js`],
     outfile: `${dist}command.cjs`,
     format: "cjs",
     supported: { "dynamic-import": false },

@@ -12,7 +12,7 @@ import { textWidth, wrap } from "../terminal/text.ts";
 import { searchHelp } from "./help-search.ts";
 import { commands, nameOf } from "./table.ts";
 
-/** Shows a page of the manual. main.ts handles the names of commands. Throws UserError. */
+/** Shows a page of the manual. program.ts handles the names of commands. Throws UserError. */
 export async function run([topic = "index"]: readonly string[]): Promise<number> {
   const file = findPage(topic);
   if (file === undefined) return showMatches(topic);

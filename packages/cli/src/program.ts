@@ -19,10 +19,7 @@ import {
   optionNames,
   optionTable,
 } from "./options/table.ts";
-import { describeError } from "./terminal/error-text.ts";
 import { exitCodes } from "./terminal/exit-codes.ts";
-import { isEndingAfterSignal } from "./terminal/interrupt.ts";
-import { exit, watchForClosedPipe } from "./terminal/output.ts";
 
 type Perform = (command: Command, isHelp?: boolean) => Promise<void>;
 
@@ -147,7 +144,8 @@ async function readOptions(
   };
 }
 
-async function main(): Promise<number> {
+/** Executes the command in `process.argv`. Returns its exit status, or throws what ended it. */
+export async function runProgram(): Promise<number> {
   // `$(cat FILE)` keeps the byte order mark and the last carriage return of a file from Windows.
   const given = process.argv.slice(2).map((word) => word.replace(/^\uFEFF|\r$/g, ""));
   const described = given[0] === "help" && commands.map(nameOf).find((name) => name === given[1]);
@@ -172,24 +170,3 @@ async function main(): Promise<number> {
   await program.parseAsync(args, { from: "user" });
   return status;
 }
-
-/** Prints the error that ended the command, and exits. */
-function exitWithError(error: unknown): void {
-  const { text, exitCode } = describeError(error);
-  if (text !== "") process.stderr.write(`${text}\n`);
-  exit(exitCode);
-}
-
-watchForClosedPipe(() => {
-  // Ctrl-C also ends a reader such as `tee`, but the report files must still be written.
-  if (!isEndingAfterSignal()) process.exit(exitCodes.brokenPipe);
-});
-process.on("uncaughtException", exitWithError);
-// Node would exit with status 0 if the command waited for something that can no longer happen.
-process.once("beforeExit", () => {
-  if (process.exitCode === undefined)
-    exitWithError(new Error("the command stopped before it had finished"));
-});
-// Wait briefly: a signal for this command may first have killed a child process and caused the
-// error.
-main().then(exit, (error: unknown) => setTimeout(exitWithError, 10, error));
