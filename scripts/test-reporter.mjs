@@ -1,12 +1,14 @@
 // @ts-check
-// A Vitest reporter that prints a few lines of progress, and the slowest files and tests at the
-// end.
+// A Vitest reporter that prints a few lines of progress. At the end it prints the slowest files and
+// tests, and compares a whole tier with its budget.
 import { basename } from "node:path";
+import { budgetLines, measureUnitMs } from "./test-budget.mjs";
 import { saveCosts } from "./test-shards.mjs";
 
 /** @typedef {import("vitest/node").TestModule} TestModule */
 
 const progressLines = 10;
+const filesPerUnitSample = 10;
 const slowestFiles = 10;
 const slowTestMs = 10_000;
 
@@ -31,6 +33,16 @@ function printSlowTests(files) {
 export default class CostReporter {
   #total = 0;
   #finished = 0;
+  #shards = 1;
+  /** `npm test` sets this variable, unless it selects files or measures coverage. */
+  #budgetedTier = process.env.BUDGETED_TIER;
+  /** @type {number[]} */
+  #unitSamplesMs = [];
+
+  /** @param {import("vitest/node").Vitest} vitest */
+  onInit({ config }) {
+    this.#shards = config.shard?.count ?? 1;
+  }
 
   /** @param {readonly unknown[]} files */
   onTestRunStart(files) {
@@ -38,6 +50,8 @@ export default class CostReporter {
   }
 
   onTestModuleEnd() {
+    if (this.#budgetedTier && this.#finished % filesPerUnitSample === 0)
+      this.#unitSamplesMs.push(measureUnitMs());
     const step = Math.max(10, Math.ceil(this.#total / progressLines));
     if (++this.#finished % step === 0)
       console.log(`${this.#finished} of ${this.#total} test files finished`);
@@ -59,5 +73,9 @@ export default class CostReporter {
       console.log(`${seconds(cpuMs)}${seconds(elapsedMs)}  ${name}`);
     const totalMs = costs.reduce((sum, { cpuMs }) => sum + cpuMs, 0);
     console.log(`${seconds(totalMs)}${seconds()}  total`);
+    if (!this.#budgetedTier) return;
+    const run = { tier: this.#budgetedTier, shards: this.#shards, files: costs };
+    for (const line of budgetLines({ ...run, unitSamplesMs: this.#unitSamplesMs }))
+      console.log(line);
   }
 }

@@ -18,7 +18,7 @@ import { fileURLToPath } from "node:url";
 import { warmUpGo } from "./go-warm-up.mjs";
 import { withLock } from "./lock.mjs";
 import { skipLines } from "./test-skips.mjs";
-import { includesTier } from "./tiers.mjs";
+import { ciChecks, includesTier } from "./tiers.mjs";
 
 const given = process.argv.slice(2);
 const forVitest = given.filter((word) => !["--all", "--nightly", "--coverage"].includes(word));
@@ -56,11 +56,13 @@ function run(tool, args, env = {}) {
 
 // Arguments for turbo would be in the hash of each task, so vitest is not one of its tasks.
 const { tasks } = JSON.parse(readFileSync(join(root, "turbo.json"), "utf8"));
+const checks = Object.keys(tasks).filter((task) => includesTier("ci") || !ciChecks.includes(task));
+const isWholeTier = forVitest.every((word) => word.startsWith("--shard="));
 // Checking types can rebuild the packages, which must not happen during the tests of another run.
 const checksPass = await withLock("checks", () => {
   const options = ["--continue=always", "--output-logs=errors-only"];
-  const passes = run("node_modules/turbo/bin/turbo", ["run", ...Object.keys(tasks), ...options]);
-  if (forVitest.every((word) => word.startsWith("--shard="))) warmUpGo();
+  const passes = run("node_modules/turbo/bin/turbo", ["run", ...checks, ...options]);
+  if (isWholeTier) warmUpGo();
   return passes;
 });
 
@@ -74,7 +76,10 @@ const testsPass = run(
     `--outputFile.json=${vitestReport}`,
     ...forVitest,
   ],
-  { TEST_COVERAGE_FOLDER: coverage },
+  {
+    TEST_COVERAGE_FOLDER: coverage,
+    BUDGETED_TIER: isWholeTier && !coverage ? process.env.TEST_TIER : undefined,
+  },
 );
 const isReported = !coverage || run("scripts/test-coverage.mjs", [coverage]);
 if (coverage && isReported) console.log("Coverage by file: test-results/coverage/index.html");

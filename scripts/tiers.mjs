@@ -3,6 +3,9 @@
 
 export const tiers = /** @type {const} */ (["quick", "ci", "nightly"]);
 
+/** The tasks of turbo.json that `npm test` leaves to CI. */
+export const ciChecks = ["//#check:dead-code"];
+
 /** The files that `npm test` leaves to CI. All other files are in the quick tier. */
 export const ciFiles = [
   // They search many seeds, or run many Rafts.
@@ -26,7 +29,7 @@ export const ciFiles = [
   "cli/test/subjects/typescript/{loading/containment,loading/lost-threads,user-tests/command}",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick
   // tier only compiles the one for the native engine.
-  "cli/test/subjects/go/shrinking/{lines,lines-elsewhere,true-proofs}",
+  "cli/test/subjects/go/shrinking/{deciding-delay,lines,lines-elsewhere,true-proofs}",
   "cli/test/reports/{ci-reports,go-blocks,truth/*}",
   "cli/test/subjects/go/{delve,go,go-!(short-plans),hashicorp-raft,virtual-go}",
   "go/test/{bugs,codec,driver,runner,shutdown}",
@@ -46,10 +49,26 @@ export function includesTier(tier) {
 }
 
 /**
- * Chooses how much a test repeats, such as its number of seeds or its table of cases.
+ * Chooses how much a test repeats, such as its number of seeds. TEST_REPETITION=usual gives each
+ * test of the nightly tier, but without its repetition.
  * @template T
  * @param {{ usual: T, nightly: T }} amounts
  */
 export function repetition({ usual, nightly }) {
-  return includesTier("nightly") ? nightly : usual;
+  const repeats = includesTier("nightly") && process.env.TEST_REPETITION !== "usual";
+  return repeats ? nightly : usual;
 }
+
+/**
+ * Returns its arguments in the nightly tier, and otherwise nothing. It marks the further cases in a
+ * table, such as those on a second engine: `it.each(["native", ...atNight("wasm")])`.
+ * @template {[] | {}} T The `[]` makes TypeScript infer each row as a tuple.
+ * @param {T[]} cases
+ * @returns {T[]}
+ */
+export function atNight(...cases) {
+  return includesTier("nightly") ? cases : [];
+}
+
+/** The Go engines for a case that does not depend on the engine. */
+export const enginesOfTier = ["native", ...atNight("wasm")];
