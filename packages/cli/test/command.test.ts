@@ -49,7 +49,7 @@ describe("a command that passes", () => {
     expect(log).not.toMatch(/\n\d{6} [A-Z0-9]{4} /);
   });
 
-  it("repeats rounds with --loop until --for ends them", async () => {
+  it("repeats rounds with --loop until --for ends them", { tags: "ci" }, async () => {
     const args = ["TestBasicAgree2B", "-l", "-g", "2", "-n", "1", "--json", "-"];
     const { stdout, exitCode } = await withDeadlineWhen((text) => countRuns(text) > 1, args);
     const runs = runLines(stdout);
@@ -58,7 +58,7 @@ describe("a command that passes", () => {
     expect(runs.map(({ iteration }) => iteration)).toEqual([...runs.keys()]);
   });
 
-  it("makes parallel runs on the real clock", async () => {
+  it("makes parallel runs on the real clock", { tags: "ci" }, async () => {
     const { stdout, exitCode } = await start([
       "TestBasicAgree2B",
       "-n",
@@ -74,7 +74,7 @@ describe("a command that passes", () => {
   });
 });
 
-describe("adversarial scheduling", () => {
+describe("adversarial scheduling", { tags: "ci" }, () => {
   it("is shown in the header, the JSON lines, each log and the replay line", async () => {
     const cwd = newDirectory();
     const args = ["TestBasicAgree2B", "-r", "-n", "12", "--seed", "7"];
@@ -182,7 +182,7 @@ describe("a command that finds failures", () => {
     ]);
   });
 
-  it("reports that a replay is not the same run as in the log", async () => {
+  it("reports that a replay is not the same run as in the log", { tags: "ci" }, async () => {
     const again = await start(["replay", failed.log!, "--raft", fixtures.neverElects], { cwd });
     expect(again.stdout).toMatch(/^Not the same run as in the log, /m);
   });
@@ -202,7 +202,7 @@ describe("a command that finds failures", () => {
     expect(facts(runLines(stdout))).toEqual(facts(runs));
   });
 
-  it("stops a test at its first failure with -x", async () => {
+  it("stops a test at its first failure with -x", { tags: "ci" }, async () => {
     const args = ["TestReElection2A", "-n", "500", "-x", "--raft", fixtures.sometimesDeaf];
     const { stdout, exitCode } = await start([...args, "--stats"]);
     expect(exitCode).toBe(1);
@@ -210,7 +210,9 @@ describe("a command that finds failures", () => {
     expect(Number(/(\d+) passed/.exec(stdout)?.[1])).toBeLessThan(400);
   });
 
-  it("finds nondeterministic runs with --check-determinism, and the first difference", async () => {
+  it("finds nondeterministic runs with --check-determinism, and the first difference", {
+    tags: "ci",
+  }, async () => {
     const { stdout, exitCode } = await start([
       "TestBasicAgree2B",
       "-n",
@@ -231,7 +233,7 @@ describe("a command that finds failures", () => {
   });
 });
 
-describe("other options and commands", () => {
+describe("other options and commands", { tags: "ci" }, () => {
   it("--help lists options and commands", async () => {
     const { stdout, exitCode } = await start(["--help"]);
     expect(exitCode).toBe(0);
@@ -284,9 +286,7 @@ describe("other options and commands", () => {
     expect((await start(["--version"])).stdout).toBe(version);
   });
 
-  it("runs tests beyond the lab only if named; JSON lines have each run's servers", {
-    tags: "ci",
-  }, async () => {
+  it("runs tests beyond the lab only if named; JSON lines have each run's servers", async () => {
     const passing = async (...args: readonly string[]) => {
       const { stdout, stderr, exitCode } = await start([...args, "--seed", "5", "--json", "-"]);
       expect(exitCode, stderr).toBe(0);
@@ -306,7 +306,7 @@ describe("other options and commands", () => {
     expect(stdout).toContain(`${String.fromCharCode(27)}[32mTestBasicAgree2B`);
   });
 
-  it("--progress line prints progress to stderr", { tags: "ci" }, async () => {
+  it("--progress line prints progress to stderr", async () => {
     const command = start(["TestFigure8Unreliable2C", "-l", "-p", "1", "--progress", "line"]);
     await printed(command, /\n/);
     command.kill("SIGINT");

@@ -58,10 +58,14 @@ describe("an installed raft-stress", () => {
   }
 
   // git-submodule is a script of the shell.
-  it.runIf(has("git", "coreutils"))("from a git URL: npm builds it", async () => {
-    await install(`git+${pathToFileURL(root).href}`);
-    expect(await run("TestBackup2B", "--raft", "raft.ts")).toMatch(/\n10 passed, 0 failed$/);
-  });
+  it.runIf(has("git", "coreutils"))(
+    "from a git URL: npm builds it",
+    { tags: "nightly" },
+    async () => {
+      await install(`git+${pathToFileURL(root).href}`);
+      expect(await run("TestBackup2B", "--raft", "raft.ts")).toMatch(/\n10 passed, 0 failed$/);
+    },
+  );
 
   it("from npm pack: runs everything, and has the types of the interfaces", async () => {
     const packages = project({});

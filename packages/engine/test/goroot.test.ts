@@ -15,7 +15,7 @@ it("replaces no directory of the user with a GOROOT", async () => {
 
 it.runIf(has("go", "linux"))(
   "prepares a GOROOT that needs no overlay",
-  { tags: "ci" },
+  { tags: "nightly" },
   async () => {
     const root = join(moduleWith(), "../go");
     const { stdout } = await execaNode(script, [root]);

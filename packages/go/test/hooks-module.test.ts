@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
+import { repetition } from "../../../scripts/tiers.mjs";
 import { waitLimitMs } from "../../../scripts/time-limits.mjs";
 import { programSources } from "../../engine/src/build/own-programs.ts";
 import { hooksProgram } from "../src/hook-sources.ts";
@@ -21,7 +22,8 @@ async function goTest(...args: readonly string[]) {
 
 it.runIf(has("go"))("the hooks pass their Go tests", { tags: "ci" }, () => goTest());
 
-it.runIf(has("go", "go-language-tests"))(
+// They take minutes, so they count as repetition.
+it.runIf(has("go", "go-language-tests") && repetition({ usual: false, nightly: true }))(
   "Go's tests of the language pass with hooks",
   { tags: "nightly" },
   () => goTest("-run=TestLanguage", "-language"),

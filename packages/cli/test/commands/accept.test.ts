@@ -3,8 +3,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory } from "../support/command.ts";
 import { unhurried } from "../support/flaky.ts";
+import { execute } from "../support/in-process.ts";
 
 const file = "raft-stress.accepted.json";
 
@@ -23,7 +24,7 @@ func TestTable(t *testing.T) {
 
 describe.runIf(has("go"))("an accepted failure", () => {
   const cwd = newDirectory();
-  const run = (args: readonly string[], env = {}) => start(args, { cwd, env });
+  const run = (args: readonly string[], env = {}) => execute(args, { cwd, env });
   const dice = ["--go", "flaky", "-n", "30"];
   const read = (name: string) => readFileSync(join(cwd, name), "utf8");
 
@@ -157,7 +158,7 @@ it.each([
 ])("the file %s is refused before any run", async (text, message) => {
   const cwd = newDirectory();
   writeFileSync(join(cwd, file), text);
-  const { stdout, stderr, exitCode } = await start(["2A"], { cwd });
+  const { stdout, stderr, exitCode } = await execute(["2A"], { cwd });
   expect([stdout, exitCode]).toEqual(["", 2]);
   expect(stderr).toContain(message);
 });

@@ -3,7 +3,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const command = "--go raft 2A -n 10 --seed 1 -o logs";
@@ -24,7 +25,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
   const cwd = newDirectory();
 
   async function blockOf(args: readonly string[]) {
-    const { stdout } = await start([...command.split(" "), ...args], { cwd });
+    const { stdout } = await execute([...command.split(" "), ...args], { cwd });
     return stdout.split("\n\n").find((each) => each.startsWith("One Vote per Term"))!;
   }
 
@@ -42,7 +43,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     const EXECUTIONS = join(cwd, "executions");
     writeFileSync(EXECUTIONS, "");
     const args = ["--go", "raft", test!, "--seed", seed!, "-n", "1", "--explain-budget=0"];
-    expect((await start([...args, "--report"], { cwd, env: { EXECUTIONS } })).exitCode).toBe(1);
+    expect((await execute([...args, "--report"], { cwd, env: { EXECUTIONS } })).exitCode).toBe(1);
     const seeds = readFileSync(EXECUTIONS, "utf8").split("\n");
     expect(seeds.filter((each) => each === seed)).toHaveLength(7);
   });

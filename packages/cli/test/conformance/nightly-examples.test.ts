@@ -139,7 +139,9 @@ describe.runIf(has("go", "coreutils", "tar"))("the examples for Go", () => {
         'func TestDice(t *testing.T) {\n\tif rand.Intn(2) == 0 {\n\t\tt.Fatal("a one")\n\t}\n}\n',
     });
 
-  it("GitHub Actions: a failure fails the gate until it is accepted; a night", async () => {
+  it("GitHub Actions: a failure fails the gate until it is accepted; a night", {
+    tags: "nightly",
+  }, async () => {
     const { env, jobs } = read("go/github-actions.yml") as Workflow;
     const cwd = flakyModule();
     // As after a restored cache. Only the steps see this home, so that Go keeps its own cache.

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { transformSync } from "esbuild";
 import { beforeAll, describe, expect, it } from "vitest";
 import { runToAsk } from "../support/ask.ts";
-import { start } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -57,7 +57,7 @@ describe("logs --code", { tags: "ci" }, () => {
     ["1,x", /--code must be an event, got 'x'/],
     ["999999", /the last recorded event is \d+, got 999999/],
   ])("refuses %s", async (given, message) => {
-    const { stderr, exitCode } = await start(["logs", asked.log, "--code", given], { cwd });
+    const { stderr, exitCode } = await execute(["logs", asked.log, "--code", given], { cwd });
     expect([exitCode, stderr]).toEqual([2, expect.stringMatching(message)]);
   });
 
@@ -68,7 +68,7 @@ describe("logs --code", { tags: "ci" }, () => {
     });
     const { log, json } = await runToAsk(cwd);
     const [request] = await json("--topics", "RECV");
-    const { stdout, stderr } = await start(["logs", log, "--code", `${request!.event}`], { cwd });
+    const { stdout, stderr } = await execute(["logs", log, "--code", `${request!.event}`], { cwd });
     expect(stderr).toContain("'small.cjs' is minified, and has no source map");
     expect(stdout).toContain(" RECV ");
   });

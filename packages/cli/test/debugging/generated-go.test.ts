@@ -12,13 +12,14 @@ import {
 } from "@raft-stress/harness/timeline";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { atNight, repetition } from "../../../../scripts/tiers.mjs";
 import {
   type GeneratedWrite,
   generatedFile,
   writeGeneratedModule,
 } from "../../../go/test/support/generated-programs.ts";
-import { logsIn, newDirectory, start } from "../support/command.ts";
+import { logsIn, newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -129,7 +130,7 @@ async function recordSteps(lab: string, engine: "native" | "wasm", kind: "lab" |
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i);
 const batches = [
   { engine: "native", from: 0, to: 20 },
-  { engine: "wasm", from: 0, to: 5 },
+  ...atNight({ engine: "wasm", from: 0, to: 5 }),
   ...repetition({
     usual: [],
     nightly: range(1, 6).map((i) => ({ engine: "native", from: 100 * i, to: 100 * i + 100 })),
@@ -158,13 +159,13 @@ describe.runIf(has("linux", "go")).each(cases)(
       cwd = newDirectory();
       writes = writeGeneratedModule(cwd, range(from, to), kind);
       const command = `--go raft TestGenerated -n 1 -p 1 -a -o logs ${options}`;
-      const run = await start(command.split(" "), { cwd });
+      const run = await execute(command.split(" "), { cwd });
       expect(run.exitCode, run.stdout + run.stderr).toBe(0);
       const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
       const lines = readFileSync(log, "utf8").matchAll(/^wrote (.*)/gm);
       printed = Array.from(lines, ([, json]) => JSON.parse(json!));
       logs = async (...question) => {
-        const { stdout, stderr, exitCode } = await start(["logs", log, ...question], { cwd });
+        const { stdout, stderr, exitCode } = await execute(["logs", log, ...question], { cwd });
         expect(exitCode, stderr).toBe(0);
         return stdout.trimEnd().split("\n");
       };
@@ -223,9 +224,9 @@ describe.runIf(has("linux", "go")).each(cases)(
       ]);
 
       const command = `--go raft TestSteps -n 1 --seed 1 -a -o steps ${options}`;
-      await start(command.split(" "), { cwd });
+      await execute(command.split(" "), { cwd });
       const log = join("steps", logsIn(join(cwd, "steps"))[0]!);
-      const answer = await start(["logs", log, "--code", `${starts[0]}`, "--json", "-"], { cwd });
+      const answer = await execute(["logs", log, "--code", `${starts[0]}`, "--json", "-"], { cwd });
       expect(answer.exitCode, answer.stderr).toBe(0);
       const views = answer.stdout
         .trim()

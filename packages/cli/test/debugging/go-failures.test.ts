@@ -3,18 +3,19 @@ import type { ShownEvent } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { enginesOfTier, repetition } from "../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
-import { newDirectory, runLines, start } from "../support/command.ts";
+import { newDirectory, runLines } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 
 async function fail(BUG: string, command: string) {
   const options = { cwd: faultyLab(), env: { BUG } };
   const args = ["-n", "60", "-x", "-p", "1", "-o", newDirectory(), "--json", "-"];
-  const { stdout, stderr } = await start([...args, "--go", ...command.split(" ")], options);
+  const { stdout, stderr } = await execute([...args, "--go", ...command.split(" ")], options);
   const run = runLines(stdout).find(({ outcome }) => outcome !== "pass");
   expect(run, stderr).toBeDefined();
   const ask = async (...question: string[]) => {
-    const answer = await start(["logs", run!.log!, ...question, "--json", "-"], options);
+    const answer = await execute(["logs", run!.log!, ...question, "--json", "-"], options);
     expect(answer.exitCode, answer.stderr).toBe(0);
     const lines = answer.stdout.trim().split("\n");
     return lines.map((line) => JSON.parse(line));
@@ -41,7 +42,7 @@ const failures = repetition({
 });
 
 describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
-  describe.each(["native", "wasm"])("on the engine %s", (engine) => {
+  describe.each(enginesOfTier)("on the engine %s", (engine) => {
     it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
       const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
       const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];

@@ -15,9 +15,11 @@ import { gunzipSync } from "node:zlib";
 import { plainValue, stateAt, type Timeline, textOf, valueAt } from "@raft-stress/harness/timeline";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { atNight, enginesOfTier } from "../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { readCached, writeCached } from "../../src/debugging/cache.ts";
-import { logsIn, newDirectory, start } from "../support/command.ts";
+import { logsIn, newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -25,10 +27,10 @@ import { fileOf } from "../support/rafts.ts";
 async function run(command: string, cwd = newDirectory(), env = {}) {
   const out = newDirectory();
   const args = ["-n", "1", "--seed", "1", "-o", out, "--no-report", "--explain-budget=0"];
-  const { stdout, stderr } = await start([...args, ...command.split(" ")], { cwd, env });
+  const { stdout, stderr } = await execute([...args, ...command.split(" ")], { cwd, env });
   expect(logsIn(out), stdout + stderr).not.toEqual([]);
   const log = join(out, logsIn(out)[0]!);
-  const ask = (...question: string[]) => start(["logs", log, ...question], { cwd, env });
+  const ask = (...question: string[]) => execute(["logs", log, ...question], { cwd, env });
   const json = async (...question: string[]) => {
     const { stdout, stderr, exitCode } = await ask(...question, "--json", "-");
     expect(exitCode, stderr).toBe(0);
@@ -181,7 +183,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     );
   });
 
-  it.each(["raft TestFailAgree2B", "raft TestFailAgree2B --engine wasm"])(
+  it.each(["raft TestFailAgree2B", ...atNight("raft TestFailAgree2B --engine wasm")])(
     "has the fields that it prints: %s",
     async (command) => {
       await expectPrinted(await run(`--go ${command} -a`, cwd), ["Raft", "probe"]);
@@ -233,7 +235,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(stdout).toMatch(/S1 g\d+ +SETS rf\.dead = 1/);
   });
 
-  it.each(["native", "wasm"])("ends at a panic, before a deferred cleanup: %s", async (engine) => {
+  it.each(enginesOfTier)("ends at a panic, before a deferred cleanup: %s", async (engine) => {
     const { json } = await run(`--go raft TestPanicsLate --engine ${engine}`, cwd);
     const states = await json("--state", "end", "--field", "commitIndex");
     expect(states.map(({ down, fields }) => [down, fields["Raft.commitIndex"]])).toEqual(
@@ -264,7 +266,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     const cache = join(home, "raft-stress", "timelines");
     const addsFile = async (env = {}) => {
       const before = existsSync(cache) ? readdirSync(cache) : [];
-      expect((await start(["logs", log, "--field", "role"], { cwd, env })).stdout).toBe(expected);
+      expect((await execute(["logs", log, "--field", "role"], { cwd, env })).stdout).toBe(expected);
       return readdirSync(cache).some((name) => !before.includes(name));
     };
     expect(await addsFile()).toBe(true);
@@ -292,7 +294,9 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(new Set(states.map(({ server }) => server.split("/")[0])).size).toBe(2);
   });
 
-  it("shows what the library of real servers reports, and their own code", async () => {
+  it("shows what the library of real servers reports, and their own code", {
+    tags: "nightly",
+  }, async () => {
     const { json, ask } = await run(
       "--go . TestClusterWeather --plan cluster:3 -a",
       fileOf("examples/hashicorp-raft"),

@@ -6,7 +6,8 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { LongRun } from "../../src/debugging/long-run.ts";
 import { Progress } from "../../src/debugging/progress.ts";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { fileOf } from "../support/rafts.ts";
 
 describe.runIf(has("linux", "go"))("through the command", { tags: "ci" }, () => {
@@ -18,13 +19,13 @@ describe.runIf(has("linux", "go"))("through the command", { tags: "ci" }, () => 
 
   async function logOf(test: string, schedule: string) {
     const args = ["--go", ".", test, "-n", "1", "--schedules", schedule];
-    await start([...args, "-o", join(outside, test)], { cwd, env });
+    await execute([...args, "-o", join(outside, test)], { cwd, env });
     return join(outside, test, `${test}_0.log`);
   }
 
   async function ask(log: string, question: string) {
     writeFileSync(env.EXECUTIONS, "");
-    const { stdout, stderr } = await start(["logs", log, ...question.split(" ")], { cwd, env });
+    const { stdout, stderr } = await execute(["logs", log, ...question.split(" ")], { cwd, env });
     expect(stderr).not.toMatch(/change this run|other output|logs:/);
     return { stdout, replays: readFileSync(env.EXECUTIONS).length };
   }

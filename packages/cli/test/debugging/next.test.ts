@@ -1,10 +1,13 @@
 // Runs the `next:` command of a failure of each kind of subject.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { atNight } from "../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
-import { newDirectory, start } from "../support/command.ts";
+import { copyToEdit } from "../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -13,7 +16,7 @@ const usual = "-x -p 1 --seed 1 --no-report --explain-budget 0";
 
 async function failure(command: string, cwd: string, env = {}) {
   const args = [...words(`${command} ${usual}`), "-o", newDirectory()];
-  const { stdout, stderr, exitCode } = await start(args, { cwd, env });
+  const { stdout, stderr, exitCode } = await execute(args, { cwd, env });
   expect(exitCode, stdout + stderr).toBe(1);
   return stdout;
 }
@@ -24,7 +27,7 @@ async function next(command: string, cwd: string, env = {}) {
   const [, log, question] = /^ {2}next: .* logs (\S+) (.*)/m.exec(report) ?? [];
   expect(question, report).toBeDefined();
   const args = ["logs", log!, ...words(question!)];
-  const { stdout, stderr, exitCode } = await start(args, { cwd, env });
+  const { stdout, stderr, exitCode } = await execute(args, { cwd, env });
   expect(exitCode, `${question}\n${stderr}`).toBe(0);
   // The number of progress lines depends on the machine's speed.
   const warnings = stderr.replaceAll(/^.* so far\) \.\.\.\n?/gm, "");
@@ -33,8 +36,7 @@ async function next(command: string, cwd: string, env = {}) {
 }
 
 function copyOf(directory: string, file: string, from: string, to: string) {
-  const cwd = newDirectory();
-  cpSync(fileOf(directory), cwd, { recursive: true });
+  const cwd = copyToEdit(fileOf(directory));
   change(join(cwd, file), from, to);
   return cwd;
 }
@@ -111,18 +113,20 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
 describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, () => {
   it.each([
     ["two-votes", "raft TestManyElections2A -n 30", /^--code /, /votedFor = \d \(was \d\)/],
-    ["no-commit", "raft TestBasicAgree2B", /^--code /, /rf.matched\(peer, /],
-    ["no-commit", "raft TestBasicAgree2B --engine wasm", /^--code /, /rf.matched\(peer, /],
     ["append-lost", "kv TestLostAppend", /^--code /, /result.op != op .* yes: \{Kind/],
-    [
-      "append-lost",
-      "kv TestLostAppend --engine wasm",
-      /^--code /,
-      /result.op != op .* yes: \{Kind/,
-    ],
     ["blocked-applier", "kv TestLateApply -T 15s", /^--code /, /waiter <- result +CHAN waiter/],
     ["no fault", "kv TestStateAfterRestart -T 100ms", /--around /, /FAIL still running/],
-    ["no-commit", "raft TestPartitions2X", /^--code /, /rf.matched\(peer, /],
+    ...atNight(
+      ["no-commit", "raft TestBasicAgree2B", /^--code /, /rf.matched\(peer, /],
+      ["no-commit", "raft TestBasicAgree2B --engine wasm", /^--code /, /rf.matched\(peer, /],
+      [
+        "append-lost",
+        "kv TestLostAppend --engine wasm",
+        /^--code /,
+        /result.op != op .* yes: \{Kind/,
+      ],
+      ["no-commit", "raft TestPartitions2X", /^--code /, /rf.matched\(peer, /],
+    ),
   ])("of %s in %s", async (BUG, command, wanted, shown) => {
     const { question, answer } = await next(`-n 2 --go ${command}`, faultyLab(), { BUG });
     expect(question).toMatch(wanted);
@@ -192,14 +196,14 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     return faultyServer;
   }
 
-  it("shows the handler of real servers that never answers", async () => {
+  it("shows the handler of real servers that never answers", { tags: "nightly" }, async () => {
     const command = "--go . TestClusterPartitions -n 2 --plan 'cluster:3 wait:31000'";
     const { report, answer } = await next(command, server(), { BUG: "hangs" });
     expect(report).toContain("was applied, but returned no answer in time");
     expect(answer).toContain("select {}");
   });
 
-  it("shows the write that real servers have lost", async () => {
+  it("shows the write that real servers have lost", { tags: "nightly" }, async () => {
     const plan = "--plan 'cluster:3 isolate:L write:L:1 wait:1000'";
     const { report, answer } = await next(`--go . TestClusterPartitions -n 5 ${plan}`, server());
     const [, key, value] = /but Put\((k\d+), (v\d+)\)/.exec(report)!;

@@ -3,7 +3,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { serviceMutants } from "../../../../mutants/service/index.mjs";
-import { logsIn, newDirectory, start } from "../support/command.ts";
+import { logsIn, newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { fileOf } from "../support/rafts.ts";
 
 async function reportOf(name: string) {
@@ -13,9 +14,10 @@ async function reportOf(name: string) {
   cpSync(fileOf("packages/kv/dist"), cwd, { recursive: true, filter });
   writeFileSync(join(cwd, file), readFileSync(join(cwd, file), "utf8").replace(find, replace));
   const command = `--kv index.js ${test} -n 5 --bail -p 1 --seed 1 --no-report -o logs`;
-  const { stdout } = await start(command.split(" "), { cwd });
+  const { stdout } = await execute(command.split(" "), { cwd });
   const log = join("logs", logsIn(join(cwd, "logs"))[0]!);
-  const ask = (...question: string[]) => start(["logs", log, "--operation", ...question], { cwd });
+  const ask = (...question: string[]) =>
+    execute(["logs", log, "--operation", ...question], { cwd });
   return { report: stdout.replaceAll(/\s+/g, " "), ask };
 }
 

@@ -5,8 +5,11 @@ import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../../scripts/programs.mjs";
+import { enginesOfTier } from "../../../../scripts/tiers.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
-import { logsIn, newDirectory, start } from "../support/command.ts";
+import { logsIn, newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
+import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const oneRun = "--go . -n 1 -p 1 --seed 1 --schedules in-turn".split(" ");
@@ -19,11 +22,11 @@ function copyOfFixture(): string {
 
 /** The text has single spaces, so that it does not depend on the widths of columns. */
 async function run(cwd: string, ...args: string[]) {
-  const { stdout, stderr, exitCode } = await start(args, { cwd });
+  const { stdout, stderr, exitCode } = await execute(args, { cwd });
   return { text: stdout.replaceAll(/ +/g, " "), stderr, exitCode };
 }
 
-describe.runIf(has("linux", "go")).each(["native", "wasm"])(
+describe.runIf(has("linux", "go")).each(enginesOfTier)(
   "a plain Go test on the engine %s",
   { tags: "ci" },
   (engine) => {
@@ -203,7 +206,68 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])(
   },
 );
 
+const checks = "\tif n < 0 { return }\n".repeat(30);
+const callers = [1, 2, 3].map(
+  (i) => `func add${i}(s *Sum, n int) {\n${checks}\tadd${i - 1}(s, n)\n}`,
+);
+
+/** These programs share a package, because each package is compiled with and without hooks. */
+const programs = {
+  "go.mod": "module example.org/m\ngo 1.22\n",
+  "zero_test.go": `package m
+import "testing"
+func isZero[T ~int32 | ~float64](n T) bool { return n == 0 && 1-1 == n }
+func TestZero(t *testing.T) {
+	if !isZero(int32(0)) || !isZero(0.0) { t.Fatal("0 is not 0") }
+}`,
+  "deep_test.go": `package m
+import ("sync"; "testing")
+var mu sync.Mutex
+func inlined(depth int) { next(depth - 1) }
+var next func(int)
+func descend(depth int) {
+	mu.Lock()
+	mu.Unlock()
+	if depth > 0 { inlined(depth) }
+}
+func TestDeep(t *testing.T) { next = descend; descend(40) }`,
+  "late_test.go": `package m
+import ("net"; "testing"; "time")
+func TestLate(t *testing.T) {
+	listener, _ := net.Listen("tcp", "127.0.0.1:0")
+	go func() { listener.Accept() }()
+	go func() { listener.Close() }()
+	time.Sleep(time.Millisecond)
+	t.Fatal("still open")
+}`,
+  "sum_test.go": `package m
+import "testing"
+type Sum struct{ total int }
+func add0(s *Sum, n int) { s.total += n }
+${callers.join("\n")}
+func TestSum(t *testing.T) { add3(&Sum{}, 7); t.Fatal("wrong") }`,
+  "pipe_test.go": `package m
+import ("testing"; "time")
+type Pipe struct{ out chan int; polls int; seen map[string]int }
+var pipe = &Pipe{out: make(chan int), seen: map[string]int{}}
+func (p *Pipe) poll() {
+	time.Sleep(time.Second)
+	p.polls++
+}
+func (p *Pipe) stop() {
+	p.seen["\\xfe"], p.seen["\\xff"] = 1, 2
+	close(p.out)
+}
+func TestPipe(t *testing.T) {
+	go pipe.stop()
+	pipe.poll()
+	pipe.out <- 1
+}`,
+};
+
 describe("the hooks of a plain Go test", { tags: "ci" }, () => {
+  const cwd = project(programs);
+
   it.runIf(has("linux", "go", "chromium"))(
     "show a long wait in one of two files of one name",
     async () => {
@@ -279,36 +343,16 @@ func TestStops(t *testing.T) {
   });
 
   it.runIf(has("linux", "go"))("compare a constant as a value of a type parameter", async () => {
-    const cwd = newDirectory();
-    writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
-    const source = `package m
-import "testing"
-func isZero[T ~int32 | ~float64](n T) bool { return n == 0 && 1-1 == n }
-func TestZero(t *testing.T) {
-	if !isZero(int32(0)) || !isZero(0.0) { t.Fatal("0 is not 0") }
-}`;
-    writeFileSync(join(cwd, "zero_test.go"), source);
-    expect((await run(cwd, ...oneRun, "--code-hooks")).text).toContain("1 passed, 0 failed");
+    expect((await run(cwd, ...oneRun, "TestZero", "--code-hooks")).text).toContain(
+      "1 passed, 0 failed",
+    );
   });
 
-  it.runIf(has("linux", "go")).each(["native", "wasm"])(
+  it.runIf(has("linux", "go")).each(enginesOfTier)(
     "leave the stalls as they are on %s, although they prevent inlining",
     async (engine) => {
-      const cwd = newDirectory();
-      writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
-      const source = `package m
-import ("sync"; "testing")
-var mu sync.Mutex
-func inlined(depth int) { next(depth - 1) }
-var next func(int)
-func descend(depth int) {
-	mu.Lock()
-	mu.Unlock()
-	if depth > 0 { inlined(depth) }
-}
-func TestDeep(t *testing.T) { next = descend; descend(40) }`;
-      writeFileSync(join(cwd, "deep_test.go"), source);
-      const command = `--go . -n 10 -p 1 --schedules stalls --engine ${engine} --json -`.split(" ");
+      const command =
+        `--go . TestDeep -n 10 -p 1 --schedules stalls --engine ${engine} --json -`.split(" ");
       const hashes = async (...more: string[]) =>
         (await run(cwd, ...command, ...more)).text.match(/"traceHash":"\w+"/g);
       const plain = await hashes();
@@ -334,20 +378,8 @@ func TestRandom(t *testing.T) { t.Fatal("drew", early, rand.Int()) }`;
   });
 
   it.runIf(has("linux", "go"))("show a late start, and a wait for a socket", async () => {
-    const cwd = newDirectory();
-    writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
-    const source = `package m
-import ("net"; "testing"; "time")
-func TestLate(t *testing.T) {
-	listener, _ := net.Listen("tcp", "127.0.0.1:0")
-	go func() { listener.Accept() }()
-	go func() { listener.Close() }()
-	time.Sleep(time.Millisecond)
-	t.Fatal("still open")
-}`;
-    writeFileSync(join(cwd, "late_test.go"), source);
     const slow = ["--slow-lines", "start:late_test.go:6=10ms"];
-    const report = await run(cwd, ...oneRun, ...slow, "--report", "-o", "logs");
+    const report = await run(cwd, ...oneRun, "TestLate", ...slow, "--report", "-o", "logs");
     const [, next] = /next: \S+ (logs .*)/.exec(report.text)!;
     const { text } = await run(cwd, ...next!.split(" "));
     const delay = "raft-stress delays this goroutine by 10ms";
@@ -360,21 +392,8 @@ func TestLate(t *testing.T) {
   it.runIf(has("linux", "go"))(
     "show a searched line below calls that fill the screen",
     async () => {
-      const cwd = newDirectory();
-      writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
-      const checks = "\tif n < 0 { return }\n".repeat(30);
-      const callers = [1, 2, 3].map(
-        (i) => `func add${i}(s *Sum, n int) {\n${checks}\tadd${i - 1}(s, n)\n}`,
-      );
-      const source = `package m
-import "testing"
-type Sum struct{ total int }
-func add0(s *Sum, n int) { s.total += n }
-${callers.join("\n")}
-func TestSum(t *testing.T) { add3(&Sum{}, 7); t.Fatal("wrong") }`;
-      writeFileSync(join(cwd, "sum_test.go"), source);
-      await run(cwd, ...oneRun, "-o", "logs");
-      const question = "logs logs/TestSum_0.log --code end --grep sum_test.go:4";
+      await run(cwd, ...oneRun, "TestSum", "-o", "sum");
+      const question = "logs sum/TestSum_0.log --code end --grep sum_test.go:4";
       expect((await run(cwd, ...question.split(" "))).text).toContain("s.total += n");
     },
   );
@@ -412,30 +431,10 @@ func TestSum(t *testing.T) {
   it.runIf(has("linux", "go"))(
     "show who closed a channel, and when a folded call wrote",
     async () => {
-      const cwd = newDirectory();
-      writeFileSync(join(cwd, "go.mod"), "module example.org/m\ngo 1.22\n");
-      const source = `package m
-import ("testing"; "time")
-type Pipe struct{ out chan int; polls int; seen map[string]int }
-var pipe = &Pipe{out: make(chan int), seen: map[string]int{}}
-func (p *Pipe) poll() {
-	time.Sleep(time.Second)
-	p.polls++
-}
-func (p *Pipe) stop() {
-	p.seen["\\xfe"], p.seen["\\xff"] = 1, 2
-	close(p.out)
-}
-func TestPipe(t *testing.T) {
-	go pipe.stop()
-	pipe.poll()
-	pipe.out <- 1
-}`;
-      writeFileSync(join(cwd, "pipe_test.go"), source);
-      const report = await run(cwd, ...oneRun, "-o", "logs");
+      const report = await run(cwd, ...oneRun, "TestPipe", "-o", "pipe");
       const [, next] = /next: \S+ (logs .*)/.exec(report.text)!;
       expect((await run(cwd, ...next!.split(" "))).text).toMatch(/stop\(\).*11 close\(p.out\)/s);
-      const question = "logs logs/TestPipe_0.log --code end --state end";
+      const question = "logs pipe/TestPipe_0.log --code end --state end";
       const { text } = await run(cwd, ...question.split(" "));
       expect(text).toMatch(/in #\d+, .*p.polls = 1/s);
       expect(text).toMatch(/Pipe.seen\W+length 2>/);

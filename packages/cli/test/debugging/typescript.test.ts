@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type Line, runToAsk } from "../support/ask.ts";
-import { start } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -206,9 +206,12 @@ it("shows the line of an exception", { tags: "ci" }, async () => {
         return make(env);
       }`,
   });
-  await start(["--raft", "raft.mjs", "TestInitialElection2A", "-n", "1", "-o", "logs"], { cwd });
-  const { stdout } = await start(["logs", "logs/TestInitialElection2A_0.log", "--topics", "ERRO"], {
-    cwd,
-  });
+  await execute(["--raft", "raft.mjs", "TestInitialElection2A", "-n", "1", "-o", "logs"], { cwd });
+  const { stdout } = await execute(
+    ["logs", "logs/TestInitialElection2A_0.log", "--topics", "ERRO"],
+    {
+      cwd,
+    },
+  );
   expect(stdout).toMatch(/ERRO .*TypeError.* at raft\.mjs:3$/m);
 });

@@ -291,7 +291,9 @@ for (const subject of Object.keys(subjectArguments) as SubjectKind[])
       const members = applying.filter((each) => each.group === group);
       const restored = members.filter(({ name }) => settings.includes(name));
       // The other groups take the same path for every subject, or are slow.
-      const isUsual = subject === "exec" || group === "main" || group === "lines";
+      const isSimulated = !subject.startsWith("real");
+      const isUsual =
+        subject === "exec" || (isSimulated && (group === "main" || group === "lines"));
       if (members.length === 0 || !(isUsual || includesTier("nightly"))) continue;
 
       it(members.map(({ name }) => flagOf(name)).join(" "), async () => {

@@ -5,8 +5,9 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { repetition } from "../../../../scripts/tiers.mjs";
-import { newDirectory, start } from "../support/command.ts";
+import { atNight, repetition } from "../../../../scripts/tiers.mjs";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 
 const module = newDirectory();
 
@@ -28,7 +29,7 @@ interface Case {
 
 async function endOf(args: readonly string[]) {
   const junit = join(newDirectory(), "junit.xml");
-  const { stdout, exitCode } = await start([...args, "--junit", junit], { cwd: module });
+  const { stdout, exitCode } = await execute([...args, "--junit", junit], { cwd: module });
   const xml = readFileSync(junit, "utf8");
   return {
     status: exitCode,
@@ -46,9 +47,9 @@ async function endsOf({ packages, mishap, runs, shards }: Case) {
   const directories = Array.from({ length: shards }, newDirectory);
   const resumed = ["--resume", newDirectory()];
   await Promise.all([
-    start(withRuns(Math.ceil(runs / 2), ...resumed), { cwd: module }),
+    execute(withRuns(Math.ceil(runs / 2), ...resumed), { cwd: module }),
     ...directories.map((directory, i) =>
-      start(withRuns(runs, "--shard", `${i + 1}/${shards}`, "-o", directory), {
+      execute(withRuns(runs, "--shard", `${i + 1}/${shards}`, "-o", directory), {
         cwd: module,
       }),
     ),
@@ -88,9 +89,11 @@ describe.runIf(has("go"))("the end of a command", () => {
   });
   const examples: [Case][] = [
     [{ packages: ["clean", "broken"], mishap: "none", runs: 2, shards: 2 }],
-    [{ packages: ["clean", "skips"], mishap: "a slow line that is reached", runs: 1, shards: 2 }],
-    [{ packages: ["clean"], mishap: "a slow line that is not", runs: 2, shards: 2 }],
-    [{ packages: ["clean"], mishap: "a subtest that does not exist", runs: 1, shards: 1 }],
+    ...atNight<[Case]>(
+      [{ packages: ["clean", "skips"], mishap: "a slow line that is reached", runs: 1, shards: 2 }],
+      [{ packages: ["clean"], mishap: "a slow line that is not", runs: 2, shards: 2 }],
+      [{ packages: ["clean"], mishap: "a subtest that does not exist", runs: 1, shards: 1 }],
+    ),
     [{ packages: ["skips"], mishap: "none", runs: 2, shards: 1 }],
   ];
 
@@ -110,7 +113,7 @@ describe.runIf(has("go"))("the end of a command", () => {
   it("has a block for each package, and an incomplete night stays out of the history", async () => {
     const history = join(newDirectory(), "history.jsonl");
     const args = ["--go", "./flaky", "./twin", "./broken", "-n", "20", "--history", history];
-    const { stdout } = await start([...args, "-o", newDirectory()], { cwd: module });
+    const { stdout } = await execute([...args, "-o", newDirectory()], { cwd: module });
     expect(stdout.match(/fixed: .*/g)).toHaveLength(2);
     expect(stdout).toContain("broken was skipped");
     expect(existsSync(history) && readFileSync(history, "utf8")).toBeFalsy();
@@ -119,8 +122,8 @@ describe.runIf(has("go"))("the end of a command", () => {
 
 it("a shard is not resumed with another -n, which would give it other runs", async () => {
   const args = ["TestInitialElection2A", "--shard", "1/2", "--resume", newDirectory(), "-n"];
-  await start([...args, "4"]);
-  const { stderr, exitCode } = await start([...args, "8"]);
+  await execute([...args, "4"]);
+  const { stderr, exitCode } = await execute([...args, "8"]);
   expect(stderr).toContain("but this command runs 'TestInitialElection2A × 8'");
   expect(exitCode).toBe(2);
 });

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect } from "vitest";
-import { logsIn, newDirectory, start } from "./command.ts";
+import { logsIn, newDirectory } from "./command.ts";
+import { execute } from "./in-process.ts";
 
 /** An entry, or a server's state. */
 export interface Line {
@@ -18,11 +19,11 @@ export interface Line {
 export async function runToAsk(cwd: string, test = "TestInitialElection2A") {
   const out = newDirectory();
   const args = ["--raft", "raft.mjs", test, "-n1", "--seed=1", "-a", "-o", out, "--no-report"];
-  const { stdout, stderr, exitCode } = await start(args, { cwd });
+  const { stdout, stderr, exitCode } = await execute(args, { cwd });
   expect(exitCode, stdout + stderr).toBe(0);
   const log = join(out, logsIn(out)[0]!);
   const lines = async (...question: string[]) => {
-    const { stdout, stderr, exitCode } = await start(["logs", log, ...question], { cwd });
+    const { stdout, stderr, exitCode } = await execute(["logs", log, ...question], { cwd });
     expect(exitCode, stderr).toBe(0);
     return stdout.trimEnd().split("\n");
   };

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type CommandOptions, start } from "./command.ts";
+import { type ExecutionOptions, execute } from "./in-process.ts";
 
 export const flaky = fileURLToPath(new URL("../../../go/test/fixtures/flaky", import.meta.url));
 
@@ -15,8 +15,8 @@ export function placeOf(comment: string): string {
 }
 
 /** Runs the command on that package. `text` is its output, with single spaces for line breaks. */
-export async function runFlaky(args: readonly string[], options: CommandOptions = {}) {
-  const result = await start(["--go", flaky, ...args], { env: unhurried, ...options });
+export async function runFlaky(args: readonly string[], options: ExecutionOptions = {}) {
+  const result = await execute(["--go", flaky, ...args], { env: unhurried, ...options });
   return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
 }
 

@@ -1,7 +1,8 @@
 // One-line faults of examples/go-lab for part X. One build has all of them: BUG selects one.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { goSourcesIn, replaceIn, sharedFixture } from "../../../go/test/support/go-directories.ts";
 
 export interface PlanFault {
   readonly name: string;
@@ -147,14 +148,13 @@ export function change(path: string, from: string, to: string): void {
   writeFileSync(path, source.replace(from, to));
 }
 
-/** Writes the lab with the faults into a folder. Returns the folder of its package. */
-export function writeLabWithPlanFaults(folder: string): string {
-  cpSync(example, folder, { recursive: true });
-  const raft = join(folder, "raft");
-  writeFileSync(join(raft, "faults.go"), helpers);
+/** Returns the package of the lab with the faults. Tests must not write to it. */
+export function labWithPlanFaults(moreFiles: Readonly<Record<string, string>> = {}): string {
+  const sources = goSourcesIn(example).set("raft/faults.go", helpers);
+  for (const [file, text] of Object.entries(moreFiles)) sources.set(`raft/${file}`, text);
   for (const { name, file, from, to } of planFaults)
-    change(join(raft, file), from, to.replace("BUG", `(bug == "${name}")`));
+    replaceIn(sources, `raft/${file}`, from, to.replace("BUG", `(bug == "${name}")`));
   for (const [name, file, from, to] of others)
-    change(join(raft, file), from, to.replace("BUG", `(bug == "${name}")`));
-  return raft;
+    replaceIn(sources, `raft/${file}`, from, to.replace("BUG", `(bug == "${name}")`));
+  return join(sharedFixture("plan-faults", sources), "raft");
 }

@@ -1,80 +1,43 @@
 // The Go lab of the examples with a key/value service, and with all faults of faults.ts. One build
 // contains all of them: the environment variable BUG selects one by name.
-import { createHash } from "node:crypto";
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname, join } from "node:path";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { faults } from "./faults.ts";
+import {
+  goSourcesIn,
+  replaceIn,
+  type Sources,
+  sharedFixture,
+  writeSources,
+} from "./go-directories.ts";
 
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 
-/** Returns the texts of the lab's files by their paths in it. */
-function sources(): Map<string, string> {
-  const files = new Map<string, string>();
-  const add = (folder: string, as: string) => {
-    for (const name of readdirSync(pathOf(folder), { recursive: true, encoding: "utf8" }).sort())
-      if (/\.(?:go|mod)$/.test(name))
-        files.set(
-          as + name.replaceAll("\\", "/"),
-          readFileSync(pathOf(`${folder}/${name}`), "utf8"),
-        );
-  };
-  add("../../../../examples/go-lab", "");
-  add("../fixtures/kv", "kv/");
-  add("../fixtures/rsm", "rsm/");
-  add("../fixtures/replicas", "replicas/");
-  add("../fixtures/faults", "raft/");
+function sources(): Sources {
+  const files = new Map([
+    ...goSourcesIn(pathOf("../../../../examples/go-lab")),
+    ...goSourcesIn(pathOf("../fixtures/kv"), "kv/"),
+    ...goSourcesIn(pathOf("../fixtures/rsm"), "rsm/"),
+    ...goSourcesIn(pathOf("../fixtures/replicas"), "replicas/"),
+    ...goSourcesIn(pathOf("../fixtures/faults"), "raft/"),
+  ]);
   for (const name of ["raft", "kv"])
     files.set(`${name}/bug.go`, `package ${name}\n\nimport "os"\n\nvar bug = os.Getenv("BUG")\n`);
   for (const [name, changes] of Object.entries(faults))
-    for (const [file, from, to] of changes) {
-      const source = files.get(file)!;
-      if (!source.includes(from)) throw new Error(`${file} has no '${from}'`);
-      files.set(file, source.replace(from, to.replace("BUG", `bug == "${name}"`)));
-    }
+    for (const [file, from, to] of changes)
+      replaceIn(files, file, from, to.replace("BUG", `bug == "${name}"`));
   return files;
 }
 
-function write(folder: string, files: ReadonlyMap<string, string>): void {
-  for (const [file, text] of files) {
-    mkdirSync(dirname(join(folder, file)), { recursive: true });
-    writeFileSync(join(folder, file), text);
-  }
-}
-
-/**
- * Returns the folder of the lab. It is the same for all tests and all their runs, so that each
- * package is compiled once. Tests must not write to it.
- */
+/** Returns the folder of the lab. Tests must not write to it. */
 export function faultyLab(): string {
-  const files = sources();
-  const hash = createHash("sha256")
-    .update(JSON.stringify([...files]))
-    .digest("hex");
-  const folder = pathOf(`../../../../node_modules/.cache/faulty-lab/${hash.slice(0, 12)}`);
-  if (existsSync(folder)) return folder;
-  const own = `${folder}-${process.pid}`;
-  write(own, files);
-  try {
-    renameSync(own, folder);
-  } catch {
-    // Another test has been faster.
-    rmSync(own, { recursive: true });
-  }
-  return folder;
+  return sharedFixture("faulty-lab", sources());
 }
 
 /** Writes a copy for a test that changes it. Returns the folder of its package raft. */
 function writeFaultyLab(folder: string): string {
-  write(folder, sources());
+  writeSources(folder, sources());
   return join(folder, "raft");
 }
 

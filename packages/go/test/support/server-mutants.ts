@@ -1,128 +1,152 @@
-// Bugs to plant in examples/go-server, one at a time.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+// examples/go-server with planted bugs. One build has all of them: FAULT selects one by its name.
 import { fileURLToPath } from "node:url";
+import { goSourcesIn, replaceIn, sharedFixture } from "./go-directories.ts";
 
-export interface ServerMutant {
+interface ServerFault {
   readonly name: string;
-  /** The method of `Raft` that has the bug. */
-  readonly faultyFunction: string;
   readonly file: string;
-  /** Occurs exactly once in the file. */
-  readonly text: string;
-  readonly replacement: string;
+  readonly from: string;
+  /** `$&` is the text before the change, and FAULT whether this fault is selected. */
+  readonly to: string;
 }
 
+export interface ServerMutant extends ServerFault {
+  /** The method of `Raft` that has the bug. */
+  readonly faultyFunction: string;
+}
+
+/** Each violates an invariant in some generated plan. */
 export const serverMutants: readonly ServerMutant[] = [
   {
     name: "vote-not-persisted",
     faultyFunction: "RequestVote",
     file: "election.go",
-    text: "r.votedFor = args.CandidateID\n\t\tr.persistTermAndVote()",
-    replacement: "r.votedFor = args.CandidateID",
+    from: "r.votedFor = args.CandidateID\n\t\tr.persistTermAndVote()",
+    to: "r.votedFor = args.CandidateID\n\t\tif !FAULT { r.persistTermAndVote() }",
   },
   {
     name: "votes-twice",
     faultyFunction: "RequestVote",
     file: "election.go",
-    text: "canVote := r.votedFor == nobody || r.votedFor == args.CandidateID",
-    replacement: "canVote := true",
+    from: "canVote :=",
+    to: "$& FAULT ||",
   },
   {
     name: "counts-old-vote",
     faultyFunction: "collectVote",
     file: "election.go",
-    text: "r.role != Candidate || r.currentTerm != args.Term",
-    replacement: "r.role != Candidate",
+    from: "r.currentTerm != args.Term",
+    to: "!FAULT && $&",
   },
   {
     name: "commits-old-term",
     faultyFunction: "advanceCommitIndex",
     file: "replication.go",
-    text: "r.isMajority(replicas) && r.termAt(index) == r.currentTerm",
-    replacement: "r.isMajority(replicas)",
+    from: "r.termAt(index) == r.currentTerm",
+    to: "(FAULT || $&)",
   },
   {
     name: "truncates-without-conflict",
     faultyFunction: "AppendEntries",
     file: "replication.go",
-    text: "for i, entry := range args.Entries {",
-    replacement:
-      "r.log = r.log[:r.offset(args.PrevLogIndex+1)]\n\tfor i, entry := range args.Entries {",
+    from: "for i, entry := range args.Entries {",
+    to: "if FAULT { r.log = r.log[:r.offset(args.PrevLogIndex+1)] }; $&",
   },
   {
     name: "match-index-from-own-log",
     faultyFunction: "sendEntries",
     file: "replication.go",
-    text: "max(r.matchIndex[peer.id], args.PrevLogIndex+len(args.Entries))",
-    replacement: "r.lastIndex()",
+    from: "max(r.matchIndex[peer.id], args.PrevLogIndex+len(args.Entries))",
+    to: "either(FAULT, r.lastIndex(), $&)",
   },
   {
     name: "compares-only-lengths",
     faultyFunction: "RequestVote",
     file: "election.go",
-    text: `lastTerm := r.termAt(r.lastIndex())
-\tisUpToDate := args.LastLogTerm > lastTerm ||
-\t\targs.LastLogTerm == lastTerm &&`,
-    replacement: "isUpToDate :=",
+    from: "lastTerm := r.termAt(r.lastIndex())",
+    to: "$&; if FAULT { lastTerm = args.LastLogTerm }",
   },
   {
     name: "follower-commits-too-far",
     faultyFunction: "AppendEntries",
     file: "replication.go",
-    text: "min(args.LeaderCommit, args.PrevLogIndex+len(args.Entries))",
-    replacement: "min(args.LeaderCommit, r.lastIndex())",
+    from: "min(args.LeaderCommit, args.PrevLogIndex+len(args.Entries))",
+    to: "either(FAULT, min(args.LeaderCommit, r.lastIndex()), $&)",
   },
   {
     name: "term-goes-back",
     faultyFunction: "AppendEntries",
     file: "replication.go",
-    text: "if args.Term < r.currentTerm {\n\t\treturn nil\n\t}",
-    replacement: "r.currentTerm = args.Term",
+    from: "if args.Term < r.currentTerm {",
+    to: "if FAULT { r.currentTerm = args.Term }; $&",
   },
   {
     name: "leader-overwrites-entry",
     faultyFunction: "Submit",
     file: "raft.go",
-    text: "r.log = append(r.log, Entry{",
-    replacement: `if len(r.waiting) > maxBatch {
-\t\tr.log = r.log[:len(r.log)-1]
-\t}
-\tr.log = append(r.log, Entry{`,
+    from: "r.log = append(r.log, Entry{",
+    to: "if FAULT && len(r.waiting) > maxBatch { r.log = r.log[:len(r.log)-1] }; $&",
   },
   {
     name: "skips-prev-log-term",
     faultyFunction: "AppendEntries",
     file: "replication.go",
-    text: "r.termAt(args.PrevLogIndex) != args.PrevLogTerm",
-    replacement: "false",
+    from: "r.termAt(args.PrevLogIndex) != args.PrevLogTerm",
+    to: "!FAULT && $&",
   },
   {
     name: "entries-not-persisted",
     faultyFunction: "persistLog",
     file: "raft.go",
-    text: "r.storage.Append(Record{From: from, Entries: r.log[r.offset(from):]})",
-    replacement: "",
+    from: "r.storage.Append(Record{From: from, Entries: r.log[r.offset(from):]})",
+    to: "if !FAULT { $& }",
   },
   {
     name: "wins-with-too-few-votes",
     faultyFunction: "collectVote",
     file: "election.go",
-    text: "r.isMajority(len(votes))",
-    replacement: "len(votes) >= len(r.peers)/2",
+    from: "r.isMajority(len(votes))",
+    to: "$& || FAULT && len(votes) >= len(r.peers)/2",
   },
 ];
 
+/** For tests with a plan of their own, or of a report. */
+const otherFaults: readonly ServerFault[] = [
+  { name: "wins-alone", file: "election.go", from: "r.isMajority(len(votes))", to: "FAULT || $&" },
+  {
+    name: "stops-committing",
+    file: "replication.go",
+    from: "r.isMajority(replicas)",
+    to: "!(FAULT && index >= 500) && $&",
+  },
+  {
+    name: "races-on-role",
+    file: "election.go",
+    from: "r.role = Leader",
+    to: "$&; if FAULT { go func() { r.role = Leader }() }",
+  },
+];
+
+const helpers = `package main
+
+import "os"
+
+var fault = os.Getenv("FAULT")
+
+func either(isFaulty bool, faulty, correct int) int {
+	if isFaulty {
+		return faulty
+	}
+	return correct
+}
+`;
+
 const example = fileURLToPath(new URL("../../../../examples/go-server", import.meta.url));
 
-/** Writes a copy of the example with one bug. */
-export function writeServerMutant(
-  mutant: Omit<ServerMutant, "name" | "faultyFunction">,
-  directory: string,
-): void {
-  const parts = readFileSync(join(example, mutant.file), "utf8").split(mutant.text);
-  if (parts.length !== 2)
-    throw new Error(`${mutant.file} has '${mutant.text}' ${parts.length - 1} times, expected once`);
-  cpSync(example, directory, { recursive: true });
-  writeFileSync(join(directory, mutant.file), parts.join(mutant.replacement));
+/** Returns the directory of the server. Tests must not write to it. */
+export function faultyServer(): string {
+  const sources = goSourcesIn(example).set("faults.go", helpers);
+  for (const { name, file, from, to } of [...serverMutants, ...otherFaults])
+    replaceIn(sources, file, from, to.replace("FAULT", `(fault == "${name}")`));
+  return sharedFixture("faulty-server", sources);
 }

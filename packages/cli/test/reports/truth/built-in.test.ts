@@ -64,11 +64,7 @@ function untrueIn({ failure, entries: trace = [] }: harness.IterationResult) {
     const servers = "servers" in about ? (about.servers as number[]) : [about.server];
     return servers.map((server) => ({ ...it, server: `S${server}`, stack: [], changes: [] }));
   });
-  return untrueStatements(
-    failure!,
-    { entries, trace: () => trace, waits: [], cwd: "." },
-    raftClaims,
-  );
+  return untrueStatements(failure!, { entries, trace, waits: [], cwd: "." }, raftClaims);
 }
 
 const styles = repetition({ usual: [atOnce], nightly: [atOnce, batched] });
@@ -78,7 +74,7 @@ const cases = styles.flatMap((style) =>
 
 it.each(cases)("the reports of the %s mutants are true %s", async (_, variant, style) => {
   const isPlain = style === atOnce && variant === "with inspect()";
-  const stride = isPlain ? 1 : repetition({ usual: 4, nightly: 1 });
+  const stride = repetition({ usual: isPlain ? 4 : 8, nightly: 1 });
   const mutants = [...style.mutants, ...(isPlain ? memberMutants : [])].filter(
     (_, i) => i % stride === 0,
   );

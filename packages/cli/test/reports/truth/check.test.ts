@@ -2,15 +2,17 @@
 import type { ShownEvent } from "@raft-stress/harness/explain";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { untrueStatements } from "./check.ts";
 import { goClaims } from "./go-claims.ts";
 import { recordingOf, reportsIn } from "./recording.ts";
 
 async function reported(BUG: string, command: string) {
   const [output, options] = [newDirectory(), { cwd: faultyLab(), env: { BUG } }];
-  await start(["--go", ...command.split(" "), "-n", "1", "-o", output], options);
+  await execute(["--go", ...command.split(" "), "-n", "1", "-o", output], options);
   const report = reportsIn(output)[0]!;
   const [recording, explanation] = [
     await recordingOf(report, options),
@@ -39,7 +41,7 @@ describe.runIf(has("linux", "go"))("the check of a report", () => {
     expect([...unsaved.untrueWith({}), ...retries.untrueWith({})]).toEqual([]);
   });
 
-  it.each(["native", "wasm"])(
+  it.each(enginesOfTier)(
     "accepts only the first of several processes' panics on %s",
     { tags: "ci" },
     async (engine) => {

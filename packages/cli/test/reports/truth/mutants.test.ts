@@ -4,16 +4,12 @@ import { describe, expect, it } from "vitest";
 import { subjects } from "../../../../../mutants/reports/mutants.mjs";
 import { reportOf } from "../../../../../mutants/reports/screens.mjs";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { includesTier } from "../../../../../scripts/tiers.mjs";
 import { newDirectory } from "../../support/command.ts";
 import { untrueIn } from "./reports.ts";
 
-/** These have short runs, and include a violation and a stall of each subject. */
-const usual: Readonly<Record<string, readonly string[]>> = {
-  "lab-style": ["votes-twice-in-a-term", "prevLogTerm-unchecked", "election-timeout-not-random"],
-  adapted: ["counts-refusals", "never-backs-up", "snapshot-not-restored"],
-  "go-lab": ["counts-refusals", "hint-beyond-log", "restart-applies-from-zero"],
-};
+/** CI checks one report from the command. go-explanations.test.ts checks those of a lab. */
+const usual = { subject: "lab-style", mutant: "votes-twice-in-a-term" };
 
 const results = readFileSync(
   new URL("../../../../../mutants/reports/results.md", import.meta.url),
@@ -22,18 +18,16 @@ const results = readFileSync(
 
 for (const subject of subjects) {
   const { name, mutants, options } = subject;
-  const few = usual[name]!.map((wanted) => mutants.find((it) => it.name === wanted)!);
+  if (name !== usual.subject && !includesTier("nightly")) continue;
+  const few = [mutants.find((it) => it.name === usual.mutant)!];
 
   describe.runIf(!options.includes("--go") || has("linux", "go"))(`the reports of ${name}`, () => {
-    it.each(repetition({ usual: few, nightly: [...mutants] }))(
-      "are true for $name",
-      async (mutant) => {
-        const cwd = newDirectory();
-        const report = await reportOf(subject, mutant, cwd);
-        if (report === undefined)
-          expect(results).toContain(`| ${name} | ${mutant.name} | not found |`);
-        else expect(await untrueIn(join(cwd, "logs"), { cwd }, report)).toEqual([]);
-      },
-    );
+    it.each(includesTier("nightly") ? [...mutants] : few)("are true for $name", async (mutant) => {
+      const cwd = newDirectory();
+      const report = await reportOf(subject, mutant, cwd);
+      if (report === undefined)
+        expect(results).toContain(`| ${name} | ${mutant.name} | not found |`);
+      else expect(await untrueIn(join(cwd, "logs"), { cwd }, report)).toEqual([]);
+    });
   });
 }

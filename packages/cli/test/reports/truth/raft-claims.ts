@@ -11,7 +11,7 @@ const link = /, (?:although|and|while|([\d.]+ m?s|right) after) (?=it |S\d)/;
 const runs = new WeakMap<object, RaftRun>();
 
 function atFailure({ trace, failure }: Context): At {
-  if (!runs.has(trace)) runs.set(trace, new RaftRun(trace()));
+  if (!runs.has(trace)) runs.set(trace, new RaftRun(trace));
   const run = runs.get(trace)!;
   return { run, server: -1, event: failure.event ?? run.entries.at(-1)!.event };
 }

@@ -1,10 +1,11 @@
-// Gets the reports of a session, and the recordings of their runs, as a user would.
-import { readFileSync, rmSync } from "node:fs";
+// Gets the reports of a session, and the recordings of their runs.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
-import { execaSync } from "execa";
-import { type CommandOptions, newDirectory, start } from "../../support/command.ts";
+import { wholeRun } from "@raft-stress/harness/timeline";
+import type { ExecutionOptions } from "../../support/in-process.ts";
+import { recordRun } from "../../support/recorded-run.ts";
 
 /** A line of `logs --json`. */
 export interface Entry {
@@ -37,9 +38,9 @@ interface State {
 
 export interface Recording {
   readonly entries: readonly Entry[];
-  /** The typed messages and states of the timeline. They cost a replay, so they are read lazily. */
-  readonly trace: () => readonly TraceEntry[];
-  /** They cost another replay, so they are read only for a report that mentions a wait. */
+  /** The messages and states, with the typed details that `entries` has only as text. */
+  readonly trace: readonly TraceEntry[];
+  /** They are recorded only for a report that mentions a wait. */
   readonly waits: readonly Wait[];
   /** The places in stacks are relative to this directory. */
   readonly cwd: string;
@@ -64,33 +65,21 @@ export function reportsIn(directory: string): readonly Report[] {
 /** `options` must have the directory and the variables of the command that wrote the log. */
 export async function recordingOf(
   { log, failure }: Report,
-  options: CommandOptions,
+  options: ExecutionOptions,
 ): Promise<Recording> {
-  const entries = await ask<Entry>([log, "--topics", "all"], options);
   const hasWaits = /\bwait(s|ed)?\b/.test(JSON.stringify(failure.explanation));
-  const states = hasWaits ? await ask<State>([log, "--state", "end"], options) : [];
+  const { timeline, ask } = await recordRun(log, options, { ...wholeRun, waits: hasWaits });
+  const states = hasWaits ? ask<State>({ state: "end" }) : [];
   const waits = states.flatMap(({ server, waiting = [] }) =>
     waiting.flatMap(({ goroutines, ...wait }) =>
       goroutines.map((it) => ({ ...wait, ...it, server })),
     ),
   );
-  return { entries, trace: () => traceOf(log, options), waits, cwd: options.cwd ?? "." };
+  const trace = timeline.entries
+    .filter(({ topic }) => tracedTopics.includes(topic))
+    .filter(({ topic, detail }) => detail !== undefined || topic === "FAIL")
+    .map(({ event, atMs, server, detail }) => ({ event, atMs, server, detail }) as TraceEntry);
+  return { entries: ask<Entry>(), trace, waits, cwd: options.cwd ?? "." };
 }
 
-function traceOf(log: string, { cwd = ".", env = {} }: CommandOptions): TraceEntry[] {
-  const file = join(newDirectory(), "trace.json");
-  const script = join(import.meta.dirname, "trace-of-log.mjs");
-  execaSync(process.execPath, [script, log, file], { cwd, env });
-  return JSON.parse(readFileSync(file, "utf8"));
-}
-
-export async function ask<Line>(args: readonly string[], options: CommandOptions): Promise<Line[]> {
-  const file = join(newDirectory(), "answer.jsonl");
-  const { exitCode, stderr } = await start(["logs", ...args, "--json", file], options);
-  // An absence cannot be checked in a part of a run.
-  if (exitCode !== 0 || /is partial|is so long/.test(stderr))
-    throw new Error(`logs ${args.join(" ")}: ${stderr}`);
-  const lines = readFileSync(file, "utf8").trimEnd().split("\n");
-  rmSync(file);
-  return lines.map((line) => JSON.parse(line) as Line);
-}
+const tracedTopics = "SEND RECV ANSW REPL DROP PROP APPL CMIT SNAP PERS DISK TEST FAIL".split(" ");

@@ -1,10 +1,10 @@
 import { basename } from "node:path";
-import { type CommandOptions, start } from "../../support/command.ts";
+import { type ExecutionOptions, execute } from "../../support/in-process.ts";
 import { type CallLines, untrueInAnswer } from "./answers.ts";
 import { untrueStatements } from "./check.ts";
 import { goClaims } from "./go-claims.ts";
 import { raftClaims } from "./raft-claims.ts";
-import { ask, recordingOf, reportsIn } from "./recording.ts";
+import { recordingOf, reportsIn } from "./recording.ts";
 
 /**
  * Checks every report of the session whose logs are in a directory, and the answer to the `next:`
@@ -12,7 +12,7 @@ import { ask, recordingOf, reportsIn } from "./recording.ts";
  */
 export async function untrueIn(
   directory: string,
-  options: CommandOptions,
+  options: ExecutionOptions,
   printed = "",
 ): Promise<string[]> {
   const [, log = "", events] = /^ {2}next: .* logs (\S+) --code "?([^ "]+)"?$/m.exec(printed) ?? [];
@@ -23,11 +23,18 @@ export async function untrueIn(
     const claims = isGo ? [...goClaims, ...raftClaims] : raftClaims;
     untrue.push(...untrueStatements(report.failure, recording, claims));
     if (events === undefined || basename(report.log) !== basename(log)) continue;
-    const question = [log, "--code", events];
-    const { stdout } = await start(["logs", ...question], options);
-    const calls = await ask<CallLines>(question, options);
+    const stdout = await ask([log, "--code", events], options);
+    const json = await ask([log, "--code", events, "--json", "-"], options);
+    const calls = json.split("\n").map((line): CallLines => JSON.parse(line));
     const numbers = events.split(",").map((word) => Number.parseInt(word, 10));
     untrue.push(...untrueInAnswer(stdout, numbers, calls, recording.entries));
   }
   return untrue;
+}
+
+async function ask(args: readonly string[], options: ExecutionOptions): Promise<string> {
+  const { exitCode, stdout, stderr } = await execute(["logs", ...args], options);
+  if (exitCode !== 0 || /is partial|is so long/.test(stderr))
+    throw new Error(`logs ${args.join(" ")}: ${stderr}`);
+  return stdout;
 }

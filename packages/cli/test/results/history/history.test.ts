@@ -94,6 +94,7 @@ describe("changes since earlier nights", () => {
 
   it.each([0.0001, 0.001])(
     "cause less than two false alarms a year in 47 tests with a failure rate of %d",
+    { tags: "nightly" },
     (rate) => {
       const years = repetition({ usual: 1, nightly: 2 });
       const random = generator(1);

@@ -3,16 +3,17 @@ import { join } from "node:path";
 import type { RunComparison } from "@raft-stress/harness/failure";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { start } from "../../support/command.ts";
+import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 async function explain(cwd: string, ...args: string[]) {
   const files = ["-o", "logs", "--json", "json", "--summary", "summary.md"];
   const env = { RAFT_STRESS_REPORT: "true" };
-  const { stdout } = await start([...args, ...files, "--explain-budget", "1h"], { cwd, env });
+  const { stdout } = await execute([...args, ...files, "--explain-budget", "1h"], { cwd, env });
   const { causes } = JSON.parse(readFileSync(join(cwd, "json"), "utf8").trim().split("\n").at(-1)!);
   const question = /next: .*? (logs logs.*)/.exec(stdout)?.[1]?.replaceAll(/["']/g, "").split(" ");
-  const next = async () => (await start(question!, { cwd })).stdout;
+  const next = async () => (await execute(question!, { cwd })).stdout;
   return { stdout, next, ...causes[0] };
 }
 
@@ -110,7 +111,7 @@ func TestHelper(t *testing.T) {
 func TestAlways(t *testing.T) { open(); t.Fatal("always") }
 `;
 
-describe.runIf(has("go")).each(["native", "wasm"])("a Go test on the %s engine", (engine) => {
+describe.runIf(has("go")).each(enginesOfTier)("a Go test on the %s engine", (engine) => {
   const cwd = project({ "go.mod": "module a\ngo 1.23\n", "a.go": queue, "a_test.go": queueTests });
   const explainTest = (test: string) =>
     explain(cwd, "--go", ".", test, "-n", "20", "-T", "30s", "--engine", engine);
@@ -122,7 +123,7 @@ describe.runIf(has("go")).each(["native", "wasm"])("a Go test on the %s engine",
     expect(stdout).toMatch(lines);
     expect(readFileSync(join(cwd, "summary.md"), "utf8")).toMatch(lines);
     expect(await next()).toMatch(/yes: 2 > 1.*last set: .*limit in #\d+ at a.go:25/s);
-    expect((await start(["replay", log], { cwd })).stdout).toMatch(lines);
+    expect((await execute(["replay", log], { cwd })).stdout).toMatch(lines);
   });
 
   const withoutBranch = ["TestNoBranch", "TestInChild", "TestHelper"];

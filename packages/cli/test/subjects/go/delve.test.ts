@@ -8,7 +8,7 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { newDirectory, printed, runLines, start, until } from "../../support/command.ts";
-import { writeLabWithPlanFaults } from "../../support/plan-faults.ts";
+import { labWithPlanFaults } from "../../support/plan-faults.ts";
 
 const outcomes = fileURLToPath(new URL("../../../../go/test/fixtures/outcomes", import.meta.url));
 
@@ -67,7 +67,7 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
   it("stops where Raft delivers what the service of a plan rejects", async () => {
     const env = { BUG: "saves-snapshot-in-two-steps" };
     const plan = "servers:3 snapshots:1 elect:all wait:200 restartBeforeSave:F:3 submit:1 wait:400";
-    const lab = writeLabWithPlanFaults(newDirectory());
+    const lab = labWithPlanFaults();
     const args = ["--go", lab, "TestEconomy2X", "--plan", plan, "-n", "1", "--seed", "1"];
     const rest = ["--explain-budget", "1ms", "--json", "-", "-o", newDirectory()];
     const { log, reason } = runLines((await start([...args, ...rest], { env })).stdout)[0]!;

@@ -5,7 +5,7 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { isolation } from "../../../../../scripts/features.mjs";
 import { find, has } from "../../../../../scripts/programs.mjs";
-import { includesTier, repetition } from "../../../../../scripts/tiers.mjs";
+import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
 import {
   asOnMac,
   bin,
@@ -15,6 +15,7 @@ import {
   runLines,
   start,
 } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 type Run = RunLine & { readonly lostChecks?: readonly string[] };
@@ -28,18 +29,17 @@ const inRealTime = (runs: readonly Run[]) => runs.filter(({ lostChecks }) => los
 
 // Some tests of net name public hosts, so nothing runs without the namespaces.
 describe.runIf(has("linux", "go", "namespaces"))("the tests of Go's standard library", () => {
-  const { packages, selection } = repetition({
-    usual: { packages: ["os"], selection: ["-run", "^Test(Symlink|Stat|Chtimes|Seek|Rename)"] },
-    nightly: { packages: ["os", "net", "time", "context", "sync", "path/filepath"], selection: [] },
-  });
+  const packages = ["os", "net", "time", "context", "sync", "path/filepath"];
 
-  it("pass on both engines if they pass on the kernel", async ({ annotate }) => {
+  it("pass on both engines if they pass on the kernel", { tags: "nightly" }, async ({
+    annotate,
+  }) => {
     const [module, loopback] = [newDirectory(), join(newDirectory(), "loopback")];
     const tools = { cwd: fileOf("packages/go/test/standard-tests") };
     await execa("go", ["build", "-o", loopback, "./loopback"], tools);
     await execa("go", ["run", ".", module, ...packages], tools);
     const run = async (mode: readonly string[]): Promise<readonly Run[]> => {
-      const args = ["--go", "./...", "-short", ...selection, "-T", "60s", ...mode, ...once];
+      const args = ["--go", "./...", "-short", "-T", "60s", ...mode, ...once];
       const { stdout, stderr, exitCode } = await execa(
         find("unshare")!,
         [...isolation, loopback, process.execPath, bin, ...args],
@@ -50,7 +50,7 @@ describe.runIf(has("linux", "go", "namespaces"))("the tests of Go's standard lib
     };
     // A test that fails here has lost a file or an `init` that it needs.
     const passing = names((await run(kernel)).filter(({ outcome }) => outcome === "pass"));
-    expect(passing.length).toBeGreaterThan(includesTier("nightly") ? 300 : 10);
+    expect(passing.length).toBeGreaterThan(300);
     for (const engine of engines) {
       const runs = (await run(onEngine(engine))).filter(({ test }) => passing.includes(test));
       const real = inRealTime(runs).length;
@@ -71,7 +71,7 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
   it("end in the same way on the kernel and on both engines", async () => {
     const run = async (mode: readonly string[]): Promise<readonly Run[]> => {
       const args = ["--go", join(fixture, "..."), "-skip", "Simulated", ...mode, ...once];
-      return runLines((await start(args)).stdout);
+      return runLines((await execute(args)).stdout);
     };
     const endings = (runs: readonly Run[]) =>
       runs.map(({ test, outcome, reason }) => ({ test, outcome, reason }));
@@ -93,13 +93,13 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
 
   it.each(engines)("have the addresses of IPv6 on the engine %s", async (engine) => {
     const args = [...alone, "TestSimulatedIPv6", "--engine", engine, "-n", "2"];
-    expect((await start(args)).stdout).toContain("2 passed, 0 failed");
+    expect((await execute(args)).stdout).toContain("2 passed, 0 failed");
   });
 
-  it.each(engines)("are preempted at file operations on the engine %s", async (engine) => {
+  it.each(enginesOfTier)("are preempted at file operations on the engine %s", async (engine) => {
     const args = [...alone, "TestSimulatedFile*", "--engine", engine, "--seed", "1", "--json", "-"];
     const failed = async (...more: string[]) => {
-      const runs = runLines((await start([...args, ...more])).stdout);
+      const runs = runLines((await execute([...args, ...more])).stdout);
       return [...new Set(runs.flatMap(({ reason }) => reason ?? []))].toSorted();
     };
     const reasons = ["files_test.go:16: half-written", "files_test.go:28: created twice"];
@@ -111,7 +111,7 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
 
   it("have timers below a millisecond on WebAssembly", async () => {
     const args = [...alone, "TestSimulatedTimers", "--engine", "wasm", "--schedules", "plain"];
-    expect((await start([...args, "-n", "20"])).stdout).toContain("20 passed, 0 failed");
+    expect((await execute([...args, "-n", "20"])).stdout).toContain("20 passed, 0 failed");
   });
 
   it("need real time on a Mac if their code is different for WebAssembly", async () => {
@@ -121,7 +121,7 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     const args = ["--go", "alone", "TestOkLinks", "-n", "1", "--strict"];
     const { stderr } = await start(args, { cwd, env: asOnMac });
     expect(stderr).toMatch(/in real time.* compile different files \(lock\.go\)/);
-    const forced = await start([...args, "--engine", "wasm"], { cwd });
+    const forced = await execute([...args, "--engine", "wasm"], { cwd });
     expect(forced.stderr).toContain("WebAssembly compiles these files: alone/lock.go");
     expect(forced.exitCode).not.toBe(0);
   });
@@ -130,7 +130,7 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     const cwd = newDirectory();
     const tests = ["TestSimulatedDirectory", "TestFailsMissingFile"];
     const args = [...alone, ...tests, "-n", "2", "--explain-budget", "1h", "--json", "runs"];
-    const { stdout } = await start(args, { cwd });
+    const { stdout } = await execute(args, { cwd });
     expect(stdout.match(/.*\n {2}The simulation may be at fault.*\n.*/g)).toEqual([
       expect.stringMatching(/is in \/proc.*\n.*\n {2}real: .* --clock real TestSimulatedDirectory/),
     ]);
@@ -141,9 +141,11 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     expect(outcomes?.toSorted()).toEqual(['"outcome":"fail"', '"outcome":"pass"']);
   });
 
-  it("are told without a search that all their failed runs had stalls", async () => {
+  it("are told without a search that all their failed runs had stalls", {
+    tags: "nightly",
+  }, async () => {
     const tests = ["TestSimulatedStall", "TestFailsMissingFile"];
-    const { stdout } = await start([...alone, ...tests, "-n", "400", "--explain-budget", "0"]);
+    const { stdout } = await execute([...alone, ...tests, "-n", "400", "--explain-budget", "0"]);
     expect(stdout.match(/.*\n.* had injected stalls/g)).toEqual([
       expect.stringContaining("no answer"),
     ]);

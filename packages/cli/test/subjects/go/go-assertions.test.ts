@@ -5,7 +5,8 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { sdkPackage } from "../../../../go/src/assertions/sdk.ts";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { change } from "../../support/plan-faults.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -14,7 +15,7 @@ const fixture = fileOf("packages/go/test/fixtures/assertions");
 async function expectAssertions(directory: string, ...more: string[]) {
   const cwd = newDirectory();
   const args = ["--go", directory, "-n", "1", "--assertions", "on", "--json", "lines.json"];
-  const { stdout, stderr } = await start([...args, ...more], { cwd });
+  const { stdout, stderr } = await execute([...args, ...more], { cwd });
   const text = stdout.replaceAll(/\s+/g, " ");
   expect(text, stderr).toMatch(/an assertion fails: never one .* details: i: 1, wait: 0x/);
   expect(text).toMatch(/at: \S*all_test\.go:24 /);
@@ -34,7 +35,7 @@ describe.runIf(has("linux", "go"))("assertions in an ordinary test", () => {
   it("count if they are turned on", () => expectAssertions(fixture));
 
   it("do not count by default", async () => {
-    const { stdout } = await start(["--go", fixture, "-n", "1"], { cwd: newDirectory() });
+    const { stdout } = await execute(["--go", fixture, "-n", "1"], { cwd: newDirectory() });
     expect(stdout).toContain("the test fails too");
     expect(stdout).not.toMatch(/an assertion fails|Antithesis/);
   });
@@ -46,7 +47,7 @@ describe.runIf(has("linux", "go"))("assertions in an ordinary test", () => {
     const file = join(cwd, "vendor", sdkPackage, "assert_noop.go");
     change(file, "func Reachable(message string,", "func Reachable(message any,");
     const args = ["--go", ".", "TestHolds", "-n", "1", "--assertions", "on", "--json", "-"];
-    const { stdout, stderr } = await start(args, { cwd });
+    const { stdout, stderr } = await execute(args, { cwd });
     expect(stderr).toMatch(/assertions are not checked, because the hooks do not fit/);
     expect(stdout.trim().split("\n").at(-1)).toMatch(/"lostChecks":.*assertions/);
   });

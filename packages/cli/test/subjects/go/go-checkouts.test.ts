@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, runLines, start } from "../../support/command.ts";
+import { newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 const waits = `package a
@@ -51,28 +52,28 @@ const env = { GOFLAGS: "-buildvcs=auto" };
 describe.runIf(has("go", "git"))("in a workspace", () => {
   it("a deadlock ends early, but a long wait for a lock does not", async () => {
     const args = ["--go", "example.org/a/...", "TestDeadlock", "TestLongHold", "-n", "1"];
-    const { stdout } = await start([...args, "--json", "-"], { cwd, env });
+    const { stdout } = await execute([...args, "--json", "-"], { cwd, env });
     const [stuck, long] = runLines(stdout);
     expect([stuck!.outcome, long!.outcome]).toEqual(["stuck", "pass"]);
     expect(stuck!.seconds).toBeLessThan(120);
   });
 
   it("a test is not ended early while the holder of its lock waits for a timer", async () => {
-    const { stdout } = await start(["--go", "a", "TestTimedHold", "-n", "1"], { cwd, env });
+    const { stdout } = await execute(["--go", "a", "TestTimedHold", "-n", "1"], { cwd, env });
     expect(stdout).toContain("1 passed, 0 failed");
   });
 
   it("a proof says how its delays add up", async () => {
     const args = ["--go", "a", "TestLease", "-n", "60", "--seed", "1", "--explain-budget", "9m"];
-    const { stdout } = await start(args, { cwd, env });
+    const { stdout } = await execute(args, { cwd, env });
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/delayed 200 times, \d+ ms in total/);
   });
 
   it("--resume notices a change in the second module", async () => {
     const args = ["--go", "./a", "./b", "TestData", "-n", "1", "--resume", newDirectory()];
-    expect((await start(args, { cwd, env })).exitCode).toBe(0);
+    expect((await execute(args, { cwd, env })).exitCode).toBe(0);
     writeFileSync(join(cwd, "b/testdata/want"), "bad");
-    expect((await start(args, { cwd, env })).exitCode).toBe(5);
+    expect((await execute(args, { cwd, env })).exitCode).toBe(5);
   });
 
   it("a checkout of another user keeps the virtual clock", async () => {
@@ -82,7 +83,7 @@ describe.runIf(has("go", "git"))("in a workspace", () => {
       GIT_CONFIG_GLOBAL: "/dev/null",
       GIT_CONFIG_NOSYSTEM: "1",
     };
-    const { stdout } = await start(["--go", "b", "-n", "1", "--json", "-"], {
+    const { stdout } = await execute(["--go", "b", "-n", "1", "--json", "-"], {
       cwd,
       env: { ...env, ...other },
     });
@@ -169,7 +170,7 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
   it("what a run changes in the package is private to it", async () => {
     mkdirSync(join(cwd, "cache/keys"), { recursive: true });
     const tests = ["TestCache", "TestCreate", "TestAppend", "TestRemove", "TestRename"];
-    const { stdout } = await start([...args, ...tests, "--strict"], { cwd });
+    const { stdout } = await execute([...args, ...tests, "--strict"], { cwd });
     expect(stdout).toMatch(/\n15 passed, 0 failed$/);
     expect(readdirSync(join(cwd, "cache/keys"))).toEqual([]);
     expect(readdirSync(join(cwd, "data"), { recursive: true })).toHaveLength(2);
@@ -178,7 +179,7 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
   });
 
   it("a copy does not change the times of other files", async () => {
-    const { stdout } = await start([...args, "TestTimes", "--strict"], { cwd });
+    const { stdout } = await execute([...args, "TestTimes", "--strict"], { cwd });
     expect(stdout).toMatch(/\n3 passed, 0 failed$/);
   });
 
@@ -186,7 +187,7 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
     const outside = newDirectory();
     if (kind === "link") symlinkSync(outside, join(cwd, "link"));
     const env = { SHARED: join(kind === "link" ? "link" : outside, "lock") };
-    const { stdout } = await start([...args, "TestShared"], { cwd, env });
+    const { stdout } = await execute([...args, "TestShared"], { cwd, env });
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/failed run wrote to \S+lock, which all runs/);
   });
 });
@@ -226,7 +227,7 @@ func TestBoth(t *testing.T) { TestDirectory(t); TestFile(t) }
 it.runIf(has("go"))("a lock on one of the package's files works as in go test", async () => {
   const cwd = project({ "go.mod": "module a\n", "a_test.go": usesLocks, "data/db": "old" });
   const args = ["--go", ".", "-n", "4", "-p", "4", "--engine", "native", "--strict"];
-  expect((await start(args, { cwd })).stdout).toMatch(/\n12 passed, 0 failed$/);
+  expect((await execute(args, { cwd })).stdout).toMatch(/\n12 passed, 0 failed$/);
   expect((await execa("go", ["test", "-vet=off"], { cwd })).stdout).toContain("PASS");
 });
 
@@ -250,9 +251,9 @@ func TestFail(t *testing.T) { t.Fatal("by itself") }
 it.runIf(has("go"))("a directory that runs in real time share is reported", async () => {
   const cwd = project({ "go.mod": "module a\n", "a_test.go": meetsOtherRun, "cache/old": "" });
   const args = ["--go", ".", "--clock", "real", "-p", "2", "--json", "runs.jsonl"];
-  const alone = await start([...args, "TestFail", "-n", "10"], { cwd });
+  const alone = await execute([...args, "TestFail", "-n", "10"], { cwd });
   expect(alone.stdout).toMatch(/\n0 passed, 10 failed$/);
   expect(alone.stdout).not.toContain("changed during");
-  const together = await start([...args, "TestMeet", "-n", "2"], { cwd });
+  const together = await execute([...args, "TestMeet", "-n", "2"], { cwd });
   expect(together.stdout).toContain("The path 'cache' changed during a failed run");
 });

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { atNight } from "../../../../../scripts/tiers.mjs";
 import { start } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
@@ -34,6 +35,8 @@ const portable = [
   [fixture("logging"), "TestWorkers", "TestLeavesHarmlessGoroutines"],
   [fixture("outcomes"), "TestSleepsAnHour"],
 ];
+/** For the race detector and WebAssembly. */
+const portableOfTier = [portable[0]!, ...atNight(...portable.slice(1))];
 const withProcesses = [[fixture("processes"), "TestOkEnds"]];
 /** The field with this server's role has an unusual name. */
 const withOwnRaft = [fixture("cluster"), "TestClusterPartitions"];
@@ -47,41 +50,51 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
 
   describe.each([
     [[], [...portable, ...withProcesses, ...onlyWithoutRace]],
-    [["-r"], [...portable, ...withProcesses]],
-    [wasm, [...portable, ["examples/go-lab/processes", "TestElections3A"]]],
+    [["-r"], [...portableOfTier, ...atNight(...withProcesses)]],
+    [wasm, [...portableOfTier, ...atNight(["examples/go-lab/processes", "TestElections3A"])]],
   ])("with %j", (mode, subjects) => {
     it.for(subjects)("has a clean run: %s", async (subject) => {
       expect(await run([...argsOf(subject), ...mode])).toEqual(clean);
     });
   });
 
-  it.for([[], ["-r"]])("with its own Raft is only asked for its role: %#", async (mode) => {
-    const lines = [
-      "raft-stress: not checking Raft's invariants, because no role was found in Server",
-      expect.stringMatching(/ --go-names \S*,Role=FIELD,/),
-    ];
-    expect(await run([...argsOf(withOwnRaft), ...mode])).toEqual({ ...clean, lines });
-  });
+  it.for([[], ...atNight(["-r"])])(
+    "with its own Raft is only asked for its role: %#",
+    async (mode) => {
+      const lines = [
+        "raft-stress: not checking Raft's invariants, because no role was found in Server",
+        expect.stringMatching(/ --go-names \S*,Role=FIELD,/),
+      ];
+      expect(await run([...argsOf(withOwnRaft), ...mode])).toEqual({ ...clean, lines });
+    },
+  );
 
-  it.for(portable)("lacks only the race detector as WebAssembly with -r: %s", async (subject) => {
-    const { lines, exitCode } = await run([...argsOf(subject), ...wasm, "-r"]);
-    expect(lines).toEqual([expect.stringContaining("data races are not detected")]);
-    expect(exitCode).toBe(5);
-  });
+  it.for(portableOfTier)(
+    "lacks only the race detector as WebAssembly with -r: %s",
+    async (subject) => {
+      const { lines, exitCode } = await run([...argsOf(subject), ...wasm, "-r"]);
+      expect(lines).toEqual([expect.stringContaining("data races are not detected")]);
+      expect(exitCode).toBe(5);
+    },
+  );
 
-  it.for([[], ["-r"], wasm])("shows the findings of go vet, and only those: %#", async (mode) => {
-    const cwd = project({
-      "go.mod": "module example.org/c\ngo 1.23\n",
-      "c_test.go": 'package c\nimport "testing"\nfunc TestC(t *testing.T) { t.Logf("%d", "x") }\n',
-      "untested/untested.go": "package untested\n",
-    });
-    const { lines, ...result } = await run(["--go", "./...", ...mode], cwd);
-    // Some versions of Go print the name of the package first.
-    expect(lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line))).toEqual([
-      "raft-stress: compiled only if a test needs it: 1 package without tests",
-      expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
-      "raft-stress: these warnings are from go vet; the tests still run",
-    ]);
-    expect(result).toEqual({ kinds: [], exitCode: 0 });
-  });
+  it.for([[], ...atNight(["-r"], wasm)])(
+    "shows the findings of go vet, and only those: %#",
+    async (mode) => {
+      const cwd = project({
+        "go.mod": "module example.org/c\ngo 1.23\n",
+        "c_test.go":
+          'package c\nimport "testing"\nfunc TestC(t *testing.T) { t.Logf("%d", "x") }\n',
+        "untested/untested.go": "package untested\n",
+      });
+      const { lines, ...result } = await run(["--go", "./...", ...mode], cwd);
+      // Some versions of Go print the name of the package first.
+      expect(lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line))).toEqual([
+        "raft-stress: compiled only if a test needs it: 1 package without tests",
+        expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
+        "raft-stress: these warnings are from go vet; the tests still run",
+      ]);
+      expect(result).toEqual({ kinds: [], exitCode: 0 });
+    },
+  );
 });

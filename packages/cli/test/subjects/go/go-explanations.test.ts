@@ -1,22 +1,20 @@
 // Tests the explanations of faults in a Go lab and its service. The expected texts are in
 // ./explanations. To write them again:
 //
-//     npx vitest run packages/cli/test/subjects/go/go-explanations -u
+//     TEST_TIER=nightly npx vitest run packages/cli/test/subjects/go/go-explanations -u
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { parseArgs } from "node:util";
 import { type RunFailure, withStorySteps } from "@raft-stress/harness/failure";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { includesTier } from "../../../../../scripts/tiers.mjs";
+import { atNight, includesTier } from "../../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { commandLineSource, completeOptions } from "../../../src/options/complete.ts";
-import { runTests } from "../../../src/sessions/run-tests.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
 import { untrueIn } from "../../reports/truth/reports.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 /** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
 function textOf({ cause, explanation, story, place }: RunFailure): string {
@@ -38,40 +36,10 @@ function textOf({ cause, explanation, story, place }: RunFailure): string {
   );
 }
 
-const flags = {
-  iter: { type: "string", short: "n" },
-  timeout: { type: "string", short: "T" },
-  engine: { type: "string" },
-  failFast: { type: "boolean", short: "x" },
-  bail: { type: "boolean" },
-  checkDeterminism: { type: "boolean" },
-} as const;
-
-/** Runs the tests in this process, so that the explaining code is loaded and optimised once. */
-async function jsonLinesOf(BUG: string, command: string, output: string): Promise<string> {
-  const args = command.split(" ");
-  const { values, positionals } = parseArgs({ args, options: flags, allowPositionals: true });
-  const [go, ...patterns] = positionals;
-  const json = join(output, "runs.jsonl");
-  const fixed = { go, json, output, seed: "1", explainBudget: "1ms", quiet: true, report: false };
-  const { options } = completeOptions([commandLineSource({ ...values, ...fixed })]);
-  const before = process.cwd();
-  process.chdir(faultyLab());
-  vi.stubEnv("BUG", BUG);
-  for (const stream of [process.stdout, process.stderr])
-    vi.spyOn(stream, "write").mockReturnValue(true);
-  try {
-    await runTests({ patterns, options, directory: process.cwd() });
-  } finally {
-    vi.restoreAllMocks();
-    vi.unstubAllEnvs();
-    process.chdir(before);
-  }
-  return readFileSync(json, "utf8");
-}
-
 async function failures(BUG: string, command: string, output = newDirectory()) {
-  const runs = runLines(await jsonLinesOf(BUG, command, output));
+  const args = ["--go", ...command.split(" "), "-q", "--json", "-", "-o", output];
+  const { stdout } = await execute(args, { cwd: faultyLab(), env: { BUG } });
+  const runs = runLines(stdout);
   // The notes of the repetition must not change the run.
   expect(runs.map(({ outcome }) => outcome)).not.toContain("nondeterministic");
   expect(runs).not.toEqual([]);
@@ -85,41 +53,43 @@ const isRecordedHere = () =>
 describe.runIf(has("linux", "go"))("explanations for Go", () => {
   it.each([
     ["printed-fatal", "kv TestPrintedFatal -n 1"],
-    ["buffered-fatal", "kv TestBufferedFatal -n 1"],
     ["error-then-hang", "kv TestErrorThenHang -n 1 -T 5s"],
-    ["append-twice", "kv TestSnapshotRestarts -n 2"],
     ["append-lost", "kv TestLostAppend -n 2"],
     ["append-ignored", "kv TestHistory -n 1"],
-    ["numbered-attempts", "kv TestUnreliable -n 2"],
-    ["empty-error", "kv TestUnreliable -n 1 -T 8s"],
     ["snapshot-not-read", "kv TestStateAfterRestart -n 1"],
     ["blocked-applier", "kv TestLateApply -n 2 -T 15s"],
     ["endless-retry", "kv TestHistory -n 1 -T 6s"],
-    ["retries-at-once", "kv TestHistory -n 1"],
-    ["numbered-retries", "kv TestHistory -n 1"],
-    ["slow-start", "kv TestSpeed -n 1"],
     ["unsaved-entries", "kv TestTwoGroups -n 2"],
-    ["success-without-entries", "kv TestSnapshotRestarts -n 10 -x"],
-    ["keeps-conflict", "kv TestLostAppend -n 1"],
     ["blocked-ticker", "raft TestInitialElection2A -n 1"],
-    ["sleeps-with-lock", "raft TestBasicAgree2B -n 60 -x"],
-    ["heartbeat-waits", "raft TestLeaderFailure2B -n 4 -x"],
-    ["late-entries", "raft TestRejoin2B -n 20 -x"],
     ["log-panic", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
-    ["panic-after-kill", "raft TestPersist12C -n 1"],
-    ["log-fatal", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
     ["old-term-commit", "raft TestFigure82C -n 5 -x"],
     ["no-back-up", "raft TestFailAgree2B -n 1"],
     ["two-votes", "raft TestManyElections2A -n 30 -x"],
     ["unsaved-term", "raft TestCandidateRestarts2C -n 1"],
-    ["unsaved-vote", "raft TestManyElections2A -n 30 -x"],
-    ["longer-log", "raft TestRejoin2B -n 4 -x"],
-    ["wrong-last-term", "raft TestLeaderFailure2B -n 1"],
-    ["no-op-entry", "raft TestBasicAgree2B -n 1"],
     ["no-commit", "raft TestBasicAgree2B -n 1"],
-    ["locked-apply", "raft TestSnapshotBasic2D -n 2 -x -T 30s"],
     ["snapshot-erased", "raft TestSnapshotInit2D -n 3 -x"],
-    ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3 -x"],
+    ...atNight(
+      ["buffered-fatal", "kv TestBufferedFatal -n 1"],
+      ["append-twice", "kv TestSnapshotRestarts -n 2"],
+      ["numbered-attempts", "kv TestUnreliable -n 2"],
+      ["empty-error", "kv TestUnreliable -n 1 -T 8s"],
+      ["retries-at-once", "kv TestHistory -n 1"],
+      ["numbered-retries", "kv TestHistory -n 1"],
+      ["slow-start", "kv TestSpeed -n 1"],
+      ["success-without-entries", "kv TestSnapshotRestarts -n 10 -x"],
+      ["keeps-conflict", "kv TestLostAppend -n 1"],
+      ["sleeps-with-lock", "raft TestBasicAgree2B -n 60 -x"],
+      ["heartbeat-waits", "raft TestLeaderFailure2B -n 4 -x"],
+      ["late-entries", "raft TestRejoin2B -n 20 -x"],
+      ["panic-after-kill", "raft TestPersist12C -n 1"],
+      ["log-fatal", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
+      ["unsaved-vote", "raft TestManyElections2A -n 30 -x"],
+      ["longer-log", "raft TestRejoin2B -n 4 -x"],
+      ["wrong-last-term", "raft TestLeaderFailure2B -n 1"],
+      ["no-op-entry", "raft TestBasicAgree2B -n 1"],
+      ["locked-apply", "raft TestSnapshotBasic2D -n 2 -x -T 30s"],
+      ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3 -x"],
+    ),
   ])("explains %s", async (fault, command) => {
     const output = newDirectory();
     const found = await failures(fault, command, output);
@@ -141,7 +111,8 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
   });
 
   it("finds no fault in the service without one", async () => {
-    const command = "kv TestLostAppend TestLateApply TestHistory TestSpeed -n 2 --checkDeterminism";
+    const command =
+      "kv TestLostAppend TestLateApply TestHistory TestSpeed -n 2 --check-determinism";
     expect(await failures("", command)).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { enginesOfTier, repetition } from "../../../../../scripts/tiers.mjs";
 import {
   bin,
   environment,
@@ -29,7 +29,7 @@ function stateOf(path: string): unknown {
 const squeezed = (text: string) => text.replaceAll(/\s+/g, " ");
 
 describe.runIf(has("go", "linux", "coreutils", "tar", "setpriv"))("random file operations", () => {
-  const count = repetition({ usual: 24, nightly: 200 });
+  const count = repetition({ usual: 8, nightly: 200 });
   const seeds = Array.from({ length: count }, (_, seed) => seed);
   const declarations = seeds.map(
     (seed) => `func TestGo${seed}(t *testing.T) { run(t, ${seed}, goOperations) }
@@ -49,7 +49,7 @@ describe.runIf(has("go", "linux", "coreutils", "tar", "setpriv"))("random file o
     ln -s a/1 relative; ln -s "$PWD/b/1" absolute; ln -s a directory; ln -s none dangling
     ln -s "${checkout}/common" beyond; chmod a-w sealed sealed/3`;
 
-  it("agree with go test on both engines", async () => {
+  it("agree with go test", async () => {
     const env = { ...environment, TRANSCRIPTS: newDirectory(), TMPDIR: newDirectory() };
     const run = (...command: string[]) =>
       execa("env", [...through, ...command], { cwd, env, reject: false });
@@ -61,7 +61,7 @@ describe.runIf(has("go", "linux", "coreutils", "tar", "setpriv"))("random file o
     expect(await run("sh", "-ec", record, binary, ...tests)).toMatchObject({ exitCode: 0 });
 
     const before = stateOf(checkout);
-    for (const engine of ["native", "wasm"]) {
+    for (const engine of enginesOfTier) {
       const args = ["--go", ".", "-n", "2", "-p", "2", "--engine", engine, "-o", newDirectory()];
       const { stdout, stderr } = await run(process.execPath, bin, ...args, "--json", "-");
       const runs = runLines(stdout);

@@ -4,16 +4,18 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 const fixture = fileURLToPath(new URL("../../../../go/test/fixtures/reports", import.meta.url));
 const logOf = (stdout: string) => /^ {2}log: +(.*)/m.exec(stdout)![1]!;
 
-describe.runIf(has("go")).each(["native", "wasm"])("the first report on %s", (engine) => {
+describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine) => {
   async function run(...args: readonly string[]) {
     const output = join(newDirectory(), "logs");
     const common = ["-p", "1", "--no-report", "-o", output];
-    return (await start([...args, ...common], { cwd: fixture })).stdout;
+    return (await execute([...args, ...common], { cwd: fixture })).stdout;
   }
   const report = (...args: readonly string[]) =>
     run("--go", ".", "--engine", engine, "--seed", "1", "--explain-budget", "0", ...args);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { newDirectory, printed, start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 const read = (name: string) =>
@@ -36,11 +37,11 @@ var closed, never = make(chan bool), make(chan bool)
 func init() { close(closed) }`,
 };
 const cwd = project(files);
+const withPlan = (plan: string) => [
+  ...["--go", ".", "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1"],
+];
 const run = (plan: string, env: Record<string, string> = {}, ...more: string[]) =>
-  start(["--go", ".", "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1", ...more], {
-    cwd,
-    env,
-  });
+  execute([...withPlan(plan), ...more], { cwd, env });
 
 describe.runIf(has("go"))("real servers", () => {
   it.each(["late-join", "needs-join"])("get no fault before all take part: %s", async (FAULT) => {
@@ -69,14 +70,17 @@ describe.runIf(has("go"))("real servers", () => {
     const first = await run("wait:1", env, "-o", logs);
     expect(first.stdout, first.stderr).toMatch(/a rare bug.*1 passed, 1 failed/s);
     expect(first.exitCode).toBe(1);
-    const replayed = await start(["replay", join(logs, "TestClusterWeather_1.log")], { cwd, env });
+    const replayed = await execute(["replay", join(logs, "TestClusterWeather_1.log")], {
+      cwd,
+      env,
+    });
     expect(replayed.stdout).toMatch(/same run.*a rare bug.*0 passed, 1 failed/s);
     expect((await run("wait:1", env, "--resume", logs)).stdout).toContain("1 passed, 1 failed");
-    await start(["accept", logs, "--accepted", accepted], { cwd });
+    await execute(["accept", logs, "--accepted", accepted], { cwd });
     const last = await run("wait:1", env, "--accepted", accepted);
     expect(last.exitCode, last.stdout + last.stderr).toBe(0);
     const args = ["--go", ".", "TestClusterWeather", "-n", "2", "--accepted", accepted];
-    const generated = await start(args, { cwd, env });
+    const generated = await execute(args, { cwd, env });
     expect(generated.exitCode, generated.stdout + generated.stderr).toBe(0);
   });
 
@@ -89,15 +93,15 @@ describe.runIf(has("go"))("real servers", () => {
       logs.push(join(output, "TestClusterWeather_0.log"));
     }
     const args = ["replay", ...logs, "-n", "1"];
-    const { stdout } = await start(args, { env });
+    const { stdout } = await execute(args, { env });
     expect(stdout.replaceAll(/\s+/g, " ").match(/gives the same run/g), stdout).toHaveLength(2);
     // Each log has two rows. Its ordinary runs need another trial, which includes the workloads.
-    const json = await start([...args, "--json", "-"], { env: { FAULT: "first-seed-panics" } });
+    const json = await execute([...args, "--json", "-"], { env: { FAULT: "first-seed-panics" } });
     expect(json.stdout.match(/"type":"run".*--plan trial/g), json.stdout).toHaveLength(2);
   });
 
   it("are told where they spin while the run goes on", async () => {
-    const command = run("wait:1", { FAULT: "heir-spins" });
+    const command = start(withPlan("wait:1"), { cwd, env: { FAULT: "heir-spins" } });
     await printed(command, /busy in the loop at inherit.go:8/);
     command.kill("SIGINT");
     await command;
@@ -117,10 +121,10 @@ func init() {
 }`;
     const cwd = project({ ...files, "unsafe.go": unsafeCode });
     const args = ["--go", ".", "TestClusterWeather", "--plan", "cluster:3 wait:1", "-n", "1", "-r"];
-    const refused = await start(args, { cwd });
+    const refused = await execute(args, { cwd });
     expect(refused.stderr).toContain("fatal error: checkptr");
     const [, GOFLAGS] = refused.stderr.match(/GOFLAGS=(\S+) turns that off/)!;
-    const advised = await start(args, { cwd, env: { GOFLAGS } });
+    const advised = await execute(args, { cwd, env: { GOFLAGS } });
     expect(advised.exitCode, advised.stdout + advised.stderr).toBe(0);
   });
 
@@ -150,9 +154,12 @@ func init() {
   it.each([[[]], [["TestCluster"]], [["-run", "TestCluster"]]])(
     "get no opt-in test with %j",
     async (words) => {
-      const { stdout } = await start(["--go", ".", ...words, "-skip", "Cluster[^IR]", "-n", "1"], {
-        cwd,
-      });
+      const { stdout } = await execute(
+        ["--go", ".", ...words, "-skip", "Cluster[^IR]", "-n", "1"],
+        {
+          cwd,
+        },
+      );
       expect(stdout.match(/(?<=│ )Test\w+/g)).toEqual([
         "TestClusterResets",
         "TestClusterRollingRestarts",

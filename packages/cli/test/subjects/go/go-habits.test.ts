@@ -23,8 +23,8 @@ import {
   environment,
   newDirectory,
   runLines,
-  start,
 } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 const habits = fileURLToPath(new URL("../../../../go/test/fixtures/habits", import.meta.url));
@@ -33,7 +33,7 @@ const withGoFlags = (flags: string) => ({ GOFLAGS: `${process.env.GOFLAGS ?? ""}
 /** Runs each test once, in the module. `results`: the reason of each test, or its outcome. */
 async function go(args: readonly string[], options: CommandOptions = {}) {
   const own = ["-count=1", "--json", "-", "-o", newDirectory(), "--go"];
-  const end = await start([...own, ...args], { cwd: habits, ...options });
+  const end = await execute([...own, ...args], { cwd: habits, ...options });
   const runs = runLines(end.stdout);
   const results = runs.map(({ test, outcome, reason }) => [test, reason ?? outcome]);
   return { ...end, runs, results: Object.fromEntries(results) as Record<string, string> };
@@ -46,7 +46,7 @@ describe.runIf(has("go"))("--go, as go test", () => {
     const seen = "short true, name a b, version unknown";
     expect(results).toEqual({ TestFlags: expect.stringContaining(seen), TestRoles: "pass" });
     expect(stderr).toMatch(/replay: .* --test-args '-test\.short .* "-name=a b"' /);
-    expect((await start(["replay", runs[0]!.log!])).stdout).toContain(seen);
+    expect((await execute(["replay", runs[0]!.log!])).stdout).toContain(seen);
   });
 
   it("stops all tests with -failfast, and names the line of an Example that differs", async () => {
@@ -83,7 +83,7 @@ describe.runIf(has("go"))("--go, as go test", () => {
     expect(readFileSync(log, "utf8")).toMatch(/\nhashes of variables: .*HABITS_TOKEN=\w{4}\b/);
     expect(readFileSync(log, "utf8") + stderr).not.toContain("a secret");
     const replay = async (env: Record<string, string>) =>
-      (await start(["replay", log], { env })).stdout;
+      (await execute(["replay", log], { env })).stdout;
     expect(await replay({ HABITS_TOKEN: "a secret", OTHER: "x".repeat(9999) })).toContain(
       "The same run as in the log",
     );
@@ -135,7 +135,9 @@ func TestReads(t *testing.T) {
     expect(readFileSync(profile, "utf8")).toMatch(/^example.org\/habits\/habits.go:8\.\S+ 1 3$/m);
     const { stdout } = await execa("go", ["tool", "cover", "-func", profile], { cwd: habits });
     expect(stdout).toMatch(/Role\s+80.0%\n.*Unused\s+0.0%/);
-    expect((await start(["replay", runs[0]!.log!])).stdout).toContain("The same run as in the log");
+    expect((await execute(["replay", runs[0]!.log!])).stdout).toContain(
+      "The same run as in the log",
+    );
   });
 
   it("runs a package in the cache of modules on the virtual clock", async () => {
@@ -242,7 +244,7 @@ func TestUnreadable(t *testing.T) {
     expect(stderr).toMatch(/returns was skipped: .*\nskipped: there is no cluster\n/);
     expect(stderr).not.toContain("real time");
     expect(exitCode).toBe(1);
-    const replayed = await start(["replay", runs[0]!.log!]);
+    const replayed = await execute(["replay", runs[0]!.log!]);
     expect(replayed.stdout).toContain("The same run as in the log");
   });
 
@@ -254,7 +256,9 @@ func TestUnreadable(t *testing.T) {
     expect(results).toEqual({ "prints.TestRoles": "pass" });
     expect(stderr).toContain("undefined: y");
     expect(exitCode).toBe(74);
-    expect((await start(["--go", "prints", "./returns", "--dry-run"], { cwd })).exitCode).toBe(74);
+    expect((await execute(["--go", "prints", "./returns", "--dry-run"], { cwd })).exitCode).toBe(
+      74,
+    );
   });
 
   it.each([
@@ -262,7 +266,7 @@ func TestUnreadable(t *testing.T) {
     [["prints", "--go", "returns"]],
     [["example.org/habits/prints", "example.org/habits/returns"]],
   ])("finds the packages of %j", async (words) => {
-    const { stdout } = await start(["list", "--go", ...words], { cwd: habits });
+    const { stdout } = await execute(["list", "--go", ...words], { cwd: habits });
     expect(stdout).toBe("prints.TestRoles\nreturns.TestRoles");
   });
 });

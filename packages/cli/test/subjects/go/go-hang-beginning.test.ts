@@ -4,7 +4,8 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { repetition } from "../../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 describe.runIf(has("linux", "go"))("a lab that hangs", () => {
   const engines = repetition({ usual: ["native"], nightly: ["native", "wasm"] });
@@ -13,13 +14,13 @@ describe.runIf(has("linux", "go"))("a lab that hangs", () => {
     const output = newDirectory();
     const options = { cwd: faultyLab(), env: { BUG: "endless-retry" } };
     const command = "--go kv TestHistory -n 1 -p 1 -T 9s --seed 1 --explain-budget 0 --report";
-    await start([...command.split(" "), "--engine", engine, "-o", output], options);
+    await execute([...command.split(" "), "--engine", engine, "-o", output], options);
     const { failure, log } = reportsIn(output)[0]!;
     const last = failure.story!.steps.at(-1)!;
     expect(failure.cause).toContain("still running after 9s");
     expect(last.atMs).toBeLessThan(1000);
 
-    const ask = (...question: string[]) => start(["logs", log, ...question], options);
+    const ask = (...question: string[]) => execute(["logs", log, ...question], options);
     const late = await ask("--around", "end");
     expect(late.stdout).toContain("still running after 9s");
 

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { bin, environment, logsIn, newDirectory, runLines, start } from "../../support/command.ts";
+import { bin, environment, logsIn, newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 const source = `package limits
@@ -104,7 +105,7 @@ describe.runIf(has("linux", "go"))("--go", () => {
   async function run(args: readonly string[], env = {}) {
     const out = join(newDirectory(), "out");
     const all = ["--go", ".", "-n", "1", "-o", out, ...args];
-    const result = await start(all, { cwd: folder, env });
+    const result = await execute(all, { cwd: folder, env });
     return { ...result, out, logs: logsIn(out).map((name) => join(out, name)) };
   }
 
@@ -145,13 +146,13 @@ describe.runIf(has("linux", "go"))("--go", () => {
     cpSync(folder, cwd, { recursive: true });
     const log = readFileSync(logs[0]!, "utf8").replace(/^directory: .*/m, `directory: ${cwd}`);
     writeFileSync(join(cwd, "moved.log"), log);
-    const { stdout } = await start(["replay", "moved.log"], { cwd });
+    const { stdout } = await execute(["replay", "moved.log"], { cwd });
     expect(stdout).toMatch(/^The same run as in the log/m);
   });
 
   it.runIf(has("coreutils"))("does not blame a test for a limit of descriptors", async () => {
     const cwd = project({ "go.mod": "module limits\n\ngo 1.20\n", "limits_test.go": children });
-    await start(["list", "--go", "."], { cwd });
+    await execute(["list", "--go", "."], { cwd });
     const command = [process.execPath, bin, "--go", ".", "TestChildren", "-n", "1", "-p", "1"];
     const { stderr, exitCode } = await execa(
       "sh",
@@ -167,7 +168,9 @@ describe.runIf(has("linux", "go"))("--go", () => {
   });
 
   describe.runIf(has("cc"))("with -r", () => {
-    it("takes a run that hangs for a failure, and keeps the detector", async () => {
+    it("takes a run that hangs for a failure, and keeps the detector", {
+      tags: "nightly",
+    }, async () => {
       const { stdout } = await run(["TestHangOrRace", "-r", "-n", "4", "--json", "-"]);
       const runs = runLines(stdout) as readonly { outcome: string; kind?: string }[];
       expect(new Set(runs.map(({ kind }) => kind))).toEqual(new Set(["race", "timeout"]));

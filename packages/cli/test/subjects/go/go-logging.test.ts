@@ -4,8 +4,9 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
-import { logsIn, newDirectory, runLines, start } from "../../support/command.ts";
+import { atNight, repetition } from "../../../../../scripts/tiers.mjs";
+import { logsIn, newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const wrappers = `package raft
@@ -65,7 +66,7 @@ function labWithLogging(seed: number, added: readonly string[] = statements): st
 async function runs(directory: string, args: readonly string[]) {
   const cwd = newDirectory();
   const all = ["--go", directory, ...args, "--seed", "1", "--json", "-", "-a", "-o", "."];
-  const { stdout, stderr } = await start(all, { cwd });
+  const { stdout, stderr } = await execute(all, { cwd });
   const lines = runLines(stdout);
   expect(lines.length, stderr).toBeGreaterThan(0);
   for (const { traceHash } of lines) expect(traceHash, stderr).toMatch(/^[\da-f]{16}$/);
@@ -76,7 +77,7 @@ async function runs(directory: string, args: readonly string[]) {
   };
 }
 
-describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wasm"]]])(
+describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], ...atNight([["--engine", "wasm"]])])(
   "logging with %j",
   (mode) => {
     it.each(repetition({ usual: [1], nightly: [1, 2] }))(
@@ -99,7 +100,7 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
     );
 
     if (mode[0] !== "-r")
-      it("leaves the runs of a lab with processes alone", async () => {
+      it("leaves the runs of a lab with processes alone", { tags: "nightly" }, async () => {
         const args = ["TestRestarts3C", "-n", repetition({ usual: "1", nightly: "2" }), ...mode];
         const logged = await runs(join(labWithLogging(1), "processes"), args);
         expect(logged.output).toContain("added");
@@ -126,7 +127,7 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
 
     it("fails a test whose goroutine uses it after its end, as go test -count does", async () => {
       const args = ["--go", fixture, "TestLate*", "-n", "20", "--json", "-", ...mode];
-      const { stdout } = await start(args);
+      const { stdout } = await execute(args);
       expect(stdout).toContain("Log in goroutine after TestLateLog has completed");
       expect(stdout).toContain("Log in goroutine after TestLateLogAfterSleep has completed");
       expect(stdout).toContain("in goroutine after TestLateError has completed");

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 const read = (name: string) =>
@@ -62,7 +62,7 @@ it.runIf(has("go"))("a lab with a renamed labrpc gets the invariants", async () 
     "raft/raft.go": grantsAllVotes,
     "raft/raft_test.go": test,
   });
-  const { stdout, stderr } = await start(["--go", "raft", "-n", "1"], { cwd });
+  const { stdout, stderr } = await execute(["--go", "raft", "-n", "1"], { cwd });
   expect(stdout, stderr).toContain("S0 voted for S1 and for S2 in term 1");
   expect(stderr).toContain("not checked: Write-Ahead Rule");
 });

@@ -1,39 +1,38 @@
 // Real servers with a hand-written Raft, through the command. packages/go/test/own-raft has the
 // cases of the recognition and of each check.
-import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { atNight, repetition } from "../../../../../scripts/tiers.mjs";
 import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
-import { serverMutants, writeServerMutant } from "../../../../go/test/support/server-mutants.ts";
+import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { faultyServer, serverMutants } from "../../../../go/test/support/server-mutants.ts";
 import { hideState, storeLogInBolt } from "../../../../go/test/support/stored-server.ts";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
+import { change } from "../../support/plan-faults.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const example = fileOf("examples/go-server");
 const styleOf = (name: string) => fileOf(`packages/go/test/fixtures/raft-styles/${name}`);
 const plan = (steps: string) => ["TestClusterWeather", "--plan", `cluster:3 ${steps}`, "-n", "1"];
 
+const search = ["TestCluster", "-n", "20", "--bail"];
+
 async function run(directory: string, args: readonly string[], env = {}) {
   const cwd = newDirectory();
   const options = ["--go", directory, "-p", "1", "--seed", "1", "-o", "logs"];
-  const { stdout, stderr, exitCode } = await start([...options, ...args], { cwd, env });
+  const { stdout, stderr, exitCode } = await execute([...options, ...args], { cwd, env });
   return { text: `${stderr} ${stdout}`.replaceAll(/\s+/g, " "), exitCode, cwd };
 }
 
-/** Tests share a copy, because the same sources in another directory are compiled again. */
-const copies = new Map<string, string>();
-
-function copyOfExample(file: string, text: string, replacement: string) {
-  const key = JSON.stringify([file, text, replacement]);
-  if (!copies.has(key)) {
-    copies.set(key, newDirectory());
-    writeServerMutant({ file, text, replacement }, copies.get(key)!);
-  }
-  return copies.get(key)!;
+function copyOfExample(file: string, from: string, to: string) {
+  const directory = copyToEdit(example);
+  change(join(directory, file), from, to);
+  return directory;
 }
 
 describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
@@ -50,9 +49,11 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
 
   it.each([
     { name: "the example", directory: example },
-    { name: "an event loop", directory: styleOf("eventloop") },
-    { name: "a log from 0", directory: styleOf("zerobased") },
-    { name: "atomic fields", directory: styleOf("atomics") },
+    ...atNight(
+      { name: "an event loop", directory: styleOf("eventloop") },
+      { name: "a log from 0", directory: styleOf("zerobased") },
+      { name: "atomic fields", directory: styleOf("atomics") },
+    ),
   ])("that is correct passes all invariants: $name", async ({ directory }) => {
     const { text, exitCode } = await run(directory, tests);
     expect(exitCode, text).toBe(0);
@@ -73,13 +74,12 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
   it("has operations that can be followed into its log", async () => {
     const { cwd } = await run(example, [...plan("write:L:1 wait:200"), "--archive"]);
     const question = ["logs", "logs/TestClusterWeather_0.log", "--operation", "Put"];
-    const { stdout, stderr } = await start(question, { cwd });
+    const { stdout, stderr } = await execute(question, { cwd });
     expect(stdout, stderr).toMatch(/S\d proposed it as entry \d+ +\S+\.go:\d+/);
   });
 
   it("is checked although its names mislead and its log is behind a store", async () => {
-    const directory = newDirectory();
-    cpSync(example, directory, { recursive: true });
+    const directory = copyToEdit(example);
     hideState(directory);
     const correct = await run(directory, tests);
     expect(correct.text).toMatch(/checking 13 invariants .* epoch, backed, .* calls of LogStore/);
@@ -89,13 +89,12 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const env = { FAULT: "commits-alone" };
     const { text, cwd } = await run(directory, plan("kill:FG write:L:1 wait:500 start:FG"), env);
     expect(text).toContain("Durable Quorum is violated");
-    const replayed = await start(["replay", "logs", "-n", "1"], { cwd, env });
+    const replayed = await execute(["replay", "logs", "-n", "1"], { cwd, env });
     expect(replayed.stdout).toContain("Durable Quorum is violated");
   });
 
   it("gets no false alarm when a power loss undoes a transaction of bbolt", async () => {
-    const directory = newDirectory();
-    cpSync(example, directory, { recursive: true });
+    const directory = copyToEdit(example);
     storeLogInBolt(directory);
     const steps =
       "leader isolate:L write:L:1 successor heal wait:1500 leader stallDisk:FG write:L:1 wait:50 " +
@@ -112,8 +111,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
   describe("whose entries differ only within an interface", () => {
     /** Followers cut their logs from index 500 on, which the trial run does not reach. */
     function runWithCut(slice: string) {
-      const directory = newDirectory();
-      cpSync(styleOf(""), directory, { recursive: true });
+      const directory = copyToEdit(styleOf(""));
       const file = join(directory, "zerobased", "main.go");
       const source = readFileSync(file, "utf8")
         .replace("Command kit.Command", "Command any; Typed kit.Command")
@@ -161,43 +159,38 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
   });
 
   const mutants = repetition<typeof serverMutants>({
-    usual: serverMutants.filter(({ name }) => /^(?:vote-not|truncates|commits-old)/.test(name)),
+    usual: serverMutants.filter(({ name }) => name === "vote-not-persisted"),
     nightly: serverMutants,
   });
 
   it.each(mutants)("with the bug $name violates an invariant", async (mutant) => {
-    const directory = newDirectory();
-    writeServerMutant(mutant, directory);
-    const { text, exitCode } = await run(directory, ["TestCluster", "-n", "20", "--bail"]);
+    const { text, exitCode } = await run(faultyServer(), search, { FAULT: mutant.name });
     expect(text).toMatch(/is violated .* #\d+ .* \w+\.go:\d+/);
     // The report shows what wrote the state, and this bug is in a function that only saves it.
     if (mutant.name !== "entries-not-persisted") expect(text).toContain(mutant.faultyFunction);
     expect(exitCode).toBe(1);
   });
 
-  it("shows its fields and their lines in a stall and in logs", async () => {
-    const directory = copyOfExample(
-      "replication.go",
-      "== r.currentTerm {",
-      "== r.currentTerm && index < 500 {",
-    );
-    const { text, cwd } = await run(directory, plan("write:L:60 wait:200 ".repeat(9).trim()));
+  it("shows its fields and their lines in a stall and in logs", { tags: "nightly" }, async () => {
+    const env = { FAULT: "stops-committing" };
+    const steps = "write:L:60 wait:200 ".repeat(9).trim();
+    const { text, cwd } = await run(faultyServer(), plan(steps), env);
     expect(text).toMatch(/S\d: leader in term \d+, last index \d+, commit index 499/);
     expect(text).toMatch(/commit index of S\d last changed at \S+ s, in advanceCommitIndex/);
     const ask = (...question: string[]) =>
-      start(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
+      execute(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd, env });
     expect((await ask("--state", "end")).stdout).toMatch(/commitIndex\W+499/);
     expect((await ask("--field", "role")).stdout).toMatch(/role = Leader.*election\.go:\d+/);
   });
 
   it("shows the code of a violation, other objects and waiting goroutines", async () => {
-    const directory = copyOfExample("election.go", "r.isMajority(len(votes))", "true");
-    const { text, cwd } = await run(directory, ["TestCluster", "-n", "20", "--bail"]);
+    const env = { FAULT: "wins-alone" };
+    const { text, cwd } = await run(faultyServer(), search, env);
     const [, log, events] = /next: \S+ logs (\S+) --code (\S+)/.exec(text)!;
     const ask = async (...question: string[]) =>
-      (await start(["logs", log!, ...question], { cwd })).stdout.replaceAll(/ +/g, " ");
+      (await execute(["logs", log!, ...question], { cwd, env })).stdout.replaceAll(/ +/g, " ");
     expect(await ask("--code", events!)).toMatch(
-      /if true \{.*r\.role = Leader r\.role = Leader \(was Candidate\)/s,
+      /if \(fault == "wins-alone"\).* yes.*r\.role = Leader r\.role = Leader \(was Candidate\)/s,
     );
     expect(await ask("--field", "nextIndex")).toMatch(/S\d g\d+ SETS r\.nextIndex/);
     expect(await ask("--state", "end")).toMatch(/Goroutines that wait.* at \S*main\.go:\d+/s);
@@ -208,7 +201,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
   it("shows the handler that has answered a client, without the trial's notes", async () => {
     const { cwd } = await run(example, [...plan("write:L:1"), "-a"]);
     const ask = (...question: string[]) =>
-      start(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
+      execute(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd });
     const results = await ask("--topics", "RETN");
     const [, event, server] = /#(\d+) +(S\d) +RETN write .*: done/.exec(results.stdout)!;
     const { stdout, stderr } = await ask("--code", event!);
@@ -218,8 +211,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
   });
 
   it.runIf(has("linux", "go", "chromium"))("shows them in report.html", async () => {
-    const directory = copyOfExample("election.go", "r.isMajority(len(votes))", "true");
-    const { cwd } = await run(directory, ["TestCluster", "-n", "20", "--bail", "--report"]);
+    const { cwd } = await run(faultyServer(), [...search, "--report"], { FAULT: "wins-alone" });
     const browser = await chromium.launch({
       executablePath: pathOf("chromium")!,
       timeout: waitLimitMs,
@@ -235,7 +227,9 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(text).toContain("r.role = Leader");
   });
 
-  it("with unusual names gets the invariants through the printed option", async () => {
+  it("with unusual names gets the invariants through the printed option", {
+    tags: "nightly",
+  }, async () => {
     const server = fileOf("packages/go/test/fixtures/cluster");
     const [, printed = ""] =
       /--go-names (\S+)/.exec((await run(server, plan("wait:10"))).text) ?? [];
@@ -244,7 +238,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const env = { FAULT: "no-folder-sync" };
     const { text, cwd } = await run(server, args, env);
     expect(text).toContain("is violated by a restart");
-    expect((await start(["replay", "logs", "-n", "1"], { cwd, env })).stdout).toContain(
+    expect((await execute(["replay", "logs", "-n", "1"], { cwd, env })).stdout).toContain(
       "is violated by a restart",
     );
   });
@@ -256,8 +250,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
   });
 
   it("is found in another module of the repository", async () => {
-    const directory = newDirectory();
-    cpSync(styleOf(""), directory, { recursive: true });
+    const directory = copyToEdit(styleOf(""));
     const logModule = "example.com/raft-styles/eventloop/raftlog";
     writeFileSync(join(directory, "eventloop/raftlog/go.mod"), `module ${logModule}\ngo 1.22\n`);
     const lines = `require ${logModule} v0.0.0\nreplace ${logModule} => ./eventloop/raftlog\n`;
@@ -277,16 +270,23 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(exitCode, text).toBe(0);
   });
 
-  it.runIf(has("linux", "go", "cc"))("has no data race because it is observed", async () => {
-    const { text, exitCode } = await run(styleOf("atomics"), [...plan("load:20 wait:500"), "-r"]);
-    expect(text).toContain("checking 13 invariants");
-    expect(exitCode, text).toBe(0);
-  });
+  it.runIf(has("linux", "go", "cc"))(
+    "has no data race because it is observed",
+    { tags: "nightly" },
+    async () => {
+      const { text, exitCode } = await run(styleOf("atomics"), [...plan("load:20 wait:500"), "-r"]);
+      expect(text).toContain("checking 13 invariants");
+      expect(exitCode, text).toBe(0);
+    },
+  );
 
-  it.runIf(has("linux", "go", "cc"))("keeps a data race on its state", async () => {
-    const write = "go func() { r.role = Leader }()";
-    const directory = copyOfExample("election.go", "r.role = Leader", `r.role = Leader; ${write}`);
-    const { text } = await run(directory, [...plan("load:20 wait:500"), "-r"]);
-    expect(text).toMatch(/data race.*becomeLeader/i);
-  });
+  it.runIf(has("linux", "go", "cc"))(
+    "keeps a data race on its state",
+    { tags: "nightly" },
+    async () => {
+      const args = [...plan("load:20 wait:500"), "-r"];
+      const { text } = await run(faultyServer(), args, { FAULT: "races-on-role" });
+      expect(text).toMatch(/data race.*becomeLeader/i);
+    },
+  );
 });

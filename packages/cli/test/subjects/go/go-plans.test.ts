@@ -4,18 +4,24 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
-import { newDirectory, runLines, start } from "../../support/command.ts";
-import { change, planFaults, writeLabWithPlanFaults } from "../../support/plan-faults.ts";
+import { includesTier, repetition } from "../../../../../scripts/tiers.mjs";
+import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
+import {
+  change,
+  labWithPlanFaults,
+  type PlanFault,
+  planFaults,
+} from "../../support/plan-faults.ts";
 
 const example = fileURLToPath(new URL("../../../../../examples/go-lab", import.meta.url));
 const run = (args: readonly string[], env = {}, cwd = newDirectory()) =>
-  start([...args, "-p", "1"], { env, cwd });
+  execute([...args, "-p", "1"], { env, cwd });
 
 /** Returns the folder of the package raft in a changed copy of the example. */
 function exampleWith(changes: readonly (readonly [file: string, from: string, to: string])[]) {
-  const folder = newDirectory();
-  cpSync(example, folder, { recursive: true });
+  const folder = copyToEdit(example);
   for (const [file, from, to] of changes) change(join(folder, file), from, to);
   return join(folder, "raft");
 }
@@ -23,7 +29,7 @@ function exampleWith(changes: readonly (readonly [file: string, from: string, to
 describe.runIf(has("go"))("a lab with one-line faults", () => {
   let lab = "";
   beforeAll(() => {
-    lab = writeLabWithPlanFaults(newDirectory());
+    lab = labWithPlanFaults();
   });
 
   it("passes all of part X without them, under the name of either year", async () => {
@@ -34,12 +40,11 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
   });
 
   const search = (test: string) => ["--go", lab, `Test${test}2X`, "-n", "200", "-x"];
-  const shrunk = repetition({
-    usual: planFaults.filter(({ name }) => /half-is-a-majority|forgets-its-vote/.test(name)),
-    nightly: planFaults,
-  });
+  const isCheap = ({ name }: PlanFault) => name === "half-is-a-majority";
+  const shrunk = repetition({ usual: planFaults.filter(isCheap), nightly: planFaults });
+  const found = includesTier("nightly") ? planFaults : planFaults.filter(isCheap);
 
-  it.each(planFaults)("$name is found", async ({ name, test, cause }) => {
+  it.each(found)("$name is found", async ({ name, test, cause }) => {
     const { stdout } = await run([...search(test), "--explain-budget", "0"], { BUG: name });
     expect(stdout).toMatch(cause);
   });
@@ -63,7 +68,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
     expect(stdout).toContain("the course's tests never have an even number of servers");
     const log = join("logs", "TestEqualHalves2X_0.log");
     expect(readFileSync(join(cwd, log), "utf8")).toContain(plan);
-    const replayed = await start(["replay", log], { env, cwd });
+    const replayed = await execute(["replay", log], { env, cwd });
     expect(replayed.stdout + replayed.stderr).toContain("The same run as in the log");
     expect((await run(args)).exitCode).toBe(0);
   });
@@ -81,10 +86,10 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
   it("runs part X only if it is named, and suggests it", async () => {
     const own = await run(["--go", lab, "2A", "-n", "2"]);
     expect(own.stdout).toMatch(/faults that the lab's tests never inject.*--go \S+ 2X/s);
-    const listed = await start(["list", "--go", lab]);
+    const listed = await execute(["list", "--go", lab]);
     expect(listed.stdout).not.toContain("2X");
     expect(listed.stderr).toMatch(/TestPartitions2X +TestPartitions3X +2X +3, 5, 7 servers/);
-    expect((await start(["list", "--go", lab, "Snapshot"])).stdout).not.toContain("2X");
+    expect((await execute(["list", "--go", lab, "Snapshot"])).stdout).not.toContain("2X");
   });
 
   it.each([

@@ -112,7 +112,7 @@ describe.runIf(has("linux", "go"))("processes", () => {
     expect((await execa(join(cwd, "bin/namedd"))).stdout).toBe("yesterday");
   });
 
-  it("of a lab are checked for the invariants of Raft", async () => {
+  it("of a lab are checked for the invariants of Raft", { tags: "nightly" }, async () => {
     const lab = join(faultyLab(), "processes");
     const runLab = (BUG: string, ...args: string[]) =>
       start(["--go", lab, "-p", "2", ...args], { env: { BUG } });

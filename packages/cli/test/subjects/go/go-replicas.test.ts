@@ -4,12 +4,13 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { newDirectory, runLines, start } from "../../support/command.ts";
+import { newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 async function run(BUG: string, command: string) {
   const options = { cwd: newDirectory(), env: { BUG } };
   const args = `${command} -n 1 --seed 1 --explain-budget 1ms --json runs.jsonl`.split(" ");
-  const { stdout, exitCode } = await start(
+  const { stdout, exitCode } = await execute(
     ["--go", join(faultyLab(), "replicas"), ...args],
     options,
   );
@@ -42,14 +43,14 @@ describe.runIf(has("linux", "go"))("the replicas of a lab's service", () => {
     const { text, options } = await run("omits-field", "TestCount");
     expect(text).toMatch(/after index 5: Store\.Writes is 1 at S2, but 5 at S[01]/);
     const [, log, code] = /next: \S+ logs (\S+) --code "?(\d+@server\.go:64)/.exec(text)!;
-    const { stdout } = await start(["logs", log!, "--code", code!], options);
+    const { stdout } = await execute(["logs", log!, "--code", code!], options);
     expect(stdout).toContain('bug != "omits-field"');
   });
 
   it("fail for a named field, beside the test's own failure", async () => {
     const { text, options } = await run("omits-field", "TestCount --check-fields Writes");
     expect(text).toContain("3 writes");
-    const { stdout } = await start(["replay", /log: (\S+)/.exec(text)![1]!], options);
+    const { stdout } = await execute(["replay", /log: (\S+)/.exec(text)![1]!], options);
     expect(stdout).toContain("Store.Writes differs between replicas after a restore");
   });
 

@@ -4,7 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { compileTests, GoRunner } from "@raft-stress/go";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 const directory = join(import.meta.dirname, "../../fixtures/go-reports");
 const tags = "simulated";
@@ -42,7 +43,7 @@ describe.runIf(has("linux", "go"))("a native Go program", () => {
   it("costs only that run if its reports are damaged", async () => {
     const tests = ["TestDamagesItsReports", "TestPasses"];
     const command = (...more: string[]) =>
-      start(["--go", ".", "--tags", tags, ...tests, ...more, "-n", "2", "-o", newDirectory()], {
+      execute(["--go", ".", "--tags", tags, ...tests, ...more, "-n", "2", "-o", newDirectory()], {
         cwd: directory,
       });
     const { stdout, exitCode } = await command();

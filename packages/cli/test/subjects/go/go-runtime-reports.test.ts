@@ -1,7 +1,9 @@
 // What reports make of the runtime's own goroutines, timers and panics.
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { runLines, start } from "../../support/command.ts";
+import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 const acceptedAsDeadlock = {
@@ -97,9 +99,9 @@ func TestStuckHolder(t *testing.T) { behind(func() { <-make(chan int) }) }
 func TestStuckOnOwnLock(t *testing.T) { go tick(); shared.use(func() { shared.use(nil) }) }`,
 });
 
-describe.runIf(has("linux", "go")).each(["native", "wasm"])("on %s", { tags: "ci" }, (engine) => {
+describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", { tags: "ci" }, (engine) => {
   const run = async (...args: string[]) =>
-    (await start(["--go", ".", "--engine", engine, "-p", "1", ...args], { cwd })).stdout;
+    (await execute(["--go", ".", "--engine", engine, "-p", "1", ...args], { cwd })).stdout;
 
   it("late starts do not make the finalizer look like a leaked goroutine", async () => {
     expect(await run("TestNoLeak", "-n", "20", "--schedules", "starts")).toContain("20 passed");
@@ -134,7 +136,7 @@ describe.runIf(has("linux", "go")).each(["native", "wasm"])("on %s", { tags: "ci
 
   it("a timeout that 1.8.0 took for a deadlock stays accepted", async () => {
     const args = ["TestSlowContext", "-n", "2", "--accepted", "earlier.json"];
-    const { exitCode, stdout } = await start(["--go", ".", "--engine", engine, ...args], { cwd });
+    const { exitCode, stdout } = await execute(["--go", ".", "--engine", engine, ...args], { cwd });
     expect(exitCode, stdout).toBe(0);
   });
 

@@ -3,7 +3,8 @@
 import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, runLines, start } from "../../support/command.ts";
+import { newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -11,7 +12,7 @@ const module = fileOf("packages/cli/test/fixtures/go-select");
 
 async function outcomes(folder: string, ...args: readonly string[]) {
   const all = ["--go", join(module, folder), "-n", "1", "--json", "-", ...args];
-  const { stdout, stderr, exitCode } = await start(all);
+  const { stdout, stderr, exitCode } = await execute(all);
   const runs = runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`);
   return { runs, exitCode, stderr };
 }
@@ -57,7 +58,7 @@ describe.runIf(has("go"))("--go", () => {
     const test = 'package p\nimport "testing"\nfunc TestSync(*testing.T) {}\n';
     const cwd = project({ "go.mod": "module m\n", "p_test.go": test, "disk/p_test.go": test });
     const name = `${basename(cwd)}/disk.TestSync`;
-    const { stdout } = await start(["--go", "./...", name, "-n", "1"], { cwd });
+    const { stdout } = await execute(["--go", "./...", name, "-n", "1"], { cwd });
     expect(stdout).toMatch(/\n1 passed, 0 failed$/);
   });
 
@@ -65,12 +66,12 @@ describe.runIf(has("go"))("--go", () => {
     const shards = [newDirectory(), newDirectory()];
     for (const [i, folder] of shards.entries()) {
       const args = ["--go", "./...", "-n", "2", "--shard", `${i + 1}/2`, "-o", folder];
-      expect((await start(args, { cwd: module })).exitCode).toBeLessThan(2);
+      expect((await execute(args, { cwd: module })).exitCode).toBeLessThan(2);
     }
-    const { stdout } = await start(["merge", ...shards, "--stats"]);
+    const { stdout } = await execute(["merge", ...shards, "--stats"]);
     expect(stdout).toMatch(/\n8 passed, 4 failed$/);
     const [, words] = /replay: \S+ .*?(--go a TestPut2 .*)/.exec(stdout)!;
-    const again = await start([...words!.split(" "), "-o", newDirectory()], { cwd: module });
+    const again = await execute([...words!.split(" "), "-o", newDirectory()], { cwd: module });
     expect(again.stdout).toMatch(/TestPut2 fails\n(.*\n)*0 passed, 1 failed$/);
   });
 });

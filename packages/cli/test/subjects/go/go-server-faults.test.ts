@@ -4,8 +4,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { atNight } from "../../../../../scripts/tiers.mjs";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 const server = ["--go", fileOf("packages/go/test/fixtures/cluster"), "-p", "1"];
@@ -13,7 +14,7 @@ const server = ["--go", fileOf("packages/go/test/fixtures/cluster"), "-p", "1"];
 /** Returns the output without line breaks, the JSON summary, and the log of the first run. */
 async function run(args: readonly string[], FAULT = "") {
   const cwd = newDirectory();
-  const { stdout, stderr, exitCode } = await start(
+  const { stdout, stderr, exitCode } = await execute(
     [...server, ...args, "--json", "lines.json", "-o", "logs", "--archive", "--stats"],
     { env: { FAULT }, cwd },
   );
@@ -32,30 +33,31 @@ const runPlan = (plan: string, fault = "", runs = 1) =>
 describe.runIf(has("linux", "go"))("real servers", () => {
   it.each([
     ["panics-at-stop", "RollingRestarts", /panic: the store is closed/],
-    ["cleans-up-early", "Stops", /an acknowledged write is missing|Replicas diverged/],
-    ["rejects-old-version", "Upgrades", /a server exits: the file state has an unknown version/],
-    ["retried-sync", "IOErrors", /Replicas diverged|write is missing/],
     ["no-checksum", "DamageFlippedBits", /S\d was damaged at .* of state was flipped/],
-    ["wall-clock-lease", "ClockJumps", /not linearizable/],
-    ["last-writer-wins", "ClockJumps", /write is missing|not linearizable/],
     ["hangs-at-stop", "LivenessStops", /does not exit after SIGTERM.* <-make\(chan bool\)/],
+    ...atNight(
+      ["cleans-up-early", "Stops", /an acknowledged write is missing|Replicas diverged/],
+      ["rejects-old-version", "Upgrades", /a server exits: the file state has an unknown version/],
+      ["retried-sync", "IOErrors", /Replicas diverged|write is missing/],
+      ["wall-clock-lease", "ClockJumps", /not linearizable/],
+      ["last-writer-wins", "ClockJumps", /write is missing|not linearizable/],
+    ),
   ])("with the bug %s fail TestCluster%s", async (fault, test, report) => {
-    // From the seed 1, this bug takes 43 plans. CI begins with the last of them.
-    const isRare = fault === "retried-sync";
-    const seed = isRare ? repetition({ usual: "e0d8c7c915c7f6b8", nightly: "1" }) : "1";
-    const search = ["-n", "100", "-x", "--seed", seed];
+    const search = ["-n", "100", "-x", "--seed", "1"];
     const { text, exitCode } = await run([`TestCluster${test}`, ...search], fault);
     expect(text).toMatch(report);
     expect(exitCode).toBe(1);
   });
 
   it.each([
-    ["", "TestClusterDamage"],
     ["refuses-damage", "TestClusterDamage"],
     ["", "TestClusterErrorsAndPowerLoss"],
-    ["", "TestClusterIOErrors"],
-    ["", "TestClusterLivenessStops"],
-    ["lease", "TestClusterClockJumps"],
+    ...atNight(
+      ["", "TestClusterDamage"],
+      ["", "TestClusterIOErrors"],
+      ["", "TestClusterLivenessStops"],
+      ["lease", "TestClusterClockJumps"],
+    ),
   ])("that are correct (%j) pass %s", async (fault, test) => {
     const { text, exitCode, covered } = await run([test, "-n", "3"], fault);
     expect(exitCode, text).toBe(0);

@@ -5,7 +5,8 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { change } from "../../support/plan-faults.ts";
 
 const pathOf = (path: string) => fileURLToPath(new URL(`../../../../../${path}`, import.meta.url));
@@ -14,7 +15,7 @@ const pathOf = (path: string) => fileURLToPath(new URL(`../../../../../${path}`,
 async function run(folder: string, plan: string, FAULT = "", ...more: string[]) {
   const cwd = newDirectory();
   const args = ["--go", folder, "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1"];
-  const { stdout, stderr } = await start(
+  const { stdout, stderr } = await execute(
     [...args, "--seed", "1", "--explain-budget", "0", "--json", "lines.json", ...more],
     { env: { FAULT }, cwd },
   );
@@ -171,7 +172,7 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     const logs = newDirectory();
     const { text } = await run(folder, "add wait:1000 kill:all", "", "--archive", "-o", logs);
     const question = ["logs", join(logs, "TestClusterWeather_0.log"), "--operation", "Put"];
-    const { stdout, stderr } = await start(question, { env: { FAULT: "" }, cwd: newDirectory() });
+    const { stdout, stderr } = await execute(question, { env: { FAULT: "" }, cwd: newDirectory() });
     expect(stdout, stderr).toMatch(/S\d proposed it as entry \d+ +\S*main\.go:\d+/);
     expect(text).toMatch(/\d\d invariants checked(?!,)/);
     expect(text).toMatch(/Not covered: .*Write-Ahead Rule, Member Changes, Log Members/);
@@ -194,10 +195,13 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
       expect(summary.covered.faults[verb], verb).toBeGreaterThan(3);
   });
 
-  it("delivers messages late, twice and out of order", () =>
-    expectFaultyDeliveries(folder, "Heartbeat"));
+  it("delivers messages late, twice and out of order", { tags: "nightly" }, () =>
+    expectFaultyDeliveries(folder, "Heartbeat"),
+  );
 
-  it("loses its leader only if the dropped type of message matters", async () => {
+  it("loses its leader only if the dropped type of message matters", {
+    tags: "nightly",
+  }, async () => {
     const electionsWith = async (type: string) =>
       (await run(folder, `drop:${type}:L:all:100 wait:2000`)).summary.covered.counts.elections;
     expect(await electionsWith("Heartbeat")).toBeGreaterThan(await electionsWith("RequestVote"));

@@ -3,8 +3,9 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { atNight } from "../../../../../scripts/tiers.mjs";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { fileOf } from "../../support/rafts.ts";
 
 /** Only F has the last write when L is killed, so it is the one to lead and to answer reads. */
@@ -12,8 +13,6 @@ const install =
   "wait:500 isolate:F overwrite:L write:L:8 wait:500 snapshot:LG:2 write:L:2 wait:1000 " +
   "reset:F:all heal wait:3000 kill:G write:L:1 wait:500 kill:L start:G successor";
 const restart = "write:L:8 wait:500 snapshot:all:2 write:L:2 wait:1000 kill:all";
-
-const atNight = <Row>(...rows: Row[]) => repetition({ usual: [], nightly: rows });
 
 describe.runIf(has("linux", "go"))("forced snapshots", () => {
   let cwd: string;
@@ -26,7 +25,7 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
   });
 
   async function command(FAULT: string, args: readonly string[]) {
-    const { stdout, stderr } = await start([...args], { cwd, env: { FAULT } });
+    const { stdout, stderr } = await execute([...args], { cwd, env: { FAULT } });
     return `${stderr} ${stdout}`.replaceAll(/\s+/g, " ");
   }
 

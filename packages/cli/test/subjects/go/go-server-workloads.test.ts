@@ -3,7 +3,8 @@ import { appendFileSync, cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { change } from "../../support/plan-faults.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -25,7 +26,7 @@ describe.runIf(has("linux", "go"))("a test file", () => {
 
   async function run(FAULT: string, args: readonly string[], cwd = newDirectory()) {
     const all = ["--go", directory, "-n", "1", "-p", "1", "--seed", "1", "-o", "logs", ...args];
-    const { stdout, stderr, exitCode } = await start([...all, "--json", "lines.json"], {
+    const { stdout, stderr, exitCode } = await execute([...all, "--json", "lines.json"], {
       env: { FAULT },
       cwd,
     });
@@ -63,7 +64,7 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       expect(text).toMatch(/The workload names completed no operation during a fault/);
     });
 
-    it("fails at the line of a check, and has its plan shrunk", async () => {
+    it("fails at the line of a check, and has its plan shrunk", { tags: "nightly" }, async () => {
       const steps = "reset:L:F workload:idle:50 invoke:names:L:4 wait:100 kill:all";
       const { text, exitCode, cwd } = await run("forgets-names", [
         ...plan(steps),
@@ -131,7 +132,7 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       expect(text).toMatch(/details: left: \d+, right: 0, role: "follower"/);
       expect(text).toMatch(/at: \S*restarted\.go:9 assert\.AlwaysLessThan/);
       const log = join("logs", "TestClusterWeather_0.log");
-      const replayed = await start(["replay", log], { env: { FAULT: "asserts" }, cwd });
+      const replayed = await execute(["replay", log], { env: { FAULT: "asserts" }, cwd });
       expect(replayed.stdout + replayed.stderr).toContain("The same run as in the log");
       expect((await run("asserts", [...restart, "--assertions", "off"])).exitCode).toBe(0);
     });
@@ -140,7 +141,7 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       // A command that repeats one run or one plan shows even accepted failures.
       const kills = ["TestClusterKills", "-n", "2"];
       const { cwd } = await run("asserts", kills);
-      const accepted = await start(["accept", "logs", "--reason", "known"], { cwd });
+      const accepted = await execute(["accept", "logs", "--reason", "known"], { cwd });
       expect(accepted.stdout, accepted.stderr).toContain("has 1 accepted failure");
       const again = await run("asserts", [...kills, "-o", "again"], cwd);
       expect(again.exitCode, again.text).toBe(0);

@@ -6,12 +6,14 @@ import { gunzipSync } from "node:zlib";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, runLines, start } from "../../support/command.ts";
+import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { change } from "../../support/plan-faults.ts";
 
 const small = fileURLToPath(new URL("../../../../go/test/fixtures/cluster", import.meta.url));
 const run = (args: readonly string[], FAULT = "", cwd = newDirectory()) =>
-  start([...args, "-p", "1"], { env: { FAULT }, cwd });
+  execute([...args, "-p", "1"], { env: { FAULT }, cwd });
 /** Blocks wrap their sentences. */
 const flat = (text: string) => text.replaceAll(/\s+/g, " ");
 const withPlan = (plan: string, folder = small) => [
@@ -20,17 +22,15 @@ const withPlan = (plan: string, folder = small) => [
 
 /** Returns a copy of the server whose test file has only the first methods, and `more`. */
 function withFewMethods(more: string): string {
-  const folder = newDirectory();
-  cpSync(small, folder, { recursive: true });
+  const folder = copyToEdit(small);
   const file = join(folder, "cluster_test.go");
   writeFileSync(file, readFileSync(file, "utf8").split("// The tests of raft-stress")[0] + more);
   return folder;
 }
 
-let few: string | undefined;
-/** Each copy is compiled, so several tests share this one. */
+/** Each variant is compiled, so several tests share this one. */
 function withFewest(): string {
-  few ??= withFewMethods(`
+  return withFewMethods(`
 func (RaftStressCluster) StaleReads() bool { return has("stale-read") || has("forgetful-reader") }
 
 func (RaftStressCluster) Refused(error) bool {
@@ -40,7 +40,6 @@ func (RaftStressCluster) Refused(error) bool {
 	return false
 }
 `);
-  return few;
 }
 
 describe.runIf(has("go"))("a small server", () => {
@@ -124,7 +123,7 @@ describe.runIf(has("go"))("a small server", () => {
     const { stdout } = await run(withPlan(plan), fault, cwd);
     const question = /next: .* (logs \S+ --code \S+)$/m.exec(stdout)?.[1];
     expect(question, stdout).toBeDefined();
-    const answer = await start(question!.split(" "), { env: { FAULT: fault }, cwd });
+    const answer = await execute(question!.split(" "), { env: { FAULT: fault }, cwd });
     expect(answer.stdout, answer.stderr).toMatch(code);
   });
 
@@ -172,7 +171,7 @@ describe.runIf(has("go"))("a small server", () => {
     expect(topics).toEqual(
       expect.arrayContaining(["TEST", "CALL", "LEAD", "LOGS", "DISK", "FAIL"]),
     );
-    const replayed = await start(["replay", log], {
+    const replayed = await execute(["replay", log], {
       env: { FAULT: "no-folder-sync" },
       cwd,
     });
@@ -180,7 +179,7 @@ describe.runIf(has("go"))("a small server", () => {
     expect((await run([...withPlan(`looseFolders ${steps}`), "-n", "4"])).exitCode).toBe(0);
   });
 
-  it.runIf(has("go", "cc"))("has its data race reported", async () => {
+  it.runIf(has("go", "cc"))("has its data race reported", { tags: "nightly" }, async () => {
     const { stdout } = await run([...withPlan("load:5 wait:100"), "-r"], "race");
     expect(stdout).toMatch(/data race in main\.\(\*Server\)\.Submit/);
   });
@@ -276,9 +275,15 @@ describe.runIf(has("go"))("a small server", () => {
     const cwd = newDirectory();
     for (const name of ["go.mod", "main.go", "rpc.go", "storage.go"])
       cpSync(join(small, name), join(cwd, name));
-    expect((await start(["init", "--go", "."], { cwd })).stdout).toContain("Wrote cluster_test.go");
+    expect((await execute(["init", "--go", "."], { cwd })).stdout).toContain(
+      "Wrote cluster_test.go",
+    );
     for (const command of ["vet", "test"]) await execa("go", [command, "."], { cwd });
-    expect((await start(["init", "other_test.go"], { cwd })).stderr).toContain("already declares");
-    expect((await start(["list", "--go", "."], { cwd })).stdout).toContain("TestClusterPowerLoss");
+    expect((await execute(["init", "other_test.go"], { cwd })).stderr).toContain(
+      "already declares",
+    );
+    expect((await execute(["list", "--go", "."], { cwd })).stdout).toContain(
+      "TestClusterPowerLoss",
+    );
   });
 });

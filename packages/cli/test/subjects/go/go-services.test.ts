@@ -2,16 +2,18 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { logsIn, newDirectory, start } from "../../support/command.ts";
+import { logsIn, newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 async function run(command: string, BUG = "") {
   const [out, options] = [newDirectory(), { cwd: faultyLab(), env: { BUG } }];
   const args = ["-n", "1", "-p", "1", "--seed", "1", "-a", "-o", out, "--explain-budget=1ms"];
-  const result = await start([...args, "--no-report", "--go", ...command.split(" ")], options);
+  const result = await execute([...args, "--no-report", "--go", ...command.split(" ")], options);
   const ask = async (...question: string[]) => {
     const log = join(out, logsIn(out)[0]!);
-    const { stdout } = await start(["logs", log, ...question, "--json", "-"], options);
+    const { stdout } = await execute(["logs", log, ...question, "--json", "-"], options);
     return stdout
       .trim()
       .split("\n")
@@ -21,7 +23,7 @@ async function run(command: string, BUG = "") {
 }
 
 describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
-  describe.each(["native", "wasm"])("on the engine %s", (engine) => {
+  describe.each(enginesOfTier)("on the engine %s", (engine) => {
     it("shows its requests, its methods and the test's state machine", async () => {
       const { ask, exitCode } = await run(`rsm TestSubmit --engine ${engine}`);
       expect(exitCode).toBe(0);

@@ -1,10 +1,11 @@
 // Part X with short plans, for every day. go-plans.test.ts searches and shrinks.
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, runLines, start } from "../../support/command.ts";
-import { writeLabWithPlanFaults } from "../../support/plan-faults.ts";
+import { newDirectory, runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
+import { labWithPlanFaults } from "../../support/plan-faults.ts";
 import { verbsNotExecuted } from "../../support/plan-steps.ts";
 
 /** A new verb needs a step here. */
@@ -30,14 +31,13 @@ func TestMine2X(t *testing.T)       {}
 describe.runIf(has("go"))("part X", () => {
   let lab = "";
   beforeAll(() => {
-    lab = writeLabWithPlanFaults(newDirectory());
-    writeFileSync(join(lab, "own_test.go"), ownTests);
+    lab = labWithPlanFaults({ "own_test.go": ownTests });
   });
   const run = async (plan: string, BUG = "", ...more: string[]) => {
     const cwd = newDirectory();
     const args = ["--go", lab, "TestRandomWeather2X", "--plan", plan, "-n", "1", "--seed", "1"];
     const options = ["-p", "1", "-o", "logs", "--explain-budget", "1ms", ...more];
-    const ended = await start([...args, ...options], { env: { BUG }, cwd });
+    const ended = await execute([...args, ...options], { env: { BUG }, cwd });
     const log = () => readFileSync(join(cwd, "logs", "TestRandomWeather2X_0.log"), "utf8");
     return { ...ended, log };
   };
@@ -62,101 +62,101 @@ describe.runIf(has("go"))("part X", () => {
     expect(verbsNotExecuted(everyStep, log())).toEqual(["servers", "snapshots"]);
   });
 
-  it("ends a storm of refused requests", { tags: "ci" }, async () => {
-    const plan = "servers:3 elect:0 isolate:2 submit:3 wait:200 restart:01 elect:0 catchUp";
-    const { stdout } = await run(plan, "retries-at-once");
-    expect(stdout).toContain("No Event Storm is violated");
-    expect(stdout).toMatch(/S2 rejects AppendEntries from S0, the leader: 3\d{3} times/);
-  });
+  describe("with other plans and selections", { tags: "ci" }, () => {
+    it("ends a storm of refused requests", async () => {
+      const plan = "servers:3 elect:0 isolate:2 submit:3 wait:200 restart:01 elect:0 catchUp";
+      const { stdout } = await run(plan, "retries-at-once");
+      expect(stdout).toContain("No Event Storm is violated");
+      expect(stdout).toMatch(/S2 rejects AppendEntries from S0, the leader: 3\d{3} times/);
+    });
 
-  it("finds conflicting entries after a snapshot, and folds the long plan", {
-    tags: "ci",
-  }, async () => {
-    const args = ["--go", lab, "TestSnapshotRaces2X", "-n", "100", "-x", "-p", "1"];
-    const { stdout } = await start(args, { env: { BUG: "keeps-conflicting-tail" } });
-    expect(stdout).toMatch(/Log Terms is violated.*had installed a snapshot.*log\.go:40/s);
-    expect(stdout.match(/^ +(?:plan: +)?[\d.]+ s {2}/gm)!.length).toBeLessThanOrEqual(10);
-  });
+    it("finds conflicting entries after a snapshot, and folds the long plan", async () => {
+      const args = ["--go", lab, "TestSnapshotRaces2X", "-n", "100", "-x", "-p", "1"];
+      const { stdout } = await execute(args, { env: { BUG: "keeps-conflicting-tail" } });
+      expect(stdout).toMatch(/Log Terms is violated.*had installed a snapshot.*log\.go:40/s);
+      expect(stdout.match(/^ +(?:plan: +)?[\d.]+ s {2}/gm)!.length).toBeLessThanOrEqual(10);
+    });
 
-  it("takes no snapshot for a command", async () => {
-    const plan = "servers:3 snapshots:1 elect:0 isolate:1 submit:3 wait:300";
-    expect((await run(plan, "snapshot-as-command")).exitCode).toBe(0);
-  });
+    it("takes no snapshot for a command", async () => {
+      const plan = "servers:3 snapshots:1 elect:0 isolate:1 submit:3 wait:300";
+      expect((await run(plan, "snapshot-as-command")).exitCode).toBe(0);
+    });
 
-  it.each([
-    ["half-is-a-majority", "servers:4 split:01 wait:900", /found `\*votes == [^`]*` true/],
-    ["never-saves-its-term", "servers:3 elect:all crash:L", /had not saved since it set\s/],
-    [
-      "stale-leader-resets-timer",
-      "servers:3 elect:0 wait:300 crash:L wait:900 flood",
-      /of older terms.*set rf\.deadline in AppendEntries/s,
-    ],
-  ])("shows the faulty line of %s", { tags: "ci" }, async (fault, plan, line) => {
-    const { stdout } = await run(
-      plan,
-      fault,
-      "--skip-invariants",
-      "write-ahead-rule",
-      "-n",
-      "9",
-      "-x",
-    );
-    expect(stdout).toMatch(line);
-    expect(stdout).not.toMatch(/no write to|no service sees harm|election\.go:6[48]/);
-  });
+    it.each([
+      ["half-is-a-majority", "servers:4 split:01 wait:900", /found `\*votes == [^`]*` true/],
+      ["never-saves-its-term", "servers:3 elect:all crash:L", /had not saved since it set\s/],
+      [
+        "stale-leader-resets-timer",
+        "servers:3 elect:0 wait:300 crash:L wait:900 flood",
+        /of older terms.*set rf\.deadline in AppendEntries/s,
+      ],
+    ])("shows the faulty line of %s", async (fault, plan, line) => {
+      const { stdout } = await run(
+        plan,
+        fault,
+        "--skip-invariants",
+        "write-ahead-rule",
+        "-n",
+        "9",
+        "-x",
+      );
+      expect(stdout).toMatch(line);
+      expect(stdout).not.toMatch(/no write to|no service sees harm|election\.go:6[48]/);
+    });
 
-  it("passes a plan of more than three minutes", async () => {
-    expect((await run(`servers:3 ${"wait:20000 ".repeat(10)}`)).exitCode).toBe(0);
-  });
+    it("passes a plan of more than three minutes", async () => {
+      expect((await run(`servers:3 ${"wait:20000 ".repeat(10)}`)).exitCode).toBe(0);
+    });
 
-  it("sends a command of the largest size", { tags: "ci" }, async () => {
-    // The faulty leader sends the log again, and the failure tells how large that is.
-    const plan = "servers:3 elect:all submitLarge:1:1048576 economy";
-    expect((await run(plan, "nextIndex-starts-at-1")).stdout).toMatch(/log of 1048576\s+bytes/);
-    const large = "servers:3 elect:all submitLarge:3:1048576 wait:1000";
-    expect((await run(large, "", "-n", "6")).exitCode).toBe(0);
-  });
+    it("sends a command of the largest size", async () => {
+      // The faulty leader sends the log again, and the failure tells how large that is.
+      const plan = "servers:3 elect:all submitLarge:1:1048576 economy";
+      expect((await run(plan, "nextIndex-starts-at-1")).stdout).toMatch(/log of 1048576\s+bytes/);
+      const large = "servers:3 elect:all submitLarge:3:1048576 wait:1000";
+      expect((await run(large, "", "-n", "6")).exitCode).toBe(0);
+    });
 
-  it("says so if the lab lacks a name of --go-names", async () => {
-    const { stderr } = await run("servers:3", "", "--go-names", "RequestVote=Nowhere,Term=Term");
-    expect(stderr.match(/--go-names .*/g)).toEqual([
-      "--go-names RequestVote=Nowhere has no effect: the lab has no method or field Nowhere",
-    ]);
-  });
+    it("says so if the lab lacks a name of --go-names", async () => {
+      const { stderr } = await run("servers:3", "", "--go-names", "RequestVote=Nowhere,Term=Term");
+      expect(stderr.match(/--go-names .*/g)).toEqual([
+        "--go-names RequestVote=Nowhere has no effect: the lab has no method or field Nowhere",
+      ]);
+    });
 
-  it.each([
-    [["TestPartitions2X"], ["TestPartitions2X fail"]],
-    [["-run", "Economy"], ["TestEconomy2X pass"]],
-  ])("runs %j", async (words, expected) => {
-    const args = ["--go", lab, ...words, "-n", "1", "--json", "-", "--explain-budget", "1ms"];
-    const { stdout } = await start(args);
-    expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual(expected);
-  });
+    it.each([
+      [["TestPartitions2X"], ["TestPartitions2X fail"]],
+      [["-run", "Economy"], ["TestEconomy2X pass"]],
+    ])("runs %j", async (words, expected) => {
+      const args = ["--go", lab, ...words, "-n", "1", "--json", "-", "--explain-budget", "1ms"];
+      const { stdout } = await execute(args);
+      expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual(expected);
+    });
 
-  it("has no diagram in the report of a test without servers, but its output", async () => {
-    const logs = newDirectory();
-    await start(["--go", lab, "TestPartitions2X", "-n", "1", "-o", logs, "--report"]);
-    const page = readFileSync(join(logs, "report.html"), "utf8");
-    const { causes } = JSON.parse(/id="report">(.*?)<\/script>/.exec(page)![1]!);
-    expect(causes).toMatchObject([{ output: expect.stringContaining("--- FAIL") }]);
-    expect(causes[0]).not.toHaveProperty("run");
-  });
+    it("has no diagram in the report of a test without servers, but its output", async () => {
+      const logs = newDirectory();
+      await execute(["--go", lab, "TestPartitions2X", "-n", "1", "-o", logs, "--report"]);
+      const page = readFileSync(join(logs, "report.html"), "utf8");
+      const { causes } = JSON.parse(/id="report">(.*?)<\/script>/.exec(page)![1]!);
+      expect(causes).toMatchObject([{ output: expect.stringContaining("--- FAIL") }]);
+      expect(causes[0]).not.toHaveProperty("run");
+    });
 
-  const listed = async (...words: string[]) => {
-    const { stdout, exitCode } = await start(["list", "--go", lab, ...words]);
-    return exitCode === 0 ? stdout.match(/^\w+/gm)! : exitCode;
-  };
+    const listed = async (...words: string[]) => {
+      const { stdout, exitCode } = await execute(["list", "--go", lab, ...words]);
+      return exitCode === 0 ? stdout.match(/^\w+/gm)! : exitCode;
+    };
 
-  it("leaves a lab its own tests, also as a part", async () => {
-    expect(await listed()).toEqual(expect.arrayContaining(["TestPartitions2X", "TestMine2X"]));
-    expect(await listed("2X")).toHaveLength(25);
-    expect(await listed("3X")).toEqual(expect.arrayContaining(["TestMine2X", "TestBridges2X"]));
-  });
+    it("leaves a lab its own tests, also as a part", async () => {
+      expect(await listed()).toEqual(expect.arrayContaining(["TestPartitions2X", "TestMine2X"]));
+      expect(await listed("2X")).toHaveLength(25);
+      expect(await listed("3X")).toEqual(expect.arrayContaining(["TestMine2X", "TestBridges2X"]));
+    });
 
-  it("is named by -run only if that matches no test of the lab", async () => {
-    expect(await listed("-run", "2X")).toEqual(["TestPartitions2X", "TestMine2X"]);
-    expect(await listed("-run", "Slow")).toEqual(["TestSlowServices2X", "TestSlowDisks2X"]);
-    expect(await listed("-run", "Snapshot", "-skip", "2D")).toBe(4);
-    expect(await listed("-skip", "2[A-D]|Mine|Partitions")).toBe(4);
+    it("is named by -run only if that matches no test of the lab", async () => {
+      expect(await listed("-run", "2X")).toEqual(["TestPartitions2X", "TestMine2X"]);
+      expect(await listed("-run", "Slow")).toEqual(["TestSlowServices2X", "TestSlowDisks2X"]);
+      expect(await listed("-run", "Snapshot", "-skip", "2D")).toBe(4);
+      expect(await listed("-skip", "2[A-D]|Mine|Partitions")).toBe(4);
+    });
   });
 });

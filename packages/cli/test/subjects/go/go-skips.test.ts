@@ -1,7 +1,8 @@
 // Tests that a Go test passes only if it has run, whatever it prints.
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { runLines, start } from "../../support/command.ts";
+import { runLines } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) => {
@@ -38,7 +39,7 @@ describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) =
       func FuzzInput(f *testing.F) { f.Add(1); f.Fuzz(func(t *testing.T, i int) {}) }`,
   });
   const run = (...args: string[]) =>
-    start(["--go", ".", "-n", "1", "--clock", clock, "--json", "-", ...args], { cwd });
+    execute(["--go", ".", "-n", "1", "--clock", clock, "--json", "-", ...args], { cwd });
   const outcomes = (stdout: string) =>
     Object.fromEntries(runLines(stdout).map(({ test, outcome }) => [test, outcome]));
 

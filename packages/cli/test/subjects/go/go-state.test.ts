@@ -1,10 +1,13 @@
 // The state of the nodes in labs and plain Go tests, through the command.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parsePage } from "@raft-stress/report";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { change } from "../../support/plan-faults.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -13,13 +16,13 @@ const fixture = fileOf("packages/go/test/fixtures/node-state");
 async function run(directory: string, ...more: string[]) {
   const cwd = newDirectory();
   const args = ["--go", directory, "-n", "1", "--seed", "1", "--json", "lines.json", ...more];
-  const { stdout } = await start(args, { cwd });
+  const { stdout } = await execute(args, { cwd });
   const lines = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n");
   return { cwd, text: stdout.replaceAll(/\s+/g, " "), summary: JSON.parse(lines.at(-1)!) };
 }
 
 describe.runIf(has("linux", "go"))("the state as evidence", () => {
-  it.each(["native", "wasm"])("names the first violation of a plain test on %s", async (engine) => {
+  it.each(enginesOfTier)("names the first violation of a plain test on %s", async (engine) => {
     const { text, summary } = await run(fixture, "TestAgreement", "--report", "--engine", engine);
     expect(text).toContain("The state first violates Election Restriction");
     expect(text).toMatch(/next: .* --code "?\d+@node\.go:44\b/);
@@ -32,8 +35,7 @@ describe.runIf(has("linux", "go"))("the state as evidence", () => {
   });
 
   it("does not say that a lab's candidate leads", async () => {
-    const lab = newDirectory();
-    cpSync(fileOf("examples/go-lab"), lab, { recursive: true });
+    const lab = copyToEdit(fileOf("examples/go-lab"));
     const lateHeartbeat = "rf.campaign(); if rf.nextIndex != nil { rf.sendToAll() }";
     change(join(lab, "raft/raft.go"), "rf.campaign()", lateHeartbeat);
     const { text } = await run(join(lab, "raft"), "TestManyElections2A", "-n", "40", "--bail");
@@ -74,24 +76,24 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
       "in 1 run, without later events, because the membership may change: TestShrinking",
     );
 
-    const { stdout } = await start(["replay", "out/TestUnnoticed_1.log"], { cwd });
+    const { stdout } = await execute(["replay", "out/TestUnnoticed_1.log"], { cwd });
     expect(stdout).toContain("Election Restriction is violated");
     expect(stdout).toContain("S1 has restarted as the node that logs calls S3");
   });
 
   it("does not let an accepted violation hide the test's own failure", async () => {
     const { cwd } = await run(fixture, "TestAgreement", "--check-state", "-o", "out");
-    await start(["accept", "out", "--accepted", "known.json"], { cwd });
+    await execute(["accept", "out", "--accepted", "known.json"], { cwd });
     const file = join(cwd, "known.json");
     const args = ["--go", fixture, "TestAgreement", "-n", "2", "--accepted", file];
     // The test's failure has the same identity without the option.
-    const plain = await start(args, { cwd });
+    const plain = await execute(args, { cwd });
     expect(plain.exitCode, plain.stdout).toBe(0);
 
     const known = JSON.parse(readFileSync(file, "utf8"));
     const failures = known.failures.filter((it: { cause: string }) => /violated/.test(it.cause));
     writeFileSync(file, JSON.stringify({ ...known, failures }));
-    const { stdout, exitCode } = await start([...args, "--check-state"], { cwd });
+    const { stdout, exitCode } = await execute([...args, "--check-state"], { cwd });
     expect(exitCode).toBe(1);
     expect(stdout).toContain("node_test.go:32: the replicas disagree [2 runs]");
     expect(stdout).not.toContain("recorded its vote");
@@ -112,8 +114,7 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
   });
 
   it("counts a lab's vote only if the reply grants it", async () => {
-    const lab = newDirectory();
-    cpSync(fileOf("examples/go-lab"), lab, { recursive: true });
+    const lab = copyToEdit(fileOf("examples/go-lab"));
     const file = join(lab, "raft/election.go");
     const earlyVote =
       'rf.votedFor = args.CandidateId; rf.persist(); reply.VoteGranted = os.Getenv("GRANT") != ""';
@@ -122,7 +123,7 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
     const args = ["--go", join(lab, "raft"), "TestRejoin2B", "TestFailAgree2B"];
     const options = ["--check-state", "-n", "4", "--seed", "1", "--bail"];
     const runWith = (GRANT: string) =>
-      start([...args, ...options], { cwd: newDirectory(), env: { GRANT } });
+      execute([...args, ...options], { cwd: newDirectory(), env: { GRANT } });
     expect((await runWith("")).stdout).toContain("8 passed");
     const { stdout } = await runWith("always");
     expect(stdout).toMatch(/violates Election Restriction|Election Restriction is violated/);

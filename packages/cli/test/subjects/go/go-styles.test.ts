@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 const example = fileURLToPath(new URL("../../../../../examples/go-lab", import.meta.url));
 
@@ -49,7 +50,7 @@ function labWith(style: readonly Change[]) {
   return async (bug: string, ...args: readonly string[]) => {
     cwd ??= writeLab([...faults, ...style, ["type role int", "$&; var bug string"]]);
     const all = ["--go", "raft", "--seed", "1", ...args];
-    const { stdout, stderr, exitCode } = await start(all, {
+    const { stdout, stderr, exitCode } = await execute(all, {
       cwd,
       env: { BUG: bug },
     });

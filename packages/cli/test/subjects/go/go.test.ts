@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { atNight } from "../../../../../scripts/tiers.mjs";
 import { newDirectory, printed, runLines, start } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
 
@@ -298,7 +299,7 @@ it.runIf(has("go", "linux"))(
 // The race detector needs a C compiler. Without one, Go turns cgo off.
 const hasRaceDetector = has("go", "cc");
 
-it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
+it.skipIf(!hasRaceDetector).each(["virtual", ...atNight("real")])(
   "--race reports data races with both positions on the %s clock",
   async (clock) => {
     const args = ["--go", lab, "TestRace2C", "2A", "--race", "-n", "2", "--json", "-"];

@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { has, pathOf } from "../../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../../scripts/time-limits.mjs";
 import { newDirectory, runLines, start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { verbsNotExecuted } from "../../support/plan-steps.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -50,7 +51,9 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     }
   });
 
-  it("passes a random plan of membership changes, and repeats it exactly", async () => {
+  it("passes a random plan of membership changes, and repeats it exactly", {
+    tags: "nightly",
+  }, async () => {
     const args = ["TestClusterMembers", "-n", "1", "--check-determinism", "--json", "-"];
     const { stdout, stderr } = await start([...example, ...args]);
     expect(runLines(stdout), stderr).toMatchObject([{ outcome: "pass" }]);
@@ -63,7 +66,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
       "wait:96 heal split:L write:L:1 kill:F start:F successor";
     const logs = newDirectory();
     const args = ["TestClusterWeather", "--plan", plan, "-n", "12", "--archive", "-o", logs];
-    expect((await start([...example, ...args])).stdout).toMatch(/\n12 passed, 0 failed$/);
+    expect((await execute([...example, ...args])).stdout).toMatch(/\n12 passed, 0 failed$/);
     const texts = readdirSync(logs)
       .filter((name) => name.endsWith(".log"))
       .map((name) => readFileSync(join(logs, name), "utf8"));
@@ -73,10 +76,10 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   it("shows starts, crashes, commits and snapshots under their topics", async () => {
     const plan = "cluster:3 kill:F write:L:60 wait:300 do:snapshot:L wait:100 start:F wait:1000";
     const [logs, test] = [newDirectory(), "TestClusterCatchUp"];
-    await start([...example, test, "--plan", plan, "-n", "1", "--archive", "-o", logs]);
+    await execute([...example, test, "--plan", plan, "-n", "1", "--archive", "-o", logs]);
     const ask = async (...question: string[]) => {
       const log = join(logs, `${test}_0.log`);
-      const { stdout, stderr } = await start(["logs", log, ...question, "--json", "-"]);
+      const { stdout, stderr } = await execute(["logs", log, ...question, "--json", "-"]);
       expect(stdout, stderr).not.toBe("");
       return stdout.split("\n").map((line) => JSON.parse(line));
     };
@@ -95,37 +98,41 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   it("names the issue of a known bug, and still fails", async () => {
     const plan = "cluster:3 isolate:L write:L:64 successor write:FG:15 wait:178 do:snapshot:all";
     const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
-    const { stdout, exitCode } = await start([...example, ...args, "-o", newDirectory()]);
+    const { stdout, exitCode } = await execute([...example, ...args, "-o", newDirectory()]);
     expect(stdout).toMatch(/known bug of hashicorp.raft, its issue 697: .* raft-stress accept /s);
     expect(exitCode).toBe(1);
   });
 
-  it.runIf(has("chromium"))("has a report that opens at the failure", async () => {
-    // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
-    const plan =
-      "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
-    const logs = newDirectory();
-    const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
-    const { stdout } = await start([...example, ...args, "-o", logs, "--report"]);
-    expect(stdout).toContain("a server stays behind");
-    expect(stdout).toContain("a known bug of hashicorp/raft: a follower rejects");
+  it.runIf(has("chromium"))(
+    "has a report that opens at the failure",
+    { tags: "nightly" },
+    async () => {
+      // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
+      const plan =
+        "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
+      const logs = newDirectory();
+      const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
+      const { stdout } = await execute([...example, ...args, "-o", logs, "--report"]);
+      expect(stdout).toContain("a server stays behind");
+      expect(stdout).toContain("a known bug of hashicorp/raft: a follower rejects");
 
-    const executablePath = pathOf("chromium")!;
-    const browser = await chromium.launch({ executablePath, timeout: waitLimitMs });
-    onTestFinished(() => browser.close());
-    const page = await browser.newPage();
-    page.setDefaultTimeout(waitLimitMs);
-    const errors: Error[] = [];
-    page.on("pageerror", (error) => errors.push(error));
-    await page.goto(pathToFileURL(join(logs, "report.html")).href);
-    expect(errors).toEqual([]);
-    await page.locator(".diagram").waitFor();
-    const text = (selector: string) => page.locator(selector).textContent();
-    expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
-    expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
-    expect(await text("tr.leader")).toMatch(/^S\dleader/);
-    expect(await text(".legend")).toContain("call done");
-    expect(await text("article")).toContain("isolate L");
-    expect(errors).toEqual([]);
-  });
+      const executablePath = pathOf("chromium")!;
+      const browser = await chromium.launch({ executablePath, timeout: waitLimitMs });
+      onTestFinished(() => browser.close());
+      const page = await browser.newPage();
+      page.setDefaultTimeout(waitLimitMs);
+      const errors: Error[] = [];
+      page.on("pageerror", (error) => errors.push(error));
+      await page.goto(pathToFileURL(join(logs, "report.html")).href);
+      expect(errors).toEqual([]);
+      await page.locator(".diagram").waitFor();
+      const text = (selector: string) => page.locator(selector).textContent();
+      expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
+      expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
+      expect(await text("tr.leader")).toMatch(/^S\dleader/);
+      expect(await text(".legend")).toContain("call done");
+      expect(await text("article")).toContain("isolate L");
+      expect(errors).toEqual([]);
+    },
+  );
 });

@@ -26,7 +26,9 @@ const settings = {
 /** Runs within which the test of each mutant must fail. */
 const runs = 40;
 
-it("each mutant is found, and the first sentence names the fault", async () => {
+it("each mutant is found, and the first sentence names the fault", {
+  tags: "nightly",
+}, async () => {
   const blocks: string[] = [];
   for (const { caughtBy, ...mutant } of memberMutants) {
     const makeRaft = await importRaft(writeRaft(atOnce, join(directory, mutant.name), mutant));

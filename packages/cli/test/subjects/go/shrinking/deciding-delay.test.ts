@@ -2,23 +2,24 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../../support/command.ts";
+import { newDirectory } from "../../../support/command.ts";
+import { execute } from "../../../support/in-process.ts";
 
 const cwd = fileURLToPath(new URL("../../../../../go/test/fixtures/delays", import.meta.url));
 
 async function answerToNext(report: string): Promise<string> {
   const question = /next: .*? (logs .*)/.exec(report)![1]!.replaceAll('"', "");
-  return (await start(question.split(" "), { cwd })).stdout;
+  return (await execute(question.split(" "), { cwd })).stdout;
 }
 
 describe.runIf(has("go", "linux"))("the deciding delay on native", () => testsOn("native"));
-describe.runIf(has("go"))("the deciding delay on wasm", { tags: "ci" }, () => testsOn("wasm"));
+describe.runIf(has("go"))("the deciding delay on wasm", { tags: "nightly" }, () => testsOn("wasm"));
 
 function testsOn(engine: string): void {
   async function report(budget: string, ...args: readonly string[]) {
     const runs = ["--engine", engine, "--seed", "1", "-n", "100", "--bail", "-p", "1"];
     const output = ["--explain-budget", budget, "-o", join(newDirectory(), "logs")];
-    return (await start(["--go", ".", ...args, ...runs, ...output], { cwd })).stdout;
+    return (await execute(["--go", ".", ...args, ...runs, ...output], { cwd })).stdout;
   }
 
   it("is marked without a budget, and next: opens it instead of later stalls", async () => {

@@ -4,20 +4,22 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../../support/command.ts";
+import { copyToEdit } from "../../../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../../support/command.ts";
 import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
+import { execute } from "../../../support/in-process.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
 const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
 const firstFailure = ["-n", "100", "-x"];
 
-describe.runIf(has("linux", "go"))("a proof", () => {
+describe.runIf(has("linux", "go"))("a proof", { tags: "nightly" }, () => {
   it("is found as WebAssembly", async () => {
     // It cannot run a package that starts programs.
     const cwd = newDirectory();
     cpSync(flaky, cwd, { recursive: true, filter: (path) => !path.endsWith("child_test.go") });
     const args = ["--go", ".", "TestTickets", ...firstFailure, "--engine", "wasm"];
-    const { stdout } = await start(args, { cwd, env: unhurried });
+    const { stdout } = await execute(args, { cwd, env: unhurried });
     expect(stdout.replaceAll(/\s+/g, " ")).toContain(uses);
     // A stall before Go's library has started must not crash the test.
     const stalls = [
@@ -29,7 +31,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
       "--engine",
       "wasm",
     ];
-    expect((await start(["--go", ".", ...stalls], { cwd })).exitCode).toBe(0);
+    expect((await execute(["--go", ".", ...stalls], { cwd })).exitCode).toBe(0);
   });
 
   it.runIf(has("cc"))("is found with the race detector", async () => {
@@ -46,8 +48,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
   });
 
   it("is found in a lab whose leader reads its term late", async () => {
-    const cwd = newDirectory();
-    cpSync(fileOf("examples/go-lab"), cwd, { recursive: true });
+    const cwd = copyToEdit(fileOf("examples/go-lab"));
     const file = join(cwd, "raft", "replication.go");
     const source = readFileSync(file, "utf8");
     const late = "rf.mu.Lock()\nargs.Term = rf.currentTerm\nrf.mu.Unlock()\n";
@@ -56,7 +57,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     const locationOf = (code: string) =>
       `replication.go:${faulty.slice(0, faulty.indexOf(code)).split("\n").length}`;
     const args = ["--go", "raft", "TestReElection2A", ...firstFailure];
-    const { stdout } = await start(args, { cwd, env: unhurried });
+    const { stdout } = await execute(args, { cwd, env: unhurried });
     const text = stdout.replaceAll(/\s+/g, " ");
     // The term must change between the go statement and the lock. Either end of that gap is right.
     expect([`from ${locationOf("go rf.sendEntries(")}`, `at ${locationOf(late)}`]).toContain(

@@ -4,8 +4,10 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { logsIn, newDirectory, runLines, start } from "../../../support/command.ts";
+import { atNight } from "../../../../../../scripts/tiers.mjs";
+import { logsIn, newDirectory, runLines } from "../../../support/command.ts";
 import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
+import { execute } from "../../../support/in-process.ts";
 
 const overtaken = `the goroutine at ${placeOf("counts late")} is overtaken`;
 const failures = async (...args: string[]) => {
@@ -48,7 +50,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     const source = readFileSync(join(flaky, "flaky.go"), "utf8");
     const checked = source.replace("s.tickets--", "if s.tickets > 0 { s.tickets-- }");
     writeFileSync(join(fixed, "flaky.go"), checked);
-    const { stdout, exitCode } = await start(["--go", fixed, ...args]);
+    const { stdout, exitCode } = await execute(["--go", fixed, ...args]);
     expect(stdout).toContain(`Slow line ${args.at(-1)}: s.mu.Lock()`);
     expect(exitCode).toBe(0);
   });
@@ -79,14 +81,16 @@ describe.runIf(has("linux", "go"))("a proof", () => {
 
   it.each([
     ["TestPages", atWill(overtaken)],
-    ["TestInChild", atWill(overtaken)],
-    ["TestListens", atWill(`the goroutine from ${placeOf("starts")} starts 2 ms late`)],
     ["TestDeadline", / 20 of 20 runs if the goroutine at flaky_test.go:\d+ is 10 ms late/],
     [
       "TestHour",
       / 20 of 20 runs if the test starts from 23:00:00.000 to 23:59:59.999 UTC, and in 0 of 20 /,
     ],
-    ["TestDice", /also fails if no goroutine is ever preempted \(\d+ of 20 new runs\)/],
+    ...atNight(
+      ["TestInChild", atWill(overtaken)],
+      ["TestListens", atWill(`the goroutine from ${placeOf("starts")} starts 2 ms late`)],
+      ["TestDice", /also fails if no goroutine is ever preempted \(\d+ of 20 new runs\)/],
+    ),
   ])("is found for %s", async (test, sentence) => {
     expect((await runFlaky([test, "-n", "400", "-x"])).text).toMatch(sentence);
   });
@@ -96,7 +100,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     const first = await runFlaky(["TestPages", "-n", "100", "-x", "-o", "out"], { cwd, env: {} });
     expect(first.text).not.toContain("20 of 20");
     const log = join("out", logsIn(join(cwd, "out"))[0]!);
-    const { stdout } = await start(["replay", log], { cwd, env: unhurried });
+    const { stdout } = await execute(["replay", log], { cwd, env: unhurried });
     expect(stdout.replaceAll(/\s+/g, " ")).toContain(atWill(overtaken));
   });
 

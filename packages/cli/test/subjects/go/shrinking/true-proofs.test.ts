@@ -4,17 +4,18 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { type CommandOptions, newDirectory, start, until } from "../../../support/command.ts";
+import { newDirectory, start, until } from "../../../support/command.ts";
 import { unhurried } from "../../../support/flaky.ts";
+import { type ExecutionOptions, execute } from "../../../support/in-process.ts";
 
 const fixtures = fileURLToPath(new URL("../../../../../go/test/fixtures/proofs", import.meta.url));
 const source = readFileSync(join(fixtures, "module/something/something_test.go"), "utf8");
 const placeOf = (comment: string) =>
   `something_test.go:${1 + source.split("\n").findIndex((line) => line.endsWith(`// ${comment}`))}`;
 
-async function run(name: string, args: readonly string[], options: CommandOptions = {}) {
+async function run(name: string, args: readonly string[], options: ExecutionOptions = {}) {
   const go = ["--go", join(fixtures, "module", name)];
-  const result = await start([...go, ...args], { env: unhurried, ...options });
+  const result = await execute([...go, ...args], { env: unhurried, ...options });
   return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
 }
 
@@ -23,7 +24,9 @@ const isNative = () => has("linux", "go");
 describe.runIf(isNative())("a proof", () => {
   const first = ["-n", "400", "-x"];
 
-  it("names the go statement if running in turn is the bad order", async () => {
+  it("names the go statement if running in turn is the bad order", {
+    tags: "nightly",
+  }, async () => {
     expect((await run("something", ["TestStopsEarly", ...first])).text).toMatch(
       new RegExp(
         "fails in (\\d+) of \\1 runs if goroutines are scheduled in FIFO order, and in 0 of 20 " +
@@ -51,7 +54,9 @@ describe.runIf(isNative())("a proof", () => {
     expect(text).not.toMatch(/unrelated|try:/);
   });
 
-  it("is made for the most frequent cause, and does not promise a fix by itself", async () => {
+  it("is made for the most frequent cause, and does not promise a fix by itself", {
+    tags: "nightly",
+  }, async () => {
     const { text } = await run("something", ["TestRareCauses", "TestSlowAndFrequent", "-n", "80"]);
     expect(text).toContain(`if the goroutine at ${placeOf("saves")} is overtaken`);
     expect(text).toContain(
@@ -60,7 +65,7 @@ describe.runIf(isNative())("a proof", () => {
     expect(text).toMatch(/\d more causes?: \S+ rare/);
   });
 
-  it("has its code with -trimpath", async () => {
+  it("has its code with -trimpath", { tags: "nightly" }, async () => {
     const env = { ...unhurried, GOFLAGS: "-trimpath" };
     const { text, stderr } = await run("something", ["TestSlowAndFrequent", ...first], { env });
     expect(text).toMatch(/lead \d: .*isSaved\.Store\(true\)/);
@@ -75,7 +80,7 @@ describe.runIf(isNative())("a proof", () => {
     const check = (edited: string) => {
       writeFileSync(join(cwd, "module/something/something_test.go"), edited);
       const args = ["--go", "module/something", "TestSlowAndFrequent", "--slow-lines", slow!];
-      return start([...args, "-n", "3"], { cwd });
+      return execute([...args, "-n", "3"], { cwd });
     };
     const moved = await check(`// One more line.\n${source}`);
     expect(moved.stderr).toContain(`${placeOf("saves")} has moved to line`);
@@ -84,7 +89,7 @@ describe.runIf(isNative())("a proof", () => {
       /fixed: .* with this --slow-lines, and many more pass\s+without it/,
     );
     writeFileSync(join(cwd, "module/something/something_test.go"), source);
-    const answer = await start(["logs", /log: +(\S+)/.exec(moved.stdout)![1]!], { cwd });
+    const answer = await execute(["logs", /log: +(\S+)/.exec(moved.stdout)![1]!], { cwd });
     expect(answer.stderr).toContain("has moved to line");
     expect(answer.exitCode, answer.stderr).toBe(0);
     const changed = await check(source.replace("isSaved.Store(true)", "isSaved.Swap(true)"));
@@ -113,13 +118,15 @@ describe.runIf(isNative())("a proof", () => {
 });
 
 describe.runIf(isNative())("a search", () => {
-  it("ends at Ctrl-C with all reports, and goes on where it has stopped", async () => {
+  it("ends at Ctrl-C with all reports, and goes on where it has stopped", {
+    tags: "nightly",
+  }, async () => {
     const cwd = newDirectory();
     const env = { ...unhurried, EXECUTIONS: join(cwd, "executions") };
     const executions = () => readFileSync(env.EXECUTIONS, "utf8").length;
     const count = async (args: readonly string[]) => {
       writeFileSync(env.EXECUTIONS, "");
-      const ended = await start(args, { cwd, env });
+      const ended = await execute(args, { cwd, env });
       return { executions: executions(), note: /note: .*/.exec(ended.stdout)![0] };
     };
     writeFileSync(env.EXECUTIONS, "");
@@ -152,7 +159,7 @@ describe.runIf(isNative())("where there is nothing to prove", () => {
   const mix = ["", "in-turn", "plain", "locks", "points", "starts", "stalls", "slow-line", "times"];
   const groups = PROOF_KINDS ? ["TestClock*", "TestInput*", "TestWord"] : ["TestClock*"];
 
-  it("at most 1 in 200 searches proves something", async () => {
+  it("at most 1 in 200 searches proves something", { tags: "nightly" }, async () => {
     const proofs: { type: string; test: string; lines?: object[]; sentence: string }[] = [];
     for (let seed = 1; seed <= Number(PROOF_SEEDS); seed++)
       for (const [i, kind] of (PROOF_KINDS ? mix : [""]).entries())

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { newDirectory, start } from "../../../support/command.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
-it("removes all steps that a failure does not need", async () => {
+it("removes all steps that a failure does not need", { tags: "nightly" }, async () => {
   const cwd = newDirectory();
   const raft = ["--raft", fileOf("examples/lab-style-buggy/raft.ts")];
   const search = ["TestSlowDisks2X", "-n", "200", "-x", "--seed", "1", "--explain-budget", "1h"];

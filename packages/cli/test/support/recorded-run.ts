@@ -1,0 +1,39 @@
+// Records the run of a log once, so that a test can ask it many questions without a replay.
+import { type Scope, wholeRun } from "@raft-stress/harness/timeline";
+import { answer } from "../../src/debugging/answer.ts";
+import { loggedRun } from "../../src/debugging/of-log.ts";
+import type { Question } from "../../src/debugging/question.ts";
+import { completeOptions } from "../../src/options/complete.ts";
+import { openRequest } from "../../src/running/open-session.ts";
+import { logRequest, readHeader } from "../../src/sessions/replay/log-request.ts";
+import { createPaints } from "../../src/terminal/output.ts";
+import { asCommand, type ExecutionOptions } from "./in-process.ts";
+
+const asJson = { isJson: true, isWhole: true, width: 200, paint: createPaints(false) };
+
+/**
+ * `options` must have the directory and the variables of the command that wrote the log. `logs`
+ * records only what a question needs, so test that choice through the command.
+ */
+export async function recordRun(log: string, options: ExecutionOptions, scope: Scope = wholeRun) {
+  const { result: timeline } = await asCommand(options, async () => {
+    const header = readHeader(log);
+    const request = await logRequest(header, completeOptions([], "logs"), log);
+    const opened = await openRequest({ ...request, replayedLog: log });
+    const run = await loggedRun(header, opened, new AbortController().signal);
+    try {
+      return await run.record(scope);
+    } finally {
+      await run.close?.();
+    }
+  });
+  // An absence cannot be checked in a part of a run.
+  if (timeline.cutAt !== undefined)
+    throw new Error(`the timeline of ${log} ends at event ${timeline.cutAt}`);
+  return {
+    timeline,
+    /** Returns the lines that `logs --json` prints for a question. */
+    ask: <Line>(question: Question = {}): Line[] =>
+      answer(timeline, question, asJson).map((line) => JSON.parse(line)),
+  };
+}
