@@ -15,6 +15,13 @@ export {
 } from "./failure/invariant-catalogue.ts";
 export { extentInGo, type GoInput, goInputs } from "./failure/invariant-inputs.ts";
 export {
+  type RequiredCount,
+  type RequiredEvent,
+  type RequiredEvents,
+  requiredCounts,
+  requiredEvents,
+} from "./failure/required-events.ts";
+export {
   isLibrary,
   registerSourceMap,
   shownPath,

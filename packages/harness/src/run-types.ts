@@ -1,6 +1,8 @@
 // The input and the result of a run. Plain data, since both are sent between threads.
+
 import type { Service } from "./cluster/service.ts";
 import type { RecordRun } from "./explain/source-lines.ts";
+import type { RequiredCount } from "./failure/required-events.ts";
 import type { Failure, Outcome } from "./failure/run-failure.ts";
 import type { UnreadableMessage } from "./net/message-reader.ts";
 import type { Goal } from "./scenarios/lab/lab.ts";
@@ -87,6 +89,8 @@ export interface IterationResult {
   readonly checkCounts?: readonly number[];
   /** How often each targeted situation occurred, in the order of `coverageKeys`. */
   readonly coverage?: readonly number[];
+  /** Present for the tests of a fault, unless the invariants are off or the seed is reduced. */
+  readonly required?: readonly RequiredCount[];
   /** Present only for users' tests. */
   readonly goals?: readonly Goal[];
   /** Examples of the messages that the invariants could not read. */

@@ -83,6 +83,9 @@ export async function runTest(
   const hasStory = found && test.service && recordTimeline && confirmFailures;
   const failure = hasStory ? await withServiceStory(found, recordTimeline) : found;
   const { simulation, counts, monitor, excused, goals, unreadable } = first;
+  // A reduced seed leaves out faults on purpose.
+  const required =
+    simulation.seed.steps === undefined && test.requires && monitor?.requiredCounts(test.requires);
   return {
     job,
     outcome,
@@ -98,6 +101,7 @@ export async function runTest(
     ...(monitor === undefined
       ? {}
       : { checkCounts: monitor.checkCounts(), coverage: monitor.coverage.values() }),
+    ...(required && { required }),
     ...(goals === undefined ? {} : { goals }),
     ...(unreadable.length === 0 ? {} : { unreadable }),
     ...(failure === undefined ? {} : { failure }),

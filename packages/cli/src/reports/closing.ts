@@ -1,7 +1,6 @@
 import type { ClockKind } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
 import type { RateClaim } from "../options/spec.ts";
-import { unreachedEvents } from "../results/goals.ts";
 import { type HistoryReport, historyLines } from "../results/history/changes.ts";
 import { invariantUsage } from "../results/qualifications/invariants.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
@@ -234,10 +233,8 @@ function speedLine(tally: Tally, options: ClosingOptions): string {
 
 /** After clean runs, suggests the next command. */
 function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
-  const { next, width, stats, unmet = [] } = options;
+  const { next, width, unmet = [] } = options;
   if (tally.failed > 0 || tally.passed === 0 || unmet.length > 0) return [];
-  // Suggest nothing if events were not reached, because a qualification then suggests --stats.
-  if (!stats && tally.tests.some((test) => unreachedEvents(test).length > 0)) return [];
   return [next, next?.also].flatMap((each) => (each ? suggestionLines(each, width) : []));
 }
 

@@ -24,7 +24,10 @@ import type { QualificationKind } from "./qualification.ts";
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
  * - `covered`: how to trigger the event `key` in real servers. `runs` counts its occurrences.
  * - `fault`: the verb of a plan step for real servers. `runs` counts how often it took effect.
- * - `ownFault`: like `fault`, for a fault that the test specifically targets.
+ * - `ownFault`: like `fault`, for a test's own fault. Only releases up to 1.10.0 store it.
+ * - `required`: the sentence shown if no passing run of a test had the event `key`, which the test
+ *   requires. `runs` counts its occurrences.
+ * - `unobserved`: that a passing run could not have seen the required event `key`, and why.
  * - `goal`: the message shown if no run of a test reaches the goal `key`, such as a `sometimes`.
  *   `runs` counts those that did.
  * - `skipped`: the name of a selected test that is declared with `test.skip`.
@@ -70,6 +73,8 @@ export type FactKind =
   | "covered"
   | "fault"
   | "ownFault"
+  | "required"
+  | "unobserved"
   | "goal"
   | "skipped"
   | "unsupported"

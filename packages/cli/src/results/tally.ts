@@ -9,6 +9,7 @@ import {
   successorsOf,
 } from "./cause-count.ts";
 import { type CommandFact, Facts } from "./facts.ts";
+import { requiredFact } from "./required-facts.ts";
 import type { RunFinished, RunResult } from "./run-result.ts";
 import { Moments, TimeHistogram } from "./statistics.ts";
 
@@ -208,8 +209,12 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   for (const text of new Set(result.lostChecks))
     tally.facts.add({ kind: "lostCheck", text, test: name });
   countRun(test, result, log);
-  if (result.outcome === "pass") tally.passed++;
-  else tally.failed++;
+  if (result.outcome !== "pass") {
+    tally.failed++;
+    return;
+  }
+  tally.passed++;
+  for (const each of result.required ?? []) tally.facts.add({ ...requiredFact(each), test: name });
 }
 
 function countCases(command: TestTally, result: RunResult, log: string | undefined): void {

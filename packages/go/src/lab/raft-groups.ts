@@ -188,14 +188,16 @@ export class RaftGroups {
     }
   }
 
-  kill(name: string): void {
+  /** Returns the instance that was running, if any. */
+  kill(name: string): Instance | undefined {
     const instance = this.#running.get(name);
-    if (instance === undefined) return;
+    if (instance === undefined) return undefined;
     this.#running.delete(name);
     instance.isKilled = true;
     const { group, server } = instance;
     this.#changes.push({ name, server, isUp: false, event: this.events, atMs: this.nowMs });
     this.emit(group, { type: "crashed", server });
+    return instance;
   }
 
   #newGroup(names: readonly string[]): RaftGroup {

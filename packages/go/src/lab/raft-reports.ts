@@ -14,6 +14,7 @@ import { RepetitionDetector } from "../raft/storms.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { GrantedVotes } from "./granted-votes.ts";
 import { messageOf, readReply, readRequest } from "./messages.ts";
+import type { PlanEvents } from "./plans/events.ts";
 import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
 
@@ -100,6 +101,8 @@ export class RaftReports {
   listedCalls: ListedCall[] | undefined;
   readonly #grantedVotes = new GrantedVotes();
   readonly plan = new PlanCollector();
+  /** Set it to count the events that a test of part X requires. */
+  planEvents: PlanEvents | undefined;
   /** The internal error that stopped the checks, if any. */
   fault: string | undefined;
 
@@ -177,6 +180,9 @@ export class RaftReports {
     if (report[0] === "plan") this.plan.take(report, this.#groups.nowMs);
     if (this.fault !== undefined) return;
     switch (report[0]) {
+      case "plan":
+        if (report[1] === "step") this.planEvents?.stepBegan(report[3]);
+        return;
       case "failed":
         this.#groups.testFailed();
         return;
@@ -189,9 +195,11 @@ export class RaftReports {
       case "enable":
         this.#groups.enable(report[1], report[2]);
         return;
-      case "stop":
-        this.#groups.kill(report[1]);
+      case "stop": {
+        const killed = this.#groups.kill(report[1]);
+        if (killed !== undefined) this.planEvents?.crashed(killed.server);
         return;
+      }
       case "other":
         this.#groups.onUnknownMethod(report[1].split(".").at(-1)!, report[2]);
         return;
@@ -211,7 +219,10 @@ export class RaftReports {
         const [, server, persister, channel, ...ends] = report;
         const starting = this.#groups.byAddress.get(persister);
         if (starting?.constructors) starting.constructors++;
-        else this.#groups.make(server, [persister, channel], ends, this.#isEmpty);
+        else {
+          this.#groups.make(server, [persister, channel], ends, this.#isEmpty);
+          this.planEvents?.started(server);
+        }
         this.#isEmpty = false;
         this.#repetitions.progressed();
         return;
@@ -234,8 +245,9 @@ export class RaftReports {
         // Ignore saves by the tester, which happen even if the Raft does not persist its state yet.
         if (isTesterFile(caller) && !caller.endsWith("/persister.go")) return;
         const instance = this.#groups.byAddress.get(persister);
-        if (instance !== undefined && !instance.isKilled)
-          this.#groups.emit(instance.group, { type: "saved", server: instance.server });
+        if (instance === undefined || instance.isKilled) return;
+        this.#groups.emit(instance.group, { type: "saved", server: instance.server });
+        this.planEvents?.saved(instance.server);
         return;
       }
       case "getState": {
@@ -249,10 +261,10 @@ export class RaftReports {
         const [, call, term, leads] = report;
         const instance = this.#stateCalls.get(call);
         this.#stateCalls.delete(call);
-        if (instance !== undefined && !instance.isKilled)
-          this.#groups
-            .syncClock(instance.group)
-            .checks.getStateReturned(call, instance.server, term, leads);
+        if (instance === undefined || instance.isKilled) return;
+        const { group, server } = instance;
+        this.#groups.syncClock(group).checks.getStateReturned(call, server, term, leads);
+        if (leads) this.planEvents?.led(server, term);
         return;
       }
       case "ambiguous":
@@ -280,6 +292,8 @@ export class RaftReports {
         if (command !== null)
           checks.applied(server, index, isDigest ? new Digest(command) : command);
         checks.delivered(server, index, message.isSnapshot);
+        const commandKind = isDigest ? "longCommand" : "command";
+        this.planEvents?.delivered(server, index, message.isSnapshot ? "snapshot" : commandKind);
       }
     }
   }
@@ -293,6 +307,7 @@ export class RaftReports {
       this.#sent(numbers);
       return;
     }
+    if (stage === stages.arrived) this.planEvents?.requestArrived(id);
     const call = this.#calls.get(id);
     if (call === undefined) {
       const group = this.#callsOfKilled.get(id);
@@ -349,6 +364,8 @@ export class RaftReports {
     if (request === undefined) return;
     if (this.#unsent.size > 0)
       this.#unsent.delete(kind === rpcKinds.requestVote ? "votes" : "appends");
+    if (kind === rpcKinds.appendEntries && request.terms !== undefined)
+      this.planEvents?.entriesSent(request.index, request.terms);
     const message = messageOf(kind, request);
     this.#groups.emit(group, { type: "requestSent", server: from.server, to, call: id, message });
     let listed: ListedCall | undefined;

@@ -2,6 +2,7 @@
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
 import type { Checkpoint, Verdict } from "@raft-stress/harness/failure";
+import type { RequiredCount } from "@raft-stress/harness/results";
 import type { RaftLayout } from "@raft-stress/harness/timeline";
 import { checkCountsWith, ObservedState } from "../kind/state.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
@@ -20,8 +21,11 @@ import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import type { Endpoints } from "./endpoints.ts";
 import { operationsInNotes } from "./explain/operations/feed.ts";
 import { categorize } from "./explain/rules/categories.ts";
+import { gapsInHooks } from "./gaps.ts";
 import type { LabFacts } from "./instrumentation.ts";
+import { PlanEvents } from "./plans/events.ts";
 import { labLanguage } from "./plans/steps.ts";
+import { scenarioOf } from "./plans/tests.ts";
 import { isOperationMark, Progress } from "./progress.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
@@ -43,6 +47,8 @@ export interface LabFindings extends KindFindings {
   readonly endpoints?: Endpoints | undefined;
   /** Only for a failed run. */
   readonly checkpoints?: readonly Checkpoint[] | undefined;
+  /** Only for a test of part X. */
+  readonly required?: readonly RequiredCount[] | undefined;
   /** Only if the job asks for them. */
   readonly calls?: readonly ListedCall[] | undefined;
 }
@@ -108,6 +114,8 @@ export function labReader(
   reports.groups.skippedInvariants = skippedInvariants;
   reports.groups.isDeposed = (server, term) =>
     deposalBefore(state.reports.states, { server, term, event: Infinity }) !== undefined;
+  const requires = plan === undefined ? undefined : scenarioOf(context.test)?.requires;
+  if (requires) reports.planEvents = new PlanEvents();
   if (request.listsCalls) reports.listedCalls = [];
   reports.groups.applyOrder = {
     // Part X checks the order itself, and promises to accept what the lab's tester accepts.
@@ -192,6 +200,9 @@ export function labReader(
         fault: reports.fault ?? findings.fault,
         checkpoints: verdict.failure && progress.checkpoints,
         calls: reports.listedCalls,
+        required:
+          requires &&
+          reports.planEvents?.counts(requires, [...gapsInHooks(hooks), ...reports.gaps()]),
         timeline: recorded ? { ...recorded, layout } : operations,
         endpoints,
         layout,

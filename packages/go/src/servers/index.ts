@@ -1,5 +1,6 @@
 export { clusterPlanOf } from "./generator.ts";
 export type { System } from "./record.ts";
+export { eventsOfClusterTests, requiredOfClusterRun } from "./requirements.ts";
 export { clusterScenarios, primaryVerbsOf } from "./scenarios.ts";
 export { type ClusterFile, clusterFileIn, packageNameIn } from "./sources.ts";
 export { clusterLanguage, isTrialPlan, trialPlanWith } from "./steps.ts";

@@ -98,7 +98,7 @@ function raftEnv(
   const parts = { simulation, network, machine, random, saved: disk, apply };
   if (!writesTakeTime) return environmentOf(incarnation, parts);
   const delays = simulation.random.stream(randomKeys.disk, server, boot);
-  const write = slowWrite(simulation, incarnation, disk, delays);
+  const write = slowWrite(simulation, incarnation, disk, delays, monitor);
   return environmentOf(incarnation, { ...parts, write });
 }
 

@@ -78,7 +78,7 @@ export class SimCluster extends Connections implements ObservedCluster {
       return new Machine(server, disk, initialVoters.includes(server) ? initialVoters : []);
     });
     super(simulation, machines, monitor);
-    this.disks = new SlowDisks(simulation);
+    this.disks = new SlowDisks(simulation, monitor);
     this.crashPoints = new CrashPoints(simulation, size, (server, { at, moment }) => {
       if (at === "save")
         monitor?.coverage.count(moment === "before" ? "crashesBeforeSave" : "crashesAfterSave");
@@ -294,6 +294,7 @@ export class SimCluster extends Connections implements ObservedCluster {
   setDateOffset(server: number, offsetMs: number): void {
     this.simulation.trace.test(`the date of S${server} is ${offsetMs / 1000} s off`);
     this.simulation.clockOf(server).dateOffsetMs = offsetMs;
+    this.monitor?.coverage.count("dateJumps");
   }
 
   /**

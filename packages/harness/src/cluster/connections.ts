@@ -56,7 +56,10 @@ export class Connections {
   /** Disconnects a server from all others. It keeps running. */
   disconnect(server: number): void {
     const machine = this.machines[server]!;
-    if (machine.isConnected) this.traceFault("disconnect", server);
+    if (machine.isConnected) {
+      this.traceFault("disconnect", server);
+      this.monitor?.coverage.count("outages");
+    }
     machine.isConnected = false;
     this.enableEnds(server, () => false);
   }

@@ -20,20 +20,29 @@ export interface ObservedCluster {
   readDisk(server: number, saved?: MemoryPersister): DiskContents | undefined;
 }
 
-/** Faults that are counted, to show that the tests reach them. */
-type CountedFault =
+/** Events that are counted, to show that the tests reach them. */
+export type CountedEvent =
+  | "clientCrashes"
   | "crashesBeforeSave"
   | "crashesAfterSave"
   | "cutLinks"
+  | "dateJumps"
   | "equalHalves"
+  | "faults"
+  | "largeCommands"
+  | "outages"
   | "pausedServers"
+  | "reads"
   | "skewedClocks"
-  | "slowApplies";
+  | "slowApplies"
+  | "slowSaves"
+  | "slowWrites"
+  | "transfers";
 
 /** Observes what happens in the cluster, for instance to check the invariants of Raft. */
 export interface ClusterObserver extends DiskObserver {
   readonly messages: MessageObserver;
-  readonly coverage: { count(fault: CountedFault): void };
+  readonly coverage: { count(event: CountedEvent): void };
   /** Called once, before any other method. */
   attach(cluster: ObservedCluster): void;
   /**

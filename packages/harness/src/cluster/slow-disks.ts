@@ -3,6 +3,7 @@ import { callbackEvent } from "../sim/callback.ts";
 import type { RandomStream } from "../sim/random.ts";
 import { eventKinds, type Incarnation } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
+import type { ClusterObserver } from "./observer.ts";
 import { copyOf, type MemoryPersister, type SaveObserver } from "./persister.ts";
 
 /**
@@ -11,12 +12,14 @@ import { copyOf, type MemoryPersister, type SaveObserver } from "./persister.ts"
  */
 export class SlowDisks implements SaveObserver {
   readonly #simulation: Simulation;
+  readonly #monitor: ClusterObserver | undefined;
   /** Duration of a save, by server. */
   readonly #saveUs: number[] = [];
   /** When each server's latest save completes. Unset if no save is in progress. */
   readonly #busyUntilUs: number[] = [];
 
-  constructor(simulation: Simulation) {
+  constructor(simulation: Simulation, monitor: ClusterObserver | undefined) {
+    this.#monitor = monitor;
     this.#simulation = simulation;
   }
 
@@ -30,6 +33,7 @@ export class SlowDisks implements SaveObserver {
   after(server: number): void {
     const saveUs = this.#saveUs[server] ?? 0;
     if (saveUs === 0) return;
+    this.#monitor?.coverage.count("slowSaves");
     const simulation = this.#simulation;
     const beginsUs = Math.max(simulation.nowUs, this.#busyUntilUs[server] ?? 0);
     const untilUs = beginsUs + saveUs;
@@ -57,6 +61,7 @@ export function slowWrite(
   incarnation: Incarnation,
   disk: MemoryPersister,
   random: RandomStream,
+  monitor: ClusterObserver | undefined,
 ): NonNullable<Persister["write"]> {
   let freeAtUs = 0;
   const after = (delayUs: number, action: () => void) => {
@@ -67,6 +72,7 @@ export function slowWrite(
     simulation.trace.line("PERS", incarnation.server, `write() ${state}`, { kind: "write", state });
   return async (state, snapshot) => {
     record("called");
+    monitor?.coverage.count("slowWrites");
     const copies = [copyOf(state), copyOf(snapshot)] as const;
     // Created now, so that its stack shows the caller.
     const error = random.chance(5) && new Error("the disk has rejected the write");

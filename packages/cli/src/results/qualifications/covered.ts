@@ -2,8 +2,8 @@
 import type { CoveredEvent, WorkloadCounts } from "@raft-stress/go/cluster-verdict";
 import { formatNumber, listLine } from "../../terminal/text.ts";
 import { distinct, runsOf } from "../facts.ts";
-import type { QualificationText } from "../qualification.ts";
 import type { Tally } from "../tally.ts";
+import { missedRequirements } from "./required.ts";
 
 const eventNames: Readonly<Record<CoveredEvent, readonly [one: string, many: string]>> = {
   acknowledgedWrites: ["acknowledged write", "acknowledged writes"],
@@ -35,7 +35,7 @@ export function coveredSummary({ facts }: Pick<Tally, "facts">) {
     advice,
     limits,
     faults: faultCounts({ facts }),
-    testsWithoutFault: [...ineffectiveTests({ facts }).keys()],
+    testsWithoutFault: [...missedRequirements({ facts }).keys()].sort(),
     ...(Object.keys(workloads).length > 0 && { workloads }),
   };
 }
@@ -47,28 +47,6 @@ function faultCounts({ facts }: Pick<Tally, "facts">): Readonly<Record<string, n
   return Object.fromEntries(
     verbs.map((verb) => [verb, runsOf(all.filter(({ text }) => text === verb))]),
   );
-}
-
-/** Returns the tests whose own faults never took effect, with the verbs of those faults. */
-function ineffectiveTests({ facts }: Pick<Tally, "facts">): ReadonlyMap<string, readonly string[]> {
-  const all = facts.of("ownFault");
-  const tests = new Map<string, readonly string[]>();
-  for (const name of new Set(all.map(({ test }) => test!))) {
-    const own = all.filter(({ test }) => test === name);
-    if (runsOf(own) === 0)
-      tests.set(
-        name,
-        own.map(({ text }) => text),
-      );
-  }
-  return tests;
-}
-
-export function testsWithoutFault(tally: Pick<Tally, "facts">): readonly QualificationText[] {
-  return [...ineffectiveTests(tally)].map(([test, verbs]) => ({
-    text: `${test} passed without testing its fault: ${verbs.join(" and ")} had no effect`,
-    tests: [test],
-  }));
 }
 
 function workloadsOf({ facts }: Pick<Tally, "facts">): Readonly<Record<string, WorkloadCounts>> {
@@ -132,7 +110,8 @@ function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
   const never = (Object.entries(counts) as [CoveredEvent, number][])
     .filter(([event, count]) => count === 0 && event !== "restores")
     .map(([event]) => eventNames[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
-  const named = [...ineffectiveTests(tally).values()].flat();
+  // A qualification already names the steps that a test has required in vain.
+  const named = [...missedRequirements(tally).values()].flat().flatMap((text) => text.split(" "));
   const unfired = Object.entries(faultCounts(tally))
     .filter(([verb, count]) => count === 0 && !named.includes(verb))
     .map(([verb]) => verb);

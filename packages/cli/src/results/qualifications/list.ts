@@ -1,9 +1,9 @@
 // The only code that decides what qualifies a result. Every output shows the whole list and treats
 // all kinds alike, so a new kind cannot be missing from one of them.
 
-import { listLine, pluralise } from "../../terminal/text.ts";
+import { listLine } from "../../terminal/text.ts";
 import { distinct } from "../facts.ts";
-import { declaredSkips, unreachedEvents, unreachedGoals, unsupportedTests } from "../goals.ts";
+import { declaredSkips, unreachedGoals, unsupportedTests } from "../goals.ts";
 import {
   type Qualification,
   type QualificationKind,
@@ -13,9 +13,10 @@ import {
 import type { Tally } from "../tally.ts";
 import { retiredEntries, uncertainAcceptance } from "./accepted.ts";
 import { unsatisfiedAssertions } from "./assertions.ts";
-import { idleWorkloads, serverChecksOff, testsWithoutFault } from "./covered.ts";
+import { idleWorkloads, serverChecksOff } from "./covered.ts";
 import { gapLines, invariantsOffLines } from "./invariants.ts";
 import { lostCheckLines } from "./lost-checks.ts";
+import { testsWithoutFault, unobservedRequirements } from "./required.ts";
 import { fieldsNeverCompared, stateLimits, stateNeverChecked } from "./state-checks.ts";
 import {
   excusedLine,
@@ -54,8 +55,8 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     })),
     ...unsatisfiedAssertions(tally),
   ],
-  notExercised: (tally) => [...idleWorkloads(tally), ...untriggeredEvents(tally)],
-  limits: stateLimits,
+  notExercised: idleWorkloads,
+  limits: (tally) => [...unobservedRequirements(tally), ...stateLimits(tally)],
   skippedTests: (tally) => [
     ...skippedTests(tally),
     ...testList("Skipped by test.skip", declaredSkips(tally)),
@@ -98,14 +99,4 @@ function statedQualifications({ facts }: Tally): readonly Qualification[] {
       ...(kind === "warning" && { warned: runs === 0 ? "atOnce" : "afterRuns" }),
     };
   });
-}
-
-function untriggeredEvents(tally: Tally): readonly QualificationText[] {
-  const tests = tally.tests
-    .filter((test) => unreachedEvents(test).length > 0)
-    .map(({ test }) => test.name);
-  const text =
-    `${pluralise(tests.length, "test")} did not trigger the events that ` +
-    `${tests.length === 1 ? "it is" : "they are"} meant to trigger: --stats lists them`;
-  return tests.length === 0 ? [] : [{ text, tests }];
 }

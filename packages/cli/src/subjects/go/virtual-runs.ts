@@ -143,6 +143,9 @@ export class VirtualRuns {
     const plainResult = {
       ...this.#resultOf(job, run, performance.now() - startMs),
       plan: variation.plan,
+      // A plan of the user or of shrinking need not have the test's fault.
+      ...(run.required &&
+        variation.plan === this.#runner.planOf(job) && { required: run.required }),
     };
     const result = this.#cluster?.withFindings(plainResult, run, variation) ?? plainResult;
     const isFast = options.machine === "fast";

@@ -1,6 +1,7 @@
 // The tests of part X. The tests with the same names in packages/harness inject the same kinds of
 // faults.
 
+import type { RequiredEvents } from "@raft-stress/harness/results";
 import * as faults from "./faults.ts";
 import type { Ability } from "./steps.ts";
 import { electionMs, type PlanWriter } from "./writer.ts";
@@ -12,6 +13,8 @@ export interface Scenario {
    * The features that the test requires. Steps that need any other unsupported feature are omitted.
    */
   readonly needs: readonly Ability[];
+  /** The events without which a pass says nothing about its fault. */
+  readonly requires: RequiredEvents;
   /** The percentage of plans in which the services take snapshots. Default: 50. */
   readonly snapshots?: number;
   readonly write: faults.LabFault;
@@ -109,50 +112,59 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   RandomWeather: {
     ...defaults,
     title: "a random mix of faults",
+    requires: ["faults"],
     // Some bugs appear only if other faults are absent.
     write: (w) => mix(...w.shuffled(mixedFaults).slice(0, w.between(2, 6)))(w),
   },
   OldMessages: {
     ...defaults,
     title: "messages that arrive late, twice, or in a later term",
+    requires: ["oldRequests"],
     write: oldMessages,
   },
   Partitions: {
     ...defaults,
     servers: [3, 5, 7],
     title: "complete and partial partitions",
+    requires: ["cutLinks"],
     write: mix(faults.completePartition, faults.partialPartition),
   },
   OneWayCuts: {
     ...defaults,
     title: "links that work in one direction only",
+    requires: ["cutLinks"],
     write: mix(faults.oneWayCut),
   },
   LostLeaders: {
     ...defaults,
     title: "leaders crash or are isolated at chosen moments",
+    requires: ["leaderChanges"],
     write: mix(faults.lostLeader),
   },
   CrashesAtSaves: {
     ...crashes,
     title: "servers crash before and after a save",
+    requires: ["crashesAtSaves"],
     write: mix(faults.crashAtSave),
   },
   ClusterCrashes: {
     ...crashes,
     title: "all servers crash at once",
+    requires: ["restarts"],
     write: mix(faults.clusterCrash, faults.clusterCrash, faults.restart),
   },
   ElectionsUnderFire: {
     ...defaults,
     snapshots: 0,
     title: "voters restart during elections, and votes are late",
+    requires: ["restarts", "leaderChanges"],
     write: mix(faults.sharedVoters, faults.sharedVoters, faults.lateVotes),
   },
   SingleConflicts: {
     ...commands,
     snapshots: 25,
     title: "logs that conflict in single entries",
+    requires: ["tailsOverwritten"],
     write: mix(faults.conflict),
   },
   ReturningLeaders: {
@@ -160,58 +172,73 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [5],
     snapshots: 25,
     title: "a leader is elected again while old replies to it are in flight",
+    requires: ["reelections"],
     write: (w) => w.rounds(20, () => faults.returningLeader(w)),
   },
   SnapshotRaces: {
     ...snapshots,
     title: "snapshots arrive together with late messages and conflicting entries",
+    requires: ["snapshotsReceived"],
     write: mix(faults.snapshotRace, faults.snapshotRace, faults.conflictingTail),
   },
   SnapshotCrashes: {
     ...snapshots,
     title: "servers crash before and after they save a snapshot",
+    requires: ["snapshotsRestored"],
     write: mix(faults.snapshotCrash),
   },
   SnapshotTransfers: {
     ...snapshots,
     title: "followers restart while they receive a large snapshot",
+    requires: ["snapshotsReceived", "restarts"],
     write: (w) => w.rounds(20, () => faults.snapshotTransfer(w)),
   },
   PausedServers: {
     ...defaults,
     title: "servers are paused for up to 2 s",
+    requires: ["pausedServers"],
     write: mix(faults.pause),
   },
   SlowServices: {
     ...commands,
     snapshots: 80,
     title: "services that apply entries slowly",
+    requires: ["slowApplies"],
     write: mix(faults.slowService, faults.overtakenService),
   },
-  SlowDisks: { ...crashes, title: "saves that take up to 40 ms", write: mix(faults.slowDisk) },
+  SlowDisks: {
+    ...crashes,
+    title: "saves that take up to 40 ms",
+    requires: ["slowSaves"],
+    write: mix(faults.slowDisk),
+  },
   EqualHalves: {
     ...defaults,
     servers: [4, 6],
     snapshots: 0,
     title: "partitions into equal halves",
+    requires: ["equalHalves"],
     write: (w) => w.work().rounds(20, () => equalHalves(w)),
   },
   LongOutages: {
     // Part C of the lab requires a leader to back up nextIndex quickly.
     ...crashes,
     title: "a server misses many entries and terms",
+    requires: ["outages"],
     write: longOutage,
   },
   SharedFollowers: {
     ...defaults,
     snapshots: 0,
     title: "a leader and its successor reach the same followers but not each other",
+    requires: ["cutLinks"],
     write: (w) => w.rounds(12, () => sharedFollowers(w)),
   },
   Economy: {
     ...commands,
     snapshots: 0,
     title: "a new leader sends no entries that its followers have",
+    requires: ["leaderChanges"],
     write: (w) => w.add("elect", "all").add("submitLarge", w.between(5, 10), 2000).add("economy"),
   },
   Bridges: {
@@ -219,11 +246,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [5],
     snapshots: 0,
     title: "a leader keeps one follower that a new majority needs",
+    requires: ["cutLinks", "leaderChanges"],
     write: (w) => w.rounds(10, () => bridge(w)),
   },
   CatchingUp: {
     ...commands,
     title: "a follower returns while no command is proposed",
+    requires: ["outages"],
     write: (w) => w.rounds(15, () => catchingUp(w)),
   },
   Heartbeats: {
@@ -231,12 +260,14 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [3],
     snapshots: 0,
     title: "leaders that are elected again send no more heartbeats than before",
+    requires: ["reelections"],
     write: (w) => w.work().add("heartbeats"),
   },
   LargeCommands: {
     ...commands,
     servers: [3],
     title: "commands of up to 100 KB mixed with small ones",
+    requires: ["largeCommands"],
     write: (w) => w.rounds(12, () => largeCommands(w)),
   },
 };

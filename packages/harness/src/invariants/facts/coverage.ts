@@ -1,3 +1,5 @@
+import type { RequiredEvent } from "../../failure/required-events.ts";
+
 /**
  * What happened in a run. The counts show whether a test reaches the situations that it is meant to
  * test. Results list them in this order.
@@ -43,10 +45,11 @@ export const coverageKeys: readonly CoverageCounter[] = Object.keys(
   coverageCounters,
 ) as CoverageCounter[];
 
+/** Also counts the events that tests require, which results do not list. */
 export class Coverage {
-  private readonly counts = new Map<CoverageCounter, number>();
+  private readonly counts = new Map<CoverageCounter | RequiredEvent, number>();
 
-  count(counter: CoverageCounter): void {
+  count(counter: CoverageCounter | RequiredEvent): void {
     this.counts.set(counter, (this.counts.get(counter) ?? 0) + 1);
   }
 
@@ -55,8 +58,12 @@ export class Coverage {
     this.counts.set(counter, 1);
   }
 
+  of(counter: CoverageCounter | RequiredEvent): number {
+    return this.counts.get(counter) ?? 0;
+  }
+
   /** Returns the counts in the order of `coverageKeys`. */
   values(): readonly number[] {
-    return coverageKeys.map((key) => this.counts.get(key) ?? 0);
+    return coverageKeys.map((key) => this.of(key));
   }
 }

@@ -116,6 +116,8 @@ export class ServerRecord {
   voteReplies = new VoteReplies();
   /** Last index of the latest snapshot that its own service took. */
   ownSnapshotIndex = 0;
+  /** Whether it has been the leader of any term. */
+  hasLed = false;
 
   // Messages sent, in all incarnations.
   /** Only used for servers without inspect(). */

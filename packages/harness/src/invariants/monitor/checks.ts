@@ -158,6 +158,9 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
   leads(server: number, term: number, sign: LeadershipSign): void {
     if (!this.electionSafety.leads(server, term, sign)) return;
     if (this.electionSafety.leaders > 1) this.coverage.count("leaderChanges");
+    const record = this.records[server]!;
+    if (record.hasLed) this.coverage.count("reelections");
+    record.hasLed = true;
     this.electionQuorum.elected(server, term, sign);
   }
 }

@@ -145,8 +145,11 @@ export class LogMonitor {
     if (status === "leader" && base > committed.lastIndex)
       snapshotConsistency.compactedOwn(record, base, term);
     else if (base > 0) snapshotConsistency.compacted(server, base, term);
+    // Where the persisted snapshot cannot be read, a compacted log stands for it.
+    if (this.checks.hasOpaqueSnapshots && base > record.baseIndex) coverage.count("snapshotsSaved");
     const isReplaced = base > record.lastIndex || terms[base] !== term;
     if (isReplaced) {
+      if (base > record.baseIndex) coverage.count("snapshotsReceived");
       // With a Raft that manages its own snapshots, the service receives commands instead of the
       // snapshot.
       if (record.raft?.snapshotSupport === "own") coverage.count("snapshotsInstalled");

@@ -32,7 +32,11 @@ export function checkMembers(checks: Checks, record: ServerRecord, members: Memb
   );
   if (former === undefined) return;
   const configurations = [former, record.configuration] as const;
-  if (ledTerm && !isSame && isExtended) checks.memberChanges.changed(record, ...configurations);
+  if (ledTerm && !isSame && isExtended) {
+    checks.memberChanges.changed(record, ...configurations);
+    checks.coverage.count("memberChanges");
+    if (members.learners.length > 0) checks.coverage.count("learners");
+  }
   if (ledTerm && former.ledTerm !== ledTerm)
     checks.voterMajority.elected(record, checks.oneVote, configurations);
   // A leader that is no longer a member steps down when it commits the change.

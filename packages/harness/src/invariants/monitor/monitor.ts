@@ -6,6 +6,7 @@ import type {
 } from "../../cluster/observer.ts";
 import type { MemoryPersister } from "../../cluster/persister.ts";
 import { snapshotIndexOf } from "../../cluster/snapshot-index.ts";
+import type { RequiredCount, RequiredEvent } from "../../failure/required-events.ts";
 import { ImplementationError } from "../../sim/errors.ts";
 import type { EventEndObserver, Simulation } from "../../sim/simulation.ts";
 import type { Position } from "../../timeline/names.ts";
@@ -18,6 +19,7 @@ import { DiskSamples, denseSampling, sparseSampling } from "./disk-samples.ts";
 import { InterimDisks } from "./interim-disks.ts";
 import { checkMembers } from "./members.ts";
 import { MessageMonitor } from "./messages.ts";
+import { requiredCountsOf } from "./required-counts.ts";
 import { isSameState, StateMonitor } from "./state.ts";
 
 export interface MonitorOptions extends ClusterExtensions {
@@ -82,6 +84,10 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     return this.checks.checkCounts();
   }
 
+  requiredCounts(events: readonly RequiredEvent[]): readonly RequiredCount[] {
+    return requiredCountsOf(this.checks, events);
+  }
+
   /** Returns the server's disk contents after an event, if it is one of `MonitorOptions.diskAt`. */
   diskAt(event: number): string | undefined {
     return this.diskSamples.contents.get(event);
@@ -99,6 +105,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
 
     if (record.boots > 1) {
       coverage.count("restarts");
+      const hasOwnSnapshot = this.checks.hasOpaqueSnapshots && record.baseIndex > 0;
+      if (snapshotIndex > 0 || hasOwnSnapshot) coverage.count("snapshotsRestored");
       if (record.saves === 0 && record.highestSentTerm > 0) stableStorage.neverSaved(record);
       const disk = writesTakeTime ? this.checks.diskOf(server) : undefined;
       if (disk !== undefined) oneVote.forgetSelfVotes(server, disk.currentTerm);
@@ -157,6 +165,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
   }
 
   private snapshotSaved(record: ServerRecord, index: number): void {
+    if (index > 0) this.checks.coverage.count("snapshotsSaved");
     if (index < record.diskSnapshotIndex) record.lostSnapshotIndex = record.diskSnapshotIndex;
     record.diskSnapshotIndex = index;
     // The snapshot must have arrived in an unreadable request, so it may cover all entries.
@@ -287,6 +296,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     const { snapshots, coverage, applyOrder, snapshotConsistency } = this.checks;
     if (!snapshots) return;
     coverage.count("snapshotsInstalled");
+    // After a restart, a Raft may deliver the snapshot that its own service has taken.
+    if (index > this.records[server]!.ownSnapshotIndex) coverage.count("snapshotsReceived");
     applyOrder.applied(server, at, true);
     snapshotConsistency.applied(server, at, snapshot);
     snapshotConsistency.appliedTerm(server, index, term);

@@ -1,3 +1,4 @@
+import type { RequiredEvents } from "../../failure/required-events.ts";
 import type { CoverageCounter } from "../../invariants/facts/coverage.ts";
 import { type ClusterSizes, type LabTest, raftTest } from "../lab/lab-test.ts";
 import { clockRates, pausedServers, slowDisks, slowServices } from "./clocks.ts";
@@ -29,6 +30,7 @@ interface Scenario {
   /** How long the faults last. Defaults to `defaultDuration`. */
   readonly duration?: DurationRange;
   /** See LabTest. */
+  readonly requires: RequiredEvents;
   readonly reaches: readonly CoverageCounter[];
   /**
    * Injects faults until `phase.isActive` is false. In most scenarios only the invariants are
@@ -55,6 +57,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [3, 4, 5, 6, 7],
     snapshots: true,
     duration: { minMs: 8000, maxMs: 20_000 },
+    requires: ["faults"],
     reaches: [
       "leaderChanges",
       "commitsUnderFaults",
@@ -70,18 +73,21 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "messages that arrive late, twice, or in a later term",
     servers: [3, 4, 5],
     duration: { minMs: 6000, maxMs: 12_000 },
+    requires: ["oldRequests"],
     reaches: [...newLeaders, "staleRequests", "staleReplies", "oldRequests"],
     faults: oldMessages,
   },
   Partitions: {
     title: "complete and partial partitions",
     servers: [3, 4, 5, 6, 7],
+    requires: ["cutLinks"],
     reaches: [...newLeaders, "commitsUnderFaults", "commitsOfOlderTerms"],
     faults: partitions([...completeShapes, ...completeShapes, ...partialShapes]),
   },
   OneWayCuts: {
     title: "links that work in one direction only",
     servers: [3, 5],
+    requires: ["cutLinks"],
     reaches: ["leaderChanges", "cutLinks", "commitsUnderFaults"],
     faults: partitions(oneWayShapes),
   },
@@ -89,12 +95,14 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "leaders crash or are isolated at chosen moments",
     servers: [3, 4, 5],
     duration: { minMs: 10_000, maxMs: 20_000 },
+    requires: ["leaderChanges"],
     reaches: [...newLeaders, "restartsWithUncommittedTail", "commitsOfOlderTerms"],
     faults: lostLeaders,
   },
   CrashesAtSaves: {
     title: "servers crash before and after a save",
     servers: [3, 4, 5],
+    requires: ["crashesAtSaves"],
     reaches: [
       "crashesBeforeSave",
       "crashesAfterSave",
@@ -107,12 +115,14 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   ClusterCrashes: {
     title: "all servers crash at once",
     servers: [3, 5],
+    requires: ["restarts"],
     reaches: ["restarts", "restartsWithUncommittedTail", "leaderChanges", "commitsOfOlderTerms"],
     faults: clusterCrashes,
   },
   ElectionsUnderFire: {
     title: "voters restart during elections",
     servers: [3, 4, 5],
+    requires: ["restarts", "leaderChanges"],
     reaches: [...newLeaders, "splitVotes", "restarts", "votesDeniedByVote", "staleReplies"],
     faults: electionsUnderFire,
   },
@@ -120,6 +130,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "logs that conflict in single entries",
     servers: [3, 5],
     duration: { minMs: 10_000, maxMs: 20_000 },
+    requires: ["tailsOverwritten"],
     reaches: [
       "leaderChanges",
       "tailsOverwritten",
@@ -133,6 +144,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "a leader is elected again while old replies to it are in flight",
     servers: 5,
     duration: { minMs: 10_000, maxMs: 18_000 },
+    requires: ["reelections"],
     reaches: [...newLeaders, "staleReplies", "skewedClocks", "replicatedTailsOverwritten"],
     faults: returningLeader,
   },
@@ -140,6 +152,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "snapshots arrive together with late messages and conflicting entries",
     servers: [3, 4, 5],
     snapshots: true,
+    requires: ["snapshotsSaved", "snapshotsReceived"],
     reaches: [
       "snapshotsInstalled",
       "snapshotsInstalledOnLaggards",
@@ -153,6 +166,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "servers crash before and after they save a snapshot",
     servers: [3, 5],
     snapshots: true,
+    requires: ["snapshotsSaved", "snapshotsRestored"],
     reaches: ["crashesBeforeSave", "crashesAfterSave", "snapshotsInstalled", "restarts"],
     faults: snapshotCrashes,
   },
@@ -161,18 +175,21 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [3, 5],
     snapshots: true,
     duration: { minMs: 3000, maxMs: 8000 },
+    requires: ["snapshotsSaved", "snapshotsReceived", "restarts"],
     reaches: ["snapshotsInstalled", "snapshotsInstalledOnLaggards", "restarts"],
     faults: snapshotTransfers,
   },
   ClockRates: {
     title: "fast and slow clocks",
     servers: [3, 4, 5],
+    requires: ["skewedClocks"],
     reaches: ["skewedClocks", "leaderChanges", "pausedServers"],
     faults: clockRates,
   },
   PausedServers: {
     title: "servers are paused for up to 3 s",
     servers: [3, 4, 5],
+    requires: ["pausedServers"],
     reaches: [...newLeaders, "pausedServers", "staleRequests", "staleReplies"],
     faults: pausedServers,
   },
@@ -181,6 +198,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [3, 5],
     snapshots: true,
     duration: { minMs: 8000, maxMs: 14_000 },
+    requires: ["slowApplies"],
     reaches: ["slowApplies", "snapshotsInstalled", "restarts"],
     faults: slowServices,
   },
@@ -189,6 +207,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [3, 5],
     snapshots: true,
     duration: { minMs: 8000, maxMs: 14_000 },
+    requires: ["slowSaves"],
     reaches: [...newLeaders, "restarts"],
     faults: slowDisks,
   },
@@ -196,6 +215,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "partitions into equal halves",
     servers: [4, 6],
     duration: { minMs: 10_000, maxMs: 16_000 },
+    requires: ["equalHalves"],
     reaches: [...newLeaders, "equalHalves"],
     faults: equalHalves,
   },
@@ -203,6 +223,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "a server misses many entries and terms",
     servers: [3, 5],
     duration: { minMs: 15_000, maxMs: 30_000 },
+    requires: ["outages"],
     reaches: ["leaderChanges", "restarts", "commitsUnderFaults"],
     faults: longOutage,
   },
@@ -210,6 +231,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "a leader and its successor reach the same followers but not each other",
     servers: [3, 5],
     duration: longDuration,
+    requires: ["cutLinks"],
     reaches: ["leaderChanges", "cutLinks"],
     faults: sharedFollowers,
   },
@@ -217,6 +239,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "no server is sent entries that it already has",
     servers: [3, 5],
     duration: longDuration,
+    requires: ["leaderChanges"],
     reaches: ["leaderChanges"],
     faults: economy,
   },
@@ -224,6 +247,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "a leader keeps one follower that a new majority needs",
     servers: 5,
     duration: longDuration,
+    requires: ["cutLinks", "leaderChanges"],
     reaches: ["leaderChanges", "cutLinks"],
     faults: bridges,
   },
@@ -232,6 +256,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     servers: [3, 5],
     snapshots: true,
     duration: longDuration,
+    requires: ["outages"],
     reaches: ["restarts"],
     faults: catchingUp,
   },
@@ -239,6 +264,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "leaders that are elected again send no more heartbeats than before",
     servers: 3,
     duration: longDuration,
+    requires: ["reelections"],
     reaches: ["leaderChanges"],
     faults: heartbeats,
   },
@@ -246,6 +272,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "commands of up to 1 MB mixed with small ones",
     servers: 3,
     duration: longDuration,
+    requires: ["largeCommands"],
     reaches: [],
     faults: largeCommands,
   },
@@ -256,9 +283,8 @@ const scenarios: Readonly<Record<string, Scenario>> = {
  * invariants are checked. After that a majority is healed and must make progress.
  */
 export const beyondTests: readonly LabTest[] = Object.entries(scenarios).map(
-  ([name, { title, servers, snapshots = false, duration = defaultDuration, reaches, faults }]) => ({
+  ([name, { title, servers, duration = defaultDuration, faults, ...scenario }]) => ({
     ...raftTest("2X", name, servers, title, withProgress(duration, faults)),
-    snapshots,
-    reaches,
+    ...scenario,
   }),
 );

@@ -52,6 +52,7 @@ export async function largeCommands(phase: FaultPhase): Promise<void> {
     await lab.one(phase.newCommand(), servers, { retry: true });
     lab.step(`a command of ${size} bytes`);
     await lab.one(lab.randomText(size), servers, { retry: true });
+    lab.count("largeCommands");
   };
   for (const size of sizes.slice(0, 2)) await propose(size, lab.servers);
   const follower = random.pick(lab.others(await lab.checkOneLeader()));

@@ -119,7 +119,7 @@ export async function equalHalves(phase: FaultPhase): Promise<void> {
     const half = lab.servers / 2;
     const halves = partition(lab.servers, order.slice(0, half), order.slice(half));
     phase.setLinks(halves);
-    lab.cluster.monitor?.coverage.count("equalHalves");
+    lab.count("equalHalves");
     await phase.sleep(random.logUniform(1000, 4000));
     if (random.chance(30)) {
       lab.step("one half restarts");

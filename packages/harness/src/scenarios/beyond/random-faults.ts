@@ -76,6 +76,8 @@ function startPermanentFaults(phase: FaultPhase): string[] {
   ];
   const chosen = faults.filter(() => random.chance(50));
   for (const [, start] of chosen) start();
+  // The other faults have counters of their own.
+  if (!network.reliable || network.longReordering) lab.count("faults");
   return chosen.map(([name]) => name);
 }
 

@@ -2,6 +2,7 @@ import type { KvModule } from "@raft-stress/kv/api";
 import type { Raft } from "@raft-stress/raft/api";
 import type { ClusterExtensions } from "../../cluster/observer.ts";
 import type { Service } from "../../cluster/service.ts";
+import type { RequiredEvents } from "../../failure/required-events.ts";
 import type { CoverageCounter } from "../../invariants/facts/coverage.ts";
 import { mix32, randomKeys, scale32 } from "../../sim/random.ts";
 import { type Job, type Seed, simulationSeed } from "../../sim/seed.ts";
@@ -50,7 +51,9 @@ export interface LabTest extends ClusterExtensions {
   readonly reliable: boolean;
   /** Whether the service above Raft takes snapshots. */
   readonly snapshots: boolean;
-  /** The situations that the test is designed to provoke. Each must occur over many runs. */
+  /** For a test of a fault, the events without which a pass says nothing about that fault. */
+  readonly requires?: RequiredEvents;
+  /** The rarer situations that the test is designed to provoke, for --stats. */
   readonly reaches?: readonly CoverageCounter[];
   /** The optional method that the Raft must have. */
   readonly needs?: OptionalMethod | undefined;

@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { StartResult } from "@raft-stress/raft/api";
 import type { Acceptance, SimCluster } from "../../cluster/cluster.ts";
+import type { CountedEvent } from "../../cluster/observer.ts";
 import { sameCommand } from "../../cluster/service-log.ts";
 import { TestFailure } from "../../sim/errors.ts";
 import { type RandomStream, randomKeys } from "../../sim/random.ts";
@@ -102,6 +103,11 @@ export class Lab {
   step(description: string): void {
     this.#step = description;
     this.simulation.trace.test(description);
+  }
+
+  /** Counts an event that a test may require, and that only its script knows about. */
+  count(event: CountedEvent): void {
+    this.cluster.monitor?.coverage.count(event);
   }
 
   // ---- setup and end of a test ----

@@ -1,3 +1,4 @@
+import type { RequiredEvents } from "../../failure/required-events.ts";
 import { dateJumps } from "../beyond/clocks.ts";
 import { crashesAtSaves } from "../beyond/crashes.ts";
 import { FaultPhase, type FaultScript } from "../beyond/fault-phase.ts";
@@ -9,6 +10,8 @@ import { reads } from "./reads.ts";
 import { singleServer } from "./single-server.ts";
 import { transfers } from "./transfers.ts";
 
+type PaperTest = LabTest & { readonly requires: RequiredEvents };
+
 const duration = { minMs: 6000, maxMs: 12_000 };
 
 /** Creates a membership change test, in which `voters` of the servers are the initial voters. */
@@ -18,25 +21,28 @@ const membershipTest = (
   servers: number,
   title: string,
   script: FaultScript,
-) => ({
+): PaperTest => ({
   ...raftTest("2P", name, servers, title, (lab) =>
     members.run(new FaultPhase(lab, duration), script),
   ),
   initialVoters: [...Array(voters).keys()],
-  needs: "changeMembers" as const,
+  needs: "changeMembers",
+  requires: script === members.learners ? ["memberChanges", "learners"] : ["memberChanges"],
   snapshots: script === members.underFaults,
 });
 
 /** Creates a three-server test that ends with the same progress checks as part 2X. */
-const faultTest = (name: string, title: string, script: FaultScript, needs?: LabTest["needs"]) => ({
-  ...raftTest("2P", name, 3, title, withProgress(duration, script)),
-  needs,
-});
+const faultTest = (
+  name: string,
+  title: string,
+  script: FaultScript,
+  requires: RequiredEvents,
+): PaperTest => ({ ...raftTest("2P", name, 3, title, withProgress(duration, script)), requires });
 
 /**
  * The tests of part 2P, which cover features of the paper and the dissertation that the lab omits.
  */
-export const paperTests: readonly LabTest[] = [
+export const paperTests: readonly PaperTest[] = [
   membershipTest(
     "GrowAndShrink",
     1,
@@ -75,22 +81,27 @@ export const paperTests: readonly LabTest[] = [
       withProgress(duration, reads, checkConcurrentReads),
     ),
     needs: "readIndex",
+    requires: ["reads", "leaderChanges"],
   },
-  faultTest(
-    "Transfers",
-    "leadership transfers to servers in any state",
-    transfers,
-    "transferLeadership",
-  ),
+  {
+    ...faultTest("Transfers", "leadership transfers to servers in any state", transfers, [
+      "transfers",
+    ]),
+    needs: "transferLeadership",
+  },
   {
     ...faultTest(
       "SlowWrites",
       "servers crash during writes that take time or fail",
       crashesAtSaves,
+      ["slowWrites", "restarts"],
     ),
     snapshots: true,
     writesTakeTime: true,
   },
-  faultTest("DateJumps", "the time of day changes by up to an hour", dateJumps),
-  raftTest("2P", "SingleServer", 1, "a single server commits and restarts", singleServer),
+  faultTest("DateJumps", "the time of day changes by up to an hour", dateJumps, ["dateJumps"]),
+  {
+    ...raftTest("2P", "SingleServer", 1, "a single server commits and restarts", singleServer),
+    requires: ["restarts"],
+  },
 ];

@@ -7,12 +7,14 @@ import { expect, expectProgress } from "../lab/expect.ts";
  * Starts a read on each server. The read index must be at least that of every command applied
  * earlier.
  */
-function readOnAll({ lab: { cluster, simulation } }: FaultPhase, returned: number[] = []) {
+function readOnAll({ lab }: FaultPhase, returned: number[] = []) {
+  const { cluster, simulation } = lab;
   return cluster.visit(cluster.servers, (server) => {
     const before = { applied: cluster.logs.maxIndex, event: simulation.events };
     void Promise.resolve(cluster.raft(server)!.readIndex!()).then((index) => {
       if (index === undefined) return;
       returned.push(index);
+      lab.count("reads");
       checkReadIndex(simulation, server, index, before);
     });
   });

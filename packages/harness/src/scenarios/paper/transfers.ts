@@ -43,7 +43,9 @@ export async function transfers(phase: FaultPhase): Promise<void> {
     lab.connect(to);
     await transfer(leader, to, isBehind ? "behind by an entry" : "up to date");
     await lab.sleep(1000);
-    if (cluster.isLeader(to)) return;
+    if (!cluster.isLeader(to)) continue;
+    lab.count("transfers");
+    return;
   }
   const cause = "leadership was not transferred in three attempts without faults";
   expectProgress(

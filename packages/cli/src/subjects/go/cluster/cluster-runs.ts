@@ -3,6 +3,7 @@ import {
   type ClusterFile,
   isTrialPlan,
   primaryVerbsOf,
+  requiredOfClusterRun,
   type System,
 } from "@raft-stress/go/cluster";
 import {
@@ -147,6 +148,7 @@ export class ClusterRuns {
     if (failure === undefined)
       return {
         ...result,
+        required: sharedPlan === undefined ? requiredOfClusterRun(result.job.test, plan, run) : [],
         facts: [
           ...facts,
           ...coveredFacts(run, this.#runner.binaries, this.#checksInvariants),

@@ -7,6 +7,7 @@ import {
 } from "@raft-stress/go/cluster-verdict";
 import { invariantKeys, invariants } from "@raft-stress/harness/results";
 import type { CommandFact } from "../../../results/facts.ts";
+import { requiredStepsFact } from "../../../results/required-facts.ts";
 
 /**
  * Returns what a passing run has covered, the checks that were off, and the limits that hold for
@@ -107,11 +108,11 @@ export function faultFacts(
   { faultCounts = {} }: Pick<GoRun, "faultCounts">,
   primaryVerbs: readonly string[] | undefined,
 ): readonly CommandFact[] {
-  const hasPrimary = primaryVerbs?.some((verb) => verb in faultCounts) ?? true;
-  const counts = hasPrimary ? faultCounts : { ...faultCounts, [primaryVerbs![0]!]: 0 };
-  return Object.entries(counts).map(([verb, runs]) => ({
-    kind: (primaryVerbs?.includes(verb) ?? true) ? "ownFault" : "fault",
-    text: verb,
-    runs,
-  }));
+  const facts = Object.entries(faultCounts).map(
+    ([text, runs]): CommandFact => ({ kind: "fault", text, runs }),
+  );
+  const verbs = [...new Set(primaryVerbs ?? Object.keys(faultCounts))].sort();
+  if (verbs.length === 0) return facts;
+  const count = verbs.reduce((sum, verb) => sum + (faultCounts[verb] ?? 0), 0);
+  return [...facts, requiredStepsFact(verbs, count)];
 }

@@ -1,4 +1,5 @@
 import type { KvModule } from "@raft-stress/kv/api";
+import type { RequiredEvents } from "../../../failure/required-events.ts";
 import type { CoverageCounter } from "../../../invariants/facts/coverage.ts";
 import type { RandomStream } from "../../../sim/random.ts";
 import { type DurationRange, FaultPhase } from "../../beyond/fault-phase.ts";
@@ -39,6 +40,7 @@ export interface ServiceTest {
   /** The limit for Raft's persisted state in bytes, or -1 for no snapshots. */
   readonly maxRaftState: number;
   /** See LabTest. */
+  readonly requires: RequiredEvents;
   readonly reaches: readonly CoverageCounter[];
   /** Tests the versioned service instead of the one with Get, Put and Append. */
   readonly versioned?: boolean;
@@ -62,7 +64,7 @@ function storeTest<C extends StoreClient>(
   store: KvStore<C>,
   operations: () => Operate<C>,
 ): KvTest {
-  const { title, maxRaftState, reaches, versioned = false, faults } = test;
+  const { title, maxRaftState, requires, reaches, versioned = false, faults } = test;
   const run = async (lab: Lab, module: KvModule) => {
     const kv = new KvLab(lab);
     const clients = store.clients(kv, module);
@@ -98,5 +100,5 @@ function storeTest<C extends StoreClient>(
     lab.end();
   };
   const service = store.service(maxRaftState);
-  return { ...kvTest(store.edition, "3X", name, title, [3, 5], service, run), reaches };
+  return { ...kvTest(store.edition, "3X", name, title, [3, 5], service, run), requires, reaches };
 }

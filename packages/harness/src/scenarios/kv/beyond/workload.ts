@@ -73,6 +73,7 @@ export class Workload<C extends StoreClient> {
     if (!active.isDown) {
       active.isDown = true;
       active.client.crash();
+      this.#phase.lab.count("clientCrashes");
       // The former task never resolves, because the operation of the crashed client never returns.
       active.task = this.#restart(active, random.logUniform(1, 500));
     }

@@ -1,0 +1,75 @@
+// Tests of a fault that have passed without it, or of which that is unknown.
+
+import { requiredEvents } from "@raft-stress/harness/results";
+import { type CommandFact, Facts, runsOf } from "../facts.ts";
+import type { QualificationText } from "../qualification.ts";
+import { requiredStepsFact } from "../required-facts.ts";
+import type { Tally } from "../tally.ts";
+
+/** Releases up to 1.10.0 stored that requirement as an `ownFault` fact for each verb. */
+function requiredFacts({ facts }: Pick<Tally, "facts">): readonly CommandFact[] {
+  const stored = facts.of("ownFault");
+  const converted = [...new Set(stored.map(({ test }) => test!))].map((test) => {
+    const own = stored.filter((fact) => fact.test === test);
+    const verbs = own.map(({ text }) => text);
+    return { ...requiredStepsFact(verbs, runsOf(own)), test };
+  });
+  return [...new Facts([...facts.of("required"), ...converted])];
+}
+
+/** Returns the tests that lack a required event, each with the sentences that say which. */
+export function missedRequirements(tally: Pick<Tally, "facts">): TextsByTest {
+  return textsByTest(requiredFacts(tally).filter(({ runs }) => runs === 0));
+}
+
+/** A correct Raft may lack an event in one or two runs by chance. */
+const minRuns = 3;
+
+export function testsWithoutFault(tally: Tally): readonly QualificationText[] {
+  const hasFewRuns = (name: string) =>
+    tally.tests.some(({ test, total, failed }) => test.name === name && total - failed < minRuns);
+  return groupTests(missedRequirements(tally)).map(({ tests, texts }) => {
+    const fault = tests.length === 1 ? "its fault" : "their faults";
+    const advice = tests.every(hasFewRuns) ? "; try more runs" : "";
+    const what = texts.join(", and ");
+    return {
+      text: `${tests.join(", ")} passed without testing ${fault}: ${what}${advice}`,
+      tests,
+    };
+  });
+}
+
+export function unobservedRequirements(tally: Tally): readonly QualificationText[] {
+  const observed = tally.facts.of("required");
+  const unobserved = tally.facts
+    .of("unobserved")
+    .filter(({ test, key }) => !observed.some((fact) => fact.test === test && fact.key === key));
+  return groupTests(textsByTest(unobserved)).map(({ tests, texts }) => ({
+    text: `For ${tests.join(", ")}, it is unknown whether ${texts.join(", and whether ")}`,
+    tests,
+  }));
+}
+
+type TextsByTest = ReadonlyMap<string, readonly string[]>;
+
+function textsByTest(facts: readonly CommandFact[]): TextsByTest {
+  const order = Object.keys(requiredEvents);
+  const texts = new Map<string, readonly string[]>();
+  for (const { test, text } of facts.toSorted(
+    (a, b) => order.indexOf(a.key!) - order.indexOf(b.key!),
+  ))
+    texts.set(test!, [...(texts.get(test!) ?? []), text]);
+  return texts;
+}
+
+/** Tests that lack the same events share a line. */
+function groupTests(byTest: TextsByTest) {
+  const groups = new Map<string, { tests: string[]; texts: readonly string[] }>();
+  for (const test of [...byTest.keys()].sort()) {
+    const texts = byTest.get(test)!;
+    const group = groups.get(texts.join()) ?? { tests: [], texts };
+    group.tests.push(test);
+    groups.set(texts.join(), group);
+  }
+  return [...groups.values()];
+}

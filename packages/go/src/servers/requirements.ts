@@ -1,0 +1,72 @@
+// What the tests of real servers require besides the effect of their own steps (`verbs`).
+import {
+  type RequiredCount,
+  type RequiredEvent,
+  type RequiredEvents,
+  requiredCounts,
+} from "@raft-stress/harness/results";
+import type { PlanRun } from "../plans/executed.ts";
+import { parseSteps } from "../plans/text.ts";
+import type { CoveredEvent, EventCoverage } from "./coverage.ts";
+import { clusterLanguage } from "./steps.ts";
+
+type ServerEvent = Extract<
+  RequiredEvent,
+  "leaderChanges" | "learners" | "snapshotsReceived" | "snapshotsRestored"
+>;
+
+export const eventsOfClusterTests: Readonly<
+  Record<string, RequiredEvents & readonly ServerEvent[]>
+> = {
+  TestClusterStaleLeaders: ["leaderChanges"],
+  TestClusterLeaderChurn: ["leaderChanges"],
+  TestClusterNewLeaderReads: ["leaderChanges"],
+  TestClusterSnapshotCrashes: ["snapshotsReceived"],
+  TestClusterOverlappingChanges: ["leaderChanges"],
+  TestClusterLearners: ["learners"],
+};
+
+interface ObservedRun {
+  readonly covered?: readonly EventCoverage[];
+  readonly faultCounts?: Readonly<Record<string, number>>;
+  readonly planRun?: PlanRun;
+  readonly hooks?: { readonly whyIncomplete?: string | undefined } | undefined;
+}
+
+const coveredEvents: Partial<Record<RequiredEvent, CoveredEvent>> = {
+  snapshotsReceived: "snapshotsInstalled",
+  snapshotsRestored: "restores",
+};
+
+/** Counts the events that a test requires in a run of its generated plan. */
+export function requiredOfClusterRun(
+  test: string,
+  plan: string,
+  { covered = [], faultCounts = {}, planRun, hooks }: ObservedRun,
+): readonly RequiredCount[] {
+  const coverageOf = (event: RequiredEvent) =>
+    covered.find((each) => each.event === coveredEvents[event]);
+  const countOf = (event: RequiredEvent) => {
+    if (event === "leaderChanges") return countSuccessors(plan, planRun);
+    // Only a library's membership shows that AddLearner has not added a voter.
+    if (event === "learners") return hooks ? (faultCounts.addLearner ?? 0) : 0;
+    return coverageOf(event)?.count ?? 0;
+  };
+  const whyUnobserved = (event: RequiredEvent) => {
+    if (event === "leaderChanges") return undefined;
+    if (hooks) return hooks.whyIncomplete;
+    return coverageOf(event) ? undefined : "the servers' Raft does not show it to raft-stress";
+  };
+  return requiredCounts(eventsOfClusterTests[test] ?? [], countOf, whyUnobserved).map((each) => {
+    const advice = coverageOf(each.event)?.advice;
+    // To run this very test again is no advice.
+    return advice && !advice.includes(test) ? { ...each, advice } : each;
+  });
+}
+
+/** The final checks change the leader in every run, so only the plan's own elections count. */
+function countSuccessors(plan: string, planRun: PlanRun | undefined): number {
+  const steps = parseSteps(clusterLanguage, plan);
+  const won = planRun?.steps.filter(({ winner }) => winner !== undefined) ?? [];
+  return won.filter(({ position }) => steps[position]?.[0] === "successor").length;
+}
