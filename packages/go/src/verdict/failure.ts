@@ -2,6 +2,7 @@
 import {
   causeOf,
   idAt,
+  lateLogCause,
   type NewFailure,
   positionText,
   type Site,
@@ -33,7 +34,15 @@ export function goPanic(output: string): NewFailure | undefined {
   const closer = closedAt && message.includes("closed channel") ? [closedAt] : [];
   const panicSites = stackSites(belowFirstPanic(frames));
   const sites = panicSites.toSpliced(1, 0, ...closer.map((frame) => siteOf("closed", frame)));
-  return { ...causeOf(message, innermost(callsIn(text))), ...(sites.length > 0 && { sites }) };
+  const found = withoutLateText(causeOf(message, innermost(callsIn(text))));
+  return { ...found, ...(sites.length > 0 && { sites }) };
+}
+
+/** A goroutine that outlives its test is one bug, whatever it logs then, and wherever. */
+function withoutLateText(failure: NewFailure): NewFailure {
+  const cause = lateLogCause(failure.cause);
+  if (cause === undefined) return failure;
+  return { ...failure, id: { message: cause }, cause, formerly: [{ cause: failure.cause }] };
 }
 
 /**

@@ -19,6 +19,11 @@ export function causeOf(message: string, position?: CodePosition): NewFailure {
   };
 }
 
+/** Returns the start of Go's panic for a late `t.Log`, without the logged text; else undefined. */
+export function lateLogCause(message: string): string | undefined {
+  return /^panic: Log in goroutine after .+? has completed/.exec(message)?.[0];
+}
+
 /** Like `causeOf`, for a message from raft-stress or a test runner, which is left out of the id. */
 export function unspecificCause(sentence: string): NewFailure {
   return { ...causeOf(sentence), id: {} };

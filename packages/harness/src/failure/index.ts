@@ -9,7 +9,7 @@ export type {
   RunComparison,
   SeparatingBranch,
 } from "./branches.ts";
-export { causeOf, foundBy, prefixed, unspecificCause } from "./cause.ts";
+export { causeOf, foundBy, lateLogCause, prefixed, unspecificCause } from "./cause.ts";
 export type { Evidence } from "./evidence.ts";
 export {
   type CodePosition,

@@ -1,6 +1,11 @@
 // Recognises a failure from an earlier command, for accepted failures and the history. Within one
 // command, line numbers do not change, so failures are simply grouped by cause.
-import { type FailureId, type FormerIdentity, locationsOf } from "@raft-stress/harness/failure";
+import {
+  type FailureId,
+  type FormerIdentity,
+  lateLogCause,
+  locationsOf,
+} from "@raft-stress/harness/failure";
 import { type FailingCode, isAtAnchor } from "./anchor.ts";
 import { comparable, formerIdentities, isSameMasked, isSameMessage } from "./earlier-releases.ts";
 import { exitStatusSuffix, linesIn, messageOf } from "./message.ts";
@@ -71,7 +76,8 @@ const pinnedLines = (text = "") => linesIn(text.replaceAll(/(?<=\.go):\d+/g, "")
 export type Difference = "message" | "code" | "line" | "exitStatus";
 
 /** Returns the parts in which a failure differs from a fingerprint; none if it matches. */
-export function differences(stored: Fingerprint, found: Occurrence): readonly Difference[] {
+export function differences(given: Fingerprint, found: Occurrence): readonly Difference[] {
+  const stored = withoutLateText(given);
   const { anchor, exitStatus } = stored;
   const { isSame, linesBefore, linesNow } = compareMessages(stored, found);
   const differs: Readonly<Record<Difference, boolean>> = {
@@ -81,6 +87,15 @@ export function differences(stored: Fingerprint, found: Occurrence): readonly Di
     exitStatus: exitStatus !== undefined && exitStatus !== found.exitStatus,
   };
   return (Object.keys(differs) as Difference[]).filter((part) => differs[part]);
+}
+
+/** Up to 1.10.0, the failure of a late `t.Log` included the logged text and its source line. */
+export function withoutLateText<Stored extends Fingerprint>(stored: Stored): Stored {
+  const { pattern, cause = "", id } = stored;
+  const message = lateLogCause(pattern ?? id?.message ?? cause);
+  if (message === undefined) return stored;
+  const identity = pattern === undefined ? { id: id && { message } } : { pattern: message };
+  return { ...stored, ...identity, cause: message, anchor: undefined };
 }
 
 function compareMessages(stored: Fingerprint, found: Occurrence) {

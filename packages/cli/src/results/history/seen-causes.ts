@@ -7,6 +7,7 @@ import {
   matchesBroadly,
   type Occurrence,
   placeKey,
+  withoutLateText,
   withoutLines,
 } from "../fingerprint/fingerprint.ts";
 import { messageOf, sourceLocationsIn } from "../fingerprint/message.ts";
@@ -75,5 +76,5 @@ export class SeenCauses {
 }
 
 function occurrencesIn({ causes, details }: HistoryEntry): readonly Occurrence[] {
-  return causes.map((cause, i) => ({ ...details?.[i], cause }));
+  return causes.map((cause, i) => withoutLateText({ ...details?.[i], cause }));
 }
