@@ -111,6 +111,7 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     ...needs,
     startMs: startDateMs(ownSources, goMod === undefined ? directory : dirname(goMod)),
     hasRaceDetector: flags.includes("-race"),
+    supportsRaceDetector: engine === "native" && plain.settings.hasCgo,
     coverage,
     hasDebugInformation: request.debug === true,
     ownPackages: packages.filter(({ isOwn }) => isOwn).map(({ importPath }) => importPath),

@@ -43,7 +43,7 @@ export function suggestNextCommand({ suggest }: Subject, session: FinishedComman
   const isReplay = seed !== undefined && iter === 1;
   const fallbacks = lostCheckCounts(tally)?.["the virtual clock"];
   const isRealTime = clock === "real" || fallbacks === tally.passed + tally.failed;
-  return isRealTime || loop || shard || isReplay ? undefined : suggest?.(session);
+  return isRealTime || loop || shard || isReplay ? undefined : suggest?.(session, tally);
 }
 
 /** Prints the header and starts the progress display. */

@@ -22,6 +22,7 @@ import type { QualificationKind } from "./qualification.ts";
  * - `unreadable`: an example of the messages that the invariants could not read. `key` is what is
  *   wrong with a field, or empty.
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
+ * - `raceDetectable`: empty. Go tests ran without the race detector, which --race would add.
  * - `covered`: how to trigger the event `key` in real servers. `runs` counts its occurrences.
  * - `fault`: the verb of a plan step for real servers. `runs` counts how often it took effect.
  * - `ownFault`: like `fault`, for a test's own fault. Only releases up to 1.10.0 store it.
@@ -70,6 +71,7 @@ export type FactKind =
   | "unchecked"
   | "missedInvariant"
   | "unreadable"
+  | "raceDetectable"
   | "covered"
   | "fault"
   | "ownFault"

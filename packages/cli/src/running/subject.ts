@@ -5,6 +5,7 @@ import type { Options } from "../options/table.ts";
 import type { AcceptedFailure } from "../results/accepted/file.ts";
 import type { LogHeader, LogOrigin } from "../results/log-file.ts";
 import type { RunResult } from "../results/run-result.ts";
+import type { Tally } from "../results/tally.ts";
 import type { Hashes } from "../results/tested-files.ts";
 import type { Output } from "../terminal/output.ts";
 import type { OpenRequest, PackageNames, Session, SessionRequest } from "./request.ts";
@@ -28,7 +29,7 @@ export interface Subject {
   /** Prints the tests that the request names, or all of them. */
   list?(request: SessionRequest, output: Output): Promise<void>;
   /** Returns the command that is most likely to find a failure after these clean runs. */
-  suggest?(session: FinishedCommand): Suggestion | undefined;
+  suggest?(session: FinishedCommand, tally: Tally): Suggestion | undefined;
   /** Prepares to repeat the run of a log, in order to record its timeline. */
   recorder?(header: LogHeader, opened: OpenRequest, signal: AbortSignal): Promise<Recorder>;
   /** Repeats a run in a debugger, or event by event. Returns the exit status. */

@@ -127,6 +127,8 @@ export interface TestBinary extends FileNeeds, Pick<BuildTarget, "engine" | "was
   readonly startMs: number;
   /** Whether the tests were compiled with the race detector. */
   readonly hasRaceDetector: boolean;
+  /** Whether they could be. */
+  readonly supportsRaceDetector: boolean;
   /** Only if the request has `cover`. */
   readonly coverage?: CoveredPackage | undefined;
   readonly hasDebugInformation: boolean;

@@ -3,7 +3,9 @@ import { planTestsIn } from "@raft-stress/go/plans";
 import { isDirectory, isPackagePath } from "../../options/go-paths.ts";
 import { runCommand } from "../../options/invocation.ts";
 import { type Options, variationOf } from "../../options/table.ts";
+import type { Tally } from "../../results/tally.ts";
 import type { FinishedCommand, Suggestion } from "../../running/subject.ts";
+import { suggestForPlainTests } from "./plain-suggestion.ts";
 
 const optInClusterTests = ["Liveness", "IOErrors", "Damage", "ClockJumps"].map(
   (name) => `TestCluster${name}`,
@@ -53,7 +55,7 @@ function suggestOtherSchedules({
   request,
   tests,
 }: FinishedCommand): Suggestion | undefined {
-  const { plan, slowLines, schedules, startTime, maxStall, iter } = options;
+  const { plan, slowLines, schedules, startTime, iter } = options;
   const command = (changes: Partial<Options>) =>
     runCommand(request.patterns, { ...options, ...changes });
   if (plan ?? slowLines ?? startTime ?? (schedules === "in-turn" || undefined))
@@ -69,11 +71,13 @@ function suggestOtherSchedules({
       why: "the opt-in tests of liveness, I/O errors, damaged disks and clock jumps",
       command: runCommand([...furtherPackages(request), ...optInClusterTests], options),
     };
-  if ((schedules ?? maxStall) !== undefined || tests.some(({ part }) => part !== "")) return;
-  const why = "stalls longer than 50 ms, as on a busy machine";
-  return { why, command: command({ maxStall: "500ms" }) };
+  return undefined;
 }
 
-export function suggest(session: FinishedCommand): Suggestion | undefined {
-  return suggestOtherSchedules(session) ?? suggestForLab(session);
+export function suggest(session: FinishedCommand, tally: Tally): Suggestion | undefined {
+  const isLab = session.tests.some(({ part }) => part !== "");
+  return (
+    suggestOtherSchedules(session) ??
+    (isLab ? suggestForLab(session) : suggestForPlainTests(session, tally))
+  );
 }

@@ -100,6 +100,8 @@ export async function openVirtual(
     const tests = await withProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap), "checksOff");
     for (const line of scheduleWarnings(options, tests.isLab)) notify(line, "noEffect");
+    if (tests.supportsRaceDetector && !tests.hasRaceDetector)
+      opened.facts.add({ kind: "raceDetectable", text: "", runs: 0 });
     const runner = new GoRunner({
       tests,
       directory,
