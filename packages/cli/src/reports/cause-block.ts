@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
+import { diagnosedRuns } from "../results/diagnoses.ts";
 import {
   cleanRunsToShowFix,
   formatInterval,
@@ -392,11 +393,14 @@ function stressOptionsIn(command: string): string {
  * fewest.
  */
 function fixCheckText(
-  { tests }: Cause,
+  { tests, count: failures }: Cause,
   { failure }: ShownCause,
   { goal: { maxFailures }, isReplay, loggedRunsToShowFix }: ClosingOptions,
   replay: string,
 ) {
+  // No change of the user's code fixes a known bug.
+  if (diagnosedRuns(tests.flatMap(({ found }) => found.diagnoses ?? [])) === failures)
+    return undefined;
   // The runs of a kept log stay close to its failure, so they overstate the rate of new runs.
   if (tests.some(({ tally }) => tally.test.isKeptLog)) return undefined;
   // A trial run is no sample of the test's runs.

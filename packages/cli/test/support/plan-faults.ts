@@ -120,6 +120,7 @@ const others = [
     "rf.toApply.Broadcast()\n}\n\nfunc min",
     "if m := rf.pending; BUG { m.CommandValid, m.CommandIndex, m.Command = true, 1, 0 }; $&",
   ],
+  ["takes-no-snapshots", "raft.go", "index > rf.lastApplied", "BUG || $&"],
   // No fault since 2026, when servers became processes.
   ["no-kill", "raft.go", "Kill() {", "$& if BUG { return };"],
 ] as const;

@@ -17,6 +17,7 @@ import { messageOf, readReply, readRequest } from "./messages.ts";
 import type { PlanEvents } from "./plans/events.ts";
 import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
+import { TesterDeliveries, type TesterDelivery } from "./tester-race.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
@@ -101,6 +102,7 @@ export class RaftReports {
   listedCalls: ListedCall[] | undefined;
   readonly #grantedVotes = new GrantedVotes();
   readonly plan = new PlanCollector();
+  readonly testerDeliveries = new TesterDeliveries();
   /** Set it to count the events that a test of part X requires. */
   planEvents: PlanEvents | undefined;
   /** The internal error that stopped the checks, if any. */
@@ -185,6 +187,7 @@ export class RaftReports {
         return;
       case "failed":
         this.#groups.testFailed();
+        this.testerDeliveries.testFailed();
         return;
       case "service":
         this.#groups.services++;
@@ -222,6 +225,8 @@ export class RaftReports {
         else {
           this.#groups.make(server, [persister, channel], ends, this.#isEmpty);
           this.planEvents?.started(server);
+          const instance = this.#groups.byAddress.get(channel);
+          if (instance !== undefined) this.testerDeliveries.started(instance);
         }
         this.#isEmpty = false;
         this.#repetitions.progressed();
@@ -272,8 +277,9 @@ export class RaftReports {
         return;
       case "message": {
         const instance = this.#groups.byAddress.get(report[1]);
-        if (instance !== undefined && !instance.isKilled)
-          instance.group.checks.applyOrder.deliveredUnknown(instance.server);
+        if (instance === undefined) return;
+        this.#noteDelivery(instance, "unknown", 0);
+        if (!instance.isKilled) instance.group.checks.applyOrder.deliveredUnknown(instance.server);
         return;
       }
       case "snapshot":
@@ -287,15 +293,24 @@ export class RaftReports {
         const { checks, recording } = this.#groups.syncClock(instance.group);
         const message = { index, isSnapshot: kind === "snapshot", isKilled };
         recording?.applied(server, message, isDigest ? null : command);
+        const ofCommand = isTester && command !== null ? "command" : "unknown";
+        this.#noteDelivery(instance, message.isSnapshot ? "snapshot" : ofCommand, index);
         // A nil command is not checked: it is a no-op, or a signal whose index may mean anything.
         if (isKilled || (command === null && !message.isSnapshot)) return;
         if (command !== null)
           checks.applied(server, index, isDigest ? new Digest(command) : command);
         checks.delivered(server, index, message.isSnapshot);
-        const commandKind = isDigest ? "longCommand" : "command";
+        // The small commands of a plan are numbers.
+        const commandKind = !isDigest && /\D/.test(`${command}`) ? "longCommand" : "command";
         this.planEvents?.delivered(server, index, message.isSnapshot ? "snapshot" : commandKind);
       }
     }
+  }
+
+  #noteDelivery(instance: Instance, kind: TesterDelivery["kind"], index: number): void {
+    // The tester creates the labrpc service of an instance when it has registered that instance.
+    const isEarly = this.#groups.services === instance.group.started.get(instance.server);
+    this.testerDeliveries.received(instance, { index, kind, isEarly });
   }
 
   /** Handles a stage of a call; see network.go for the order of the numbers. */

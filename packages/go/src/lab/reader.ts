@@ -150,10 +150,14 @@ export function labReader(
     finish(run, output) {
       const planRun = reports.plan.result();
       const evidence = { run, output, context, violation, planRun };
-      const own = withLateViolation(judge(checkers, evidence), {
-        ...evidence,
-        violation: lateViolation,
-      });
+      const judged = judge(checkers, evidence);
+      // Part X has its own service, and a violation shows a bug of the Raft whatever else happened.
+      const mayBeTesters = plan === undefined && lateViolation === undefined;
+      const diagnosed =
+        mayBeTesters && judged.failure
+          ? { ...judged, failure: reports.testerDeliveries.diagnose(judged.failure) }
+          : judged;
+      const own = withLateViolation(diagnosed, { ...evidence, violation: lateViolation });
       const groups = reports.groups.all.map(({ names }) => names.length);
       const findings = state.judge(own, (observed) => {
         const cluster = checkedLabCluster(observed, groups, reports.killedRequestEvent);

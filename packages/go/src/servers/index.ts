@@ -1,7 +1,7 @@
 export { clusterPlanOf } from "./generator.ts";
 export type { System } from "./record.ts";
-export { eventsOfClusterTests, requiredOfClusterRun } from "./requirements.ts";
-export { clusterScenarios, primaryVerbsOf } from "./scenarios.ts";
+export { eventsOfClusterTests, requiredOfClusterRun, requiredVerbsOf } from "./requirements.ts";
+export { clusterScenarios } from "./scenarios.ts";
 export { type ClusterFile, clusterFileIn, packageNameIn } from "./sources.ts";
 export { clusterLanguage, isTrialPlan, trialPlanWith } from "./steps.ts";
 export { workloadsIn } from "./workload-plans.ts";

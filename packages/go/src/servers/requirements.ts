@@ -1,4 +1,5 @@
-// What the tests of real servers require besides the effect of their own steps (`verbs`).
+// What the tests of real servers require: the effect of one of their own steps, and other events.
+
 import {
   type RequiredCount,
   type RequiredEvent,
@@ -8,23 +9,34 @@ import {
 import type { PlanRun } from "../plans/executed.ts";
 import { parseSteps } from "../plans/text.ts";
 import type { CoveredEvent, EventCoverage } from "./coverage.ts";
+import { clusterScenarios, primaryVerbsOf } from "./scenarios.ts";
 import { clusterLanguage } from "./steps.ts";
 
 type ServerEvent = Extract<
   RequiredEvent,
-  "leaderChanges" | "learners" | "snapshotsReceived" | "snapshotsRestored"
+  "leaderChanges" | "learners" | "snapshotsReceived" | "snapshotsRestored" | "transferRequests"
 >;
 
 export const eventsOfClusterTests: Readonly<
   Record<string, RequiredEvents & readonly ServerEvent[]>
 > = {
   TestClusterStaleLeaders: ["leaderChanges"],
+  TestClusterTransfers: ["transferRequests"],
   TestClusterLeaderChurn: ["leaderChanges"],
   TestClusterNewLeaderReads: ["leaderChanges"],
   TestClusterSnapshotCrashes: ["snapshotsReceived"],
   TestClusterOverlappingChanges: ["leaderChanges"],
   TestClusterLearners: ["learners"],
 };
+
+/** Returns the steps of which one must take effect. */
+export function requiredVerbsOf(test: string): readonly string[] {
+  // Most transfers of a plan involve a faulty server on purpose, and so fail. The final checks
+  // demand transfers that succeed.
+  const verbs = primaryVerbsOf(test).filter((verb) => verb !== "transfer");
+  const { primary = [] } = clusterScenarios[test]!;
+  return [...new Set(verbs.length > 0 ? verbs : primary.flatMap((fault) => fault.verbs))].sort();
+}
 
 interface ObservedRun {
   readonly covered?: readonly EventCoverage[];
@@ -44,16 +56,22 @@ export function requiredOfClusterRun(
   plan: string,
   { covered = [], faultCounts = {}, planRun, hooks }: ObservedRun,
 ): readonly RequiredCount[] {
+  const steps = parseSteps(clusterLanguage, plan);
+  const executed = (verb: string) =>
+    planRun?.steps.filter(({ position }) => steps[position]?.[0] === verb) ?? [];
   const coverageOf = (event: RequiredEvent) =>
     covered.find((each) => each.event === coveredEvents[event]);
   const countOf = (event: RequiredEvent) => {
-    if (event === "leaderChanges") return countSuccessors(plan, planRun);
+    // The final checks change the leader in every run, so only the plan's own elections count.
+    if (event === "leaderChanges")
+      return executed("successor").filter(({ winner }) => winner).length;
+    if (event === "transferRequests") return executed("transfer").length;
     // Only a library's membership shows that AddLearner has not added a voter.
     if (event === "learners") return hooks ? (faultCounts.addLearner ?? 0) : 0;
     return coverageOf(event)?.count ?? 0;
   };
   const whyUnobserved = (event: RequiredEvent) => {
-    if (event === "leaderChanges") return undefined;
+    if (event === "leaderChanges" || event === "transferRequests") return undefined;
     if (hooks) return hooks.whyIncomplete;
     return coverageOf(event) ? undefined : "the servers' Raft does not show it to raft-stress";
   };
@@ -62,11 +80,4 @@ export function requiredOfClusterRun(
     // To run this very test again is no advice.
     return advice && !advice.includes(test) ? { ...each, advice } : each;
   });
-}
-
-/** The final checks change the leader in every run, so only the plan's own elections count. */
-function countSuccessors(plan: string, planRun: PlanRun | undefined): number {
-  const steps = parseSteps(clusterLanguage, plan);
-  const won = planRun?.steps.filter(({ winner }) => winner !== undefined) ?? [];
-  return won.filter(({ position }) => steps[position]?.[0] === "successor").length;
 }

@@ -8,7 +8,7 @@ export const requiredEvents = {
   faults: "fault was injected",
   cutLinks: "link was cut",
   equalHalves: "partition left two equal halves",
-  oldRequests: "request arrived late or twice",
+  oldMessages: "message arrived late or twice",
   outages: "server crashed or was disconnected",
   restarts: "server restarted",
   crashesAtSaves: "server crashed at a save",
@@ -23,12 +23,13 @@ export const requiredEvents = {
   dateJumps: "server's date jumped",
   slowApplies: "service was slow",
   slowSaves: "save was slow",
-  slowWrites: "call of persister.write() or of node:fs wrote",
+  slowWrites: "write to the disk took time",
   largeCommands: "large command was applied",
   memberChanges: "membership change took effect",
   learners: "learner joined",
   reads: "read returned an index",
   transfers: "transfer moved the leadership",
+  transferRequests: "transfer was requested",
   clientCrashes: "client crashed",
 } as const;
 

@@ -14,7 +14,7 @@ const eventsOfSteps: Readonly<Record<string, readonly RequiredEvent[]>> = {
   isolate: ["cutLinks", "outages"],
   cut: ["cutLinks"],
   pause: ["pausedServers"],
-  holdRequests: ["faults"],
+  holdMessages: ["faults"],
   holdReplies: ["faults"],
   lateRequests: ["faults"],
   lateReplies: ["faults"],
@@ -30,7 +30,7 @@ const faultEvents: readonly RequiredEvent[] = [
 
 /** The input from which each of the other events is inferred. */
 const inputsOfEvents: Partial<Record<RequiredEvent, GoInput>> = {
-  oldRequests: "appends",
+  oldMessages: "appends",
   tailsOverwritten: "entries",
   leaderChanges: "getState",
   reelections: "getState",
@@ -66,7 +66,6 @@ export class PlanEvents {
   readonly #arrivedCalls = new Set<number>();
   /** The servers that the current step crashes by itself. */
   #crashedByStep = "";
-  #hasLargeCommands = false;
 
   /** `text` is a step with digits for its servers, such as `split:02`. */
   stepBegan(text: string): void {
@@ -74,7 +73,6 @@ export class PlanEvents {
     for (const event of eventsOfSteps[verb] ?? []) this.#count(event);
     if (verb === "split" && 2 * set.length === this.#servers.length) this.#count("equalHalves");
     this.#crashedByStep = verb === "crash" || verb === "restart" ? set : "";
-    this.#hasLargeCommands ||= verb === "submitLarge";
     for (const [server, { faults }] of this.#servers.entries()) {
       if (verb === "calm") faults.clear();
       else if (isIn(set, server)) faults.add(verb);
@@ -122,8 +120,8 @@ export class PlanEvents {
   }
 
   requestArrived(call: number): void {
-    if (this.#counts.has("oldRequests")) return;
-    if (this.#arrivedCalls.has(call)) this.#count("oldRequests");
+    if (this.#counts.has("oldMessages")) return;
+    if (this.#arrivedCalls.has(call)) this.#count("oldMessages");
     this.#arrivedCalls.add(call);
   }
 
@@ -132,7 +130,7 @@ export class PlanEvents {
     // An index of 0 announces that there is no snapshot.
     if (index < 1) return;
     if (history.faults.has("slowService")) this.#count("slowApplies");
-    if (message === "longCommand" && this.#hasLargeCommands) this.#count("largeCommands");
+    if (message === "longCommand") this.#count("largeCommands");
     const isSnapshot = message === "snapshot";
     // The server's own service cannot have taken a snapshot of what it never got.
     if (isSnapshot && index > history.highestIndex) this.#count("snapshotsReceived");

@@ -119,7 +119,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   OldMessages: {
     ...defaults,
     title: "messages that arrive late, twice, or in a later term",
-    requires: ["oldRequests"],
+    requires: ["oldMessages"],
     write: oldMessages,
   },
   Partitions: {

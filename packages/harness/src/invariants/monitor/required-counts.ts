@@ -10,6 +10,7 @@ import type { RunFacts } from "../facts/run-facts.ts";
 /** The events that are the sum of other counters. */
 const sums: Partial<Record<RequiredEvent, readonly Parameters<Coverage["of"]>[0][]>> = {
   crashesAtSaves: ["crashesBeforeSave", "crashesAfterSave"],
+  oldMessages: ["oldRequests", "staleRequests", "staleReplies"],
   slowWrites: ["slowWrites", "simulatedFiles"],
   faults: [
     ...(["faults", "cutLinks", "oldRequests", "outages", "pausedServers"] as const),
@@ -23,7 +24,9 @@ export function requiredCountsOf(
 ): readonly RequiredCount[] {
   const countOf = (event: RequiredEvent) =>
     (sums[event] ?? [event]).reduce((sum, counter) => sum + facts.coverage.of(counter), 0);
-  return requiredCounts(events, countOf, (event) => whyUnobserved(facts, event));
+  return requiredCounts(events, countOf, (event) => whyUnobserved(facts, event)).map((each) =>
+    each.event === "slowWrites" ? { ...each, advice: "use persister.write() or node:fs" } : each,
+  );
 }
 
 function whyUnobserved(facts: RunFacts, event: RequiredEvent): string | undefined {

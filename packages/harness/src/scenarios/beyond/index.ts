@@ -73,7 +73,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     title: "messages that arrive late, twice, or in a later term",
     servers: [3, 4, 5],
     duration: { minMs: 6000, maxMs: 12_000 },
-    requires: ["oldRequests"],
+    requires: ["oldMessages"],
     reaches: [...newLeaders, "staleRequests", "staleReplies", "oldRequests"],
     faults: oldMessages,
   },

@@ -202,5 +202,13 @@ export const rsmTests: readonly KvTest[] = [
 
 /** Additional tests of the layer, in part 3X. */
 export const beyondRsmTests: readonly KvTest[] = [
-  rsmTest("ShutdownInMinority", "3X", "a leader without a majority crashes", shutdownInMinority),
+  {
+    ...rsmTest(
+      "ShutdownInMinority",
+      "3X",
+      "a leader without a majority crashes",
+      shutdownInMinority,
+    ),
+    requires: ["outages"],
+  },
 ];

@@ -2,8 +2,8 @@ import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
 import {
   type ClusterFile,
   isTrialPlan,
-  primaryVerbsOf,
   requiredOfClusterRun,
+  requiredVerbsOf,
   type System,
 } from "@raft-stress/go/cluster";
 import {
@@ -154,7 +154,7 @@ export class ClusterRuns {
           ...coveredFacts(run, this.#runner.binaries, this.#checksInvariants),
           ...faultFacts(
             run,
-            sharedPlan === undefined ? primaryVerbsOf(result.job.test) : undefined,
+            sharedPlan === undefined ? requiredVerbsOf(result.job.test) : undefined,
           ),
         ],
       };

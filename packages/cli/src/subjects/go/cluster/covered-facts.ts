@@ -111,7 +111,7 @@ export function faultFacts(
   const facts = Object.entries(faultCounts).map(
     ([text, runs]): CommandFact => ({ kind: "fault", text, runs }),
   );
-  const verbs = [...new Set(primaryVerbs ?? Object.keys(faultCounts))].sort();
+  const verbs = primaryVerbs ?? Object.keys(faultCounts).sort();
   if (verbs.length === 0) return facts;
   const count = verbs.reduce((sum, verb) => sum + (faultCounts[verb] ?? 0), 0);
   return [...facts, requiredStepsFact(verbs, count)];

@@ -1,7 +1,9 @@
 // Explains a failure by the trace of Raft's messages, as the harness does for its own runs.
+
 import { explain, type TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
 import { categorize } from "./categories.ts";
+import { fromInstance } from "./instance-identity.ts";
 
 /**
  * Adds an explanation to a failure if the messages between the servers show its cause. The logs of
@@ -66,6 +68,6 @@ function deliveryAfterKill(
   const steps = changes.map((entry) => stepOf(entry, server, entry.text));
   steps.push(stepOf(delivery, server, `the killed instance of S${server} delivered ${message}`));
   const explanation = { sentence: failure.reason, facts: [], steps };
-  const cause = `${failure.cause} (from the killed instance of the server)`;
-  return { ...failure, id: { ...failure.id, check: "killed-instance" }, cause, explanation };
+  // The diagnosis of the tester's race has already changed the identity.
+  return { ...(failure.knownBug ? failure : fromInstance("killed", failure)), explanation };
 }

@@ -96,7 +96,7 @@ const tests: Readonly<Record<string, ServiceTest>> = {
   LateRequests: {
     title: "requests of clients that arrive late or twice",
     maxRaftState: -1,
-    requires: ["oldRequests"],
+    requires: ["oldMessages"],
     reaches: ["oldRequests", "restarts"],
     faults: lateRequests,
   },
@@ -117,7 +117,7 @@ const tests: Readonly<Record<string, ServiceTest>> = {
   SnapshotsMeanwhile: {
     title: "snapshots while servers crash and fall behind",
     maxRaftState: 400,
-    requires: ["snapshotsSaved"],
+    requires: ["snapshotsSaved", "snapshotsRestored"],
     reaches: ["snapshotsInstalled", "restarts", "crashesAfterSave", "slowApplies"],
     faults: snapshotsMeanwhile,
   },

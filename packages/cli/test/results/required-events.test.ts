@@ -1,0 +1,135 @@
+import { readFileSync } from "node:fs";
+import { beyondTests, kvTests, paperTests } from "@raft-stress/harness";
+import {
+  type RequiredCount,
+  type RequiredEvent,
+  requiredEvents,
+} from "@raft-stress/harness/results";
+import { describe, expect, it } from "vitest";
+import { scenarios } from "../../../go/src/lab/plans/scenarios.ts";
+import { eventsOfClusterTests, requiredVerbsOf } from "../../../go/src/servers/requirements.ts";
+import { clusterScenarios } from "../../../go/src/servers/scenarios.ts";
+import { qualificationsOf } from "../../src/results/qualifications/list.ts";
+import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
+import { newDirectory, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
+import { fileOf } from "../support/rafts.ts";
+import { finished, someTests } from "../support/tests.ts";
+
+describe("the tests of faults", () => {
+  const typescript = [
+    ...beyondTests,
+    ...paperTests,
+    ...kvTests.filter(({ part }) => part === "3X"),
+  ];
+  const clusterTests = Object.keys(clusterScenarios);
+
+  it("each require something", () => {
+    const without = [
+      ...typescript.filter(({ requires }) => !requires?.length).map(({ name }) => name),
+      ...Object.keys(scenarios).filter((name) => scenarios[name]!.requires.length === 0),
+      ...clusterTests.filter((name) => requiredVerbsOf(name).length === 0),
+    ];
+    expect(without).toEqual([]);
+    expect(clusterTests).toEqual(expect.arrayContaining(Object.keys(eventsOfClusterTests)));
+  });
+
+  const inWords = (events: readonly RequiredEvent[] = []) =>
+    events.map((event) => `a ${requiredEvents[event]}`).join("; ");
+
+  function labRows(): readonly string[] {
+    const short = (name: string) => name.slice("Test".length, -"2X".length);
+    const columns = [
+      [...beyondTests, ...paperTests].map(({ name, requires }) => [short(name), inWords(requires)]),
+      kvTests.flatMap(({ name, requires }) => (requires ? [[short(name), inWords(requires)]] : [])),
+      Object.entries(scenarios).map(([name, { requires }]) => [name, inWords(requires)]),
+    ];
+    return [...new Set(columns.flat().map(([, text]) => text))].map((text) => {
+      const names = columns.map((tests) =>
+        tests.flatMap(([name, of]) => (of === text ? name : [])),
+      );
+      return `| ${text} | ${names.map((each) => each.join(", ")).join(" | ")} |`;
+    });
+  }
+
+  function serverRows(): readonly string[] {
+    const cellsOf = (name: string) =>
+      `${requiredVerbsOf(name).join(", ")} | ${inWords(eventsOfClusterTests[name])}`;
+    return [...new Set(clusterTests.map(cellsOf))].map((cells) => {
+      const names = clusterTests.filter((name) => cellsOf(name) === cells);
+      return `| ${names.join(", ").replaceAll("TestCluster", "")} | ${cells} |`;
+    });
+  }
+
+  it("are in the manual with what they require; -u writes the tables", async () => {
+    const path = fileOf("docs/reference/what-is-checked.md");
+    const withRows = (page: string, heading: string, rows: readonly string[]) => {
+      const table = new RegExp(`(?<=^\\| ${heading} .*\\n.*\\n)(?:\\|.*\\n)*`, "m");
+      expect(page).toMatch(table);
+      return page.replace(table, `${rows.join("\n").replaceAll("|  ", "| ")}\n`);
+    };
+    const page = withRows(readFileSync(path, "utf8"), "required events", labRows());
+    await expect(withRows(page, "cluster tests", serverRows())).toMatchFileSnapshot(path);
+  });
+});
+
+describe("the summary", () => {
+  const saved = (count: number): RequiredCount => ({ event: "snapshotsSaved", count });
+  function tallyOf(...runs: readonly (RequiredCount & { readonly fails?: true })[]) {
+    const tally = emptyTally(someTests.slice(0, 1));
+    for (const { fails, ...required } of runs) {
+      const run = finished({ outcome: fails ? "fail" : "pass" });
+      count(tally, { ...run, result: { ...run.result, required: [required] } });
+    }
+    return tally;
+  }
+  const linesOf = (tally: ReturnType<typeof tallyOf>) =>
+    qualificationsOf(tally).map(({ kind, text }) => `${kind}: ${text}`);
+  const missed =
+    "noEffect: TestInitialElection2A passed without testing its fault: no snapshot was saved";
+
+  it("names an event that no passing run had, and after few runs suggests more", () => {
+    expect(linesOf(tallyOf(saved(0), saved(0), saved(0)))).toEqual([missed]);
+    expect(linesOf(tallyOf(saved(0), { ...saved(1), fails: true }))).toEqual([
+      `${missed}; try more runs`,
+    ]);
+    expect(linesOf(tallyOf({ ...saved(0), fails: true }))).toEqual([]);
+  });
+
+  it("is content with one run of any shard", () => {
+    expect(linesOf(mergeTallies([tallyOf(saved(0)), tallyOf(saved(2))]))).toEqual([]);
+  });
+
+  it("says what no run could observe", () => {
+    const blind = { ...saved(0), whyUnobserved: "it is dark" };
+    expect(linesOf(tallyOf(blind))).toEqual([
+      "limits: For TestInitialElection2A, it is unknown whether a snapshot was saved, because it " +
+        "is dark",
+    ]);
+    expect(linesOf(tallyOf(blind, saved(1)))).toEqual([]);
+  });
+});
+
+describe("a Raft that takes no snapshots", () => {
+  const raft = `import { makeRaft } from ${JSON.stringify(fileOf("examples/lab-style/raft.ts"))};
+    export default (env) => Object.assign(makeRaft(env), { snapshot() {} });`;
+
+  it("fails --strict in the tests of snapshots, also when shards are merged", async () => {
+    const cwd = project({ "raft.mjs": raft });
+    const tests = ["TestSnapshotCrashes2X", "TestSnapshotTransfers2X", "TestPartitions2X"];
+    const args = ["--raft", "raft.mjs", ...tests, "-n", "2", "--seed", "1", "-p", "1", "--strict"];
+    const directories = [newDirectory(), newDirectory()];
+    for (const [i, directory] of directories.entries()) {
+      const shard = await start([...args, "--shard", `${i + 1}/2`, "-o", directory], { cwd });
+      expect(shard.exitCode, shard.stderr).toBe(0);
+    }
+    const { exitCode, stdout } = await start(["merge", ...directories], { cwd });
+    expect(stdout.match(/^.* passed without testing .*$/gm)).toEqual([
+      "TestSnapshotCrashes2X passed without testing its fault: no snapshot was saved, and no " +
+        "server restarted from a snapshot; try more runs",
+      "TestSnapshotTransfers2X passed without testing its fault: no snapshot was saved, and no " +
+        "follower installed a snapshot; try more runs",
+    ]);
+    expect(exitCode).toBe(5);
+  });
+});
