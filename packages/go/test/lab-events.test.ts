@@ -86,6 +86,7 @@ describe("apply out of order at index 3", () => {
     ["skips an index", "1 3"],
     ["skips an index after a restart", "1 2 3 restart 1 3"],
     ["resumes after a restart where it was", "1 2 3 restart 3"],
+    ["resumes where it was, and is then restarted again", "1 2 restart 3 restart 1"],
     ["resumes although a killed instance delivers", "1 2 restart old:3 3"],
     ["skips an index in its killed instance", "1 restart old:3"],
     ["delivers a snapshot that the tester may refuse", "1 2 3 restart s2 3"],

@@ -7,7 +7,12 @@ import {
 } from "@raft-stress/harness/results";
 import { describe, expect, it } from "vitest";
 import { scenarios } from "../../../go/src/lab/plans/scenarios.ts";
-import { eventsOfClusterTests, requiredVerbsOf } from "../../../go/src/servers/requirements.ts";
+import type { EventCoverage } from "../../../go/src/servers/coverage.ts";
+import {
+  eventsOfClusterTests,
+  requiredOfClusterRun,
+  requiredVerbsOf,
+} from "../../../go/src/servers/requirements.ts";
 import { clusterScenarios } from "../../../go/src/servers/scenarios.ts";
 import { qualificationsOf } from "../../src/results/qualifications/list.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
@@ -108,6 +113,17 @@ describe("the summary", () => {
     ]);
     expect(linesOf(tallyOf(blind, saved(1)))).toEqual([]);
   });
+});
+
+it("tells real servers without snapshots from those whose snapshots cannot be seen", () => {
+  const required = (covered: readonly EventCoverage[]) =>
+    requiredOfClusterRun("TestClusterSnapshotCrashes", "cluster:3", { covered });
+  const none = { event: "snapshotsReceived", count: 0 };
+  const advice = "lower the threshold";
+  expect(required([{ event: "snapshotsInstalled", count: 0, advice }])).toEqual([
+    { ...none, advice },
+  ]);
+  expect(required([])).toEqual([{ ...none, whyUnobserved: expect.any(String) }]);
 });
 
 describe("a Raft that takes no snapshots", () => {

@@ -121,6 +121,12 @@ const others = [
     "if m := rf.pending; BUG { m.CommandValid, m.CommandIndex, m.Command = true, 1, 0 }; $&",
   ],
   ["takes-no-snapshots", "raft.go", "index > rf.lastApplied", "BUG || $&"],
+  [
+    "skips-first-command-after-restart",
+    "raft.go",
+    "rf.commitIndex, rf.lastApplied = rf.log.Base, rf.log.Base",
+    "$&; if BUG && rf.log.last() > 0 { rf.lastApplied++ }",
+  ],
   // No fault since 2026, when servers became processes.
   ["no-kill", "raft.go", "Kill() {", "$& if BUG { return };"],
 ] as const;

@@ -27,7 +27,7 @@ export interface TesterDelivery {
 /** The commands that the tester has received from one instance, by their indices. */
 class Channel {
   #last: TesterDelivery | undefined;
-  /** Those that followed another index than the one before. */
+  /** Those that did not follow the index before them. */
   readonly unordered = new Set<number>();
   /** Those that followed a snapshot or nothing, and so may have been out of order. */
   readonly unproven = new Set<number>();
@@ -46,6 +46,8 @@ class Channel {
     if (last?.isEarly) this.afterEarly.add(index);
     const isComparable = last !== undefined && last.kind !== "unknown";
     if (isComparable && index !== last.index + 1) this.unordered.add(index);
+    // A running instance that begins in the middle is judged as itself, however soon it is killed.
+    if (last === undefined && !isKilled && index !== 1) this.unordered.add(index);
     // The tester may have refused a snapshot, or have read one from the disk.
     const isFirst = last === undefined && index === 1;
     if (last?.kind !== "command" && !isFirst) this.unproven.add(index);

@@ -31,7 +31,7 @@ export function suggestForPlainTests(
   }
   const whose = tally.tests.length === 1 ? "the test's" : "the tests'";
   return {
-    why: `stalls as long as ${whose} sleeps`,
+    why: `stalls as long as ${whose} sleeps and timers`,
     command: command({ schedules: "stalls", maxStall: `${maxStallMs}ms` }),
   };
 }

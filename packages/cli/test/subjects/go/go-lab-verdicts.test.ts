@@ -1,0 +1,74 @@
+// What a lab's pass has not tested, and a failure that is not the lab's. Both share one build.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../../scripts/programs.mjs";
+import { newDirectory, start } from "../../support/command.ts";
+import { change, writeLabWithPlanFaults } from "../../support/plan-faults.ts";
+
+/** Restarts a leader while it applies a burst of commands. */
+const bounceTest = `package raft
+
+import (
+	"testing"
+	"time"
+)
+
+func TestBounce2C(t *testing.T) {
+	c := makeCluster(t, 3, true, false)
+	for round := 0; round < 8; round++ {
+		leader := c.checkOneLeader()
+		for n := 0; n < 20; n++ {
+			c.server(leader).Start(round*100 + n)
+		}
+		for applied, polls := 0, 0; applied < round*20+2 && polls < 2000; polls++ {
+			time.Sleep(20 * time.Microsecond)
+			c.mu.Lock()
+			applied = c.top[leader]
+			c.mu.Unlock()
+		}
+		c.start(leader)
+		c.connect(leader)
+	}
+	c.passed()
+}
+`;
+
+describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
+  let lab = "";
+  beforeAll(() => {
+    lab = writeLabWithPlanFaults(newDirectory());
+    writeFileSync(join(lab, "bounce_test.go"), bounceTest);
+    // Like the course's tester of 2025, this one then takes any instance for the current one.
+    change(join(lab, "service_test.go"), "c.rafts[i] != rf ||", "c.rafts[i] == nil ||");
+  });
+  const run = (BUG: string, args: readonly string[], cwd = newDirectory()) =>
+    start(["--go", lab, ...args, "--seed", "1", "-p", "1"], { env: { BUG }, cwd });
+
+  it("fails --strict if part X has seen none of its snapshots", async () => {
+    const tests = ["TestSnapshotCrashes2X", "TestSnapshotTransfers2X", "TestCrashesAtSaves2X"];
+    const args = [...tests, "-n", "3", "--strict"];
+    expect((await run("", args)).exitCode).toBe(0);
+    const { exitCode, stdout } = await run("takes-no-snapshots", args);
+    expect(stdout.match(/^.* passed without testing .*$/gm)).toEqual([
+      "TestSnapshotCrashes2X passed without testing its fault: no server restarted from a snapshot",
+      "TestSnapshotTransfers2X passed without testing its fault: no follower installed a snapshot",
+    ]);
+    expect(exitCode).toBe(5);
+  });
+
+  it("can accept its tester's race, and still fails if it applies out of order", async () => {
+    const cwd = newDirectory();
+    const args = ["TestBounce2C", "-n", "3", "-o", "logs", "--no-report"];
+    const raced = await run("", args, cwd);
+    expect(raced.exitCode).toBe(1);
+    expect(raced.stdout).toContain("a race in the course's tester");
+    expect(raced.stdout).not.toContain("fixed:");
+    const accept = /accept: .* (accept logs --known-bug \S+)/.exec(raced.stdout)![1]!;
+    expect((await start(accept.split(" "), { cwd })).exitCode).toBe(0);
+    expect((await run("", args, cwd)).exitCode).toBe(0);
+    const faulty = await run("skips-first-command-after-restart", args, cwd);
+    expect(faulty.stdout).toMatch(/apply out of order: index 2 after 0[\s\S]*fixed:/);
+    expect(faulty.exitCode).toBe(1);
+  });
+});
