@@ -6,8 +6,8 @@ import { RaftReports } from "../src/lab/raft-reports.ts";
 
 /**
  * Plays a script on S0 of three servers. A number delivers that index, `s4` a snapshot, and `old:4`
- * a command of the killed instance. `boot` starts S0, `up` completes that start, and `restart` kills
- * it and does both. Other words are steps of a plan.
+ * a command of the killed instance. `boot` starts S0, `up` completes that start, and `restart`
+ * kills it and does both. Other words are steps of a plan.
  */
 function play(script: string): RaftReports {
   const reports = new RaftReports(() => {});
