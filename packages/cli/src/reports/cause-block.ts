@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
+import { diagnosedRuns } from "../results/diagnoses.ts";
 import {
   cleanRunsToShowFix,
   formatInterval,
@@ -15,7 +16,7 @@ import type { Investigation } from "../running/reduction.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { pluralise } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { knownBugNotes } from "./known-bug.ts";
+import { acceptCommands, knownBugNotes } from "./known-bug.ts";
 import { leadLines } from "./lead-lines.ts";
 import { formatSeconds, hardWrap, stepLines, truncate } from "./rows.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
@@ -83,6 +84,7 @@ export function causeBlock(
     `  replay: ${replay ?? options.replayCommand(job.test, job.seed, log)}`,
     ...(shown.resume && !(isBrief && isProven) ? [`  resume: ${shown.resume}`] : []),
     ...(external && showsExact ? [`  exact:  ${external.command}`] : []),
+    ...acceptCommands(cause, options.accepted?.file).map((command) => `  accept: ${command}`),
     ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
   ];
   const space = brief.lines - hardWrap(headline, width).length - head.length - tail.length;
@@ -295,9 +297,10 @@ function joinWithLimit(items: readonly string[], max: number): string {
 
 /** Returns the notes on the run, and the outcome of experiments that did not identify a line. */
 export function notesOf(
-  { tests }: Cause,
+  cause: Cause,
   { failure, resume, comparison }: ShownCause,
 ): readonly string[] {
+  const { tests } = cause;
   const { notes = [], proof, waitedSinceMs } = failure;
   const isSearchUnnecessary = proof?.goOn !== undefined && resume === undefined;
   const isNote =
@@ -305,7 +308,7 @@ export function notesOf(
   const hint = waitedSinceMs === undefined ? [] : timeoutHint(tests, waitedSinceMs / 1000);
   const nearMisses = new Set(tests.flatMap(({ found }) => found.nearMiss ?? []));
   return [
-    ...(failure.knownBug ? knownBugNotes(failure.knownBug) : []),
+    ...knownBugNotes(cause, failure.knownBug),
     ...[...nearMisses].slice(0, maxNamedTests),
     ...notes,
     ...hint,
@@ -390,11 +393,14 @@ function stressOptionsIn(command: string): string {
  * fewest.
  */
 function fixCheckText(
-  { tests }: Cause,
+  { tests, count: failures }: Cause,
   { failure }: ShownCause,
   { goal: { maxFailures }, isReplay, loggedRunsToShowFix }: ClosingOptions,
   replay: string,
 ) {
+  // No change of the user's code fixes a known bug.
+  if (diagnosedRuns(tests.flatMap(({ found }) => found.diagnoses ?? [])) === failures)
+    return undefined;
   // The runs of a kept log stay close to its failure, so they overstate the rate of new runs.
   if (tests.some(({ tally }) => tally.test.isKeptLog)) return undefined;
   // A trial run is no sample of the test's runs.

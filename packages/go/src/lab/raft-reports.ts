@@ -14,8 +14,10 @@ import { RepetitionDetector } from "../raft/storms.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { GrantedVotes } from "./granted-votes.ts";
 import { messageOf, readReply, readRequest } from "./messages.ts";
+import type { PlanEvents } from "./plans/events.ts";
 import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
 import type { ListedCall } from "./recognition/confirm.ts";
+import { TesterDeliveries, type TesterDelivery } from "./tester-race.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
@@ -100,6 +102,9 @@ export class RaftReports {
   listedCalls: ListedCall[] | undefined;
   readonly #grantedVotes = new GrantedVotes();
   readonly plan = new PlanCollector();
+  readonly testerDeliveries = new TesterDeliveries();
+  /** Set it to count the events that a test of part X requires. */
+  planEvents: PlanEvents | undefined;
   /** The internal error that stopped the checks, if any. */
   fault: string | undefined;
 
@@ -177,8 +182,12 @@ export class RaftReports {
     if (report[0] === "plan") this.plan.take(report, this.#groups.nowMs);
     if (this.fault !== undefined) return;
     switch (report[0]) {
+      case "plan":
+        if (report[1] === "step") this.planEvents?.stepBegan(report[3]);
+        return;
       case "failed":
         this.#groups.testFailed();
+        this.testerDeliveries.testFailed();
         return;
       case "service":
         this.#groups.services++;
@@ -189,9 +198,11 @@ export class RaftReports {
       case "enable":
         this.#groups.enable(report[1], report[2]);
         return;
-      case "stop":
-        this.#groups.kill(report[1]);
+      case "stop": {
+        const killed = this.#groups.kill(report[1]);
+        if (killed !== undefined) this.planEvents?.crashed(killed.server);
         return;
+      }
       case "other":
         this.#groups.onUnknownMethod(report[1].split(".").at(-1)!, report[2]);
         return;
@@ -211,7 +222,12 @@ export class RaftReports {
         const [, server, persister, channel, ...ends] = report;
         const starting = this.#groups.byAddress.get(persister);
         if (starting?.constructors) starting.constructors++;
-        else this.#groups.make(server, [persister, channel], ends, this.#isEmpty);
+        else {
+          this.#groups.make(server, [persister, channel], ends, this.#isEmpty);
+          this.planEvents?.started(server);
+          const instance = this.#groups.byAddress.get(channel);
+          if (instance !== undefined) this.testerDeliveries.started(instance);
+        }
         this.#isEmpty = false;
         this.#repetitions.progressed();
         return;
@@ -234,8 +250,9 @@ export class RaftReports {
         // Ignore saves by the tester, which happen even if the Raft does not persist its state yet.
         if (isTesterFile(caller) && !caller.endsWith("/persister.go")) return;
         const instance = this.#groups.byAddress.get(persister);
-        if (instance !== undefined && !instance.isKilled)
-          this.#groups.emit(instance.group, { type: "saved", server: instance.server });
+        if (instance === undefined || instance.isKilled) return;
+        this.#groups.emit(instance.group, { type: "saved", server: instance.server });
+        this.planEvents?.saved(instance.server);
         return;
       }
       case "getState": {
@@ -249,10 +266,10 @@ export class RaftReports {
         const [, call, term, leads] = report;
         const instance = this.#stateCalls.get(call);
         this.#stateCalls.delete(call);
-        if (instance !== undefined && !instance.isKilled)
-          this.#groups
-            .syncClock(instance.group)
-            .checks.getStateReturned(call, instance.server, term, leads);
+        if (instance === undefined || instance.isKilled) return;
+        const { group, server } = instance;
+        this.#groups.syncClock(group).checks.getStateReturned(call, server, term, leads);
+        if (leads) this.planEvents?.led(server, term);
         return;
       }
       case "ambiguous":
@@ -260,8 +277,9 @@ export class RaftReports {
         return;
       case "message": {
         const instance = this.#groups.byAddress.get(report[1]);
-        if (instance !== undefined && !instance.isKilled)
-          instance.group.checks.applyOrder.deliveredUnknown(instance.server);
+        if (instance === undefined) return;
+        this.#noteDelivery(instance, "unknown", 0);
+        if (!instance.isKilled) instance.group.checks.applyOrder.deliveredUnknown(instance.server);
         return;
       }
       case "snapshot":
@@ -275,13 +293,24 @@ export class RaftReports {
         const { checks, recording } = this.#groups.syncClock(instance.group);
         const message = { index, isSnapshot: kind === "snapshot", isKilled };
         recording?.applied(server, message, isDigest ? null : command);
+        const ofCommand = isTester && command !== null ? "command" : "unknown";
+        this.#noteDelivery(instance, message.isSnapshot ? "snapshot" : ofCommand, index);
         // A nil command is not checked: it is a no-op, or a signal whose index may mean anything.
         if (isKilled || (command === null && !message.isSnapshot)) return;
         if (command !== null)
           checks.applied(server, index, isDigest ? new Digest(command) : command);
         checks.delivered(server, index, message.isSnapshot);
+        // The small commands of a plan are numbers.
+        const commandKind = !isDigest && /\D/.test(`${command}`) ? "longCommand" : "command";
+        this.planEvents?.delivered(server, index, message.isSnapshot ? "snapshot" : commandKind);
       }
     }
+  }
+
+  #noteDelivery(instance: Instance, kind: TesterDelivery["kind"], index: number): void {
+    // The tester creates the labrpc service of an instance when it has registered that instance.
+    const isEarly = this.#groups.services === instance.group.started.get(instance.server);
+    this.testerDeliveries.received(instance, { index, kind, isEarly });
   }
 
   /** Handles a stage of a call; see network.go for the order of the numbers. */
@@ -293,6 +322,7 @@ export class RaftReports {
       this.#sent(numbers);
       return;
     }
+    if (stage === stages.arrived) this.planEvents?.requestArrived(id);
     const call = this.#calls.get(id);
     if (call === undefined) {
       const group = this.#callsOfKilled.get(id);
@@ -349,6 +379,8 @@ export class RaftReports {
     if (request === undefined) return;
     if (this.#unsent.size > 0)
       this.#unsent.delete(kind === rpcKinds.requestVote ? "votes" : "appends");
+    if (kind === rpcKinds.appendEntries && request.terms !== undefined)
+      this.planEvents?.entriesSent(request.index, request.terms);
     const message = messageOf(kind, request);
     this.#groups.emit(group, { type: "requestSent", server: from.server, to, call: id, message });
     let listed: ListedCall | undefined;

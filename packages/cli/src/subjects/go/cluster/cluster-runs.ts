@@ -2,7 +2,8 @@ import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
 import {
   type ClusterFile,
   isTrialPlan,
-  primaryVerbsOf,
+  requiredOfClusterRun,
+  requiredVerbsOf,
   type System,
 } from "@raft-stress/go/cluster";
 import {
@@ -147,12 +148,13 @@ export class ClusterRuns {
     if (failure === undefined)
       return {
         ...result,
+        required: sharedPlan === undefined ? requiredOfClusterRun(result.job.test, plan, run) : [],
         facts: [
           ...facts,
           ...coveredFacts(run, this.#runner.binaries, this.#checksInvariants),
           ...faultFacts(
             run,
-            sharedPlan === undefined ? primaryVerbsOf(result.job.test) : undefined,
+            sharedPlan === undefined ? requiredVerbsOf(result.job.test) : undefined,
           ),
         ],
       };
