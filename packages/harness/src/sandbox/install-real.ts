@@ -13,7 +13,7 @@ import { emitterMethods, handlesError } from "./process.ts";
 import { registeringFunctions, removeRegistrations, StorageOfRun } from "./registrations.ts";
 import { SharedObjects } from "./shared-objects.ts";
 import * as simulatedTimers from "./timers.ts";
-import { signalAfter, timersPromises } from "./timers-promises.ts";
+import { schedulerOf, signalAfter, timersPromises } from "./timers-promises.ts";
 
 /**
  * Prepares this thread for runs on the real clock. Servers use Node's real time, randomness and
@@ -85,15 +85,13 @@ function timersOfServers(promises: typeof timersPromises): object {
 }
 
 function timersPromisesOfServers(): typeof timersPromises {
-  const { scheduler } = nodeTimersPromises;
+  const sleep = dispatchByCaller(timersPromises.setTimeout, nodeTimersPromises.setTimeout);
+  const immediate = dispatchByCaller(timersPromises.setImmediate, nodeTimersPromises.setImmediate);
   return {
-    setTimeout: dispatchByCaller(timersPromises.setTimeout, nodeTimersPromises.setTimeout),
-    setImmediate: dispatchByCaller(timersPromises.setImmediate, nodeTimersPromises.setImmediate),
+    setTimeout: sleep,
+    setImmediate: immediate,
     setInterval: dispatchByCaller(timersPromises.setInterval, nodeTimersPromises.setInterval),
-    scheduler: {
-      wait: dispatchByCaller(timersPromises.scheduler.wait, scheduler.wait.bind(scheduler)),
-      yield: dispatchByCaller(timersPromises.scheduler.yield, scheduler.yield.bind(scheduler)),
-    },
+    scheduler: schedulerOf(sleep, immediate),
   };
 }
 

@@ -88,6 +88,17 @@ const listeners = perServer(() => new EventEmitter());
 
 type Method = (this: EventEmitter, ...args: unknown[]) => unknown;
 
+const addingMethods: ReadonlySet<string> = new Set(
+  "on addListener once prependListener prependOnceListener".split(" "),
+);
+const uncatchableSignals: ReadonlySet<unknown> = new Set(["SIGKILL", "SIGSTOP"]);
+
+/** Returns what Node throws on Linux. The real `process` of a worker thread ignores signals. */
+function uncatchableError(): Error {
+  const syscall = "uv_signal_start";
+  return Object.assign(new Error(`${syscall} EINVAL`), { errno: -22, code: "EINVAL", syscall });
+}
+
 /** Returns event emitter methods that use the listeners of the running server. */
 export function emitterMethods(self: object): Record<string, Method> {
   const methods: Record<string, Method> = {};
@@ -95,6 +106,7 @@ export function emitterMethods(self: object): Record<string, Method> {
     const method: unknown = Reflect.get(EventEmitter.prototype, name);
     if (name === "constructor" || typeof method !== "function") continue;
     methods[name] = (...args) => {
+      if (addingMethods.has(name) && uncatchableSignals.has(args[0])) throw uncatchableError();
       const emitter = listeners();
       const result = (method as Method).apply(emitter, args);
       return result === emitter ? self : result;

@@ -1,3 +1,4 @@
+import process from "node:process";
 import { currentSimulation } from "../sim/current-run.ts";
 import { forbiddenNamespace, withMembers } from "./forbidden.ts";
 import type { Replacement } from "./shared-objects.ts";
@@ -117,6 +118,9 @@ export function simulatedTemporal({ Now, Instant }: Temporal): Replacement[] {
 type HighResolutionTime = readonly [seconds: number, nanoseconds: number];
 
 function hrtime(since?: HighResolutionTime): [number, number] {
+  // Node throws its own error for an invalid argument.
+  if (since !== undefined && !(Array.isArray(since) && since.length === 2))
+    process.hrtime(since as [number, number]);
   const us = Math.round(virtualNowMs() * 1000);
   const seconds = Math.floor(us / 1e6);
   const nanoseconds = (us % 1e6) * 1000;

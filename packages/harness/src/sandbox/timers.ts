@@ -4,20 +4,12 @@ import { callbackEvent } from "../sim/callback.ts";
 import { currentHost, currentSimulation, perServer } from "../sim/current-run.ts";
 import { eventKinds, type SimEvent, TESTER } from "../sim/sim-event.ts";
 import { testTimers } from "./test-timers.ts";
+import { delayMsFrom } from "./timer-delay.ts";
 
 /** Node 20 has the symbol, but its types do not. */
 const dispose: unique symbol = (Symbol.dispose ?? Symbol("Symbol.dispose")) as never;
 
 type Callback = (...args: unknown[]) => unknown;
-
-/** In Node, a timer with a longer delay fires after 1 ms. */
-const maxDelayMs = 2 ** 31 - 1;
-
-/** Converts a delay as Node does: to whole milliseconds, and to 1 if it is invalid or too long. */
-function delayUsFrom(delay: unknown): number {
-  const delayMs = (delay as number) * 1;
-  return delayMs >= 1 && delayMs <= maxDelayMs ? Math.trunc(delayMs) * 1000 : 1000;
-}
 
 /** Throws Node's own error for an invalid callback. */
 function checkCallback(callback: unknown): asserts callback is Callback {
@@ -43,7 +35,7 @@ abstract class ScheduledCallback {
     if (!incarnation?.alive) return;
     this.#event = callbackEvent(eventKinds.serverTimer, incarnation, label, bindAsyncContext(fire));
     if (incarnation.server === TESTER) this.#register(this.#event, repeats);
-    this.refresh();
+    this.schedule();
   }
 
   #register(event: SimEvent, repeats: boolean): void {
@@ -54,24 +46,18 @@ abstract class ScheduledCallback {
     return this.#event !== undefined && this.#event.heapIndex >= 0;
   }
 
-  /** Restarts the delay. */
-  refresh(): this {
+  /** Starts the delay, or restarts it. */
+  protected schedule(): void {
     const event = this.#event;
     const simulation = this.#simulation;
-    if (this.#closed || !event?.incarnation?.alive || simulation === undefined) return this;
+    if (this.#closed || !event?.incarnation?.alive || simulation === undefined) return;
     simulation.queue.cancel(event);
     simulation.scheduleFromRealNow(event, simulation.clockOf(event.owner).toRunUs(this.#delayUs));
-    return this;
-  }
-
-  close(): this {
-    this.#closed = true;
-    if (this.#event !== undefined) this.#simulation?.queue.cancel(this.#event);
-    return this;
   }
 
   [dispose](): void {
-    this.close();
+    this.#closed = true;
+    if (this.#event !== undefined) this.#simulation?.queue.cancel(this.#event);
   }
 
   /** On a server, `ref` and `unref` only change `hasRef`: a run ends with its test. */
@@ -97,13 +83,27 @@ const numbered = perServer((): Timeout[] => []);
 class Timeout extends ScheduledCallback {
   constructor(label: string, callback: Callback, delay: unknown, args: unknown[], repeat: boolean) {
     const fire = () => {
-      callback.apply(this, args);
-      if (repeat && !this.isPending) this.refresh();
+      try {
+        callback.apply(this, args);
+      } finally {
+        // An interval outlives an error that an `uncaughtException` listener handles.
+        if (repeat && !this.isPending) this.schedule();
+      }
     };
-    super(label, delayUsFrom(delay), fire, repeat);
+    super(label, delayMsFrom(delay) * 1000, fire, repeat);
   }
 
   #number = 0;
+
+  refresh(): this {
+    this.schedule();
+    return this;
+  }
+
+  close(): this {
+    this[dispose]();
+    return this;
+  }
 
   [Symbol.toPrimitive](): number {
     this.#number ||= numbered().push(this);
@@ -114,6 +114,10 @@ class Timeout extends ScheduledCallback {
 class Immediate extends ScheduledCallback {
   constructor(callback: Callback, args: unknown[]) {
     super("a setImmediate callback", 0, () => callback.apply(this, args));
+  }
+
+  override hasRef(): boolean {
+    return this.isPending && super.hasRef();
   }
 }
 
@@ -135,7 +139,7 @@ export function setImmediate(callback: unknown, ...args: unknown[]): Immediate {
 /** Clears timeouts and intervals. As in Node, ignores other values. */
 export function clearTimeout(timer?: unknown): void {
   if (timer instanceof Timeout) timer.close();
-  else if (typeof timer === "number" || typeof timer === "string")
+  else if (typeof timer === "number" || (typeof timer === "string" && /^[1-9]\d*$/.test(timer)))
     numbered()[Number(timer) - 1]?.close();
 }
 
@@ -144,5 +148,5 @@ export function clearInterval(timer?: unknown): void {
 }
 
 export function clearImmediate(immediate?: unknown): void {
-  if (immediate instanceof Immediate) immediate.close();
+  if (immediate instanceof Immediate) immediate[dispose]();
 }
