@@ -23,6 +23,8 @@ export interface UnreadableMessage {
 export class MessageReader {
   private readonly simulation: Simulation;
   private raft: Raft | undefined = undefined;
+  /** The name of the Raft's handler, if it has only one. */
+  private onlyMethod: string | undefined = undefined;
   /** Undefined until the first RequestVote, and false after the first entries. */
   private votesCountFromZero: boolean | undefined = undefined;
   private readonly waiting: (() => void)[] = [];
@@ -36,6 +38,8 @@ export class MessageReader {
   /** All servers run the same code, so any of them can translate. */
   booted(raft: Raft): void {
     this.raft = raft;
+    const methods = Object.keys(raft.handlers ?? {});
+    this.onlyMethod = methods.length === 1 ? methods[0] : undefined;
     for (const send of this.waiting.splice(0)) send();
   }
 
@@ -81,8 +85,10 @@ export class MessageReader {
     request?: RaftRequest,
   ): RaftMessage | undefined {
     const translated = this.hasOwnTranslation ? this.translate(sender, value, method) : undefined;
+    const isOnlyMethod = method === this.onlyMethod;
     const read =
-      translated ?? (request ? recognizeResult(value, request) : recognize(value, method));
+      translated ??
+      (request ? recognizeResult(value, request) : recognize(value, method, isOnlyMethod));
     if (typeof read === "object") {
       if (this.hasOwnTranslation) this.checkNumbering(sender, read, translated !== undefined);
       return read;

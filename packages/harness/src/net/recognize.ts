@@ -1,5 +1,6 @@
-// Recognizes the usual shapes of Raft messages. A message must name its type: judged by its fields
-// alone, a pre-vote could be mistaken for a vote, and a correct Raft would fail.
+// Recognizes the usual shapes of Raft messages, by the name of their type or else by their fields.
+// If a pre-vote were mistaken for a vote, a correct Raft would fail. So a vote without a name must
+// have nothing by which its receiver could tell the two apart.
 import { Buffer } from "node:buffer";
 import type { RaftMessage, RaftRequest } from "@raft-stress/raft/api";
 import { buildMessage, preVoteName, transferFlag } from "./raft-message.ts";
@@ -73,13 +74,20 @@ export const meaningOf = cached((name) => {
 /** A message; what is wrong with one of its fields; or undefined if its type is not recognized. */
 type Recognized = RaftMessage | string | undefined;
 
-/** Reads a message that was sent with an RPC method. */
-export function recognize(value: unknown, method: string): Recognized {
+/** The methods of `env.send` and of the adapter, which carry every type of message. */
+const isGeneralMethod = (method: string) => method === "Message" || method === "Call";
+
+/** Reads a message that was sent with an RPC method, which may be the Raft's only one. */
+export function recognize(value: unknown, method: string, isOnlyMethod = false): Recognized {
   const fields: Fields = new Map();
   const names: string[] = [];
   collect(value, fields, names, 0);
   const meaning = [...names, method].map(meaningOf).find((found) => found !== undefined);
-  if (meaning === undefined) return undefined;
+  if (meaning === undefined) {
+    // A name that is not understood may mean anything.
+    const hasName = tagFields.some((name) => fields.has(name));
+    return hasName ? undefined : recognizeUnnamed(fields, isOnlyMethod || isGeneralMethod(method));
+  }
   if (meaning.family === "Other") {
     // "Propose" may also be a Raft's name for AppendEntries.
     const mayReplicate = fieldIn(fields, "term") && fieldIn(fields, "entries") && !meaning.isEtcd;
@@ -93,6 +101,45 @@ export function recognize(value: unknown, method: string): Recognized {
   const isPreVote = meaning.family === "RequestVote" && isMarkedAsPreVote(fields);
   const family = isPreVote ? "PreVote" : meaning.family;
   return isReply ? replyOf(family, fields) : requestOf(family, fields);
+}
+
+/** Fields that say who sends or receives a message. */
+const parties = "from to src dest sender source target candidate leader voter follower node server";
+const addressField = new RegExp(`^(?:${words(parties).join("|")})?(?:id)?$`);
+/** Fields with which a follower helps its leader to find the end of their common log. */
+const hintField = /^(?!read).*(?:index|idx|term|len|length)$/;
+
+/** Reads a message that has the fields of Figure 2, or those of InstallSnapshot in Figure 13. */
+function recognizeUnnamed(fields: Fields, isGeneral: boolean): Recognized {
+  const has = (name: string) => fieldIn(fields, name) !== undefined;
+  if (!has("term")) return undefined;
+  const isRequest = !has("voteGranted") && !has("success");
+  if (isRequest && has("prevLogIndex") && has("prevLogTerm"))
+    return requestOf("AppendEntries", fields);
+  if (isRequest && has("lastIncludedIndex") && has("lastIncludedTerm"))
+    return requestOf("InstallSnapshot", fields);
+
+  // The other messages could belong to a pre-vote, and a method of their own would say so.
+  if (!isGeneral) return undefined;
+  const isPreVote = isMarkedAsPreVote(fields);
+  const family = isPreVote ? "PreVote" : "RequestVote";
+  const isVote = has("lastLogIndex") && has("lastLogTerm");
+  if (isVote && otherFields(fields, "lastLogIndex lastLogTerm").length === 0)
+    return requestOf(family, fields);
+  const isVoteReply = fields.has("votegranted") || fields.has("granted");
+  if (isVoteReply && otherFields(fields, "voteGranted").length === 0)
+    return replyOf(family, fields);
+  const hasOnlyHints = otherFields(fields, "success").every((name) => hintField.test(name));
+  if (fields.has("success") && hasOnlyHints && !isPreVote) return replyOf("AppendEntries", fields);
+  return undefined;
+}
+
+/** Returns the fields that are neither among the `expected` ones nor usual in any message. */
+function otherFields(fields: Fields, expected: string): readonly string[] {
+  const known = words(`term requestId ${expected}`).flatMap((name) => spellings[name]!);
+  const isUsual = (name: string) =>
+    addressField.test(name) || preVoteName.test(name) || transferFlag.test(name);
+  return [...fields.keys()].filter((name) => !known.includes(name) && !isUsual(name));
 }
 
 /** Interprets the value that a request's handler returned. */
