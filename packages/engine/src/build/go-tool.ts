@@ -67,8 +67,10 @@ export async function go(
   const tool = GOROOT === undefined ? "go" : join(GOROOT, "bin", "go");
   const { exitCode, stdout, all, code, signal } = await execa(tool, args, {
     cwd: directory,
-    // With less garbage collection, the first compilation takes a fifth less CPU time.
     env: {
+      // For its VCS stamp, the tool runs `git status`, which would rewrite the user's index.
+      GIT_OPTIONAL_LOCKS: "0",
+      // With less garbage collection, the first compilation takes a fifth less CPU time.
       GOGC: process.env.GOGC ?? "off",
       GOMEMLIMIT: process.env.GOMEMLIMIT ?? "1GiB",
       ...environment,

@@ -200,19 +200,17 @@ export async function testedCommit(
 ): Promise<string | undefined> {
   const path = resolve(directory, raft ?? kv ?? go ?? ".");
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
-  const { stdout, stderr, exitCode } = await execa(
-    "git",
-    ["describe", "--always", "--dirty", "--abbrev=40", "--exclude=*"],
-    {
-      cwd: isDirectory ? path : dirname(path),
-      reject: false,
-      env: await withoutRepository(),
-    },
-  );
+  const cwd = isDirectory ? path : dirname(path);
+  const env = { ...(await withoutRepository()), GIT_OPTIONAL_LOCKS: "0" };
+  const git = (...args: string[]) => execa("git", args, { cwd, env, reject: false });
+  const { stdout, stderr, exitCode } = await git("rev-parse", "--verify", "HEAD");
   const advice = /git config .*safe\.directory.*/.exec(stderr ?? "")?.[0];
   if (advice !== undefined)
     warn(
       `the commit is not recorded, because another user owns the checkout. To trust it: ${advice}`,
     );
-  return exitCode === 0 ? stdout : undefined;
+  if (exitCode !== 0) return undefined;
+  // `git describe --dirty` would rewrite the index, whatever GIT_OPTIONAL_LOCKS says.
+  const changes = await git("status", "--porcelain", "--untracked-files=no");
+  return changes.stdout === "" ? stdout : `${stdout}-dirty`;
 }
