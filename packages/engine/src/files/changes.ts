@@ -1,6 +1,7 @@
 // Finds what a run has changed in its copy, by the attributes that each entry had before.
 import { lstatSync, type Stats } from "node:fs";
 import type { Entry } from "./entries.ts";
+import { hasOtherContent, type MayHideWrite } from "./mapped-writes.ts";
 import { unlessUnreadable } from "./paths.ts";
 
 /** An entry as it was when the last run started. */
@@ -54,14 +55,19 @@ export function findChanges(
   path: string,
   created: Created,
   suspects: PathTree | undefined,
+  mayHideWrite: MayHideWrite,
 ): PathTree | undefined {
   const stats = unlessUnreadable(() => lstatSync(path));
   const isSame = stats !== undefined && hasStamp(stats, created);
-  if (created.children === undefined) return isSame ? undefined : new Map();
+  if (created.children === undefined) {
+    const isChanged = !isSame || (mayHideWrite(stats) && hasOtherContent(path, created.entry));
+    return isChanged ? new Map() : undefined;
+  }
   const changes: PathTree = new Map();
   for (const name of (suspects ?? created.children).keys()) {
     const child = created.children.get(name);
-    const changed = child && findChanges(`${path}/${name}`, child, suspects?.get(name));
+    if (child === undefined) continue;
+    const changed = findChanges(`${path}/${name}`, child, suspects?.get(name), mayHideWrite);
     if (changed !== undefined) changes.set(name, changed);
   }
   return isSame && changes.size === 0 ? undefined : changes;

@@ -25,14 +25,14 @@ export function filesLeftIn(copy: WorkingCopy, layout: RunLayout): ReadonlyMap<s
     if (created !== undefined && name.endsWith("/.git/index")) return;
     const stats = lstatSync(path, { throwIfNoEntry: false });
     if (stats === undefined) return;
-    const isChanged = created === undefined || !hasStamp(stats, created);
     if (stats.isDirectory()) {
+      const isChanged = created === undefined || !hasStamp(stats, created);
       const isTopOfNewTree = parent !== undefined && created === undefined;
       if (isTopOfNewTree) restorePermissions(path);
       else if (isChanged) chmodSync(path, 0o700);
       for (const child of unlessUnreadable(() => readdirSync(path)) ?? [])
         visit(`${name}/${child}`, created, changed);
-    } else if (isChanged && stats.isFile() && stats.size <= maxKeptBytes) {
+    } else if (stats.isFile() && stats.size <= maxKeptBytes) {
       // With a second name, it could be a file of the user.
       if (stats.nlink === 1) chmodSync(path, 0o600);
       const content = unlessUnreadable(() => readFileSync(path));

@@ -16,6 +16,7 @@ import {
   stampOf,
 } from "./changes.ts";
 import type { DirectoryEntry, Entry } from "./entries.ts";
+import { hiddenWritesIn, type MayHideWrite } from "./mapped-writes.ts";
 import { isDenied, isMissing, unlessUnreadable } from "./paths.ts";
 import { removeTree } from "./remove.ts";
 
@@ -44,6 +45,7 @@ export class WorkingCopy {
   readonly #style: CopyStyle;
   readonly #closed: AbortSignal;
   #changes: PathTree | undefined;
+  #mayHideWrite: MayHideWrite | undefined;
   #pauseAtMs = 0;
   /** The ctime of the last file that the current restoration has copied; 0 for none. */
   #newestMs = 0;
@@ -57,9 +59,16 @@ export class WorkingCopy {
   /** The entries that the run has changed. It must have ended. */
   get changes(): PathTree {
     if (this.created === undefined) return new Map();
-    const suspects = this.suspects && pathTreeOf(this.suspects);
-    this.#changes ??= findChanges(this.path, this.created, suspects) ?? new Map();
+    this.#changes ??= this.#findChanges(this.created) ?? new Map();
     return this.#changes;
+  }
+
+  #findChanges(created: Created): PathTree | undefined {
+    // Each file that was open for writing is a suspect, and is compared on any file system.
+    if (this.suspects !== undefined)
+      return findChanges(this.path, created, pathTreeOf(this.suspects), () => true);
+    this.#mayHideWrite ??= hiddenWritesIn(dirname(this.path));
+    return findChanges(this.path, created, undefined, this.#mayHideWrite);
   }
 
   /** Makes the directory contain exactly `wanted`. No run may be using it. */
