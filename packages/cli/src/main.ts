@@ -19,6 +19,7 @@ import {
   optionNames,
   optionTable,
 } from "./options/table.ts";
+import { expectReports, reportEarlyEnd } from "./reports/early-end.ts";
 import { describeError } from "./terminal/error-text.ts";
 import { exitCodes } from "./terminal/exit-codes.ts";
 import { isEndingAfterSignal } from "./terminal/interrupt.ts";
@@ -153,8 +154,9 @@ async function main(): Promise<number> {
   const described = given[0] === "help" && commands.map(nameOf).find((name) => name === given[1]);
   if (given[0] === "help" && given.length === 2 && /^-(?!h$|-help$)/.test(given[1]!))
     return (await import("./commands/help.ts")).describeFlag(given[1]!);
-  const args = described ? [described, "--help"] : translateGoTestFlags(given, warn);
+  let args = given;
   let status: number = exitCodes.passed;
+  let hasOptions = false;
   const perform: Perform = async (command, isHelp) => {
     const kind = command === program ? "run" : (command.name() as CommandKind);
     const { chosen, words } = await readOptions(
@@ -162,21 +164,49 @@ async function main(): Promise<number> {
       command.args,
       isHelp ? undefined : kind,
     );
+    hasOptions = true;
+    if (writesReports(kind, args)) expectReports(chosen.options);
     // A command that executes or judges runs may add notices, so it prints all of them itself.
     const reportsNotices = [...judging, "bisect", "compare"].includes(kind);
     if (!reportsNotices) for (const { text } of chosen.notices) warn(text);
     const action = await commandModules[command.name()]!();
     status = await action.run(words, chosen, command.opts());
   };
-  const program = buildProgram(perform, args);
-  await program.parseAsync(args, { from: "user" });
+  let program: Command;
+  try {
+    args = described ? [described, "--help"] : [...translateGoTestFlags(given, warn)];
+    program = buildProgram(perform, args);
+    await program.parseAsync(args, { from: "user" });
+  } catch (error) {
+    const isMistake = describeError(error).exitCode !== exitCodes.passed;
+    if (isMistake && !hasOptions) await expectReportsDespiteMistake(args);
+    throw error;
+  }
   return status;
 }
 
-/** Prints the error that ended the command, and exits. */
+/** A replay in a debugger has no reports. */
+function writesReports(command: string, args: readonly string[]): boolean {
+  const isDebugged = args.some((word) => /^--(?:step$|break-at\b)/.test(word));
+  return judging.some((each) => each === command) && !isDebugged;
+}
+
+async function expectReportsDespiteMistake(args: readonly string[]): Promise<void> {
+  const program = buildProgram(async () => {}, args);
+  // This skips unknown options. The last option takes the empty word if its value is missing.
+  const [first] = program.parseOptions([...args, ""]).operands;
+  const command = commands.map(nameOf).find((name) => name === first) ?? "run";
+  if (!writesReports(command, args)) return;
+  const { readDestinations } = await import("./commands/destinations.ts");
+  expectReports(await readDestinations(program.opts()));
+}
+
+/** Reports the error that ended the command, and exits. */
 function exitWithError(error: unknown): void {
-  const { text, exitCode } = describeError(error);
+  const report = describeError(error);
+  const { text, exitCode } = report;
   if (text !== "") process.stderr.write(`${text}\n`);
+  if (exitCode !== exitCodes.passed) reportEarlyEnd(report);
   exit(exitCode);
 }
 

@@ -1,12 +1,11 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import type { ChosenOptions } from "../options/applicable.ts";
+import { laterCommandMs, newestPage, pageName } from "../reports/earlier-pages.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
-
-const fileName = "report.html";
 
 /**
  * Opens the report in a directory of logs in a browser. Without a directory, opens the newest
@@ -14,7 +13,15 @@ const fileName = "report.html";
  */
 export async function run([given]: readonly string[], { options }: ChosenOptions): Promise<number> {
   const file = given === undefined ? newestReport() : reportIn(given);
-  createOutput(options).print(file);
+  const output = createOutput(options);
+  output.print(file);
+  const laterMs = laterCommandMs(file);
+  if (laterMs !== undefined)
+    output.notify(
+      "raft-stress: this page is from an earlier command: it was written at " +
+        `${localTime(statSync(file).mtimeMs)}, and another started at ${localTime(laterMs)}. ` +
+        "A command writes a page only if a run fails",
+    );
   const [command, ...args] = openers[process.platform] ?? ["xdg-open"];
   const url = pathToFileURL(resolve(file)).href;
   // Errors are ignored: the path has been printed, so the user can open it manually.
@@ -22,21 +29,23 @@ export async function run([given]: readonly string[], { options }: ChosenOptions
   return 0;
 }
 
+/** Returns a time such as `2026-11-21 04:15:00`. */
+function localTime(ms: number): string {
+  const offsetMs = new Date(ms).getTimezoneOffset() * 60_000;
+  return new Date(ms - offsetMs).toISOString().slice(0, 19).replace("T", " ");
+}
+
 function reportIn(given: string): string {
-  const file = given.endsWith(".html") ? given : join(given, fileName);
+  const file = given.endsWith(".html") ? given : join(given, pageName);
   if (existsSync(file)) return file;
   throw new UserError(`report: there is no ${file}: a report is written only if a run fails`);
 }
 
 function newestReport(): string {
-  const found = readdirSync(".", { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => join(name, fileName))
-    .filter((file) => existsSync(file))
-    .toSorted((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs);
-  if (found[0] !== undefined) return found[0];
+  const found = newestPage();
+  if (found !== undefined) return found;
   throw new UserError(
-    `report: no directory here contains a ${fileName}: give the directory of the logs (report DIR)`,
+    `report: no directory here contains a ${pageName}: give the directory of the logs (report DIR)`,
   );
 }
 

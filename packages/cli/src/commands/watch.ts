@@ -1,12 +1,14 @@
 import { existsSync } from "node:fs";
-import { basename, dirname, relative, resolve } from "node:path";
+import { basename, relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { aborted } from "node:util";
+import { forgetReports, reportEarlyEnd } from "../reports/early-end.ts";
 import { fileList } from "../results/tested-files.ts";
 import type { FinishedSession, SessionRequest } from "../running/request.ts";
 import type { WatchedFiles } from "../running/subject.ts";
 import { runTests } from "../sessions/run-tests.ts";
 import { subjectFor } from "../subjects/choose.ts";
+import { describeError } from "../terminal/error-text.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { hasKeyboard, readKeys } from "../terminal/keys.ts";
@@ -33,39 +35,38 @@ const keyActions = new Map<string, Action>([
  */
 export async function watchTests(request: SessionRequest): Promise<number> {
   const { options } = request;
-  const given = [options.raft, options.kv, options.tests].flatMap((file) => file ?? []);
-  const sources = given.map((file) => resolve(request.directory, file));
-  let last: FinishedSession = { failed: new Set(), seed: "", sources };
+  let last: FinishedSession = { failed: new Set(), seed: "" };
   let action = "runAll" as Action;
   let status: number = exitCodes.passed;
   const subject = await subjectFor(options);
   let listed: WatchedFiles | undefined;
-  while (action !== "quit") {
+  for (let isFirst = true; action !== "quit"; isFirst = false) {
     const startedMs = Date.now();
     // A file that is already missing must not count as deleted again.
-    const missing = (listed ?? last).sources.filter((file) => !existsSync(file));
+    const missing = listed?.sources.filter((file) => !existsSync(file));
     const seed = options.seed ?? (last.failed.size > 0 ? last.seed : undefined);
     const only = action === "runFailed" ? last.failed : undefined;
     const next = { ...request, first: last.failed, only, options: { ...options, seed } };
+    forgetReports();
     try {
-      listed = await subject.watchedFiles?.(request);
+      listed = await subject.watchedFiles!(request);
       status = await runTests({ ...next, finished: (end) => (last = end) });
       if (status >= exitCodes.interrupted) return status;
     } catch (error) {
-      // Keep watching after a load error, which the user is about to fix. Other errors are fatal.
-      if (!(error instanceof UserError) || error.exitCode !== exitCodes.notLoaded) throw error;
-      if (subject.watchedFiles && listed === undefined) throw error;
-      process.stderr.write(`${error.message}\n`);
-      status = error.exitCode;
+      if (listed === undefined || !mayBeFixedByEdit(error, isFirst)) throw error;
+      const report = describeError(error);
+      process.stderr.write(`${report.text}\n`);
+      reportEarlyEnd(report);
+      status = report.exitCode;
     }
-    const all = listed ?? importedFiles(last.sources, status);
-    const isWatched = (file: string) => existsSync(file) || !missing.includes(file);
+    const all = listed;
+    const isWatched = (file: string) => existsSync(file) || missing?.includes(file) === false;
     const watched = { ...all, sources: all.sources.filter(isWatched) };
     const waitStatus = await untilInterrupted(async (cancelSignal) => {
       const changes = await watchChanges(watched, startedMs, outputsOf(request));
       try {
         reportOutputs(changes.possibleOutputs, request.directory);
-        action = await nextAction({ ...last, sources: all.sources }, changes.changed, cancelSignal);
+        action = await nextAction(last, all, changes.changed, cancelSignal);
       } finally {
         await changes.close();
       }
@@ -76,10 +77,12 @@ export async function watchTests(request: SessionRequest): Promise<number> {
   return status;
 }
 
-/** If the code did not load, the fix may be in a file that it has never imported successfully. */
-function importedFiles(sources: readonly string[], status: number): WatchedFiles {
-  const directories = status === exitCodes.notLoaded ? sources.map((file) => dirname(file)) : [];
-  return { sources, directories, depth: 1 };
+/**
+ * At first, any error other than one of the code is a mistake on the command line. Later an edit
+ * has caused it, for example by renaming the selected test.
+ */
+function mayBeFixedByEdit(error: unknown, isFirst: boolean): boolean {
+  return error instanceof UserError && (!isFirst || error.exitCode === exitCodes.notLoaded);
 }
 
 function outputsOf({ options }: SessionRequest): readonly string[] {
@@ -96,6 +99,7 @@ function reportOutputs(files: readonly string[], directory: string): void {
 /** Waits for a key or a changed file. Rejects when the signal is aborted. */
 async function nextAction(
   last: FinishedSession,
+  watched: WatchedFiles,
   changed: Promise<void>,
   cancelSignal: AbortSignal,
 ): Promise<Action> {
@@ -108,7 +112,7 @@ async function nextAction(
       else if (action !== undefined) choose(action);
     });
   });
-  process.stderr.write(`\n${prompt(last)}\n`);
+  process.stderr.write(`\n${prompt(last, watched)}\n`);
   const settled = changed.then(() => sleep<Action>(settleMs, "runAll"));
   const cancelled = aborted(cancelSignal, cancelSignal).then((): Action => "quit");
   try {
@@ -120,7 +124,7 @@ async function nextAction(
   }
 }
 
-function prompt({ sources, failed }: FinishedSession): string {
+function prompt({ failed }: FinishedSession, { sources }: WatchedFiles): string {
   const files = sources.length === 1 ? basename(sources[0]!) : `${sources.length} files`;
   const watching = `raft-stress: watching ${files} for changes`;
   if (!hasKeyboard()) return `${watching}; press Ctrl-C to exit`;

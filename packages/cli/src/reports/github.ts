@@ -2,7 +2,6 @@ import { spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, statSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
 import { locationsOf } from "@raft-stress/harness/failure";
-import { plainText } from "@raft-stress/harness/results";
 import { sourceLocationsIn } from "../results/fingerprint/message.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
@@ -10,6 +9,7 @@ import { type Cause, causesOf, type Tally } from "../results/tally.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { markdownSummary } from "./markdown.ts";
+import { escapeMessage } from "./markup.ts";
 import { summarySentence } from "./remarks.ts";
 import { shownCause } from "./shown-cause.ts";
 
@@ -88,10 +88,6 @@ function findInRepository(name: string, root: string): string | undefined {
   });
   const paths = (stdout ?? "").split("\0").filter((path) => path !== "");
   return paths.length === 1 ? resolve(root, paths[0]!) : undefined;
-}
-
-function escapeMessage(text: string): string {
-  return plainText(text).replaceAll("%", "%25").replaceAll("\n", "%0A");
 }
 
 function escapeProperty(text: string): string {

@@ -1,4 +1,3 @@
-import { plainText } from "@raft-stress/harness/results";
 import { declaredSkips, unsupportedTests } from "../results/goals.ts";
 import { type HistoryReport, historyLines } from "../results/history/changes.ts";
 import { type Qualification, qualificationKinds } from "../results/qualification.ts";
@@ -17,6 +16,7 @@ import type { UnmetRequirement } from "../running/conclusion.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { escapeAttribute, escapeText } from "./markup.ts";
 import { summarySentence } from "./remarks.ts";
 import { headlineOf } from "./shown-cause.ts";
 
@@ -181,23 +181,4 @@ function retriedElement({ flaky, total }: TestTally): readonly string[] {
   if (flaky === undefined) return [];
   const message = `${flaky.count} of ${total} runs passed only on a retry: ${flaky.reason}`;
   return [`      <flakyFailure message="${escapeAttribute(message)}" type="retried"/>`];
-}
-
-const entities: Readonly<Record<string, string>> = {
-  "&": "&amp;",
-  "<": "&lt;",
-  ">": "&gt;",
-  '"': "&quot;",
-};
-
-/** Escapes the text of an element, and replaces characters that are not allowed in XML. */
-function escapeText(text: string): string {
-  return plainText(text)
-    .replaceAll(/[\uD800-\uDFFF\uFFFE\uFFFF]/gu, "\uFFFD")
-    .replaceAll(/[&<>"]/g, (character) => entities[character]!);
-}
-
-/** Escapes an attribute. XML parsers would replace its line breaks and tabs with spaces. */
-function escapeAttribute(text: string): string {
-  return escapeText(text).replaceAll("\n", "&#10;").replaceAll("\t", "&#9;");
 }

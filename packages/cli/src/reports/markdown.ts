@@ -1,4 +1,3 @@
-import { plainText } from "@raft-stress/harness/results";
 import { fullName } from "../results/cases.ts";
 import { historyLines } from "../results/history/changes.ts";
 import { type Qualification, qualificationKinds } from "../results/qualification.ts";
@@ -10,6 +9,7 @@ import { acceptedLists } from "./accepted-lines.ts";
 import { shownRows } from "./case-lines.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { codeBlock, escapeMarkdown } from "./markup.ts";
 import { remarks, summarySentence } from "./remarks.ts";
 
 /** Bytes reserved for the sentence about omitted parts. */
@@ -103,9 +103,8 @@ function qualificationItem({ kind, text }: Qualification): string {
 
 function causeSection(cause: Cause, options: ClosingOptions): string {
   const [title, ...lines] = causeBlock(cause, options);
-  const text = plainText(lines.map((line) => line.slice(2)).join("\n"));
-  const fence = fenceFor(text, 3);
-  return `### ${escapeMarkdown(title!)}\n\n${fence}text\n${text}\n${fence}`;
+  const text = lines.map((line) => line.slice(2)).join("\n");
+  return `### ${escapeMarkdown(title!)}\n\n${codeBlock(text)}`;
 }
 
 function row({ test, failed, total, skipped }: TestTally): string {
@@ -114,21 +113,4 @@ function row({ test, failed, total, skipped }: TestTally): string {
   // A vertical bar would end the table cell, even inside a code span.
   const name = escapeMarkdown(fullName(test)).replaceAll("|", "\\|");
   return `| ${failed > 0 ? `**${name}**` : name} | ${failed} | ${total} | ${rate} |`;
-}
-
-/**
- * Escapes text for Markdown by formatting it as code, unless it is a plain phrase. Outside code,
- * GitHub would also convert addresses, `:100:`, `#1` and `@name`.
- */
-function escapeMarkdown(text: string): string {
-  if (/^\w[\w ,']*$/.test(text) && !text.includes("_")) return text;
-  const line = plainText(text).replaceAll("\n", " ");
-  const fence = fenceFor(line, 1);
-  return fence.length > 1 ? `${fence} ${line} ${fence}` : `${fence}${line}${fence}`;
-}
-
-/** Returns a code fence that is longer than any run of backticks in the text. */
-function fenceFor(text: string, minLength: number): string {
-  const longest = Math.max(0, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
-  return "`".repeat(Math.max(minLength, longest + 1));
 }

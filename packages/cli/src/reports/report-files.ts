@@ -8,17 +8,18 @@ import {
   type ReportOptions,
 } from "../options/report-names.ts";
 import type { Tally } from "../results/tally.ts";
+import type { UnmetRequirement } from "../running/conclusion.ts";
 import type { OpenRequest } from "../running/request.ts";
 import { makeDirectory } from "../terminal/directory.ts";
-import { exitCodes } from "../terminal/exit-codes.ts";
+import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
 import {
   deletedMeanwhile,
   finalStatus,
-  isGithubActions,
   markUnwritten,
   unwrittenSentences,
 } from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { noteReports, setPartialReport, wantsGithub } from "./early-end.ts";
 import { summaryLine } from "./json-lines.ts";
 
 interface ReportFile {
@@ -47,6 +48,7 @@ export function openReportFiles(
     });
     return [kind, reportFile(name, descriptor)];
   });
+  noteReports("open");
   return Object.fromEntries(files);
 }
 
@@ -104,6 +106,22 @@ async function writeJunitAndSummary(
     write(summary, (await import("./markdown.ts")).markdownSummary(tally, withWriteErrors(ending)));
 }
 
+/** Makes the reports of an early end keep the runs that have finished by then. */
+export async function keepRunsOnError(
+  tally: Tally,
+  endingOf: (error: UnmetRequirement) => ClosingOptions,
+  files: ReportFiles,
+): Promise<void> {
+  if (!files.junit && !files.summary) return;
+  const { junitReport } = await import("./junit.ts");
+  const { markdownSummary } = await import("./markdown.ts");
+  setPartialReport((kind, { status, text }) => {
+    if (tally.passed + tally.failed === 0) return undefined;
+    const ending = withWriteErrors(endingOf({ status: status as ExitCode, text }));
+    return kind === "junit" ? junitReport(tally, ending) : markdownSummary(tally, ending);
+  });
+}
+
 /** Writes preliminary reports, which `writeReports` replaces later. */
 export function writeDrafts(tally: Tally, ending: ClosingOptions, { junit, summary }: ReportFiles) {
   return writeJunitAndSummary(tally, ending, {
@@ -127,12 +145,13 @@ export async function writeReports(
   const wasComplete = unwrittenSentences().length === 0;
   await writeJunitAndSummary(tally, ending, files);
   json?.write(summaryLine(tally, withWriteErrors(ending)));
-  if (options.reporter?.includes("github") ?? isGithubActions())
+  if (wantsGithub(options))
     (await import("./github.ts")).reportToGithub(
       tally,
       withWriteErrors(ending),
       output.printCommand,
     );
+  noteReports("written");
   await print();
   if (wasComplete && unwrittenSentences().length > 0) {
     await writeDrafts(tally, ending, files);

@@ -5,6 +5,7 @@ import { isAdversarial, isExternal } from "../options/table.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { count, type Tally } from "../results/tally.ts";
+import type { UnmetRequirement } from "../running/conclusion.ts";
 import type { CommandGoal } from "../running/goal.ts";
 import type { OpenRequest, Session } from "../running/request.ts";
 import type { FinishedCommand, Subject } from "../running/subject.ts";
@@ -16,7 +17,7 @@ import type { ClosingOptions } from "./closing.ts";
 import { runLine, startLine } from "./json-lines.ts";
 import { NewCauses } from "./new-causes.ts";
 import { failureLine, progressKind, startProgress } from "./progress.ts";
-import { type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
+import { keepRunsOnError, type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { totalExpected } from "./view.ts";
 import { withRunInWarnings } from "./warnings.ts";
@@ -105,6 +106,9 @@ export function startReporting(
       reason === "done" && !options.quiet ? suggestNextCommand(subject, session, tally) : undefined,
     replayCommand: backend.replayCommand,
   });
+  const endingAfter = (error: UnmetRequirement) =>
+    withLayout(endingOf("interrupted", { unmet: [error], status: error.status }), session);
+  void keepRunsOnError(tally, endingAfter, files);
   return {
     onRun(run: RunFinished) {
       const result = known.groupByPattern(run.test, run.result);

@@ -1,24 +1,22 @@
-import { closeSync, openSync, readSync, statSync, truncateSync } from "node:fs";
+import { statSync, truncateSync } from "node:fs";
 import { runSeed } from "@raft-stress/harness/results";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import type { Session } from "../running/request.ts";
+import { tailOf } from "./file-tail.ts";
 
 /** Far more than the lines between two writes of runs.json. */
 const maxTailBytes = 32 * 1024 ** 2;
 
 /**
  * A killed command has written JSON lines for runs that runs.json lacks. --resume repeats those
- * runs, so this removes their lines from the end of the file.
+ * runs, so this removes their lines from the end of the file, and the errors of earlier attempts.
  */
 export function dropUnrecordedRuns(session: Session): void {
   const { json, resume } = session.options;
   if (resume === undefined || json === undefined || json === "-") return;
   const found = statSync(json, { throwIfNoEntry: false, bigint: true });
   if (!found?.isFile()) return;
-  const start = Math.max(0, Number(found.size) - maxTailBytes);
-  const [tail, descriptor] = [Buffer.alloc(Number(found.size) - start), openSync(json, "r")];
-  readSync(descriptor, tail, { position: start });
-  closeSync(descriptor);
+  const { bytes: tail, start } = tailOf(json, maxTailBytes);
   let end = tail.length;
   while (end > 1) {
     const lineStart = tail.lastIndexOf("\n", end - 2) + 1;
@@ -29,6 +27,7 @@ export function dropUnrecordedRuns(session: Session): void {
 }
 
 function isUnrecorded(line: string, { tests, before, seed }: Session): boolean {
+  if (/^\{"v":\d+,"type":"error"/.test(line)) return true;
   if (!/^\{"v":\d+,"type":"run"/.test(line)) return false;
   try {
     const { test, iteration, seed: seedOfRun } = JSON.parse(line);

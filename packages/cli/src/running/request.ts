@@ -16,8 +16,6 @@ export interface FinishedSession {
   /** The names of the tests that have failed. */
   readonly failed: ReadonlySet<string>;
   readonly seed: string;
-  /** The files of the tested code. */
-  readonly sources: readonly string[];
 }
 
 export interface SessionRequest extends Partial<ChosenOptions> {

@@ -102,7 +102,6 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     request.finished?.({
       failed: new Set(failed.map(({ name }) => name)),
       seed: session.seed,
-      sources: suite.sources?.() ?? [],
     });
     return interruption.exitCode ?? status;
   } finally {

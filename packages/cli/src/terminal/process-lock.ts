@@ -21,11 +21,17 @@ export function takeLock(file: string): number | undefined {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
     }
-    const owner = existsSync(file) ? readFileSync(file, "utf8") : "";
-    const pid = Number.parseInt(owner, 10);
-    if (pid !== process.pid && identityOf(pid) === owner) return pid;
+    const pid = otherHolderOf(file);
+    if (pid !== undefined) return pid;
     rmSync(file, { force: true });
   }
+}
+
+/** Returns the pid of the process that holds a lock, unless it is this one. */
+export function otherHolderOf(file: string): number | undefined {
+  const owner = existsSync(file) ? readFileSync(file, "utf8") : "";
+  const pid = Number.parseInt(owner, 10);
+  return pid !== process.pid && identityOf(pid) === owner ? pid : undefined;
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Output } from "../../terminal/output.ts";
 import { followAnchors } from "./anchors.ts";
 import { findPackages } from "./go-packages.ts";
 import { selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
-import { moduleRoot, openGo, sourcesOfModule } from "./go-suite.ts";
+import { openGo, sourcesOfModule } from "./go-suite.ts";
 import { entriesOfDeletedTests, findMoved } from "./modules.ts";
 import { describePackages, moduleFiles } from "./sources.ts";
 import { suggest } from "./suggestion.ts";
@@ -23,12 +23,7 @@ export const goSubject: Subject = {
     patternsOf: async (request) => (await findPackages(request.options.go!, request)).patterns,
     filesIn: moduleFiles,
   },
-  async watchedFiles(request) {
-    const { packages } = await findPackages(request.options.go!, request);
-    const roots = packages.map(({ directory }) => moduleRoot(directory));
-    const directories = [...new Set(roots)];
-    return { sources: directories.flatMap(sourcesOfModule), directories };
-  },
+  watchedFiles: async (request) => (await import("./watched-files.ts")).watchedFiles(request),
   entriesOfDeletedTests({ acceptance, options, request, tests }) {
     const selectsTests = options.testArgs || request.patterns.some((word) => !word.startsWith("."));
     if (acceptance === undefined || selectsTests) return undefined;

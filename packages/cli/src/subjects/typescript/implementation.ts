@@ -85,7 +85,7 @@ function isDebugged(): boolean {
 /** Bundles the user's files, and loads the list of tests at the same time. */
 export async function bundle(
   { raft, kv, tests }: ImplementationFiles,
-  { options, output }: OpenRequest,
+  { options, output, warn }: OpenRequest,
 ): Promise<Bundles> {
   const { bundleRaft } = await import("./loading/bundle.ts");
   const [{ registerSourceMap }, , ...bundles] = await Promise.all([
@@ -101,6 +101,9 @@ export async function bundle(
     registerSourceMap(bundled.scriptName, bundled.map);
     for (const warning of bundled.warnings) output.notify(`raft-stress: warning: ${warning}`);
   }
+  const { oldBuildWarning } = await import("./loading/built-files.ts");
+  const oldBuild = oldBuildWarning(bundles.flatMap((each) => each?.files ?? []));
+  if (oldBuild !== undefined) warn(oldBuild);
   const [raftBundle, serviceBundle, ...testBundles] = bundles;
   return {
     raft: raftBundle,

@@ -8,6 +8,8 @@ export const typeScriptSubject: Subject = {
   open: openBuiltIn,
   list: async (...listed) => (await import("./list.ts")).list(...listed),
   suggest,
+  watchedFiles: async (request) =>
+    (await import("./loading/watched-files.ts")).watchedFiles(request),
   // This recorder has no `inputs`, so nothing is cached: a whole recording would lack the writes to
   // temporary objects that a later question names.
   async recorder({ test, iteration, seed }, opened, signal) {

@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url";
 import { isLibrary, shownPath } from "@raft-stress/harness/results";
 import type { BuildFailure, BuildOptions, Message, Metafile, Plugin } from "esbuild";
 import { builtFile } from "../../../bundles.ts";
+import { isBelow } from "../../../terminal/checkout.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { addonLoaders } from "./addons.ts";
 import { withClassNames } from "./class-names.ts";
@@ -34,15 +35,54 @@ export async function bundleRaft(
     strict: isStrict(metafile),
     isStateless: option !== "--tests" && isStateless(code),
     warnings: warnings.map((message) => formatMessage(message, directory, option)),
+    files: Object.keys(metafile.inputs)
+      .map((name) => resolve(directory, name))
+      .filter(isUserFile),
   };
+}
+
+function isUserFile(path: string): boolean {
+  const ownDirectories = (["raft", "kv"] as const).map((owner) => builtFile(owner, "index.js"));
+  const isOwn = ownDirectories.some((url) => isBelow(path, dirname(fileURLToPath(url))));
+  return !isOwn && !isLibrary(path);
+}
+
+export interface ImportedFiles {
+  readonly files: readonly string[];
+  /** False if the code does not compile, so that the imports of some files are unknown. */
+  readonly isComplete: boolean;
+}
+
+/** Returns the user's files that a bundle has, or those that were read before it failed. */
+export async function importedFiles(file: string, option: CodeOption): Promise<ImportedFiles> {
+  const files = new Set([file]);
+  const recorder: Plugin = {
+    name: "imported-files",
+    setup(build) {
+      build.onLoad({ filter: /./, namespace: "file" }, ({ path }) => {
+        if (isUserFile(path)) files.add(path);
+        return undefined;
+      });
+    },
+  };
+  const isComplete = await runEsbuild(file, file, option, [recorder]).then(
+    () => true,
+    () => false,
+  );
+  return { files: [...files], isComplete };
 }
 
 let currentBuilds = 0;
 
-async function runEsbuild(file: string, given: string, option: CodeOption) {
+async function runEsbuild(
+  file: string,
+  given: string,
+  option: CodeOption,
+  plugins: readonly Plugin[] = [],
+) {
   const esbuild = await import("esbuild");
   currentBuilds += 1;
-  const options = optionsFor(file, option === "--tests" ? [testImports] : []);
+  const options = optionsFor(file, [...plugins, ...(option === "--tests" ? [testImports] : [])]);
   try {
     return await esbuild.build(options).catch((error: unknown) => {
       const missing = optionalPackages(error);

@@ -33,6 +33,8 @@ export interface BundledRaft {
   readonly isStateless: boolean;
   /** The warnings of esbuild. */
   readonly warnings: readonly string[];
+  /** The user's files that it was made from. Unlike the map, this names built files. */
+  readonly files?: readonly string[];
 }
 
 /** The Raft under test in a worker thread. */

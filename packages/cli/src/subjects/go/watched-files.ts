@@ -1,0 +1,27 @@
+import { CannotCompile, goSettings } from "@raft-stress/engine/build/go-tool";
+import { localModules } from "@raft-stress/engine/files/project";
+import type { SessionRequest } from "../../running/request.ts";
+import type { WatchedFiles } from "../../running/subject.ts";
+import { findPackages } from "./go-packages.ts";
+import { moduleRoot, sourcesOfModule } from "./go-suite.ts";
+
+/** Returns the modules of the tested packages, and those that go.work or a `replace` names. */
+export async function watchedFiles(request: SessionRequest): Promise<WatchedFiles> {
+  const { packages } = await findPackages(request.options.go!, request);
+  const roots = [...new Set(packages.map(({ directory }) => moduleRoot(directory)))];
+  const workspaces = await Promise.all(roots.map(workspaceOf));
+  const directories = [...new Set(roots.flatMap((root, i) => localModules(root, workspaces[i])))];
+  const workFiles = workspaces.filter((file) => file !== undefined);
+  const sources = new Set([...directories.flatMap(sourcesOfModule), ...workFiles]);
+  return { sources: [...sources], directories };
+}
+
+async function workspaceOf(root: string): Promise<string | undefined> {
+  try {
+    return (await goSettings(root)).workspace;
+  } catch (error) {
+    // The compilation reports what is wrong.
+    if (error instanceof CannotCompile) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,85 @@
+import { mkdirSync, realpathSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { build } from "esbuild";
+import { expect, it } from "vitest";
+import { defaultOptions } from "../../../../src/options/scopes.ts";
+import { oldBuildWarning } from "../../../../src/subjects/typescript/loading/built-files.ts";
+import { watchedFiles } from "../../../../src/subjects/typescript/loading/watched-files.ts";
+import { newDirectory, start } from "../../../support/command.ts";
+
+function projectWith(files: Readonly<Record<string, string>>): string {
+  const root = realpathSync(newDirectory());
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    writeFileSync(join(root, name), text);
+  }
+  return root;
+}
+
+const source = 'export { makeRaft } from "raft-stress/raft";\n';
+const later = () => new Date(Date.now() + 60_000);
+
+async function built(options: Parameters<typeof build>[0]) {
+  const root = projectWith({ "src/raft.ts": source });
+  const [original, file] = [join(root, "src/raft.ts"), join(root, "dist/raft.js")];
+  await build({ entryPoints: [original], outfile: file, ...options });
+  return { root, original, file };
+}
+
+it.each([
+  ["a source map", { sourcemap: true, sourcesContent: false }],
+  ["an inline map", { sourcemap: "inline", sourcesContent: false }],
+  ["no map", {}],
+] as const)("notices a source that is newer than its build with %s", async (_, options) => {
+  const { original, file } = await built(options);
+  expect(oldBuildWarning([file])).toBeUndefined();
+  utimesSync(original, later(), later());
+  expect(oldBuildWarning([file])).toMatch(/src.raft\.ts is newer than .*dist.raft\.js/);
+});
+
+it("compares the text instead of the times if the map has it", async () => {
+  const { original, file } = await built({ sourcemap: true });
+  utimesSync(original, later(), later());
+  expect(oldBuildWarning([file])).toBeUndefined();
+  writeFileSync(original, `// fixed\n${source}`);
+  utimesSync(original, 0, 0);
+  expect(oldBuildWarning([file])).toBeDefined();
+});
+
+it("qualifies the pass of an old build that the Raft imports", async () => {
+  const { root, original } = await built({ sourcemap: true });
+  writeFileSync(join(root, "adapter.ts"), 'export * from "./dist/raft.js";');
+  writeFileSync(original, `// fixed\n${source}`);
+  const args = ["--raft", "adapter.ts", "TestInitialElection2A", "-n", "1", "--summary", "-"];
+  const { stdout, exitCode } = await start(args, { cwd: root });
+  expect(exitCode).toBe(0);
+  expect(stdout).toMatch(/with 1 qualification.*src.raft\.ts is newer than dist.raft\.js/s);
+});
+
+async function watchedIn(root: string, raft: string) {
+  const options = { ...defaultOptions, raft };
+  const { sources, directories } = await watchedFiles({ options, patterns: [], directory: root });
+  const names = (paths: readonly string[]) =>
+    paths.map((path) => relative(root, path).replaceAll("\\", "/")).toSorted();
+  return { sources: names(sources), directories: names(directories) };
+}
+
+it("watches a build and its source", async () => {
+  const { root } = await built({ sourcemap: true });
+  const watched = { sources: ["dist/raft.js", "src/raft.ts"], directories: [] };
+  expect(await watchedIn(root, "dist/raft.js")).toEqual(watched);
+});
+
+it("watches linked packages but no installed ones, also if they do not compile", async () => {
+  const root = projectWith({
+    "app/raft.ts": 'export * from "core"; import "installed";',
+    "app/node_modules/installed/index.js": "",
+    "core/index.ts": 'export * from "./log.ts";',
+    "core/log.ts": "export const size = 1;",
+  });
+  symlinkSync(join(root, "core"), join(root, "app/node_modules/core"), "junction");
+  const sources = ["app/raft.ts", "core/index.ts", "core/log.ts"];
+  expect(await watchedIn(root, "app/raft.ts")).toEqual({ sources, directories: [] });
+  writeFileSync(join(root, "core/log.ts"), "const unfinished = ;");
+  expect(await watchedIn(root, "app/raft.ts")).toEqual({ sources, directories: ["app", "core"] });
+});
