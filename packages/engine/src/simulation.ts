@@ -14,7 +14,7 @@ import { wasmChanges } from "./wasm/library.ts";
  * Increase this when a change in run/ or wasm/ gives a seed a different run. Changes to the Go
  * sources of this package and to the standard library patches are detected automatically.
  */
-const revision = 5;
+const revision = 6;
 
 /** Returns the Go sources below a directory, in an order that is the same on every system. */
 export function runtimeSources(url: URL): readonly string[] {

@@ -82,7 +82,12 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     const real = ["alone.TestRealLinkedSocket", "alone.TestRealReplacedSocket"];
     const needRealTime = {
       native: real,
-      wasm: ["alone.TestFailsOnUnix", ...real, "processes.TestOkLongArgument"],
+      wasm: [
+        "alone.TestFailsOnUnix",
+        ...real,
+        "processes.TestOkLongArgument",
+        "processes.TestOkPipesEnd",
+      ],
     };
     for (const engine of engines) {
       const runs = await run(onEngine(engine));

@@ -40,6 +40,20 @@ func raftStressWallClock() int64 {
 	return faketime + shared.machines.clockOffsetsNs[shared.processes[raftStressSelf.slot].machine]
 }
 
+// raftStressFileTime returns the time that a file gets if it changes now. Linux takes it from a
+// clock that advances once in a tick, so files that are written in quick succession have the same.
+// Ticks count from the start of the run, because an earlier time marks a file as unchanged.
+//
+//go:linkname raftStressFileTime
+func raftStressFileTime() int64 {
+	const tickNs = 4e6
+	now := raftStressWallClock()
+	if raftStress.hasCoarseFileTimes {
+		now -= (faketime - raftStress.start) % tickNs
+	}
+	return now
+}
+
 //go:linkname raftStressStartTime
 func raftStressStartTime() int64 { return raftStress.start }
 

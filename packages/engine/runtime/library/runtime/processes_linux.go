@@ -162,7 +162,8 @@ func raftStressRemove(slot uint32) {
 	raftStressAnnounceEnd(dead)
 	raftStressNoteExit(dead.number)
 	raftStressRemindOthers()
-	if !raftStressTurn.waiters.empty() {
+	// A goroutine may wait for one of its pipes in Go's poller, while none waits for the process.
+	if !raftStressTurn.waiters.empty() || raftStressHasWatchers() {
 		shared.processes[raftStressSelf.slot].remind()
 	}
 }

@@ -28,6 +28,8 @@ var raftStress struct {
 	start int64
 	// What GOMAXPROCS returns.
 	processors int
+	// Whether the times of files advance only with the kernel's tick; see raftStressFileTime.
+	hasCoarseFileTimes bool
 }
 
 // The number of processors that programs see.
@@ -65,6 +67,9 @@ func raftStressStart(seed []byte) {
 				at := j % len(seed)
 				seed[at] = seed[at]*31 + each[j]
 			}
+			// src/wasm/host/file-times.ts chooses the same seeds.
+			const digit = len("SEED=") + 7
+			s.hasCoarseFileTimes = len(each) > digit && each[digit] >= 'c'
 		}
 	}
 	// With their own nanoseconds, runs differ whichever digits of the clock a test uses as a seed.

@@ -29,6 +29,9 @@ func raftStressNow() int64
 //go:linkname raftStressWallClock runtime.raftStressWallClock
 func raftStressWallClock() int64
 
+//go:linkname raftStressFileTime runtime.raftStressFileTime
+func raftStressFileTime() int64
+
 //go:linkname raftStressStartTime runtime.raftStressStartTime
 func raftStressStartTime() int64
 
@@ -163,7 +166,7 @@ func pwrite(fd int, p []byte, offset int64) (int, error) {
 //go:norace
 func raftStressTouch(fd int) {
 	if fd >= 0 && fd < len(raftStressIsOwn) && raftStressIsOwn[fd] && !raftStressWatches {
-		now := NsecToTimespec(raftStressWallClock())
+		now := NsecToTimespec(raftStressFileTime())
 		times := [2]Timespec{now, now}
 		RawSyscall6(SYS_UTIMENSAT|raftStressToKernel,
 			uintptr(fd), 0, uintptr(unsafe.Pointer(&times)), 0, 0, 0)

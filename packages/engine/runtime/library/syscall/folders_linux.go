@@ -66,7 +66,7 @@ func raftStressTouchParent(at int, path string) {
 //go:norace
 func raftStressTouchPath(at int, path string) {
 	if !raftStressWatches && (path[0] != '/' || stringslite.HasPrefix(path, raftStressFolder)) {
-		now := NsecToTimespec(raftStressWallClock())
+		now := NsecToTimespec(raftStressFileTime())
 		utimensat(at, path, &[2]Timespec{now, now}, 0)
 	}
 }

@@ -5,6 +5,7 @@ import type { RunEnd } from "../../run/runner.ts";
 import type { EnvVariables } from "../../run/variables.ts";
 import { HostCalls, type RunObserver, StopRun } from "./calls.ts";
 import { VirtualClock } from "./clock.ts";
+import { fileTimeNs } from "./file-times.ts";
 import { WasmFiles } from "./files.ts";
 import type { InstancePool } from "./instances.ts";
 import { FileTree } from "./paths.ts";
@@ -275,7 +276,8 @@ export class WasmMachine implements ProcessHost {
   }
 
   #add({ directory, ...request }: NewProcess): GoProcess {
-    const nowNs = () => BigInt(this.startMs) * 1_000_000n + BigInt(this.clock.nowNs - 1e9);
+    const startNs = BigInt(this.startMs) * 1_000_000n;
+    const nowNs = () => startNs + BigInt(fileTimeNs(this.#request.seed, this.clock.nowNs - 1e9));
     const files = new WasmFiles(this.tree, directory, nowNs);
     const process = new GoProcess(this, { ...request, files });
     process.state.setFlag("hasPrograms", this.#request.hasPrograms);
