@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import type TimersPromises from "node:timers/promises";
 import { inspect, promisify } from "node:util";
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { onServer } from "../support/ambient.ts";
 
@@ -10,6 +10,12 @@ type Promises = typeof TimersPromises;
 type Call = (promises: Promises) => unknown;
 
 const realRequire = createRequire(import.meta.url);
+
+// Node warns about many of these delays. The simulation does not.
+beforeEach(() => {
+  const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  return () => warnings.mockRestore();
+});
 
 function describeError(error: unknown): string {
   const { name, code, message } = error as NodeJS.ErrnoException;
