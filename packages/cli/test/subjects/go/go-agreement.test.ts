@@ -85,8 +85,8 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
       wasm: [
         "alone.TestFailsOnUnix",
         ...real,
+        "pipes.TestOkPipesEnd",
         "processes.TestOkLongArgument",
-        "processes.TestOkPipesEnd",
       ],
     };
     for (const engine of engines) {
