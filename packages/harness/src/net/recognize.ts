@@ -107,7 +107,7 @@ export function recognize(value: unknown, method: string, isOnlyMethod = false):
 const parties = "from to src dest sender source target candidate leader voter follower node server";
 const addressField = new RegExp(`^(?:${words(parties).join("|")})?(?:id)?$`);
 /** Fields with which a follower helps its leader to find the end of their common log. */
-const hintField = /^(?!read).*(?:index|idx|term|len|length)$/;
+const hintField = /conflict|hint|^match|^next|^(?!read).*(?:index|idx|term|len|length)$/;
 
 /** Reads a message that has the fields of Figure 2, or those of InstallSnapshot in Figure 13. */
 function recognizeUnnamed(fields: Fields, isGeneral: boolean): Recognized {

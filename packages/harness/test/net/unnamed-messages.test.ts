@@ -17,6 +17,7 @@ it.each<[string, object]>([
   ["AppendEntries", heartbeat],
   ["AppendEntriesReply", { term: 3, success: true, matchIndex: 8 }],
   ["AppendEntriesReply", { term: 3, success: false, conflictTerm: 2, prevLogIndex: 7 }],
+  ["AppendEntriesReply", { term: 3, success: false, conflict: { term: 2, index: 7 } }],
   ["InstallSnapshot", snapshot],
 ])("reads a %s without a name as one with it: %j", (type, fields) => {
   const named = recognize({ type, ...fields }, "Message");

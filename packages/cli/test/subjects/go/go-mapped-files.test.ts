@@ -15,7 +15,8 @@ import (
 
 func TestKnownWrites(t *testing.T) {
 	file, _ := os.OpenFile("testdata/counter", os.O_RDWR, 0)
-	page, err := syscall.Mmap(int(file.Fd()), 0, 1, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+	const access = syscall.PROT_READ | syscall.PROT_WRITE
+	page, err := syscall.Mmap(int(file.Fd()), 0, 1, access, syscall.MAP_SHARED)
 	if err != nil || page[0] != '0' {
 		t.Fatal("an earlier run has changed the fixture", err)
 	}

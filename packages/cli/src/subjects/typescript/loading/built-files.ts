@@ -47,7 +47,7 @@ function pathOf(url: string, directory: string): string {
   return resolve(directory, url.replace(/(%[0-9A-F]{2})+/g, decodeURIComponent));
 }
 
-/** Without a map, raft.js comes from a raft.ts beside it, and dist/raft.js from src/raft.ts. */
+/** Without a map, the source is the TypeScript file of that name beside it, or in `src`. */
 function usualOriginals(file: string): readonly Original[] {
   const beside = file.replace(/js$/, "ts");
   const inSrc = beside.replace(/^(.*[\\/])(?:dist|build|out|lib)(?=[\\/])/, "$1src");
