@@ -11,7 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { fileNames, type ReportKind, type ReportOptions } from "../options/report-names.ts";
 import type { Options } from "../options/table.ts";
 import { makeDirectory } from "../terminal/directory.ts";
@@ -90,7 +90,9 @@ export function reportEarlyEnd({ text, exitCode }: ErrorReport): void {
   for (const [kind, name] of names) {
     if (name === "-") continue;
     try {
-      writeError(kind, resolve(userDirectory, name), error, destinations);
+      // `resolve` would turn `new/`, which the command refuses, into the name of a file.
+      const path = isAbsolute(name) ? name : userDirectory + sep + name;
+      writeError(kind, path, error, destinations);
     } catch (problem) {
       // The error may already be about this file.
       if (!error.text.includes(`'${name}'`)) markUnwritten(name, problem);
@@ -185,7 +187,7 @@ function isReport(kind: ReportKind, path: string): boolean {
 /** Reports whether another option also names the file, which a command refuses before it runs. */
 function hasOtherPurpose(path: string, all: Destinations): boolean {
   const records = [all.output, all.resume].map((it) => it && join(it, "runs.json"));
-  const real = (file: string) => (existsSync(file) ? realpathSync(file) : file);
+  const real = (file: string) => (existsSync(file) ? realpathSync(file) : resolve(file));
   return [all.history, all.accepted, all.coverprofile, ...records].some(
     (other) => other !== undefined && real(resolve(userDirectory, other)) === real(path),
   );
