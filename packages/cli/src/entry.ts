@@ -1,14 +1,17 @@
 // The entry point of the command's process: runs the program, and exits with its status.
 import { runProgram } from "./program.ts";
+import { reportEarlyEnd, reportExit } from "./reports/early-end.ts";
 import { describeError } from "./terminal/error-text.ts";
 import { exitCodes } from "./terminal/exit-codes.ts";
 import { isEndingAfterSignal } from "./terminal/interrupt.ts";
 import { exit, watchForClosedPipe } from "./terminal/output.ts";
 
-/** Prints the error that ended the command, and exits. */
+/** Reports the error that ended the command, and exits. */
 function exitWithError(error: unknown): void {
-  const { text, exitCode } = describeError(error);
+  const report = describeError(error);
+  const { text, exitCode } = report;
   if (text !== "") process.stderr.write(`${text}\n`);
+  if (exitCode !== exitCodes.passed) reportEarlyEnd(report);
   exit(exitCode);
 }
 
@@ -16,6 +19,7 @@ watchForClosedPipe(() => {
   // Ctrl-C also ends a reader such as `tee`, but the report files must still be written.
   if (!isEndingAfterSignal()) process.exit(exitCodes.brokenPipe);
 });
+process.once("exit", reportExit);
 process.on("uncaughtException", exitWithError);
 // Node would exit with status 0 if the command waited for something that can no longer happen.
 process.once("beforeExit", () => {

@@ -13,8 +13,9 @@ const processVariables = ["NODE_OPTIONS", "XDG_CACHE_HOME", "HOME"];
 let previous: Promise<unknown> = Promise.resolve();
 
 /**
- * Returns what `await start(args, options)` returns. Use `start` for a command that gets a signal,
- * needs a terminal, cannot write a file or has --commit, and in concurrent tests.
+ * Returns what `await start(args, options)` returns. Use `start` in concurrent tests, and for what
+ * belongs to the process: signals, a terminal, --commit, files that cannot be written, and the
+ * reports of an early end.
  */
 export async function execute(args: readonly string[], options: ExecutionOptions = {}) {
   const { result, stdout, stderr } = await asCommand(options, async () => {
