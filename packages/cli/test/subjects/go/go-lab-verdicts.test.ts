@@ -1,10 +1,12 @@
 // What a lab's pass has not tested, and a failure that is not the lab's. Both share one build.
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
-import { change, writeLabWithPlanFaults } from "../../support/plan-faults.ts";
+import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
+import { change, labWithPlanFaults } from "../../support/plan-faults.ts";
 
 /** Restarts a leader while it applies a burst of commands. */
 const bounceTest = `package raft
@@ -37,13 +39,13 @@ func TestBounce2C(t *testing.T) {
 describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
   let lab = "";
   beforeAll(() => {
-    lab = writeLabWithPlanFaults(newDirectory());
+    lab = join(copyToEdit(dirname(labWithPlanFaults())), "raft");
     writeFileSync(join(lab, "bounce_test.go"), bounceTest);
     // Like the course's tester of 2025, this one then takes any instance for the current one.
     change(join(lab, "service_test.go"), "c.rafts[i] != rf ||", "c.rafts[i] == nil ||");
   });
   const run = (BUG: string, args: readonly string[], cwd = newDirectory()) =>
-    start(["--go", lab, ...args, "--seed", "1", "-p", "1"], { env: { BUG }, cwd });
+    execute(["--go", lab, ...args, "--seed", "1", "-p", "1"], { env: { BUG }, cwd });
 
   it("fails --strict if part X has seen none of its snapshots", async () => {
     const tests = ["TestSnapshotCrashes2X", "TestSnapshotTransfers2X", "TestCrashesAtSaves2X"];
@@ -65,7 +67,7 @@ describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
     expect(raced.stdout).toContain("a race in the course's tester");
     expect(raced.stdout).not.toContain("fixed:");
     const accept = /accept: .* (accept logs --known-bug \S+)/.exec(raced.stdout)![1]!;
-    expect((await start(accept.split(" "), { cwd })).exitCode).toBe(0);
+    expect((await execute(accept.split(" "), { cwd })).exitCode).toBe(0);
     expect((await run("", args, cwd)).exitCode).toBe(0);
     const faulty = await run("skips-first-command-after-restart", args, cwd);
     expect(faulty.stdout).toMatch(/apply out of order: index 2 after 0[\s\S]*fixed:/);
