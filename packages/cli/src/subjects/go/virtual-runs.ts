@@ -86,6 +86,9 @@ const failureMachines = ["slow", "fast", "slow", "fast", ...fourFast, "slow", "s
  */
 const timeoutMachines = [undefined, "fast", undefined, "fast", ...fourFast] as const;
 
+/** Numbers the output files. Trial runs have their own `VirtualRuns`, but the same directory. */
+let lastOutputNumber = 0;
+
 /** Executes and judges individual runs of a Go package on the virtual clock. */
 export class VirtualRuns {
   readonly #runner: GoRunner;
@@ -96,7 +99,6 @@ export class VirtualRuns {
   readonly #speedFindings = new Map<string, SpeedFinding>();
   readonly #onTrialFailure;
   readonly #loggedHash: string | undefined;
-  #lastNumber = 0;
 
   constructor(dependencies: VirtualRunsDependencies) {
     const { runner, scratch, options, cluster, pending, loggedHash } = dependencies;
@@ -119,7 +121,7 @@ export class VirtualRuns {
   async runOnce(job: Job, options: RunOptions): Promise<JudgedRun> {
     const { test, seed } = job;
     const startMs = performance.now();
-    const outputFile = join(this.#scratch.path, `output-${++this.#lastNumber}`);
+    const outputFile = join(this.#scratch.path, `output-${++lastOutputNumber}`);
     const variation = {
       ...variationOf(this.#options),
       plan: this.planOf(job),
