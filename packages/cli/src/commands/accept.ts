@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
-import { withFailuresOf } from "../results/accepted/add-entries.ts";
+import { withFailuresOf, withKnownBug } from "../results/accepted/add-entries.ts";
 import { type EditedEntries, writeAccepted } from "../results/accepted/edit-file.ts";
 import {
   defaultAcceptedFile,
@@ -21,22 +21,27 @@ import { pluralise } from "../terminal/text.ts";
 interface Flags {
   readonly reason?: string;
   readonly prune?: boolean;
+  readonly knownBug?: string;
 }
 
 type Results = ReturnType<typeof readResults>[number];
 
 /**
- * Adds the failures in some output directories to the file of --accepted, or with --prune removes
- * the entries that did not occur there. Throws UserError.
+ * Adds the failures in some output directories to the file of --accepted, or with --known-bug only
+ * that bug. With --prune, removes the entries that did not occur there. Throws UserError.
  */
 export async function run(
   directories: readonly string[],
   { options }: ChosenOptions,
-  { reason, prune }: Flags,
+  { reason, prune, knownBug }: Flags,
 ): Promise<number> {
   const { print } = createOutput(options);
   const { accepted: file = findAcceptedFile(["."]) ?? defaultAcceptedFile } = options;
   if (file === "none") throw new UserError("accept: --accepted must name a file, got 'none'");
+  if (prune && knownBug !== undefined)
+    throw new UserError(
+      "accept: --known-bug adds an entry and --prune removes some; give only one",
+    );
   const results = withoutCopies(directories.flatMap(read));
   const rows = results.flatMap(rowsOf);
   const before = existsSync(file) ? readAccepted(file) : [];
@@ -49,15 +54,19 @@ export async function run(
     note(
       `these are only ${found} of ${shards[0]!.count} shards: a failure may occur in the others`,
     );
-  const after = prune
-    ? pruneEntries(new FailureAcceptance(file, before), results, note)
-    : withFailuresOf(before, rows, reason || "not investigated", note);
+  const edited = () => {
+    if (prune) return pruneEntries(new FailureAcceptance(file, before), results, note);
+    if (knownBug !== undefined) return withKnownBug(before, rows, { name: knownBug, reason }, note);
+    return withFailuresOf(before, rows, reason || "not investigated", note);
+  };
+  const after = edited();
   if (!options.dryRun) writeAccepted(file, before, after);
   for (const line of changes) print(line);
   const refusals = rows.flatMap(({ test, causes }) =>
     [...causes.values()].map((found) => isRefusedAsBadInput(test, found)),
   );
-  if (!prune && refusals.length > 0 && refusals.every(Boolean))
+  const addsAll = !prune && knownBug === undefined;
+  if (addsAll && refusals.length > 0 && refusals.every(Boolean))
     throw new UserError("accept: none of the failures can be accepted, for the reasons above");
   const keyOf = ({ test }: TestTally) =>
     JSON.stringify([test.module, test.package, test.target, testNameOf(test)]);
@@ -70,7 +79,7 @@ export async function run(
   print(`${file} ${verb} ${pluralise(kept.length, "accepted failure")}`);
   // The Good-Turing estimate: doubling the runs finds about as many new causes as were seen only
   // once.
-  const rare = kept.filter((entry) => countsOf(entry, rows).failed === 1);
+  const rare = kept.filter((entry) => !entry.knownBug && countsOf(entry, rows).failed === 1);
   const names = [...new Set(rare.map(({ test }) => test))].join(", ");
   if (rare.length > 0)
     print(`${rare.length} of them occurred once, so more runs may find other causes: ${names}`);

@@ -1,4 +1,5 @@
 import type { UnusedEntries } from "../results/accepted/acceptance.ts";
+import { failureTextOf } from "../results/accepted/file.ts";
 import { acceptedCauses, hasFailed, rowsOf, type Tally } from "../results/tally.ts";
 import { pluralise } from "../terminal/text.ts";
 import { headlineOf } from "./shown-cause.ts";
@@ -18,9 +19,10 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
         `${headlineOf(found)} (${found.acceptedFor})`,
     ),
   );
-  const unused = report.unused.map(({ entry: { test, cause, pattern, code }, runs }) => {
+  const unused = report.unused.map(({ entry, runs }) => {
+    const { test, code } = entry;
     const detail = runs === undefined ? "which no longer exists" : `in ${pluralise(runs, "run")}`;
-    return `${test}, ${detail}: ${pattern ?? cause}${code ? ` (at ${code})` : ""}`;
+    return `${test}, ${detail}: ${failureTextOf(entry)}${code ? ` (at ${code})` : ""}`;
   });
   const subject = hasFailed(tally) ? "These failures" : "All failures";
   return [

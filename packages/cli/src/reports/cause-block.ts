@@ -15,7 +15,7 @@ import type { Investigation } from "../running/reduction.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { pluralise } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { knownBugNotes } from "./known-bug.ts";
+import { acceptCommands, knownBugNotes } from "./known-bug.ts";
 import { leadLines } from "./lead-lines.ts";
 import { formatSeconds, hardWrap, stepLines, truncate } from "./rows.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
@@ -83,6 +83,7 @@ export function causeBlock(
     `  replay: ${replay ?? options.replayCommand(job.test, job.seed, log)}`,
     ...(shown.resume && !(isBrief && isProven) ? [`  resume: ${shown.resume}`] : []),
     ...(external && showsExact ? [`  exact:  ${external.command}`] : []),
+    ...acceptCommands(cause, options.accepted?.file).map((command) => `  accept: ${command}`),
     ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
   ];
   const space = brief.lines - hardWrap(headline, width).length - head.length - tail.length;
@@ -295,9 +296,10 @@ function joinWithLimit(items: readonly string[], max: number): string {
 
 /** Returns the notes on the run, and the outcome of experiments that did not identify a line. */
 export function notesOf(
-  { tests }: Cause,
+  cause: Cause,
   { failure, resume, comparison }: ShownCause,
 ): readonly string[] {
+  const { tests } = cause;
   const { notes = [], proof, waitedSinceMs } = failure;
   const isSearchUnnecessary = proof?.goOn !== undefined && resume === undefined;
   const isNote =
@@ -305,7 +307,7 @@ export function notesOf(
   const hint = waitedSinceMs === undefined ? [] : timeoutHint(tests, waitedSinceMs / 1000);
   const nearMisses = new Set(tests.flatMap(({ found }) => found.nearMiss ?? []));
   return [
-    ...(failure.knownBug ? knownBugNotes(failure.knownBug) : []),
+    ...knownBugNotes(cause, failure.knownBug),
     ...[...nearMisses].slice(0, maxNamedTests),
     ...notes,
     ...hint,

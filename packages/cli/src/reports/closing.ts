@@ -19,7 +19,7 @@ import type { Paints } from "../terminal/output.ts";
 import { formatNumber, pluralise, wrap } from "../terminal/text.ts";
 import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
-import { knownBugName } from "./known-bug.ts";
+import { acceptCommands, knownBugName } from "./known-bug.ts";
 import { remarks, summarySentence } from "./remarks.ts";
 import { hardWrap } from "./rows.ts";
 import { shownCause } from "./shown-cause.ts";
@@ -146,6 +146,7 @@ export function causeLines(
     return [
       ...hardWrap(`  ${headline}${known}: ${pluralise(cause.count, "run")}`, width),
       `    ${run.log ?? options.replayCommand(run.job.test, run.job.seed)}`,
+      ...acceptCommands(cause, options.accepted?.file).map((line) => `    accept: ${line}`),
     ];
   });
   if (others.length === 0) return blocks;

@@ -16,6 +16,7 @@ import { markUnwritten } from "../terminal/output.ts";
 import { isOwnFile, replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
 import { notesOf, replayByLog, sameFailureTexts, sizeText } from "./cause-block.ts";
+import { acceptCommands } from "./known-bug.ts";
 import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
 import { remarks } from "./remarks.ts";
@@ -196,6 +197,10 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
           parts.replayCommand(job.test, found?.run.job.seed ?? job.seed),
       },
       ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
+      ...acceptCommands(cause, parts.session.options.accepted).map((line) => ({
+        label: "accept",
+        line,
+      })),
       ...log,
     ],
     ...(recorded && { run: recorded }),

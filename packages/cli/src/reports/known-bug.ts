@@ -1,14 +1,50 @@
-// Words a failure that matches a known bug of a library.
+// Words a failure that matches a known bug outside the user's code.
+import { dirname } from "node:path";
 import type { KnownBug } from "@raft-stress/harness/failure";
+import { formatOptions, programCommand } from "../options/invocation.ts";
+import { shellWord } from "../options/shell.ts";
+import { defaultAcceptedFile } from "../results/accepted/file.ts";
+import { type Diagnosis, diagnosedRuns, mergeDiagnoses } from "../results/diagnoses.ts";
+import type { Cause } from "../results/tally.ts";
 
 export function knownBugName({ library, issue }: KnownBug): string {
   return `a known bug of ${library}${issue === undefined ? "" : `, its issue ${issue}`}`;
 }
 
-export function knownBugNotes(bug: KnownBug): readonly string[] {
+function diagnosesIn({ tests }: Cause): readonly Diagnosis[] {
+  return mergeDiagnoses(tests.flatMap(({ found }) => found.diagnoses ?? []));
+}
+
+const describe = (bug: KnownBug) =>
+  `${knownBugName(bug)}: ${bug.summary}; see raft-stress help bugs-found`;
+
+/** `shown` is the diagnosis of the run in the report, which may be a shortened one. */
+export function knownBugNotes(cause: Cause, shown: KnownBug | undefined): readonly string[] {
+  const diagnoses = diagnosesIn(cause);
+  if (diagnoses.length === 0) {
+    if (shown === undefined) return [];
+    // Results up to 1.10.0 have neither names nor counts.
+    if (shown.name === undefined) return [`this matches ${describe(shown)}`];
+    return [`only the shortened run, and not the original, matches ${describe(shown)}`];
+  }
+  if (diagnoses[0]!.runs === cause.count) return [`this matches ${describe(diagnoses[0]!)}`];
+  const others = cause.count - diagnosedRuns(diagnoses);
   return [
-    `this matches ${knownBugName(bug)}: ${bug.summary}; see raft-stress help bugs-found`,
-    "to accept it, run raft-stress accept DIR --reason TEXT on this command's logs, and delete " +
-      "the entries for other failures from the file that it writes",
+    ...diagnoses.map((bug) => `in ${bug.runs} of ${cause.count} runs, this is ${describe(bug)}`),
+    ...(others > 0 ? ["the other runs match no known bug, so accepting one leaves them"] : []),
   ];
+}
+
+/**
+ * Returns a command for each known bug of a cause, which accepts nothing else. `acceptedFile` is
+ * the file that the failed command has used, if any.
+ */
+export function acceptCommands(cause: Cause, acceptedFile?: string): readonly string[] {
+  const { log } = cause.shortest;
+  const directory = log === undefined ? "DIR" : shellWord(dirname(log));
+  const isOtherFile = acceptedFile !== defaultAcceptedFile && acceptedFile !== "none";
+  const file = isOtherFile ? formatOptions({ accepted: acceptedFile }) : "";
+  return diagnosesIn(cause).map(
+    ({ name }) => `${programCommand()} accept ${directory} --known-bug ${shellWord(name)}${file}`,
+  );
 }

@@ -163,7 +163,7 @@ export function failureOf(
     const { observed, stalls, proof } = failure;
     return { observed, ...(stalls && { stalls }), ...(proof && { proof }), ...other };
   }
-  const { headline: _, story: __, ...runFields } = failure;
+  const { headline: _, story: __, knownBug: ___, ...runFields } = failure;
   return { ...runFields, excerpt: [], sites: [], ...other };
 }
 

@@ -6,6 +6,7 @@ import {
   type RunComparison,
   retiredIdentities,
 } from "@raft-stress/harness/failure";
+import { type Diagnosis, diagnosesOf, mergeDiagnoses } from "./diagnoses.ts";
 import type { FailingCode } from "./fingerprint/anchor.ts";
 import { idVersion } from "./fingerprint/earlier-releases.ts";
 import type { RunResult } from "./run-result.ts";
@@ -23,6 +24,8 @@ export interface CauseCount {
   underLoad: number;
   /** How many of them had the Go schedule `stalls`. */
   stalled?: number;
+  /** The known bugs among these runs. Absent if there is none, and in results up to 1.10.0. */
+  readonly diagnoses?: readonly Diagnosis[] | undefined;
   /** Number of runs of the test up to and including its first failure with this cause. */
   readonly firstAt: number;
   shortest: FailedRun;
@@ -117,8 +120,10 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
       subtests.set(name, (subtests.get(name) ?? 0) + count);
   // Sorted, so that the order in which runs end makes no difference.
   const seeds = [...new Set([...(first.seeds ?? []), ...(second.seeds ?? [])])].sort();
+  const diagnoses = mergeDiagnoses([...(first.diagnoses ?? []), ...(second.diagnoses ?? [])]);
   return {
     ...first,
+    ...(diagnoses.length > 0 && { diagnoses }),
     ...(first.id === undefined &&
       first.cause === second.cause && { id: second.id, idVersion: second.idVersion }),
     ...(first.retired && { retired: distinct([...first.retired, ...(second.retired ?? [])]) }),
@@ -176,11 +181,13 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
   return [failure, ...(failure?.further ?? [])].map((each) => {
     const subtests = each?.subtests?.map((name) => [name, 1]);
     const retired = each ? retiredIdentities(each) : [];
+    const diagnoses = diagnosesOf(each);
     return {
       cause: each?.cause ?? outcome,
       id: each?.id,
       idVersion: each?.id && idVersion,
       ...(retired.length > 0 && { retired }),
+      ...(diagnoses && { diagnoses }),
       count: 1,
       underLoad: external?.underLoad ? 1 : 0,
       ...(result.schedule === "stalls" && { stalled: 1 }),

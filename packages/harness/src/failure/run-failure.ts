@@ -95,8 +95,14 @@ export interface StateEvidence extends Explanation {
   readonly field?: string | undefined;
 }
 
-/** A bug of a dependency whose mechanism a failed run has shown. */
+/**
+ * A bug outside the user's code whose mechanism a failed run has shown. The symptom is not enough,
+ * because an accepted entry with the bug's name matches every failure that has this diagnosis.
+ */
 export interface KnownBug {
+  /** Accepted failures store it, so it never changes. Absent in results up to 1.10.0. */
+  readonly name?: string;
+  /** Whose bug it is. It completes "a known bug of". */
   readonly library: string;
   /** Its number in the library's issue tracker, if it has one. */
   readonly issue?: number | undefined;

@@ -9,6 +9,7 @@ import {
   hasOtherSubtest,
   isBroad,
   isTooFrequent,
+  knownBugEntries,
   matches,
   type NamedTest,
 } from "./matching.ts";
@@ -42,7 +43,10 @@ export class FailureAcceptance {
 
   /** Returns the entry that accepts a failure, ignoring the entry's rate limit. */
   entryOf(test: NamedTest, found: CauseCount): AcceptedFailure | undefined {
-    return this.entries.find((each) => matches(each, test, found) && !hasOtherSubtest(each, found));
+    return (
+      knownBugEntries(this.entries, test, found)?.[0] ??
+      this.entries.find((each) => matches(each, test, found) && !hasOtherSubtest(each, found))
+    );
   }
 
   /** Marks the accepted causes in a tally. A cause that almost matches an entry gets a note. */
@@ -52,6 +56,16 @@ export class FailureAcceptance {
   }
 
   #classify(row: TestTally, found: CauseCount): Partial<CauseCount> {
+    const entries = knownBugEntries(this.entries, row.test, found);
+    if (entries === undefined) return this.#classifyByFingerprint(row, found);
+    const exceeded = entries.find((entry) => isTooFrequent(entry, countsOf(entry, [row])));
+    if (exceeded === undefined)
+      return { acceptedFor: entries.map(({ reason }) => reason).join("; ") };
+    const limit = `up to ${exceeded.maxRate} of the runs`;
+    return { nearMiss: `it is accepted only in ${limit} of ${row.test.name}` };
+  }
+
+  #classifyByFingerprint(row: TestTally, found: CauseCount): Partial<CauseCount> {
     const { test } = row;
     const matching = this.entries.filter((entry) => matches(entry, test, found));
     if (matching.length === 0) return { nearMiss: describeNearMiss(this.entries, test, found) };

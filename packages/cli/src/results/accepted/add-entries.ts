@@ -1,4 +1,6 @@
 // Creates and updates the entries that accept the failures of some runs.
+import { UserError } from "../../terminal/exit-codes.ts";
+import { mergeDiagnoses } from "../diagnoses.ts";
 import { fingerprintOf } from "../fingerprint/fingerprint.ts";
 import { linesIn } from "../fingerprint/message.ts";
 import { occurrenceOf } from "../occurrence.ts";
@@ -11,6 +13,7 @@ import {
   hasOtherSubtest,
   isBroad,
   isTooFrequent,
+  knownBugEntries,
   matches,
   type NamedTest,
   testNameOf,
@@ -31,6 +34,17 @@ export function withFailuresOf(
     [...causes.values()].map((found) => ({ test, found })),
   );
   for (const { test, found } of failures) {
+    const ofKnownBugs = knownBugEntries(entries, test, found);
+    if (ofKnownBugs !== undefined) {
+      for (const entry of ofKnownBugs) {
+        const counts = countsOf(entry, rows);
+        if (!isTooFrequent(entry, counts)) continue;
+        const widened = widenEntry(entry, found, counts);
+        entries[entries.indexOf(entry)] = widened;
+        print(`widened, up to ${widened.maxRate}: ${labelOf(widened)}`);
+      }
+      continue;
+    }
     const why = whyUnacceptable(test, found);
     if (why !== undefined) {
       print(`not accepted: ${test.name}: ${found.cause} (${why})`);
@@ -63,6 +77,34 @@ export function withFailuresOf(
         entries[i] = updateEntry(other, test, found);
   }
   return entries;
+}
+
+/** A known bug can fail any test. */
+const allTests = "Test*";
+
+/** Adds an entry for one known bug. Throws UserError unless a run was diagnosed as that bug. */
+export function withKnownBug(
+  before: readonly AcceptedFailure[],
+  rows: readonly TestTally[],
+  { name, reason }: { readonly name: string; readonly reason: string | undefined },
+  print: (line: string) => void,
+): readonly AcceptedFailure[] {
+  const causes = rows.flatMap((row) => [...row.causes.values()]);
+  const diagnoses = mergeDiagnoses(causes.flatMap((found) => found.diagnoses ?? []));
+  const bug = diagnoses.find((each) => each.name === name);
+  if (bug === undefined) {
+    const names = diagnoses.map((each) => each.name).join(", ");
+    const advice = names ? `choose among ${names}` : "they have none, so leave out --known-bug";
+    throw new UserError(`accept: these results have no known bug '${name}'; ${advice}`);
+  }
+  if (before.some(({ knownBug, test }) => knownBug === name && test === allTests)) return before;
+  const entry = {
+    test: allTests,
+    knownBug: name,
+    reason: reason || `${bug.library}: ${bug.summary}`,
+  };
+  print(`accepted ${labelOf(entry)}`);
+  return [...before, entry];
 }
 
 function isRetiredBy(earlier: CauseCount, { retired = [] }: CauseCount): boolean {

@@ -61,7 +61,8 @@ export function editedText(
   return text;
 }
 
-const sortKey = (entry: AcceptedFailure) => JSON.stringify(entry, ["package", "test", "cause"]);
+const sortKey = (entry: AcceptedFailure) =>
+  JSON.stringify(entry, ["package", "test", "cause", "knownBug"]);
 
 function withFields(text: string, index: number, old: AcceptedFailure, entry: AcceptedFailure) {
   const options = {

@@ -17,6 +17,11 @@ export interface AcceptedFailure extends Fingerprint {
   readonly package?: string | undefined;
   readonly target?: string | undefined;
   readonly test: string;
+  /**
+   * The name of a known bug. The entry then has no fingerprint, and matches the runs that were
+   * diagnosed as this bug, whatever their cause.
+   */
+  readonly knownBug?: string | undefined;
   /** The subtests in which the failure occurs. If absent, any subtest matches. */
   readonly subtests?: readonly string[] | undefined;
   /** The failing source line. It is only informational. */
@@ -34,6 +39,7 @@ export const fields = [
   "package",
   "target",
   "test",
+  "knownBug",
   "subtests",
   "cause",
   "id",
@@ -46,8 +52,13 @@ export const fields = [
   "reason",
 ] as const;
 
-export function labelOf({ test, pattern, cause }: AcceptedFailure): string {
-  return `${test}: ${pattern ?? cause}`;
+/** Says which failures an entry is for. */
+export function failureTextOf({ knownBug, pattern, cause }: AcceptedFailure): string | undefined {
+  return knownBug === undefined ? (pattern ?? cause) : `the known bug ${knownBug}`;
+}
+
+export function labelOf(entry: AcceptedFailure): string {
+  return `${entry.test}: ${failureTextOf(entry)}`;
 }
 
 export function rateOf({ maxRate = "100%" }: AcceptedFailure): number {
@@ -94,11 +105,15 @@ const expectedTypes: Readonly<Record<string, string>> = {
   id: idDescription,
 };
 
+const symptomFields = ["cause", "id", "pattern", "exitStatus", "anchor", "subtests"];
+
 function validateEntry(entry: Readonly<Record<string, unknown>>): string | undefined {
-  const missing = ["test", "pattern" in entry ? "pattern" : "cause", "reason"].find(
-    (name) => !entry[name],
-  );
+  const selector = ["knownBug", "pattern"].find((name) => Object.hasOwn(entry, name)) ?? "cause";
+  const missing = ["test", selector, "reason"].find((name) => !entry[name]);
   if (missing !== undefined) return `it needs a "${missing}"`;
+  const symptom = symptomFields.find((name) => Object.hasOwn(entry, name));
+  if (selector === "knownBug" && symptom !== undefined)
+    return `"knownBug" matches whatever the symptom is, so remove either it or "${symptom}"`;
   for (const [name, value] of Object.entries(entry)) {
     if (!fields.some((field) => field === name))
       return `"${name}" is not a valid field; expected one of ${fields.join(", ")}`;

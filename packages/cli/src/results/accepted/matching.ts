@@ -3,6 +3,7 @@ import { isSpecific, testMistakeCheck } from "@raft-stress/harness/failure";
 import type { TestInfo } from "../../jobs/select.ts";
 import { otherCases } from "../cases.ts";
 import { type CauseCount, noMessage, otherCauses, unusableReport } from "../cause-count.ts";
+import { diagnosedRuns } from "../diagnoses.ts";
 import { differences, matchesBroadly } from "../fingerprint/fingerprint.ts";
 import { occurrenceOf } from "../occurrence.ts";
 import { binomialTail, type Counts } from "../significance.ts";
@@ -86,8 +87,32 @@ export function isRefusedAsBadInput(test: NamedTest, found: CauseCount): boolean
 
 const isUnspecific = ({ id }: CauseCount) => id !== undefined && !isSpecific(id);
 
-/** Reports whether a failure matches an entry, ignoring subtests and the rate limit. */
+/**
+ * Returns how many runs of a cause match an entry, ignoring subtests and the rate limit. Only an
+ * entry for a known bug can match some of them and not the others.
+ */
+export function matchingRuns(entry: AcceptedFailure, test: NamedTest, found: CauseCount): number {
+  if (entry.knownBug === undefined) return matches(entry, test, found) ? found.count : 0;
+  if (!namesTest(entry, test)) return 0;
+  return found.diagnoses?.find(({ name }) => name === entry.knownBug)?.runs ?? 0;
+}
+
+/** Returns an entry for each known bug of a cause, if together they match all its runs. */
+export function knownBugEntries(
+  entries: readonly AcceptedFailure[],
+  test: NamedTest,
+  { diagnoses = [], count }: CauseCount,
+): readonly AcceptedFailure[] | undefined {
+  if (diagnosedRuns(diagnoses) < count) return undefined;
+  const found = diagnoses.map(({ name }) =>
+    entries.find((entry) => entry.knownBug === name && namesTest(entry, test)),
+  );
+  return found.every((entry) => entry !== undefined) ? found : undefined;
+}
+
+/** Reports whether a failure has an entry's fingerprint, ignoring subtests and the rate limit. */
 export function matches(entry: AcceptedFailure, test: NamedTest, found: CauseCount): boolean {
+  if (entry.knownBug !== undefined) return false;
   if (!appliesToTest(entry, test) || whyUnmatchable(test, found) !== undefined) return false;
   const occurrence = occurrenceOf(test, found);
   return differences(entry, occurrence).length === 0 || matchesBroadly(entry, occurrence);
@@ -111,13 +136,12 @@ export function isTooFrequent(entry: AcceptedFailure, counts: Counts): boolean {
 export function countsOf(entry: AcceptedFailure, rows: readonly TestTally[]): Counts {
   let [failed, total] = [0, 0];
   for (const { test, causes, total: runs } of rows) {
-    const matching = [...causes.values()].filter((found) => matches(entry, test, found));
+    const matching = [...causes.values()]
+      .map((found) => matchingRuns(entry, test, found))
+      .reduce((sum, each) => sum + each, 0);
     // A pattern may match several failures of one run.
-    failed += Math.min(
-      runs,
-      matching.reduce((sum, { count }) => sum + count, 0),
-    );
-    if (matching.length > 0 || couldHaveOccurred(entry, test, causes)) total += runs;
+    failed += Math.min(runs, matching);
+    if (matching > 0 || couldHaveOccurred(entry, test, causes)) total += runs;
   }
   return { failed, total };
 }

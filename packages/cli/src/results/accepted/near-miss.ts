@@ -16,7 +16,9 @@ export function describeNearMiss(
   const why = whyUnacceptable(test, count);
   if (why !== undefined) return `it cannot be accepted: ${why}`;
   const found = occurrenceOf(test, count);
-  const compared = entries.map((entry) => ({ entry, parts: differences(entry, found) }));
+  const compared = entries
+    .filter(({ knownBug }) => knownBug === undefined)
+    .map((entry) => ({ entry, parts: differences(entry, found) }));
   const isForWholeCommand = (entry: AcceptedFailure) =>
     entry.test === test.command && entry.cause && sourceLocationsIn(entry.cause).length === 0;
   const [closest] = compared

@@ -18,16 +18,19 @@ interface FailedRun {
 }
 
 interface Signature extends Omit<KnownBug, "library"> {
+  readonly name: string;
   matches(run: FailedRun): boolean;
 }
 
 const signatures: readonly Signature[] = [
   {
+    name: "hashicorp-raft-torn-vote",
     issue: 661,
     summary: "a vote is saved in two writes",
     matches: (run) => violates(run, ["Stable Storage"], ["persistVote"]),
   },
   {
+    name: "hashicorp-raft-heartbeat-race",
     issue: 695,
     summary: "a heartbeat changes the term concurrently with the main loop",
     matches: (run) =>
@@ -36,21 +39,25 @@ const signatures: readonly Signature[] = [
       hasTermFromHeartbeat(run),
   },
   {
+    name: "hashicorp-raft-conflict-after-snapshot",
     issue: 697,
     summary: "installing a snapshot leaves conflicting entries in the log",
     matches: (run) => violates(run, ["Log Matching"], ["installSnapshot"]),
   },
   {
+    name: "hashicorp-raft-endless-transfer",
     issue: 696,
     summary: "a leadership transfer never ends",
     matches: hasEndlessTransfer,
   },
   {
+    name: "hashicorp-raft-blocked-leader",
     issue: 503,
     summary: "a leader with a blocked disk keeps sending heartbeats",
     matches: hasLeaderWithBlockedDisk,
   },
   {
+    name: "hashicorp-raft-compacted-entry",
     summary: "a follower rejects entries that follow one which it has compacted",
     matches: (run) => awaitedServers(run).some((server) => rejectsCompacted(server, run)),
   },
@@ -61,10 +68,10 @@ export function withKnownBug(run: FailedRun): RunFailure {
   if (raftRun?.library !== hashicorp || hasOtherSuspect(run)) return failure;
   const found = signatures.find(({ matches }) => matches(run));
   if (found === undefined) return failure;
-  const { issue, summary } = found;
+  const { name, issue, summary } = found;
   // The only fact of such a violation is that the user's code may be at fault instead.
   const explanation = failure.explanation && { ...failure.explanation, facts: [] };
-  const knownBug = { library: hashicorp.name, issue, summary };
+  const knownBug = { name, library: hashicorp.name, issue, summary };
   return { ...failure, ...(explanation && { explanation }), knownBug };
 }
 
