@@ -55,6 +55,8 @@ export interface ClosingOptions {
   readonly shards?: number;
   /** The command to try after clean runs. */
   readonly next?: Suggestion | undefined;
+  /** The command that tests what these runs have not reached. */
+  readonly forGap?: Suggestion | undefined;
   /** The path of the report, if one was written. */
   readonly report?: string | undefined;
   /** The directory of the tested Go package. */
@@ -104,6 +106,9 @@ export function closingLines(
       wrap(summarySentence(each), each.isLong ? blockWidth(options) : width),
     ),
     ...historySection(options, paint),
+    ...(options.forGap && !options.isReplay && !hasFailed(tally)
+      ? suggestionLines(options.forGap, width)
+      : []),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
     hasFailed(tally) || options.unmet?.length ? paint.red(count) : paint.green(count),
   ];

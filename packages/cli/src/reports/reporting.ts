@@ -103,6 +103,7 @@ export function startReporting(
     loggedRunsToShowFix: request.loggedRunsToShowFix,
     next:
       reason === "done" && !options.quiet ? suggestNextCommand(subject, session, tally) : undefined,
+    forGap: options.quiet ? undefined : subject.suggestForGap?.(session, tally.facts),
     replayCommand: backend.replayCommand,
   });
   return {

@@ -3,6 +3,7 @@ import type { ChosenOptions } from "../options/applicable.ts";
 import type { DebugOptions } from "../options/break-at.ts";
 import type { Options } from "../options/table.ts";
 import type { AcceptedFailure } from "../results/accepted/file.ts";
+import type { Facts } from "../results/facts.ts";
 import type { LogHeader, LogOrigin } from "../results/log-file.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { Hashes } from "../results/tested-files.ts";
@@ -29,6 +30,8 @@ export interface Subject {
   list?(request: SessionRequest, output: Output): Promise<void>;
   /** Returns the command that is most likely to find a failure after these clean runs. */
   suggest?(session: FinishedCommand): Suggestion | undefined;
+  /** Returns the command that tests something which these runs have not reached. */
+  suggestForGap?(session: FinishedCommand, facts: Facts): Suggestion | undefined;
   /** Prepares to repeat the run of a log, in order to record its timeline. */
   recorder?(header: LogHeader, opened: OpenRequest, signal: AbortSignal): Promise<Recorder>;
   /** Repeats a run in a debugger, or event by event. Returns the exit status. */

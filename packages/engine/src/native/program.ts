@@ -325,7 +325,7 @@ class Program {
         throw error;
       });
     this.#firstPid = pid;
-    const watchdog = new Watchdog(pid, this.#task);
+    const watchdog = new Watchdog(pid, this.#task, this.#reader.progress?.bind(this.#reader));
     this.#watchdog = watchdog;
     const loops = new BusyLoopFinder();
     this.#stream.onLoopSample = (sample, virtualMs) => {

@@ -36,6 +36,11 @@ export class Watchdog {
   #switches: bigint | undefined;
   /** The CPU time at the last known goroutine switch. */
   #progressMs = 0;
+  /** See `RunReader.progress`. */
+  readonly #workDone: (() => number) | undefined;
+  #lastWork = 0;
+  /** The CPU time at the last known change of `#workDone`. */
+  #workedMs = 0;
   #sleptMs = 0;
   #stoppedMs = 0;
   readonly memoryLimitBytes: number;
@@ -45,7 +50,8 @@ export class Watchdog {
   /** Whether the run waits for the host, which may be building a program. */
   isPaused = false;
 
-  constructor(firstPid: number, options: WatchdogOptions) {
+  constructor(firstPid: number, options: WatchdogOptions, workDone?: () => number) {
+    this.#workDone = workDone;
     this.#options = options;
     this.#firstPid = firstPid;
     this.memoryLimitBytes = memoryBytes * (options.isRace ? 4 : 1);
@@ -76,7 +82,10 @@ export class Watchdog {
 
   #check(): void {
     if (this.isPaused) return;
-    if (this.#printsTooMuch()) this.stop("output");
+    const isLongRun = this.#workDone !== undefined;
+    // This also keeps the file of a long run small.
+    const printsTooMuch = this.#printsTooMuch();
+    if (printsTooMuch && !isLongRun) this.stop("output");
     if (this.stopped) {
       // A program may ignore the signal.
       this.#stoppedMs += intervalMs;
@@ -92,10 +101,13 @@ export class Watchdog {
     this.cpuMs = cpuMs;
     this.#switches = switches;
     if (hasSwitched || switches === undefined) this.#progressMs = cpuMs;
-    if (cpuMs > runLimitMs) this.stop("overdue");
+    const work = this.#workDone?.() ?? 0;
+    if (work !== this.#lastWork) this.#workedMs = cpuMs;
+    this.#lastWork = work;
+    if (cpuMs - this.#workedMs > runLimitMs) this.stop("overdue");
     else if (cpuMs - this.#progressMs > spinLimitMs) this.stop("spinning");
     else if (this.#sleptMs >= sleepLimitMs) this.stop("unsimulated");
-    else if (this.#options.isRace && cpuMs > raceLimitMs) this.stop("busy");
+    else if (this.#options.isRace && !isLongRun && cpuMs > raceLimitMs) this.stop("busy");
     else if (sum(memoryOf) > this.memoryLimitBytes) this.stop("memory");
   }
 }

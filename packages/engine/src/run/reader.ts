@@ -11,6 +11,11 @@ export interface RunReader<Result extends ReaderFindings = ReaderFindings> {
   take(report: Report, virtualMs: number, event?: number): boolean;
   /** Whether the reports so far decide the verdict. A run that queries this may then end early. */
   isDecided?(): boolean;
+  /**
+   * For a run that is meant to be long: a number that grows while it does useful work. The limit on
+   * its CPU time then counts from the latest change, and it may print any amount.
+   */
+  progress?(): number;
   /** Receives all or part of an execution record. */
   note?(part: Buffer, virtualMs: number, event?: number): void;
   /** For a timeline: the classes of records that are needed from an event until another. */

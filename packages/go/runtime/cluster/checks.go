@@ -197,7 +197,8 @@ func (c *cluster) demandRecovery() {
 		c.demandCatchUp()
 	}
 	others := c.otherReaders(taker, key)
-	c.demandKeys(keys, key, members)
+	// The ring is read only here, because it is large.
+	c.demandKeys(append(keys, c.longLog.ring...), key, members)
 	for _, s := range others {
 		c.tryReads(s, keys)
 	}

@@ -185,7 +185,21 @@ func (c *cluster) unpadded(value string) string {
 	return value
 }
 
+// writeTo is sendWrite for a key that the clients and all final checks read.
 func (c *cluster) writeTo(s *server, key string, limit time.Duration, isLarge bool) error {
+	err := c.sendWrite(s, key, limit, isLarge)
+	if err != nil {
+		return err
+	}
+	c.locked(func() {
+		if c.load.latest = key; !slices.Contains(c.load.written, key) {
+			c.load.written = append(c.load.written, key)
+		}
+	})
+	return nil
+}
+
+func (c *cluster) sendWrite(s *server, key string, limit time.Duration, isLarge bool) error {
 	c.mu.Lock()
 	c.load.calls++
 	c.load.underWay++
@@ -199,14 +213,7 @@ func (c *cluster) writeTo(s *server, key string, limit time.Duration, isLarge bo
 	}
 	err := c.do(limit, func(ctx context.Context) error { return c.Write(ctx, s.id, key, sent) })
 	c.returned(id, s, "write "+key+" "+value, "", err, err != nil && c.isRefusal(err))
-	c.locked(func() {
-		if c.load.underWay--; err != nil {
-			return
-		}
-		if c.load.latest = key; !slices.Contains(c.load.written, key) {
-			c.load.written = append(c.load.written, key)
-		}
-	})
+	c.locked(func() { c.load.underWay-- })
 	return err
 }
 

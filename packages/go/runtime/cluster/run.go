@@ -57,6 +57,7 @@ type cluster struct {
 	advancedAt time.Time
 	// idleLag is set if a server did not catch up while the cluster was idle.
 	idleLag *lag
+	longLog longLog
 
 	// mu guards the rest, and the servers. Nobody holds it while calling the user's code.
 	mu      sync.Mutex
@@ -175,7 +176,8 @@ func (c *cluster) prepare(t *testing.T, user any) {
 	c.tell("system", map[string]any{
 		"servers": c.size, "electionMs": c.election.Milliseconds(),
 		"recoveryMs": c.recovery.Milliseconds(), "hasStaleReads": c.hasStaleReads,
-		"methods": methods, "actions": c.actionNames(), "workloads": c.workloadNames(),
+		"longLogWrites": c.longLogWrites, "methods": methods,
+		"actions": c.actionNames(), "workloads": c.workloadNames(),
 	})
 	if c.folder, err = os.MkdirTemp("", "servers"); err != nil {
 		t.Fatal(err)

@@ -137,6 +137,9 @@ var commonSteps = handlers{
 			go c.writeLarge(s)
 		}
 	}),
+	"fill":      (*cluster).fill,
+	"catchUp":   onServers(func(c *cluster, s *server, _ step) { c.awaitLongCatchUp(s) }),
+	"readAll":   onServers(func(c *cluster, s *server, _ step) { c.readBack(s) }),
 	"overwrite": onServers(func(c *cluster, s *server, _ step) { go c.overwrite(s) }),
 	"read": onServers(func(c *cluster, s *server, _ step) {
 		go c.read(s, with(c, func() string { return c.load.latest }), c.patience())

@@ -88,17 +88,22 @@ func (c *cluster) awaitCatchUp(s *server) {
 		time.Sleep(2 * c.election)
 		return
 	}
-	var highest uint64
-	for _, other := range c.members() {
-		if other != s && c.canAnswer(other) {
-			now, _ := c.stateOf(other)
-			highest = max(highest, now.position)
-		}
-	}
+	highest := c.highestPosition(s)
 	c.within(2*time.Second+10*c.election, func() bool {
 		now, err := c.stateOf(s)
 		return err == nil && now.position >= highest || !c.canAnswer(s)
 	})
+}
+
+// highestPosition returns how far the servers other than s are, or 0 without State.
+func (c *cluster) highestPosition(s *server) (highest uint64) {
+	for _, other := range c.members() {
+		if c.State != nil && other != s && c.canAnswer(other) {
+			now, _ := c.stateOf(other)
+			highest = max(highest, now.position)
+		}
+	}
+	return highest
 }
 
 // reboot kills a server and restarts its machine cleanly. The kernel writes back its page cache,

@@ -43,11 +43,13 @@ type system struct {
 	RecoveryTime    func() time.Duration
 	StaleReads      func() bool
 	ForceSnapshots  func() bool
+	LongLogWrites   func() int
 }
 
 // settings are what the methods without a server have returned.
 type settings struct {
 	size, largeValueSize int
+	longLogWrites        int
 	election, recovery   time.Duration
 	hasStaleReads        bool
 	actions              map[string]func(context.Context, int) error
@@ -108,12 +110,17 @@ func valueOr[T any](method func() T, otherwise T) T {
 
 const minLargeValue, maxLargeValue = 100, 1 << 20
 
+// The default passes a threshold of 10,000 twice. Many servers compact only what precedes their
+// previous snapshot, so no follower needs a snapshot before that.
+const minLongLog, defaultLongLog, maxLongLog = 100, 22_000, 1_000_000
+
 func (s system) settings() (settings, error) {
 	election := valueOr(s.ElectionTimeout, time.Second)
 	set := settings{
 		size:           valueOr(s.Servers, 3),
 		election:       election,
 		largeValueSize: valueOr(s.LargeValueSize, minLargeValue),
+		longLogWrites:  valueOr(s.LongLogWrites, defaultLongLog),
 		// Transports wait for seconds before they give up a connection, whatever Raft's timeouts are.
 		recovery:      valueOr(s.RecoveryTime, 30*time.Second+20*election),
 		hasStaleReads: valueOr(s.StaleReads, false),
@@ -127,6 +134,9 @@ func (s system) settings() (settings, error) {
 	case set.largeValueSize < minLargeValue || set.largeValueSize > maxLargeValue:
 		return set, fmt.Errorf("LargeValueSize must return %d to %d, not %d",
 			minLargeValue, maxLargeValue, set.largeValueSize)
+	case set.longLogWrites < minLongLog || set.longLogWrites > maxLongLog:
+		return set, fmt.Errorf("LongLogWrites must return %d to %d, not %d",
+			minLongLog, maxLongLog, set.longLogWrites)
 	case set.recovery < time.Second+10*election:
 		return set, fmt.Errorf("RecoveryTime must return at least %v, which is a second for TCP and "+
 			"10 election timeouts, not %v", time.Second+10*election, set.recovery)

@@ -23,6 +23,10 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
   const scenario = clusterScenarios[test]!;
   const { mode, rounds = 3, background } = scenario;
   const w = new ClusterWriter(seed, test, system);
+  if (scenario.script !== undefined) {
+    scenario.script(w.add("cluster", system.servers));
+    return formatPlan(withWorkloads(w.steps, seed, system));
+  }
   const swarm = chooseSwarm(w, scenario);
   // The scripted episodes need a majority that excludes their victim.
   const canRunEpisodes = system.servers >= 3 || scenario.primary === undefined;

@@ -1,4 +1,5 @@
 export { clusterPlanOf } from "./generator.ts";
+export { longLogTest } from "./long-log.ts";
 export type { System } from "./record.ts";
 export { clusterScenarios, primaryVerbsOf } from "./scenarios.ts";
 export { type ClusterFile, clusterFileIn, packageNameIn } from "./sources.ts";

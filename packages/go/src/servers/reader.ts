@@ -20,10 +20,12 @@ import { type ClusterRun, clusterCheckers, isTestFileError } from "./checkers.ts
 import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
 import { EventSequence } from "./event-sequence.ts";
 import type { FailureHints } from "./failure.ts";
+import { type Formation, formationOf, withFormationNotes } from "./formation.ts";
 import { withKnownBug } from "./libraries/known-bugs.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { LibraryRunChecks } from "./libraries/run-checks.ts";
 import { serviceEventsOf } from "./libraries/service.ts";
+import { isLongPlan, withLongLogAdvice } from "./long-log.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
 import { ClusterOperations } from "./operations.ts";
 import { StateRunChecks } from "./own-raft/run-checks.ts";
@@ -70,6 +72,8 @@ export interface ServerFindings extends KindFindings {
     | undefined;
   /** In a trial run, a failure that may be a set-up error, unlike a data race or an assertion. */
   readonly trialFailure?: RunFailure | undefined;
+  /** Only in a trial run that has failed. */
+  readonly formation?: Formation | undefined;
   /** In a trial run, what it has shown about the servers' own Raft. */
   readonly stateReading?: StateReading | undefined;
   readonly ownRaft?: RaftRun["ownRaft"];
@@ -139,7 +143,9 @@ export function serversReader(
     const numbering = eventNumbering(sequence.moments, reported, record.processes);
     return { operations, entries, numbering, service: operations?.history };
   };
+  let servedCalls = 0;
   return {
+    ...(isLongPlan(plan) && { progress: () => servedCalls }),
     isDecided: () => invariants.isViolated(),
     note: (part, virtualMs, event = 0) =>
       (machines.owns(part) ? machines : timeline)?.add(part, virtualMs, event),
@@ -154,6 +160,11 @@ export function serversReader(
         states.take(report[1], virtualMs, engineEvent);
       if (report[0] !== "cluster") return false;
       recorder.take(report, virtualMs);
+      if (report[1] === "return" && report[3] === "done") {
+        servedCalls++;
+        reports.limit.addServedCall();
+        states.limit.addServedCall();
+      }
       if (report[1] === "damaged") {
         reports.markDamaged(report[2], virtualMs);
         states.take({ kind: "damaged", server: report[2] }, virtualMs);
@@ -193,11 +204,14 @@ export function serversReader(
         const sequence = new EventSequence(driven, isRecorded);
         const { operations, ...recorded } = recordingOf(sequence, found.failure);
         const told = found.failure && withOperationStory(found.failure, operations, record);
-        const failure = told && withInterventions(withLeads(told, sequence), record);
+        const formation = told && formationOf(record, reports, true);
+        const noted = told && withInterventions(withLeads(told, sequence), record);
+        const failure = noted && withFormationNotes(noted, record, formation!);
         const verdict = failure ? { ...found, failure } : found;
         const stateReading = readingOfTrial(states, record);
         const trialFailure = setUp.failure;
-        return { verdict, trialFailure, planRun, cluster: record, ...recorded, stateReading };
+        const ofTrial = { trialFailure, formation, stateReading };
+        return { verdict, planRun, cluster: record, ...recorded, ...ofTrial };
       }
       const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
@@ -224,7 +238,9 @@ export function serversReader(
         );
         const observed = withStates(withLeads(hinted, sequence), raftRun);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
-        return withSteps(withInterventions(withDisks, record), plan, planRun);
+        const formation = formationOf(record, reports, false);
+        const noted = withFormationNotes(withInterventions(withDisks, record), record, formation);
+        return withSteps(noted, plan, planRun);
       };
       const { failure } = found;
       const further = failure?.further && { further: failure.further.map(annotate) };
@@ -234,7 +250,7 @@ export function serversReader(
         replicas,
         earlyCauses: earlyCausesOf(failure, record),
         cluster: record,
-        covered: eventCoverage(record, raftRun),
+        covered: eventCoverage(record, raftRun && withSnapshotAdvice(raftRun, context.test)),
         faultCounts: faultCounts(record, plan, raftRun),
         ownRaft: raftRun?.ownRaft,
         hooks: raftRun?.library && {
@@ -253,6 +269,10 @@ export function serversReader(
 
 const workloadFailurePrefix = '["cluster","failure","workload"';
 const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
+
+function withSnapshotAdvice(raftRun: RaftRun, test: string): RaftRun {
+  return { ...raftRun, snapshotAdvice: withLongLogAdvice(raftRun.snapshotAdvice, test) };
+}
 
 function withLeads(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
   const { endings = [], ...failure } = found;

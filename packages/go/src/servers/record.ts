@@ -6,6 +6,7 @@ export interface System {
   readonly electionMs: number;
   readonly recoveryMs: number;
   readonly hasStaleReads: boolean;
+  readonly longLogWrites?: number;
   /** Whether restarting all servers fails because they have stores in memory. */
   readonly failsRestart?: boolean;
   readonly methods: readonly string[];
@@ -54,7 +55,7 @@ export type ClusterReport =
   | readonly ["cluster", "snapshots", SnapshotUse]
   | readonly ["cluster", "effects", Readonly<Record<string, number>>]
   | readonly ["cluster", "recovered", hasHashes: boolean]
-  | readonly ["cluster", "fresh" | "stale" | "unstored"]
+  | readonly ["cluster", "fresh" | "stale" | "unstored" | "unfilled"]
   | readonly ["cluster", "leads" | "promoted", server: number]
   | readonly ["cluster", "silent", servers: string]
   | readonly ["cluster", "replica", Replica]
@@ -125,6 +126,8 @@ export interface ClusterRecord {
   changed?: number;
   /** The number of `progress` steps that checked nothing, because no majority was healthy. */
   uncheckedProgress?: number;
+  /** The number of `fill` steps that gave up, because no server accepted a write. */
+  unfilled?: number;
   /** The number of servers that were killed because they did not exit after SIGTERM. */
   unstopped?: number;
   /** The number of damaged servers that answered no up-to-date read in the final checks. */
@@ -250,6 +253,7 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
       record.silentServers = report[2];
       break;
     case "changed":
+    case "unfilled":
     case "unstopped":
     case "unrecovered":
       record[report[1]] = (record[report[1]] ?? 0) + 1;

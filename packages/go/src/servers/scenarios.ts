@@ -18,6 +18,8 @@ import {
 } from "./episodes.ts";
 import * as faults from "./faults.ts";
 import { catchUp, crashInSnapshot, staleConfiguration } from "./lag-episodes.ts";
+import { writeLongLog } from "./long-log.ts";
+import type { ClusterWriter } from "./writer.ts";
 
 type Faults = readonly faults.Fault[];
 
@@ -38,13 +40,15 @@ export interface ClusterScenario {
   readonly minServers?: number;
   /** The membership changes that its plans choose from. */
   readonly changes?: readonly (keyof typeof membershipChanges)[];
+  /** Writes all steps after the first, instead of episodes. */
+  readonly script?: (w: ClusterWriter) => void;
   /** Default: `underFaults`. */
   readonly episodes?: readonly Episode[];
   /** The number of episodes in a plan. Default: 3. */
   readonly rounds?: number;
   /** A step that changes the rules for the whole plan. */
   readonly mode?: "tornWrites" | "looseFolders" | "overlap" | "oldVersion";
-  /** Whether the test runs only on request, because not every system promises to pass it. */
+  /** Whether the test runs only on request, because it is slow or not every system passes. */
   readonly isOptIn?: boolean;
 }
 
@@ -267,6 +271,12 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
     primary: [faults.clockJump],
     secondary: [isolation, pause, kill],
     episodes: [underFaults, staleLease],
+    isOptIn: true,
+  },
+  TestClusterLongLog: {
+    title: "a log that is long enough for the servers' own snapshots",
+    verbs: ["fill"],
+    script: writeLongLog,
     isOptIn: true,
   },
 };

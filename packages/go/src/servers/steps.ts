@@ -68,6 +68,14 @@ const generalSteps = {
       `send ${count === "1" ? "one large write" : `${count} large writes at once`} to ${set}`,
     method: "LargeValueSize",
   },
+  fill: {
+    shrinksCount: true,
+    values: [[1, 1_000_000]],
+    describe: (count) =>
+      `write until ${count === "1" ? "one write is" : `${count} writes are`} acknowledged`,
+  },
+  catchUp: { values: oneSet, describe: (set) => `give ${set} the time to catch up` },
+  readAll: { values: oneSet, describe: (set) => `read all keys through ${set}` },
   overwrite: {
     part: "request",
     values: oneSet,
@@ -172,4 +180,5 @@ export const clusterLanguage: Language<ClusterStepDefinition> = {
 export const countedVerbs: readonly string[] = [
   ...Object.keys(faultSteps),
   ...["transfer", "add", "addLearner", "promote", "remove", "progress", "shutDown", "snapshot"],
+  ...["fill", "readAll"],
 ];

@@ -4,6 +4,7 @@ import type { SessionRequest } from "../../running/request.ts";
 import type { Subject } from "../../running/subject.ts";
 import type { Output } from "../../terminal/output.ts";
 import { followAnchors } from "./anchors.ts";
+import { suggestLongLog } from "./cluster/long-log-suggestion.ts";
 import { findPackages } from "./go-packages.ts";
 import { selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
 import { moduleRoot, openGo, sourcesOfModule } from "./go-suite.ts";
@@ -16,6 +17,7 @@ export const goSubject: Subject = {
   open: (opened) => openGo(opened, opened.options.go!),
   list,
   suggest,
+  suggestForGap: suggestLongLog,
   recorder: async (...logged) => (await import("./recording/log-recorder.ts")).recorder(...logged),
   debug: async (debugging) => (await import("./debug-go.ts")).debugGo(debugging),
   checkout: {

@@ -15,6 +15,7 @@ const example = ["--go", fileOf("examples/hashicorp-raft")];
 /** A new verb needs a step here. */
 const everyStep = [
   "cluster:3 oldVersion upgrade:all leader latency:1 load:100 write:L:2 read:L wait:200",
+  "fill:4 catchUp:F readAll:L",
   "do:snapshot:L wait:100 snapshot:all:4 wait:200 transfer:L:F wait:300 leader",
   "isolate:L successor heal wait:500 leader split:F wait:50 heal",
   "cut:L:F wait:50 mend:L:F slow:L:G:20 reset:L:F wait:50 heal",

@@ -1,6 +1,7 @@
 // Collects the reports of runtime/rafts/own, and those of the driver that concern their checks.
 
 import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
+import { ReportLimit } from "../report-limit.ts";
 import type { FieldPaths, StateReport, Write, WrittenState } from "./report-types.ts";
 import type { StoreCall } from "./stored-log.ts";
 import { StoredLogs } from "./stored-logs.ts";
@@ -23,11 +24,9 @@ export type SentReport =
       readonly isGuess?: true;
     };
 
-/** Limits memory use. Only a livelock produces more reports. */
-const maxReports = 500_000;
-
 export class StateReports {
   readonly all: StateReport[] = [];
+  readonly limit = new ReportLimit();
   root = "";
   readonly fields: FieldPaths = {};
   /** The parts whose fields need the support of the trial run; see guesses.ts. */
@@ -41,7 +40,7 @@ export class StateReports {
   }
 
   get isFull(): boolean {
-    return this.all.length >= maxReports;
+    return this.limit.isReachedBy(this.all.length);
   }
 
   /** Whether the log is behind a store. `fields.Log` is then the name of its type. */

@@ -1,6 +1,7 @@
 // Collects the reports of runtime/rafts. All are kept, because servers mention each other's names
 // before it is known which process has which name.
 import type { Report } from "@raft-stress/engine/run/reader";
+import { ReportLimit } from "../../raft/report-limit.ts";
 import type { GoFrame } from "../../verdict/frames.ts";
 
 /** The kinds of reports as runtime/rafts/common/reports.go numbers them, with their values. */
@@ -59,9 +60,6 @@ export interface LibraryReport {
 /** This follows the reasons for `unsupported` in runtime/rafts/common/reports.go. */
 const partlyHooked = 4;
 
-/** Limits memory use. Only a livelock produces more reports. */
-const maxReports = 500_000;
-
 export function isFrameReport(report: string): boolean {
   return report.startsWith("frame\t");
 }
@@ -75,8 +73,10 @@ export class LibraryReports {
   /** By server and call site. A restarted server renumbers its call sites. */
   readonly #stacks: GoFrame[][][] = [];
 
+  readonly limit = new ReportLimit();
+
   get isFull(): boolean {
-    return this.all.length + this.ofService.length >= maxReports;
+    return this.limit.isReachedBy(this.all.length + this.ofService.length);
   }
 
   /** Returns false if the report is not from a library. */

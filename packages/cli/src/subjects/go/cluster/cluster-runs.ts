@@ -137,6 +137,13 @@ export class ClusterRuns {
           "a server did not exit in time after SIGTERM, and was killed; if it should exit, run " +
           "TestClusterLivenessStops to see where it is blocked",
       });
+    if (record.unfilled && failure === undefined)
+      facts.push({
+        kind: "warning",
+        qualifies: "noEffect",
+        needsReplay: true,
+        text: "a fill step gave up, because no server accepted a write within RecoveryTime",
+      });
     // Warn only for a given plan. The summary counts these steps for generated plans.
     if (record.uncheckedProgress && sharedPlan !== undefined)
       facts.push({

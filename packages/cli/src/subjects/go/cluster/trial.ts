@@ -70,6 +70,8 @@ export async function runClusterTrial(
     attempts.push(attempt);
     const { run } = attempt;
     if (isTestFileError(run.trialFailure)) throw setUpError(context, attempts[0]!);
+    // Separate clusters can pass the first checks, but no test of them would mean anything.
+    if (run.formation?.separateClusters !== undefined) continue;
     if (showsWorkingCluster(attempt)) {
       usable = attempt;
       break;
@@ -208,6 +210,15 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
       `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
       ...lastLines(run),
     ].join("\n");
+  const { exits = [], separateClusters } = run.formation ?? {};
+  const exitLines = exits.map((line) => `  ${line}`);
+  if (separateClusters !== undefined)
+    return [
+      `${shownPath(path)}: the cluster does not form, so no test was run.`,
+      `  ${separateClusters}`,
+      ...exitLines,
+      exits.length > 0 ? isRestartHint : bootstrapHint,
+    ].join("\n");
   const end = run.cluster?.end?.kind;
   if (end === "workload" || end === "stalled" || end === "hung")
     return [
@@ -224,6 +235,7 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
     return [
       `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
       ...reason.split("\n").map((line) => `  ${line}`),
+      ...exitLines,
       ...interventions,
       ...(interventions.length > 0 ? ["A later leader may lack what an earlier one applied."] : []),
       "A server may have acknowledged a write before it was committed and applied. If that is " +
@@ -240,12 +252,21 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
   return [
     `${shownPath(path)}: ${problemOf(end)}`,
     ...new Set([headline, ...reason.split("\n")].map((line) => `  ${line}`)),
+    ...exitLines,
     ...interventions,
     ...hint,
+    ...(exits.length > 0 && (end === "form" || end === "states") ? [isRestartHint] : []),
     ...(reason.includes("fatal error: checkptr") ? [checkptrHint] : []),
     ...lastLines(run),
   ].join("\n");
 }
+
+const isRestartHint =
+  "isRestart is true at every start but a server's first, even if it has never joined. Let " +
+  "Command ask it to join at every start, or join it in a method AfterFirstStart.";
+const bootstrapHint =
+  "Give all servers the same members, or let one found the cluster and join the others in a " +
+  "method AfterFirstStart.";
 
 const checkptrHint =
   "With -r, Go also checks unsafe pointers. GOFLAGS=-gcflags=all=-d=checkptr=0 turns that off.";

@@ -1,0 +1,139 @@
+// Explains a failure by the way in which the cluster has, or has not, formed.
+import type { RunFailure } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
+import { type LibraryReports, reportKinds } from "./libraries/reports.ts";
+import { ReportTranslation } from "./libraries/translation.ts";
+import { shownLine } from "./log-lines.ts";
+import type { ClusterRecord } from "./record.ts";
+
+/** What went wrong before the first fault, in sentences. */
+export interface Formation {
+  /** One for each server that has exited. */
+  readonly exits: readonly string[];
+  /** Undefined unless there is evidence of more than one cluster. */
+  readonly separateClusters: string | undefined;
+}
+
+type Group = readonly number[];
+
+const namesOf = (group: Group) => group.map((server) => `S${server}`).join(", ");
+const listOf = (groups: readonly Group[]) => groups.map((it) => `{${namesOf(it)}}`).join(" ");
+const formationEndMs = ({ formedMs = Infinity }: ClusterRecord) => formedMs;
+
+/** `isFaultFree`: whether reads that miss writes are evidence, which a partition would explain. */
+export function formationOf(
+  record: ClusterRecord,
+  reports: LibraryReports,
+  isFaultFree: boolean,
+): Formation {
+  const configured = configuredClusters(record, reports);
+  const observed = isFaultFree && configured.length === 0 ? observedClusters(record) : [];
+  const exits = earlyExits(record);
+  if (configured.length > 1) {
+    const text = `the servers founded ${configured.length} separate clusters`;
+    return { exits, separateClusters: `${text}, with the voters ${listOf(configured)}` };
+  }
+  if (observed.length < 2) return { exits, separateClusters: undefined };
+  const text = `the servers act as ${observed.length} separate clusters, ${listOf(observed)}`;
+  return { exits, separateClusters: `${text}: each accepts writes that no other shows` };
+}
+
+/** The checks that end a run before its cluster has formed. */
+const formationEnds = ["start", "hook", "form", "exit"];
+
+/** Reports whether the cluster has never formed, whatever the driver has believed. */
+export function hasNotFormed(record: ClusterRecord, { separateClusters }: Formation): boolean {
+  const hasEndedEarly =
+    record.formedMs === undefined && formationEnds.includes(`${record.end?.kind}`);
+  return hasEndedEarly || separateClusters !== undefined;
+}
+
+/** An early exit is harmless if the cluster forms afterwards, so it is mentioned only otherwise. */
+export function withFormationNotes(
+  failure: RunFailure,
+  record: ClusterRecord,
+  formation: Formation,
+): RunFailure {
+  if (!hasNotFormed(record, formation)) return failure;
+  const { exits, separateClusters } = formation;
+  const notes = [...(separateClusters ? [separateClusters] : []), ...exits];
+  return notes.length === 0 ? failure : { ...failure, notes: [...notes, ...(failure.notes ?? [])] };
+}
+
+function earlyExits(record: ClusterRecord): readonly string[] {
+  const { faults, lines, starts = [] } = record;
+  // The driver kills no server before the cluster has formed.
+  const exits = faults.filter(
+    ({ fault, fromMs }) => fault === "down" && fromMs < formationEndMs(record),
+  );
+  // An exit without a restart has ended the run, and is its failure.
+  const restarted = exits.filter(({ toMs }) => toMs !== undefined);
+  const servers = [...new Set(restarted.map(({ server }) => server))].sort();
+  return servers.map((id) => {
+    const own = exits.filter(({ server }) => server === id);
+    const { fromMs } = own[0]!;
+    const startMs = starts.find(({ server }) => server === id)?.atMs ?? 0;
+    const last = lines.findLast(
+      ({ server, atMs }) => server === id && startMs <= atMs && atMs <= fromMs,
+    );
+    return [
+      `S${id} exited at ${formatSeconds(fromMs)}, before the cluster had formed`,
+      last ? `, after it had printed "${shownLine(last.text)}"` : "",
+      "; it was started again with isRestart = true",
+      own.length > 1 ? `, and exited ${own.length} times in all` : "",
+    ].join("");
+  });
+}
+
+/** Merges the groups that share a server. */
+function merged(groups: readonly Group[]): readonly Group[] {
+  let result: Group[] = [];
+  for (const group of groups) {
+    const overlaps = (other: Group) => other.some((server) => group.includes(server));
+    const union = [...new Set([...group, ...result.filter(overlaps).flat()])].sort();
+    result = [...result.filter((other) => !overlaps(other)), union];
+  }
+  return result.sort((a, b) => a[0]! - b[0]!);
+}
+
+/** Returns the voters that the servers' libraries had when the driver stopped waiting for them. */
+function configuredClusters(record: ClusterRecord, reports: LibraryReports): readonly Group[] {
+  // With several groups in a process or with equal IDs, the names of the voters mean nothing.
+  if (reports.all.some(({ kind }) => kind === reportKinds.unsupported)) return [];
+  const early = reports.all.filter(({ atMs }) => atMs <= formationEndMs(record));
+  const { events, whyIncomplete } = new ReportTranslation(early);
+  if (whyIncomplete !== undefined) return [];
+  const votersByServer = new Map<number, Group>();
+  for (const { event } of events)
+    if (event.type === "members") votersByServer.set(event.server, event.members.voterSets.flat());
+  // A server that waits to be added has founded nothing.
+  return merged(
+    [...votersByServer].flatMap(([id, voters]) => (voters.includes(id) ? [voters] : [])),
+  );
+}
+
+/** Returns the groups of servers that show their own writes, but miss those of all others. */
+function observedClusters({ calls }: ClusterRecord): readonly Group[] {
+  const all = [...calls.values()];
+  const writes = all.filter(({ value }) => value !== undefined);
+  const writers = new Map(writes.map(({ value, server }) => [value, server]));
+  const reads = all.filter(({ value, end }) => value === undefined && end?.outcome === "done");
+  const sightings = reads.flatMap(({ server, end }) => {
+    const writer = writers.get(end!.text);
+    return writer === undefined ? [] : [[server, writer]];
+  });
+  const missesOthers = (group: Group) =>
+    reads.some(
+      (read) =>
+        group.includes(read.server) &&
+        read.end!.text === "" &&
+        writes.some(
+          ({ key, server, end }) =>
+            key === read.key &&
+            !group.includes(server) &&
+            end?.outcome === "done" &&
+            end.atMs < read.callMs,
+        ),
+    );
+  return merged(sightings).filter(missesOthers);
+}

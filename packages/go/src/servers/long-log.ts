@@ -1,0 +1,82 @@
+// Plans that write enough for a server to take snapshots by itself. Times are in election timeouts.
+import { parseSteps } from "../plans/text.ts";
+import { isolation, minorityKill, pause } from "./faults.ts";
+import { forceSnapshots } from "./snapshot-plans.ts";
+import { clusterLanguage, isTrialPlan } from "./steps.ts";
+import type { ClusterWriter } from "./writer.ts";
+
+export const longLogTest = "TestClusterLongLog";
+
+/** See defaultLongLog in runtime/cluster. Only plans that are listed without a trial run use it. */
+const defaultWrites = 22_000;
+
+/**
+ * A follower misses most of a long log, and is asked for all keys once it has caught up. Only then
+ * does it restart, because loading its disk could repair what it has installed wrongly.
+ */
+export function writeLongLog(w: ClusterWriter): void {
+  const { longLogWrites = defaultWrites, servers, failsRestart } = w.system;
+  // A smaller cluster commits nothing while a server lags.
+  if (servers < 3) {
+    w.add("fill", longLogWrites);
+    forceSnapshots(w);
+  } else {
+    const victim = w.follower();
+    lagBehind(w, victim, longLogWrites);
+    readThrough(w, victim);
+  }
+  if (failsRestart) return;
+  if (w.chance(50)) w.add("restart", w.pick([...w.roles, "all"])).add("fill", w.burstSize());
+  w.add("finalRestart");
+}
+
+function lagBehind(w: ClusterWriter, victim: string, writes: number): void {
+  const mayKill = !w.system.failsRestart;
+  const others = w.roles.filter((role) => role !== victim).join("");
+  // After half of the writes, the victim has a snapshot of its own to replace.
+  const share = w.chance(30) ? 0.5 : w.logUniform(0.02, 0.3);
+  const earlyWrites = Math.round(share * writes);
+  w.add("fill", earlyWrites);
+  const endSteps = w.pick([isolation, pause, mayKill ? minorityKill : isolation]).inject(w, victim);
+  w.add("overwrite", "L").add("fill", writes - earlyWrites);
+  forceSnapshots(w, victim);
+  // The leader must then send a snapshot that it has loaded from its disk.
+  if (mayKill && w.chance(30)) w.add("kill", others).add("start", others).add("fill", 1);
+  // Otherwise TCP would deliver the first of the missed entries.
+  w.add("reset", victim, "all");
+  if (mayKill && w.chance(25)) w.add("killAtWrite", victim, w.logUniformInt(2, 24));
+  for (const [verb, ...values] of endSteps) w.add(verb, ...values);
+  w.wait(1, 2).add("fill", w.burstSize()).add("catchUp", victim);
+}
+
+/** Tries to make a server the leader first, because a follower may refuse or forward reads. */
+function readThrough(w: ClusterWriter, victim: string): void {
+  const others = w.roles.filter((role) => role !== victim);
+  if (w.has("Transfer")) w.add("transfer", others.join(""), victim).wait(2, 3);
+  else {
+    // Of three servers, the one that misses a write cannot win the election.
+    const [absent, bystander] = others as [string, string];
+    w.add("isolate", bystander).add("fill", 2).add("reset", bystander, "all");
+    w.add("heal").add("isolate", absent).add("successor");
+  }
+  w.add("fill", 1).add("readAll", victim).add("heal");
+}
+
+/** Generated plans other than the long log have a few hundred writes. */
+const minLongPlanWrites = 2000;
+
+/** Reports whether a plan, generated or not, has too many writes for the usual limits of a run. */
+export function isLongPlan(plan: string | undefined): boolean {
+  if (plan === undefined || isTrialPlan(plan)) return false;
+  let writes = 0;
+  for (const [verb, ...values] of parseSteps(clusterLanguage, plan))
+    if (verb === "fill" || verb === "write") writes += Number(values.at(-1));
+  return writes >= minLongPlanWrites;
+}
+
+/** Adds to the advice on how to make a leader send a snapshot. */
+export function withLongLogAdvice(advice: string, test: string): string {
+  return test === longLogTest
+    ? `let LongLogWrites return more, or ${advice}`
+    : `run ${longLogTest}, or ${advice}`;
+}
