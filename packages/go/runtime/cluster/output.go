@@ -53,6 +53,14 @@ func (o *output) flush() {
 
 var handlerPanic = regexp.MustCompile(`\bhttp2?: panic serving \S+: (.*)`)
 
+// handlerPanicIn spares most lines the regular expression, which is slow for gigabytes of output.
+func handlerPanicIn(line string) []string {
+	if !strings.Contains(line, ": panic serving ") {
+		return nil
+	}
+	return handlerPanic.FindStringSubmatch(line)
+}
+
 // excuses reports whether a handler may panic with this message. A server that is shutting down may
 // call panic to drop a connection.
 func (o *output) excuses(message string) bool {
@@ -69,7 +77,7 @@ func (o *output) print(line string) {
 	}
 	o.c.say("S%d | %s", o.server, line)
 	// HTTP/2 keeps a server alive after a panic in a handler. The stack follows this line.
-	if found := handlerPanic.FindStringSubmatch(line); found != nil && !o.excuses(found[1]) {
+	if found := handlerPanicIn(line); found != nil && !o.excuses(found[1]) {
 		o.c.nextPhase()
 		time.AfterFunc(time.Millisecond, func() { o.c.fail("recovered", o.server, found[1]) })
 	}

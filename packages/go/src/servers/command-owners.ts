@@ -32,5 +32,5 @@ export function proposalsByWrite(
 function wordsIn(command: string): readonly string[] {
   const strings = command.match(/(?<=")[A-Za-z\d+/]+=*(?="|$)/g) ?? [];
   const decoded = strings.map((text) => Buffer.from(text, "base64").toString("latin1"));
-  return [...new Set([command, ...decoded].flatMap((text) => text.match(/[kv]\d+/g) ?? []))];
+  return [...new Set([command, ...decoded].flatMap((text) => text.match(/[fkv]\d+/g) ?? []))];
 }

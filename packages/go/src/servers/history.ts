@@ -69,7 +69,6 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
   const lost = healed.find((part) => !isLinearizable(stringStore, withoutStaleReads(part)));
   const example = explainViolation(stringStore, lost ?? first);
   const atMs = Math.max(...example.operations.map((it) => it.returnMs).filter(Number.isFinite));
-  const promoted = record.promotions?.findLast((each) => each.atMs < atMs);
   const writes = (lost ?? first).filter(({ input }) => input.type === "put");
   const { key } = (lost ?? first)[0]!.input;
   const contradicting = calls
@@ -79,6 +78,11 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
         ({ client, returnMs }) => client === server && returnMs === end?.atMs,
       ),
     );
+  const promoted = record.promotions?.findLast((each) => each.atMs < atMs);
+  // Later checks read through other servers.
+  const isReadThere = contradicting.some(
+    ({ server, end }) => server === promoted?.server && end?.atMs === atMs,
+  );
   return {
     ...(lost ? lostWrite : notLinearizable),
     ...(!lost && healed.length > 0 && { formerly: [lostWrite] }),
@@ -86,8 +90,8 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     observed: { value: key },
     rejectedCalls: contradicting,
     atMs,
-    ...(promoted && {
-      notes: [`this was read in the final check, through S${promoted.server}`],
+    ...(isReadThere && {
+      notes: [`this was read in the final check, through S${promoted!.server}`],
     }),
     // A disk can only have lost a write that had been sent.
     suspectDisks: [{ sinceMs: Math.min(...writes.map(({ callMs }) => callMs)) }],

@@ -29,18 +29,35 @@ function meaningOf({ key, value }: ClientCall): Meaning {
   return { call: `Put(${key}, ${value})`, access: "put", key, value };
 }
 
+/** A hand-written Raft reports its role with every change of its state. */
+function withoutRepeats(roles: ServiceLog["roles"]): ServiceLog["roles"] {
+  const latest = new Map<number, boolean>();
+  return roles.filter(({ server, isLeader }) => {
+    const hasChanged = latest.get(server) !== isLeader;
+    latest.set(server, isLeader);
+    return hasChanged;
+  });
+}
+
 /** Needs a recorded and finished sequence. It leaves out what follows a violation. */
 export class ClusterOperations {
   readonly history: ServiceHistory;
   readonly byCall = new Map<DriverCall, Operation>();
   readonly #sequence: EventSequence;
   readonly #log: ServiceLog;
+  readonly #appliesByIndex = new Map<number, readonly LoggedStep[]>();
+  readonly #roleChanges: ServiceLog["roles"];
   /** Whether a follower may pass on what the leader has answered. */
   readonly #forwards: boolean;
 
   constructor(record: ClusterRecord, sequence: EventSequence, log: ServiceLog) {
     this.#sequence = sequence;
     this.#log = log;
+    this.#roleChanges = withoutRepeats(log.roles);
+    for (const apply of log.applies) {
+      const earlier = this.#appliesByIndex.get(apply.index) ?? [];
+      this.#appliesByIndex.set(apply.index, [...earlier, apply]);
+    }
     const calls = [...record.calls.values()];
     const proposals = proposalsByWrite(calls, log.proposals);
     const isForwarded = (call: ClientCall) =>
@@ -88,7 +105,7 @@ export class ClusterOperations {
 
   #answersItself(server: number, { event }: Step): boolean {
     if (!this.#forwards) return true;
-    const role = this.#log.roles.findLast((it) => it.server === server && it.event < event);
+    const role = this.#roleChanges.findLast((it) => it.server === server && it.event < event);
     return role?.isLeader === true;
   }
 
@@ -102,9 +119,8 @@ export class ClusterOperations {
         ...(isReplaced && { fate: "replaced" }),
       });
       if (committedTerm !== term) continue;
-      const applies = this.#log.applies
-        .filter((apply) => apply.index === index)
-        .map((apply) => ({ ...serverStep(apply), isObserved: false }));
+      const logged = this.#appliesByIndex.get(index) ?? [];
+      const applies = logged.map((apply) => ({ ...serverStep(apply), isObserved: false }));
       attempt.entries.push({ group, index, applies });
     }
   }
