@@ -65,7 +65,7 @@ describe.runIf(has("linux", "go"))("a server that takes a snapshot after 1,000 e
     expect(short.text).toMatch(/Try a long log.* TestClusterLongLog -n 2.* 1 passed, 0 failed/);
     const long = await run("drops-data", "TestClusterLongLog");
     expect(long.text).toContain("an acknowledged write is missing");
-    expect(long.text).toContain("after it had got a snapshot");
+    expect(long.text).toMatch(/Get\(\w+\) returned "" at .* but Put/);
     expect(long.exitCode).toBe(1);
   });
 
