@@ -111,8 +111,9 @@ func valueOr[T any](method func() T, otherwise T) T {
 const minLargeValue, maxLargeValue = 100, 1 << 20
 
 // The default passes a threshold of 10,000 twice. Many servers compact only what precedes their
-// previous snapshot, so no follower needs a snapshot before that.
-const minLongLog, defaultLongLog, maxLongLog = 100, 22_000, 1_000_000
+// previous snapshot, so no follower needs a snapshot before that. The longest log still fits into
+// the heap of the host.
+const minLongLog, defaultLongLog, maxLongLog = 100, 22_000, 300_000
 
 func (s system) settings() (settings, error) {
 	election := valueOr(s.ElectionTimeout, time.Second)

@@ -42,7 +42,7 @@ export function formationOf(
 const formationEnds = ["start", "hook", "form", "exit"];
 
 /** Reports whether the cluster has never formed, whatever the driver has believed. */
-export function hasNotFormed(record: ClusterRecord, { separateClusters }: Formation): boolean {
+function hasNotFormed(record: ClusterRecord, { separateClusters }: Formation): boolean {
   const hasEndedEarly =
     record.formedMs === undefined && formationEnds.includes(`${record.end?.kind}`);
   return hasEndedEarly || separateClusters !== undefined;

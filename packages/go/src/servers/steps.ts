@@ -70,7 +70,7 @@ const generalSteps = {
   },
   fill: {
     shrinksCount: true,
-    values: [[1, 1_000_000]],
+    values: [[1, 300_000]],
     describe: (count) =>
       `write until ${count === "1" ? "one write is" : `${count} writes are`} acknowledged`,
   },

@@ -91,7 +91,7 @@ const isUnspecific = ({ id }: CauseCount) => id !== undefined && !isSpecific(id)
  * Returns how many runs of a cause match an entry, ignoring subtests and the rate limit. Only an
  * entry for a known bug can match some of them and not the others.
  */
-export function matchingRuns(entry: AcceptedFailure, test: NamedTest, found: CauseCount): number {
+function matchingRuns(entry: AcceptedFailure, test: NamedTest, found: CauseCount): number {
   if (entry.knownBug === undefined) return matches(entry, test, found) ? found.count : 0;
   if (!namesTest(entry, test)) return 0;
   return found.diagnoses?.find(({ name }) => name === entry.knownBug)?.runs ?? 0;
