@@ -27,6 +27,7 @@ export const eventsOfClusterTests: Readonly<
   TestClusterSnapshotCrashes: ["snapshotsReceived"],
   TestClusterOverlappingChanges: ["leaderChanges"],
   TestClusterLearners: ["learners"],
+  TestClusterLongLog: ["snapshotsReceived", "snapshotsRestored"],
 };
 
 /** Returns the steps of which one must take effect. */
