@@ -1,6 +1,6 @@
 // @ts-check
-// Compares the CPU time of a tier with its budget. Machines differ by a factor of two, so the budget
-// is in units of a fixed program, which is timed while the tests run and load the machine.
+// Compares the CPU time of a tier with its budget. Machines differ by a factor of two, so the
+// budget is in units of a fixed program, which is timed while the tests run and load the machine.
 import { execFileSync } from "node:child_process";
 
 /** In units. The nightly tier has no budget. */

@@ -16,23 +16,25 @@ export const ciFiles = [
   "harness/test/adversary/rare-interleavings",
   "harness/test/conformance/{built-in-raft,chaos,legal-variants,synchronous}",
   "harness/test/invariants/random-histories",
-  "harness/test/scenarios/{beyond/scenarios,paper/paper}",
+  "harness/test/scenarios/{beyond/scenarios,beyond/snapshot-transfers,kv/all-tests,paper/paper}",
   // They start many commands.
   "cli/test/{clone,install,released,api/installed,api/stopping}",
   "cli/test/results/rules-and-exceptions",
   "cli/test/commands/{accept,at-commit,init,kept-logs,merge,printed-commands,replay-settings}",
-  "cli/test/options/{effects,skip-invariants}",
+  "cli/test/{commands/watch-sources,debugging/replay,reports/early-end,results/git-index}",
+  "cli/test/options/{combinations,effects,skip-invariants}",
   "cli/test/results/{accepted/earlier-versions,full-disk,history/history}",
   "cli/test/{reports/panel,running/conclusion,terminal/interrupt,transcripts/transcripts}",
   "cli/test/sessions/{bisect/bisect,branches/command,remote/*,resume}",
   "cli/test/subjects/process/{machine,stopping}",
-  "cli/test/subjects/typescript/{loading/containment,loading/lost-threads,user-tests/command}",
+  "cli/test/subjects/typescript/loading/{built-files,containment,loading,lost-threads}",
+  "cli/test/subjects/typescript/user-tests/command",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick
   // tier only compiles the one for the native engine.
   "cli/test/subjects/go/shrinking/{deciding-delay,lines,lines-elsewhere,true-proofs}",
   "cli/test/reports/{ci-reports,go-blocks,truth/*}",
   "cli/test/subjects/go/{delve,go,go-!(short-plans),hashicorp-raft,virtual-go}",
-  "go/test/{bugs,codec,driver,runner,shutdown}",
+  "go/test/{bugs,codec,driver,hooks,runner,shutdown}",
   "engine/test/{library,selection}",
 ].map((pattern) => `packages/${pattern}.test.ts`);
 

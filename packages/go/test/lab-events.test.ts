@@ -48,6 +48,7 @@ describe("the events of part X", () => {
     ["crashesAtSaves", "restartBeforeSave:all:2 kill", "restartBeforeSave:12:2 kill"],
     ["slowApplies", "slowService:0:50 1", "slowService:0:50 calm 1"],
     ["restarts", "restart 1", "kill"],
+    ["faults", "holdRequests:0:1", "wait:9"],
   ])("count %s in '%s', but not in '%s'", (event, present, absent) => {
     const countIn = (script: string) => play(script).planEvents!.counts([event], [])[0]!.count;
     expect([countIn(present), countIn(absent)]).toEqual([1, 0]);

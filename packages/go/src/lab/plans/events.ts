@@ -14,7 +14,7 @@ const eventsOfSteps: Readonly<Record<string, readonly RequiredEvent[]>> = {
   isolate: ["cutLinks", "outages"],
   cut: ["cutLinks"],
   pause: ["pausedServers"],
-  holdMessages: ["faults"],
+  holdRequests: ["faults"],
   holdReplies: ["faults"],
   lateRequests: ["faults"],
   lateReplies: ["faults"],
