@@ -7,6 +7,8 @@ import _ "unsafe"
 var raftStressOutside struct {
 	// Children that are not on the virtual clock, and have not been waited for.
 	children int32
+	// The real time until which the descendants of such a child may still use its pipes.
+	descendantsUntil int64
 	// Threads that have waited in a system call for long.
 	blocked int32
 	// The times since which virtual time follows real time.
@@ -21,7 +23,7 @@ func raftStressIdle() bool {
 		return true
 	}
 	outside := &raftStressOutside
-	if outside.children != 0 {
+	if outside.children != 0 || raftStressAwaitsDescendants() {
 		return raftStressFollow()
 	}
 	// Threads that have just given the processor away must not wake up later.
@@ -33,6 +35,13 @@ func raftStressIdle() bool {
 	}
 	raftStressClock.reads = 0
 	return raftStressPass(timeSleepUntil())
+}
+
+// raftStressAwaitsDescendants reports whether a goroutine may wait for a pipe that a foreign program
+// has passed on. If a script's process group is killed, its shell can end before its commands do.
+func raftStressAwaitsDescendants() bool {
+	until := raftStressOutside.descendantsUntil
+	return until != 0 && netpollAnyWaiters() && nanotime1() < until
 }
 
 // raftStressAwaitThreads waits until the other threads are idle, and returns how many are not. It
@@ -131,6 +140,11 @@ func raftStressForeign(change int32) {
 		outside.realStart, outside.virtualStart = nanotime1(), faketime
 	}
 	outside.children += change
+	if change < 0 {
+		// The wait has a limit, because the test may be waiting for a pipe of its own.
+		const graceNs = 2e9
+		outside.descendantsUntil = nanotime1() + graceNs
+	}
 	raftStressShared.foreign += max(change, 0)
 	raftStressEndIfMixed()
 }
