@@ -28,6 +28,7 @@ it("an exit shows the last line of that process, and first the loss that the lin
     `lost: 1 of 1 unsynced writes to ${file}`,
   ];
   const { cause, headline, excerpt, notes } = failureOf([
+    ["formed", false],
     ["log", 1, "ready"],
     ["fault", 1, "down", true],
     ...[lost(1, "identity"), lost(1, "stats"), lost(1, "trace"), lost(2, "identity")],
@@ -37,7 +38,7 @@ it("an exit shows the last line of that process, and first the loss that the lin
   ]);
   expect(cause).toBe("a server exits: identity has # bytes");
   expect([headline, excerpt]).toEqual(["a server exits: identity has 0 bytes", []]);
-  expect(notes![0]).toMatch(/^S1 .* identity \(restart at 4.000 s\)$/);
+  expect(notes![0]).toMatch(/^S1 .* identity \(restart at 5.000 s\)$/);
   expect(notes!.at(-1)).toContain("stricter than ext4");
 });
 

@@ -86,7 +86,11 @@ type ReducedRun =
       readonly stalls?: RunFailure["stalls"];
     }
   /** The seed no longer reproduces this failure. With --resume, it may come from older code. */
-  | { readonly type: "notRepeated" };
+  | {
+      readonly type: "notRepeated";
+      /** Whether the run depends on real time, so that the code need not have changed. */
+      readonly isInexact?: boolean;
+    };
 
 /**
  * Returns the run's failure with this cause. A run with several data races has a failure for each.

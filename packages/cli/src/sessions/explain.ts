@@ -207,7 +207,9 @@ function reducedRun(reduction: Reduction, run: FailedRun): FailedRun {
     const { proof, stalls } = reduction;
     return { ...run, failure: { ...failure, ...(proof && { proof }), ...(stalls && { stalls }) } };
   }
-  const note = "its seed no longer reproduces this failure: the code or raft-stress has changed";
+  const note = reduction.isInexact
+    ? "its seed did not fail again: the run depends on real time, as with an external program"
+    : "its seed no longer reproduces this failure: the code or raft-stress has changed";
   return { ...run, failure: { ...failure, notes: [...new Set([...(failure.notes ?? []), note])] } };
 }
 

@@ -100,7 +100,8 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const plan = "cluster:3 isolate:L write:L:64 successor write:FG:15 wait:178 do:snapshot:all";
     const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
     const { stdout, exitCode } = await execute([...example, ...args, "-o", newDirectory()]);
-    expect(stdout).toMatch(/known bug of hashicorp.raft, its issue 697: .* raft-stress accept /s);
+    expect(stdout).toMatch(/known bug of hashicorp.raft, its issue 697: /);
+    expect(stdout).toMatch(/accept: .* --known-bug hashicorp-raft-conflict-after-snapshot/);
     expect(exitCode).toBe(1);
   });
 

@@ -176,7 +176,7 @@ async function recordRun(
     if (signal.aborted) return;
     const same = failureFor(rerun, cause);
     if (same === undefined) {
-      reduction = { type: "notRepeated" };
+      reduction = { type: "notRepeated", isInexact: rerun.traceHash === undefined };
       return;
     }
     const failure = {
