@@ -3,7 +3,7 @@ import { relative, sep } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { splitFiles } from "./scripts/test-shards.mjs";
-import { ciFiles, includesTier, tiers } from "./scripts/tiers.mjs";
+import { ciFiles, includesTier, nightlyOnlyFiles, tiers } from "./scripts/tiers.mjs";
 import { testLimitMs, waitLimitMs } from "./scripts/time-limits.mjs";
 
 /** These share processes, in which the simulation has been compiled already. */
@@ -17,7 +17,10 @@ const alone = [
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 
-const leftOut = includesTier("ci") ? [] : ciFiles;
+const leftOut = [
+  ...(includesTier("ci") ? [] : ciFiles),
+  ...(includesTier("nightly") ? [] : nightlyOnlyFiles),
+];
 
 /** Whole commands and many simulations come first, so that all cores are busy to the end. */
 class LongFilesFirst extends BaseSequencer {

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { nightlyOnlyFiles } from "./tiers.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -110,8 +111,13 @@ const nightlyPart =
 export function nightlyFiles() {
   return readdirSync(join(root, "packages"))
     .flatMap((name) => testFilesIn(`packages/${name}/test`))
-    .filter((file) => nightlyPart.test(readFileSync(join(root, file), "utf8")))
+    .filter((file) => nightlyOnlyFiles.includes(file) || hasNightlyPart(file))
     .sort();
+}
+
+/** @param {string} file */
+function hasNightlyPart(file) {
+  return nightlyPart.test(readFileSync(join(root, file), "utf8"));
 }
 
 /** @param {string} directory */

@@ -18,7 +18,7 @@ export const ciFiles = [
   "harness/test/invariants/random-histories",
   "harness/test/scenarios/{beyond/scenarios,beyond/snapshot-transfers,kv/all-tests,paper/paper}",
   // They start many commands.
-  "cli/test/{clone,install,released,api/installed,api/stopping}",
+  "cli/test/{clone,install,released,api/stopping}",
   "cli/test/results/rules-and-exceptions",
   "cli/test/commands/{accept,at-commit,init,kept-logs,merge,printed-commands,replay-settings}",
   "cli/test/{commands/watch-sources,debugging/replay,reports/early-end,results/git-index}",
@@ -37,6 +37,13 @@ export const ciFiles = [
   "go/test/{bugs,codec,driver,hooks,runner,shutdown}",
   "engine/test/{library,selection}",
 ].map((pattern) => `packages/${pattern}.test.ts`);
+
+/** The files that CI leaves to the nightly tier: tutorials, and a second installation. */
+export const nightlyOnlyFiles = [
+  "packages/cli/test/api/installed.test.ts",
+  "packages/cli/test/conformance/key-value-page.test.ts",
+  "packages/cli/test/conformance/tutorial.test.ts",
+];
 
 /**
  * Reports whether this run includes a tier. `npm test` sets TEST_TIER; the default is for running

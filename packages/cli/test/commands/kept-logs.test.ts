@@ -124,42 +124,46 @@ it("a kept log never tests the checkout that wrote it", () => {
   expect(logPaths(header, "any.log", true).file("deleted.ts")).toBe("deleted.ts");
 });
 
-it.runIf(has("go"))("a kept log of part X repeats its plan with further seeds", async () => {
-  const cwd = newDirectory();
-  const run = (BUG: string, ...args: string[]) => start(args, { cwd, env: { BUG } });
-  await run(
-    "two-votes",
-    "--go",
-    join(faultyLab(), "raft"),
-    "TestRandomWeather2X",
-    "-x",
-    "-n",
-    "50",
-    "--seed",
-    "1",
-    "-o",
-    "kept",
-  );
-  const log = join(cwd, "kept", logsIn(join(cwd, "kept"))[0]!);
-  const [, plan] = /^generated plan: (.*)/m.exec(readFileSync(log, "utf8"))!;
-  const red = await run("two-votes", "replay", "kept", "-n", "4");
-  expect(red.stdout).toContain(`--plan '${plan}'`);
-  expect(unwrapped(red.stdout)).toContain("as in the log; its own seed gives the same run");
-  // A fix may prevent the failure only in a shrunk plan, so other plans are tried too.
-  const shrunk = readFileSync(log, "utf8")
-    .replace(/^generated plan: .*\n/m, "")
-    .replace(/^external: \{/m, '$&"plan":"servers:3",');
-  writeFileSync(join(cwd, "shrunk.log"), shrunk);
-  const half = await run("two-votes", "replay", "shrunk.log", log, "-n", "50", "-x");
-  expect(unwrapped(half.stdout)).toMatch(/shrunk: (?:passed|of) \d+ runs? of its plan/);
-  expect(unwrapped(half.stdout)).toMatch(
-    /shrunk \(ordinary runs\): of \d+ runs? of its test, failed/,
-  );
-  // Earlier releases did not store the plan.
-  edit(log, /^generated plan: .*\n/m, "");
-  const green = await run("none", "replay", "kept", "-n", "4");
-  expect(unwrapped(green.stdout)).toContain(
-    "passed 4 runs of its plan; its own seed now gives a different run (the variable BUG differs)",
-  );
-  expect(green.exitCode).toBe(0);
-});
+it.runIf(has("go"))(
+  "a kept log of part X repeats its plan with further seeds",
+  { tags: "nightly" },
+  async () => {
+    const cwd = newDirectory();
+    const run = (BUG: string, ...args: string[]) => start(args, { cwd, env: { BUG } });
+    await run(
+      "two-votes",
+      "--go",
+      join(faultyLab(), "raft"),
+      "TestRandomWeather2X",
+      "-x",
+      "-n",
+      "50",
+      "--seed",
+      "1",
+      "-o",
+      "kept",
+    );
+    const log = join(cwd, "kept", logsIn(join(cwd, "kept"))[0]!);
+    const [, plan] = /^generated plan: (.*)/m.exec(readFileSync(log, "utf8"))!;
+    const red = await run("two-votes", "replay", "kept", "-n", "4");
+    expect(red.stdout).toContain(`--plan '${plan}'`);
+    expect(unwrapped(red.stdout)).toContain("as in the log; its own seed gives the same run");
+    // A fix may prevent the failure only in a shrunk plan, so other plans are tried too.
+    const shrunk = readFileSync(log, "utf8")
+      .replace(/^generated plan: .*\n/m, "")
+      .replace(/^external: \{/m, '$&"plan":"servers:3",');
+    writeFileSync(join(cwd, "shrunk.log"), shrunk);
+    const half = await run("two-votes", "replay", "shrunk.log", log, "-n", "50", "-x");
+    expect(unwrapped(half.stdout)).toMatch(/shrunk: (?:passed|of) \d+ runs? of its plan/);
+    expect(unwrapped(half.stdout)).toMatch(
+      /shrunk \(ordinary runs\): of \d+ runs? of its test, failed/,
+    );
+    // Earlier releases did not store the plan.
+    edit(log, /^generated plan: .*\n/m, "");
+    const green = await run("none", "replay", "kept", "-n", "4");
+    expect(unwrapped(green.stdout)).toContain(
+      "passed 4 runs of its plan; its own seed now gives a different run (the variable BUG differs)",
+    );
+    expect(green.exitCode).toBe(0);
+  },
+);

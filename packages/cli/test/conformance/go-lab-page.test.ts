@@ -48,7 +48,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     expect(seeds.filter((each) => each === seed)).toHaveLength(7);
   });
 
-  it("shows no variable of raft-stress with --coverage", async () => {
+  it("shows no variable of raft-stress with --coverage", { tags: "nightly" }, async () => {
     const block = await blockOf(["--coverage", "-o", "covered"]);
     expect(block).toContain(" set rf.votedFor to ");
     expect(block).not.toContain("raftStress");

@@ -60,7 +60,9 @@ function shell(cwd: string, command: string, env: Readonly<Record<string, string
 }
 
 describe("the examples for nightly runs", () => {
-  it("GitHub Actions: runs all shards, merges the results, and writes the history", async () => {
+  it("GitHub Actions: runs all shards, merges the results, and writes the history", {
+    tags: "nightly",
+  }, async () => {
     const { env, jobs } = read("github-actions.yml") as Workflow;
     const commandOf = (job: string, step: string) =>
       jobs[job]!.steps.find(({ name }) => name === step)!.run!;

@@ -275,7 +275,9 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(await addsFile({ CHATTY: "1" })).toBe(true);
   });
 
-  it("follows an operation through a service with several groups", async () => {
+  it("follows an operation through a service with several groups", {
+    tags: "nightly",
+  }, async () => {
     const { json } = await run("--go kv TestTwoGroups -a", faultyLab());
     const calls = await json("--topics", "CALL");
     const [, value] = /, ("[^"]+")/.exec(

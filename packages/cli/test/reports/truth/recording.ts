@@ -76,10 +76,7 @@ export async function recordingOf(
     ),
   );
   const trace = timeline.entries
-    .filter(({ topic }) => tracedTopics.includes(topic))
     .filter(({ topic, detail }) => detail !== undefined || topic === "FAIL")
     .map(({ event, atMs, server, detail }) => ({ event, atMs, server, detail }) as TraceEntry);
   return { entries: ask<Entry>(), trace, waits, cwd: options.cwd ?? "." };
 }
-
-const tracedTopics = "SEND RECV ANSW REPL DROP PROP APPL CMIT SNAP PERS DISK TEST FAIL".split(" ");

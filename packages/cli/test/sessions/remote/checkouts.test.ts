@@ -165,6 +165,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
 
   it.runIf(has("go"))(
     "refuse other sources and options, name a variable, use real time, and stop with --for",
+    { tags: "nightly" },
     async () => {
       const cwd = project(goModule);
       const changed = copyOf(cwd);

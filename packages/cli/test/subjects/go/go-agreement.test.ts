@@ -80,7 +80,7 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     expect(names(failed)).toEqual(names(expected).filter((name) => name.includes(".TestFails")));
     expect(failed).toHaveLength(5);
     const real = ["alone.TestRealLinkedSocket", "alone.TestRealReplacedSocket"];
-    const needRealTime = {
+    const needRealTime: Record<string, string[]> = {
       native: real,
       wasm: [
         "alone.TestFailsOnUnix",
@@ -89,7 +89,7 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
         "processes.TestOkLongArgument",
       ],
     };
-    for (const engine of engines) {
+    for (const engine of enginesOfTier) {
       const runs = await run(onEngine(engine));
       expect.soft(endings(runs), engine).toEqual(endings(expected));
       expect.soft(names(inRealTime(runs)), engine).toEqual(needRealTime[engine]);

@@ -63,7 +63,7 @@ describe.runIf(has("go", "git"))("in a workspace", () => {
     expect(stdout).toContain("1 passed, 0 failed");
   });
 
-  it("a proof says how its delays add up", async () => {
+  it("a proof says how its delays add up", { tags: "nightly" }, async () => {
     const args = ["--go", "a", "TestLease", "-n", "60", "--seed", "1", "--explain-budget", "9m"];
     const { stdout } = await execute(args, { cwd, env });
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/delayed 200 times, \d+ ms in total/);

@@ -49,7 +49,9 @@ describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine)
     );
   });
 
-  it("passes its count for a fix on to a replay that finds the slow line", async () => {
+  it("passes its count for a fix on to a replay that finds the slow line", {
+    tags: "nightly",
+  }, async () => {
     const countIn = (stdout: string) => Number(/fixed:.* (\d+) new runs/.exec(stdout)?.[1]);
     const first = await report("TestLease", "-n", "100");
     expect(countIn(first)).toBeGreaterThan(100);

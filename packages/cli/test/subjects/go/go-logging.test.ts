@@ -82,6 +82,7 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], ...atNight([["--e
   (mode) => {
     it.each(repetition({ usual: [1], nightly: [1, 2] }))(
       "leaves a lab's runs alone, seed %i",
+      { tags: mode.length === 0 ? "ci" : "nightly" },
       async (seed) => {
         const long = mode.length === 0 ? ["TestFigure8Unreliable2C", "TestRandomWeather2X"] : [];
         const args = [

@@ -210,22 +210,26 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(stderr).not.toContain("invariants");
   });
 
-  it.runIf(has("linux", "go", "chromium"))("shows them in report.html", async () => {
-    const { cwd } = await run(faultyServer(), [...search, "--report"], { FAULT: "wins-alone" });
-    const browser = await chromium.launch({
-      executablePath: pathOf("chromium")!,
-      timeout: waitLimitMs,
-    });
-    onTestFinished(() => browser.close());
-    const page = await browser.newPage();
-    page.setDefaultTimeout(waitLimitMs);
-    await page.goto(pathToFileURL(join(cwd, "logs", "report.html")).href);
-    await page.locator(".diagram").waitFor();
-    expect(await page.locator("tr.leader").first().textContent()).toMatch(/^S\dleader/);
-    const text = await page.locator("article").textContent();
-    expect(text).toContain("votedFor");
-    expect(text).toContain("r.role = Leader");
-  });
+  it.runIf(has("linux", "go", "chromium"))(
+    "shows them in report.html",
+    { tags: "nightly" },
+    async () => {
+      const { cwd } = await run(faultyServer(), [...search, "--report"], { FAULT: "wins-alone" });
+      const browser = await chromium.launch({
+        executablePath: pathOf("chromium")!,
+        timeout: waitLimitMs,
+      });
+      onTestFinished(() => browser.close());
+      const page = await browser.newPage();
+      page.setDefaultTimeout(waitLimitMs);
+      await page.goto(pathToFileURL(join(cwd, "logs", "report.html")).href);
+      await page.locator(".diagram").waitFor();
+      expect(await page.locator("tr.leader").first().textContent()).toMatch(/^S\dleader/);
+      const text = await page.locator("article").textContent();
+      expect(text).toContain("votedFor");
+      expect(text).toContain("r.role = Leader");
+    },
+  );
 
   it("with unusual names gets the invariants through the printed option", {
     tags: "nightly",

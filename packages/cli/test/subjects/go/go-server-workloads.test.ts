@@ -137,7 +137,9 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       expect((await run("asserts", [...restart, "--assertions", "off"])).exitCode).toBe(0);
     });
 
-    it("passes if that one is accepted, which hides no other failure", async () => {
+    it("passes if that one is accepted, which hides no other failure", {
+      tags: "nightly",
+    }, async () => {
       // A command that repeats one run or one plan shows even accepted failures.
       const kills = ["TestClusterKills", "-n", "2"];
       const { cwd } = await run("asserts", kills);

@@ -6,6 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { includesTier } from "../../../../../scripts/tiers.mjs";
 import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
@@ -44,9 +45,13 @@ func (RaftStressCluster) Refused(error) bool {
 
 describe.runIf(has("go"))("a small server", () => {
   it("passes each test if it is correct, and each run repeats exactly", async () => {
-    const args = ["--go", small, "-n", "1", "--check-determinism", "--json", "-"];
+    const few = ["TestClusterWeather", "TestClusterPowerLoss", "TestClusterMembers"];
+    const { tests, runs } = includesTier("nightly")
+      ? { tests: [], runs: 22 }
+      : { tests: few, runs: 2 };
+    const args = ["--go", small, ...tests, "-n", "1", "--check-determinism", "--json", "-"];
     const { stdout, stderr, exitCode } = await run(args);
-    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(22).fill("pass"));
+    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(runs).fill("pass"));
     expect(stderr).toContain("TestClusterMembers needs AddMember or RemoveMember");
     expect(exitCode).toBe(0);
   });

@@ -76,7 +76,7 @@ describe.runIf(has("go"))("processes on WebAssembly", () => {
   });
 });
 
-describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", () => {
+describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", { tags: "nightly" }, () => {
   const runLab = (BUG: string, args: readonly string[], cwd = newDirectory()) =>
     start(args, { cwd, env: { ...asOnMac, BUG } });
   const lab = () => ["--go", join(faultyLab(), "processes"), "-p", "2"];
@@ -89,9 +89,7 @@ describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", () => {
     expect(stderr).toMatch(/not detected: .* compiler: .* --go \S+ 3A 3C -n 1 -p 2 .*--clock real/);
   });
 
-  it("shows a planted bug in the report, in logs and as a kept log", {
-    tags: "nightly",
-  }, async () => {
+  it("shows a planted bug in the report, in logs and as a kept log", async () => {
     const cwd = newDirectory();
     const args = [...lab(), "3A", "-n", "100", "--seed", "1", "--bail", "-o", "out"];
     const { stdout } = await runLab("two-votes", args, cwd);

@@ -59,6 +59,7 @@ function linesOf({ cause, reason, explanation }: Failure): readonly string[] {
 
 it.each(Object.entries({ misplaced, misblamed, earlier, clues }))(
   "explains the faults: %s",
+  { tags: "nightly" },
   async (group, faults) => {
     const blocks: string[] = [];
     for (const [name, fault] of Object.entries(faults)) {

@@ -296,19 +296,31 @@ it.runIf(has("redis"))("serve sends the tests to a worker that lacks their file"
   }
 });
 
-it.runIf(has("git"))("bisect runs a test that no commit contains", async () => {
-  const { cwd, run } = withTests(staleVote);
-  const settings = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
-  const git = (...words: string[]) => execaSync("git", [...settings, ...words], { cwd });
-  git("init", "--quiet");
-  for (const [i, raft] of [labStyle, labStyle, buggy, buggy].entries()) {
-    writeFileSync(join(cwd, "raft.ts"), `export * from ${JSON.stringify(raft)}; // ${i}`);
-    git("add", "raft.ts");
-    git("commit", "--quiet", "-m", `commit ${i}`);
-  }
-  const { stdout } = await run("bisect", "HEAD~3", "HEAD", "--raft", "raft.ts", "--tests", "t.ts");
-  expect(stdout).toMatch(/\nFirst bad commit: \w+ commit 2\n/);
-});
+it.runIf(has("git"))(
+  "bisect runs a test that no commit contains",
+  { tags: "nightly" },
+  async () => {
+    const { cwd, run } = withTests(staleVote);
+    const settings = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
+    const git = (...words: string[]) => execaSync("git", [...settings, ...words], { cwd });
+    git("init", "--quiet");
+    for (const [i, raft] of [labStyle, labStyle, buggy, buggy].entries()) {
+      writeFileSync(join(cwd, "raft.ts"), `export * from ${JSON.stringify(raft)}; // ${i}`);
+      git("add", "raft.ts");
+      git("commit", "--quiet", "-m", `commit ${i}`);
+    }
+    const { stdout } = await run(
+      "bisect",
+      "HEAD~3",
+      "HEAD",
+      "--raft",
+      "raft.ts",
+      "--tests",
+      "t.ts",
+    );
+    expect(stdout).toMatch(/\nFirst bad commit: \w+ commit 2\n/);
+  },
+);
 
 it("init writes tests that pass, and overwrites nothing", async () => {
   const { run } = withTests("");
