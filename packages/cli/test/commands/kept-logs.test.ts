@@ -162,7 +162,8 @@ it.runIf(has("go"))(
     edit(log, /^generated plan: .*\n/m, "");
     const green = await run("none", "replay", "kept", "-n", "4");
     expect(unwrapped(green.stdout)).toContain(
-      "passed 4 runs of its plan; its own seed now gives a different run (the variable BUG differs)",
+      "passed 4 runs of its plan; its own seed now gives a different run " +
+        "(the variable BUG differs)",
     );
     expect(green.exitCode).toBe(0);
   },

@@ -165,7 +165,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
 
   it.runIf(has("go"))(
     "refuse other sources and options, name a variable, use real time, and stop with --for",
-    { tags: "nightly" },
+    { tags: "nightly", timeout: timeoutMs },
     async () => {
       const cwd = project(goModule);
       const changed = copyOf(cwd);
@@ -215,7 +215,6 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       expect(bounded.stdout).toContain("TestEndless has no finished run: --for stopped it");
       expect(bounded.exitCode).toBe(5);
     },
-    timeoutMs,
   );
 
   it("count each run once, although workers, Redis and serve are killed", async () => {

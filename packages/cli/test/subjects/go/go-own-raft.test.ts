@@ -190,7 +190,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const ask = async (...question: string[]) =>
       (await execute(["logs", log!, ...question], { cwd, env })).stdout.replaceAll(/ +/g, " ");
     expect(await ask("--code", events!)).toMatch(
-      /if \(fault == "wins-alone"\).* yes.*90 │ r\.role = Leader.* r\.role = Leader \(was Candidate\)/s,
+      /yes: "wins-alone" ==.*90 │ r\.role = Leader.* r\.role = Leader \(was Candidate\)/s,
     );
     expect(await ask("--field", "nextIndex")).toMatch(/S\d g\d+ SETS r\.nextIndex/);
     expect(await ask("--state", "end")).toMatch(/Goroutines that wait.* at \S*main\.go:\d+/s);

@@ -37,8 +37,9 @@ func raftStressIdle() bool {
 	return raftStressPass(timeSleepUntil())
 }
 
-// raftStressAwaitsDescendants reports whether a goroutine may wait for a pipe that a foreign program
-// has passed on. If a script's process group is killed, its shell can end before its commands do.
+// raftStressAwaitsDescendants reports whether a goroutine may wait for a pipe that a foreign
+// program has passed on. If a script's process group is killed, its shell can end before its
+// commands do.
 func raftStressAwaitsDescendants() bool {
 	until := raftStressOutside.descendantsUntil
 	return until != 0 && netpollAnyWaiters() && nanotime1() < until
