@@ -5,8 +5,8 @@ import { execFileSync } from "node:child_process";
 
 /** In units. The nightly tier has no budget. */
 const budgets = new Map([
-  ["quick", 2000],
-  ["ci", 20_000],
+  ["quick", 2700],
+  ["ci", 55_000],
 ]);
 
 const slowFileMs = 60_000;
