@@ -165,7 +165,7 @@ describe.runIf(has("linux", "go"))("2fae477f", () => {
     expect(exitCode).toBe(1);
   });
 
-  it("has a plan that a mended lab passes, in another run", { tags: "nightly" }, async () => {
+  it("has a plan that a fixed lab passes, in another run", { tags: "nightly" }, async () => {
     cpSync(fileOf("examples/go-lab"), join(options.cwd, "lab"), { recursive: true });
     const log = "plan/TestElectionsUnderFire2X_shortest.log";
     const { stdout } = await execute(["replay", log], options);
