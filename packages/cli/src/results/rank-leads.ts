@@ -11,6 +11,7 @@ const ranks: Record<LeadBasis, { readonly first: number; readonly further: numbe
   // It is where the runs part, while a delay only provokes that, often at an innocent line.
   correlation: { first: 10, further: 30 },
   experiment: { first: 20, further: 30 },
+  progress: { first: 22, further: 30 },
   divergence: { first: 25, further: 30 },
   dependence: { first: 30, further: 15 },
   check: { first: 55, further: 1 },

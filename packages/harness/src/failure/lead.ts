@@ -4,6 +4,7 @@
  * - `violation`: the state first breaks an invariant here
  * - `experiment`: the failure comes and goes with this step or this delay
  * - `correlation`: failing and passing runs differ here
+ * - `progress`: a server stopped doing what the cluster needed here
  * - `divergence`: the replicas of a service differ from here on
  * - `dependence`: the failed check has read or awaited the result of this step
  * - `check`: the failure was noticed here
@@ -13,6 +14,7 @@ export type LeadBasis =
   | "violation"
   | "experiment"
   | "correlation"
+  | "progress"
   | "divergence"
   | "dependence"
   | "check"
