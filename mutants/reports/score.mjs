@@ -18,6 +18,7 @@ import { basename, join, resolve } from "node:path";
  * @property {string} name
  * @property {"first lead" | "report" | "next" | "neither" | "not found"} shownBy
  * @property {number} leadPlaces The number of places in the first lead. More are right more often.
+ * @property {number} lines The length of the report.
  * @property {readonly { label: string, hasFault: boolean }[]} items
  */
 
@@ -26,11 +27,10 @@ import { basename, join, resolve } from "node:path";
 
 const answerLines = 40;
 const place = /([\w./-]+\.(?:go|[cm]?[jt]s)):(\d+)/g;
-const failedCheck = ["headline", "at:", "from:", "caller:", "also:"];
 const commands = ["log:", "files:", "next:", "replay:", "resume:", "fixed:", "real:", "exact:"];
 
 /** The numbers and times of events are aligned on the right, so their indentation varies. */
-const eventRow = /^ {2,7}(?:#\d+ +)?\d+\.\d+ s /;
+const eventRow = /^ {2}[ >]{0,8}(?:#\d+ +)?\d+\.\d+ s /;
 
 /** Names for the items that are printed without a label. */
 const unlabelled = [
@@ -52,8 +52,7 @@ export function firstReport(output) {
 
 /** @param {string} text */
 function labelOf(text) {
-  const basis = /^ {2}lead \d: .*\((\w+)(?:, #\d+)?\)$/m.exec(text)?.[1];
-  if (basis !== undefined) return `lead (${basis})`;
+  if (/^ {2}lead \d:/.test(text)) return "lead";
   const printed = /^ +([a-z]+(?: [a-z]+)?:) /.exec(text)?.[1];
   return printed ?? unlabelled.find(({ pattern }) => pattern.test(text))?.label ?? "sentence";
 }
@@ -77,19 +76,13 @@ function itemsOf(report) {
 }
 
 /**
- * Returns the text of `lead 1:`. A report without that, such as one of 1.9.0, leads with its first
- * item that names a place. Of a list of events, that is the one with which `next:` begins.
- * @param {string} report
+ * Returns what a report points to first: its marked step, or else `lead 1:`. It may have neither.
  * @param {readonly Item[]} items
  */
-function firstLead(report, items) {
-  const lead =
-    items.find(({ text }) => text.startsWith("  lead 1:")) ??
-    items.find(({ label, text }) => !failedCheck.includes(label) && text.match(place));
-  if (lead?.label !== "events") return lead?.text.split("meanwhile:")[0] ?? "";
-  const event = /^ {2}next: .* --code "?(\d+)/m.exec(report)?.[1];
-  const rows = items.flatMap(({ text }) => text.split(/\n(?= +#\d)/));
-  return rows.filter((row) => row.trimStart().startsWith(`#${event} `)).join("\n");
+function firstLead(items) {
+  const rows = items.flatMap(({ text }) => text.split(/\n(?=[ >]+#\d)/));
+  const marked = rows.find((row) => row.startsWith("  > "));
+  return marked ?? items.find(({ text }) => text.startsWith("  lead 1:"))?.text ?? "";
 }
 
 /**
@@ -131,12 +124,13 @@ export function scoreOf(directory, { group, name, source, lines }) {
   const read = (/** @type {string} */ file) =>
     readFileSync(join(directory, group, name, file), "utf8");
   const report = firstReport(read("report.txt"));
-  if (report === undefined) return { group, name, shownBy: "not found", leadPlaces: 0, items: [] };
+  if (report === undefined)
+    return { group, name, shownBy: "not found", leadPlaces: 0, lines: 0, items: [] };
 
   const near = lines.flatMap((range) => linesNear(range, resolve(directory, source)));
   const hasFault = (/** @type {string} */ text) => near.some((line) => showsLine(text, line));
   const items = itemsOf(report);
-  const lead = firstLead(report, items);
+  const lead = firstLead(items);
   // To say where a field was set is not to show that line.
   const answer = read("next.txt")
     .split("\n", answerLines)
@@ -153,6 +147,7 @@ export function scoreOf(directory, { group, name, source, lines }) {
     name,
     shownBy: screens.find(({ texts }) => texts.some(hasFault))?.shownBy ?? "neither",
     leadPlaces: new Set(lead.match(place)?.map((it) => basename(it))).size,
+    lines: report.split("\n").length,
     items: parts.map((text) => ({ label: labelOf(text), hasFault: hasFault(text) })),
   };
 }

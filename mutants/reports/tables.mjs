@@ -2,7 +2,7 @@
 // The tables of scores, for the terminal and for results.md.
 
 /** @typedef {import("./score.mjs").Score} Score */
-/** @typedef {{ group: string, name: string, shownBy: string, leadPlaces: number }} Row */
+/** @typedef {Pick<Score, "group" | "name" | "leadPlaces" | "lines"> & { shownBy: string }} Row */
 
 /**
  * @param {readonly string[]} header
@@ -28,18 +28,23 @@ export function countsOf(rows, group) {
 
 /** @param {readonly Row[]} rows */
 export function groupTable(rows) {
-  const totals = [...new Set(rows.map(({ group }) => group))].map((group) => {
-    const { found, inLead, inReport, shown } = countsOf(rows, group);
-    return [group, found, inLead, inReport, shown];
+  const withTotal = [...rows, ...rows.map((row) => ({ ...row, group: "all" }))];
+  const totals = [...new Set(withTotal.map(({ group }) => group))].map((group) => {
+    const { found, inLead, inReport, shown } = countsOf(withTotal, group);
+    const reports = withTotal.filter((row) => row.group === group && row.lines > 0);
+    const withLead = reports.filter(({ leadPlaces }) => leadPlaces > 0).length;
+    const lengths = reports.map(({ lines }) => lines).sort((a, b) => a - b);
+    return [group, found, withLead, inLead, inReport, shown, lengths[lengths.length >> 1] ?? 0];
   });
-  return table(["group", "failures", "first lead", "report", "report or `next:`"], totals);
+  const shownIn = ["first lead", "report", "report or `next:`"];
+  return table(["group", "failures", "with a lead", ...shownIn, "median lines"], totals);
 }
 
 /** @param {readonly Row[]} rows */
 export function faultTable(rows) {
   return table(
-    ["group", "bug", "shown by", "places in the first lead"],
-    rows.map(({ group, name, shownBy, leadPlaces }) => [group, name, shownBy, leadPlaces]),
+    ["group", "bug", "shown by", "places in the first lead", "lines"],
+    rows.map((row) => [row.group, row.name, row.shownBy, row.leadPlaces, row.lines]),
   );
 }
 
@@ -50,12 +55,13 @@ export function faultTable(rows) {
  */
 export function rowsIn(text) {
   return Array.from(
-    text.matchAll(/^\| (\S+) \| (\S+) \| ([a-z ]+) \| (\d+) \|$/gm),
-    ([, group = "", name = "", shownBy = "", places]) => ({
+    text.matchAll(/^\| (\S+) \| (\S+) \| ([a-z ]+) \| (\d+) \| (\d+) \|$/gm),
+    ([, group = "", name = "", shownBy = "", places, lines]) => ({
       group,
       name,
       shownBy,
       leadPlaces: Number(places),
+      lines: Number(lines),
     }),
   );
 }
@@ -79,8 +85,9 @@ export function labelTable(scores) {
 export function page(rows) {
   return `# What the reports of mutants show
 
-The tables say where a changed line, or one next to it, is first named or listed: in the first lead
-of a mutant's report, elsewhere in the report, or in the first 40 lines of the answer to \`next:\`.
+The tables say where a changed line, or one next to it, is first named or listed: in the marked
+step or first lead of a mutant's report, elsewhere in the report, or in the first 40 lines of the
+answer to \`next:\`.
 [bench/leads.md](../../bench/leads.md) has the method and the options. The choice of lines in
 \`logs --code\` was tuned on the first three groups.
 

@@ -28,6 +28,8 @@ type step struct {
 	Accesses *accesses  `json:"accesses,omitempty"`
 	// Whether the sides of a comparison are nanoseconds.
 	IsDuration bool `json:"isDuration,omitempty"`
+	// Whether a statement is a case of a switch.
+	IsCase bool `json:"isCase,omitempty"`
 	// Keeps the linker from giving one address to equal steps of two files.
 	At token.Pos `json:"at"`
 }
@@ -147,6 +149,7 @@ func (s stepper) noteBeginning(node ast.Node) {
 		described := step{Step: "statement", LastLine: s.lineOf(colon), Reads: s.readsOf(operation)}
 		described.Accesses = s.accessesOf(operation)
 		described.Branch = s.branchOf(s.decisions[node])
+		described.IsCase = is[*ast.CaseClause](node)
 		s.insert(colon+1, " %s%s;", s.hook(node.Pos(), described), s.assigned(node.Pos(), values))
 	}
 	switch n := node.(type) {

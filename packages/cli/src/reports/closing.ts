@@ -7,7 +7,7 @@ import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
-import { byImportance, causesOf, hasFailed, type Tally } from "../results/tally.ts";
+import { byImportance, type Cause, causesOf, hasFailed, type Tally } from "../results/tally.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { UnmetRequirement } from "../running/conclusion.ts";
 import { type CommandGoal, isClaimShown, isSkipped, runsOnCurrentCode } from "../running/goal.ts";
@@ -17,7 +17,8 @@ import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { formatNumber, pluralise, wrap } from "../terminal/text.ts";
 import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
-import { blockWidth, causeBlock } from "./cause-block.ts";
+import { blockWidth, groupBlock } from "./cause-block.ts";
+import { type CauseGroup, groupCauses, hasEvidence } from "./cause-groups.ts";
 import { acceptCommands, knownBugName } from "./known-bug.ts";
 import { remarks, summarySentence } from "./remarks.ts";
 import { hardWrap } from "./rows.ts";
@@ -125,7 +126,7 @@ function historySection(
   return historyReport.changes.length > 0 ? lines.map(paint.red) : lines;
 }
 
-/** The number of causes that get a block, by frequency. The others get two lines each. */
+/** The number of reports. The causes that they leave out get two lines each. */
 const maxBlocks = 3;
 
 export function causeLines(
@@ -134,12 +135,16 @@ export function causeLines(
   paint: Paints,
 ): readonly string[] {
   const width = blockWidth(options);
-  const causes = causesOf(tally);
-  const frequent = causes.toSorted(byImportance);
-  const others = isWhole(options) ? [] : frequent.slice(maxBlocks);
-  const blocks = causes.flatMap((cause) => {
-    if (others.includes(cause)) return [];
-    const [title, ...lines] = causeBlock(cause, options, !isWhole(options));
+  const groups = groupCauses(causesOf(tally), options);
+  const lacksEvidence = (group: CauseGroup) => Number(!hasEvidence(group, options));
+  const important = groups.toSorted(
+    (a, b) => lacksEvidence(a) - lacksEvidence(b) || byImportance(withSymptoms(a), withSymptoms(b)),
+  );
+  const omitted = isWhole(options) ? [] : important.slice(maxBlocks);
+  const others = omitted.flatMap(({ root, symptoms }) => [root, ...symptoms]);
+  const blocks = groups.flatMap((group) => {
+    if (omitted.includes(group)) return [];
+    const [title, ...lines] = groupBlock(group, options, !isWhole(options));
     // The no-break space only keeps the count of runs on one line.
     const head = hardWrap(title!, width, "    ").map((line) => line.replace("\u00a0", " "));
     return ["", ...head.map(paint.red), ...lines];
@@ -155,6 +160,11 @@ export function causeLines(
   });
   if (others.length === 0) return blocks;
   return [...blocks, "", `${pluralise(others.length, "more cause")}:`, ...brief];
+}
+
+/** Counts the runs of a group's symptoms for its root. */
+function withSymptoms({ root, symptoms }: CauseGroup): Cause {
+  return { ...root, count: symptoms.reduce((sum, { count }) => sum + count, root.count) };
 }
 
 /** Rates are labelled as simulated, because a real machine has other schedules and frequencies. */

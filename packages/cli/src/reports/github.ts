@@ -6,7 +6,8 @@ import { sourceLocationsIn } from "../results/fingerprint/message.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
-import { causeBlock } from "./cause-block.ts";
+import { groupBlock } from "./cause-block.ts";
+import { type CauseGroup, groupCauses } from "./cause-groups.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { markdownSummary } from "./markdown.ts";
 import { escapeMessage } from "./markup.ts";
@@ -26,9 +27,9 @@ const dependencyFile = /(?:^|\/)(?:vendor|node_modules|[^/]+@v\d[^/]*)\//;
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns a workflow command that annotates the line of the user's code for a cause. */
-function annotation(cause: Cause, root: string, options: ClosingOptions): string {
-  const [title, ...lines] = causeBlock(cause, options);
-  const properties = { ...annotationLocation(cause, root, options), title: title! };
+function annotation(group: CauseGroup, root: string, options: ClosingOptions): string {
+  const [title, ...lines] = groupBlock(group, options);
+  const properties = { ...annotationLocation(group.root, root, options), title: title! };
   const list = Object.entries(properties).map(
     ([name, value]) => `${name}=${escapeProperty(value)}`,
   );
@@ -52,9 +53,10 @@ function annotationLocation(
   root: string,
   options: ClosingOptions,
 ): Readonly<Record<string, string>> {
-  const { failure, leads, mainLeads } = shownCause(cause, options);
+  const { failure, leads, listedLeads, mark } = shownCause(cause, options);
   const places = [
-    ...mainLeads.filter(({ basis }) => basis !== "check"),
+    ...(mark ? [mark.step] : []),
+    ...listedLeads,
     ...[failure, ...(failure.sites ?? [])],
     // Results from 1.3.0 have no id, so the location is parsed from their cause.
     ...(failure.id
@@ -114,8 +116,8 @@ export function reportToGithub(
   environment: Environment = process.env,
 ): void {
   const { GITHUB_STEP_SUMMARY: file, GITHUB_WORKSPACE: root = process.cwd() } = environment;
-  for (const cause of causesOf(tally).slice(0, maxAnnotations))
-    print(annotation(cause, root, options));
+  for (const group of groupCauses(causesOf(tally), options).slice(0, maxAnnotations))
+    print(annotation(group, root, options));
   for (const requirement of options.unmet ?? [])
     print(`::error title=raft-stress::${escapeMessage(summarySentence(requirement))}`);
   for (const line of qualificationAnnotations(tally, options)) print(line);

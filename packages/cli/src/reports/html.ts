@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { ShownEvent } from "@raft-stress/harness";
-import type { Lead, Story } from "@raft-stress/harness/failure";
+import type { Lead } from "@raft-stress/harness/failure";
 import type { PageData, ReportData } from "@raft-stress/report";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
@@ -15,12 +15,13 @@ import type { Session } from "../running/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { isOwnFile, replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
-import { notesOf, replayByLog, sameFailureTexts, sizeText } from "./cause-block.ts";
+import { replayByLog } from "./cause-block.ts";
+import { goTestAdvice, notesOf, sameFailureTexts, searchNotes, sizeText } from "./cause-notes.ts";
 import { acceptCommands } from "./known-bug.ts";
 import { logsCommand } from "./next-command.ts";
 import { landmarkEvents, pageRun } from "./page-runs.ts";
 import { remarks } from "./remarks.ts";
-import { shownCause } from "./shown-cause.ts";
+import { type ShownCause, shownCause } from "./shown-cause.ts";
 import { simulationRemark } from "./simulation-remark.ts";
 
 type KeyEvent = ReportData["causes"][number]["keyEvents"][number];
@@ -100,9 +101,16 @@ function asInPage(found: Investigation): Investigation {
   return { ...found, run: { ...run, failure }, log: otherLog };
 }
 
-/** Marks the events on the path of the story's operation. */
-function withPath(events: readonly ShownEvent[], story: Story | undefined): readonly KeyEvent[] {
-  return events.map((it) => (story?.steps.includes(it) ? { ...it, isOnPath: true } : it));
+/** Flags the marked event, and those on the path of the story's operation. */
+function withRoles(
+  events: readonly ShownEvent[],
+  { failure, mark }: ShownCause,
+): readonly KeyEvent[] {
+  return events.map((event) => ({
+    ...event,
+    ...(event === mark?.step && { breaksRule: true }),
+    ...(failure.story?.steps.includes(event) && { isOnPath: true }),
+  }));
 }
 
 /** Gives the steps their ranks, and adds the other leads. */
@@ -130,7 +138,9 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const investigation = found && asInPage(found);
   const explained = new Map(investigation && [[cause.key, investigation]]);
   const shown = shownCause(cause, { explained });
-  const { failure, run, headline, sentences, steps, place } = shown;
+  const { failure, run, headline, events: steps, place } = shown;
+  // The page gives a story's sentence a place of its own.
+  const sentences = shown.sentences.filter((text) => text !== failure.story?.sentence);
   const { proof, plan, excerpt, timeline, property } = failure;
   const { job, log: path } = run;
   const recorded = investigation && pageRun(investigation, parts.investigations.size);
@@ -147,7 +157,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const title = property === undefined || isInLibrary ? headline : `${property}, ${failure.source}`;
   const events =
     recorded && steps.length === 0 ? landmarkEvents(recorded, failure.observed?.value) : steps;
-  const { state } = failure;
+  const withGoTest = goTestAdvice(shown);
   return {
     key: cause.key,
     ...(isInLibrary && { title: headline }),
@@ -156,18 +166,15 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     facts: [
       ...(remark ? [`${remark.sentence} ${remark.command ?? ""}`.trim()] : []),
       ...others,
-      ...(state ? [state.sentence, ...state.facts] : []),
-      ...shown.facts.filter((fact) => typeof fact === "string"),
+      ...shown.details,
       ...(place === undefined ? [] : [`at ${place}`]),
       ...sameFailureTexts(cause, shown).map((text) => `also: ${text}`),
       ...notesOf(cause, shown),
+      ...searchNotes(shown),
       ...(size === undefined ? [] : [`size: ${size}`]),
     ],
-    ...((proof?.lines || proof?.rate) && {
-      proof: {
-        sentence: proof.sentence,
-        ...(proof.withGoTest && { withGoTest: proof.withGoTest }),
-      },
+    ...(shown.experiments.length > 0 && {
+      proof: { sentence: shown.experiments.join("; "), ...(withGoTest && { withGoTest }) },
     }),
     ...(plan && { plan }),
     sites: shown.sites.map(({ role, wait, callers, ...site }) => ({
@@ -181,12 +188,12 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       failed: found.count,
       total: tally.total,
     })),
-    leads: shown.mainLeads.map(({ basis, text, place, caller, source }, i) => ({
-      text: `lead ${i + 1} (${basis}): ${text}${caller ? `, called from ${caller}` : ""}`,
+    leads: shown.listedLeads.map(({ text, place, caller, source }, i) => ({
+      text: `lead ${i + 1}: ${text}${caller ? `, called from ${caller}` : ""}`,
       place: place!,
       ...(source && { source }),
     })),
-    keyEvents: keyEventsOf(withPath(events, failure.story), shown.leads),
+    keyEvents: keyEventsOf(withRoles(events, shown), shown.leads),
     commands: [
       ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       {

@@ -1,31 +1,25 @@
-// Words the first leads of a cause, for the terminal and the reports of CI.
+// Words what experiments and comparisons have shown about a cause, with the lines that they name.
 import type { Lead } from "@raft-stress/harness/failure";
-import { hardWrap, truncate } from "./rows.ts";
-import type { ShownCause } from "./shown-cause.ts";
+import { hardWrap, truncate, wrapAtClause } from "./rows.ts";
+import type { ListedLead, ShownCause } from "./shown-cause.ts";
 
-/** A lead's sentence is left out if the block has it among its events. */
-export function leadLines({ mainLeads, failure }: ShownCause, width: number): readonly string[] {
-  const steps = [
-    ...(failure.explanation?.steps ?? failure.evidence ?? []),
-    ...(failure.story?.steps ?? []),
-    ...(failure.state?.steps ?? []),
-  ];
-  const isTold = (lead: Lead) => steps.some(({ text }) => text === lead.text);
-  return mainLeads.flatMap((lead, i) => {
+export function leadLines(
+  { listedLeads, experiments }: Pick<ShownCause, "listedLeads" | "experiments">,
+  width: number,
+): readonly string[] {
+  const leads = listedLeads.flatMap((lead, i) => {
     const label = `  lead ${i + 1}: `;
     const room = width - label.length;
-    const lines = [...placeLines(lead, room), ...(isTold(lead) ? [] : sentenceLines(lead, room))];
+    const lines = [...placeLines(lead, room), ...evidenceLines(lead, room)];
     return lines.map((line, row) => (row === 0 ? label : " ".repeat(label.length)) + line);
   });
+  return [...experiments.flatMap((text) => wrapAtClause(`  ${text}`, width)), ...leads];
 }
 
-function placeLines({ place, source, basis, event }: Lead, width: number): readonly string[] {
-  const origin = event === undefined ? `(${basis})` : `(${basis}, #${event})`;
-  const bare = `${place}  ${origin}`;
-  const rows = bare.length > width ? [place!, origin] : [bare];
-  if (!source) return rows;
-  const whole = `${place}  ${shortened(source, width)}  ${origin}`;
-  return whole.length <= width ? [whole] : [...rows, shortened(source, width)];
+function placeLines({ place, source }: Lead, width: number): readonly string[] {
+  if (!source) return [place!];
+  const whole = `${place}  ${shortened(source, width)}`;
+  return whole.length <= width ? [whole] : [place!, shortened(source, width)];
 }
 
 /** The result of a branch's condition must stay. */
@@ -34,6 +28,7 @@ function shortened(source: string, width: number): string {
   return truncate(code, width - result.length) + result;
 }
 
-function sentenceLines({ text, caller }: Lead, width: number): readonly string[] {
-  return hardWrap(caller ? `${text}, called from ${caller}` : text, width);
+function evidenceLines({ text, caller, isInExperiment }: ListedLead, width: number) {
+  const clauses = [...(isInExperiment ? [] : [text]), ...(caller ? [`called from ${caller}`] : [])];
+  return clauses.length === 0 ? [] : hardWrap(clauses.join(", "), width);
 }

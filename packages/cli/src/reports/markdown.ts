@@ -3,11 +3,12 @@ import { historyLines } from "../results/history/changes.ts";
 import { type Qualification, qualificationKinds } from "../results/qualification.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
 import { formatRate } from "../results/statistics.ts";
-import { type Cause, causesOf, hasFailed, type Tally, type TestTally } from "../results/tally.ts";
+import { causesOf, hasFailed, type Tally, type TestTally } from "../results/tally.ts";
 import { pluralise } from "../terminal/text.ts";
 import { acceptedLists } from "./accepted-lines.ts";
 import { shownRows } from "./case-lines.ts";
-import { causeBlock } from "./cause-block.ts";
+import { groupBlock } from "./cause-block.ts";
+import { type CauseGroup, groupCauses } from "./cause-groups.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { codeBlock, escapeMarkdown } from "./markup.ts";
 import { remarks, summarySentence } from "./remarks.ts";
@@ -76,7 +77,7 @@ export function markdownSummary(
     "list",
   );
   const causes = takeFitting(
-    causesOf(tally).map((cause) => causeSection(cause, options)),
+    groupCauses(causesOf(tally), options).map((group) => causeSection(group, options)),
     "cause",
   );
   return [
@@ -101,8 +102,8 @@ function qualificationItem({ kind, text }: Qualification): string {
   return `- **${qualificationKinds[kind].title}:** ${lines.join("\\\n  ")}`;
 }
 
-function causeSection(cause: Cause, options: ClosingOptions): string {
-  const [title, ...lines] = causeBlock(cause, options);
+function causeSection(group: CauseGroup, options: ClosingOptions): string {
+  const [title, ...lines] = groupBlock(group, options);
   const text = lines.map((line) => line.slice(2)).join("\n");
   return `### ${escapeMarkdown(title!)}\n\n${codeBlock(text)}`;
 }

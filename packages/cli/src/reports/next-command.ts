@@ -1,8 +1,7 @@
-// Chooses the question of `logs` that a report suggests: the code of its first leads.
+// Chooses the question of `logs` that a report suggests: the code of its marked step or its leads.
 
 import { basename } from "node:path";
-import { isTesterFile } from "@raft-stress/go/diagnose";
-import type { Lead, RunFailure, Site } from "@raft-stress/harness/failure";
+import type { Lead, RunFailure } from "@raft-stress/harness/failure";
 import { commandForLog } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import { isRepeatedGuess } from "../results/rank-leads.ts";
@@ -17,6 +16,8 @@ export function nextCommand(run: FailedRun, failure: RunFailure, leads: readonly
   const { external, outcome, length } = run;
   const log = run.recorded?.log ?? run.log;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
+  // The report of a data race has both accesses, with their code and their callers.
+  if (failure.kind === "race") return;
   const numbered = leads.filter(({ event }) => event !== undefined);
   const hasEnd = outcome !== "timeout" && (failure.event ?? failure.plan) !== undefined;
   if (numbered.length === 0 && !failure.observed && !hasEnd) return;
@@ -26,18 +27,18 @@ export function nextCommand(run: FailedRun, failure: RunFailure, leads: readonly
 function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonly Lead[]): string {
   const { hasCode, isPlainTest, isStall, field, value } = failure.observed ?? {};
   const hasStalled = isStall || outcome === "stuck" || outcome === "timeout";
-  const line = accessedLine(failure);
   const code = `--code ${shellWord(codeList(leads, failure))}`;
   if (isPlainTest) {
-    if (line !== undefined) return `--code end --grep ${shellWord(line)}`;
-    if (leads.length === 0 && hasStalled) return "--state end";
+    const close = closingLine(failure);
+    if (close !== undefined) return `--code end --grep ${shellWord(close)}`;
     const hasOnlyCheck = leads.every(({ basis }) => basis === "check" || basis === "guess");
-    return hasOnlyCheck ? `${code} --state end` : code;
+    if (!hasStalled || !hasOnlyCheck) return code;
+    return leads.length === 0 ? "--state end" : `${code} --state end`;
   }
 
   const [first] = leads;
   const around = `--around ${first?.event ?? (failure.event || "end")}`;
-  if (line !== undefined) return `--grep ${shellWord(line)} ${around}`;
+  if (first?.basis === "progress" && !hasCode) return around;
   const isInServer = leads.some(({ server, place }) => (server ?? place) !== undefined);
   if (hasCode && isInServer) return code;
   if (value !== undefined)
@@ -63,16 +64,7 @@ function codeList(leads: readonly Lead[], { event: last, observed }: RunFailure)
   return words.join() || `${last || "end"}`;
 }
 
-/** Go names the write of a data race and the close of a channel only by their lines. */
-function accessedLine({ sites = [], plan, notes, observed }: RunFailure): string | undefined {
-  const isAccess = ({ role, source = "" }: Site) =>
-    role === "write" || (role === "closed" && source.startsWith("close("));
-  if (observed?.isPlainTest) return sites.find(isAccess)?.place;
-
-  // A note says that the test failed too, and then its timeline may end before the race.
-  if (plan || notes?.[0]) return undefined;
-  // A lab records only the assignments to the fields of its servers.
-  const isRecorded = ({ place, source = "" }: Site) =>
-    /^\w+\.[^(]+(?:[^=!<>:]= |\+\+)/.test(source) && !isTesterFile(place.replace(/:\d+$/, ""));
-  return sites.filter(isAccess).find(isRecorded)?.place;
+/** Go names the close of a channel only by its line. */
+function closingLine({ sites = [] }: RunFailure): string | undefined {
+  return sites.find(({ role, source }) => role === "closed" && source?.startsWith("close("))?.place;
 }

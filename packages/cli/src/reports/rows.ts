@@ -30,6 +30,29 @@ export function truncate(source: string, width: number): string {
   return line.length <= width ? line : `${line.slice(0, Math.max(0, width - 3))}...`;
 }
 
+export const labelWidth = "  replay: ".length;
+
+/** Wraps a text behind a label such as `note:`, in the column of the commands. */
+export function labelledLines(label: string, text: string, width: number): readonly string[] {
+  const start = label === "" ? "" : `  ${label}: `;
+  return hardWrap(text, width - labelWidth).map(
+    (line, i) => `${(i === 0 ? start : "").padEnd(labelWidth)}${line}`,
+  );
+}
+
+/**
+ * Wraps a sentence before its last clause, such as `, and in 0 of 20`, if that needs no extra line.
+ */
+export function wrapAtClause(text: string, width: number): readonly string[] {
+  const lines = hardWrap(text, width);
+  const clauseStart = text.lastIndexOf(", ") + 1;
+  const clauses = [
+    ...hardWrap(text.slice(0, clauseStart), width),
+    ...hardWrap(`   ${text.slice(clauseStart)}`, width),
+  ];
+  return clauseStart > 0 && clauses.length === lines.length ? clauses : lines;
+}
+
 /** The text column is never made narrower than this to fit locations or a diagram. */
 const minTextWidth = 34;
 const gap = "  ";
@@ -72,29 +95,35 @@ export { formatSeconds };
 
 /**
  * Formats events with their numbers and times and, if it `isDrawn` and there is room, a diagram of
- * their servers.
+ * their servers. The step of `mark` gets a `>` and its source.
  */
 export function stepLines(
   steps: readonly ShownEvent[],
   width: number,
   isDrawn: boolean,
+  mark?: { readonly step: ShownEvent; readonly source: string | undefined },
 ): readonly string[] {
   // A run that was stopped cannot be repeated to find the numbers of its events.
   const numbers = alignRight(steps.map(({ event }) => (event > 0 ? `#${event}` : "")));
   const times = alignRight(steps.map(({ atMs }) => formatSeconds(atMs)));
-  const margins = steps.map((_, i) => `${numbers[i]} ${times[i]}${gap}`);
+  const hasMark = mark !== undefined && steps.includes(mark.step);
+  const signOf = (step: ShownEvent) => (step === mark?.step ? "> " : "  ");
+  const margins = steps.map(
+    (step, i) => `${hasMark ? signOf(step) : ""}${numbers[i]} ${times[i]}${gap}`,
+  );
   const blank = " ".repeat(margins[0]?.length ?? 0);
   const drawn = isDrawn ? spaceTimeDiagram(steps) : undefined;
   const lanesWidth = (drawn?.head.length ?? 0) + 1;
   const hasRoom = width - blank.length - lanesWidth - locationsWidth(steps) >= minTextWidth;
   const diagram = hasRoom ? drawn : undefined;
   const lanes = (text: string | undefined) => (text === undefined ? "" : `${text} `);
-  const lines = rowLines(steps, width - blank.length - (diagram ? lanesWidth : 0)).flatMap(
-    ([first, ...others], i) => [
-      `${margins[i]}${lanes(diagram?.rows[i])}${first}`,
-      ...others.map((line) => `${blank}${lanes(diagram?.gap)}${line}`),
-    ],
-  );
+  const room = width - blank.length - (diagram ? lanesWidth : 0);
+  const sourceOf = (step: ShownEvent) =>
+    step === mark?.step && mark.source ? [truncate(mark.source, room)] : [];
+  const lines = rowLines(steps, room).flatMap(([first, ...others], i) => [
+    `${margins[i]}${lanes(diagram?.rows[i])}${first}`,
+    ...[...others, ...sourceOf(steps[i]!)].map((line) => `${blank}${lanes(diagram?.gap)}${line}`),
+  ]);
   const head = `${blank}${lanes(diagram?.head)}`.trimEnd();
   return head === "" ? lines : [head, ...lines];
 }

@@ -11,31 +11,49 @@ import {
   type RunFailure,
   type Site,
   storedCauses,
-  withStorySteps,
 } from "@raft-stress/harness/failure";
 import { replicaCheck } from "@raft-stress/harness/replicas";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { collectLeads } from "../results/collect-leads.ts";
 import { rankLeads } from "../results/rank-leads.ts";
+import { withSource } from "../results/source-line.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import type { Investigations } from "../running/reduction.ts";
 import { rewordCause } from "./cause-wording.ts";
 import { nextCommand } from "./next-command.ts";
+import { eventsOf, isStepOf, relatedState } from "./shown-events.ts";
 
+export interface ListedLead extends Lead {
+  /** Whether one of the report's `experiments` is its evidence. Otherwise its own text is. */
+  readonly isInExperiment: boolean;
+}
+
+/**
+ * The parts of a cause's report, in their order: the headline, what happened, what experiments have
+ * shown, the events, and the commands. No part repeats another one, and only `leads` has guesses,
+ * which choose the events of a brief report and `next` but are never printed.
+ */
 export interface ShownCause {
   /** The run that represents the cause. */
   readonly run: FailedRun;
   readonly failure: RunFailure;
   /** The cause with that run's actual values filled in. For an invariant, its name and section. */
   readonly headline: string;
-  /** Sentences that describe what went wrong, unless the headline already does. */
+  /** What the check saw, unless the headline says it, and then the main finding. */
   readonly sentences: readonly string[];
-  /** Most important first. A fact that is also an event is represented by that event. */
-  readonly facts: readonly (string | ShownEvent)[];
+  /** The other findings, which a brief report leaves out. */
+  readonly details: readonly string[];
+  /** The sentences of experiments that have shown something. */
+  readonly experiments: readonly string[];
+  readonly listedLeads: readonly ListedLead[];
   /** Oldest first. */
-  readonly steps: readonly ShownEvent[];
-  /** Where the run failed, if that is neither among the sites nor among the steps. */
+  readonly events: readonly ShownEvent[];
+  /** The one of `events` that is known to break a rule, with its code. */
+  readonly mark: { readonly step: ShownEvent; readonly source: string | undefined } | undefined;
+  /** Whether the events explain the failure, so that its call stack says little more. */
+  readonly isExplained: boolean;
+  /** Where the run failed, if that is neither among the sites nor among the events. */
   readonly place: string | undefined;
   readonly sites: readonly Site[];
   /** The subtests with their failure counts, highest first. Empty if there is only one subtest. */
@@ -43,8 +61,6 @@ export interface ShownCause {
   readonly comparison: RunComparison | undefined;
   /** The likeliest first. */
   readonly leads: readonly Lead[];
-  /** The first of them, which are listed with their code. */
-  readonly mainLeads: readonly Lead[];
   /** The command that continues an unfinished search, if continuing is worthwhile. */
   readonly resume: string | undefined;
   /** The command that shows more of the run, if it has a timeline. */
@@ -59,53 +75,139 @@ interface Context {
 }
 
 export function shownCause(cause: Cause, context: Context): ShownCause {
-  const { explained, packageDirectory, clock } = context;
-  const investigation = explained?.get(cause.key);
-  const recorded = investigation?.run;
-  const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
+  const run = shownRun(cause, context);
   const failure = failureOf(run, cause.text);
-  const { explanation, evidence = [], sites = [], source } = failure;
-  const counts = cause.tests.map(({ found }) => found).reduce(mergeCauseCounts).subtests ?? {};
-  const subtests = Object.entries(counts).toSorted(([, a], [, b]) => b - a);
-  const texts = sentencesOf(failure, cause.text, subtests.length > 1);
+  const subtests = subtestsOf(cause);
+  const check = checkTextsOf(failure, cause.text, subtests.length > 0);
+  const leads = cause.shortest.leads ?? unstoredLeads(cause, context);
   // The first sentence of a stall may be about an event, but the run does not fail in that.
-  const ofCheck = texts.all.filter((text) => failure.reason.includes(text));
-  const leads = cause.shortest.leads ?? leadsOf(cause.shortest, cause.text);
-  const explaining = withoutRepeats(explanation?.steps ?? evidence, ofCheck, leads[0]);
-  const steps = withStorySteps(explaining, failure.story);
-  const known = [...sites, ...steps, ...(failure.proof?.lines ?? [])];
-  const withFullPath = (text: string) => withPath(text, known, packageDirectory);
-  const facts = [...new Set(explanation?.facts)]
-    .filter((fact) => !texts.all.includes(fact))
-    .map((fact) => steps.find(({ text }) => text === fact.replace(becausePrefix, "")) ?? fact);
-  const place = failure.place && withFullPath(failure.place);
-  // For a violation, the last event's location is more precise than that of the enclosing function.
-  const isLocationShown =
-    (failure.kind === "violation" && steps.at(-1)?.place !== undefined) ||
-    [...sites, ...steps].some((each) => each.place === place?.split(" (")[0]);
-  const headline = withFullPath(texts.headline);
-  const { comparison } = cause.shortest;
-  const hasBranch = comparison !== undefined && comparison.branches.length > 0;
-  const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
-  const mainLeads = mainLeadsOf(leads, steps.length > 0);
-  const usefulSites = sites.filter(({ wait = "" }) => mainLeads.length === 0 || !mayBeIdle(wait));
+  const inReason = check.all.filter((text) => failure.reason.includes(text));
+  const events = eventsOf(failure, leads, inReason);
+  const isExplained =
+    (failure.explanation ?? failure.evidence ?? failure.story) !== undefined && events.length > 0;
+  const findings = findingsOf(failure, check.all, events);
+  const listedLeads = listedLeadsOf(failure, leads);
+  const known = [...(failure.sites ?? []), ...events, ...(failure.proof?.lines ?? [])];
+  const withFullPath = (text: string) => withPath(text, known, context.packageDirectory);
+  const headline = withFullPath(check.headline);
+  const hasPointer = isExplained || listedLeads.length > 0;
   const asked = { ...run, recorded: cause.shortest.recorded };
   return {
     run,
     failure,
-    headline: source === undefined ? headline : `${headline} (${source})`,
-    sentences: texts.sentences,
-    facts,
-    steps,
-    place: isLocationShown ? undefined : place,
-    sites: usefulSites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
-    subtests: subtests.length > 1 ? subtests : [],
-    comparison,
+    headline: failure.source === undefined ? headline : `${headline} (${failure.source})`,
+    sentences: [
+      ...check.sentences,
+      ...(failure.story ? [failure.story.sentence] : []),
+      ...findings.slice(0, 1),
+    ],
+    details: findings.slice(1),
+    experiments: experimentsOf(failure, hasPointer),
+    listedLeads,
+    events,
+    mark: markOf(leads, events),
+    isExplained,
+    place: placeOf(failure, failure.place && withFullPath(failure.place), events),
+    sites: sitesOf(failure, headline, hasPointer || events.length > 0),
+    subtests,
+    comparison: cause.shortest.comparison,
     leads,
-    mainLeads,
-    resume: search ?? (failure.explanation ? undefined : comparison?.resume),
-    next: clock === "real" ? undefined : nextCommand(asked, failure, leads),
+    resume: resumeCommand(cause, failure),
+    next: context.clock === "real" ? undefined : nextCommand(asked, failure, leads),
   };
+}
+
+function shownRun(cause: Cause, { explained }: Context): FailedRun {
+  const investigation = explained?.get(cause.key);
+  return investigation?.run.failure
+    ? failedRun(investigation.run, investigation.log)
+    : cause.shortest;
+}
+
+/** A run that was not investigated has no leads yet. `merge` has no `explained`. */
+function unstoredLeads({ shortest, text }: Cause, { explained }: Context): readonly Lead[] {
+  const leads = leadsOf(shortest, text);
+  return explained === undefined ? leads : leads.map(withSource);
+}
+
+function subtestsOf({ tests }: Cause): ShownCause["subtests"] {
+  const counts = tests.map(({ found }) => found).reduce(mergeCauseCounts).subtests ?? {};
+  const subtests = Object.entries(counts).toSorted(([, a], [, b]) => b - a);
+  return subtests.length > 1 ? subtests : [];
+}
+
+/** What the state shows comes first, because it happened before the failure that it led to. */
+function findingsOf(
+  failure: RunFailure,
+  checkTexts: readonly string[],
+  events: readonly ShownEvent[],
+): readonly string[] {
+  const { explanation } = failure;
+  const state = relatedState(failure);
+  const all = [...(state ? [state.sentence, ...state.facts] : []), ...(explanation?.facts ?? [])];
+  const told = [...checkTexts, explanation?.experiment, ...events.map(({ text }) => text)];
+  return [...new Set(all)].filter((fact) => !told.includes(fact.replace(becausePrefix, "")));
+}
+
+/** `hasPointer` says whether the report points somewhere without the experiments. */
+function experimentsOf({ proof, explanation }: RunFailure, hasPointer: boolean): readonly string[] {
+  const ofReplay = explanation?.experiment === undefined ? [] : [explanation.experiment];
+  if (proof === undefined) return ofReplay;
+  const hasResult = proof.lines !== undefined || proof.rate !== undefined;
+  const isOnlyHint = !hasPointer && proof.type !== "unproven" && proof.type !== "outOfTime";
+  return hasResult || isOnlyHint ? [...ofReplay, proof.sentence] : ofReplay;
+}
+
+const maxListedLeads = 3;
+
+function listedLeadsOf(failure: RunFailure, leads: readonly Lead[]): readonly ListedLead[] {
+  const hasEvidence = ({ basis, place }: Lead) =>
+    place !== undefined && (basis === "experiment" || basis === "correlation");
+  return leads
+    .filter(hasEvidence)
+    .slice(0, maxListedLeads)
+    .map((lead) => ({ ...lead, isInExperiment: isInExperiment(lead, failure) }));
+}
+
+function isInExperiment(lead: Lead, { proof, explanation }: RunFailure): boolean {
+  if (lead.basis !== "experiment") return false;
+  if (proof?.lines?.some(({ place }) => place === lead.place)) return true;
+  return explanation?.steps.some((step) => step.isCause && isStepOf(lead, step)) ?? false;
+}
+
+function markOf(leads: readonly Lead[], events: readonly ShownEvent[]): ShownCause["mark"] {
+  const lead = leads.find(({ basis }) => basis === "violation");
+  const step = lead && events.find((each) => isStepOf(lead, each));
+  return step && { step, source: lead.source };
+}
+
+function placeOf(
+  { kind, sites = [] }: RunFailure,
+  place: string | undefined,
+  events: readonly ShownEvent[],
+): string | undefined {
+  // For a violation, the last event's location is more precise than that of the enclosing function.
+  if (kind === "violation" && events.at(-1)?.place !== undefined) return undefined;
+  const isShown = [...sites, ...events].some((each) => each.place === place?.split(" (")[0]);
+  return isShown ? undefined : place;
+}
+
+/** A goroutine that may be idle is named only if nothing else points anywhere. */
+function sitesOf(
+  { sites = [] }: RunFailure,
+  headline: string,
+  hasPointer: boolean,
+): readonly Site[] {
+  return sites
+    .filter(({ wait = "" }) => !hasPointer || !mayBeIdle(wait))
+    .filter(({ place, source }) => source || !headline.startsWith(`${place}:`));
+}
+
+function resumeCommand(cause: Cause, failure: RunFailure): string | undefined {
+  const { comparison } = cause.shortest;
+  const hasBranch = comparison !== undefined && comparison.branches.length > 0;
+  const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
+  return search ?? (failure.explanation ? undefined : comparison?.resume);
 }
 
 /** Ranks the leads of a run for one of its causes. */
@@ -116,18 +218,6 @@ export function leadsOf(run: FailedRun, cause: string): readonly Lead[] {
     run.sources?.[place] ?? failure.sites?.find((site) => basename(site.place) === place)?.source;
   const leads = rankLeads(collectLeads(failure, run.comparison));
   return leads.map((lead) => ({ ...lead, source: lead.source ?? sourceAt(lead.place) }));
-}
-
-const maxMainLeads = 3;
-
-/** The failed check leads if nothing better does, and if it has to stand out among other events. */
-function mainLeadsOf(leads: readonly Lead[], hasSteps: boolean): readonly Lead[] {
-  const placed = leads.filter(({ place }) => place !== undefined);
-  const isMain = ({ basis }: Lead, rank: number) => {
-    if (basis === "check") return rank === 0 && hasSteps;
-    return basis !== "guess";
-  };
-  return placed.slice(0, maxMainLeads).filter(isMain);
 }
 
 /**
@@ -143,7 +233,7 @@ function needsSearch({ tests }: Cause, { proof, explanation, plan }: RunFailure)
 
 /** Describes a cause in one line, with the values of its shortest run instead of `#`. */
 export function headlineOf({ cause, shortest }: { cause: string; shortest: FailedRun }): string {
-  return sentencesOf(failureOf(shortest, cause), cause, false).headline;
+  return checkTextsOf(failureOf(shortest, cause), cause, false).headline;
 }
 
 const becausePrefix = /^this happened because /;
@@ -168,7 +258,7 @@ export function failureOf(
 }
 
 /** If the reason is just the cause with its values filled in, it becomes the headline. */
-function sentencesOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
+function checkTextsOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
   const { property, explanation, subtests = [] } = failure;
   const reason = property === undefined ? failure.reason : withoutPrefix(failure.reason, property);
   const [first = "", ...others] = reason.split("\n");
@@ -203,26 +293,6 @@ function containsCause(text: string, cause: string): boolean {
     offset = found + part.length;
     return found !== -1;
   });
-}
-
-/** Keeps only the last of identical events, and avoids repeating a sentence in the final event. */
-function withoutRepeats(
-  steps: readonly ShownEvent[],
-  texts: readonly string[],
-  firstLead: Lead | undefined,
-): readonly ShownEvent[] {
-  const isSame = (a: ShownEvent, b: ShownEvent) =>
-    a.text === b.text && (!a.place || a.place === b.place);
-  return steps
-    .filter(
-      (step, i) =>
-        step.event === firstLead?.event || !steps.slice(i + 1).some((later) => isSame(step, later)),
-    )
-    .flatMap((step, i, all) => {
-      if (i < all.length - 1 || !texts.includes(step.text.replace(/\.$/, ""))) return [step];
-      const isBare = !step.place && (all.length === 1 || step.server === undefined);
-      return isBare ? [] : [{ ...step, text: "the run fails here" }];
-    });
 }
 
 /**

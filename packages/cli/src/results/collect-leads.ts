@@ -2,6 +2,7 @@
 // read from that, which also gives leads to the results of earlier releases.
 import {
   type Lead,
+  type LeadBasis,
   leadAt,
   type RunComparison,
   type RunFailure,
@@ -28,11 +29,19 @@ export function collectLeads(failure: RunFailure, comparison?: RunComparison): r
 }
 
 /** The last write breaks the invariant, and the earlier ones are what it contradicts. */
-function stateLeads({ state, id, explanation }: RunFailure): readonly Lead[] {
+function stateLeads(failure: RunFailure): readonly Lead[] {
+  const { state, id, explanation } = failure;
   const isNamedField = id?.check === replicaCheck;
   const writes = (isNamedField ? explanation : state)?.steps.toReversed() ?? [];
-  const basis = isNamedField || state?.field ? "divergence" : "violation";
+  const basis = isNamedField ? "divergence" : basisOfState(failure);
   return writes.map((write, i) => leadAt(i === 0 ? basis : "guess", write));
+}
+
+function basisOfState({ state, story }: RunFailure): LeadBasis {
+  if (state?.field === undefined) return "violation";
+  if (state.isUnrelated) return "guess";
+  // If replicas differ after a command, only the story knows which of them went wrong.
+  return state.isAfterLoad === false && story !== undefined ? "guess" : "divergence";
 }
 
 function delayLeads(failure: RunFailure): readonly Lead[] {
@@ -46,20 +55,29 @@ function delayLeads(failure: RunFailure): readonly Lead[] {
   const { lines = [], meanwhile = [], lastPreemption } = proof ?? {};
   const call = meanwhile.find(({ text }) => text.startsWith("called by"));
   const delayed = lines.map((line) => ({ ...line, caller: call?.place }));
-  // In the long run of a cluster, almost any preemption changes what follows.
-  const isTelling = lastPreemption !== undefined && failure.observed?.isPlainTest;
-  const preempted = isTelling
-    ? [{ place: lastPreemption, text: "this run needs a preemption here" }]
+  const preempted = lastPreemption
+    ? [
+        {
+          place: lastPreemption,
+          text: "this run needs its preemption at this line to fail this way",
+        },
+      ]
     : [];
-  return [...delayed, ...ofStalls, ...preempted].map((line) => leadAt("experiment", line));
+  const proven = delayed.map((line) => leadAt("experiment", line));
+  if (failure.observed?.isPlainTest)
+    return [...proven, ...[...ofStalls, ...preempted].map((line) => leadAt("experiment", line))];
+  // In the long run of a cluster, almost any preemption changes what follows.
+  return [...proven, ...ofStalls.map((stall) => leadAt("guess", stall))];
 }
 
 /** An explanation makes a fact of each step that a correct Raft would not take. */
 function suspectLeads({ explanation }: RunFailure): readonly Lead[] {
   const { facts = [], steps = [] } = explanation ?? {};
+  const marked = steps.filter(({ breaksRule }) => breaksRule);
   const proven = steps.filter(({ isCause }) => isCause);
   const suspects = facts.flatMap((fact) => steps.find(({ text }) => text === fact) ?? []);
   return [
+    ...marked.map((step) => leadAt("violation", step)),
     ...proven.map((step) => leadAt("experiment", step)),
     ...suspects.map((step, i) => leadAt(i === 0 ? "dependence" : "guess", step)),
   ];

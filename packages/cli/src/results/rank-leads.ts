@@ -1,4 +1,4 @@
-// Ranks the leads of a failure. Every report and `next:` follow this order, and
+// Ranks the leads of a failure. The order chooses the events of a brief report and of `next:`, and
 // `pnpm mutants:reports` measures it.
 import type { Lead, LeadBasis } from "@raft-stress/harness/failure";
 

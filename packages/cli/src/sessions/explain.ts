@@ -1,9 +1,8 @@
 import { setMaxListeners } from "node:events";
-import type { Lead } from "@raft-stress/harness/failure";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { failureOf, leadsOf } from "../reports/shown-cause.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
-import { sourceAt } from "../results/source-line.ts";
+import { withSource } from "../results/source-line.ts";
 import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
   type Cause,
@@ -151,10 +150,6 @@ export async function explain(
   if (!options.report) return;
   if (!cancelSignal.aborted) await onExplained(found);
   await recordPages(command, found, signal);
-}
-
-function withSource(lead: Lead): Lead {
-  return { ...lead, source: lead.source ?? (lead.place && sourceAt(lead.place)) };
 }
 
 /** Adds what a recording has shown. The leads must come from `withEvents`, which was recorded. */

@@ -26,7 +26,7 @@ function tallyOf(failures: readonly Partial<RunFailure>[], checkCounts?: readonl
 const blocksOf = (tally: Tally) =>
   causesOf(tally).map((cause) => causeBlock(cause, ending).join("\n"));
 
-it("a brief block has 12 lines and its lead, names one log, and prefers other lines", () => {
+it("a brief block has one finding and three events, names one log, and prefers other lines", () => {
   const steps = Array.from({ length: 12 }, (_, i) => ({
     ...{ event: i + 1, atMs: i, server: 0, text: `step ${i}` },
     place: `raft.ts:${Math.min(i, 3)}`,
@@ -39,13 +39,11 @@ it("a brief block has 12 lines and its lead, names one log, and prefers other li
   }
   const [cause] = causesOf(tally);
   const brief = causeBlock(cause!, ending, true);
-  expect(brief).toHaveLength(13);
-  expect(brief[2]).toBe("  lead 1: raft.ts:3  (check, #12)");
+  expect(brief[1]).toBe("  S0 forgot its vote; a");
+  expect(brief.filter((line) => /step \d|lead/.test(line))).toHaveLength(3);
   expect(new Set(brief.join(" ").match(/\d\.log/g)).size).toBe(1);
-  expect(new Set(brief.join(" ").match(/raft\.ts:\d/g)).size).toBe(4);
-  expect(causeBlock(cause!, ending).filter((line) => /step \d|- [abc]/.test(line))).toHaveLength(
-    15,
-  );
+  expect(new Set(brief.join(" ").match(/raft\.ts:\d/g)).size).toBe(3);
+  expect(causeBlock(cause!, ending).filter((line) => /step \d|- [bc]/.test(line))).toHaveLength(14);
 });
 
 it("a brief block keeps how a result became wrong, and both executions of a duplicate", () => {
@@ -56,7 +54,7 @@ it("a brief block keeps how a result became wrong, and both executions of a dupl
   const explanation = { sentence: "wrong", facts: ["occurs twice", "committed twice"], steps };
   const leads = [steps[11]!, steps[0]!].map((step) => ({ ...step, basis: "dependence" }) as const);
   const [cause] = causesOf(tallyOf([{ explanation, leads }]));
-  expect(causeBlock(cause!, ending, true).join()).toMatch(/committed twice.*step 0 .*step 11 /);
+  expect(causeBlock(cause!, ending, true).join()).toMatch(/occurs twice.*step 0 .*step 11 /);
 });
 
 it("a block has at most 100 columns in a pipe, and few lines, whatever its texts are", () => {
@@ -98,7 +96,7 @@ it("asks for as many ordinary runs as the replayed log does, if a plan forces th
   expect(block.join(" ").replaceAll(/ +/g, " ")).toContain("--plan, and 191 more pass without it");
 });
 
-it("a proof stands first, with the code of its line, in every report and after merge", () => {
+it("a proof is a lead, with the code of its line, in every report and after merge", () => {
   const proof = {
     sentence: "fails in 20 of 20 runs if the goroutine at a.go:2 is late, and in 0 of 20 otherwise",
     lines: [{ place: "a.go:2", text: "5 ms late" }],
@@ -115,10 +113,10 @@ it("a proof stands first, with the code of its line, in every report and after m
   const [block] = blocksOf(tally) as [string];
   expect(block.replaceAll(/(?<=\S) {2,}/g, "  ")).toBe(
     `saved 0
-  ${proof.sentence}
   2 of 2 runs of TestInitialElection2A (95% interval 34.2 to 100%)
-  lead 1: a.go:2  saved.Add(1)  (experiment)
-          5 ms late, called from a_test.go:9
+  ${proof.sentence}
+  lead 1: a.go:2  saved.Add(1)
+          called from a_test.go:9
   plan:  S0 crashes
           wait
   try:  with plain go test: ${proof.withGoTest}
@@ -131,9 +129,9 @@ it("a proof stands first, with the code of its line, in every report and after m
   expect(JSON.parse(summaryLine(tally, ending)).causes).toMatchObject([{ replay: proof.command }]);
 });
 
-it("a proof without a line or a rate is a note", () => {
+it("a proof without a line or a rate is shown if nothing else points anywhere", () => {
   const proof = { sentence: "it needs no switch", command: "raft-stress -n 1" };
-  expect(blocksOf(tallyOf([{ proof }]))[0]).toMatch(/note: {3}it needs no switch\n {2}replay/);
+  expect(blocksOf(tallyOf([{ proof }]))[0]).toMatch(/\n {2}it needs no switch\n/);
 });
 
 it("the servers of groups have their own lanes", () => {

@@ -35,16 +35,30 @@ it("asks for the code of the first three leads", () => {
   expect(question({ observed: { ...observed, isStall: true } })).toBe("--state end --around end");
 });
 
-it("asks about the line of a data race only if the timeline has it", () => {
-  const of = (place: string, source: string) => question({ observed: {}, ...write(place, source) });
-  expect(of("raft/raft.go:7", "rf.role = leader")).toBe("--grep raft/raft.go:7 --around end");
-  expect(of("raft/raft.go:7", "votes++")).toBe("--around end");
-  expect(of("raft/config.go:7", "cfg.n = 1")).toBe("--around end");
+it("has none for a data race, whose report has both accesses", () => {
+  const race = { kind: "race", observed: {}, ...write("a.go:7", "n++") } as const;
+  expect(question(race, [step(9)])).toBeUndefined();
 });
 
-it("searches the whole run of a plain test for the write of a data race", () => {
-  const failure = { observed: { isPlainTest: true }, ...write("a.go:7", "n++") };
-  expect(question(failure, [step(9)])).toBe("--code end --grep a.go:7");
+it("begins with the marked step, then a proven one, then the place where progress was lost", () => {
+  const observed = { hasCode: true };
+  const lost = { basis: "progress", text: "", event: 2, server: 0, place: "a.go:2" } as const;
+  const steps = [
+    step(3, 0, { place: "a.go:3", isCause: true }),
+    step(5, 0, { place: "a.go:5", breaksRule: true }),
+    step(9, 0, { place: "a.go:9" }),
+  ];
+  const explanation = { sentence: "", facts: [], steps };
+  expect(question({ observed, explanation, leads: [lost] })).toBe(
+    `--code ${shellWord("5@a.go:5,3,2")}`,
+  );
+  expect(question({ observed: { isStall: true }, leads: [lost] })).toBe("--around 2");
+});
+
+it("asks for the state of a plain test only if it hangs", () => {
+  const [observed, steps] = [{ isPlainTest: true }, [step(9, 0)]];
+  expect(question({ observed }, steps)).toBe("--code 9");
+  expect(question({ observed }, steps, { outcome: "stuck" })).toBe("--code 9 --state end");
 });
 
 it("has a question for the results of earlier releases", () => {

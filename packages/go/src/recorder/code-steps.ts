@@ -105,11 +105,11 @@ const operandsOf = ({ sources }: Site, { values }: ExecutionRecord<"+step">) =>
     .filter(({ value }) => !isUnread(value));
 
 function stepOf(call: number, site: Site, record: ExecutionRecord<"+step">): CodeStep | undefined {
-  const { step, line, lastLine, reads, accesses, operator } = site;
+  const { step, line, lastLine, reads, accesses, operator, isCase } = site;
   const kind = "code";
   switch (step) {
     case "statement":
-      return { kind, call, line, reads, accesses, step, lastLine };
+      return { kind, call, line, reads, accesses, step, lastLine, ...(isCase && { isCase }) };
     case "round":
       return { kind, call, line, accesses, step, lastLine, values: operandsOf(site, record) };
     case "assign": {

@@ -41,6 +41,7 @@ export interface StepSite extends Pick<CodeStep, "line" | "reads" | "accesses"> 
   readonly sources?: readonly string[];
   readonly operator?: string;
   readonly isDuration?: boolean;
+  readonly isCase?: true;
 }
 
 /** See hooks/branches.go. */

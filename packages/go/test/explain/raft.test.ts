@@ -2,7 +2,7 @@
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { describe, expect, it } from "vitest";
 import { hasNothingToApply } from "../../src/lab/explain/rules/snapshots.ts";
-import { explained, recordedRunOf } from "../support/records.ts";
+import { explained, explainedFailure, recordedRunOf } from "../support/records.ts";
 import { apply } from "../support/requests.ts";
 
 type Packet = readonly [event: number, kind: "request" | "arrival" | "answer", fields: object];
@@ -139,6 +139,61 @@ it("shows the first vote that a second one overwrites", () => {
       "S1 broke it at raft.go:222",
     ]
   `);
+});
+
+describe("the step at which a server lost its first vote", () => {
+  function marked(lines: readonly string[]) {
+    const records = lines.map((line, i) => `S0 ${200 + i} set ${line}`).join("\n");
+    const evidence = [0, 99].map((event) => ({
+      event,
+      atMs: event,
+      server: 0,
+      text: `vote ${event}`,
+    }));
+    const symptom = { kind: "oneVote", term: 2, votes: [1, 2] } as const;
+    const failure = { kind: "violation", server: 0, symptom, evidence } as const;
+    const { explanation } = explainedFailure("broken", `S0 0 boot null\n${records}`, { failure });
+    const steps = explanation!.steps.filter(({ breaksRule }) => breaksRule);
+    return steps.map(({ text, place }) => `${text} at ${place!.replace(/.*:/, "")}`);
+  }
+  const term = (value: number) => `"rf.currentTerm", ${value} | Raft.currentTerm <-`;
+  const vote = (value: number) => `"rf.votedFor", ${value} | Raft.votedFor <-`;
+
+  it("is marked if it erases the vote", () => {
+    expect(marked([term(2), vote(-1), vote(1), term(2), vote(-1), vote(2)])).toEqual([
+      "S0 erased its vote for S1 in term 2 at 204",
+    ]);
+  });
+
+  it("is marked if it overwrites the vote", () => {
+    expect(marked([term(2), vote(1), vote(1), vote(2)])).toEqual([
+      "S0 changed its vote from S1 to S2 in term 2 at 203",
+    ]);
+  });
+
+  it("is not the reset of a vote from the term before", () => {
+    expect(marked([term(1), vote(2), term(2), vote(-1), vote(1)])).toEqual([]);
+  });
+
+  it("is not the reset for a later term", () => {
+    expect(marked([term(2), vote(1), term(3), vote(-1)])).toEqual([]);
+  });
+});
+
+it("blames unsaved entries for an early commit only in a lab that persists its state", () => {
+  const request = [4, "request", { ...entries, leaderCommit: 1 }] as const;
+  const lines = (first: string) =>
+    violated(
+      { kind: "durableQuorum", index: 1 },
+      "AppendEntries",
+      [request],
+      `S0 0 ${first}
+      S0/t 201 set "rf.currentTerm", 1 | Raft.currentTerm <-
+      S0/t 202 set "rf.log", 1 | Raft.log <-
+      S0/t 209 call 1, "Raft.AppendEntries", ${args}`,
+    ).join();
+  expect(lines("boot null")).not.toContain("saved");
+  expect(lines("save null")).toContain("S0 has not saved since it set rf.log,");
 });
 
 it("shows a restart between two votes", () => {

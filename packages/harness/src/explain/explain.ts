@@ -110,8 +110,10 @@ function assemble(
   const steps = [...events, ...saves, ...decisions]
     .filter((step, i, all) => all.findIndex(({ entry }) => entry === step.entry) === i)
     .map((step) => wording.step(step));
-  if (omitted !== undefined) {
-    facts.push(`a replay without ${omitted} had no failure up to ${formatSeconds(atMs)}`);
+  const experiment =
+    omitted && `a replay without ${omitted} had no failure up to ${formatSeconds(atMs)}`;
+  if (experiment) {
+    facts.push(experiment);
     steps[0] = { ...steps[0]!, isCause: true };
   }
   const failing = { event, atMs, text, ...(server !== undefined && { server }) };
@@ -120,6 +122,7 @@ function assemble(
     sentence: text.replace(/\.?$/, "."),
     facts: [...new Set([...remarks, ...facts])],
     steps: finishSteps([...steps, ...(evidence[0] ? evidence : [failing])], history),
+    ...(experiment && { experiment }),
   };
 }
 
@@ -138,7 +141,7 @@ function finishSteps(steps: readonly ShownEvent[], history: TraceHistory): reado
     .filter(isFirst)
     .toSorted((a, b) => a.event - b.event)
     .filter(({ isCause }, i, { length }) => isCause || length <= maxSteps || i > length - maxSteps)
-    .map(({ event, atMs, server, text, action, isCause }) => {
+    .map(({ event, atMs, server, text, action, isCause, breaksRule }) => {
       // In the diagram, an arrow at a sending server would be mistaken for its own request.
       const hasArrow = server !== undefined && action?.kind !== "send";
       const arrival = hasArrow ? history.packetOf({ event, server }) : undefined;
@@ -149,6 +152,7 @@ function finishSteps(steps: readonly ShownEvent[], history: TraceHistory): reado
         text,
         ...(action && { action }),
         ...(isCause && { isCause }),
+        ...(breaksRule && { breaksRule }),
         ...(arrival && { from: arrival.detail.peer }),
       };
     });

@@ -65,7 +65,7 @@ export type Link = "although" | "and" | "while" | "after";
 export type Finding = Clause & { readonly joined?: readonly (readonly [Link, Clause])[] };
 
 /** A finding that is also listed among the events, with its source line. */
-export type EventFinding = Finding & { readonly kind: "event" };
+export type EventFinding = Finding & { readonly kind: "event"; readonly breaksRule?: boolean };
 
 export interface Analysis {
   /** Events that may have led to the failure, the most likely first. A replay tests them. */
@@ -93,6 +93,12 @@ export const changeAt = (entry: TraceEntry, ...parts: Part[]): EventFinding => (
   kind: "event",
   entry,
   parts,
+});
+
+/** Marks a step that the paper forbids outright, and not one that is merely suspicious. */
+export const breakingRule = (finding: EventFinding): EventFinding => ({
+  ...finding,
+  breaksRule: true,
 });
 
 export function stateOf(server: number, when: Kinds["state"]["when"], ...parts: Part[]): Clause {

@@ -9,6 +9,8 @@ export interface Explanation {
   /** The events that led to the failure, at most 12, oldest first. */
   readonly steps: readonly ShownEvent[];
   readonly stalled?: Stalled;
+  /** The one of `facts` that says what a replay without the step with `isCause` has shown. */
+  readonly experiment?: string;
 }
 
 /**
@@ -42,4 +44,6 @@ export interface ShownEvent {
   readonly caller?: string;
   /** Whether a replay without this event had no failure up to the time of this one. */
   readonly isCause?: boolean;
+  /** Whether no correct Raft takes this step, whatever came before it. A report marks it. */
+  readonly breaksRule?: boolean;
 }

@@ -1,7 +1,8 @@
 /**
- * Why a lead is worth a look.
+ * Why a lead is worth a look. A report marks a `violation` among its events, and lists only an
+ * `experiment` or a `correlation` as a lead. The other bases choose the events and `next:`.
  *
- * - `violation`: the state first breaks an invariant here
+ * - `violation`: this step breaks a rule of Raft
  * - `experiment`: the failure comes and goes with this step or this delay
  * - `correlation`: failing and passing runs differ here
  * - `progress`: a server stopped doing what the cluster needed here

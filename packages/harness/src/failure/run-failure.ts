@@ -85,6 +85,8 @@ export interface Observation {
   readonly hasCode?: boolean | undefined;
   /** Whether it is a Go test outside a lab, whose report has no events. */
   readonly isPlainTest?: boolean | undefined;
+  /** In a lab, the fields on which the failed check depends, such as `KVServer.lastSeq`. */
+  readonly dependsOn?: readonly string[] | undefined;
 }
 
 /** What the state of a Go test's nodes or of a service's replicas shows about its failure. */
@@ -93,6 +95,12 @@ export interface StateEvidence extends Explanation {
   readonly property?: string | undefined;
   /** The field in which replicas differ, or `a command` if one changed after it was proposed. */
   readonly field?: string | undefined;
+  /** Whether the difference begins where a replica has started or restored a snapshot. */
+  readonly isAfterLoad?: boolean;
+  /** Whether the field holds one value, such as a counter, and not a collection. */
+  readonly isSingleValue?: boolean;
+  /** Whether nothing links the difference to the failure. Only JSON has it then. */
+  readonly isUnrelated?: boolean;
 }
 
 /**

@@ -18,6 +18,8 @@ export interface StepSite {
   readonly isWrite?: boolean;
   /** Whether the statement calls a function twice, so that it does not tell the line of a call. */
   readonly isAmbiguous?: boolean;
+  /** Whether the statement is a case of a `switch`. */
+  readonly isCase?: true;
 }
 
 /** Where the frames of a run record their steps. */
@@ -145,9 +147,9 @@ class Frame {
 
   /** `closures` hold the variables that the statement names. */
   statement(site: number, closures?: readonly unknown[]): void {
-    const { line, lastLine = line, names } = this.#at(site);
+    const { line, lastLine = line, names, isCase } = this.#at(site);
     if (!this.#hasSteps) return;
-    this.#add({ step: "statement", line, lastLine });
+    this.#add({ step: "statement", line, lastLine, ...(isCase && { isCase }) });
     for (const [i, closure] of closures?.entries() ?? []) this.#read(closure, names![i]);
   }
 

@@ -87,7 +87,9 @@ function whyNoField(replicas: Replicas): string {
   return `the applier changes only fields that look local (${names}; ${advice})`;
 }
 
-function failureOf({ field, ...explanation }: StateEvidence, { suspect }: Difference): NewFailure {
+function failureOf(finding: StateEvidence, { suspect }: Difference): NewFailure {
+  const { field, sentence, facts, steps } = finding;
+  const explanation = { sentence, facts, steps };
   const rule = suspect.load ? "restore" : "command";
   const cause = `${field} differs between replicas after a ${rule}`;
   const { event, atMs } = explanation.steps.at(-1)!;

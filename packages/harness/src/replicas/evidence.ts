@@ -1,5 +1,5 @@
 // Adds a comparison to the failure of its run.
-import type { RunFailure } from "../failure/run-failure.ts";
+import type { RunFailure, StateEvidence } from "../failure/run-failure.ts";
 import { type ReplicaComparison, replicaCheck } from "./compare.ts";
 import { changedCommandField } from "./wording.ts";
 
@@ -9,18 +9,57 @@ const maxOtherFields = 4;
 const isBelowService = ({ kind, property }: RunFailure) =>
   kind === "race" || property !== undefined;
 
-/** Gives a failure the first finding as a lead. */
+/**
+ * Gives a failure the first finding on which it depends. Correct replicas may differ in a field
+ * that nothing reads, so any other finding is marked as unrelated, unless the user `hasAsked` for
+ * the comparison.
+ */
 export function withReplicaEvidence<Failure extends RunFailure>(
   failure: Failure,
-  { findings }: ReplicaComparison,
+  { findings, compared }: ReplicaComparison,
+  hasAsked: boolean,
 ): Failure {
-  const [first, ...rest] = findings;
-  if (first === undefined || failure.state || failure.id?.check === replicaCheck) return failure;
-  if (isBelowService(failure) && first.field !== changedCommandField) return failure;
-  const others = rest.slice(0, maxOtherFields).map(({ field }) => field);
-  const facts = others.length > 0 ? [`other fields that differ: ${others.join(", ")}`] : [];
-  const state = { ...first, facts: [...first.facts, ...facts] };
-  return { ...failure, state, observed: { ...failure.observed, hasCode: true } };
+  if (findings.length === 0 || failure.state || failure.id?.check === replicaCheck) return failure;
+  const related = findings.find((finding) => dependsOn(failure, finding, compared));
+  const shown = related ?? findings[0]!;
+  if (isBelowService(failure) && shown.field !== changedCommandField) return failure;
+  const others = findings.filter((finding) => finding !== shown).slice(0, maxOtherFields);
+  const otherNames = others.map(({ field }) => field).join(", ");
+  const facts = [
+    ...shown.facts,
+    ...(otherNames ? [`other fields that differ: ${otherNames}`] : []),
+  ];
+  if (related === undefined && !hasAsked)
+    return { ...failure, state: { ...shown, facts, isUnrelated: true } };
+  return {
+    ...failure,
+    state: { ...shown, facts },
+    observed: { ...failure.observed, hasCode: true },
+  };
+}
+
+function dependsOn(
+  failure: RunFailure,
+  { field = "", isSingleValue }: StateEvidence,
+  compared: readonly string[],
+): boolean {
+  if (field === changedCommandField) return true;
+  const read = failure.observed?.dependsOn;
+  if (read !== undefined) return read.some((name) => isPartOf(field, name));
+  // Only a lab records what was read. Elsewhere, a wrong result comes from the service's tables.
+  return isWrongResult(failure) && (!isSingleValue || compared.length === 1);
+}
+
+/** `KVServer.data.Version` includes both `KVServer.data` and `Entry.Version`. */
+function isPartOf(path: string, name: string): boolean {
+  const fieldName = name.slice(name.indexOf(".") + 1);
+  return path.split(".").slice(1).includes(fieldName);
+}
+
+function isWrongResult({ aspect, kind, id, observed }: RunFailure): boolean {
+  const hasStopped = kind !== undefined && kind !== "failed" && kind !== "violation";
+  const isLiveness = aspect === "progress" || id?.check?.startsWith("liveness") === true;
+  return !hasStopped && !isLiveness && !observed?.isStall;
 }
 
 /** Each named field is a cause beside the run's own, so that accepting one hides no other. */

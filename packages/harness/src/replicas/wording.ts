@@ -4,6 +4,7 @@ import type { StateEvidence } from "../failure/run-failure.ts";
 import { formatPath } from "../timeline/values.ts";
 import type { Difference, Side } from "./differences.ts";
 import type { ChangedCommand, Field, Input, Replica, Replicas, Spot } from "./replica.ts";
+import { isSingleValue } from "./roles.ts";
 
 /** Returns the name as --check-fields takes it. */
 export const shownName = ({ name }: Pick<Field, "name">) => name.replaceAll("[]", "");
@@ -38,7 +39,14 @@ export function describeDifference(difference: Difference, replicas: Replicas): 
   const first = writeStep(other);
   const steps = first?.place && first.event <= last.event ? [first, last] : [last];
   const facts = [...olderSnapshotFacts(suspect), ...laterValueFacts(difference)];
-  return { sentence, facts, steps, field: shownName(cell.field) };
+  return {
+    sentence,
+    facts,
+    steps,
+    field: shownName(cell.field),
+    isAfterLoad: suspect.load !== undefined,
+    isSingleValue: isSingleValue(cell.field),
+  };
 }
 
 function writeStep({ change, reading }: Side): ShownEvent | undefined {

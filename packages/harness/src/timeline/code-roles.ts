@@ -21,6 +21,7 @@ const isOutput = (entry: TimelineEntry) => kindOf(entry) === "text" && !isEffect
 /** To find that there is no error decides nothing. */
 function isDecision(entry: TimelineEntry): boolean {
   const step = stepOf(entry);
+  if (step?.step === "statement") return step.isCase === true;
   return step?.step === "condition" && (step.isTrue || step.source !== "err != nil");
 }
 

@@ -50,7 +50,7 @@ export type CodeStep = {
       readonly args: readonly Operand[] | undefined;
     }
   // A statement or a case begins. If it has a body, `lastLine` is the end of its header.
-  | { readonly step: "statement"; readonly lastLine: number }
+  | { readonly step: "statement"; readonly lastLine: number; readonly isCase?: true | undefined }
   // The body of the loop from `line` to `lastLine` begins, with these loop variables.
   | { readonly step: "round"; readonly lastLine: number; readonly values: readonly Operand[] }
   // One operand of `&&` or `||`, or a whole condition. A comparison has both of its sides.

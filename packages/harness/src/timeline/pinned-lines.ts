@@ -1,5 +1,12 @@
 // An event can run hundreds of lines. A pinned one is always shown, with the calls around it.
-import { type Call, isSameActor, positionsIn, statementsOf, stepOf } from "./calls.ts";
+import {
+  type Call,
+  isSameActor,
+  positionsIn,
+  type Statement,
+  statementsOf,
+  stepOf,
+} from "./calls.ts";
 import { fieldsSetEarlier } from "./code-reads.ts";
 import { splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
 
@@ -12,10 +19,9 @@ export interface PinnedLine {
 /** Makes the step at each line the anchor of its event. A line that did not run is ignored. */
 export function withPinnedLines(timeline: Timeline, lines: readonly PinnedLine[]): Timeline {
   const pinned = lines.flatMap((each) => {
-    const entry = timeline.entries[stepAtLine(timeline, each) ?? -1];
-    return entry === undefined
-      ? []
-      : { event: each.event, entry, line: splitPlace(each.place).line };
+    const { line } = splitPlace(each.place);
+    const entries = stepsAtLine(timeline, each).map((position) => timeline.entries[position]!);
+    return entries.map((entry) => ({ event: each.event, entry, line }));
   });
   return { ...timeline, pinned };
 }
@@ -36,6 +42,37 @@ export function unexplainedFields(timeline: Timeline, lines: readonly PinnedLine
 }
 
 const slashed = (path: string) => `/${path.replaceAll("\\", "/")}`;
+
+/** A line is shown at most so many times for one event. */
+const maxVisits = 3;
+
+/**
+ * Returns the step of `stepAtLine`, and then those of other visits to the line in its event. A
+ * condition may have both results there, and a report may be about either one.
+ */
+function stepsAtLine(timeline: Timeline, pinned: PinnedLine): readonly number[] {
+  const main = stepAtLine(timeline, pinned);
+  if (main === undefined) return [];
+  const owners = statementsOf(timeline);
+  const { line, call } = owners.get(main)!;
+  const resultsOf = ({ positions }: Statement) =>
+    positions.flatMap((position) => {
+      const step = stepOf(timeline.entries[position]!);
+      return step?.step === "condition" ? `${step.source} ${step.isTrue}` : [];
+    });
+  const shown = new Set(resultsOf(owners.get(main)!));
+  const visits = [main];
+  for (const statement of new Set(owners.values())) {
+    const isSameLine =
+      statement.line === line && statement.call.function.file === call.function.file;
+    if (!isSameLine || timeline.entries[statement.start]!.event !== pinned.event) continue;
+    const results = resultsOf(statement);
+    if (results.every((result) => shown.has(result))) continue;
+    for (const result of results) shown.add(result);
+    visits.push(statement.positions.at(-1)!);
+  }
+  return visits.slice(0, maxVisits);
+}
 
 /** If the line runs several times in its event, returns the last step with the newest result. */
 export function stepAtLine(timeline: Timeline, { event, place }: PinnedLine): number | undefined {

@@ -156,6 +156,30 @@ describe("the code as it ran", () => {
     expect(run.rows([1])[0]).toContain(">21");
   });
 
+  it("opens a call that only chooses a case", () => {
+    const rowsIf = (more: object) => {
+      const run = new Run().enter(1, "apply", 10).run(1, 11, 12).enter(2, "execute", 20, 1);
+      run.run(2, 21).step(2, 27, "statement", more).run(2, 28).leave(2, null).leave(1);
+      return run.rows([1])[0];
+    };
+    expect(rowsIf({ isCase: true })).toContain(">27");
+    expect(rowsIf({})).not.toContain(">27");
+  });
+
+  it("shows a pinned condition with each of its results in the event", () => {
+    const run = new Run().enter(1, "drain", 10);
+    for (const [round, job] of [1, 5, 6, 7].entries()) {
+      run.step(1, 11, "round", { lastLine: 13, values: [] }).run(1, 12);
+      run.enter(2 + round, "check", 20, 1).compare(2 + round, 21, job, 2);
+      run.leave(2 + round);
+    }
+    const conditions = run
+      .pin(21)
+      .rows([1], 0)[0]!
+      .filter((row) => row.startsWith(">21"));
+    expect(conditions).toEqual([">21 yes: 1 < 2", ">21 no: 7 < 2"]);
+  });
+
   it("opens the calls of a pinned function before the distant lines of its caller", () => {
     const linesIfPinned = (line: number) => {
       const run = new Run().enter(1, "main", 10).run(1, 11, 12, 13, 14, 15, 16);

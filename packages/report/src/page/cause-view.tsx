@@ -147,7 +147,7 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
   return (
     <ol class="key-events" ref={list}>
       {cause.keyEvents.map(
-        ({ event, atMs, text, place, caller, rank, isOnPath }, position, all) => (
+        ({ event, atMs, text, place, caller, rank, isOnPath, breaksRule }, position, all) => (
           <li key={position} class={rank === 0 ? "cause" : ""} data-on-path={isOnPath}>
             <button
               type="button"
@@ -156,7 +156,7 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
             >
               <span class="faint">{secondsText(atMs)}</span>
               {event > 0 && <span class="faint">#{event}</span>}
-              <span class="text">{text}</span>
+              <span class="text">{breaksRule ? <b>{text}</b> : text}</span>
               {place !== undefined && <code title={place}>{placeText(place, caller)}</code>}
             </button>
           </li>

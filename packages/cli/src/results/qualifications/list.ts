@@ -1,7 +1,7 @@
 // The only code that decides what qualifies a result. Every output shows the whole list and treats
 // all kinds alike, so a new kind cannot be missing from one of them.
 
-import { listLine } from "../../terminal/text.ts";
+import { pluralise } from "../../terminal/text.ts";
 import { distinct } from "../facts.ts";
 import { declaredSkips, unreachedGoals, unsupportedTests } from "../goals.ts";
 import {
@@ -46,7 +46,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     ...fieldsNeverCompared(tally),
     ...lostCheckLines(tally),
   ],
-  skippedInvariants: (_, skipped) => listLine("Turned off by --skip-invariants", skipped),
+  skippedInvariants: (_, skipped) => skippedInvariantLines(skipped),
   noEffect: testsWithoutFault,
   goalsNotReached: (tally) => [
     ...unreachedGoals(tally).map(({ test, text }) => ({
@@ -72,6 +72,12 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
   lostWorkers: onlyStated,
   warnings: retiredEntries,
 };
+
+function skippedInvariantLines(skipped: readonly string[]): readonly string[] {
+  if (skipped.length === 0) return [];
+  const which = skipped.length === 1 ? skipped[0] : pluralise(skipped.length, "invariant");
+  return [`Turned off by --skip-invariants: ${which}`];
+}
 
 /** `skippedInvariants` are the names in --skip-invariants. */
 export function qualificationsOf(

@@ -9,8 +9,9 @@ const testsOf = (facts: readonly CommandFact[]) => facts.flatMap(({ test }) => t
 
 export function stateCheckedLines({ facts, tests }: Tally): readonly string[] {
   const checked = testsOf(facts.of("stateChecked"));
-  if (checked.length > 1 && checked.length === tests.length) return ["State checked: all tests"];
-  return testList("State checked", checked).map(({ text }) => text);
+  if (checked.length === 0) return [];
+  const isAll = checked.length === tests.length;
+  return [`State checked: ${isAll ? "all" : `${checked.length} of ${tests.length}`} tests`];
 }
 
 /** Most packages also have unit tests, so only a command that has checked nothing lacks a check. */

@@ -42,6 +42,8 @@ export class ExplainedRuns {
   readonly #runs: VirtualRuns;
   readonly #checksDeterminism: boolean;
   readonly #isBare: boolean;
+  /** Whether the user has asked for a comparison of replicas. */
+  readonly #comparesReplicas: boolean;
   readonly #skipped: readonly string[];
   /** For each cause, the event count of the shortest long run that has been repeated. */
   readonly #repeatedEvents = new Map<string, number>();
@@ -50,6 +52,7 @@ export class ExplainedRuns {
   constructor(runs: VirtualRuns, options: Options) {
     const { checkDeterminism, skipInvariants = [] } = options;
     this.#isBare = isBareReplay(options) && !checkDeterminism;
+    this.#comparesReplicas = !!options.checkState || options.checkFields !== undefined;
     this.#runs = runs;
     this.#checksDeterminism = checkDeterminism;
     this.#skipped = skipInvariants;
@@ -281,7 +284,8 @@ export class ExplainedRuns {
   async #explainFrom(first: JudgedRun, recorded: JudgedRun["run"]): Promise<RunResult> {
     const result = await this.#explainEvents(first, recorded);
     // The samples of a run that was not repeated may show a local field.
-    return recorded.notes || recorded.numbering ? withComparison(result, recorded) : result;
+    if (!recorded.notes && !recorded.numbering) return result;
+    return withComparison(result, recorded, this.#comparesReplicas);
   }
 
   async #explainEvents(first: JudgedRun, recorded: JudgedRun["run"]): Promise<RunResult> {
@@ -352,7 +356,7 @@ export class ExplainedRuns {
     if (hasNoVerdict(judged) || signal.aborted || failure?.property === storm) return [unknown];
     if (failure !== undefined) {
       const [reason] = failure.reason.split("\n");
-      return [`the test itself also fails in this run: ${reason}; ${skip} explains that failure`];
+      return [`the test itself also fails in this run: ${reason}`];
     }
     // Graders never run plans, so do not mention that the test passed. The violation is a bug
     // regardless.

@@ -22,7 +22,11 @@ export function withStateEvidence(result: RunResult, observed: GoRun): RunResult
 }
 
 /** Adds what a recorded repetition has found in the replicas of a service. */
-export function withComparison(result: RunResult, { replicas, verdict }: GoRun): RunResult {
+export function withComparison(
+  result: RunResult,
+  { replicas, verdict }: GoRun,
+  hasAsked: boolean,
+): RunResult {
   const { failure } = result;
   if (failure === undefined || replicas === undefined) return result;
   // Only a recorded run of real servers numbers its events.
@@ -32,7 +36,7 @@ export function withComparison(result: RunResult, { replicas, verdict }: GoRun):
   const facts = (result.facts ?? []).filter(
     ({ kind, text }) => kind !== "comparedField" || replicas.compared.includes(text),
   );
-  return { ...result, facts, failure: withReplicaEvidence(failure, replicas) };
+  return { ...result, facts, failure: withReplicaEvidence(failure, replicas, hasAsked) };
 }
 
 function withFault(failure: RunFailure, fault: string): RunFailure {

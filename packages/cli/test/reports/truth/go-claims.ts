@@ -79,7 +79,25 @@ function assigns(entry: Entry, target: string, value: string): boolean {
 const isUnsaved = (entries: readonly Entry[], target: string) =>
   entries.findLastIndex(writes(target)) > entries.findLastIndex(is("SAVE"));
 
+/** Reports whether an assignment replaced a server's vote for `candidate` in `term`. */
+function replacesVote(entry: Entry, c: Context, candidate: string, term: string): boolean {
+  const id = (candidate === "itself" ? entry.server : candidate).replace(/.*S/, "");
+  const own = before(c.entries, entry).filter(({ server }) => server === entry.server);
+  const lastTerm = own.findLast((it) => it.topic === "SETS" && /term = /i.test(it.text));
+  const isInTerm = new RegExp(`term = ${term}\\b`, "i").test(lastTerm?.text ?? "");
+  return (
+    isAtPlace(entry, c) &&
+    isInTerm &&
+    new RegExp(`vote\\w* = \\S+ \\(was ${id}\\)`, "i").test(entry.text)
+  );
+}
+
 const steps: readonly Claim[] = [
+  step(/erased its vote for (\w+) in term (\d+)/, replacesVote),
+  step(
+    /changed its vote from (\w+) to S(\d+) in term (\d+)/,
+    (it, c, from, to, term) => replacesVote(it, c, from, term) && it.text.includes(` = ${to} (was`),
+  ),
   step(
     /set (\S+)(?: to (.+?))?WHEN/,
     (it, c, target, value, when) =>

@@ -186,6 +186,13 @@ export const events: readonly Predicate[] = [
       !hasRole(before(at), name, term),
   ],
   [
+    /erased its vote for (\w+) in term (\d+)/,
+    (at, from, term) =>
+      voteOf(before(at)) === from &&
+      voteOf(after(at)) === "none" &&
+      after(at)?.currentTerm === +term,
+  ],
+  [
     /changed its vote from (\w+) to (\w+) in term (\d+)/,
     (at, from, to, term) =>
       voteOf(before(at)) === from && voteOf(after(at)) === to && after(at)?.currentTerm === +term,

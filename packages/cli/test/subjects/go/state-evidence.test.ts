@@ -11,5 +11,5 @@ it("does not list a field as compared if the recorded repetition shows that it i
   const result = { outcome: "fail", failure, facts: [data, local, other] } as unknown as RunResult;
   const replicas = { compared: ["data"], failures: [], findings: [] };
   const recorded = { replicas, verdict: { outcome: "fail", failure } } as unknown as GoRun;
-  expect(withComparison(result, recorded).facts).toEqual([data, other]);
+  expect(withComparison(result, recorded, false).facts).toEqual([data, other]);
 });

@@ -28,10 +28,14 @@ export function leadOfEntry(basis: LeadBasis, timeline: Timeline, entry: Timelin
   return { basis, event, atMs, place, text: textOf(entry), ...(server >= 0 && { server }) };
 }
 
-/** `checks` are where the test has failed, hangs, or has taken the wrong branch. */
+/**
+ * `checks` are where the test has failed, hangs, or has taken the wrong branch. `provenPlaces` are
+ * the lines that experiments have named.
+ */
 export async function sliceLeads(
   checks: readonly Lead[],
   record: (scope: Scope) => Promise<Timeline | undefined>,
+  provenPlaces: readonly string[] = [],
 ): Promise<readonly Lead[]> {
   const events = checks.flatMap(({ event }) => event ?? []);
   const recordCode = (windows: Scope["windows"]) => record({ windows, code: windows });
@@ -40,7 +44,9 @@ export async function sliceLeads(
   const windows = widerWindows(near, events);
   const wide = windows && (await recordCode(windows));
   const timeline = wide === undefined || wide.cutAt !== undefined ? near : wide;
-  return slice(new Steps(timeline), checks).map((found) => leadOf(timeline, found));
+  const steps = new Steps(timeline);
+  const dependences = slice(steps, checks).map((found) => leadOf(timeline, found));
+  return [...dependences, ...visitsOf(timeline, steps, provenPlaces)];
 }
 
 /**
@@ -79,15 +85,31 @@ function leadOf(timeline: Timeline, { step, kind, reader, key }: Dependence): Le
   const { entry, place } = step;
   const name = key!.replaceAll(/^local |@\d+$/g, "").replace(/^chan /, "a $&");
   const usedAt = shortPlace(reader!.place, filesIn(timeline.stacks));
-  const use = `g${reader!.entry.goroutine} used ${name} at ${usedAt}`;
-  const order = kind === "late" ? "after" : "before";
+  const user = `g${reader!.entry.goroutine}`;
+  const use =
+    kind === "late"
+      ? `, but ${user} had already used ${name} at ${usedAt}`
+      : `, and later ${user} used ${name} at ${usedAt}`;
   const [, caller] = placesOf(timeline, entry);
-  const text = `${order} ${use}, g${entry.goroutine} ${actionOf(step)}`;
+  const text = `g${entry.goroutine} ${actionOf(step, name)}${use}`;
   return { ...leadOfEntry("dependence", timeline, entry), place, caller, text };
 }
 
-function actionOf({ entry, condition }: Step): string {
+function actionOf({ entry, condition }: Step, name: string): string {
   const write = entry.topic === "SETS" ? textOf(entry) : undefined;
-  if (write !== undefined && write.length <= maxWriteLength) return `wrote ${write}`;
-  return condition ? `found \`${condition.source}\` ${condition.isTrue}` : "got here";
+  if (write !== undefined && write.length <= maxWriteLength)
+    return write.startsWith("delete ") ? write.replace("delete", "deleted") : `wrote ${write}`;
+  return condition
+    ? `found \`${condition.source}\` ${condition.isTrue}`
+    : `may have changed ${name}`;
+}
+
+/** Gives an event to each line that an experiment has named: the last in which that line ran. */
+function visitsOf(timeline: Timeline, steps: Steps, places: readonly string[]): readonly Lead[] {
+  return places.flatMap((place) => {
+    const step = steps.at(place).at(-1);
+    if (step === undefined) return [];
+    const text = `g${step.entry.goroutine} ran this line`;
+    return { ...leadOfEntry("guess", timeline, step.entry), place, text };
+  });
 }

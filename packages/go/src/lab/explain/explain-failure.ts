@@ -92,7 +92,8 @@ function addExplanation(
   run.namedGroup = label && groupOf(label);
   // Corruption is reported only if the failed check depends on the corrupted state.
   const slice = backwardSlice(run, observed, isStall);
-  const isRead = (key: Key) => keysRead(run, slice).some((each) => overlap(each, key));
+  const fieldsRead = [...new Set(keysRead(run, slice))];
+  const isRead = (key: Key) => fieldsRead.some((each) => overlap(each, key));
   const isInvolved = ({ server }: ExecutionRecord) =>
     observed.shown?.some(({ record }) => isSameServer(record.server, server)) ?? false;
   const clues = mergeClues(erasedSnapshot(run, isInvolved), observed);
@@ -133,6 +134,7 @@ function addExplanation(
     ...failure.observed,
     // If a request or a goroutine is stuck, its own events say more than the servers' states.
     isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !(steps[0] ?? told)),
+    ...(fieldsRead.length > 0 && { dependsOn: fieldsRead.filter((key) => !isTransient(key)) }),
   };
   const annotated = {
     ...failure,
@@ -192,7 +194,11 @@ function keysRead(run: RecordedRun, { reached }: Slice): readonly Key[] {
  * records of the slice. `taken` of the clues come from the slice already.
  */
 function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice, taken: number) {
-  const distinct = [...new Map(clues.shown?.map((each) => [each.record, each])).values()];
+  // Of several clues for one record the last is kept, which must be the one with a mark.
+  const marksLast = clues.shown?.toSorted(
+    (a, b) => Number(!!a.breaksRule) - Number(!!b.breaksRule),
+  );
+  const distinct = [...new Map(marksLast?.map((each) => [each.record, each])).values()];
   const told = new Set(clues.told?.steps.map(({ order }) => order));
   const shown = distinct.filter(({ record }) => !told.has(record.position));
   const rows = [
@@ -200,8 +206,11 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice,
       step,
       position: run.records.find(({ event }) => event >= step.event)?.position ?? Infinity,
     })),
-    ...shown.map(({ record, keys = [], text }) => ({
-      step: stepOf(run, record, [...keys, ...(reached.get(record)?.keys ?? [])], text),
+    ...shown.map(({ record, keys = [], text, breaksRule }) => ({
+      step: {
+        ...stepOf(run, record, [...keys, ...(reached.get(record)?.keys ?? [])], text),
+        ...(breaksRule && { breaksRule }),
+      },
       position: record.position,
     })),
   ];

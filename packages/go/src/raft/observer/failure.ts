@@ -53,6 +53,7 @@ export function failureOf(
     cause = `${details.cause} by a ${component}`;
   }
   const steps = details.evidence.map((step) => shownStep(step, writeBehind(step, history)));
+  if (details.symptom?.kind === "oneVote") steps.push(...erasedVote(details.evidence, history));
   const isAboutLog = details.symptom?.index !== undefined || partOf(last) === "log";
   const isShifted = isAboutLog && reading.log?.commitShift === 1;
   const facts = isShifted ? ["this report numbers entries from 1, and your code from 0"] : [];
@@ -73,6 +74,21 @@ export function failureOf(
     sites: isRestart ? [] : stackSites(culprit.write.stack),
     isByRestart,
   };
+}
+
+/** Returns the write between a server's two votes that cleared the first one. */
+function erasedVote(votes: readonly Evidence[], history: WriteHistory): readonly ShownEvent[] {
+  const [first, second] = [votes[0]!, votes.at(-1)!].map((vote) => writeBehind(vote, history));
+  if (first === undefined || second === undefined) return [];
+  const { server, term } = second.write;
+  const erasure = history
+    .upTo(server, second.event - 1)
+    .findLast(({ event, write }) => event > first.event && write.vote !== first.write.vote);
+  if (erasure === undefined || erasure.isStart || erasure.write.term !== term) return [];
+  if (erasure.write.vote === second.write.vote) return [];
+  const text = `S${server} erased that vote, still in term ${term}`;
+  const step = { event: erasure.event, atMs: erasure.write.atMs, server, text };
+  return [{ ...shownStep(step, erasure), breaksRule: true }];
 }
 
 function partOf({ action }: Evidence) {

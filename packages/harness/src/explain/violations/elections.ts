@@ -1,5 +1,13 @@
 import { handles, sets } from "../../failure/action.ts";
-import { type Analysis, changeAt, eventAt, type Finding, join, stateOf } from "../finding.ts";
+import {
+  type Analysis,
+  breakingRule,
+  changeAt,
+  eventAt,
+  type Finding,
+  join,
+  stateOf,
+} from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
 import { Interval, receiversOf } from "../interval.ts";
 import { resultOf, voteTermOf } from "../packets.ts";
@@ -23,8 +31,10 @@ export function electionOf(
   );
   const term = changes.length === 0 ? ledTerm : change?.after.currentTerm;
   if (term === undefined || term !== (ledTerm ?? term)) return {};
-  if (change?.before.role === "leader")
-    return { suspects: [{ ...changeAt(change.entry, "role"), action: sets("currentTerm") }] };
+  if (change?.before.role === "leader") {
+    const keptRole = { ...changeAt(change.entry, "role"), action: sets("currentTerm") };
+    return { suspects: [breakingRule(keptRole)] };
+  }
   const elected = change?.entry.event ?? event;
   const interval = Interval.sinceBoot(history, server, elected, "voteGranted");
   // Votes can only be counted if they use the messages of Figure 2.
@@ -42,7 +52,9 @@ export function electionOf(
     (it) => voters.all.includes(server) || it.reply!.event === elected,
   );
   const suspects = candidates.toReversed().flatMap((call) => {
-    const received = { ...eventAt(call.reply!), action: handles("role") };
+    const handled = { ...eventAt(call.reply!), action: handles("role") };
+    // A server that takes office at such a reply has counted it. It may have ignored earlier ones.
+    const received = call.reply!.event === elected ? breakingRule(handled) : handled;
     if (!resultOf(call.reply)) return [received];
     if (voteTermOf(call) !== term)
       return [join(received, "while", stateOf(server, "before", "role"))];

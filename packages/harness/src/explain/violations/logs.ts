@@ -3,7 +3,7 @@ import { handles } from "../../failure/action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { termIn } from "../../invariants/facts/log.ts";
 import type { StateDetail } from "../../sim/trace.ts";
-import { changeAt, type EventFinding, eventAt, join, stateOf } from "../finding.ts";
+import { breakingRule, changeAt, type EventFinding, eventAt, join, stateOf } from "../finding.ts";
 import { firstLostIndex, type TraceHistory } from "../history.ts";
 import { numberOf, resultOf, type TracedCall, termOfCall } from "../packets.ts";
 import type { Select } from "./restarts.ts";
@@ -21,7 +21,7 @@ export function wrongRequest(history: TraceHistory, call: TracedCall): EventFind
     const term = index === first ? numberOf(sent, "prevLogTerm") : history.termSent(call, index);
     if ((term ?? 0) <= 0 || (termIn(state, index) ?? term) === term) continue;
     const request = eventAt(sent, index === first ? "position" : index);
-    return [join(request, "although", stateOf(from, "after", index))];
+    return [breakingRule(join(request, "although", stateOf(from, "after", index)))];
   }
   return [];
 }
@@ -35,7 +35,7 @@ export const wrongAcceptances: Select = (history, server, event) =>
     const { to, kind, answer } = call;
     if (to !== server || kind !== rpcKinds.appendEntries || !resultOf(answer)) return [];
     const found = answer!.event <= event && wrongAcceptance(history, call);
-    return found ? [{ ...found, action: handles("log") }] : [];
+    return found ? [breakingRule({ ...found, action: handles("log") })] : [];
   });
 
 function wrongAcceptance(history: TraceHistory, call: TracedCall): EventFinding | undefined {

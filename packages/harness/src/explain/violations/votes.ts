@@ -1,5 +1,5 @@
 import type { SymptomValues } from "../../failure/symptom.ts";
-import { type Analysis, changeAt, eventAt, join, stateOf } from "../finding.ts";
+import { type Analysis, breakingRule, changeAt, eventAt, join, stateOf } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
 import { voteTermOf } from "../packets.ts";
 
@@ -26,6 +26,6 @@ export function explainVote(
   const suspects = changes
     .filter(({ before, hasRestarted }) => before.currentTerm === term && !hasRestarted)
     .filter(({ before, after }) => (before.votedFor ?? after.votedFor) !== after.votedFor)
-    .map(({ entry }) => changeAt(entry, "votedFor"));
+    .map(({ entry }) => breakingRule(changeAt(entry, "votedFor")));
   return suspects[0] && { suspects: suspects.toReversed(), facts: [suspects[0]] };
 }

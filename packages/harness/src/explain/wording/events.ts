@@ -95,6 +95,13 @@ function packetText(history: TraceHistory, packet: PacketEntry, fields: readonly
   return `${result === undefined ? "answered" : result ? agreed : "refused"} ${message}${details}`;
 }
 
+function voteChangeText({ before, after }: StateChange): string {
+  const term = `term ${after.currentTerm}`;
+  if (after.votedFor === undefined) return `erased its vote for S${before.votedFor} in ${term}`;
+  const from = before.votedFor === undefined ? "none" : `S${before.votedFor}`;
+  return `changed its vote from ${from} to S${after.votedFor} in ${term}`;
+}
+
 function changeText(change: StateChange, part: Part): string {
   const { before, after } = change;
   if (part === "role")
@@ -103,12 +110,7 @@ function changeText(change: StateChange, part: Part): string {
       : `became ${roleText(after)}`;
   if (part === "firstIndex")
     return `moved the start of its log from index ${before[part]} to ${after[part]}`;
-  if (part === "votedFor") {
-    const [from, to] = [before, after].map((it) =>
-      it[part] === undefined ? "none" : `S${it[part]}`,
-    );
-    return `changed its vote from ${from} to ${to} in term ${after.currentTerm}`;
-  }
+  if (part === "votedFor") return voteChangeText(change);
   if (part === "currentTerm" || part === "commitIndex" || part === "lastApplied")
     return `set ${part} to ${after[part]}`;
   const index = firstLostIndex(change);

@@ -37,7 +37,16 @@ export class Wording {
   step(finding: EventFinding): ShownEvent {
     const { event, atMs, server } = finding.entry;
     const action = finding.action ?? this.#actionOf(finding);
-    return { event, atMs, server, text: this.sentence(finding)!, ...(action && { action }) };
+    const { breaksRule } = finding;
+    const text = this.sentence(finding)!;
+    return {
+      event,
+      atMs,
+      server,
+      text,
+      ...(action && { action }),
+      ...(breaksRule && { breaksRule }),
+    };
   }
 
   /** `main` is the clause that this one is joined to, and `entry` the event of the sentence. */

@@ -107,7 +107,10 @@ export class PageRecorder {
     const isSliced = timeline.whyNoCode === undefined && !isExplained;
     // Where failing runs part from passing ones is nearer to the bug than the check.
     const branch = known.find(({ basis, event }) => basis === "correlation" && event !== undefined);
-    const dependences = isSliced ? await sliceLeads(branch ? [branch] : checks, record) : [];
+    const proven = known.flatMap(({ basis, place }) => (basis === "experiment" && place) || []);
+    const dependences = isSliced
+      ? await sliceLeads(branch ? [branch] : checks, record, proven)
+      : [];
     const hasSlowLines = !!(run.variation?.slowLines ?? this.#opened.options.slowLines);
     const delays = await delayLeads({
       outline: timeline,

@@ -130,6 +130,7 @@ export class StepHooks {
       lastLine: this.#lastLineOf(node, header.at(-1)),
       names: captured.map((name) => originalNames.get(name) ?? name),
       isAmbiguous: this.#isAmbiguous(node),
+      ...(node.type === "SwitchCase" && { isCase: true }),
     });
     return `${frame}.statement(${site}${closures});`;
   }

@@ -72,7 +72,8 @@ export class ComparedRuns {
   async explain(result: RunResult, settings: RunSettings): Promise<RunResult> {
     const { result: hooked, comparison } = await this.#compare(result.job, settings, true);
     if (hooked.traceHash !== result.traceHash) return result;
-    return { ...result, failure: withReplicaEvidence(result.failure!, comparison) };
+    const hasAsked = settings.checkedFields !== undefined;
+    return { ...result, failure: withReplicaEvidence(result.failure!, comparison, hasAsked) };
   }
 
   async #compare(job: Job, { checkedFields, ...settings }: RunSettings, followsWrites: boolean) {

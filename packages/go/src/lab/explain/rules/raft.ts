@@ -13,7 +13,6 @@ import {
   isRaftWrite,
   isStateWrite,
   keysOf,
-  persistentNames,
   recentRecords,
   writersOf,
 } from "../slice/state.ts";
@@ -190,14 +189,14 @@ export function deliveryClues(
   return showAndSlice(offer ?? applied, keys, distance, description);
 }
 
-/** Shows the assignments to persistent state since a server's last save. */
-export function unsavedState(evidence: RunEvidence, me: number | undefined): Clues {
+/** Shows the assignments to the fields with these `names` since a server's last save. */
+export function unsavedState(evidence: RunEvidence, me: number | undefined, names: RegExp): Clues {
   const { run } = evidence;
   const server = labelOf(evidence, me) ?? null;
   const from = server && run.last(server, "save", "boot");
   if (!from) return {};
   const isPersistent = (record: AssignmentRecord) =>
-    isRaftWrite(record) && keysOf(run, record).some((key) => persistentNames.test(key));
+    isRaftWrite(record) && keysOf(run, record).some((key) => names.test(key));
   const changes = run
     .ofServer(server)
     .filter(isStateWrite)
@@ -229,7 +228,10 @@ export function loweredTerm(evidence: RunEvidence): Clues {
       if (!alias.test(after.target.slice(after.target.indexOf(".") + 1))) continue;
       const before = latest.get(after.target);
       if (before && Number(before.value) > after.value && run.triggerOf(after)?.kind !== "boot")
-        found = mergeClues({ kind: "loweredTerm", before, after }, { shown: [{ record: after }] });
+        found = mergeClues(
+          { kind: "loweredTerm", before, after },
+          { shown: [{ record: after, breaksRule: true }] },
+        );
       latest.set(after.target, after);
     }
     latest.clear();

@@ -9,6 +9,7 @@ import { operationsIn } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
 import { type Clues, mergeClues, type RunEvidence, showAndSlice } from "../slice/clues.ts";
 import { isInGroup } from "../slice/recorded-run.ts";
+import { persistentNames } from "../slice/state.ts";
 import { indexOf, isEqual } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import type { FailureCategory } from "./categories.ts";
@@ -20,6 +21,9 @@ import { latencyBreakdown } from "./slowness.ts";
 import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
 import { stuckGoroutines } from "./stuck.ts";
+import { lostVote } from "./votes.ts";
+
+const logNames = /log|entries/i;
 
 /** A test that rejects a result fails within this time. */
 const maxCheckMs = 5;
@@ -152,12 +156,25 @@ const withoutRows = ({ story }: ToldStory): ToldStory => ({
 });
 
 function violationClues(evidence: RunEvidence): Clues {
-  const { symptom, server: me } = evidence.failure;
-  const isWriteAhead = symptom?.kind === "writeAhead";
-  const isAboutDisk = isWriteAhead || symptom?.kind === "durableQuorum";
-  const lost = isAboutDisk ? unsavedState(evidence, symptom.server ?? me) : {};
-  // A leader may have unsaved entries, so these need not be why it lacks a quorum.
-  return mergeClues(lost, traceClues(evidence, isWriteAhead && !!lost.findings?.length));
+  const { symptom, server: failed } = evidence.failure;
+  const me = symptom?.server ?? failed;
+  switch (symptom?.kind) {
+    case "writeAhead": {
+      const unsaved = unsavedState(evidence, me, persistentNames);
+      return mergeClues(unsaved, traceClues(evidence, !!unsaved.findings?.length));
+    }
+    case "durableQuorum": {
+      // Disks are not checked in a lab that persists nothing yet.
+      const server = labelOf(evidence, me);
+      const persists = server !== undefined && evidence.run.last(server, "save") !== undefined;
+      // A leader may have unsaved entries, so these need not be why it lacks a quorum.
+      return mergeClues(persists && unsavedState(evidence, me, logNames), traceClues(evidence));
+    }
+    case "oneVote":
+      return mergeClues(traceClues(evidence), lostVote(evidence));
+    default:
+      return traceClues(evidence);
+  }
 }
 
 /** Returns the clues for an ApplyMsg that the tester rejected. */

@@ -55,6 +55,8 @@ interface ShownRecord {
   readonly text?: string;
   /** Whether `next:` begins with it, and a short report keeps it. */
   readonly isDeciding?: boolean;
+  /** See `ShownEvent`. */
+  readonly breaksRule?: boolean;
 }
 
 export function mergeClues(...parts: readonly (Clues | Finding | false | undefined)[]): Clues {

@@ -1,0 +1,178 @@
+// The remarks at the end of a cause's report: its other tests, notes on its run, and its frequency.
+import { formatInterval, wilsonInterval } from "../results/statistics.ts";
+import type { Cause, FailedRun } from "../results/tally.ts";
+import { stoppedByFailures } from "../running/goal.ts";
+import { processors } from "../running/machine-load.ts";
+import type { Investigation } from "../running/reduction.ts";
+import { pluralise } from "../terminal/text.ts";
+import { knownBugNotes } from "./known-bug.ts";
+import type { ShownCause } from "./shown-cause.ts";
+
+export interface Remark {
+  readonly label: string;
+  readonly text: string;
+}
+
+/** The maximum number of a cause's tests that are listed by name. */
+const maxNamedTests = 3;
+
+const labelled = (label: string, texts: readonly string[]): readonly Remark[] =>
+  texts.map((text) => ({ label, text }));
+
+/** Returns the remarks that change what the reader does next. */
+export function mainRemarks(cause: Cause, shown: ShownCause): readonly Remark[] {
+  return [
+    ...labelled("also", sameFailureTexts({ ...cause, otherLines: [] }, shown)),
+    ...labelled("also", otherTestTexts(cause, shown)),
+    ...labelled("note", notesOf(cause, shown)),
+    ...adviceOf(cause, shown),
+  ];
+}
+
+export function allRemarks(
+  cause: Cause,
+  shown: ShownCause,
+  investigation: Investigation | undefined,
+): readonly Remark[] {
+  const size = sizeText(investigation);
+  return [
+    ...labelled("also", sameFailureTexts(cause, shown)),
+    ...labelled("note", [...notesOf(cause, shown), ...searchNotes(shown)]),
+    ...adviceOf(cause, shown),
+    ...labelled("size", size === undefined ? [] : [size]),
+  ];
+}
+
+function adviceOf(cause: Cause, shown: ShownCause): readonly Remark[] {
+  const withGoTest = goTestAdvice(shown);
+  return [
+    ...labelled("try", withGoTest ? [`with plain go test: ${withGoTest}`] : []),
+    ...labelled("load", cause.underLoad > 0 ? [loadLine(cause)] : []),
+  ];
+}
+
+/** `go test` does not check invariants, so no sleep makes it show a violation. */
+export function goTestAdvice({ failure }: ShownCause): string | undefined {
+  return failure.kind === "violation" ? undefined : failure.proof?.withGoTest;
+}
+
+/** Plain Go tests that share a helper may fail at its line for unrelated reasons. */
+function otherTestTexts({ tests }: Cause, { run, failure }: ShownCause): readonly string[] {
+  if (!failure.observed?.isPlainTest || failure.kind !== "failed" || tests.length < 2) return [];
+  const others = tests.map(({ tally }) => tally.test.name).filter((name) => name !== run.job.test);
+  return [`in ${joinWithLimit(others, maxNamedTests)}; run a test alone to have it explained`];
+}
+
+/** Lists the subtests and the other lines at which runs failed in the same way. */
+export function sameFailureTexts(
+  { otherLines }: Cause,
+  { subtests }: ShownCause,
+): readonly string[] {
+  const counts = subtests.map(([name, count]) => `${name.slice(name.indexOf("/") + 1)} ${count}`);
+  const lines = abbreviateLocations(otherLines);
+  return [
+    ...(counts.length > 0
+      ? [`failures in ${counts.length} subtests: ${joinWithLimit(counts, 8)}`]
+      : []),
+    ...(lines.length > 0 ? [`the same message at ${joinWithLimit(lines, 8)}`] : []),
+  ];
+}
+
+/** Sorts source lines, and names each file once: `a_test.go:43, :68`. */
+function abbreviateLocations(lines: readonly string[]): readonly string[] {
+  return lines
+    .toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
+    .map((line, i, all) => {
+      const [file] = line.split(":");
+      return all[i - 1]?.startsWith(`${file}:`) ? line.slice(file!.length) : line;
+    });
+}
+
+function joinWithLimit(items: readonly string[], max: number): string {
+  const more = items.length > max ? [`${items.length - max} more`] : [];
+  return [...items.slice(0, max), ...more].join(", ");
+}
+
+export function notesOf(cause: Cause, { failure, comparison }: ShownCause): readonly string[] {
+  const { tests } = cause;
+  const { notes = [], waitedSinceMs } = failure;
+  const hint = waitedSinceMs === undefined ? [] : timeoutHint(tests, waitedSinceMs / 1000);
+  const nearMisses = new Set(tests.flatMap(({ found }) => found.nearMiss ?? []));
+  return [
+    ...knownBugNotes(cause, failure.knownBug),
+    ...[...nearMisses].slice(0, maxNamedTests),
+    ...notes,
+    ...hint,
+    ...(comparison?.error ? [`not compared with passing runs: ${comparison.error}`] : []),
+  ];
+}
+
+/** Returns the outcome of a search that has found nothing, which a brief report leaves out. */
+export function searchNotes({
+  failure: { proof },
+  experiments,
+  resume,
+}: ShownCause): readonly string[] {
+  if (proof === undefined || experiments.includes(proof.sentence)) return [];
+  const isSearchUnnecessary = proof.goOn !== undefined && resume === undefined;
+  return isSearchUnnecessary ? [] : [proof.sentence];
+}
+
+/**
+ * Suggests a shorter time limit, because a hung run wastes time simulating heartbeats until it
+ * reaches the limit.
+ */
+function timeoutHint(tests: Cause["tests"], sinceSeconds: number): readonly string[] {
+  const longestPass = Math.max(...tests.map(({ tally }) => tally.largest.seconds?.value ?? 0));
+  const limit = 10 * Math.max(1, Math.ceil((2 * Math.max(sinceSeconds, longestPass)) / 10));
+  if (3 * limit > tests[0]!.tally.seconds.max) return [];
+  const hasPassed = tests.every(({ tally }) => tally.total > tally.failed);
+  const advice = hasPassed ? `-T ${limit}s` : "a -T just above the time of a passing run";
+  const since = sinceSeconds.toFixed(1);
+  return [`the test has been blocked there since ${since} s; ${advice} stops such runs sooner`];
+}
+
+/** If a shorter run was found, returns its size, and whether it is minimal. */
+export function sizeText(investigation: Investigation | undefined): string | undefined {
+  if (!investigation?.isShrunk) return undefined;
+  const { run, steps } = investigation;
+  const size = pluralise(run.events!, "event");
+  if (steps === undefined) return `${size}; there may be a shorter run`;
+  if (steps.count === 0) return `${size}; the failure needs no RPC, command or crash`;
+  const needed =
+    steps.count === 1 ? "it is needed for the failure" : "all are needed for the failure";
+  return `${size}; ${steps.text} (${steps.isMinimal ? needed : "some may not be needed"})`;
+}
+
+/** Returns how many runs of which tests failed for this cause. */
+export function frequency({ count, tests }: Cause, maxFailures: number | undefined): string {
+  const [first] = tests;
+  if (tests.length > 1) {
+    const named = tests
+      .slice(0, maxNamedTests)
+      .map(({ tally, found }) => `${tally.test.name} ${found.count}/${tally.total}`);
+    const more = tests.length - named.length;
+    return (
+      `${pluralise(count, "run")} of ${tests.length} tests: ` +
+      `${named.join(", ")}${more > 0 ? `, ${more} more` : ""}`
+    );
+  }
+  const { tally, found } = first!;
+  const { name } = tally.test;
+  if (tally.total === 1) return `1 run of ${name}`;
+  if (stoppedByFailures(tally, maxFailures))
+    return `${pluralise(count, "run")} of ${name}, first in run ${found.firstAt}`;
+  const interval = formatInterval(wilsonInterval(count, tally.total));
+  return `${count} of ${tally.total} runs of ${name} (95% interval ${interval})`;
+}
+
+function loadLine({ count, underLoad, shortest }: Cause): string {
+  const { load = 0, beside = 0 }: Partial<NonNullable<FailedRun["external"]>> =
+    shortest.external ?? {};
+  return (
+    `${underLoad} of ${count} failed runs started on an overloaded machine; this run at load ` +
+    `${load.toFixed(1)} on ${pluralise(processors, "processor")}` +
+    // Omit a count of 0, because other runs may have started after this one.
+    (beside > 0 ? `, beside ${pluralise(beside, "other run")}` : "")
+  );
+}

@@ -1,0 +1,26 @@
+// Chooses the steps of a fault plan that a report shows.
+import type { RunFailure } from "@raft-stress/harness/failure";
+
+/** A shrunk plan gets more room, because each of its steps matters. */
+const maxPlanLines = { shrunk: 20, whole: 10 };
+
+/**
+ * Abbreviates a long plan to its first line, and its last faults and steps before the first sign of
+ * failure.
+ */
+export function abbreviatePlan(failure: RunFailure): readonly string[] {
+  const { plan = [], proof, planFaults = [], planLinesBefore: end = plan.length } = failure;
+  if (plan.length <= maxPlanLines[proof ? "shrunk" : "whole"]) return plan;
+  const faults = planFaults.filter((line) => line < end).slice(-3);
+  const start = end - (faults.length > 0 ? 2 : 3);
+  const shown = plan.filter((_, i) => i > 0 && i < end && (i >= start || faults.includes(i)));
+  const gap = faults.some((line) => line > 0 && line < start - 1)
+    ? "only the last faults and steps; "
+    : "";
+  return [
+    plan[0]!,
+    ...(shown.length < end - 1 ? [`... (${gap}the log has all steps)`] : []),
+    ...shown,
+    ...(end < plan.length ? ["... (the other steps follow the first sign of the failure)"] : []),
+  ];
+}

@@ -1,0 +1,186 @@
+// What a report points to, what it leaves out, and which causes share one report.
+import type { ShownEvent } from "@raft-stress/harness";
+import type { RunFailure, StateEvidence } from "@raft-stress/harness/failure";
+import { type ReplicaComparison, withReplicaEvidence } from "@raft-stress/harness/replicas";
+import { describe, expect, it } from "vitest";
+import { anyCause } from "../../../go/src/verdict/any-cause.ts";
+import { causeLines } from "../../src/reports/closing.ts";
+import { summaryLine } from "../../src/reports/json-lines.ts";
+import { markdownSummary } from "../../src/reports/markdown.ts";
+import { count, emptyTally } from "../../src/results/tally.ts";
+import { createPaints } from "../../src/terminal/output.ts";
+import { ending, finished, someTests } from "../support/tests.ts";
+
+function tallyOf(...failures: readonly Partial<RunFailure>[]) {
+  const tally = emptyTally(someTests.slice(0, 1));
+  for (const [iteration, failure] of failures.entries()) {
+    const run = finished({ outcome: "fail", iteration, events: 100 + iteration, failure });
+    count(tally, { ...run, log: `${iteration}.log` });
+  }
+  return tally;
+}
+
+const reportOf = (...failures: readonly Partial<RunFailure>[]) =>
+  causeLines(tallyOf(...failures), ending, createPaints(false)).join("\n");
+
+const step = (event: number, text: string, more: Partial<ShownEvent> = {}): ShownEvent => ({
+  event,
+  atMs: event,
+  server: 0,
+  text,
+  place: `raft.go:${event}`,
+  ...more,
+});
+
+const explained = (...steps: ShownEvent[]) => ({
+  explanation: { sentence: "the check failed.", facts: [], steps },
+  observed: { hasCode: true },
+});
+
+const truncation = step(5, "S0 deleted entry 3", { action: { kind: "set", part: "log" } });
+const violation: StateEvidence = {
+  sentence: "The state first violates Log Truncation",
+  property: "Log Truncation",
+  facts: [],
+  steps: [truncation],
+};
+
+describe("the list of events", () => {
+  it("has the steps of the state in the order of time, each once, and marks the violation", () => {
+    const failure = explained(
+      step(5, "S0 set rf.log"),
+      step(2, "S0 was elected"),
+      step(9, "S0 applied"),
+    );
+    const report = reportOf({ ...failure, state: violation });
+    expect(report).toMatch(/^ {2}> #5 0.005 s {2}S0 deleted entry 3 +raft.go:5\n {4}#9 /m);
+    expect(report).not.toContain("rf.log");
+    expect(report).toMatch(/next: .* --code .?5@raft.go:5/);
+  });
+
+  it("marks no step that is only suspected, and lists no lead without evidence", () => {
+    const suspect = step(2, "S0 set rf.votedFor");
+    const leads = [{ ...suspect, basis: "dependence" }] as const;
+    const tally = tallyOf({ ...explained(suspect, step(9, "S0 voted")), leads });
+    const report = causeLines(tally, ending, createPaints(false)).join("\n");
+    expect(report).toContain("S0 set rf.votedFor");
+    expect(report).not.toMatch(/lead|^ {2}>/m);
+  });
+
+  it("of a plain test has what its slice found, unless a line is proven", () => {
+    const leads = [{ ...step(4, "g8 wrote n = 1"), basis: "dependence" }] as const;
+    const failure = { observed: { isPlainTest: true }, leads };
+    expect(reportOf(failure)).toMatch(/#4 0.004 s {2}g8 wrote n = 1/);
+    const proof = { sentence: "it is late", lines: [{ place: "a.go:1", text: "" }], command: "" };
+    expect(reportOf({ ...failure, proof })).toMatch(/it is late\n {2}lead 1: a.go:1\n {2}log:/);
+  });
+});
+
+it("lists the stall that a run needs only in a plain test", () => {
+  const stalls = [
+    { atMs: 1, delayMs: 9, phase: "before", place: "a.go:3", callers: [], isNeeded: true },
+  ];
+  expect(reportOf({ stalls, observed: { isPlainTest: true } })).toContain("lead 1: a.go:3");
+  expect(reportOf({ stalls, observed: {} })).not.toContain("lead 1");
+});
+
+it("suggests a sleep for go test only if the test itself fails", () => {
+  const lines = [{ place: "a.go:1", text: "" }];
+  const proof = { sentence: "it is late", lines, command: "", withGoTest: "put a sleep" };
+  expect(reportOf({ kind: "failed", proof })).toContain("put a sleep");
+  expect(reportOf({ kind: "violation", proof })).not.toContain("put a sleep");
+});
+
+describe("a difference between replicas", () => {
+  const differing = (field: string, isSingleValue: boolean): StateEvidence => ({
+    sentence: `${field} differs`,
+    facts: [],
+    steps: [step(3, "S0 restored a snapshot")],
+    field,
+    isSingleValue,
+  });
+  const findings = [differing("KV.writes", true), differing("KV.data.Value", false)];
+  const comparison = {
+    findings,
+    compared: ["KV.writes", "KV.data"],
+  } as unknown as ReplicaComparison;
+  const mentioned = (failure: Partial<RunFailure>, hasAsked = false) => {
+    const compared = withReplicaEvidence(
+      { cause: "", reason: "", ...failure },
+      comparison,
+      hasAsked,
+    );
+    return /(\S+) differs/.exec(reportOf(compared))?.[1];
+  };
+
+  it("is mentioned in a lab if the failed check depends on its field", () => {
+    expect(mentioned({ observed: { dependsOn: ["KV.data"] } })).toBe("KV.data.Value");
+    expect(mentioned({ observed: { dependsOn: ["KV.writes"] } })).toBe("KV.writes");
+    expect(mentioned({ observed: { dependsOn: ["KV.waiters"] } })).toBeUndefined();
+  });
+
+  it("is mentioned elsewhere if a result is wrong and a table differs", () => {
+    expect(mentioned({ aspect: "safety" })).toBe("KV.data.Value");
+    expect(mentioned({ aspect: "progress" })).toBeUndefined();
+    expect(mentioned({ id: { check: "liveness/write" } })).toBeUndefined();
+  });
+
+  it("is always mentioned if the user has asked, and always in JSON", () => {
+    expect(mentioned({ aspect: "progress" }, true)).toBe("KV.writes");
+    const failure = { cause: "", reason: "", aspect: "progress" } as const;
+    const tally = tallyOf(withReplicaEvidence(failure, comparison, false));
+    const [cause] = JSON.parse(summaryLine(tally, ending)).causes;
+    expect(cause.state).toMatchObject({ field: "KV.writes", isUnrelated: true });
+  });
+});
+
+describe("one report", () => {
+  const access = (how: string, name: string, line: number) =>
+    `${how} at 0x01 by goroutine 7:\n  lab.${name}()\n      /lab/r.go:${line} +0x1\n\n`;
+  const race = (reader: string, writer: string, line: number) =>
+    `==================\nWARNING: DATA RACE\n${access("Read", reader, line + 50)}` +
+    `${access("Previous write", writer, line)}==================\n`;
+
+  it("has all data races of one function, which stay causes of their own", () => {
+    const output = [
+      race("Count", "Reset", 1),
+      race("Add", "Reset", 2),
+      race("Raise", "Reset", 3),
+      race("Load", "Store", 4),
+    ].join("");
+    const tally = tallyOf(anyCause(output)!);
+    const report = causeLines(tally, ending, createPaints(false)).join("\n");
+    for (const text of [report, markdownSummary(tally, ending)]) {
+      expect(text.match(/log: /g)).toHaveLength(2);
+      expect(text).toMatch(
+        /also: +lab.Reset also has an access in 2 other data races:\n.*\n.*r.go:3/,
+      );
+    }
+    expect(JSON.parse(summaryLine(tally, ending)).causes).toHaveLength(4);
+  });
+
+  it("has all causes that begin with one write, and the violation itself first", () => {
+    const symptom = (cause: string) => ({ cause, ...explained(step(9, cause)), state: violation });
+    const root = { cause: "truncated", property: "Log Truncation", ...explained(truncation) };
+    const report = reportOf(
+      { cause: "other" },
+      symptom("lost"),
+      symptom("lost"),
+      root,
+      symptom("stale"),
+    );
+    expect(report.match(/^\S.*/gm)).toEqual(["truncated", "other"]);
+    expect(report).toMatch(
+      /raft.go:5 also comes before 2 other failures:\n +- lost \[2 runs\]\n +- stale/,
+    );
+  });
+
+  it("does not join the writes that one helper makes for different callers", () => {
+    const from = (caller: string) => ({
+      cause: caller,
+      ...explained(step(9, "applied")),
+      state: { ...violation, steps: [{ ...truncation, caller }] },
+    });
+    expect(reportOf(from("a.go:1"), from("a.go:2"))).not.toContain("also:");
+  });
+});
