@@ -18,7 +18,12 @@ type FailedRunLine = Omit<StressFailure, "count" | "accepted"> & {
 type FailureFields = Pick<StressFailure, "cause" | "id" | "reason">;
 type FailureKey = Pick<StressFailure, "test" | "case" | "cause">;
 
-interface CauseFields extends FailureFields, Pick<StressFailure, "seed" | "log" | "replay"> {
+type ReportFields = Pick<StressFailure, "report" | "next" | "fixed">;
+
+interface CauseFields
+  extends FailureFields,
+    ReportFields,
+    Pick<StressFailure, "seed" | "log" | "replay"> {
   readonly tests: readonly (Omit<FailureKey, "cause"> & { readonly failed: number })[];
 }
 
@@ -108,7 +113,10 @@ export class ResultReader {
         (each) =>
           each.test === one.test && each.case === one.case && each.cause.endsWith(one.cause),
       );
-    return [...seen, ...counted.filter((each) => !isSeen(each))];
+    return [...seen, ...counted.filter((each) => !isSeen(each))].map((each) => ({
+      ...each,
+      ...(!each.accepted && reportOf(each, causes)),
+    }));
   }
 
   /** Returns undefined if the command ended without a summary. */
@@ -133,6 +141,18 @@ export class ResultReader {
       report,
     };
   }
+}
+
+/** In a lab, one report covers all lines of the tests that fail with the same message. */
+function reportOf(failure: FailureKey, causes: readonly CauseFields[]): ReportFields {
+  const ofTest = causes.filter(({ tests }) =>
+    tests.some((each) => each.test === failure.test && each.case === failure.case),
+  );
+  const message = (cause: string) => cause.replace(/^[^\s:]+\.go:\d+: /, "");
+  const found =
+    ofTest.find(({ cause }) => cause === failure.cause) ??
+    ofTest.find(({ cause }) => message(cause) === message(failure.cause));
+  return { report: found?.report, next: found?.next, fixed: found?.fixed };
 }
 
 /** Ignores what is not JSON: output of a configuration file, or a killed command's last line. */

@@ -171,4 +171,9 @@ export interface StressFailure {
   readonly log: string | undefined;
   /** The command line that repeats the run, in the directory `cwd`. */
   readonly replay: string;
+  /** The report of the cause, which may show another run. Absent for an accepted failure. */
+  readonly report?: string | undefined;
+  /** The command lines that the report has after `next:` and `fixed:`. */
+  readonly next?: string | undefined;
+  readonly fixed?: string | undefined;
 }

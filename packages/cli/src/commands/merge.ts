@@ -1,3 +1,4 @@
+import { basename, dirname } from "node:path";
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
@@ -102,9 +103,11 @@ export async function run(
   const history = failureRates(options.history, night);
   const parts = { session, tally, history, replayCommand: ending.replayCommand };
   const report = await writeMergeDirectory(parts, distinct, output.notify);
+  const hasCopies = report !== undefined && basename(report) === "report.html";
+  const resultDirectories = hasCopies ? [dirname(report)] : distinct.map((each) => each.directory);
   await printResults(
     tally,
-    { ...ending, report },
+    { ...ending, report, resultDirectories },
     shown,
     files,
     options.quiet ? undefined : heading,

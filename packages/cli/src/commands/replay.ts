@@ -10,6 +10,7 @@ import {
   logRequest,
   oneRun,
   readHeader,
+  resultsOfLogs,
   usage,
   withOverrides,
 } from "../sessions/replay/log-request.ts";
@@ -18,12 +19,25 @@ import { subjectFor, withUntestedGo } from "../subjects/choose.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
-/** Repeats the run of a log or a seed, or runs several logs as a suite. Returns the exit status. */
+interface Flags extends DebugOptions {
+  readonly commit?: string;
+  readonly checkFix?: boolean;
+}
+
+/**
+ * Repeats the run of a log or a seed, runs several logs as a suite, or checks whether the failures
+ * in some results are gone. Returns the exit status.
+ */
 export async function run(
   args: readonly string[],
   chosen: ChosenOptions,
-  { commit: revision, ...flags }: DebugOptions & { readonly commit?: string } = {},
+  { commit: revision, checkFix, ...flags }: Flags = {},
 ): Promise<number> {
+  if (checkFix || args.length === 0) {
+    if (revision !== undefined || asksForDebugger(flags))
+      throw new UserError("replay: --commit, --break-at and --step need a log, and no --check-fix");
+    return (await import("../sessions/replay/check-fix.ts")).checkFix(args, chosen);
+  }
   const [log = ""] = args;
   const isOneLog = args.length === 1 && existsSync(log) && !namesSeveralLogs(args);
   if (revision === undefined)
@@ -114,5 +128,5 @@ async function requestOfLog(log: string, chosen: ChosenOptions) {
     const advice = commitAdvice(header, log, isEdited);
     return advice === undefined ? text : `${text}\n${advice}`;
   };
-  return { ...request, comment, replayedLog: log };
+  return { ...request, comment, replayedLog: log, replayOf: resultsOfLogs([log]) };
 }

@@ -405,7 +405,9 @@ const output = {
     ["auto", "always", "never"],
     "When to use colours. auto follows NO_COLOR, FORCE_COLOR and TERM=dumb.",
   ),
-  quiet: toggle("Print only the table and the results below it.", { letter: "q" }),
+  quiet: toggle("Print only the results, and leave out the rows of tests that passed.", {
+    letter: "q",
+  }),
   slow: duration("Report a run that takes longer than D, and again after each further D."),
 } as const;
 

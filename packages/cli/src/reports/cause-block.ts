@@ -9,7 +9,7 @@ import type { Investigation } from "../running/reduction.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import { pluralise } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { fixCheckText } from "./fix-command.ts";
+import { fixLines } from "./fix-command.ts";
 import { acceptCommands, knownBugNotes } from "./known-bug.ts";
 import { leadLines } from "./lead-lines.ts";
 import { formatSeconds, hardWrap, stepLines, truncate } from "./rows.ts";
@@ -62,8 +62,6 @@ export function causeBlock(
   const steps = options.isReplay ? (failure.plan ?? []) : abbreviatePlan(failure);
   const plan = steps.flatMap((step, i) => labelledLines(i ? "" : "plan", step, width));
   const { job, log, external } = run;
-  const bySeed = options.replayCommand(job.test, job.seed);
-  const fix = fixCheckText(cause, shown, options, bySeed);
   // With --commit, only a command that names the log tests the same code.
   const isInCopy = commitCopy() !== undefined;
   const showsExact = !isBrief && !isInCopy && userShell() === "posix";
@@ -79,7 +77,7 @@ export function causeBlock(
     ...(shown.resume && !(isBrief && isProven) ? [`  resume: ${shown.resume}`] : []),
     ...(external && showsExact ? [`  exact:  ${external.command}`] : []),
     ...acceptCommands(cause, options.accepted?.file).map((command) => `  accept: ${command}`),
-    ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
+    ...fixLines([cause], options),
   ];
   const space = brief.lines - hardWrap(headline, width).length - head.length - tail.length;
   const evidence = evidenceLines(shown, plan, width, isBrief ? space : undefined);

@@ -12,6 +12,7 @@ import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { UnmetRequirement } from "../running/conclusion.ts";
 import { type CommandGoal, isClaimShown, isSkipped, runsOnCurrentCode } from "../running/goal.ts";
 import type { Investigations } from "../running/reduction.ts";
+import type { FixVerdict } from "../running/request.ts";
 import type { Suggestion } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
@@ -45,8 +46,10 @@ export interface ClosingOptions {
   readonly wallSeconds: number;
   readonly goal: CommandGoal;
   readonly isReplay?: boolean;
-  /** See `SessionRequest`. */
-  readonly loggedRunsToShowFix?: number | undefined;
+  /** Where the results are saved. The default is the directory of a cause's log. */
+  readonly resultDirectories?: readonly string[] | undefined;
+  /** Only for `replay --check-fix`. */
+  readonly fixVerdicts?: readonly FixVerdict[] | undefined;
   /** Whether the terminal has the table and the blocks already. */
   readonly hasPrintedCauses?: boolean;
   readonly stats?: boolean;

@@ -24,7 +24,10 @@ import {
 } from "../results/tally.ts";
 import type { CommandGoal } from "../running/goal.ts";
 import type { Session } from "../running/request.ts";
+import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { fixCommand } from "./fix-command.ts";
+import { shownCause } from "./shown-cause.ts";
 import { stalledRuns } from "./simulation-remark.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */
@@ -165,6 +168,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     })),
     history: ending.historyReport && historyFields(ending.historyReport),
     causes: nonEmpty(causeFields(tally, ending)),
+    fixes: ending.fixVerdicts,
     ...(tally.before > 0 && { before: tally.before }),
     wallSeconds: round(wallSeconds, 3),
     virtualSeconds: round(
@@ -237,9 +241,11 @@ function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally)
 }
 
 /** `merge` writes no lines for runs, so the summary must say why they failed. */
-function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly object[] {
-  return causesOf(tally).map(
-    ({ text, count, tests, shortest: { job, failure, log, control, comparison, leads } }) => ({
+function causeFields(tally: Tally, ending: ClosingOptions): readonly object[] {
+  return causesOf(tally).map((cause) => {
+    const { text, count, tests, shortest } = cause;
+    const { job, failure, log, control, comparison, leads } = shortest;
+    return {
       cause: text,
       id: failure?.id,
       reason: failure?.reason,
@@ -255,9 +261,12 @@ function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly 
       })),
       seed: job.seed,
       log,
-      replay: failure?.proof?.command ?? replayCommand(job.test, job.seed, log),
-    }),
-  );
+      replay: failure?.proof?.command ?? ending.replayCommand(job.test, job.seed, log),
+      next: shownCause(cause, ending).next,
+      fixed: fixCommand([cause], ending),
+      report: causeBlock(cause, ending).join("\n"),
+    };
+  });
 }
 
 function testFields({ name, command }: TestTally["test"]): object {

@@ -2,7 +2,7 @@ import { declaredSkips, unsupportedTests } from "../results/goals.ts";
 import { type HistoryReport, historyLines } from "../results/history/changes.ts";
 import { type Qualification, qualificationKinds } from "../results/qualification.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
-import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
+import { lostCheckCounts, lostCheckText } from "../results/qualifications/lost-checks.ts";
 import {
   acceptedCauses,
   causesOf,
@@ -37,7 +37,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
       .map(({ text }) => text),
     ...tally.facts.of("keptLog").flatMap((fact) => (fact.test === test.name ? fact.text : [])),
     ...Object.entries(lostCheckCounts(tally, test.name) ?? {}).map(
-      ([check, runs]) => `${runs} of ${total} runs lacked ${check}`,
+      ([check, runs]) => `${runs} of ${total} runs ${lostCheckText(check)}`,
     ),
   ];
   const cases = [

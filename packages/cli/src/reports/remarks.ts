@@ -30,6 +30,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...busyLines(tally),
     ...longRunLines(tally),
     ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
+    ...tally.facts.of("fix").flatMap(({ text }) => text.split("\n")),
   ];
 }
 

@@ -49,7 +49,7 @@ export function suggestNextCommand({ suggest }: Subject, session: FinishedComman
 
 /** Prints the header and starts the progress display. */
 export function startReporting(
-  { subject, session, goal, tally, order, backend, known }: Command,
+  { subject, session, goal, tally, order, backend, known, logs }: Command,
   files: ReportFiles,
   record: RunRecorder,
 ) {
@@ -89,6 +89,7 @@ export function startReporting(
   let hasPrintedCauses = false;
   let runsEndedMs = 0;
   let tableMs = startedMs;
+  const suggests = !options.quiet && request.fixVerdicts === undefined;
   const endingOf = (reason: EndReason, outcome: Ending) => ({
     ...outcome,
     reason,
@@ -101,10 +102,10 @@ export function startReporting(
       unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
     },
     isReplay: request.comment !== undefined,
-    loggedRunsToShowFix: request.loggedRunsToShowFix,
-    next:
-      reason === "done" && !options.quiet ? suggestNextCommand(subject, session, tally) : undefined,
-    forGap: options.quiet ? undefined : subject.suggestForGap?.(session, tally.facts),
+    resultDirectories: logs.isCreated ? [logs.directory] : [],
+    fixVerdicts: request.fixVerdicts?.(),
+    next: reason === "done" && suggests ? suggestNextCommand(subject, session, tally) : undefined,
+    forGap: suggests ? subject.suggestForGap?.(session, tally.facts) : undefined,
     replayCommand: backend.replayCommand,
   });
   const endingAfter = (error: UnmetRequirement) =>
@@ -133,7 +134,7 @@ export function startReporting(
       if (keepsCausesVisible && !newCauses.isEmpty) return;
       if (performance.now() - tableMs < roundTableEveryMs) return;
       tableMs = performance.now();
-      void tableText(tally, goal, session).then(output.print);
+      void printRows(tally, goal, session);
     },
     stopProgress() {
       // The time for explaining failures does not count.
@@ -199,7 +200,7 @@ async function printTable(
   if (firstLine !== undefined) output.print(wrapFirstLine(firstLine, ending.width));
   for (const { status, text } of ending.unmet ?? [])
     if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
-  output.print(await tableText(tally, ending.goal, { options, output }));
+  await printRows(tally, ending.goal, { options, output });
 }
 
 /** Wraps only the first line, because the others have paths and commands that must stay whole. */
@@ -208,14 +209,15 @@ function wrapFirstLine(text: string, width: number): string {
   return [...wrap(first!, width), ...rest].join("\n");
 }
 
-async function tableText(
+async function printRows(
   tally: Tally,
   { maxFailures }: CommandGoal,
   { options, output }: PrintContext,
-): Promise<string> {
+): Promise<void> {
   const { renderTable } = await import("./table.ts");
   const tableOptions = { ...options, maxFailures, width: output.columns };
-  return renderTable(tally, tableOptions, createPaints(output.colour.print));
+  const table = renderTable(tally, tableOptions, createPaints(output.colour.print));
+  if (table !== "") output.print(table);
 }
 
 /** Returns the first line of the output: tests, implementation, options and seed. */

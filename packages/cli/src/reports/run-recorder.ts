@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import type { RunsBefore } from "../jobs/order.ts";
 import { ownVersion, programCommand } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
@@ -116,6 +116,8 @@ export class RunRecorder {
       seed,
       codeHash: backend.origin.codeHash,
       options: backend.origin.options,
+      replayOf: session.request.replayOf?.map((each) => relative(logs.directory, each)),
+      accepted: session.trialAcceptance ? "none" : options.accepted,
       ...this.code,
       tests: [...tests, ...before.others],
       facts: [...tally.facts, ...before.factsOfOthers],

@@ -16,6 +16,7 @@ import { shownRows } from "./case-lines.ts";
 
 export interface TableOptions
   extends Pick<Options, "clock" | "exec" | "go" | "maxFailures" | "stats" | "timing"> {
+  readonly quiet?: boolean;
   /** Columns of the terminal; undefined for a file or a pipe. */
   readonly width?: number | undefined;
 }
@@ -48,11 +49,12 @@ const emptyCell = "-";
 
 /**
  * Formats a table with a row for each test. If the terminal is too narrow, each group of columns
- * becomes a separate table, or plain lines if even that is too wide.
+ * becomes a separate table, or plain lines if even that is too wide. Empty if there is no row.
  */
 export function renderTable(totals: Tally, options: TableOptions, paint: Paints): string {
   const { width = Number.POSITIVE_INFINITY } = options;
-  const tally = { ...totals, tests: shownRows(totals) };
+  const tally = { ...totals, tests: rowsToShow(totals, options) };
+  if (tally.tests.length === 0) return "";
   const name: Column = { heading: "Test", cell: (test) => paintName(test, width, paint) };
   const fits = (text: string) => stripVTControlCharacters(text.split("\n")[0]!).length <= width;
   const groups = [
@@ -68,6 +70,18 @@ export function renderTable(totals: Tally, options: TableOptions, paint: Paints)
     return fits(table) ? table : plainLines(tally, group, width);
   });
   return parts.join("\n");
+}
+
+/** -q leaves out the rows that passed, unless their times or statistics were asked for. */
+function rowsToShow(tally: Tally, { quiet, stats, timing }: TableOptions): readonly TestTally[] {
+  const rows = shownRows(tally);
+  if (!quiet || stats || timing) return rows;
+  const hasPassed = ({ total, failed, flaky }: TestTally) => total > 0 && failed === 0 && !flaky;
+  const others = rows.filter((row) => !hasPassed(row));
+  // A test that a runner has reported is indented below its command.
+  const commands = new Set(others.map(({ test }) => test.command));
+  const isNeeded = ({ test }: TestTally) => test.command === undefined && commands.has(test.name);
+  return rows.filter((row) => !hasPassed(row) || isNeeded(row));
 }
 
 function drawTable({ tests }: Tally, columns: readonly Column[], paint: Paints): string {

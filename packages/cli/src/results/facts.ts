@@ -10,8 +10,9 @@ import type { QualificationKind } from "./qualification.ts";
  * - `warning`: a sentence about something that the command does differently than usual.
  * - `note`: like `warning`, but the terminal shows it below the table instead of on stderr.
  * - `keptLog`: a sentence about what the runs of a kept log show. It qualifies nothing.
+ * - `fix`: the lines in which `replay --check-fix` says whether a cause is gone.
  * - `omission`: a sentence about something that was requested but not done. The command fails.
- * - `missing`: a sentence about runs that `merge` did not find. The command fails.
+ * - `missing`: a sentence about runs that `merge` or --check-fix lacks. The command fails.
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
  * - `slowed`: the code of a slow line that has delayed a goroutine. `key` is that line.
  * - `busy`: the timings of a run that is slower than real time.
@@ -56,6 +57,7 @@ export type FactKind =
   | "warning"
   | "note"
   | "keptLog"
+  | "fix"
   | "omission"
   | "missing"
   | "realTime"

@@ -42,6 +42,10 @@ interface RunsRecordFile extends TestedCode {
   readonly options?: EarlierRuns["options"];
   readonly tests: readonly TestRecord[];
   readonly facts?: readonly CommandFact[] | undefined;
+  /** For a replay, the directories of the results that it has repeated, relative to its own. */
+  readonly replayOf?: readonly string[] | undefined;
+  /** The value of --accepted, or `none` if the file was ignored, as it is in a replay. */
+  readonly accepted?: string | undefined;
   /** Only with --shard. */
   readonly plan?: ShardedCommand;
 }
@@ -126,7 +130,10 @@ function resultsOf(record: RunsRecordFile) {
     const { name, prefix, module } = test;
     return restoreTest({ ...unknown, name, prefix, module, package: test.package }, test);
   });
-  return { subject: record.subject, seed: record.seed, shard: record.plan?.shard, tests };
+  const { subject, seed, plan, options, replayOf, accepted } = record;
+  const facts = record.facts?.map(withCurrentKind) ?? [];
+  const command = { options, replayOf, accepted, testedAs: plan?.testedAs, cwd: plan?.cwd };
+  return { subject, seed, shard: plan?.shard, tests, facts, ...command };
 }
 
 /**

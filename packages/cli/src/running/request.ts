@@ -18,6 +18,15 @@ export interface FinishedSession {
   readonly seed: string;
 }
 
+/** What `replay --check-fix` has found out about a cause. */
+export interface FixVerdict {
+  readonly cause: string;
+  readonly headline: string;
+  /** `unknown`: the cause has not occurred, but the runs do not show that it is gone. */
+  readonly outcome: "gone" | "failing" | "unknown";
+  readonly reason: string;
+}
+
 export interface SessionRequest extends Partial<ChosenOptions> {
   readonly patterns: readonly string[];
   readonly options: Options;
@@ -27,6 +36,10 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly iteration?: number;
   /** The path of the log that `replay` repeats. */
   readonly replayedLog?: string;
+  /** For a replay of logs or of results, the output directories that it has come from. */
+  readonly replayOf?: readonly string[];
+  /** For `replay --check-fix`, returns what the finished runs show about each cause. */
+  fixVerdicts?(): readonly FixVerdict[];
   /** A sentence that shows the commands that come from a log, before they are executed. */
   readonly loggedCommands?: string | undefined;
   /** Whether the command of --before must not be executed. */

@@ -91,13 +91,6 @@ it("a block has at most 100 columns in a pipe, and few lines, whatever its texts
   );
 });
 
-it("asks for as many ordinary runs as the replayed log does, if a plan forces the failure", () => {
-  const [cause] = causesOf(tallyOf([{}, {}]));
-  const replayCommand = () => "raft-stress --plan kill:L -n 1";
-  const block = causeBlock(cause!, { ...ending, replayCommand, loggedRunsToShowFix: 191 });
-  expect(block.join(" ").replaceAll(/ +/g, " ")).toContain("--plan, and 191 more pass without it");
-});
-
 it("a proof stands first, with the code of its line, in every report and after merge", () => {
   const proof = {
     sentence: "fails in 20 of 20 runs if the goroutine at a.go:2 is late, and in 0 of 20 otherwise",
@@ -122,8 +115,7 @@ it("a proof stands first, with the code of its line, in every report and after m
   plan:  S0 crashes
           wait
   try:  with plain go test: ${proof.withGoTest}
-  replay: ${proof.command}
-  fixed:  when the replay command and 100 new runs of TestInitialElection2A pass`,
+  replay: ${proof.command}`,
   );
   for (const report of [junitReport(tally, ending), markdownSummary(tally, ending)])
     for (const part of [proof.sentence, "saved.Add(1)", "S0 crashes", proof.command])

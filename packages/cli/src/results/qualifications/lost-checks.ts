@@ -8,11 +8,23 @@ import type { Tally } from "../tally.ts";
  */
 const maxNamedTests = 8;
 
+/** The name under which results count the runs of --exec whose runner gave up at a failure. */
+export const laterTests = "any tests after the failure that stopped the runner";
+
+/** Says what happened to the runs without a check: `lacked the race detector`. */
+export function lostCheckText(check: string): string {
+  return check === laterTests
+    ? "stopped at a failed test, and left out the rest"
+    : `lacked ${check}`;
+}
+
 /** Explains why a check was not performed, for checks that have no warning of their own. */
 const reasons: Readonly<Record<string, string>> = {
   "the race detector":
     ". It is disabled on WebAssembly, and if a run takes over 20 s with it; --clock real " +
     "always uses it",
+  [laterTests]:
+    ". To run them all, tell the runner to keep going, as with cargo test --no-fail-fast",
 };
 
 /** Returns how many runs lacked each check, in one test or in all; undefined if none did. */
@@ -34,6 +46,6 @@ export function lostCheckLines(tally: Tally): readonly string[] {
     const others = tests.splice(maxNamedTests);
     const suffix = others.length > 0 ? ` and ${pluralise(others.length, "more test")}` : "";
     const why = reasons[check] ?? "";
-    return `${pluralise(runs, "run")} lacked ${check}: ${tests.join(", ")}${suffix}${why}`;
+    return `${pluralise(runs, "run")} ${lostCheckText(check)}: ${tests.join(", ")}${suffix}${why}`;
   });
 }

@@ -1,7 +1,7 @@
 // Turns a log into the request that repeats its run.
 
-import { statSync } from "node:fs";
-import { normalize, relative } from "node:path";
+import { existsSync, statSync } from "node:fs";
+import { dirname, join, normalize, relative } from "node:path";
 import { patternFor } from "../../jobs/select.ts";
 import { type ChosenOptions, forSubject, type Notice } from "../../options/applicable.ts";
 import { describeOption, formatOptions } from "../../options/invocation.ts";
@@ -18,6 +18,7 @@ import {
 import { shellWord } from "../../options/shell.ts";
 import { flagOf, isExternal, type OptionName, type Options } from "../../options/table.ts";
 import { type LogHeader, parseLogHeader } from "../../results/log-file.ts";
+import { recordFileName } from "../../results/runs-record.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import { commitCopy } from "../../terminal/commit-copy.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
@@ -45,6 +46,15 @@ export function readHeader(file: string): LogHeader {
   if (!header) throw new UserError(`replay: '${file}' is not the log of a run: it has no header`);
   return header;
 }
+
+/** Returns the directories of these logs that have the results of a command. */
+export function resultsOfLogs(logs: readonly string[]): readonly string[] {
+  const directories = new Set(logs.map((log) => dirname(log)));
+  return [...directories].filter((each) => existsSync(join(each, recordFileName)));
+}
+
+/** Ordinary runs drop the options that force a failure: a partial fix may prevent only that. */
+export const forcingOptions = ["slowLines", "plan", "schedules", "codeHooks"] as const;
 
 export const oneRun = { iter: 1, loop: false, until: undefined } as const;
 

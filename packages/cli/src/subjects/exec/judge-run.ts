@@ -1,4 +1,5 @@
 // Judges a run by combining the command's exit status with its test runner's report.
+
 import {
   causeOf,
   foundBy,
@@ -15,6 +16,7 @@ import { plainText } from "@raft-stress/harness/results";
 import { unusableReport } from "../../results/cause-count.ts";
 import { exitStatusSuffix } from "../../results/fingerprint/message.ts";
 import type { Project } from "../../results/fingerprint/project.ts";
+import { laterTests } from "../../results/qualifications/lost-checks.ts";
 import type { CaseResult } from "../../results/run-result.ts";
 import type { ProcessExit } from "../process/outcome.ts";
 import type { Judgement } from "../process/target.ts";
@@ -77,9 +79,7 @@ function judgeReport(run: EndedRun, whole: Judgement, report: RunnerReport): Jud
     failure: commandFailure ?? (isLocated ? run.whole.failure! : failed!.failure!),
     reported: { ...reported, explainsFailure: commandFailure === undefined },
     ...(report.mayOmitFailures && { facts: [unknownRunner] }),
-    ...(report.hasStopped && {
-      lostChecks: ["any tests after the failure that stopped the runner"],
-    }),
+    ...(report.hasStopped && { lostChecks: [laterTests] }),
   };
 }
 

@@ -1,0 +1,162 @@
+// `replay --check-fix`: runs what has failed in stored results, and says whether each cause is gone.
+import { createHash } from "node:crypto";
+import { existsSync, realpathSync } from "node:fs";
+import type { TestInfo } from "../../jobs/select.ts";
+import { type ChosenOptions, forCommand } from "../../options/applicable.ts";
+import { flagOf, type Options } from "../../options/table.ts";
+import type { CommandFact } from "../../results/facts.ts";
+import { longDurationText } from "../../results/fix-runs.ts";
+import type { FixVerdict, OpenRequest, SessionRequest } from "../../running/request.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
+import { formatNumber, pluralise } from "../../terminal/text.ts";
+import { runTests } from "../run-tests.ts";
+import { FixEvidence } from "./fix-evidence.ts";
+import { type FixPlan, type FixRow, planFixCheck } from "./fix-plan.ts";
+import { type CheckedCause, verdictFacts, verdictOn } from "./fix-verdict.ts";
+import { LogSuite, type OpenRow } from "./log-suite.ts";
+import { latestFailures, readStoredResults, type StoredResults } from "./stored-results.ts";
+
+/** Without `given` directories, takes the latest. Returns the exit status. Throws UserError. */
+export async function checkFix(given: readonly string[], all: ChosenOptions): Promise<number> {
+  const chosen = forCommand(all, "suite");
+  const endless = chosen.given.find((name) => name === "loop" || name === "until");
+  if (endless !== undefined)
+    throw new UserError(
+      `${flagOf(endless)} does not apply to the check of a fix, which chooses the number of ` +
+        "runs: remove it, or ask for more runs with -n",
+    );
+  const directories = given.length > 0 ? given : [latestFailures(chosen.options)];
+  const notices = [...chosen.notices];
+  const results = readStoredResults(directories, chosen.options, (text) =>
+    notices.push({ text, qualifies: "limits" }),
+  );
+  if (results.every(({ causes }) => causes.length === 0))
+    throw new UserError(
+      `replay: '${directories.join(" ")}' has no failure that a fix could remove; to check ` +
+        "accepted failures, pass --accepted none",
+    );
+  const options = optionsFor(results, chosen);
+  const plan = await planFixCheck(results, { options, given: chosen.given, notices: [] });
+  const checked = [...new Set(results.flatMap((each) => each.directories))];
+  let suite: FixSuite | undefined;
+  const request: SessionRequest = {
+    patterns: [],
+    directory: process.cwd(),
+    notices,
+    options,
+    replayOf: directories,
+    fixVerdicts: () => suite!.verdicts(),
+  };
+  return runTests(request, async (opened) => {
+    suite = new FixSuite(opened, chosen.given, plan, checked);
+    await suite.open(plan.rows);
+    suite.announceCost();
+    return suite;
+  });
+}
+
+function optionsFor(results: readonly StoredResults[], chosen: ChosenOptions): Options {
+  const { seed, explainBudget } = chosen.options;
+  const accepted = results.map((each) => each.accepted);
+  return {
+    ...chosen.options,
+    loop: false,
+    until: undefined,
+    output: outputFor(results, chosen),
+    seed: chosen.given.includes("seed") ? seed : newSeed(results),
+    explainBudget: explainBudget ?? 0,
+    accepted: accepted.includes("none") ? "none" : accepted[0],
+  };
+}
+
+/** The same results get the same seeds, so that repeating a check cannot make it pass. */
+function newSeed(results: readonly StoredResults[]): string {
+  const seeds = results.map(({ record }) => record.seed).join();
+  return createHash("sha256").update(seeds).digest("hex").slice(0, 16);
+}
+
+/** A check must not replace the results that it checks, even if they have a configured place. */
+function outputFor(results: readonly StoredResults[], { options, given }: ChosenOptions) {
+  const { output } = options;
+  if (output === undefined || !existsSync(output)) return output;
+  const checked = results.flatMap(({ directories }) => directories);
+  if (!checked.some((each) => realpathSync(each) === realpathSync(output))) return output;
+  if (!given.includes("output")) return undefined;
+  throw new UserError(`--output '${output}' has the results to check: name another directory`);
+}
+
+class FixSuite extends LogSuite<FixRow> {
+  protected readonly nothingToRun = "replay: no fix is shown, because none of the tests can be run";
+  readonly #causes: readonly CheckedCause[];
+  readonly #directories: readonly string[];
+  readonly #openRows = new Set<FixRow>();
+
+  constructor(
+    command: OpenRequest,
+    given: ChosenOptions["given"],
+    { causes }: FixPlan,
+    directories: readonly string[],
+  ) {
+    super(command, given);
+    this.#directories = directories;
+    this.#causes = causes.map((cause) => ({
+      ...cause,
+      evidence: cause.demands.map((demand) => new FixEvidence(demand)),
+    }));
+  }
+
+  get subject(): string {
+    const causes = pluralise(this.#causes.length, "cause");
+    return `${this.testedCode}, for ${causes} in ${this.#directories.join(", ")}`;
+  }
+
+  protected async openRows(row: FixRow): Promise<readonly OpenRow[]> {
+    const { name, prefix, file, request, seeds } = row;
+    this.addNotices(file, request.notices);
+    const slowLines = await this.followSlowLines(file, request.options);
+    const opened = await this.openTest(request, row.test, slowLines);
+    this.#openRows.add(row);
+    const evidence = this.#causes
+      .flatMap((cause) => cause.evidence)
+      .filter(({ demand }) => demand.row === row);
+    const startRuns: OpenRow["startRuns"] = () => ({
+      seedOf: ({ iteration, seed }) => seeds[iteration] ?? seed,
+      add(result) {
+        for (const each of evidence) each.add(result);
+      },
+    });
+    return [{ ...opened, file, shown: { name, prefix }, runs: this.#runsOf(row), startRuns }];
+  }
+
+  #runsOf({ seeds, newRuns }: FixRow): number {
+    return seeds.length + (this.given.includes("iter") ? this.command.options.iter : newRuns);
+  }
+
+  /** Accepted failures are recognised by their source code. */
+  readonly codeOf = ({ name, command = name }: TestInfo, location: string) => {
+    const { suite, test } = this.rows.find(({ shown }) => shown.name === command)!;
+    const reported = command === name ? {} : { name, command };
+    return suite.codeOf?.({ ...test, ...reported }, location);
+  };
+
+  announceCost(): void {
+    const { options, output } = this.command;
+    const rows = [...this.#openRows];
+    const runs = rows.reduce((sum, row) => sum + this.#runsOf(row), 0);
+    const seconds = rows.reduce((sum, row) => sum + this.#runsOf(row) * row.seconds, 0);
+    const duration = longDurationText(seconds / options.workers);
+    if (duration === undefined) return;
+    output.notify(
+      `raft-stress: this check makes ${formatNumber(runs)} runs, which take ${duration} with ` +
+        `-p ${options.workers}; --bail stops at the first failure`,
+    );
+  }
+
+  verdicts(): readonly FixVerdict[] {
+    return this.#causes.map((cause) => verdictOn(cause, this.#openRows));
+  }
+
+  protected override conclusions(): readonly CommandFact[] {
+    return verdictFacts(this.verdicts());
+  }
+}

@@ -1,0 +1,196 @@
+// Finds and reads the results whose failures `replay --check-fix` looks for.
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import type { Options } from "../../options/table.ts";
+import { FailureAcceptance } from "../../results/accepted/acceptance.ts";
+import { isFixable } from "../../results/fix-runs.ts";
+import { isLog, type LogHeader } from "../../results/log-file.ts";
+import { mergedFileName, readResults, recordFileName } from "../../results/runs-record.ts";
+import {
+  type Cause,
+  causesOf,
+  type FailedRun,
+  mergeTallies,
+  type Tally,
+  type TestTally,
+  tallyOf,
+} from "../../results/tally.ts";
+import { withParents } from "../../terminal/checkout.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
+import { readHeader, usage } from "./log-request.ts";
+
+type CommandRecord = ReturnType<typeof readResults>[number] & { readonly directory: string };
+
+/** The results of one command. Those of its shards are added up. */
+export interface StoredResults {
+  readonly directories: readonly string[];
+  readonly record: CommandRecord;
+  readonly tally: Tally;
+  /** The causes that are neither accepted nor known bugs. */
+  readonly causes: readonly Cause[];
+  /** The value of --accepted with which these causes, and no others, fail a command. */
+  readonly accepted: string | undefined;
+}
+
+const fileOf = (directory: string) =>
+  [recordFileName, mergedFileName].map((name) => join(directory, name)).find(existsSync);
+
+/**
+ * Reads the results in some directories. A replay has usually repeated only one of several causes,
+ * and says little about its rate, so the results that it has come from are read too, and come
+ * first. Throws UserError.
+ */
+export function readStoredResults(
+  directories: readonly string[],
+  { accepted }: Pick<Options, "accepted">,
+  notify: (text: string) => void = () => {},
+): readonly StoredResults[] {
+  const visited = new Set<string>();
+  const read = (directory: string): readonly CommandRecord[] => {
+    if (fileOf(directory) === undefined) throw noResults(directory);
+    if (visited.has(realpathSync(directory))) return [];
+    visited.add(realpathSync(directory));
+    const own = readResults(directory).map((record) => ({ ...record, directory }));
+    const origins = (own[0]?.replayOf ?? []).map((each) => relative(".", resolve(directory, each)));
+    const earlier = origins.flatMap((origin) => {
+      if (fileOf(origin) !== undefined) return read(origin || ".");
+      notify(`'${directory}' is a replay of '${origin}', which is gone and so is not checked`);
+      return [];
+    });
+    return [...earlier, ...own];
+  };
+  return byCommand(directories.flatMap(read)).map((records) => combine(records, accepted));
+}
+
+function noResults(directory: string): UserError {
+  return new UserError(
+    `replay: '${directory}' has no ${recordFileName}: --check-fix needs the directory in which a ` +
+      "command has saved its results",
+  );
+}
+
+/** Groups the shards of each command, and drops the copies that `merge` has made of them. */
+function byCommand(records: readonly CommandRecord[]): readonly (readonly CommandRecord[])[] {
+  const commands = new Map<string, Map<number, CommandRecord>>();
+  for (const record of records) {
+    const { shard, seed, testedAs, tests, directory } = record;
+    const names = tests.map(({ test }) => test.name);
+    const key = shard ? JSON.stringify([seed, testedAs, shard.count, names]) : directory;
+    commands.set(key, (commands.get(key) ?? new Map()).set(shard?.index ?? 0, record));
+  }
+  return [...commands.values()].map((shards) => [...shards.values()]);
+}
+
+function combine(records: readonly CommandRecord[], given: string | undefined): StoredResults {
+  const record = records[0]!;
+  const addUp = () => mergeTallies(records.map(({ tests, facts }) => tallyOf(tests, facts)));
+  const [unmarked, marked] = [addUp(), addUp()];
+  const recorded = record.accepted && existsSync(record.accepted) ? record.accepted : undefined;
+  const acceptance = FailureAcceptance.of({ accepted: given ?? recorded, go: record.options?.go });
+  acceptance?.mark(marked);
+  // A failure that was reported although it is accepted, as in a replay, is checked too.
+  const hasAccepted = causesOf(marked).length < causesOf(unmarked).length;
+  const seeksAccepted = record.accepted === "none" && hasAccepted;
+  const tally = seeksAccepted ? unmarked : marked;
+  return {
+    directories: [...new Set(records.map(({ directory }) => directory))],
+    record,
+    tally,
+    causes: causesOf(tally).filter(isFixable),
+    accepted: seeksAccepted ? "none" : (acceptance?.file ?? given),
+  };
+}
+
+/** `-o results/night` is found, without a search of the whole project. */
+const searchedLevels = 2;
+
+/** Returns the newest directory below the current one with failures. Throws UserError. */
+export function latestFailures(options: Pick<Options, "accepted">): string {
+  const newestFirst = directoriesBelow(".", searchedLevels)
+    .flatMap((directory) => {
+      const file = fileOf(directory);
+      return file === undefined ? [] : { directory, writtenMs: statSync(file).mtimeMs };
+    })
+    .toSorted((a, b) => b.writtenMs - a.writtenMs);
+  const found = newestFirst.find(({ directory }) => hasFailures(directory, options));
+  if (found !== undefined) return found.directory;
+  throw new UserError(
+    `replay: no directory here has results with failures: name one (replay --check-fix DIR), or ${usage}`,
+  );
+}
+
+function hasFailures(directory: string, { accepted }: Pick<Options, "accepted">): boolean {
+  let records: readonly CommandRecord[];
+  try {
+    records = readResults(directory).map((record) => ({ ...record, directory }));
+  } catch {
+    // Another program may have a file of the same name.
+    return false;
+  }
+  return records.length > 0 && combine(records, accepted).causes.length > 0;
+}
+
+function directoriesBelow(directory: string, levels: number): readonly string[] {
+  if (levels === 0) return [];
+  try {
+    return readdirSync(directory, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && !/^(?:\.|node_modules$)/.test(entry.name))
+      .map(({ name }) => join(directory, name))
+      .flatMap((each) => [each, ...directoriesBelow(each, levels - 1)]);
+  } catch {
+    // A directory that cannot be read has no results that could be used.
+    return [];
+  }
+}
+
+/** A failed run with everything that is needed to repeat it. */
+export interface StoredRun {
+  /** Its log, or else the file of the results. */
+  readonly file: string;
+  readonly header: LogHeader;
+}
+
+/** The log may be missing, as in the directory of `merge`. Throws UserError. */
+export function storedRun(results: StoredResults, row: TestTally, run: FailedRun): StoredRun {
+  const { log, job } = run;
+  const moved = log
+    ? results.directories.map((each) => join(each, log.split(/[\\/]/).at(-1)!))
+    : [];
+  for (const file of [...moved, ...(log ? [log] : [])]) {
+    const header = existsSync(file) && isLog(file) ? readHeader(file) : undefined;
+    if (header?.seed === job.seed) return { file, header };
+  }
+  return { file: fileOf(results.record.directory)!, header: headerFromRecord(results, row, run) };
+}
+
+function headerFromRecord({ record }: StoredResults, row: TestTally, run: FailedRun): LogHeader {
+  const { options, replayOf, cwd = process.cwd() } = record;
+  // The rows of a replay may have other names and options than its tests.
+  if (options === undefined || replayOf !== undefined)
+    throw new UserError(
+      `replay: the log '${run.log}' is missing, and '${record.directory}' does not say how its ` +
+        "test was run: restore the log, or run the tests again",
+    );
+  const { name, prefix = "" } = row.test;
+  const clock = options.clock ?? (options.exec === undefined ? "virtual" : "real");
+  const go = options.go && prefix ? packageWithPrefix(options.go, prefix) : options.go;
+  return {
+    ...run.job,
+    test: name.slice(prefix.length),
+    options: { ...options, ...run.variation, clock, go },
+    directory: cwd,
+    outcome: run.outcome,
+    cause: run.failure?.cause,
+    lacksBefore: false,
+    simulation: undefined,
+    variableHashes: {},
+    traceHash: undefined,
+  };
+}
+
+/** The results name only the first of several Go packages. Prefixes start at their common parent. */
+function packageWithPrefix(first: string, prefix: string): string {
+  const path = prefix.slice(0, -1);
+  const candidates = withParents(dirname(resolve(first))).map((parent) => join(parent, path));
+  return relative(".", candidates.find(existsSync) ?? basename(path)) || ".";
+}
