@@ -1,4 +1,4 @@
-import { basename, dirname } from "node:path";
+import { dirname } from "node:path";
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
@@ -11,7 +11,7 @@ import { openReportFiles } from "../reports/report-files.ts";
 import { printResults } from "../reports/reporting.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
-import { type FoundShard, readShards } from "../results/found-shards.ts";
+import { type FoundShard, isFromMerge, readShards } from "../results/found-shards.ts";
 import { recordNightlyRun } from "../results/history/changes.ts";
 import { isComparable, type NightlyRun, raceOf, readHistory } from "../results/history/file.ts";
 import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
@@ -103,8 +103,9 @@ export async function run(
   const history = failureRates(options.history, night);
   const parts = { session, tally, history, replayCommand: ending.replayCommand };
   const report = await writeMergeDirectory(parts, distinct, output.notify);
-  const hasCopies = report !== undefined && basename(report) === "report.html";
-  const resultDirectories = hasCopies ? [dirname(report)] : distinct.map((each) => each.directory);
+  const merged = report === undefined ? options.output : dirname(report);
+  const hasCopies = merged !== undefined && isFromMerge(merged);
+  const resultDirectories = hasCopies ? [merged] : distinct.map((each) => each.directory);
   await printResults(
     tally,
     { ...ending, report, resultDirectories },

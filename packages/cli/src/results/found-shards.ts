@@ -22,7 +22,7 @@ export function readShards(
   return directories.filter((each) => !ignored.includes(each)).map((each) => read(each, options));
 }
 
-function isFromMerge(directory: string): boolean {
+export function isFromMerge(directory: string): boolean {
   if (existsSync(join(directory, recordFileName))) return false;
   if (existsSync(join(directory, mergedFileName))) return true;
   // Before version 1.10.0, `merge` wrote only a page.

@@ -1,4 +1,4 @@
-// `replay --check-fix`: runs what has failed in stored results, and says whether each cause is gone.
+// `replay --check-fix`: repeats stored failures, and says for each cause whether it is gone.
 import { createHash } from "node:crypto";
 import { existsSync, realpathSync } from "node:fs";
 import type { TestInfo } from "../../jobs/select.ts";
@@ -10,7 +10,7 @@ import type { FixVerdict, OpenRequest, SessionRequest } from "../../running/requ
 import { UserError } from "../../terminal/exit-codes.ts";
 import { formatNumber, pluralise } from "../../terminal/text.ts";
 import { runTests } from "../run-tests.ts";
-import { FixEvidence } from "./fix-evidence.ts";
+import { FixEvidence, hasSpread } from "./fix-evidence.ts";
 import { type FixPlan, type FixRow, planFixCheck } from "./fix-plan.ts";
 import { type CheckedCause, verdictFacts, verdictOn } from "./fix-verdict.ts";
 import { LogSuite, type OpenRow } from "./log-suite.ts";
@@ -102,6 +102,7 @@ class FixSuite extends LogSuite<FixRow> {
     this.#causes = causes.map((cause) => ({
       ...cause,
       evidence: cause.demands.map((demand) => new FixEvidence(demand)),
+      seenIn: new Set(),
     }));
   }
 
@@ -121,8 +122,9 @@ class FixSuite extends LogSuite<FixRow> {
       .filter(({ demand }) => demand.row === row);
     const startRuns: OpenRow["startRuns"] = () => ({
       seedOf: ({ iteration, seed }) => seeds[iteration] ?? seed,
-      add(result) {
+      add: (result) => {
         for (const each of evidence) each.add(result);
+        for (const cause of this.#causes) if (hasSpread(cause, row, result)) cause.seenIn.add(name);
       },
     });
     return [{ ...opened, file, shown: { name, prefix }, runs: this.#runsOf(row), startRuns }];
@@ -143,7 +145,7 @@ class FixSuite extends LogSuite<FixRow> {
     const { options, output } = this.command;
     const rows = [...this.#openRows];
     const runs = rows.reduce((sum, row) => sum + this.#runsOf(row), 0);
-    const seconds = rows.reduce((sum, row) => sum + this.#runsOf(row) * row.seconds, 0);
+    const seconds = rows.reduce((sum, row) => sum + this.#runsOf(row) * row.before.real.mean, 0);
     const duration = longDurationText(seconds / options.workers);
     if (duration === undefined) return;
     output.notify(

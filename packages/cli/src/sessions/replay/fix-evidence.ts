@@ -11,7 +11,7 @@ import { isTrialRun, type RunResult } from "../../results/run-result.ts";
 import { wilsonInterval } from "../../results/statistics.ts";
 import { rowsOf } from "../../results/tally.ts";
 import { formatNumber } from "../../terminal/text.ts";
-import type { Demand } from "./fix-plan.ts";
+import type { Demand, FixRow, SoughtCause } from "./fix-plan.ts";
 
 /** How a run has ended, as far as the sought cause is concerned. */
 type Ending =
@@ -35,6 +35,24 @@ function failuresOf(result: RunResult): readonly RunFailure[] {
 /** A fix moves lines, so line numbers are ignored. */
 const hasMessage = (failure: RunFailure, cause: string) =>
   storedCauses(failure).some((each) => isSameMessage(cause, each));
+
+/** Reports whether a run has a cause, even if that is in a test which did not have it before. */
+export function hasSpread(
+  { cause, demands }: SoughtCause,
+  row: FixRow,
+  result: RunResult,
+): boolean {
+  if (!demands.some((demand) => demand.row.prefix === row.prefix)) return false;
+  const isSought = (failure: RunFailure) => !failure.knownBug && hasMessage(failure, cause.text);
+  const found = failuresOf(result).find(isSought);
+  if (found === undefined) return false;
+  // The message may also be that of an accepted failure, or of a cause at another line.
+  const own = demands.map(({ failed }) => failed.found.cause);
+  return !rowsOf({ tests: [row.before] })
+    .flatMap(({ causes }) => [...causes.values()])
+    .filter((each) => each.acceptedFor !== undefined || !own.includes(each.cause))
+    .some((each) => hasMessage(found, each.cause));
+}
 
 /**
  * A run that ends early, with another failure or a skip, may not have reached the bug. The stored

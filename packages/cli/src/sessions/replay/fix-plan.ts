@@ -30,8 +30,8 @@ export interface FixRow {
   readonly request: SessionRequest & ChosenOptions;
   /** The options of the command line that make these runs differ from those that failed. */
   readonly overrides: readonly OptionName[];
-  /** The mean real time of a run in the stored results. */
-  readonly seconds: number;
+  /** The test's row in the stored results. */
+  readonly before: TestTally;
   readonly seeds: string[];
   newRuns: number;
 }
@@ -88,12 +88,14 @@ export async function planFixCheck(
       const headline = headlineOf({ cause: cause.text, shortest: cause.shortest });
       const sought = known ?? { cause, headline, demands: [] };
       if (known === undefined) causes.push(sought);
-      const hasRate = known !== undefined || givesRate(results, cause);
+      const isRepeated = known !== undefined;
+      const hasRate = isRepeated || givesRate(results, cause);
       for (const [failed, runs] of newRunsByTest(cause)) {
         const { name, command = name } = failed.tally.test;
         const before = results.tally.tests.find(({ test }) => test.name === command)!;
         const run = storedRun(results, before, failed.found.shortest);
-        for (const series of seriesFor(results, failed, run.header, { runs, hasRate })) {
+        const rate = { runs, hasRate, isRepeated };
+        for (const series of seriesFor(results, failed, run.header, rate)) {
           const row = await addToRows(rows, series, run, before, chosen);
           const { newRuns, isDefault } = series;
           const hasFailedUnforced = series.seeds.length > 0 && !isForced(series.options);
@@ -106,10 +108,13 @@ export async function planFixCheck(
   return { rows: [...rows.values()], causes };
 }
 
-function sameCauseIn(earlier: readonly SoughtCause[], { text }: Cause): SoughtCause | undefined {
+/** Two packages may have causes with the same text. */
+function sameCauseIn(earlier: readonly SoughtCause[], cause: Cause): SoughtCause | undefined {
+  const prefixOf = ({ tests }: Cause) => tests[0]!.tally.test.prefix;
+  const ofPackage = earlier.filter((each) => prefixOf(each.cause) === prefixOf(cause));
   return (
-    earlier.find(({ cause }) => cause.text === text) ??
-    earlier.find(({ cause }) => isSameMessage(cause.text, text))
+    earlier.find((each) => each.cause.key === cause.key) ??
+    ofPackage.find((each) => isSameMessage(each.cause.text, cause.text))
   );
 }
 
@@ -118,11 +123,20 @@ function givesRate({ record }: StoredResults, { count }: Cause): boolean {
   return count > 1 && record.replayOf === undefined;
 }
 
+interface RateOfCause {
+  /** The new runs that the counts of these results call for. */
+  readonly runs: number;
+  /** Whether these or earlier results show how often the cause occurs. */
+  readonly hasRate: boolean;
+  /** Whether earlier results have the cause, and so provide its ordinary runs. */
+  readonly isRepeated: boolean;
+}
+
 function seriesFor(
   { record }: StoredResults,
   { found: { shortest, seeds = [] } }: FailedTest,
   header: LogHeader,
-  { runs, hasRate }: { readonly runs: number; readonly hasRate: boolean },
+  { runs, hasRate, isRepeated }: RateOfCause,
 ): readonly Series[] {
   const { job, variation, failure } = shortest;
   const defaultRuns = header.runsToShowFix ?? runsForPartialFix;
@@ -154,7 +168,8 @@ function seriesFor(
     newRuns: defaultRuns,
     isDefault: false,
   };
-  return [original, ...(variation ? [experiment] : []), ...(isForced(options) ? [ordinary] : [])];
+  const needsOrdinary = isForced(options) && !isRepeated;
+  return [original, ...(variation ? [experiment] : []), ...(needsOrdinary ? [ordinary] : [])];
 }
 
 /** Adds a series to the row that has the same test and settings, or to a new row. */
@@ -179,7 +194,7 @@ async function addToRows(
     prefix,
     request,
     overrides: differingOptions(request.options, series.options, given),
-    seconds: before.real.mean,
+    before,
     seeds: [],
     newRuns: 0,
   };

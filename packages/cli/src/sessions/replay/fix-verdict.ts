@@ -8,11 +8,13 @@ import type { FixRow, SoughtCause } from "./fix-plan.ts";
 
 export interface CheckedCause extends SoughtCause {
   readonly evidence: readonly FixEvidence[];
+  /** The names of the rows in which any test has failed with the cause. */
+  readonly seenIn: Set<string>;
 }
 
 /** `openRows` are the rows whose tests could be run. */
 export function verdictOn(checked: CheckedCause, openRows: ReadonlySet<FixRow>): FixVerdict {
-  const { cause, headline, evidence } = checked;
+  const { cause, headline, evidence, seenIn } = checked;
   const verdict = (outcome: FixVerdict["outcome"], reason: string) => ({
     cause: cause.text,
     headline,
@@ -21,6 +23,7 @@ export function verdictOn(checked: CheckedCause, openRows: ReadonlySet<FixRow>):
   });
   const failing = oneForEachRow(evidence.filter((each) => each.failing > 0));
   if (failing.length > 0) return verdict("failing", failingText(failing));
+  if (seenIn.size > 0) return verdict("failing", `in another test: ${[...seenIn].join(", ")}`);
   const unopened = evidence.find(({ demand }) => !openRows.has(demand.row));
   if (unopened) return verdict("unknown", `${unopened.demand.row.name} could not be run`);
   const doubt = evidence.find((each) => each.doubt)?.doubt ?? unforcedDoubt(evidence);

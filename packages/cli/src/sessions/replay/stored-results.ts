@@ -115,7 +115,8 @@ export function latestFailures(options: Pick<Options, "accepted">): string {
   const found = newestFirst.find(({ directory }) => hasFailures(directory, options));
   if (found !== undefined) return found.directory;
   throw new UserError(
-    `replay: no directory here has results with failures: name one (replay --check-fix DIR), or ${usage}`,
+    "replay: no directory here has results with failures: name one (replay --check-fix DIR), " +
+      `or ${usage}`,
   );
 }
 
@@ -188,7 +189,7 @@ function headerFromRecord({ record }: StoredResults, row: TestTally, run: Failed
   };
 }
 
-/** The results name only the first of several Go packages. Prefixes start at their common parent. */
+/** Results name only the first of several Go packages. Prefixes start at their common parent. */
 function packageWithPrefix(first: string, prefix: string): string {
   const path = prefix.slice(0, -1);
   const candidates = withParents(dirname(resolve(first))).map((parent) => join(parent, path));

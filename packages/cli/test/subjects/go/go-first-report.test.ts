@@ -52,11 +52,11 @@ describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine)
   it("passes its count for a fix on to a replay that finds the slow line", {
     tags: "nightly",
   }, async () => {
-    const countIn = (stdout: string) => Number(/fixed:.* (\d+) new runs/.exec(stdout)?.[1]);
+    const countIn = (stdout: string) =>
+      Number(/^runs to show a fix: (\d+)/m.exec(readFileSync(logOf(stdout), "utf8"))?.[1]);
     const first = await report("TestLease", "-n", "100");
     expect(countIn(first)).toBeGreaterThan(100);
     const second = await run("replay", logOf(first), "--explain-budget", "1h");
     expect(countIn(second)).toBe(countIn(first));
-    expect(readFileSync(logOf(second), "utf8")).toContain(`to show a fix: ${countIn(first)}\n`);
   });
 });

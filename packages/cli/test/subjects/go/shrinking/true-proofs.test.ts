@@ -59,9 +59,7 @@ describe.runIf(isNative())("a proof", () => {
   }, async () => {
     const { text } = await run("something", ["TestRareCauses", "TestSlowAndFrequent", "-n", "80"]);
     expect(text).toContain(`if the goroutine at ${placeOf("saves")} is overtaken`);
-    expect(text).toContain(
-      "the replay command and 100 new runs of TestSlowAndFrequent pass, and the fix adds no delay",
-    );
+    expect(text).toMatch(/fixed: +\S+ replay --check-fix /);
     expect(text).toMatch(/\d more causes?: \S+ rare/);
   });
 
@@ -85,9 +83,8 @@ describe.runIf(isNative())("a proof", () => {
     const moved = await check(`// One more line.\n${source}`);
     expect(moved.stderr).toContain(`${placeOf("saves")} has moved to line`);
     expect(moved.stdout).toContain("0 passed, 3 failed");
-    expect(moved.stdout).toMatch(
-      /fixed: .* with this --slow-lines, and many more pass\s+without it/,
-    );
+    const planned = await execute(["replay", "--dry-run"], { cwd });
+    expect(planned.stdout).toMatch(/to 100 runs.*\n(\w+) \(slow lines\)\n\1$/);
     writeFileSync(join(cwd, "module/something/something_test.go"), source);
     const answer = await execute(["logs", /log: +(\S+)/.exec(moved.stdout)![1]!], { cwd });
     expect(answer.stderr).toContain("has moved to line");

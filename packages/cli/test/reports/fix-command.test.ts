@@ -1,0 +1,32 @@
+import { expect, it } from "vitest";
+import { fixCommand, fixLines } from "../../src/reports/fix-command.ts";
+import { newRunsByTest } from "../../src/results/fix-runs.ts";
+import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
+import { finished, someTests } from "../support/tests.ts";
+
+/** Each argument has the failed and all runs of a test. */
+function causesAfter(...tests: readonly (readonly [failed: number, total: number])[]) {
+  const tally = emptyTally(someTests);
+  for (const [test, [failed, total]] of tests.entries())
+    for (let i = 0; i < total; i++)
+      count(tally, finished({ test, outcome: i < failed ? "fail" : "pass", log: "my logs/a.log" }));
+  return causesOf(tally);
+}
+
+it("names the directory of the results once, and is absent without one", () => {
+  const causes = [...causesAfter([2, 2]), ...causesAfter([3, 3])];
+  expect(fixCommand(causes, {})).toMatch(/ replay --check-fix ['"]my logs['"]$/);
+  expect(fixCommand(causes, { resultDirectories: [] })).toBeUndefined();
+});
+
+it("says if a rare failure needs very many runs", () => {
+  expect(fixLines(causesAfter([4, 20]), {})).toHaveLength(1);
+  expect(fixLines(causesAfter([1, 200]), {})[1]).toContain("at least 3,801 runs");
+});
+
+it("lets the most frequent test decide only if the tests exercise one Raft", () => {
+  const [cause] = causesAfter([4, 20], [1, 20]);
+  expect([...newRunsByTest(cause!).values()]).toEqual([21, 381]);
+  cause!.tests[0]!.tally.checkCounts.push(1);
+  expect([...newRunsByTest(cause!).values()]).toEqual([21, 21]);
+});
