@@ -147,7 +147,7 @@ function simulationDifferences(
   ].filter((each) => each !== false);
 }
 
-function changedVariables({ variableHashes: logged, seed }: LogHeader, result: RunResult) {
+export function changedVariables({ variableHashes: logged, seed }: LogHeader, result: RunResult) {
   // This run may have ended before reading the logged variables, so fall back to their current
   // values.
   const now = { ...variableHashesOf(Object.keys(logged)), ...result.variableHashes };

@@ -11,6 +11,7 @@ import { isTrialRun, type RunResult } from "../../results/run-result.ts";
 import { wilsonInterval } from "../../results/statistics.ts";
 import { rowsOf } from "../../results/tally.ts";
 import { formatNumber } from "../../terminal/text.ts";
+import { changedVariables } from "./comparison.ts";
 import type { Demand, FixRow, SoughtCause } from "./fix-plan.ts";
 
 /** How a run has ended, as far as the sought cause is concerned. */
@@ -70,6 +71,8 @@ export class FixEvidence {
   wasUnnamed = false;
   /** Whether a slow line has delayed a goroutine. */
   wasSlowed = false;
+  /** The variables that the failed Go run has read, and that now have other values. */
+  changedVariables: readonly string[] = [];
   /** The number of runs that are no evidence, by what happened to them. */
   readonly #doubts = new Map<string, number>();
   #earlyEnd = "";
@@ -92,6 +95,11 @@ export class FixEvidence {
 
   add(result: RunResult): void {
     const ending = this.#endingOf(result);
+    const { header } = this.demand;
+    if (this.runs === 0)
+      this.changedVariables = changedVariables(header, result).filter(
+        (name) => name !== "*" && name in header.variableHashes,
+      );
     this.runs++;
     if (!isTrialRun(result) && result.job.iteration >= this.demand.row.seeds.length) this.newRuns++;
     this.wasSlowed ||= result.facts?.some(({ kind }) => kind === "slowed") ?? false;

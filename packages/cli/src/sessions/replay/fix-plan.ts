@@ -45,6 +45,8 @@ export interface Demand {
   /** Whether the cause has occurred in such runs, and they have no slow lines or given plan. */
   readonly hasFailedUnforced: boolean;
   readonly failed: FailedTest;
+  /** The log of one of its failed runs. */
+  readonly header: LogHeader;
   /** The stored row of the test. For a test that a runner reports, that of its command. */
   readonly before: TestTally;
   readonly results: StoredResults;
@@ -69,6 +71,7 @@ export interface FixPlan {
 /** A series of runs that a cause needs, before equal series are joined into rows. */
 interface Series extends Pick<Demand, "newRuns" | "isDefault"> {
   readonly options: Partial<Options>;
+  readonly isExperiment?: boolean;
   readonly seeds: readonly string[];
 }
 
@@ -100,7 +103,7 @@ export async function planFixCheck(
           const { newRuns, isDefault } = series;
           const hasFailedUnforced = series.seeds.length > 0 && !isForced(series.options);
           const demand = { row, newRuns, isDefault, hasFailedUnforced };
-          sought.demands.push({ ...demand, failed, before, results });
+          sought.demands.push({ ...demand, failed, header: run.header, before, results });
         }
       }
     }
@@ -158,6 +161,7 @@ function seriesFor(
   };
   const experiment = {
     options: header.options,
+    isExperiment: true,
     seeds: [job.seed],
     newRuns: runsToConfirm(failure?.proof?.rate),
     isDefault: false,
@@ -188,7 +192,7 @@ async function addToRows(
   const given = namesWithRole(["run"]).filter((name) => request.given.includes(name));
   const { prefix } = before.test;
   const row = rows.get(key) ?? {
-    name: unusedName(`${prefix ?? ""}${header.test}${labelOf(series.options)}`, rows),
+    name: unusedName(`${prefix ?? ""}${header.test}${labelOf(series)}`, rows),
     file,
     test: header.test,
     prefix,
@@ -204,9 +208,10 @@ async function addToRows(
   return row;
 }
 
-function labelOf({ slowLines, plan }: Partial<Options>): string {
+function labelOf({ options: { slowLines, plan }, isExperiment }: Series): string {
   const labels = [...(plan ? ["plan"] : []), ...(slowLines ? ["slow lines"] : [])];
-  return labels.length === 0 ? "" : ` (${labels.join(" and ")})`;
+  if (labels.length > 0) return ` (${labels.join(" and ")})`;
+  return isExperiment ? " (experiment)" : "";
 }
 
 function unusedName(name: string, rows: ReadonlyMap<string, FixRow>): string {

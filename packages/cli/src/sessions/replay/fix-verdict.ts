@@ -56,11 +56,13 @@ function goneText({ cause, evidence }: CheckedCause): string {
   const counts = rows.map(({ runs, demand }) => `${formatNumber(runs)} runs of ${demand.row.name}`);
   const earlyEnds = rows.reduce((sum, each) => sum + each.usualEarlyEnds, 0);
   const byDefault = evidence.find(({ demand }) => demand.isDefault);
+  const variables = new Set(evidence.flatMap((each) => each.changedVariables));
   const isOrderingBug = ["slowLines", "inTurn"].includes(cause.shortest.failure?.proof?.type ?? "");
   return [
     `not in ${counts.join(", ")}`,
     earlyEnds > 0 && `${earlyEnds} of them ended early, as some did before`,
     byDefault && defaultText(byDefault.demand.newRuns),
+    variables.size > 0 && `but the environment differs in ${[...variables].join(" and ")}`,
     evidence.some(missesSlowLines) && "its slow lines no longer delayed anything",
     evidence.some(({ wasUnnamed }) => wasUnnamed) &&
       "the runner does not name passing tests, so a deleted test would pass too",
