@@ -31,7 +31,7 @@ describe("merge", () => {
     stdout
       .split("\n")
       .slice(stdout.split("\n").findIndex((line) => line.startsWith("┏")))
-      .filter((line) => !/^\d+ runs in |^ {2}(?!\d|fixed)/.test(line));
+      .filter((line) => !/^\d+ runs in |^ {2}(?!\d)/.test(line));
 
   it("prints the same results as one command that makes all runs", async () => {
     expect(["1.json", "2.json", "3.json"].flatMap(runsIn).toSorted()).toEqual(
@@ -42,6 +42,12 @@ describe("merge", () => {
     expect(merged.exitCode).toBe(1);
     expect(results(merged.stdout)).toEqual(results(whole.stdout));
     expect(merged.stdout).toContain("\n14 runs in 3 shards; ");
+    expect(merged.stdout).toContain(" replay --check-fix 3 1 2\n");
+    const planned = async (...directories: readonly string[]) =>
+      (await start(["replay", "--check-fix", ...directories, "--dry-run"], { cwd })).stdout;
+    const ofShards = await planned("3", "1", "2");
+    expect(ofShards).toContain("would execute 135 runs");
+    expect(ofShards).toBe(await planned("whole"));
     // Explained with positions in the source code, as the shard was.
     expect(merged.stdout).toMatch(/ sent RequestVote of term \d+ [^#]*?\s[\w./-]+:\d+\n/);
     const junit = readFileSync(join(cwd, "junit.xml"), "utf8");

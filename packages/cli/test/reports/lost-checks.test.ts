@@ -1,11 +1,19 @@
 import { expect, it } from "vitest";
 import { runLine, summaryLine } from "../../src/reports/json-lines.ts";
 import { junitReport } from "../../src/reports/junit.ts";
-import { lostCheckLines } from "../../src/results/qualifications/lost-checks.ts";
+import { laterTests, lostCheckLines } from "../../src/results/qualifications/lost-checks.ts";
 import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
 import { newDirectory } from "../support/command.ts";
 import { ending, finished, someTests } from "../support/tests.ts";
+
+it("says how to get the tests that a runner has left out after a failure", () => {
+  const tally = emptyTally(someTests);
+  tally.facts.add({ kind: "lostCheck", text: laterTests, test: someTests[0]!.name, runs: 4 });
+  expect(lostCheckLines(tally)).toEqual([
+    expect.stringMatching(/^4 runs stopped at a failed test, .* --no-fail-fast$/),
+  ]);
+});
 
 it("counts runs that lost a check in every report, also after resuming and merging", () => {
   const tests = someTests.slice(0, 1);

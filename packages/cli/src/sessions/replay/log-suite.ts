@@ -23,7 +23,7 @@ import { openSuite, subjectFor } from "../../subjects/choose.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 
 /** Chooses the seeds of a row, and receives its results. */
-export interface RowRuns {
+interface RowRuns {
   seedOf(job: Job): string;
   add(result: RunResult): void;
   facts?(): readonly CommandFact[];
