@@ -9,7 +9,7 @@ import { pluralise } from "../terminal/text.ts";
 import type { CauseGroup } from "./cause-groups.ts";
 import { allRemarks, frequency, mainRemarks } from "./cause-notes.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { fixCheckText } from "./fix-command.ts";
+import { fixLines } from "./fix-command.ts";
 import { acceptCommands } from "./known-bug.ts";
 import { leadLines } from "./lead-lines.ts";
 import { abbreviatePlan } from "./plan-steps.ts";
@@ -65,7 +65,7 @@ export function groupBlock(
     ...siteLines(shown, width),
     ...symptomLines(group, block),
     ...remarkLines(block),
-    ...commandLines(block),
+    ...commandLines(group, block),
   ];
 }
 
@@ -124,17 +124,18 @@ function symptomLines(
 
 function remarkLines({ cause, shown, options, width, isBrief }: Block): readonly string[] {
   const remarks = isBrief
-    ? mainRemarks(cause, shown)
+    ? mainRemarks(cause, shown, options.fixVerdicts !== undefined)
     : allRemarks(cause, shown, options.explained?.get(cause.key));
   return remarks.flatMap(({ label, text }) => labelledLines(label, text, width));
 }
 
-function commandLines({ cause, shown, options, width, isBrief }: Block): readonly string[] {
+function commandLines(
+  { symptoms }: CauseGroup,
+  { cause, shown, options, isBrief }: Block,
+): readonly string[] {
   const { job, log, external } = shown.run;
   const { proof } = shown.failure;
   const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
-  const bySeed = options.replayCommand(job.test, job.seed);
-  const fix = fixCheckText(cause, shown, options, bySeed);
   // With --commit, only a command that names the log tests the same code.
   const isInCopy = commitCopy() !== undefined;
   const showsExact = !isBrief && !isInCopy && userShell() === "posix";
@@ -146,7 +147,7 @@ function commandLines({ cause, shown, options, width, isBrief }: Block): readonl
     ...(shown.resume && !(isBrief && isProven) ? [`  resume: ${shown.resume}`] : []),
     ...(external && showsExact ? [`  exact:  ${external.command}`] : []),
     ...acceptCommands(cause, options.accepted?.file).map((command) => `  accept: ${command}`),
-    ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
+    ...fixLines([cause, ...symptoms], options),
   ];
 }
 

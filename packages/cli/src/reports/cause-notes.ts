@@ -19,11 +19,18 @@ const maxNamedTests = 3;
 const labelled = (label: string, texts: readonly string[]): readonly Remark[] =>
   texts.map((text) => ({ label, text }));
 
-/** Returns the remarks that change what the reader does next. */
-export function mainRemarks(cause: Cause, shown: ShownCause): readonly Remark[] {
+/**
+ * Returns the remarks that change what the reader does next. In the check of a fix, one test has
+ * several rows, which are no other tests.
+ */
+export function mainRemarks(
+  cause: Cause,
+  shown: ShownCause,
+  isFixCheck: boolean,
+): readonly Remark[] {
   return [
     ...labelled("also", sameFailureTexts({ ...cause, otherLines: [] }, shown)),
-    ...labelled("also", otherTestTexts(cause, shown)),
+    ...labelled("also", isFixCheck ? [] : otherTestTexts(cause, shown)),
     ...labelled("note", notesOf(cause, shown)),
     ...adviceOf(cause, shown),
   ];
