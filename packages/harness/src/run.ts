@@ -179,8 +179,8 @@ async function conclude(
   if (settings.record) {
     const repeat: Repeat = (options) => pass("none", options);
     const { entries } = simulation.trace;
-    const explanation = await explainRun(failure, entries, repeat, settings.recordTimeline);
-    const explained = withExplanation(failure, simulation, explanation);
+    const found = await explainRun(failure, entries, repeat, settings.recordTimeline);
+    const explained = withExplanation({ ...failure, ...found }, simulation, found?.explanation);
     return { outcome, failure: explained, log: logText(simulation.trace, settings.traceLevel) };
   }
   if (settings.clock === "real" || settings.stopAtEvent !== undefined)

@@ -153,6 +153,7 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
     ...failure,
     ...(cause !== failure.cause && { formerly: [{ cause, id, isBroad: true, idVersion: 2 }] }),
     reason: [failure.reason, ...sentences].join("\n"),
+    clues: { ...failure.clues!, pileUps: sentences },
     sites: sites.filter(({ place }, at) => sites.findIndex((it) => it.place === place) === at),
   };
 }
@@ -185,7 +186,7 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
       : `S${id}${id === server ? ", which leads," : ""} answers "${shownLine(text)}"`,
   );
   const last = repeated?.lines.at(-1);
-  const repeats = repeated?.lines.filter((line) => line.server === last!.server).length;
+  const repeats = repeated?.lines.filter((line) => line.server === last!.server) ?? [];
   // A line is no sign that clients are stuck if one of them was still served after it.
   const servedMs = hasAnswers ? lastServedMs(record, kind === "read") : -Infinity;
   const firstLine =
@@ -212,7 +213,7 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
         : `S${server} ${afterTimeout}: ${details[0]}`,
       ...(last
         ? [
-            `S${last.server} logged this ${repeats} times while the test waited: ` +
+            `S${last.server} logged this ${repeats.length} times while the test waited: ` +
               shownLine(last.text),
           ]
         : []),
@@ -220,6 +221,7 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
     ].join("\n"),
     observed: { isStall: true },
     sites: waits.map(({ frame }) => siteOf("waits", frame)),
+    clues: { repeated: last && { first: repeats[0]!, count: repeats.length }, waits, pileUps: [] },
     beganMs: waits.length > 0 ? Math.min(...waits.map(({ sinceMs }) => sinceMs)) : firstLine?.atMs,
   };
 }

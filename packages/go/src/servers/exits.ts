@@ -99,16 +99,24 @@ function exitInOwnCode({ faults, end }: ClusterRecord, text: string): readonly E
   );
 }
 
-/** Logging packages, and methods such as `Panicf` that pass a message on to them. */
-const loggers = [
-  /(?:^|\/)(?:zap|zapcore|logrus|zerolog|glog|klog(?:\/v2)?|go-hclog)\./,
-  /\.(?:D?Panic|Fatal)(?:f|ln|w)?$/,
-];
+const loggerPackage = /(?:^|\/)(?:zap|zapcore|logrus|zerolog|glog|klog(?:\/v2)?|go-hclog)\./;
+/** Methods such as `Panicf` end the process on behalf of their callers. */
+const fatalMethod = /\.(?:D?Panic|Fatal)(?:f|ln|w)?$/;
 
-/** Returns the stack of the goroutine that has ended a process, from the caller of its logger. */
+/**
+ * Returns the stack of the goroutine that has ended a process. If a logger has panicked or exited,
+ * the stack begins at its caller. A logger further out is only middleware around the culprit.
+ */
 function withoutLoggers(text: string): readonly GoFrame[] {
   const frames = belowFirstPanic(parseGoroutines(text)[0]?.frames ?? callsIn(text));
-  return frames.slice(1 + frames.findLastIndex(({ name }) => loggers.some((it) => it.test(name))));
+  // A runtime error in the user's own logger is a bug there. In a dependency, it is a nil logger.
+  const isDeliberate = !/^panic: runtime error/m.test(text);
+  const isLogger = (frame: GoFrame) =>
+    (loggerPackage.test(frame.name) || fatalMethod.test(frame.name)) &&
+    (isDeliberate || isDependencyFrame(frame));
+  const fatalCall = isDeliberate ? frames.findLastIndex(({ name }) => fatalMethod.test(name)) : -1;
+  const caller = frames.findIndex((it, i) => i > fatalCall && !isGoFrame(it) && !isLogger(it));
+  return frames.slice(Math.max(caller, 0));
 }
 
 /** A server may consist of dependencies only, so the innermost line is shown wherever it is. */

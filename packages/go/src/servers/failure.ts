@@ -1,6 +1,7 @@
 import type { NewFailure } from "@raft-stress/harness/failure";
-import type { ClusterRecord, DriverCall } from "./record.ts";
+import type { ClusterRecord, DriverCall, LogLine } from "./record.ts";
 import type { Restore } from "./service-events.ts";
+import type { Wait } from "./waits.ts";
 
 /** The end of a server's process, or the beginning of a restore. */
 export type Ending = ClusterRecord["faults"][number] | Restore;
@@ -15,6 +16,16 @@ export interface FailureHints {
   readonly endings?: readonly Ending[];
   /** The calls whose results are wrong or contradict each other. */
   readonly rejectedCalls?: readonly DriverCall[];
+  readonly clues?: StallClues;
+}
+
+/** What the output and the stacks of the servers show about a liveness failure. */
+export interface StallClues {
+  /** A line that a server has logged again and again while the driver waited. */
+  readonly repeated: { readonly first: LogLine; readonly count: number } | undefined;
+  readonly waits: readonly Wait[];
+  /** One sentence for each place at which goroutines have piled up. */
+  readonly pileUps: readonly string[];
 }
 
 export type ClusterFailure = NewFailure & FailureHints;

@@ -3,14 +3,14 @@ import type { RunFailure } from "@raft-stress/harness/failure";
 import type { EventSequence } from "./event-sequence.ts";
 import type { Library } from "./libraries/library.ts";
 import type { ReportedEvent } from "./libraries/translation.ts";
-import type { ClusterRecord } from "./record.ts";
+import type { RaftStates } from "./progress/states.ts";
 import type { ServiceLog } from "./service-log.ts";
 
 export interface RaftRunChecks {
   /** Reports whether an invariant is violated so far. */
   isViolated(): boolean;
   /** Returns undefined if no server has hooks. Advances `sequence` up to the first violation. */
-  finish(sequence: EventSequence, record: ClusterRecord): RaftRun | undefined;
+  finish(sequence: EventSequence): RaftRun | undefined;
   /** Call it when the checks and the sequence of a recorded run are finished. */
   serviceLog(sequence: EventSequence): ServiceLog;
 }
@@ -59,8 +59,8 @@ export interface RaftRun {
     /** What may explain any failure of the run. */
     readonly notes: readonly string[];
   };
-  /** What the final states show, in case the run has failed for lack of progress. */
-  readonly stallLines?: readonly string[];
+  /** Only in a recorded run whose servers were followed to its end. */
+  readonly states?: RaftStates | undefined;
   /** The stack of an exception in the checks themselves. */
   readonly internalError?: string;
 }

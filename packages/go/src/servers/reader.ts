@@ -30,6 +30,7 @@ import { withDamageNotes, withLossNotes } from "./losses.ts";
 import { ClusterOperations } from "./operations.ts";
 import { StateRunChecks } from "./own-raft/run-checks.ts";
 import { readingOfTrial } from "./own-raft/trial.ts";
+import { withLostProgress } from "./progress/explain.ts";
 import type { RaftRun, RaftRunChecks } from "./raft-run.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { compareServers } from "./replicas.ts";
@@ -202,8 +203,12 @@ export function serversReader(
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
         const sequence = new EventSequence(driven, isRecorded);
+        // A trial is not judged by the invariants, but a library's states explain a stall.
+        const hasStalled = isRecorded && found.failure?.observed?.isStall;
+        const ofLibrary = hasStalled ? invariants.finish(sequence)?.states : undefined;
         const { operations, ...recorded } = recordingOf(sequence, found.failure);
-        const told = found.failure && withOperationStory(found.failure, operations, record);
+        const story = found.failure && withOperationStory(found.failure, operations, record);
+        const told = story && withLostProgress(story, { record, sequence, states: ofLibrary });
         const formation = told && formationOf(record, reports, true);
         const noted = told && withInterventions(withLeads(told, sequence), record);
         const failure = noted && withFormationNotes(noted, record, formation!);
@@ -220,7 +225,7 @@ export function serversReader(
       const service = serviceEventsOf(reports);
       const driven = { record, steps: planRun.steps, plan, endMs, service };
       const sequence = new EventSequence(driven, isRecorded || isRace);
-      const raftRun = invariants.finish(sequence, record);
+      const raftRun = invariants.finish(sequence);
       if (record.end?.kind === "decided" && raftRun?.failure === undefined)
         throw new Error(
           `a run was ended for a violation that is not found again ${raftRun?.internalError}`,
@@ -236,7 +241,8 @@ export function serversReader(
           service,
           record,
         );
-        const observed = withStates(withLeads(hinted, sequence), raftRun);
+        const explained = withLostProgress(hinted, { record, sequence, states: raftRun?.states });
+        const observed = withStateNotes(withLeads(explained, sequence), raftRun);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
         const formation = formationOf(record, reports, false);
         const noted = withFormationNotes(withInterventions(withDisks, record), record, formation);
@@ -281,14 +287,10 @@ function withLeads(found: RunFailure & FailureHints, sequence: EventSequence): R
   return { ...failure, leads, observed: { ...failure.observed, hasCode: true } };
 }
 
-/** Adds what the states of a hand-written Raft say about a failure. */
-function withStates(found: RunFailure, raftRun: RaftRun | undefined): RunFailure {
-  const notes = [...(found.notes ?? []), ...(raftRun?.ownRaft?.notes ?? [])];
-  const failure = notes.length === 0 ? found : { ...found, notes };
-  // An idle server has caught up by the end of the run, and a shutdown is not about Raft.
-  const isAboutFinalStates = !/^liveness\/(?:idle|stop)$/.test(failure.id?.check ?? "");
-  if (!failure.observed?.isStall || !isAboutFinalStates) return failure;
-  return { ...failure, reason: [failure.reason, ...(raftRun?.stallLines ?? [])].join("\n") };
+/** Adds what was odd about the states of a hand-written Raft. */
+function withStateNotes(failure: RunFailure, raftRun: RaftRun | undefined): RunFailure {
+  const notes = [...(failure.notes ?? []), ...(raftRun?.ownRaft?.notes ?? [])];
+  return notes.length === 0 ? failure : { ...failure, notes };
 }
 
 /** Says what the driver did before a failure. A repeated action is given with its last time. */

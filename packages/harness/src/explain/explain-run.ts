@@ -1,8 +1,9 @@
 import type { Explanation } from "../failure/explanation.ts";
+import { type Lead, leadAt } from "../failure/lead.ts";
 import type { Failure } from "../failure/run-failure.ts";
 import type { Omission } from "../sim/seed.ts";
 import type { TraceEntry } from "../sim/trace.ts";
-import { type Experiment, explainByExperiments } from "./explain.ts";
+import { type Experiment, explainByExperiments, explainLostProgress } from "./explain.ts";
 import { TraceHistory } from "./history.ts";
 import { type RecordRun, withSourceLines } from "./source-lines.ts";
 
@@ -18,24 +19,45 @@ export type Repeat = (options: {
  */
 const maxEvents = 40_000;
 
+export interface ExplainedRun {
+  readonly explanation: Explanation;
+  readonly leads?: readonly Lead[];
+}
+
 /** Explains a recorded failure, and finds the source lines. Repeats the run for both. */
 export async function explainRun(
   failure: Failure,
   entries: readonly TraceEntry[],
   repeat: Repeat,
   record: RecordRun | undefined,
-): Promise<Explanation | undefined> {
+): Promise<ExplainedRun | undefined> {
+  const progress = explainLostProgress(failure, entries);
+  const found =
+    progress?.explanation ??
+    (await explainByExperiments(failure, entries, experimentFor(failure, repeat)));
+  if (found === undefined) return undefined;
+  const explanation = record ? await withLines(found, entries, record) : found;
+  const lostAt = progress?.lostAt && explanation.steps[found.steps.indexOf(progress.lostAt)];
+  return { explanation, ...(lostAt && { leads: [leadAt("progress", lostAt)] }) };
+}
+
+function experimentFor(failure: Failure, repeat: Repeat): Experiment {
   // Omitting a message may add a few events before the time of the failure.
   const stopAtEvent = Math.ceil(1.2 * failure.event) + 100;
   let eventsLeft = maxEvents;
-  const experiment: Experiment = async (without) => {
+  return async (without) => {
     if (eventsLeft < stopAtEvent) return undefined;
     const { failure: other } = await repeat({ without, stopAtEvent });
     eventsLeft -= other?.event ?? stopAtEvent;
     return other !== undefined && other.atMs <= failure.atMs;
   };
-  const explanation = await explainByExperiments(failure, entries, experiment);
-  if (explanation === undefined || record === undefined) return explanation;
+}
+
+async function withLines(
+  explanation: Explanation,
+  entries: readonly TraceEntry[],
+  record: RecordRun,
+): Promise<Explanation> {
   try {
     const steps = await withSourceLines(explanation.steps, new TraceHistory(entries), record);
     return { ...explanation, steps };

@@ -6,7 +6,9 @@ import type { TraceEntry } from "../sim/trace.ts";
 import { omissionOf } from "./experiments.ts";
 import { type EventFinding, eventAt, type Finding } from "./finding.ts";
 import { TraceHistory } from "./history.ts";
-import { explainStall } from "./liveness/explain-stall.ts";
+import { explainFollower, explainStall, type LaggingFollower } from "./liveness/explain-stall.ts";
+import type { Diagnosis } from "./liveness/stall.ts";
+import { isLogLine, linesLoggedAt } from "./logged-lines.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
 import { lastSave } from "./violations/restarts.ts";
 import { Wording } from "./wording/findings.ts";
@@ -26,19 +28,22 @@ const maxSteps = 12;
  */
 export function explain(failure: Failure, entries: readonly TraceEntry[]): Explanation | undefined {
   const history = new TraceHistory(entries);
-  if (isStall(failure)) return explainProgress(failure, history, false);
+  if (isStall(failure)) {
+    const found = explainStall(history, failure.symptom?.kind);
+    return found && wordStall(found, history, [])?.explanation;
+  }
   const found = explainViolation(failure, history);
   return found && assemble(failure, history, [...found.suspects.slice(0, 1), ...found.facts]);
 }
 
-/** Like `explain`, but tests the suspects, and adds the events whose code `next:` should show. */
+/** Explains a violation like `explain`, but tests the suspects, and adds the deciding events. */
 export async function explainByExperiments(
   failure: Failure,
   entries: readonly TraceEntry[],
   experiment: Experiment,
 ): Promise<Explanation | undefined> {
   const history = new TraceHistory(entries);
-  if (isStall(failure)) return explainProgress(failure, history, true);
+  if (isStall(failure)) return undefined;
   const found = explainViolation(failure, history);
   if (found === undefined) return undefined;
   const { suspects, facts, decisions } = found;
@@ -63,23 +68,71 @@ function isStall({ aspect, symptom }: Failure): boolean {
   return aspect === "progress" || symptom?.kind === "obstructedWait";
 }
 
-function explainProgress(failure: Failure, history: TraceHistory, withDecisions: boolean) {
-  const found = explainStall(history, failure.symptom?.kind);
-  if (found === undefined) return undefined;
-  const { headline, facts = [], steps = [], decisions = [], stalled, leader } = found;
+/** The explanation of a run that has made no progress. */
+export interface LostProgress {
+  readonly explanation: Explanation;
+  /** The step at which progress was lost, if there is one. */
+  readonly lostAt: ShownEvent | undefined;
+}
+
+/**
+ * Like `explain` for a liveness failure, but adds the event in which progress was lost and what its
+ * server logged then. Returns undefined for other failures.
+ */
+export function explainLostProgress(
+  failure: Failure,
+  entries: readonly TraceEntry[],
+): LostProgress | undefined {
+  const kind = failure.symptom?.kind;
+  if (!isStall(failure) && kind !== "eventStorm") return undefined;
+  const history = new TraceHistory(entries);
+  const found = explainStall(history, kind);
+  // A storm is a loss of progress only if it consists of refused requests.
+  if (!found || (!isStall(failure) && found.headline.kind !== "rejections")) return undefined;
+  const worded = wordStall(found, history, [found.lostAt ?? [], found.decisions ?? []].flat());
+  if (worded?.lostAt === undefined) return worded;
+  const { explanation, lostAt } = worded;
+  const lines = linesLoggedAt(entries.filter(isLogLine), lostAt, nextTermEvent(history, lostAt));
+  const steps = [...explanation.steps, ...lines].toSorted((a, b) => a.event - b.event);
+  return { explanation: { ...explanation, steps }, lostAt };
+}
+
+/** Explains by the messages of real servers why a follower stays behind its leader. */
+export function explainLag(
+  entries: readonly TraceEntry[],
+  lagging: LaggingFollower,
+): LostProgress | undefined {
+  const history = new TraceHistory(entries);
+  const found = explainFollower(history, lagging);
+  return found && wordStall(found, history, found.lostAt ? [found.lostAt] : []);
+}
+
+/** What a server logs in a later term is about another matter. */
+function nextTermEvent(history: TraceHistory, { server, event }: ShownEvent): number | undefined {
+  return history
+    .changesOf(server!)
+    .find((it) => it.entry.event > event && it.before.currentTerm !== it.after.currentTerm)?.entry
+    .event;
+}
+
+function wordStall(
+  found: Diagnosis & { readonly leader: number | undefined },
+  history: TraceHistory,
+  decisions: readonly EventFinding[],
+): LostProgress | undefined {
+  const { headline, facts = [], steps = [], lostAt, stalled, leader } = found;
   const wording = new Wording(history, leader);
   const [sentence, ...others] = [headline, ...facts].flatMap((it) => wording.sentence(it) ?? []);
   if (sentence === undefined) return undefined;
   // Each event is shown once. A fact says the most about it.
-  const all = [...facts.filter(isEvent), ...steps, ...(withDecisions ? decisions : [])];
+  const all = [...facts.filter(isEvent), ...steps, ...decisions];
   const distinct = all
     .filter((step) => all.find(({ entry }) => entry.event === step.entry.event) === step)
     .map((step) => wording.step(step));
+  const shown = finishSteps(distinct, history);
   return {
-    sentence,
-    facts: others,
-    steps: finishSteps(distinct, history),
-    ...(stalled && { stalled }),
+    explanation: { sentence, facts: others, steps: shown, ...(stalled && { stalled }) },
+    lostAt: shown.find(({ event }) => event === lostAt?.entry.event),
   };
 }
 

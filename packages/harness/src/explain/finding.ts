@@ -25,6 +25,8 @@ interface Kinds {
   activity: { server: number; event: number };
   /** A request that its receiver had not yet answered in the finding's event. */
   installing: { server: number; snapshot: TracedCall };
+  /** A server has sent no request to a peer in the finding's event. */
+  skipped: { server: number; peer: number };
   /** A message that could not be read, or matched with its request. */
   unclear: { packet: PacketEntry };
   /** How the invariants interpret a RequestVote. */
@@ -34,7 +36,10 @@ interface Kinds {
 /** The counts and absences. One whose interval was not recorded is left out of the report. */
 interface Counts {
   packets: Query;
-  /** `rejections` counts a follower's refusals, and `retries` says what they asked for. */
+  /** A leader has sent no message to a peer. */
+  silence: { server: number; term: number; peer: number };
+  noReply: { server: number; request: PacketEntry };
+  /** `rejections` counts a follower's refusals, and `retries` says how its leader has reacted. */
   rejections: { server: number; peer: number };
   retries: { server: number; peer: number };
   answers: { server: number; arrival: PacketEntry };
@@ -50,7 +55,6 @@ interface Counts {
   applied: { server: number };
   splitVotes: unknown;
   timing: unknown;
-  leaders: unknown;
 }
 
 type Union<Table> = { [Kind in keyof Table]: { kind: Kind } & Table[Kind] }[keyof Table];

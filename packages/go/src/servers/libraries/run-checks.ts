@@ -11,6 +11,7 @@ import type { Library } from "./library.ts";
 import { type LibraryReports, reportKinds } from "./reports.ts";
 import { countRestores, whyNoSnapshot } from "./service.ts";
 import { serviceLogOf } from "./service-log.ts";
+import { statesOf } from "./states.ts";
 import { type ReportedEvent, ReportTranslation } from "./translation.ts";
 
 /** One pass over the events, up to the first violation. */
@@ -64,6 +65,7 @@ class CheckPass {
   result(isFull: boolean): RaftRun {
     const { events, counts, whyIncomplete, storeFaults, startedMs } = this.translation;
     const observesStores = this.#library.traits.doesIo && whyIncomplete === undefined && !isFull;
+    const isFollowed = whyIncomplete === undefined && !isFull && this.failure === undefined;
     return {
       library: this.#library,
       snapshotAdvice: this.#library.snapshotAdvice,
@@ -75,6 +77,7 @@ class CheckPass {
       startedMs,
       events: events.length,
       history: events,
+      states: isFollowed && this.#sequence?.recording ? statesOf(this.#byNumber) : undefined,
       hasSeenLearner: this.translation.hasSeenLearner,
       ...(events.length > 0 && { checkCounts: this.#checks.checkCounts(), counts }),
       whyIncomplete: whyIncomplete ?? (isFull ? "a run has too many events" : undefined),

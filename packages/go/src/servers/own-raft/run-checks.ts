@@ -2,16 +2,15 @@
 import { parseSteps } from "../../plans/text.ts";
 import { CheckPass, type PassSettings } from "../../raft/observer/check-pass.ts";
 import type { StateFailure } from "../../raft/observer/failure.ts";
-import type { StateReports, Write } from "../../raft/observer/reports.ts";
+import type { StateReports } from "../../raft/observer/reports.ts";
 import { gapTexts, reasonsOff, type StateGaps } from "../../raft/state-invariants.ts";
 import type { EventSequence } from "../event-sequence.ts";
 import type { ClusterFailure } from "../failure.ts";
 import type { RaftRun, RaftRunChecks } from "../raft-run.ts";
-import type { ClusterRecord } from "../record.ts";
 import type { ServiceLog } from "../service-log.ts";
 import { clusterLanguage } from "../steps.ts";
 import { serviceLogOf } from "./service-log.ts";
-import { stallLines } from "./stall.ts";
+import { statesOf } from "./states.ts";
 
 const membershipVerbs = ["add", "addLearner", "remove"];
 
@@ -47,7 +46,7 @@ export class StateRunChecks implements RaftRunChecks {
     return this.#pass.failure !== undefined;
   }
 
-  finish(sequence: EventSequence, record: ClusterRecord): RaftRun {
+  finish(sequence: EventSequence): RaftRun {
     this.#advance();
     // Events that are shown need the numbers of the sequence, which exists only now.
     if (sequence.recording || this.#pass.failure) {
@@ -78,7 +77,7 @@ export class StateRunChecks implements RaftRunChecks {
         whyOff: reasonsOff(gaps),
         notes: this.#pass.notes(),
       },
-      stallLines: isComplete && record.end !== undefined ? this.#stallLines(record) : [],
+      states: isComplete && sequence.recording && !failure ? statesOf(this.#pass) : undefined,
     };
   }
 
@@ -87,16 +86,6 @@ export class StateRunChecks implements RaftRunChecks {
     const log = serviceLogOf(this.#pass, this.#settings.reading.log?.commitShift ?? 0);
     log.isComplete = (gaps.role ?? gaps.log ?? this.#internalError) === undefined;
     return log;
-  }
-
-  #stallLines(record: ClusterRecord): readonly string[] {
-    const isOfEndedProcess = (write: Write) =>
-      record.faults.some(
-        ({ server, fault, fromMs }) =>
-          server === write.server && fault === "down" && fromMs >= write.atMs,
-      );
-    const running = this.#pass.finalStates().filter(({ latest }) => !isOfEndedProcess(latest));
-    return stallLines(running, this.#pass.history, record);
   }
 
   #advance(): void {

@@ -8,7 +8,7 @@ import { Interval, receiversOf } from "../interval.ts";
 import { endOf, isAcknowledged } from "../next-index.ts";
 import type { TracedCall } from "../packets.ts";
 import { restartedWith } from "../violations/restarts.ts";
-import { exchangesOf } from "./replication.ts";
+import { type Exchange, exchangesOf } from "./replication.ts";
 import { type Diagnosis, isSettled, type Stall } from "./stall.ts";
 
 export function explainCommit(leader: Tenure, stall: Stall): Diagnosis | undefined {
@@ -38,13 +38,14 @@ function explainLeaderCommit({ server, term }: Tenure, stall: Stall): Diagnosis 
   const decisive = firsts.find((_, i) =>
     members.isQuorum([server, ...receiversOf(firsts.slice(0, i + 1))]),
   );
+  const majority = eventsAt([decisive?.reply], "end");
   const shown = states[server] ? [] : [eventAt(last!.sent, "leaderCommit")];
   const acknowledgements: Clause = { kind: "acknowledgements", server, term, index, interval };
   return {
     headline: join(shown[0] ?? stateOf(server, "end", "commitIndex"), "although", acknowledgements),
     steps: shown,
-    facts: eventsAt([decisive?.reply], "end"),
-    decisions: eventsAt([calls.at(-1)?.reply]),
+    facts: majority,
+    lostAt: majority[0],
     stalled: { server, part: "commitIndex" },
   };
 }
@@ -61,11 +62,23 @@ function explainFollowerCommit(leader: Tenure, stall: Stall): Diagnosis | undefi
   const [own, other] = [behind.follower, behind.leader].map((it) =>
     stateOf(it, "end", "commitIndex"),
   );
-  const last = behind.appends.findLast(({ arrival }) => arrival !== undefined);
-  return {
-    headline: join(own!, "although", other),
-    steps: eventsAt([last?.arrival], "leaderCommit", "end"),
-  };
+  return { headline: join(own!, "although", other), ...missedCommit(behind, stall) };
+}
+
+/** Selects the first request that should have raised a follower's commitIndex. */
+function missedCommit({ leader, follower, appends }: Exchange, { history, states }: Stall) {
+  const known = states[follower]!.commitIndex;
+  const arrived = appends.filter(({ arrival }) => arrival !== undefined);
+  const isNews = (call: TracedCall) =>
+    (history.stateBefore(leader, call.sent.event)?.commitIndex ?? 0) > known &&
+    endOf(history, call) > known;
+  const call = arrived.find((it) => isAcknowledged(it) && isNews(it)) ?? arrived.at(-1);
+  if (call === undefined) return { lostAt: undefined };
+  const wasTold = (history.indexIn(call, "leaderCommit") ?? Infinity) > known;
+  const step = wasTold
+    ? eventAt(call.arrival!, "leaderCommit", "end")
+    : eventAt(call.sent, "leaderCommit");
+  return { steps: [step], lostAt: step };
 }
 
 function explainUnapplied(server: number, leader: Tenure, stall: Stall): Diagnosis | undefined {
@@ -81,10 +94,8 @@ function explainUnapplied(server: number, leader: Tenure, stall: Stall): Diagnos
     return {
       headline: join(headline, "although", stateOf(server, "end", "commitIndex")),
       facts: restartedWith(history, server, Infinity),
-      decisions: [
-        ...lastChange(history, server, "commitIndex"),
-        ...lastChange(history, server, "lastApplied"),
-      ],
+      decisions: lastChange(history, server, "lastApplied"),
+      lostAt: lastChange(history, server, "commitIndex")[0],
     };
   }
   // The deliveries of some Go labs cannot be observed.
@@ -99,5 +110,5 @@ function explainUnapplied(server: number, leader: Tenure, stall: Stall): Diagnos
     .find((it) => commitOf(it) > (applied?.logIndex ?? applied?.index ?? 0));
   if (call === undefined) return undefined;
   const told = eventAt(isLeader ? call.sent : call.answer!, "leaderCommit", "end");
-  return { headline, facts: [told], stalled: { server, part: "lastApplied" } };
+  return { headline, facts: [told], lostAt: told, stalled: { server, part: "lastApplied" } };
 }

@@ -13,7 +13,7 @@ import {
   explainOldLeader,
 } from "./leaders.ts";
 import { explainLostElection, explainNoLeader } from "./no-leader.ts";
-import { explainLaggingFollower, explainReplication } from "./replication.ts";
+import { explainLaggingFollower, explainRejections, explainReplication } from "./replication.ts";
 import { type Diagnosis, readStall, type Stall } from "./stall.ts";
 import { explainWaiting } from "./waiting.ts";
 
@@ -37,19 +37,39 @@ export function explainStall(history: TraceHistory, kind: SymptomKind | undefine
   );
 }
 
+/** Selects why a leader's messages do not bring a follower up to date, from `startMs` on. */
+export function explainFollower(
+  history: TraceHistory,
+  { leader, follower, startMs }: LaggingFollower,
+) {
+  const up = Array.from({ length: history.servers }, (_, it) => it === leader || it === follower);
+  const stall = readStall(history, undefined, { up, startMs });
+  const tenure = lastLeader(stall);
+  const found = tenure?.server === leader ? explainReplication(tenure, stall) : undefined;
+  return found && { ...found, leader };
+}
+
+export interface LaggingFollower {
+  readonly leader: number;
+  readonly follower: number;
+  readonly startMs: number;
+}
+
 function diagnose(stall: Stall, leader: Tenure | undefined): Diagnosis | undefined {
   const { kind, history, startMs, endMs } = stall;
   // In this case elections and replication worked, and the test was waiting for something else.
   if (kind === "noRead") return undefined;
   // So soon after a fault, a correct Raft may not have recovered either.
   const isTooSoon = endMs - startMs < maxHeartbeatMs;
-  if (isTooSoon && (kind === undefined || kind === "eventStorm")) return undefined;
+  if (isTooSoon && kind === undefined) return undefined;
+  if (isTooSoon && kind === "eventStorm") return leader && explainRejections(leader, stall);
   // The rules need every vote if an election failed, and otherwise every reply to the leader.
   const unclear = (needs: Needs) =>
     history.unclear.find((packet) => packet.atMs >= startMs && isUnclearFor(packet, needs));
   const packet =
     unclear("requests") ?? unclear(leader && kind !== "noTransfer" ? "success" : "voteGranted");
-  if (packet) return explainWaiting(stall) ?? { headline: { kind: "unclear", packet } };
+  if (packet)
+    return explainWaiting(stall) ?? { headline: { kind: "unclear", packet }, lostAt: undefined };
   if (kind === "noTransfer") return explainLostElection(stall);
   if (kind === "noStepDown")
     return explainIgnoredTerm(stall) ?? (leader && explainOldLeader(leader, stall));

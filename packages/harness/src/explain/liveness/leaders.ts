@@ -12,6 +12,7 @@ import {
   termOfCall,
   voteTermOf,
 } from "../packets.ts";
+import { explainSilence } from "./silence.ts";
 import { type Diagnosis, minRepetitions, type Stall } from "./stall.ts";
 
 /** The tests propose several commands to each leader within this time. */
@@ -38,9 +39,11 @@ export function explainLoneLeader(stall: Stall): Diagnosis | undefined {
     .flatMap((follower) => interval.find({ server: follower, action: "refused" }))
     .filter((call) => isVote(call) && call.from !== server);
   if (members.isQuorum([server, ...followers]) || refused.length < 3) return undefined;
+  const refusal = eventAt(refused[0]!.answer!);
   return {
     headline: join(finalRole(server, stall), "although", { kind: "responders", server, interval }),
-    steps: [changeAt(since, "role"), eventAt(refused.at(-1)!.answer!)],
+    steps: [changeAt(since, "role"), refusal],
+    lostAt: refusal,
   };
 }
 
@@ -60,25 +63,34 @@ export function explainIgnoredTerm(stall: Stall): Diagnosis | undefined {
       (it) => /request|answer/.test(it.detail.kind) && (numberOf(it, "term") ?? 0) > term,
     );
     if (higher.length < minRepetitions || (!states[server] && hasMovedOn)) continue;
-    const told = eventAt(higher.at(-1)!, "reply");
-    return { headline: join(finalRole(server, stall), "although", told), steps: [told] };
+    const told = eventAt(higher[0]!, "reply");
+    const headline = join(finalRole(server, stall), "although", told);
+    return { headline, steps: [told], lostAt: told };
   }
   return undefined;
 }
 
 /** Explains a leader that has not stepped down, although a later term has had a leader. */
-export function explainOldLeader({ server, term }: Tenure, stall: Stall): Diagnosis | undefined {
-  const { leaderships, history, interval } = stall;
+export function explainOldLeader(old: Tenure, stall: Stall): Diagnosis | undefined {
+  const { server, term } = old;
+  const { leaderships, history } = stall;
   const newer = leaderships.find((other) => other.term > term);
   if (newer === undefined) return undefined;
   const told = history.entries
     .filter(isPacket)
     .find((it) => it.server === server && termTold(history, it) > term);
   const elected = changeAt(newer.since, "role");
+  // A request of either leader to the other would have told the old one of the later term.
+  const silence = told
+    ? undefined
+    : (explainSilence(history, old, newer.server, Infinity) ??
+      explainSilence(history, newer, server, Infinity));
+  if (silence !== undefined) return { ...silence, steps: [...silence.steps!, elected] };
+  const [ignored] = eventsAt([told], "reply");
   return {
     headline: join(finalRole(server, stall), "although", elected),
-    facts: [{ kind: "responders", server, interval }],
-    steps: [elected, ...eventsAt([told], "reply")],
+    steps: ignored ? [elected, ignored] : [elected],
+    lostAt: ignored,
   };
 }
 
@@ -98,11 +110,14 @@ function termTold(history: TraceHistory, packet: PacketEntry): number {
 /** Explains a leader that was removed, or that accepts no commands or no membership change. */
 export function explainIdleLeader({ server, since }: Tenure, stall: Stall): Diagnosis | undefined {
   const { kind, members, history } = stall;
-  const steps = [changeAt(since, "role")];
+  const elected = changeAt(since, "role");
+  const steps = [elected];
   if (!members.all.includes(server) || kind === "noMemberChange")
-    return { headline: stateOf(server, "end", "role", "log", "voters"), steps };
-  const interval = stall.interval.after(history.last("command", server)?.atMs).after(since.atMs);
+    return { headline: stateOf(server, "end", "role", "log", "voters"), steps, lostAt: elected };
+  const command = history.last("command", server);
+  const interval = stall.interval.after(command?.atMs).after(since.atMs);
   // The trace has no refused proposals, so only this failure shows that there were any.
   if (kind !== "noCommandAccepted" || interval.durationMs < maxCommandGapMs) return undefined;
-  return { headline: { kind: "commands", server, interval }, steps };
+  const lostAt = command && command.event > since.event ? eventAt(command) : elected;
+  return { headline: { kind: "commands", server, interval }, steps, lostAt };
 }

@@ -3,6 +3,7 @@
 import { isAhead } from "../../invariants/facts/log.ts";
 import { type Campaign, splitVotesIn } from "../campaigns.ts";
 import {
+  type EventFinding,
   eventAt,
   eventsAt,
   type Finding,
@@ -20,7 +21,7 @@ import { type Diagnosis, minRepetitions, type Stall } from "./stall.ts";
 const maxElectionTimeoutMs = 3000;
 
 export function explainNoLeader(stall: Stall): Diagnosis | undefined {
-  const { campaigns, interval, voters } = stall;
+  const { campaigns, interval } = stall;
   const found =
     explainIdleWinner(stall) ??
     explainWinWithoutLeadership(stall) ??
@@ -29,15 +30,11 @@ export function explainNoLeader(stall: Stall): Diagnosis | undefined {
     explainLostElection(stall) ??
     explainNoCandidate(stall);
   if (found === undefined) return undefined;
-  const { headline, facts = [] } = found;
-  const elections = voters
-    .filter((server) => headline.kind !== "elections" || headline.server !== server)
-    .map((server): Finding => ({ kind: "elections", server, interval }));
   const lastTerm = campaigns.filter(({ term }) => term === campaigns.at(-1)!.term);
   return {
     steps: lastTerm.flatMap(stepsOf),
     ...found,
-    facts: [...facts, { kind: "timing", interval }, ...elections],
+    facts: [...(found.facts ?? []), { kind: "timing", interval }],
   };
 }
 
@@ -83,7 +80,8 @@ function explainIdleWinner(stall: Stall): Diagnosis | undefined {
     const requests = { kind: "packets", server, action: "received", interval } as const;
     const isBusy = interval.find(requests).length >= minRepetitions;
     const rival = campaigns.findLast((it) => it.server !== server);
-    const received = history.last("arrival", server);
+    const [role] = lastChange(history, server, "role");
+    const [received] = eventsAt([history.last("arrival", server)], "position");
     return {
       headline: { kind: "elections", server, interval },
       facts: [
@@ -95,7 +93,8 @@ function explainIdleWinner(stall: Stall): Diagnosis | undefined {
         ),
       ],
       steps: [],
-      decisions: [...lastChange(history, server, "role"), ...eventsAt([received], "position")],
+      decisions: [role, received].filter((it) => it !== undefined),
+      lostAt: isBusy ? received : (role ?? received),
       stalled: { server, part: "currentTerm" },
     };
   }
@@ -112,9 +111,11 @@ function explainNoCandidate({
   // Without inspect(), a request with an unknown name may have been for votes.
   if (!states[server] && interval.calls("request").length > 0) return undefined;
   const refused = interval.calls("answer").findLast((it) => isVote(it) && !resultOf(it.answer));
+  const facts = eventsAt([refused?.answer], "position", "reply");
   return {
     headline: { kind: "elections", server, interval },
-    facts: eventsAt([refused?.answer], "position", "reply"),
+    facts,
+    lostAt: facts[0],
     stalled: { server, part: "currentTerm" },
   };
 }
@@ -141,7 +142,8 @@ function explainWinWithoutLeadership(stall: Stall): Diagnosis | undefined {
     return {
       headline: resultOfCampaign(campaign, "although", stall),
       steps: [...stepsOf(campaign), ...(states[server] ? [vote] : [])],
-      decisions: [vote, ...lastChange(history, server, "role", decisive.event)],
+      decisions: lastChange(history, server, "role", decisive.event),
+      lostAt: vote,
       stalled: { server, part: "role" },
     };
   }
@@ -155,46 +157,80 @@ function explainRepeatedTerm({ campaigns, interval }: Stall): Diagnosis | undefi
     return requests.filter((it) => it.to === to).length >= 3 && sent.atMs - since.atMs > 2000;
   });
   if (stuck === undefined) return undefined;
-  const { server, since } = stuck;
+  const { server, since, requests } = stuck;
+  const repeated = requests.find(({ to, sent }) => to === requests[0]!.to && sent !== since);
   const headline = { kind: "elections", server, interval: interval.after(since.atMs) } as const;
-  return { headline, stalled: { server, part: "currentTerm" } };
+  const lostAt = eventAt(repeated?.sent ?? since);
+  return { headline, lostAt, stalled: { server, part: "currentTerm" } };
 }
 
-function explainSplitVotes({ interval }: Stall): Diagnosis | undefined {
+function explainSplitVotes({ interval, campaigns }: Stall): Diagnosis | undefined {
   const { split, terms } = splitVotesIn(interval);
-  return split < 2 || split < terms / 2
-    ? undefined
-    : { headline: { kind: "splitVotes", interval } };
+  if (split < 2 || split < terms / 2) return undefined;
+  const first = campaigns.find(({ term }) => term === campaigns.at(-1)!.term);
+  const [lostAt] = eventsAt([first?.since], "position");
+  return { headline: { kind: "splitVotes", interval }, lostAt };
 }
 
 /** Explains a lost election, preferably one with a request or a refusal against Raft's rules. */
 export function explainLostElection(stall: Stall): Diagnosis | undefined {
-  const { history, voters, interval } = stall;
+  const { history } = stall;
   const lost = stall.campaigns.filter((it) => !hasLed(it, stall));
   const claim = impliedLogs(history)?.anomalies.findLast((it) =>
     lost.some(({ since }) => since === it.entry),
   );
-  if (claim !== undefined) return { headline: claim, steps: [eventAt(claim.entry)] };
+  if (claim !== undefined) {
+    const request = eventAt(claim.entry);
+    return { headline: claim, steps: [request], lostAt: request };
+  }
   const refused = lost.flatMap((it) => it.requests).findLast((it) => isWronglyRefused(it, stall));
   // The run may have ended in the middle of the last election.
   const campaign =
     lost.findLast((it) => it.requests.some((call) => (refused ? call === refused : call.reply))) ??
     lost.at(-1);
   if (campaign === undefined) return undefined;
-  const { server, term, requests } = campaign;
-  const unasked = voters.find((it) => it !== server && !receiversOf(requests).includes(it));
-  const rpc = methodOf(requests[0]!.sent);
-  const facts: Finding[] = [];
-  if (unasked !== undefined)
-    facts.push({ kind: "packets", server, term, action: "sent", rpc, peer: unasked, interval });
-  const { to, answer } = refused ?? requests.find((it) => resultOf(it.answer) === false) ?? {};
-  if (answer !== undefined) {
-    const before = Interval.of(history, history.entries[0]!.event, answer.event, "voteGranted");
-    const isFree = refused && ({ kind: "noVote", server: to!, term, interval: before } as const);
-    const refusal = join(eventAt(answer, "reply"), "although", isFree);
-    facts.push(join(refusal, "and", stateOf(to!, "after", "votedFor", "log", "voters")));
-  }
-  return { headline: resultOfCampaign(campaign, "and", stall), facts, steps: stepsOf(campaign) };
+  const unasked = refused ? undefined : explainUnaskedVoter(lost, stall);
+  if (unasked !== undefined) return unasked;
+  const { requests, since } = campaign;
+  const steps = stepsOf(campaign);
+  const headline = resultOfCampaign(campaign, "and", stall);
+  const call = refused ?? requests.find((it) => resultOf(it.answer) === false);
+  if (call === undefined) return { headline, steps, lostAt: eventAt(since) };
+  const refusal = refusalOf(call, refused !== undefined, stall);
+  if (refused === undefined) return { headline, facts: [refusal], steps, lostAt: refusal };
+  // A wrong refusal says who is at fault, which the result of the election does not.
+  const exchange = [eventAt(call.sent, "position"), eventAt(call.answer!, "reply")];
+  return { headline: refusal, steps: exchange, lostAt: exchange[1] };
+}
+
+/** Explains candidates that often start their next election before they have asked every voter. */
+function explainUnaskedVoter(lost: readonly Campaign[], stall: Stall): Diagnosis | undefined {
+  const { voters, campaigns, interval } = stall;
+  const unaskedIn = ({ server, requests }: Campaign) =>
+    voters.find((it) => it !== server && !receiversOf(requests).includes(it));
+  const finished = lost.filter(({ server, term }) =>
+    campaigns.some((it) => it.server === server && it.term > term),
+  );
+  const incomplete = finished.filter((it) => unaskedIn(it) !== undefined);
+  if (incomplete.length < 2 || incomplete.length < finished.length / 3) return undefined;
+  // The first may have begun before the interval.
+  const campaign = incomplete[1]!;
+  const { server, term, requests, since } = campaign;
+  const query = { server, term, peer: unaskedIn(campaign)!, rpc: methodOf(requests[0]!.sent) };
+  const request = eventAt(since);
+  return {
+    headline: { kind: "packets", action: "sent", ...query, interval },
+    steps: [request],
+    lostAt: request,
+  };
+}
+
+function refusalOf(call: TracedCall, isWrong: boolean, { history }: Stall): EventFinding {
+  const [server, term, answer] = [call.to, voteTermOf(call)!, call.answer!];
+  const interval = Interval.of(history, history.entries[0]!.event, answer.event, "voteGranted");
+  const isFree = isWrong ? ({ kind: "noVote", server, term, interval } as const) : undefined;
+  const refusal = join(eventAt(answer, "reply"), "although", isFree);
+  return join(refusal, "and", stateOf(server, "after", "votedFor", "log", "voters"));
 }
 
 /** Reports whether a vote was refused although the voter's term, vote and log allowed it. */

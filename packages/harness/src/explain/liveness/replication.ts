@@ -1,17 +1,28 @@
 // Explains why the log of a follower does not catch up with that of the leader.
 
+import type { TraceEntry } from "../../sim/trace.ts";
 import type { Tenure } from "../campaigns.ts";
-import { type Clause, eventAt, eventsAt, type Finding, join, stateOf } from "../finding.ts";
+import {
+  type Clause,
+  changeAt,
+  eventAt,
+  eventsAt,
+  type Finding,
+  join,
+  stateOf,
+} from "../finding.ts";
 import { impliedLogs, logAfter } from "../implied-logs.ts";
 import type { Interval } from "../interval.ts";
-import { ignoredReply } from "../next-index.ts";
+import { callsTo, ignoredReply } from "../next-index.ts";
 import { fieldOf, numberOf, resultOf, type TracedCall } from "../packets.ts";
 import { wrongRequest } from "../violations/logs.ts";
+import { skippingRequest } from "./silence.ts";
 import { type Diagnosis, isSettled, minRepetitions, type Stall } from "./stall.ts";
 
 /** What a leader has sent to one follower in its term, during the stall. */
-interface Exchange {
+export interface Exchange {
   readonly leader: number;
+  readonly elected: TraceEntry;
   readonly follower: number;
   readonly interval: Interval;
   readonly appends: readonly TracedCall[];
@@ -26,6 +37,7 @@ export function exchangesOf({ server, term, since }: Tenure, stall: Stall): Exch
     .filter((peer) => peer !== server)
     .map((peer) => ({
       leader: server,
+      elected: since,
       follower: peer,
       interval,
       appends: interval.find({ server, peer, term, action: "sent", rpc: "AppendEntries" }),
@@ -35,6 +47,9 @@ export function exchangesOf({ server, term, since }: Tenure, stall: Stall): Exch
 
 export const explainReplication = (leader: Tenure, stall: Stall) =>
   firstOf([bySnapshots, byRejections, bySilence], leader, stall);
+
+export const explainRejections = (leader: Tenure, stall: Stall) =>
+  firstOf([byRejections], leader, stall);
 
 export const explainLaggingFollower = (leader: Tenure, stall: Stall) =>
   firstOf([byLag], leader, stall);
@@ -83,10 +98,14 @@ const bySnapshots: Rule = (exchange, stall) => {
       ...stepsOf(same.at(-1) ?? last),
       ...(isNeeded ? stepsOf(appends.at(-1), "position") : []),
     ],
+    lostAt: isQuiet
+      ? eventAt(last?.answer ?? appends.at(-1)!.sent)
+      : eventAt(same.at(-1)!.reply ?? same.at(-1)!.answer!),
   };
 };
 
-const byRejections: Rule = ({ leader, follower, appends, interval }, stall) => {
+const byRejections: Rule = (exchange, stall) => {
+  const { leader, follower, appends, interval } = exchange;
   const { history } = stall;
   const refusals = appends.filter(({ answer }) => resultOf(answer) === false);
   const isRefusing = refusals.at(-1) === appends.findLast(({ answer }) => answer);
@@ -96,27 +115,43 @@ const byRejections: Rule = ({ leader, follower, appends, interval }, stall) => {
   // A leader that is lowering prevLogIndex needs some time to find the matching index.
   if (index === undefined || (index < first! && !isSettled(refusals[0]!.answer, stall)))
     return undefined;
-  const link = { server: follower, peer: leader, interval };
+  const isAtIndex = (call: TracedCall) => history.indexIn(call, "prevLogIndex") === index;
+  const repeated = refusals.slice(refusals.findLastIndex((it) => !isAtIndex(it)) + 1);
+  const call = repeated.find(({ reply }) => reply) ?? last;
   const anomaly = impliedLogs(history)?.anomalies.find(({ entry }) => entry.server === follower);
-  const refusal = join(eventAt(last.answer!, "reply"), "while", stateOf(follower, "before", index));
+  const refusal = join(eventAt(call.answer!, "reply"), "while", stateOf(follower, "before", index));
+  const [request] = wrongRequest(history, call);
+  const [reply] = eventsAt([call.reply], "reply");
+  const rejections: Finding = { kind: "rejections", server: follower, peer: leader, interval };
+  // A leader that is stuck at its first index may have initialised its state wrongly.
+  const opening = callsTo(history, leader, follower, call.sent.event).find(
+    ({ sent }) => sent.event >= exchange.elected.event,
+  );
+  const isStuckSinceElection = opening !== undefined && isAtIndex(opening);
   return {
-    headline: { kind: "rejections", ...link },
-    facts: [
-      { kind: "retries", ...link },
-      ...wrongRequest(history, last),
-      ...(anomaly ? [anomaly] : []),
-    ],
-    steps: [eventAt(last.sent, "position"), refusal],
+    headline: join(rejections, "and", {
+      kind: "retries",
+      server: leader,
+      peer: follower,
+      interval,
+    }),
+    facts: [...(request ? [request] : []), ...(anomaly ? [anomaly] : [])],
+    steps: [eventAt(call.sent, "position"), refusal],
+    decisions: isStuckSinceElection ? [changeAt(exchange.elected, "role")] : [],
+    lostAt: request ?? reply ?? refusal,
   };
 };
 
 const bySilence: Rule = (exchange) => {
   const last = exchange.appends.at(-1)?.sent;
-  if (exchange.interval.after(last?.atMs).durationMs < 1000) return undefined;
+  const silence = exchange.interval.after(last?.atMs);
+  if (silence.durationMs < 1000) return undefined;
+  const contact = last ? eventAt(last) : changeAt(exchange.elected, "role");
   return {
     headline: sent(exchange, "AppendEntries", last?.atMs),
     facts: [stateOf(exchange.leader, "end", "voters")],
     steps: eventsAt([last]),
+    lostAt: skippingRequest(exchange.leader, exchange.follower, silence) ?? contact,
   };
 };
 
@@ -140,12 +175,11 @@ const byLag: Rule = (exchange, stall) => {
   // A leader may alternate between an index that is refused and one that is accepted.
   const refused = appends.slice(-minRepetitions).findLast((it) => resultOf(it.answer) === false);
   const behind = logOf(follower);
+  const ignored = last ? ignoredReply(history, last) : [];
   return {
     headline: sent(exchange, "AppendEntries", endMs - 2000),
-    facts: [
-      ...(behind ? [join(behind, "and", logOf(leader))] : []),
-      ...(last ? ignoredReply(history, last) : []),
-    ],
+    facts: [...(behind ? [join(behind, "and", logOf(leader))] : []), ...ignored],
+    lostAt: ignored[0] ?? eventsAt([last?.sent])[0],
     steps: [...stepsOf(snapshots.at(-1)), ...stepsOf(last), ...stepsOf(refused, "position")],
   };
 };

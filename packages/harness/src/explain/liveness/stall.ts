@@ -28,6 +28,11 @@ export interface Diagnosis extends Omit<Analysis, "suspects"> {
   readonly headline: Finding;
   readonly steps?: readonly EventFinding[];
   readonly stalled?: Stalled;
+  /**
+   * The event in which a server first failed to do what the cluster needed, or else the last one
+   * before it fell idle. Its code and its log lines are shown.
+   */
+  readonly lostAt: EventFinding | undefined;
 }
 
 /** The final period of a run that made no progress: from the last fault, and at most 10 s long. */
@@ -56,11 +61,20 @@ export interface Stall {
   readonly campaigns: readonly Campaign[];
 }
 
-export function readStall(history: TraceHistory, kind: SymptomKind | undefined): Stall {
+/** The servers that should have made progress, and from when on. */
+export interface StallScope {
+  /** By server, whether it is running and connected at the end. */
+  readonly up: readonly boolean[];
+  readonly startMs: number;
+}
+
+export function readStall(
+  history: TraceHistory,
+  kind: SymptomKind | undefined,
+  { up, startMs }: StallScope = scopeOf(history.entries),
+): Stall {
   const { entries } = history;
   const endMs = entries.at(-1)?.atMs ?? 0;
-  const { up, lastFaultMs } = readFaults(entries);
-  const startMs = Math.max(lastFaultMs, endMs - windowMs);
   const calls = history.calls.filter(
     ({ sent, reply, lost }) =>
       sent.atMs >= startMs - maxCallMs && ((reply ?? lost)?.atMs ?? endMs) >= startMs,
@@ -98,8 +112,8 @@ export function isSettled(entry: TraceEntry | undefined, { endMs }: Stall): bool
   return entry !== undefined && entry.atMs <= endMs - maxReplicationDelayMs;
 }
 
-/** Returns whether each server is up and connected at the end, and the time of the last fault. */
-function readFaults(entries: readonly TraceEntry[]): { up: boolean[]; lastFaultMs: number } {
+/** Reads the scope from the faults that the test has injected. */
+function scopeOf(entries: readonly TraceEntry[]): StallScope {
   const running: boolean[] = [];
   const connected: boolean[] = [];
   const paused: boolean[] = [];
@@ -116,7 +130,7 @@ function readFaults(entries: readonly TraceEntry[]): { up: boolean[]; lastFaultM
     }
   }
   const up = running.map((runs, server) => runs && connected[server]! && !paused[server]);
-  return { up, lastFaultMs };
+  return { up, startMs: Math.max(lastFaultMs, (entries.at(-1)?.atMs ?? 0) - windowMs) };
 }
 
 /** Reports whether a server is cut off: it sent at least 8 requests, and none of them arrived. */

@@ -23,6 +23,7 @@ export function explainWaiting(stall: Stall): Diagnosis | undefined {
     steps: [eventAt(arrival)],
     // The server may still hold a lock from its last action.
     decisions: eventsAt([last]),
+    lostAt: eventAt(arrival),
   };
 }
 

@@ -1,5 +1,4 @@
 // Words counts and absences. Each is computed here from its interval, whatever a rule expected.
-import { pluralise } from "../../failure/wording.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import { positionText } from "../../timeline/names.ts";
@@ -12,7 +11,7 @@ import {
 } from "../campaigns.ts";
 import type { Count } from "../finding.ts";
 import { type Interval, type Query, receiversOf } from "../interval.ts";
-import { methodOf, numberOf, resultOf, type TracedCall, voteTermOf } from "../packets.ts";
+import { isPacket, methodOf, numberOf, resultOf, type TracedCall, voteTermOf } from "../packets.ts";
 import { duration } from "./phrases.ts";
 
 const times = (count: number) => (count === 1 ? "once" : `${count} times`);
@@ -36,13 +35,21 @@ export function countText(it: Count, interval: Interval, subject: string): strin
   switch (it.kind) {
     case "packets":
       return `${subject} has ${packetsText(it, interval)}`;
+    case "silence":
+      return silenceText(it, interval, subject);
+    case "noReply": {
+      const { to, reply } = history.callOf(it.request)!;
+      const mayHaveReply = history.unclear.some(({ event }) => event >= it.request.event);
+      if (mayHaveReply || (reply !== undefined && reply.event <= end)) return undefined;
+      return `${subject} had no reply to its ${methodOf(it.request)} to S${to}`;
+    }
     case "rejections": {
       const { length } = interval.find({ ...it, action: "refused", rpc: "AppendEntries" });
       const count = `${times(length)} ${during(interval, length)}`;
       return `${subject} rejects AppendEntries from S${it.peer}, the leader: ${count}`;
     }
     case "retries":
-      return retriesText(it.server, it.peer, interval);
+      return retriesText(it, interval, subject);
     case "answers": {
       const { sent, from } = history.callOf(it.arrival)!;
       if (interval.calls("answer", it.server).some((call) => call.sent === sent)) return undefined;
@@ -109,10 +116,6 @@ export function countText(it: Count, interval: Interval, subject: string): strin
     }
     case "timing":
       return timingText(interval);
-    case "leaders": {
-      const { size } = new Set(leadershipsIn(entries).map(({ term }) => term));
-      return `${pluralise(size, "term")} had a leader ${during(interval, size)}`;
-    }
   }
 }
 
@@ -136,29 +139,44 @@ function packetsText(query: Query, interval: Interval): string {
   return `${text}, ${total === 0 ? "all without entries" : `with ${total} entries in all`}`;
 }
 
-/** Words how prevLogIndex changed over the requests that a follower refused. */
-function retriesText(server: number, peer: number, interval: Interval): string | undefined {
+/** The silence lies between the first and the last event of its interval. */
+function silenceText(
+  { server, term, peer }: Count & { kind: "silence" },
+  { entries, durationMs }: Interval,
+  subject: string,
+): string | undefined {
+  const hasSent = entries
+    .filter(isPacket)
+    .filter(({ event }) => entries[0]!.event < event && event < entries.at(-1)!.event)
+    .filter((it) => it.server === server && it.detail.peer === peer)
+    .some(({ detail }) => detail.kind === "request" || detail.kind === "answer");
+  if (hasSent) return undefined;
+  const leader = `${subject}, the leader of term ${term},`;
+  return `${leader} sent nothing to S${peer} for ${duration(durationMs)}`;
+}
+
+/** Words a leader that does not lower prevLogIndex after refusals, or does so too slowly. */
+function retriesText(
+  { server, peer }: Count & { kind: "retries" },
+  interval: Interval,
+  subject: string,
+): string | undefined {
   const indexOf = ({ sent }: TracedCall) => numberOf(sent, "prevLogIndex")!;
-  const refused = interval.find({ server, peer, action: "refused", rpc: "AppendEntries" });
+  const rpc = "AppendEntries";
+  const refused = interval.find({ server: peer, peer: server, action: "refused", rpc });
   const indices = refused.map(indexOf);
-  const last = indices.at(-1);
-  if (last === undefined) return undefined;
+  const [first, last] = [indices[0], indices.at(-1)];
+  if (first === undefined || last === undefined) return undefined;
   const same = refused.slice(indices.findLastIndex((index) => index !== last) + 1);
   // A request is a retry only if it was sent after a refusal had arrived.
   const toldMs = same.find(({ reply }) => reply)?.reply?.atMs ?? Infinity;
-  const query = { server: peer, peer: server, action: "sent", rpc: "AppendEntries" } as const;
-  const retries = interval.after(toldMs).find(query).map(indexOf);
-  const isStuck = last > 0 && retries.length >= 3 && retries.every((index) => index >= last);
+  const retries = interval.after(toldMs).find({ server, peer, action: "sent", rpc }).map(indexOf);
+  if (last > 0 && retries.length >= 3 && retries.every((index) => index >= last))
+    return `${subject} does not retry below prevLogIndex ${last}`;
   const values = new Set(indices).size;
-  const range =
-    indices.every((index) => last <= index && index <= indices[0]!) && indices[0]! - last;
-  if (!isStuck && values >= 5 && range === values - 1)
-    return `S${peer} lowers prevLogIndex by only 1 at a time, from ${indices[0]} to ${last}`;
-  if (!isStuck && 2 * same.length < refused.length)
-    return `they had ${values} values of prevLogIndex, first ${indices[0]} and last ${last}`;
-  const which = values > 1 ? `the last ${same.length}` : "each";
-  const text = `${which} of them had prevLogIndex ${last}`;
-  return isStuck ? `${text}: S${peer} does not retry at a lower index` : text;
+  const isInRange = indices.every((index) => last <= index && index <= first);
+  if (values < 5 || !isInRange || first - last !== values - 1) return undefined;
+  return `${subject} lowers prevLogIndex by only 1 at a time, from ${first} to ${last}`;
 }
 
 function electionsText(server: number, interval: Interval): string {

@@ -70,6 +70,12 @@ export class Wording {
         const end = history.indexIn(it.snapshot, "lastIncludedIndex");
         return `${subject} was installing a snapshot that should end at index ${end}`;
       }
+      case "skipped": {
+        const hasSent = history
+          .entriesOf(entry!.event)
+          .some(({ detail }) => detail?.kind === "request" && detail.peer === it.peer);
+        return hasSent ? undefined : `${subject} sent none to S${it.peer}`;
+      }
       case "unclear": {
         const { event, detail } = it.packet;
         const problem =
