@@ -1,5 +1,5 @@
 // The black-box failure reports of real servers, from made-up reports of their driver.
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { RunEnd } from "../../engine/src/run/runner.ts";
 import { serversReader } from "../src/servers/reader.ts";
 
@@ -197,6 +197,83 @@ main.run()
     "log.go:324",
     "main.go:9",
   ]);
+});
+
+it.each([
+  ["a dependency", "/go/pkg/mod/middleware/zap/zap.go"],
+  ["the user's module", "/app/zap/zap.go"],
+])("a panic below a logging middleware of %s keeps its own line", (_, file) => {
+  const output = `
+--- CRASH: process 2: server
+panic: runtime error: invalid memory address or nil pointer dereference
+
+goroutine 5 [running]:
+main.forward(0x0)
+\t/app/crash.go:5 +0x1
+example.com/middleware/zap.Intercept(0x1)
+\t${file}:7 +0x1
+main.serve()
+\t/app/main.go:9 +0x1
+`;
+  const exit = ["failure", "exit", 1, ["exit status 2"]];
+  const deliberate = output.replace(/runtime error: .*/, "no leader");
+  for (const { reason, sites } of [output, deliberate].map((it) => failureOf([exit], it))) {
+    expect(reason).not.toContain("logger");
+    expect(sites![0]!.place).toMatch(/crash\.go:5$/);
+  }
+});
+
+describe("a recorded stall of servers without hooks", () => {
+  const write = (id: number, outcome: string, text = "") => [
+    ["write", id, 1, "k", `v${id}`],
+    ["return", id, outcome, text],
+  ];
+  const stalled = (reports: unknown[][], output = "") =>
+    failureOf([...reports, ["failure", "write", 1, ["", "closed"]]], output, "cluster:3", true);
+
+  it("is lost at what a leader has logged, if it never serves a write", () => {
+    const { explanation, leads } = stalled([
+      ["leads", 1],
+      ["log", 1, "already running"],
+      ["log", 0, "of another server"],
+      ["demand"],
+      ...write(1, "refused", "closed"),
+    ]);
+    expect(explanation!.sentence).toBe("S1 leads, but refuses writes");
+    expect(explanation!.steps.map(({ text }) => text)).toEqual([
+      "S1 said that it leads",
+      "S1 logged: already running",
+      'S1 failed a write: "closed"',
+    ]);
+    expect(leads).toMatchObject([{ basis: "progress", text: "S1 logged: already running" }]);
+  });
+
+  it("is lost at the first failed write after the last one that was served", () => {
+    const reports = [["leads", 1], ...write(1, "done"), ...write(2, "unknown", "closed")];
+    const { explanation, leads } = stalled([...reports, ["demand"], ...write(3, "refused", "no")]);
+    expect(explanation!.sentence).toBe("S1 leads, but its writes fail");
+    expect(leads![0]).toMatchObject({ text: 'S1 failed a write: "closed"', server: 1 });
+  });
+
+  it("is lost at a goroutine of the leader that blocks others", () => {
+    const stacks = `
+--- STACKS: process 2: server
+
+goroutine 5 [chan send]:
+main.notify()
+\t/app/main.go:67 +0x1
+waited: 3500 ms
+`;
+    const reports = [["leads", 1], ["demand"], ...write(1, "unknown", "no answer in time")];
+    const { explanation, leads } = stalled(reports, stacks);
+    expect(explanation!.sentence).toBe("S1 leads, but answers no write in time");
+    expect(leads![0]).toMatchObject({ basis: "progress", atMs: 2500 });
+    expect(leads![0]!.text).toContain("in main.notify (main.go:67)");
+  });
+
+  it("has no sentence about a leader that is unknown", () => {
+    expect(stalled([["demand"], ...write(1, "refused", "closed")]).explanation).toBeUndefined();
+  });
 });
 
 it("a stall says which steps came before its first sign", () => {

@@ -208,9 +208,10 @@ export function serversReader(
         const ofLibrary = hasStalled ? invariants.finish(sequence)?.states : undefined;
         const { operations, ...recorded } = recordingOf(sequence, found.failure);
         const story = found.failure && withOperationStory(found.failure, operations, record);
-        const told = story && withLostProgress(story, { record, sequence, states: ofLibrary });
+        const stalled = { record, sequence, states: ofLibrary, isTrial: true };
+        const told = story && withLostProgress(withLeads(story, sequence), stalled);
         const formation = told && formationOf(record, reports, true);
-        const noted = told && withInterventions(withLeads(told, sequence), record);
+        const noted = told && withInterventions(told, record);
         const failure = noted && withFormationNotes(noted, record, formation!);
         const verdict = failure ? { ...found, failure } : found;
         const stateReading = readingOfTrial(states, record);
@@ -241,8 +242,9 @@ export function serversReader(
           service,
           record,
         );
-        const explained = withLostProgress(hinted, { record, sequence, states: raftRun?.states });
-        const observed = withStateNotes(withLeads(explained, sequence), raftRun);
+        const stalled = { record, sequence, states: raftRun?.states };
+        const explained = withLostProgress(withLeads(hinted, sequence), stalled);
+        const observed = withStateNotes(explained, raftRun);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
         const formation = formationOf(record, reports, false);
         const noted = withFormationNotes(withInterventions(withDisks, record), record, formation);

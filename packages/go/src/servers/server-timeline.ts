@@ -6,11 +6,15 @@ import {
   type Scope,
   type Timeline,
   type TimelineEntry,
+  textOf,
   timelineOfTrace,
 } from "@raft-stress/harness/timeline";
 import { CodeTimeline } from "../recorder/code-timeline.ts";
 import { type EventNumbering, eventAt } from "../recorder/event-numbering.ts";
+import { handWrittenFrames } from "../recorder/generated-files.ts";
+import type { ExecutionRecord } from "../recorder/records.ts";
 import { noRecords, type WantedRecords } from "../recorder/wanted-records.ts";
+import { shownLine } from "./log-lines.ts";
 
 /**
  * Reports and logs number only the events of the trace, and those numbers are known only after a
@@ -20,11 +24,13 @@ import { noRecords, type WantedRecords } from "../recorder/wanted-records.ts";
 export class ServerTimeline {
   readonly #code: CodeTimeline;
   readonly #numbering: EventNumbering;
+  readonly #hasSteps: boolean;
   /** By server, its latest process. */
   readonly #processes = new Map<number, number>();
 
   constructor(scope: Scope, numbering: EventNumbering) {
     this.#numbering = numbering;
+    this.#hasSteps = scope.code !== undefined;
     const serverOf = (process: number) => numbering.servers.get(process)!;
     this.#code = new CodeTimeline(scope, {
       actorOf: ({ process }) => ({ server: serverOf(process) }),
@@ -38,7 +44,8 @@ export class ServerTimeline {
     const { recorder } = this.#code;
     const record = recorder.parse(part, atMs, eventAt(this.#numbering, engineEvent));
     // The trace has the servers' exits and their output, including that of a crash.
-    if (record === undefined || record.kind === "+output" || record.kind === "+exit") return;
+    if (record === undefined || record.kind === "+exit") return;
+    if (record.kind === "+output" && !(this.#hasSteps && isPrintedByOwnCode(record))) return;
     const server = this.#numbering.servers.get(record.process);
     if (server === undefined || atMs > this.#numbering.endMs) return;
     if (this.#processes.get(server) !== record.process) {
@@ -67,10 +74,45 @@ export class ServerTimeline {
         scope: code.scope,
         hasAllChanges: true,
       };
-    const traced = withoutWrites(trace);
-    return { ...code, entries: merged(traced.map(withLostObjects), withAnchors(code, trace)) };
+    const prints = code.entries.filter(isPrint);
+    const traced = withPrinters(withoutWrites(trace).map(withLostObjects), prints);
+    const recorded = withAnchors(code, trace).filter((entry) => !isPrint(entry));
+    return { ...code, entries: merged(traced, recorded) };
   }
 }
+
+const isPrint = ({ topic }: TimelineEntry) => topic === "LOGS";
+
+/** A library may also log below a call from the user's code, but then that call is what ran. */
+const isPrintedByOwnCode = ({ callers }: ExecutionRecord) => handWrittenFrames(callers).length > 0;
+
+/** These events have code of their own, which observed-steps.ts of the harness finds. */
+const topicsWithCode = ["RETN", "KILL", "APPL", "PROP", "SNAP"];
+
+/**
+ * A line has the number of the last event before the driver read it, which may be another server's.
+ * If the user's code has printed it, the code of that goroutine stands for the event.
+ */
+function withPrinters(traced: readonly TimelineEntry[], prints: readonly TimelineEntry[]) {
+  if (prints.length === 0) return traced;
+  const printsByLine = new Map<string, TimelineEntry[]>();
+  for (const print of prints) {
+    const line = `${print.server} ${shownLine(textOf(print))}`;
+    if (printsByLine.get(line)?.push(print) === undefined) printsByLine.set(line, [print]);
+  }
+  const taken = new Set(
+    traced.flatMap(({ topic, event }) => (topicsWithCode.includes(topic) ? event : [])),
+  );
+  return traced.map((entry) => {
+    if (!isPrint(entry) || taken.has(entry.event)) return entry;
+    const equal = printsByLine.get(`${entry.server} ${textOf(entry)}`);
+    const print = equal?.findLast(({ event }) => event <= entry.event);
+    if (print === undefined || print.atMs < entry.atMs - maxOutputDelayMs) return entry;
+    return { ...entry, goroutine: print.goroutine, isAnchor: true };
+  });
+}
+
+const maxOutputDelayMs = 20;
 
 /**
  * The records have the writes too, with their goroutines and all other fields. A first reading has

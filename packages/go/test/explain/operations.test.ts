@@ -66,6 +66,8 @@ it("shows where a clerk has accepted an error", () => {
       "",
       "is missing",
       `S0/a 0 boot null
+      clerk 0 begin "Put", "j", "earlier"${attempt(9, op("earlier"), "")}
+      clerk 0 end
       clerk 0 begin "Append", "k", "(one)"
       clerk 1 call -1, "KV.Append", ${op("(one)")}
       S0/h 0 handle -1, ${op("(one)")}

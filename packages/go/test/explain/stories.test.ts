@@ -143,7 +143,25 @@ it("finds a handler that repeats a write, although the message lacks the value",
 
 it("finds a read that was answered before its own entry was applied", () => {
   const read = get("S0", "old").replace("S0/get 9", 'S0/get 2 start "get", 5, 1, true\n$&');
-  expect(explained("wrong", read)[0]).toContain("was answered by S0, which had not applied it");
+  const elsewhere = apply("S1/a", 1, op("earlier"));
+  expect(explained("wrong", elsewhere + read)[0]).toContain("by S0, which had not applied it");
+  // Without any delivery, the lab's apply channel may have no hooks.
+  expect(explained("wrong", read).join()).not.toContain("not applied");
+});
+
+it.each([
+  ["is seen", 'S0/h 5 set "s.texts[]", "one", "k" | Store.texts <- Store.texts'],
+  ["is out of sight", ""],
+])("does not call a Put unapplied at a store without Raft, whose write %s", (_, write) => {
+  const records = `S0/h 0 boot null
+    clerk 0 begin "Put", "k", "one"
+    clerk 1 call -1, "Store.Put", ${op("one")}
+    S0/h 0 handle -1, ${op("one")}
+    ${write}
+    S0/h 0 answer -1, T("Reply", {Err: "OK"})
+    clerk 1 return -1, true, T("Reply", {Err: "OK"})
+    clerk 0 end${get("S0", "one")}`;
+  expect(explainedFailure("the last change is missing", records).story).toBeUndefined();
 });
 
 it("follows a service without Raft through its handlers", () => {

@@ -1,7 +1,8 @@
 import { invariants } from "@raft-stress/harness/invariants";
 import { describe, expect, it } from "vitest";
 import { stateInvariants } from "../../src/raft/state-invariants.ts";
-import { stallLines } from "../../src/servers/own-raft/stall.ts";
+import { statesOf } from "../../src/servers/own-raft/states.ts";
+import { RaftStalls } from "../../src/servers/progress/raft-stalls.ts";
 import { ClusterRecorder } from "../../src/servers/record.ts";
 import { formed, WrittenStates } from "../support/written-states.ts";
 
@@ -275,28 +276,29 @@ describe("the trial run", () => {
 
 it.each(
   Object.entries<Act>({
-    "the commit index of S0 last changed at 0.010 s, in handle (raft.go:6)": replicate,
-    "the log of S2 last changed": commit,
+    "S0, the leader, has committed nothing for 990 ms, although its log has more": replicate,
+    "S2 is behind S0, the leader, and has not changed its log": commit,
     "if it only catches up slowly, raise RecoveryTime": (run) => {
       commit(run).update(0, { log: [1, 1, 1] });
       run.nowMs = 950;
       return run.update(2, { log: [1, 1] });
     },
-    "3 elections were won while the test waited; S2 stopped leading term 3": (run) =>
-      run.elect(1, 2, 0).elect(2, 3, 1).elect(0, 4, 2),
-    "none of S0, S1, S2 leads, and their terms last changed": (run) => run.update(0, follow),
-    "S0, S1, S2 went through 2 terms while the test waited, and won none": (run) => {
+    "S2 led term 3 for only": (run) => run.elect(1, 2, 0).elect(2, 3, 1).elect(0, 4, 2),
+    "S0 has been a follower in term": (run) => run.update(0, follow),
+    "S0 was a candidate, but won no election in the last 990 ms": (run) => {
       run.nowMs = 900;
       return run.campaign(0, 2).campaign(1, 3);
     },
   }),
-)("a stall has the lead: %s", (lead, act) => {
+)("a stall has the sentence: %s", (sentence, act) => {
   const pass = act(formed()).check(reading);
   const end = { kind: "write", server: -1, details: [], atMs: 1000 } as const;
   const record = { ...new ClusterRecorder().record, checkStartMs: 10.5, end };
-  const lines = stallLines(pass.finalStates(), pass.history, record);
-  expect(lines[0]).toMatch(/^S0: \w+ in term \d, last index \d, commit index \d$/);
-  expect(lines.join("\n")).toContain(lead);
+  const stalls = new RaftStalls(statesOf(pass), record, []);
+  const stall = (/behind|catches up/.test(sentence) ? stalls.ofServer(2) : stalls.ofCluster())!;
+  expect(stall.sentence).toContain(sentence);
+  if (sentence.includes("RecoveryTime")) expect(stall.lostAt).toBeUndefined();
+  else expect(stall.lostAt).toMatchObject({ server: stall.server, place: expect.any(String) });
 });
 
 describe("a vote that names no known candidate", () => {

@@ -22,7 +22,7 @@ const patternOf = ({ text }: TraceEntry) => text.replace(/\d+/g, "#");
  */
 export function linesLoggedAt(
   lines: readonly TraceEntry[],
-  { server, event, atMs }: Pick<ShownEvent, "server" | "event" | "atMs">,
+  { server, event, atMs }: Pick<ShownEvent, "event" | "atMs"> & { server?: number | undefined },
   untilEvent = Infinity,
 ): readonly ShownEvent[] {
   const firstByPattern = new Map<string, TraceEntry>();

@@ -47,8 +47,12 @@ export function sentenceOf(history: ServiceHistory, it: Anomaly): string {
       );
     case "lostWrite":
       return `${name} was acknowledged, but ${lossText(it)}`;
-    case "unanswered":
-      return `${name} was applied, but ${reply ? `returned ${reply.text}` : "never answered"}`;
+    case "unanswered": {
+      if (reply) return `${name} was applied, but returned ${reply.text}`;
+      // The answer may have come after the end of a partial history.
+      const lack = history.isPartial ? `not answered for ${timeSince(it.apply.atMs)}` : undefined;
+      return `${name} was applied, but ${lack ?? "never answered"}`;
+    }
     case "serversDown": {
       const servers = formatList(it.stops.map(({ replica }) => replica.name).sort());
       const time = timeSince(it.attempt.sent.atMs);

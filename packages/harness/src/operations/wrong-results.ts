@@ -22,8 +22,8 @@ interface Context {
   readonly answer: ServerStep | undefined;
   /** The operations on its key that began before it returned. */
   readonly related: readonly Operation[];
-  /** Whether any write was seen to change the state. Otherwise the state is out of sight. */
-  readonly hasChanges: boolean;
+  /** The groups in which a write was seen to change the state. Other states are out of sight. */
+  readonly changedGroups: ReadonlySet<string>;
 }
 
 type Check = (operation: Operation, context: Context) => Anomaly | undefined;
@@ -74,7 +74,7 @@ function contextOf(history: ServiceHistory, rejected: readonly Operation[]): Con
     witness,
     answer: acceptedAttempt(witness)?.answer,
     related: operations.filter(({ key, begin }) => key === witness.key && begin.order < until),
-    hasChanges: operations.some((it) => changesOf(it).length > 0),
+    changedGroups: new Set(operations.flatMap(changesOf).map(({ replica }) => replica.group)),
   };
 }
 
@@ -174,7 +174,8 @@ function isRedundant(write: Operation, { related }: Context): boolean {
 }
 
 function noEffect(operation: Operation, context: Context): Anomaly | undefined {
-  if (!isDone(operation) || !context.hasChanges) return undefined;
+  const isInSight = entriesOf(operation).every(({ group }) => context.changedGroups.has(group));
+  if (!isDone(operation) || !isInSight) return undefined;
   const applies = appliesOf(operation);
   const observed = applies.filter(({ isObserved }) => isObserved);
   if (changesOf(operation).length === 0) {

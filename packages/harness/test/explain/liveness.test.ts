@@ -62,7 +62,7 @@ describe("explains that a cluster has no leader", () => {
     expect(sentence).toMatch(
       /^servers started elections within 5 ms of each other in (\d+) of \1 terms in the last 5.0 s/,
     );
-    expect(facts[0]).toMatch(/^S0 has requested votes in \d+ terms/);
+    expect(facts).toEqual([]);
     expect(steps.filter(({ text }) => text.includes("sent RequestVote"))).toHaveLength(3);
   });
 
@@ -95,9 +95,8 @@ describe("explains that a cluster has no leader", () => {
         ? (args) => ({ ...(handler(args) as Message), voteGranted: false })
         : handler,
     );
-    const { sentence, facts } = await explanationOf("TestInitialElection2A", raft);
-    expect(sentence).toMatch(/^S\d did not lead term \d+, and it had received no votes/);
-    expect(facts[0]).toMatch(
+    const { sentence } = await explanationOf("TestInitialElection2A", raft);
+    expect(sentence).toMatch(
       /^S\d refused .*, although it had neither granted nor requested a vote in term /,
     );
   });
@@ -111,8 +110,6 @@ describe("explains that a cluster has no leader", () => {
     expect([sentence, ...facts]).toEqual([
       "S0 has started no election for 5.0 s",
       "S0 is a follower in term 0 with an empty log",
-      "S1 has started no election for 5.0 s",
-      "S2 has started no election for 5.0 s",
     ]);
   });
 
@@ -155,11 +152,11 @@ describe("explains that followers do not catch up", () => {
           })
         : handler,
     );
-    const { sentence, facts, steps } = await explanationOf("TestBasicAgree2B", raft, 3);
+    const { sentence, steps } = await explanationOf("TestBasicAgree2B", raft, 3);
     expect(sentence).toMatch(
       /^S2 rejects AppendEntries from S\d, the leader: \d+ times in the last \S+ s$/,
     );
-    expect(facts[0]).toMatch(/prevLogIndex \d+/);
+    expect(steps[0]!.text).toMatch(/prevLogIndex \d+/);
     expect(steps[1]!.text).toMatch(/^S2 refused .* of term 1 \(reply: conflictIndex 0\)/);
   });
 
@@ -241,7 +238,7 @@ it("explains too many bytes by the messages between two servers", async () => {
   );
 });
 
-it("explains an old leader by the later term, not by commands that nobody proposed", async () => {
+it("explains an old leader by the silence that has hidden the later term", async () => {
   // A lost request blocks all heartbeats to its peer until the network reports the loss.
   const raft = faulty(
     sending((request) => {
@@ -265,8 +262,53 @@ it("explains an old leader by the later term, not by commands that nobody propos
   expect(found.length).toBeGreaterThan(0);
   for (const explanation of found)
     expect(explanation?.sentence).toMatch(
-      /^S\d is leader of term \d+, although S\d became leader of term/,
+      /^S\d, the leader of term \d+, sent nothing to (S\d) for \S+ m?s, while .* no reply .* \1$/,
     );
+});
+
+describe.each([
+  ["with", (raft: Raft) => raft],
+  ["without", ({ inspect: _, ...raft }: Raft) => raft],
+])("a leader %s inspect() that gives up on a follower", (_, expose) => {
+  const raft: MakeRaft = (env) =>
+    expose(
+      faulty(
+        sending((request, { log }, to) => (method, args, onReply) => {
+          const { entries = [], prevLogIndex } = args as Message;
+          const isSkipped = method === "AppendEntries" && to === 1 && prevLogIndex !== 0;
+          if (isSkipped) log("WARN", `giving up on S${to}`);
+          else if (entries.length > 0) log("SEND", "replicating");
+          if (!isSkipped) request(method, args, onReply);
+        }),
+      )(env),
+    );
+
+  it("is explained where it has skipped that follower, with what it logged", async () => {
+    const { failure } = await run("TestBasicAgree2B", raft, { record: true, seed: 2 });
+    const { sentence, steps } = failure!.explanation!;
+    const [lead] = failure!.leads!;
+    expect(sentence).toMatch(/^S\d, the leader.* sent (?:nothing|no AppendEntries) to S1 for /);
+    expect(lead).toMatchObject({ basis: "progress", server: Number(sentence[1]) });
+    expect(lead!.text).toMatch(/sent AppendEntries .*, and it sent none to S1$/);
+    expect(failure!.atMs - lead!.atMs!).toBeGreaterThan(300);
+    expect(steps.map(({ text }) => text)).toContain(`S${lead!.server} logged: giving up on S1`);
+  });
+});
+
+it("explains a storm of refused requests by the leader that does not back up", async () => {
+  const raft = faulty(
+    sending((request) => (method, args, onReply) => {
+      const send = () =>
+        request(method, args, (reply) =>
+          (reply as Message | undefined)?.success === false ? send() : onReply(reply),
+        );
+      send();
+    }),
+  );
+  const { failure } = await run("TestRejoin2B", raft, { record: true });
+  expect(failure!.symptom?.kind).toBe("eventStorm");
+  expect(failure!.explanation!.sentence).toMatch(/rejects .*, and S\d does not retry below /);
+  expect(failure!.leads![0]!.text).toMatch(/received S\d's refusal of AppendEntries/);
 });
 
 it("explains a leader that has never accepted a command", async () => {

@@ -42,7 +42,9 @@ export function untrueStatements(
     }
     return [`unmatched: ${text}`];
   };
-  const isReplaced = failure.property !== undefined && bare(sentence) !== ofCheck[0];
+  // A storm of refused requests is explained as a loss of progress.
+  const isViolation = failure.property !== undefined && failure.symptom?.kind !== "eventStorm";
+  const isReplaced = isViolation && bare(sentence) !== ofCheck[0];
   return [
     ...(isReplaced ? [`not the check's sentence: ${sentence}`] : verify(sentence)),
     ...facts.flatMap((fact) => verify(fact)),

@@ -1,7 +1,7 @@
 // Checks the sentences of packages/harness/src/explain. Most consist of clauses about one server:
 // "S1 sent ..., although it had ...". Go labs use these sentences too.
 import type { Claim, Context } from "./check.ts";
-import { clusterCounts, counts, period, traffic } from "./raft-counts.ts";
+import { clusterCounts, counts, period, traffic, wasSilent } from "./raft-counts.ts";
 import { events, states } from "./raft-events.ts";
 import { type At, evaluate, isAbout, isRpc, number, type Packet, RaftRun } from "./raft-run.ts";
 
@@ -52,28 +52,65 @@ function sentenceHolds(text: string, main: At): boolean {
   });
 }
 
-/** Checks a fact about the refusals that the first sentence has counted. */
+const rejection = /S(\d+) rejects AppendEntries from S(\d+), the leader/.source;
+const rejections = `(${rejection}: (\\d+) times ${period})`;
+
+/** Checks a sentence that counts refusals, and then says how their leader has reacted. */
 function ofRefusals(
+  [text, server, leader, count, , subject]: readonly string[],
   context: Context,
   holds: (indices: number[], refusals: Packet[], at: At) => boolean,
 ) {
-  const pattern = RegExp(`S(\\d+) rejects AppendEntries from S(\\d+).*: (\\d+) times ${period}`);
-  const [, server, leader, count] = pattern.exec(context.failure.explanation!.sentence) ?? [];
   const at = { ...atFailure(context), server: +server! };
   const refusals = traffic(at, "refused", "AppendEntries", leader).slice(-count!);
-  return (
-    refusals.length > 0 &&
-    holds(
-      refusals.map((it) => number(at.run.requestOf(it), "prevLogIndex")),
-      refusals,
-      at,
-    )
-  );
+  const indices = refusals.map((it) => number(at.run.requestOf(it), "prevLogIndex"));
+  return subject === leader && sentenceHolds(text!, at) && holds(indices, refusals, at);
 }
 
 const anyOf = (all: typeof predicates) => all.map(([{ source }]) => source).join("|");
 
 export const raftClaims: readonly Claim[] = [
+  [
+    RegExp(
+      "S(\\d+), the leader of term (\\d+), sent nothing to S(\\d+) for ([\\d.]+ m?s)" +
+        "(?:, while it had no reply to its (\\w+) to S(\\d+))?",
+    ),
+    ([server, ...rest], context) => wasSilent({ ...atFailure(context), server: +server! }, rest),
+  ],
+  [
+    /S(\d+) logged: (.+)/,
+    ([server, text], { trace, step }) =>
+      trace
+        .filter((it) => it.event === step?.event && it.server === +server! && !it.content)
+        .some((it) => text!.split(" … ").every((part) => it.text.includes(part))),
+  ],
+  [
+    RegExp(
+      `${rejections}, and S(\\d+) lowers prevLogIndex by only 1 at a time, ` +
+        "from (\\d+) to (\\d+)",
+    ),
+    (groups, context) => {
+      const [first, last] = groups.slice(-2).map(Number) as [number, number];
+      return ofRefusals(
+        groups,
+        context,
+        (all) => all[0] === first && all.at(-1) === last && new Set(all).size === first - last + 1,
+      );
+    },
+  ],
+  [
+    RegExp(`${rejections}, and S(\\d+) does not retry below prevLogIndex (\\d+)`),
+    (groups, context) =>
+      ofRefusals(groups, context, (indices, refusals, at) => {
+        const [leader, index] = groups.slice(-2).map(Number) as [number, number];
+        const same = refusals.slice(indices.findLastIndex((it) => it !== index) + 1);
+        const replies = new Map(at.run.all("reply", leader).map((it) => [it.detail.call, it]));
+        const [told] = same.flatMap((it) => replies.get(it.detail.call) ?? []);
+        const sent = traffic({ ...at, server: leader }, "sent", "AppendEntries", `${at.server}`);
+        const retries = sent.filter((it) => told && it.atMs > told.atMs);
+        return retries.length > 0 && retries.every((it) => number(it, "prevLogIndex") >= index);
+      }),
+  ],
   [
     RegExp(`(S(\\d+)(?:, the leader,)? (?:${anyOf(predicates)})(?:${link.source}.+)?)`),
     ([text, server], context) => {
@@ -99,42 +136,6 @@ export const raftClaims: readonly Claim[] = [
     /this happened when S(\d+) (.+)/,
     ([server, text], context) =>
       !!evaluate(events, text!, { ...atFailure(context), server: +server! }),
-  ],
-  [
-    /S(\d+) lowers prevLogIndex by only 1 at a time, from (\d+) to (\d+)/,
-    ([leader, first, last], context) =>
-      ofRefusals(
-        context,
-        (all, [refusal]) =>
-          refusal!.detail.peer === +leader! &&
-          all[0] === +first! &&
-          all.at(-1) === +last! &&
-          new Set(all).size === +first! - +last! + 1,
-      ),
-  ],
-  [
-    /they had (\d+) values of prevLogIndex, first (-?\d+) and last (-?\d+)/,
-    (groups, context) =>
-      ofRefusals(
-        context,
-        (all) => [new Set(all).size, all[0], all.at(-1)].join() === groups.join(),
-      ),
-  ],
-  [
-    RegExp(
-      "(?:each|the last (\\d+)) of them had prevLogIndex (-?\\d+)" +
-        "(?:: S(\\d+) does not retry at a lower index)?",
-    ),
-    ([count, index, leader], context) =>
-      ofRefusals(context, (indices, refusals, at) => {
-        if (indices.slice(-count!).some((it) => it !== +index!)) return false;
-        if (!leader) return true;
-        const replies = new Map(at.run.all("reply", +leader).map((it) => [it.detail.call, it]));
-        const [told] = refusals.slice(-count!).flatMap((it) => replies.get(it.detail.call) ?? []);
-        const sent = traffic({ ...at, server: +leader }, "sent", "AppendEntries", `${at.server}`);
-        const retries = sent.filter((it) => told && it.atMs > told.atMs);
-        return retries.length > 0 && retries.every((it) => number(it, "prevLogIndex") >= +index!);
-      }),
   ],
   [
     /a RequestVote counts as the vote of its sender for itself/,

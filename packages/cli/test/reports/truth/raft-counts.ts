@@ -79,7 +79,49 @@ function areSenders(
   );
 }
 
+/** Returns the starts of the periods of some length in which a leader sent nothing to a peer. */
+function silences({ run, server }: At, term: number, peer: number, time: string): number[] {
+  const requests = run.all("request", server);
+  const signs = [
+    ...requests.filter((it) => termOf(it) === term && !/vote/i.test(it.detail.method)),
+    ...run
+      .all("state", server)
+      .filter((it) => it.detail.role === "leader" && it.detail.currentTerm === term),
+  ];
+  const sent = [...requests, ...run.all("answer", server)].filter((it) => it.detail.peer === peer);
+  const electedMs = Math.min(...signs.map(({ atMs }) => atMs));
+  const starts = [electedMs, ...sent.map(({ atMs }) => atMs).filter((ms) => ms > electedMs)];
+  return starts.filter((startMs) => {
+    const later = sent.filter(({ atMs }) => atMs > startMs).map(({ atMs }) => atMs);
+    const lengthMs = Math.min(run.endMs, ...later) - startMs;
+    return lengthMs >= millisecondsOf(time) || isAbout(time, lengthMs);
+  });
+}
+
+const millisecondsOf = (time: string) => Number.parseFloat(time) * (time.endsWith("ms") ? 1 : 1000);
+
+/** Checks "sent nothing to S1 for 1.9 s", and a request that had no reply throughout that time. */
+export function wasSilent(at: At, [term, peer, time, rpc, callee]: readonly string[]): boolean {
+  const { run, server } = at;
+  const replyMs = new Map(run.all("reply", server).map((it) => [run.requestOf(it), it.atMs]));
+  const awaited = run
+    .all("request", server)
+    .filter((it) => callee && it.detail.peer === +callee && isRpc(it, rpc!));
+  const isOpen = (request: Packet, startMs: number) => {
+    const waitMs = (replyMs.get(request) ?? Infinity) - startMs;
+    const isSent = request.atMs >= startMs && request.atMs < startMs + millisecondsOf(time!);
+    return isSent && (waitMs >= millisecondsOf(time!) || isAbout(time!, waitMs));
+  };
+  return silences(at, +term!, +peer!, time!).some(
+    (startMs) => !callee || awaited.some((request) => isOpen(request, startMs)),
+  );
+}
+
 export const counts: readonly Predicate[] = [
+  [
+    /sent none to S(\d+)/,
+    (at, peer) => traffic(at, "sent", "requests", peer).every(({ event }) => event !== at.event),
+  ],
   [
     RegExp(
       "has (sent|received|refused) (no|\\d+) (\\w+)(?: of term (\\d+))?" +
@@ -265,24 +307,6 @@ export const clusterCounts: readonly Predicate[] = [
           )[0]! <= +ms;
         return termsOf(found).length === +terms && termsOf(found).filter(isSplit).length === +split;
       }),
-  ],
-  [
-    RegExp(`(\\d+) terms? had a leader ${period}`),
-    ({ run }, count, time) => {
-      const requests = run
-        .all("request")
-        .filter((it) => isRpc(it, "AppendEntries") || isRpc(it, "InstallSnapshot"));
-      const states = run.all("state").filter(({ detail }) => detail.role === "leader");
-      const signs = [
-        ...requests.map((it) => ({ ...it, term: termOf(it) })),
-        ...states.map((it) => ({ ...it, term: it.detail.currentTerm })),
-      ];
-      return run.holdsInLast(
-        time,
-        signs,
-        (found) => new Set(found.map(({ term }) => term)).size === +count,
-      );
-    },
   ],
   [
     RegExp(

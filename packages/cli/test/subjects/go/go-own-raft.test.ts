@@ -175,8 +175,8 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const env = { FAULT: "stops-committing" };
     const steps = "write:L:60 wait:200 ".repeat(9).trim();
     const { text, cwd } = await run(faultyServer(), plan(steps), env);
-    expect(text).toMatch(/S\d: leader in term \d+, last index \d+, commit index 499/);
-    expect(text).toMatch(/commit index of S\d last changed at \S+ s, in advanceCommitIndex/);
+    expect(text).toMatch(/S\d, the leader, has committed nothing for \S+ s, although its log has/);
+    expect(text).toMatch(/S\d changed its commit index \S*replication\.go:\d+/);
     const ask = (...question: string[]) =>
       execute(["logs", "logs/TestClusterWeather_0.log", ...question], { cwd, env });
     expect((await ask("--state", "end")).stdout).toMatch(/commitIndex\W+499/);

@@ -16,6 +16,7 @@ export interface StalledRun {
   /** It must be finished. */
   readonly sequence: EventSequence;
   readonly states: RaftStates | undefined;
+  readonly isTrial?: boolean;
 }
 
 /** The checks that need a leader which serves clients. */
@@ -34,29 +35,34 @@ export function withLostProgress(
   // The story of an operation that was applied, but not answered, is more exact.
   if (clues === undefined || entries === undefined || failure.story) return failure;
   const stall = stallOf(run, entries);
-  const waits = clues.waits.filter((wait) => !stall?.isResponsive || blocksOthers(wait));
+  // A trial does not know yet where the goroutines of a healthy server wait.
+  const mayBeIdle = run.isTrial && stall?.isResponsive;
+  const waits = clues.waits.filter((wait) => !mayBeIdle || blocksOthers(wait));
   const waitSteps = waits.map((wait) => waitStep(wait, entries));
   const repeated = clues.repeated && repeatedStep(clues.repeated, failure, entries);
-  const isAtFault = (wait: Wait) => blocksOthers(wait) && wait.server === stall?.server;
-  const blocked = waitSteps[waits.findIndex(isAtFault)];
-  const lostAt = blocked ?? stall?.lostAt ?? repeated ?? waitSteps[0];
-  const leads = lostAt && { leads: [leadAt("progress", lostAt), ...(failure.leads ?? [])] };
-  if (stall === undefined) return { ...failure, ...leads };
+  if (stall === undefined) return withLead(failure, repeated ?? waitSteps[0]);
 
+  const isAtFault = (wait: Wait) => blocksOthers(wait) && wait.server === stall.server;
+  const blocked = waitSteps[waits.findIndex(isAtFault)];
   const lines = ownLines(stall, run, entries).filter(({ atMs }) => atMs !== repeated?.atMs);
+  const inCode = (stall.isLostAtLine ? lines[0] : undefined) ?? stall.lostAt;
   const steps = [...stall.steps, ...lines, ...waitSteps, ...(repeated ? [repeated] : [])];
   const idlePlaces = clues.waits.filter((it) => !waits.includes(it)).map(placeOf);
   // A wait is known only to the millisecond, so its code may be in another event.
-  const hasCode = lostAt === stall.lostAt && (stall.hasCode ?? lostAt?.place !== undefined);
+  const hasCode = blocked === undefined && (stall.hasCode ?? inCode?.place !== undefined);
   const notes = [...clues.pileUps, ...(failure.notes ?? [])];
   return {
-    ...failure,
-    ...leads,
+    ...withLead(failure, blocked ?? inCode ?? repeated ?? waitSteps[0]),
     ...(notes.length > 0 && { notes }),
     explanation: { sentence: stall.sentence, facts: [], steps: steps.sort(byTime) },
     sites: (failure.sites ?? []).filter(({ place }) => !idlePlaces.includes(place)),
     observed: { ...failure.observed, hasCode },
   };
+}
+
+function withLead(failure: RunFailure, lostAt: ShownEvent | undefined): RunFailure {
+  if (lostAt === undefined) return failure;
+  return { ...failure, leads: [leadAt("progress", lostAt), ...(failure.leads ?? [])] };
 }
 
 const byTime = (a: ShownEvent, b: ShownEvent) => a.event - b.event || a.atMs - b.atMs;
@@ -106,14 +112,14 @@ function unapplied({ record, sequence }: StalledRun): ServerStall {
 }
 
 function ownLines(
-  { lostAt, linesFromEvent }: ServerStall,
+  { lostAt, linesAround }: ServerStall,
   { states }: StalledRun,
   entries: readonly TraceEntry[],
 ): readonly ShownEvent[] {
   if (lostAt === undefined) return [];
   const isOfLibrary = (text: string) => states?.hasMessages && libraryLinePattern.test(text);
   const lines = entries.filter(({ topic, text }) => topic === "LOGS" && !isOfLibrary(text));
-  return linesLoggedAt(lines, { ...lostAt, event: linesFromEvent ?? lostAt.event });
+  return linesLoggedAt(lines, { ...(linesAround ?? lostAt), server: lostAt.server });
 }
 
 /** An idle goroutine waits to receive, and holds no lock. */
@@ -128,7 +134,8 @@ function waitStep(wait: Wait, entries: readonly TraceEntry[]): ShownEvent {
   const { server, place, heldLock, sinceMs, holderSinceMs: atMs = sinceMs } = wait;
   const lock = heldLock ? `, holding the lock that it took at ${heldLock}` : "";
   const text = `a goroutine of S${server} has waited since then, in ${place}${lock}`;
-  return { event: eventAt(entries, atMs), atMs, server, text, place: placeOf(wait) };
+  // The failure's sites show its line with the source.
+  return { event: eventAt(entries, atMs), atMs, server, text };
 }
 
 function repeatedStep(
@@ -138,7 +145,9 @@ function repeatedStep(
 ): ShownEvent {
   const { server, atMs } = first;
   const line = shownLine(first.text);
-  const quote = headline.endsWith(line) ? "" : `: ${line}`;
-  const text = `S${server} logged this ${count} times while the test waited${quote}`;
+  const times = `${count} times from here on`;
+  const text = headline.endsWith(line)
+    ? `S${server} logged the line above ${times}`
+    : `S${server} logged ${times}: ${line}`;
   return { event: eventAt(entries, atMs), atMs, server, text };
 }

@@ -39,8 +39,10 @@ export function failingLeader(
     sentence: `S${server} leads, but ${outcomeText(failed, noun)}`,
     server,
     steps: [before, failure],
-    lostAt: served ? failure : elected,
-    linesFromEvent: before.event,
+    // A library's election runs none of the user's code, which only reacts to it.
+    lostAt: served || elected.place === undefined ? failure : elected,
+    linesAround: served ? { event: before.event, atMs: failure.atMs } : elected,
+    isLostAtLine: served === undefined,
     hasCode: true,
     isResponsive: failed.every(({ end }) => end!.outcome === "refused"),
   };

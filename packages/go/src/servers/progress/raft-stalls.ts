@@ -77,7 +77,8 @@ export class RaftStalls {
     const steps = [election, end].map(changeStep);
     const tenure = `S${server} led term ${term} for only ${formatDuration(end.atMs - atMs)}`;
     const sentence = `${tenure}, and ${elections.length} elections were won in ${this.#waitText()}`;
-    return { sentence, server, steps, lostAt: steps[1], linesFromEvent: event };
+    const linesAround = { event, atMs: end.atMs };
+    return { sentence, server, steps, lostAt: steps[1], linesAround };
   }
 
   #noLeader(): ServerStall | undefined {
@@ -130,7 +131,7 @@ export class RaftStalls {
       const advice = "if it only catches up slowly, raise RecoveryTime";
       return { sentence: `${behind} but ${changing}; ${advice}`, server, steps: [] };
     }
-    const byMessages = part === "log" ? this.#lagInMessages(server, leader) : undefined;
+    const byMessages = this.#lagInMessages(server, leader);
     if (byMessages !== undefined) return byMessages;
     const lostAt = changeStep(lastChange(this.#states, server, part, "role", "currentTerm"));
     const sentence = `${behind} and has not changed its ${name} for ${this.#timeSince(change)}`;

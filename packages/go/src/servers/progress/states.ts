@@ -44,8 +44,10 @@ export interface ServerStall {
   /** They include `lostAt`. */
   readonly steps: readonly ShownEvent[];
   readonly lostAt?: ShownEvent | undefined;
-  /** The server's lines from this event on may tell why. By default, it is that of `lostAt`. */
-  readonly linesFromEvent?: number | undefined;
+  /** The server's lines from this event until shortly after this time may tell why. */
+  readonly linesAround?: Pick<ShownEvent, "event" | "atMs">;
+  /** Whether the code that has logged such a line is closer to the cause than `lostAt`. */
+  readonly isLostAtLine?: boolean;
   /** Whether the user's code ran at `lostAt`. That of a library is not recorded. */
   readonly hasCode?: boolean;
   /** Whether the server still answers, so that its idle goroutines explain nothing. */

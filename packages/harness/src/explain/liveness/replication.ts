@@ -1,5 +1,6 @@
 // Explains why the log of a follower does not catch up with that of the leader.
 
+import { termIn } from "../../invariants/facts/log.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Tenure } from "../campaigns.ts";
 import {
@@ -121,7 +122,11 @@ const byRejections: Rule = (exchange, stall) => {
   const anomaly = impliedLogs(history)?.anomalies.find(({ entry }) => entry.server === follower);
   const refusal = join(eventAt(call.answer!, "reply"), "while", stateOf(follower, "before", index));
   const [request] = wrongRequest(history, call);
-  const [reply] = eventsAt([call.reply], "reply");
+  // Every log matches at index 0, so the leader can do no more.
+  const state = history.stateBefore(follower, call.answer!.event);
+  const isWrongRefusal =
+    index === 0 || (state && termIn(state, index) === numberOf(call.sent, "prevLogTerm"));
+  const [reply] = isWrongRefusal ? [] : eventsAt([call.reply], "reply");
   const rejections: Finding = { kind: "rejections", server: follower, peer: leader, interval };
   // A leader that is stuck at its first index may have initialised its state wrongly.
   const opening = callsTo(history, leader, follower, call.sent.event).find(

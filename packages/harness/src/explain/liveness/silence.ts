@@ -71,7 +71,7 @@ function silenceOf(
   return { last, interval, endEvent };
 }
 
-/** Without inspect(), a message of a higher term is the only sign that a leader has stepped down. */
+/** Without inspect(), only a message of a higher term shows that a leader has stepped down. */
 function endsTenure(entry: TraceEntry, { server, term }: Tenure): boolean {
   const { detail } = entry;
   if (detail?.kind === "crash" || detail?.kind === "pause" || detail?.kind === "stop")

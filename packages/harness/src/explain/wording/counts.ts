@@ -175,7 +175,8 @@ function retriesText(
     return `${subject} does not retry below prevLogIndex ${last}`;
   const values = new Set(indices).size;
   const isInRange = indices.every((index) => last <= index && index <= first);
-  if (values < 5 || !isInRange || first - last !== values - 1) return undefined;
+  const hasStopped = same.length >= 5;
+  if (hasStopped || values < 5 || !isInRange || first - last !== values - 1) return undefined;
   return `${subject} lowers prevLogIndex by only 1 at a time, from ${first} to ${last}`;
 }
 

@@ -41,7 +41,9 @@ export function addHandlerEffects(run: RecordedRun, operation: Operation): void 
   const applies = appliesOf(operation);
   for (const { arrival, entries } of operation.attempts) {
     const applied = applies.find((it) => it.change && isAt(it, arrival?.replica))?.change;
-    if (arrival?.replica.numbers.server === undefined || applied === undefined) continue;
+    if (arrival === undefined || applied === undefined) continue;
+    // The handler of a service without a log has its entry already.
+    if (entries.some(({ index }) => index === undefined)) continue;
     const effect = effectOf(run, recordAt(run, arrival), operation);
     const field = effect.change && fieldOf(effect.change);
     if (field === undefined || field !== fieldOf(applied)) continue;

@@ -15,6 +15,7 @@ import { messageText } from "../describe/steps.ts";
 import { isStatus, keysIn } from "../slice/clues.ts";
 import {
   goroutineOf,
+  groupOf,
   isLeaderRequest,
   isRaftCall,
   methodOf,
@@ -62,11 +63,18 @@ class OperationFeed {
   readonly #unanswered = new Set<Owner>();
   /** By server, when it has last acted as a leader. */
   readonly #ledAtMs = new Map<string, number>();
+  /** The groups that have a Raft, unlike the store of a controller. */
+  readonly #replicatedGroups: ReadonlySet<string>;
+  /** The groups that were seen to apply a message. Not every apply channel has hooks. */
+  readonly #applyingGroups: ReadonlySet<string>;
 
   constructor(run: RecordedRun, servers: Servers) {
     this.#run = run;
     this.#servers = servers;
     this.#callers = new Callers(run);
+    const ofRaft = [...run.all("start"), ...run.all("call").filter(isRaftCall)];
+    this.#applyingGroups = groupsIn(run.all("apply"));
+    this.#replicatedGroups = new Set([...this.#applyingGroups, ...groupsIn(ofRaft)]);
   }
 
   take(record: ExecutionRecord): void {
@@ -87,14 +95,25 @@ class OperationFeed {
     const { endMs, isTruncated, hangsSinceMs } = this.#run;
     this.#linker.link(operations);
     for (const operation of operations) addHandlerEffects(this.#run, operation);
-    for (const operation of delegating) operation.hasAllEntries = false;
+    for (const operation of operations)
+      if (delegating.has(operation) || !this.#isInSight(operation)) operation.hasAllEntries = false;
     for (const request of requests.values()) {
       const { end } = request.attempts.at(-1)!;
       if (end && !isRepeated(this.#run, request))
         request.reply = { ...end, outcome: "unknown", text: end.text ?? "" };
     }
     const progress = [...this.#progress, ...this.#servers.stops].sort((a, b) => a.order - b.order);
-    return { operations, progress, endMs, isPartial: isTruncated || hangsSinceMs !== undefined };
+    const isPartial = isTruncated || hangsSinceMs !== undefined;
+    const hidesApplies = this.#replicatedGroups.size > 0 && this.#applyingGroups.size === 0;
+    return { operations, progress, endMs, isPartial, ...(hidesApplies && { hidesApplies }) };
+  }
+
+  /** Reports whether the records would show every entry of an operation. */
+  #isInSight({ begin, attempts }: Operation): boolean {
+    if (begin.order < (this.#run.all("gap").at(-1)?.position ?? -1)) return false;
+    return attempts.every(
+      ({ arrival }) => !arrival || this.#applyingGroups.has(arrival.replica.group),
+    );
   }
 
   #takeGo(record: ExecutionRecord<"go">): void {
@@ -135,9 +154,11 @@ class OperationFeed {
     attempt.isAtLeader = handle.atMs - ledAtMs < leadsForMs;
     this.#handlers.set(goroutineOf(handle), owner);
     this.#unanswered.add(owner);
-    if (handle.server !== null) return;
+    if (this.#replicatedGroups.has(arrival.replica.group)) return;
     // Without a log, the handler executes the request.
     const apply = { ...arrival, ...effectOf(run, handle, operation) };
+    // A labelled server may also have a Raft whose calls have no hooks.
+    if (handle.server !== null && apply.change === undefined) return;
     attempt.entries.push({ group: arrival.replica.group, index: undefined, applies: [apply] });
   }
 
@@ -199,6 +220,10 @@ class OperationFeed {
     this.#progress.push({ ...step, kind: "start" });
     if (lengthOf(boot.persister?.snapshot)) this.#progress.push({ ...step, kind: "snapshot" });
   }
+}
+
+function groupsIn(records: readonly ExecutionRecord[]): ReadonlySet<string> {
+  return new Set(records.flatMap(({ server }) => (server ? groupOf(server) : [])));
 }
 
 function directAttempt(operation: Operation, target: Attempt["target"]): Owner {
