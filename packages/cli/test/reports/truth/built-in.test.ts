@@ -121,9 +121,16 @@ describe("the check of a report", () => {
     ["leader-counts-itself-twice", "S2 has sent no AppendEntries to S1 for 2.0 s"],
     ["equal-log-not-enough", "S0 has started no election for 3.0 s"],
     ["equal-log-not-enough", "S1 has not answered RequestVote of S0 for 3.0 s"],
-    ["no-fast-back-up", "each of them had prevLogIndex 399: S1 does not retry at a lower index"],
+    ["heartbeats-too-rare", "S1, the leader of term 3, sent nothing to S0 for 900.0 s"],
   ])("rejects a wrong absence for %s: %s", async (name, fact) => {
     expect((await reported(name)).untrueWith({ facts: [fact] })).toEqual([`false: ${fact}`]);
+  });
+
+  it("rejects that a leader does not back up, if it does so slowly", async () => {
+    const { sentence: slow, untrueWith } = await reported("no-fast-back-up");
+    const stuck = "does not retry below prevLogIndex 399";
+    const sentence = slow.replace(/lowers .*/, stuck);
+    expect(untrueWith({ sentence })).toEqual([`false: ${sentence}`]);
   });
 
   it.each([

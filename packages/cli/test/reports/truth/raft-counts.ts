@@ -103,6 +103,7 @@ const millisecondsOf = (time: string) => Number.parseFloat(time) * (time.endsWit
 /** Checks "sent nothing to S1 for 1.9 s", and a request that had no reply throughout that time. */
 export function wasSilent(at: At, [term, peer, time, rpc, callee]: readonly string[]): boolean {
   const { run, server } = at;
+  if (run.all("start", +peer!).length === 0) return false;
   const replyMs = new Map(run.all("reply", server).map((it) => [run.requestOf(it), it.atMs]));
   const awaited = run
     .all("request", server)

@@ -36,7 +36,9 @@ export class Wording {
 
   step(finding: EventFinding): ShownEvent {
     const { event, atMs, server } = finding.entry;
-    const action = finding.action ?? this.#actionOf(finding);
+    // The line of the request that was sent would hide the code that has skipped the other one.
+    const hasSkipped = finding.joined?.some(([, clause]) => clause.kind === "skipped");
+    const action = hasSkipped ? undefined : (finding.action ?? this.#actionOf(finding));
     return { event, atMs, server, text: this.sentence(finding)!, ...(action && { action }) };
   }
 
