@@ -149,6 +149,20 @@ it("finds a read that was answered before its own entry was applied", () => {
   expect(explained("wrong", read).join()).not.toContain("not applied");
 });
 
+it("does not take a store for the replica whose label it has got", () => {
+  // Line 200 is in another package than line 1.
+  const records = `S0/a 1 boot null${append("(one)", 1)}
+    clerk 0 begin "Put", "j", "two"
+    clerk 1 call -2, "Store.Put", ${op("two")}
+    S0/h 200 handle -2, ${op("two")}
+    S0/h 0 answer -2, T("Reply", {Err: "OK"})
+    clerk 1 return -2, true, T("Reply", {Err: "OK"})
+    clerk 0 end${get("S0", "two").replace('"Get", "k"', '"Get", "j"')}`;
+  const sentence = (text: string) => explainedFailure("wrong", text).story?.sentence;
+  expect(sentence(records)).toBeUndefined();
+  expect(sentence(records.replace("200 handle", "2 handle"))).toContain("no replica applied it");
+});
+
 it.each([
   ["is seen", 'S0/h 5 set "s.texts[]", "one", "k" | Store.texts <- Store.texts'],
   ["is out of sight", ""],

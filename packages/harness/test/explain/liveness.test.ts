@@ -238,7 +238,12 @@ it("explains too many bytes by the messages between two servers", async () => {
   );
 });
 
-it("explains an old leader by the silence that has hidden the later term", async () => {
+const styles = [
+  ["with", (raft: Raft) => raft],
+  ["without", ({ inspect: _, ...raft }: Raft) => raft],
+] as const;
+
+it.each(styles)("explains an old leader %s inspect() by a silence", async (_, expose) => {
   // A lost request blocks all heartbeats to its peer until the network reports the loss.
   const raft = faulty(
     sending((request) => {
@@ -256,7 +261,7 @@ it("explains an old leader by the silence that has hidden the later term", async
   );
   const found = [];
   for (let seed = 1; seed <= 20; seed++) {
-    const { failure } = await run("TestReElection2A", raft, { seed });
+    const { failure } = await run("TestReElection2A", (env) => expose(raft(env)), { seed });
     if (failure?.cause === "a leader without a majority") found.push(failure.explanation);
   }
   expect(found.length).toBeGreaterThan(0);
@@ -266,10 +271,7 @@ it("explains an old leader by the silence that has hidden the later term", async
     );
 });
 
-describe.each([
-  ["with", (raft: Raft) => raft],
-  ["without", ({ inspect: _, ...raft }: Raft) => raft],
-])("a leader %s inspect() that gives up on a follower", (_, expose) => {
+describe.each(styles)("a leader %s inspect() that gives up on a follower", (_, expose) => {
   const raft: MakeRaft = (env) =>
     expose(
       faulty(

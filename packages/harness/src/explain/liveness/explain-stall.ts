@@ -2,7 +2,7 @@ import type { SymptomKind } from "../../failure/symptom.ts";
 import type { Tenure } from "../campaigns.ts";
 import type { TraceHistory } from "../history.ts";
 import { Interval, isUnclearFor, type Needs } from "../interval.ts";
-import { numberOf } from "../packets.ts";
+import { isPacket, numberOf } from "../packets.ts";
 import { incompleteWrite } from "../violations/restarts.ts";
 import { explainCommit } from "./commit.ts";
 import { explainDeposed, explainStepDown } from "./deposed.ts";
@@ -71,8 +71,10 @@ function diagnose(stall: Stall, leader: Tenure | undefined): Diagnosis | undefin
   if (packet)
     return explainWaiting(stall) ?? { headline: { kind: "unclear", packet }, lostAt: undefined };
   if (kind === "noTransfer") return explainLostElection(stall);
-  if (kind === "noStepDown")
-    return explainIgnoredTerm(stall) ?? (leader && explainOldLeader(leader, stall));
+  if (kind === "noStepDown") {
+    const old = leader ?? silentLeader(stall);
+    return explainIgnoredTerm(stall) ?? (old && explainOldLeader(old, stall));
+  }
   const idle = leader && explainIdleLeader(leader, stall);
   return (
     explainWaiting(stall) ??
@@ -86,6 +88,15 @@ function diagnose(stall: Stall, leader: Tenure | undefined): Diagnosis | undefin
       ? explainNoLeader(stall)
       : (explainLaggingFollower(leader, stall) ?? explainCommit(leader, stall) ?? idle))
   );
+}
+
+/** Without inspect(), a leader that has stopped sending is known only by its last request. */
+function silentLeader({ leaderships, running, states, history }: Stall): Tenure | undefined {
+  return leaderships.findLast(({ server, term }) => {
+    if (!running.includes(server) || states[server] !== undefined) return false;
+    const last = history.last("request", server);
+    return last !== undefined && isPacket(last) && numberOf(last, "term") === term;
+  });
 }
 
 /** Leaders send heartbeats more often than this. */

@@ -27,7 +27,7 @@ import { contentOf, indexOf, leavesOf, lengthOf, snapshotIndexOf } from "../slic
 import { Callers } from "./callers.ts";
 import { addHandlerEffects, effectOf } from "./effects.ts";
 import { type Servers, serversOf } from "./servers.ts";
-import { serverStepAt, stepAt } from "./steps.ts";
+import { handlingReplica, serverStepAt, stepAt } from "./steps.ts";
 
 /** A server counts as a leader for this long after it has sent entries. */
 const leadsForMs = 2000;
@@ -147,7 +147,7 @@ class OperationFeed {
     const owner = this.#owners.get(run.rpcOf(handle));
     if (owner === undefined) return;
     const { operation, attempt } = owner;
-    const arrival = serverStepAt(run, handle);
+    const arrival = { ...stepAt(run, handle), replica: handlingReplica(run, handle) };
     const ledAtMs = this.#ledAtMs.get(serverId(handle.server)) ?? -Infinity;
     attempt.arrival = arrival;
     attempt.target = arrival.replica;
@@ -173,7 +173,8 @@ class OperationFeed {
     const keys = [isRead ? data : [], status].find(({ length }) => length > 0) ?? all;
     // The reply to an append may repeat the whole value.
     const text = messageText(answer.message, owner.operation.access === "append" ? status : []);
-    owner.attempt.answer = { ...serverStepAt(this.#run, answer, keys), text };
+    const step = serverStepAt(this.#run, answer, keys);
+    owner.attempt.answer = { ...step, replica: owner.attempt.target ?? step.replica, text };
     this.#unanswered.delete(owner);
   }
 

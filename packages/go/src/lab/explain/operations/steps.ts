@@ -2,8 +2,16 @@
 import type { Replica, ServerStep, Step } from "@raft-stress/harness/operations";
 import type { Key } from "../../../recorder/code.ts";
 import type { ExecutionRecord, ServerLabel } from "../../../recorder/records.ts";
+import { packageOf } from "../../../verdict/frames.ts";
 import { stepOf } from "../describe/steps.ts";
-import { countBefore, groupOf, type RecordedRun } from "../slice/recorded-run.ts";
+import {
+  countBefore,
+  frameOf,
+  framesOf,
+  groupOf,
+  isSameServer,
+  type RecordedRun,
+} from "../slice/recorded-run.ts";
 
 export function stepAt(run: RecordedRun, record: ExecutionRecord, keys: readonly Key[] = []): Step {
   const { event, atMs, place, caller } = stepOf(run, record, keys, "");
@@ -20,6 +28,19 @@ export function replicaOf(run: RecordedRun, label: ServerLabel | null): Replica 
   if (label === null) return { name: "the server", group: "the server", numbers: {} };
   const numbers = { server: label.me, ...(run.hasGroups && { group: label.group }) };
   return { name: run.name(label), group: groupOf(label), numbers };
+}
+
+/**
+ * A service whose constructor has no hook may get the label of an unrelated server. Its handlers
+ * are then in another package than that server's constructor.
+ */
+export function handlingReplica(run: RecordedRun, handle: ExecutionRecord<"handle">): Replica {
+  const handler = frameOf(handle);
+  const boot =
+    handle.server && run.all("boot").find((it) => isSameServer(it.server, handle.server));
+  const packages = boot ? framesOf(boot).map(packageOf) : [];
+  const isForeign = handler && packages.length > 0 && !packages.includes(packageOf(handler));
+  return replicaOf(run, isForeign ? null : handle.server);
 }
 
 export function recordAt({ records }: RecordedRun, { order }: Step): ExecutionRecord {
