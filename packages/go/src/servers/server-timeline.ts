@@ -103,8 +103,15 @@ function withPrinters(traced: readonly TimelineEntry[], prints: readonly Timelin
   const taken = new Set(
     traced.flatMap(({ topic, event }) => (topicsWithCode.includes(topic) ? event : [])),
   );
+  const changing = new Map(
+    traced.flatMap(({ topic, event, server }, i) =>
+      topic === "STAT" && traced[i - 1]?.event !== event ? [[event, server] as const] : [],
+    ),
+  );
   return traced.map((entry) => {
     if (!isPrint(entry) || taken.has(entry.event)) return entry;
+    // A change of state stands for its own server's code.
+    if ((changing.get(entry.event) ?? entry.server) !== entry.server) return entry;
     const equal = printsByLine.get(`${entry.server} ${textOf(entry)}`);
     const print = equal?.findLast(({ event }) => event <= entry.event);
     if (print === undefined || print.atMs < entry.atMs - maxOutputDelayMs) return entry;

@@ -73,9 +73,9 @@ function stallOf(run: StalledRun, entries: readonly TraceEntry[]): ServerStall |
   const raft = states && new RaftStalls(states, record, entries);
   if (kind === "behind")
     return raft?.ofServer(server) ?? (raft?.hasCaughtUp(server) ? unapplied(run) : undefined);
-  // A shutdown is not about Raft.
-  if (kind === "stop") return undefined;
-  if (!clientChecks.includes(kind)) return raft?.ofCluster();
+  // The headline of a transfer has its error. The other checks need their own sentences for that.
+  if (kind === "lead") return raft?.ofCluster();
+  if (!clientChecks.includes(kind)) return undefined;
   const leader = raft?.leader?.server;
   const elected =
     leader === undefined

@@ -109,8 +109,7 @@ class OperationFeed {
   }
 
   /** Reports whether the records would show every entry of an operation. */
-  #isInSight({ begin, attempts }: Operation): boolean {
-    if (begin.order < (this.#run.all("gap").at(-1)?.position ?? -1)) return false;
+  #isInSight({ attempts }: Operation): boolean {
     return attempts.every(
       ({ arrival }) => !arrival || this.#applyingGroups.has(arrival.replica.group),
     );

@@ -35,12 +35,13 @@ export function replicaOf(run: RecordedRun, label: ServerLabel | null): Replica 
  * are then in another package than that server's constructor.
  */
 export function handlingReplica(run: RecordedRun, handle: ExecutionRecord<"handle">): Replica {
-  const handler = frameOf(handle);
-  const boot =
-    handle.server && run.all("boot").find((it) => isSameServer(it.server, handle.server));
-  const packages = boot ? framesOf(boot).map(packageOf) : [];
-  const isForeign = handler && packages.length > 0 && !packages.includes(packageOf(handler));
-  return replicaOf(run, isForeign ? null : handle.server);
+  const { server } = handle;
+  const packagesOf = (record?: ExecutionRecord) => (record ? framesOf(record).map(packageOf) : []);
+  const ofHandler = packagesOf([handle, ...run.pathFrom(handle)].find(frameOf));
+  const ofServer = packagesOf(run.all("boot").find((it) => isSameServer(it.server, server)));
+  const isKnown = ofHandler.length > 0 && ofServer.length > 0;
+  const isForeign = isKnown && !ofHandler.some((it) => ofServer.includes(it));
+  return replicaOf(run, isForeign ? null : server);
 }
 
 export function recordAt({ records }: RecordedRun, { order }: Step): ExecutionRecord {
