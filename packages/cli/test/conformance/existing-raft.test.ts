@@ -100,7 +100,7 @@ it("explains an election, although the replies to a leader fit several requests"
   ];
   const [stuck] = await run([ignoresHeartbeats, needsLongerLog], "TestRejoin2B");
   expect(stuck!.failure?.explanation?.sentence).toMatch(
-    /did not lead term \d+, and it had received no votes/,
+    /refused S\d's RequestVote of term \d+, although it had neither granted nor requested/,
   );
 });
 

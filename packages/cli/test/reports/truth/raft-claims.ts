@@ -79,10 +79,9 @@ export const raftClaims: readonly Claim[] = [
   ],
   [
     /S(\d+) logged: (.+)/,
-    ([server, text], { trace, step }) =>
-      trace
-        .filter((it) => it.event === step?.event && it.server === +server! && !it.content)
-        .some((it) => text!.split(" … ").every((part) => it.text.includes(part))),
+    ([server, text], { own, step }) =>
+      step?.server === +server! &&
+      own.some((it) => text!.split(" … ").every((part) => it.text.includes(part))),
   ],
   [
     RegExp(

@@ -120,10 +120,6 @@ export function wasSilent(at: At, [term, peer, time, rpc, callee]: readonly stri
 
 export const counts: readonly Predicate[] = [
   [
-    /sent none to S(\d+)/,
-    (at, peer) => traffic(at, "sent", "requests", peer).every(({ event }) => event !== at.event),
-  ],
-  [
     RegExp(
       "has (sent|received|refused) (no|\\d+) (\\w+)(?: of term (\\d+))?" +
         `(?: (?:to|from) S(\\d+))? ${period}` +

@@ -101,6 +101,10 @@ export const events: readonly Predicate[] = [
   ],
   [/(.+) when it (.+)/, (at, ...texts) => texts.every((text) => evaluate(events, text, at))],
   [
+    /sent none to S(\d+)/,
+    (at, peer) => here(at, "request").every((it) => it.detail.peer !== +peer),
+  ],
+  [
     RegExp(`sent ${request} to S(\\d+)${details}`),
     (at, rpc, term, peer, ...rest) =>
       packets(at, "request", [peer, rpc, term, ...rest])[0] ??

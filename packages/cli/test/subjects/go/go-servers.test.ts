@@ -102,7 +102,7 @@ describe.runIf(has("go"))("a small server", () => {
       fault: "no-back-up",
       test: "Kills",
       plan: "reset:L:F kill:F write:L:1 wait:50 kill:L",
-      block: /after the faults.* logged this \d+ times while the test waited: error: no entry/,
+      block: /after the faults.* S\d leads, but .* logged \d+ times from here on: error: no entry/,
     },
   ])("with the fault $fault", ({ fault, test, plan, block }) => {
     it("fails", async () => {

@@ -45,7 +45,9 @@ export function withLostProgress(
   const isAtFault = (wait: Wait) => blocksOthers(wait) && wait.server === stall.server;
   const blocked = waitSteps[waits.findIndex(isAtFault)];
   const lines = ownLines(stall, run, entries).filter(({ atMs }) => atMs !== repeated?.atMs);
-  const inCode = (stall.isLostAtLine ? lines[0] : undefined) ?? stall.lostAt;
+  // Without states, a write may fail because of any server, such as one that repeats an error.
+  const suspect = run.states === undefined && !stall.isResponsive ? repeated : undefined;
+  const inCode = suspect ?? (stall.isLostAtLine ? lines[0] : undefined) ?? stall.lostAt;
   const steps = [...stall.steps, ...lines, ...waitSteps, ...(repeated ? [repeated] : [])];
   const idlePlaces = clues.waits.filter((it) => !waits.includes(it)).map(placeOf);
   // A wait is known only to the millisecond, so its code may be in another event.

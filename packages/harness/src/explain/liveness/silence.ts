@@ -81,15 +81,16 @@ function endsTenure(entry: TraceEntry, { server, term }: Tenure): boolean {
   return isPacket(entry) && (numberOf(entry, "term") ?? term) > term;
 }
 
-/** Returns the leader's last request to the peer, or its very last one, if that was still open. */
+/** Returns a request that stayed open: the last to the peer, or one of the leader's last round. */
 function awaitedCall({ server }: Tenure, { last, interval, endEvent }: Silence) {
   const isOpen = (call: TracedCall) => {
     const end = call.reply ?? call.lost;
     return call.kind !== undefined && !isVote(call) && (end === undefined || end.event > endEvent);
   };
-  const latest = interval.calls("request", server).at(-1);
-  const isAtStart = latest !== undefined && latest.sent.atMs - interval.startMs < minSilenceMs / 2;
-  return [last, isAtStart ? latest : undefined].find((call) => call && isOpen(call));
+  if (last !== undefined && isOpen(last)) return last;
+  const sent = interval.calls("request", server);
+  const isLastRound = sent.every((call) => call.sent.atMs - interval.startMs < minSilenceMs / 2);
+  return isLastRound ? sent.findLast(isOpen) : undefined;
 }
 
 /** Selects a request to another server, sent when the next one to the peer was due as well. */
