@@ -45,6 +45,8 @@ function explainLeaderCommit({ server, term }: Tenure, stall: Stall): Diagnosis 
     headline: join(shown[0] ?? stateOf(server, "end", "commitIndex"), "although", acknowledgements),
     steps: shown,
     facts: majority,
+    // The code up to the last reply shows what the leader has kept waiting for.
+    decisions: eventsAt([calls.at(-1)?.reply]),
     lostAt: majority[0],
     stalled: { server, part: "commitIndex" },
   };
