@@ -36,7 +36,9 @@ export class Wording {
 
   step(finding: EventFinding): ShownEvent {
     const { event, atMs, server } = finding.entry;
-    const action = finding.action ?? this.#actionOf(finding);
+    // The line of the request that was sent would hide the code that has skipped the other one.
+    const hasSkipped = finding.joined?.some(([, clause]) => clause.kind === "skipped");
+    const action = hasSkipped ? undefined : (finding.action ?? this.#actionOf(finding));
     const { breaksRule } = finding;
     const text = this.sentence(finding)!;
     return {
@@ -78,6 +80,12 @@ export class Wording {
         if (entry!.event < arrival!.event || (answer?.event ?? Infinity) < entry!.event) return;
         const end = history.indexIn(it.snapshot, "lastIncludedIndex");
         return `${subject} was installing a snapshot that should end at index ${end}`;
+      }
+      case "skipped": {
+        const hasSent = history
+          .entriesOf(entry!.event)
+          .some(({ detail }) => detail?.kind === "request" && detail.peer === it.peer);
+        return hasSent ? undefined : `${subject} sent none to S${it.peer}`;
       }
       case "unclear": {
         const { event, detail } = it.packet;
