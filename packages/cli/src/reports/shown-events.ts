@@ -93,7 +93,7 @@ function withoutRepeats(
 
 /**
  * Returns the events of a brief report. A story is never cut, because each of its rows needs the
- * others.
+ * others. Nor are the few lines that a server has logged when it lost progress.
  */
 export function briefEvents(
   events: readonly ShownEvent[],
@@ -101,9 +101,10 @@ export function briefEvents(
   leads: readonly Lead[],
 ): readonly ShownEvent[] {
   const ofStory = events.filter((step) => failure.story?.steps.includes(step));
-  const others = byImportance(events, failure, leads).filter((step) => !ofStory.includes(step));
+  const uncut = [...ofStory, ...events.filter(({ isLogged }) => isLogged)];
+  const others = byImportance(events, failure, leads).filter((step) => !uncut.includes(step));
   const room = Math.max(maxBriefEvents.besideStory, maxBriefEvents.usual - ofStory.length);
-  const kept = new Set([...ofStory, ...others.slice(0, room)]);
+  const kept = new Set([...uncut, ...others.slice(0, room)]);
   return events.filter((step) => kept.has(step));
 }
 

@@ -67,6 +67,12 @@ describe("the list of events", () => {
     expect(report).not.toMatch(/lead|^ {2}>/m);
   });
 
+  it("keeps what a server has logged, however many other events there are", () => {
+    const logged = step(1, "S0 logged: no disk", { isLogged: true });
+    const others = [2, 3, 4, 5].map((event) => step(event, `S0 took step ${event}`));
+    expect(reportOf(explained(logged, ...others)).match(/#\d/g)).toEqual(["#1", "#3", "#4", "#5"]);
+  });
+
   it("of a plain test has what its slice found, unless a line is proven", () => {
     const leads = [{ ...step(4, "g8 wrote n = 1"), basis: "dependence" }] as const;
     const failure = { observed: { isPlainTest: true }, leads };

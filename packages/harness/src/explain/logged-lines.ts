@@ -41,5 +41,6 @@ export function linesLoggedAt(
 }
 
 function loggedStep({ event, atMs, server, text }: TraceEntry): ShownEvent {
-  return { event, atMs, server, text: `S${server} logged: ${shorten(text, maxLineLength)}` };
+  const logged = `S${server} logged: ${shorten(text, maxLineLength)}`;
+  return { event, atMs, server, text: logged, isLogged: true };
 }

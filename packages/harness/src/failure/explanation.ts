@@ -46,4 +46,6 @@ export interface ShownEvent {
   readonly isCause?: boolean;
   /** Whether no correct Raft takes this step, whatever came before it. A report marks it. */
   readonly breaksRule?: boolean;
+  /** Whether it is a line that the server's own code has logged. */
+  readonly isLogged?: boolean;
 }

@@ -151,5 +151,5 @@ function repeatedStep(
   const text = headline.endsWith(line)
     ? `S${server} logged the line above ${times}`
     : `S${server} logged ${times}: ${line}`;
-  return { event: eventAt(entries, atMs), atMs, server, text };
+  return { event: eventAt(entries, atMs), atMs, server, text, isLogged: true };
 }

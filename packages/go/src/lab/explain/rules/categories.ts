@@ -6,7 +6,7 @@ import { differenceText, type WrongValue, wrongValueIn } from "../../../verdict/
 export type FailureCategory =
   | { readonly kind: "violation" | "crash" | "race" | "other" }
   /** Raft has made no progress, or something else has not happened in time. */
-  | { readonly kind: "noProgress" | "noAnswer" }
+  | { readonly kind: "noProgress" | "noAnswer"; readonly symptom?: "noStepDown" }
   | { readonly kind: "tooManyRpcs" | "tooManyBytes" | "tooManyIdleRpcs" | "tooSlow" | "notTrimmed" }
   | { readonly kind: "largeSnapshot" | "notLinearizable" | "wrongCount" }
   | {
@@ -43,6 +43,7 @@ export function categorize({ kind, reason, symptom }: RunFailure, output = ""): 
   if (symptom?.kind === "eventStorm") return { kind: "noProgress" };
   if (kind === "violation" || kind === "race") return { kind };
   if (kind === "timeout" || kind === "deadlock") return { kind: "noAnswer" };
+  if (/expected no leader/.test(reason)) return { kind: "noProgress", symptom: "noStepDown" };
   for (const [pattern, kind] of testerMessages) {
     const { 0: match, groups } = pattern.exec(reason) ?? {};
     const numbers = groups && { server: Number(groups.server), index: Number(groups.index) };

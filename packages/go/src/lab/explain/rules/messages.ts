@@ -32,8 +32,9 @@ export function explainMessages(
   const endMs = failure.hang?.explained.untilMs ?? 1000 * result.seconds;
   const hangs = outcome === "timeout" && last.atMs > endMs - 1000;
   const hasNoProgress = kind === "noProgress" || (hangs && failure.kind !== "deadlock");
-  const symptom = kind === "tooManyBytes" || kind === "tooManyIdleRpcs" ? { kind } : undefined;
-  const economy = symptom || kind === "tooManyRpcs" ? "economy" : undefined;
+  const excess = kind === "tooManyBytes" || kind === "tooManyIdleRpcs" ? { kind } : undefined;
+  const symptom = "symptom" in category ? { kind: category.symptom! } : excess;
+  const economy = excess || kind === "tooManyRpcs" ? "economy" : undefined;
   const aspect: RunFailure["aspect"] = hasNoProgress ? "progress" : economy;
   if (kind !== "violation" && (aspect === undefined || !isComplete)) return result;
   const classification = { ...(aspect && { aspect }), ...(symptom && { symptom }) } as const;
