@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hashOf } from "./build/cache.ts";
 import { commonChanges } from "./build/changes.ts";
+import { choiceChanges } from "./build/choices.ts";
 import { loggingChanges, raceLoggingChanges } from "./build/logging.ts";
 import { networkChanges } from "./build/network.ts";
 import { orderChanges } from "./build/orders.ts";
@@ -33,7 +34,14 @@ export function simulationOf({ engine, settings }: BuildTarget): SimulationIdent
     // Computed on demand, because a command that saves no log does not need it.
     get version() {
       const runtime = runtimeSources(new URL("../runtime", import.meta.url));
-      const changes = [orderChanges, commonChanges, libraryChanges, networkChanges, wasmChanges];
+      const changes = [
+        orderChanges,
+        choiceChanges,
+        commonChanges,
+        libraryChanges,
+        networkChanges,
+        wasmChanges,
+      ];
       const logging = [loggingChanges, raceLoggingChanges];
       return hashOf([revision, runtime, changes, logging]);
     },

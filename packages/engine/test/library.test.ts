@@ -14,6 +14,7 @@ import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { isAboutLibrary } from "../src/build/binary.ts";
 import { changedSources, commonChanges } from "../src/build/changes.ts";
+import { choiceChanges } from "../src/build/choices.ts";
 import { type GoSettings, goSettings, NotSupported } from "../src/build/go-tool.ts";
 import { loggingChanges } from "../src/build/logging.ts";
 import { networkChanges } from "../src/build/network.ts";
@@ -32,7 +33,14 @@ describe.runIf(has("go"))("the changes of Go's library", () => {
     // The program is built with the real library.
     await ownProgram("patcher", real);
     settings = { ...real, goRoot: mkdtempSync(join(tmpdir(), "go-")), architecture: "amd64" };
-    const tables = [orderChanges, commonChanges, libraryChanges, networkChanges, loggingChanges];
+    const tables = [
+      orderChanges,
+      choiceChanges,
+      commonChanges,
+      libraryChanges,
+      networkChanges,
+      loggingChanges,
+    ];
     for (const name of new Set(tables.flatMap(Object.keys))) {
       const from = join(real.goRoot, "src", name);
       const filter = (path: string) => path === from || /(?<!_test)\.(?:go|s)$/.test(path);

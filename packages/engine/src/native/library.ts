@@ -12,6 +12,7 @@ import {
   renamed,
   returning,
 } from "../build/changes.ts";
+import { choiceChanges } from "../build/choices.ts";
 import { type GoSettings, replaceableRoot } from "../build/go-tool.ts";
 import { inputEdits } from "../build/inputs.ts";
 import { loggingChanges, raceLoggingChanges } from "../build/logging.ts";
@@ -163,7 +164,7 @@ export async function changedLibrary(settings: GoSettings, isRace: boolean): Pro
   const { architecture, minorVersion } = settings;
   const goRoot = replaceableRoot(settings);
   const platform = { system: "linux", architecture, tags: ["faketime"] };
-  const tables = [orderChanges, commonChanges, loggingChanges, libraryChanges];
+  const tables = [orderChanges, choiceChanges, commonChanges, loggingChanges, libraryChanges];
   if (isRace) tables.push(raceLoggingChanges);
   const overlay = await changedSources(settings, platform, ...tables);
 

@@ -1,5 +1,6 @@
 import { addedFiles } from "../build/added-files.ts";
 import { commonChanges } from "../build/changes.ts";
+import { choiceChanges } from "../build/choices.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { loggingChanges, raceLoggingChanges } from "../build/logging.ts";
@@ -28,6 +29,7 @@ export function nativeTarget(settings: GoSettings, given: Flags): BuildTarget {
   const flags = withoutUnsuitable(given, settings.flags).set("race", String(isRace));
   const changes = [
     orderChanges,
+    choiceChanges,
     commonChanges,
     libraryChanges,
     raceDetectorBypass,

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { encodeChoices } from "./choices.ts";
 import { encodeLines, parseSlowLines, type SlowLine } from "./slow-lines.ts";
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import { parseKinds, parseTimeOfDay, type ScheduleKind, type Variation } from "./variation.ts";
@@ -174,7 +175,7 @@ function startOfDay(seed: string, { starts, startTime }: Variation, seededMs: nu
 }
 
 /**
- * Returns the environment variables that pass a schedule to a run. Except for the slow lines, each
+ * Returns the environment variables that pass a schedule to a run. Except for the lines, each
  * has the same length in all runs.
  */
 export function scheduleVariables(
@@ -189,15 +190,17 @@ export function scheduleVariables(
   const orderNumber = ["in turn", "at random", "by priority"].indexOf(order.name);
   const { unitNs, share, loopUnits, endMs } = profile.scale;
   const delays = [delayNames.indexOf(name), rate, maxMs, unitNs, share, loopUnits, endMs];
-  const { only, isListed = false, lastSwitch = 999_999_999 } = probe ?? {};
+  const { only, choices, isListed = false, lastSwitch = 999_999_999 } = probe ?? {};
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";
-  const watched = [isWatched, isListed, only !== undefined, lastSwitch];
+  // The runtime knows these levels as the values of `isWatched`; see choices.go.
+  const choiceLevel = choices && (choices.fixesHashes ? 3 : 2);
+  const watched = [choiceLevel ?? isWatched, isListed, only !== undefined, lastSwitch];
   const files = profile.hasFilePoints ?? false;
   const given = parseSlowLines(slowLines ?? "") ?? [];
   const lines = given.map((line) => ({ ...line, file: profile.fileOfLine?.(line) ?? line.file }));
   return {
     RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched, files),
-    RAFT_STRESS_LINES: encodeLines(only ?? lines),
+    RAFT_STRESS_LINES: encodeLines(only ?? lines) + encodeChoices(choices?.fixed ?? []),
     RAFT_STRESS_TICK: numbers(hasTicks ? profile.tickNs : 1),
     RAFT_STRESS_TESTER: profile.frameworkPaths.map((end) => `${end},`).join(""),
   };

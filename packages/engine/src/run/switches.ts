@@ -1,4 +1,5 @@
 // Parses a run's reports of its switches (preemptions); see runtime/library/runtime/switches.go.
+import { type ChoiceProbe, choiceKindOf, type ListedChoice } from "./choices.ts";
 import { type Line, phases } from "./slow-lines.ts";
 
 /** Limits which of a schedule's preemptions take place in a run, and can request a list of them. */
@@ -8,6 +9,8 @@ export interface Probe {
   /** The only lines at which switches take place. */
   readonly only?: readonly Line[];
   readonly isListed?: boolean;
+  /** Lists the lines that make choices, and fixes some of them. */
+  readonly choices?: ChoiceProbe;
 }
 
 /** A line at which goroutines were preempted, with details of the last preemption there. */
@@ -45,6 +48,8 @@ export interface Switches {
   readonly callers: readonly Line[];
   /** The listed stalls before the test failed, oldest first. */
   readonly stalls?: readonly Stall[];
+  /** In the order of their first choices, if the probe has `choices`. */
+  readonly choices?: readonly ListedChoice[];
 }
 
 const kinds = {
@@ -53,6 +58,7 @@ const kinds = {
   caller: "c",
   stallChosen: "p",
   stallFrame: "f",
+  chosen: "r",
 } as const;
 
 export class SwitchCollector {
@@ -66,6 +72,7 @@ export class SwitchCollector {
   readonly #stallStacks = new Map<string, Line[]>();
   #latestStack: Line[] = [];
   readonly #stalls: Stall[] = [];
+  readonly #choices = new Map<string, ListedChoice>();
   #hasFailed = false;
 
   onTextReport(report: string): void {
@@ -76,7 +83,10 @@ export class SwitchCollector {
     const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
     const position = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
     const key = `${phase},${line},${position.file}`;
-    if (kind === kinds.stallChosen) {
+    if (kind === kinds.chosen) {
+      const choice = { file: position.file, line: position.line, options: Number(visit) };
+      this.#addChoice(key, { ...choice, kind: choiceKindOf(Number(phase)) }, Number(ns));
+    } else if (kind === kinds.stallChosen) {
       this.#latestStack = [];
       this.#stallStacks.set(`${visit},${key}`, this.#latestStack);
     } else if (kind === kinds.stallFrame) this.#latestStack.push(position);
@@ -103,9 +113,20 @@ export class SwitchCollector {
     });
   }
 
-  /** Returns an empty object if the run reported no switches. */
+  /** `result` is the case of a select, or 1 for a large map. */
+  #addChoice(key: string, choice: Omit<ListedChoice, "cases" | "isLarge">, result: number): void {
+    const { options = 0, cases = [], isLarge = false } = this.#choices.get(key) ?? {};
+    this.#choices.set(key, {
+      ...choice,
+      options: Math.max(options, choice.options),
+      cases: choice.kind === "select" ? [...new Set([...cases, result])] : [],
+      isLarge: isLarge || (choice.kind === "map" && result === 1),
+    });
+  }
+
+  /** Returns an empty object if the run reported neither switches nor choices. */
   result(): { readonly switches?: Switches } {
-    if (this.#count === 0 && this.#slowed.length === 0) return {};
+    if (this.#count === 0 && this.#slowed.length === 0 && this.#choices.size === 0) return {};
     const lines = [...this.#lines.values()].toSorted((a, b) => b.lastSwitch - a.lastSwitch);
     const switches = {
       count: this.#count,
@@ -114,6 +135,7 @@ export class SwitchCollector {
       stalls: this.#stalls,
       slowed: this.#slowed,
       callers: this.#callers.get(lines[0]?.visit ?? 0) ?? [],
+      ...(this.#choices.size > 0 && { choices: [...this.#choices.values()] }),
     };
     return { switches };
   }

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addedFiles } from "../build/added-files.ts";
 import { changedSources, commonChanges } from "../build/changes.ts";
+import { choiceChanges } from "../build/choices.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { loggingChanges } from "../build/logging.ts";
@@ -14,7 +15,7 @@ import { wasmChanges } from "./library.ts";
 /** Returns how to compile tests to WebAssembly, for JavaScript. Throws NotSupported. */
 export function wasmTarget(settings: GoSettings, given: Flags): BuildTarget {
   const goRoot = replaceableRoot(settings);
-  const changes = [orderChanges, commonChanges, loggingChanges, wasmChanges];
+  const changes = [orderChanges, choiceChanges, commonChanges, loggingChanges, wasmChanges];
   if (settings.minorVersion >= 23) changes.push(networkChanges);
   const added = addedFiles("library", goRoot);
   const platform = { system: "js", architecture: "wasm" };

@@ -11,13 +11,16 @@ export interface Proof {
   readonly type?: string;
   /** `fails in 20 of 20 runs if the goroutine at raft.go:534 is 5 ms late, and in 0 of 20 ...` */
   readonly sentence: string;
-  /** The lines at which goroutines are delayed. */
+  /**
+   * The lines at which goroutines are delayed, or at which Go chooses the order of a map or the
+   * case of a select. There are none unless the control runs pass.
+   */
   readonly lines?: readonly ProvenLine[];
   /** The caller of the slow line. Results before 1.10.0 also have lines of other goroutines. */
   readonly meanwhile?: readonly ProvenLine[];
   /**
    * Results of `command` with seeds that the search did not use. `control` has the results without
-   * the delays.
+   * the delays, or with the choice that avoids the failure.
    */
   readonly rate?: { readonly failed: number; readonly runs: number };
   readonly control?: { readonly failed: number; readonly runs: number };

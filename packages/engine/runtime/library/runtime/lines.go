@@ -17,6 +17,9 @@ const (
 	raftStressAtStart
 	// The line is an RPC of a lab, and its reply is late.
 	raftStressAtReply
+	// No goroutine is late at these lines, which make a choice; see choices.go.
+	raftStressAtMap
+	raftStressAtSelect
 )
 
 type raftStressLine struct {
@@ -35,6 +38,8 @@ type raftStressLine struct {
 	// 0 lets all others run until they wait. Unless hasDelay, the seed chooses each length.
 	hasDelay bool
 	delayNs  int64
+	// A bit for each result of a choice that the host has got.
+	toldResults uint64
 }
 
 // raftStressPosition is a visit of a line. Line 0 stands for all code that is not the user's.

@@ -10,6 +10,14 @@ import (
 
 const raftStressReadsMaps = true
 
+// raftStressFixHashes makes hashes independent of the seed. It runs before any map exists.
+func raftStressFixHashes() {
+	maps.RaftStressHasFixedSeeds = true
+	raftStressHashKey = 1
+	raftStressInitHashes()
+	raftStressHashKey = 0
+}
+
 // raftStressEachPair visits a map in a random order. It reports whether the map can be read.
 func raftStressEachPair(t *abi.Type, content unsafe.Pointer, visit func(_, _ unsafe.Pointer)) bool {
 	if (*maps.Map)(content).RaftStressIsWritten() {

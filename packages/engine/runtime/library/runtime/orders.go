@@ -107,6 +107,9 @@ func init() {
 	getg().raftStress.random = raftStressDraw()
 	raftStressGivenLines = gogetenv("RAFT_STRESS_LINES")
 	raftStressTesterFiles = gogetenv("RAFT_STRESS_TESTER")
+	if s.isWatched == raftStressFixesHashes {
+		raftStressFixHashes()
+	}
 }
 
 const raftStressGolden = 0x9e3779b97f4a7c15

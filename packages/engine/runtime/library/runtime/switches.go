@@ -2,7 +2,7 @@
 // goroutine that is taken from the queue before it. Without switches, goroutines run in turn.
 // Experiments leave switches out, and make lines slow. The fields of raftStressSchedule are:
 //
-//	isWatched   whether switches are numbered, and lines are known; see lines.go
+//	isWatched   whether switches are numbered, and lines are known; see lines.go and choices.go
 //	lastSwitch  the number of the last switch that takes place. Until then the run is the same
 //	isMasked    whether switches take place only at the given lines. Otherwise these are slow
 //	isListed    whether the host gets each switch, and what others do during the last one
@@ -18,7 +18,9 @@ const (
 	raftStressStallChosen = 'p'
 	raftStressStallFrame  = 'f'
 	// A line from which a visit of a slow line was reached.
-	raftStressCalledFrom  = 'c'
+	raftStressCalledFrom = 'c'
+	// A line has made a choice. Its options replace the visit, and its result the delay.
+	raftStressChosen      = 'r'
 	raftStressMostYields  = 1000
 	raftStressSwitchBytes = 1024
 )

@@ -51,7 +51,16 @@ export class Arm {
 }
 
 /**
- * Runs both arms, and reports whether the first fails significantly more often than the control.
+ * Reports whether most of the runs that avoid the cause really pass. Otherwise the factor under
+ * test only selects one of several ways to fail, and says nothing about the bug.
+ */
+export function reallyPasses({ runs, failed, others }: Rate): boolean {
+  return runs - failed > 2 * others;
+}
+
+/**
+ * Runs both arms, and reports whether the first fails significantly more often than the control,
+ * whose other runs must really pass.
  */
 export async function failsMoreOften(trials: Trials, arm: Arm, control: Arm): Promise<boolean> {
   const isSignificant = () => {
@@ -62,7 +71,7 @@ export async function failsMoreOften(trials: Trials, arm: Arm, control: Arm): Pr
     // Alternate in small batches, so that the arms are about equally large when the budget ends.
     for (let runs = 5; runs <= goal && !trials.isOver; runs += 5)
       for (const each of [arm, control]) await each.extend(runs);
-    if (isSignificant()) return true;
+    if (isSignificant()) return reallyPasses(control.asControl);
     if (arm.rate.failed <= control.asControl.failed) return false;
   }
   return false;

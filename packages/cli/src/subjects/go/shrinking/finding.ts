@@ -10,8 +10,10 @@ import type { Proof } from "@raft-stress/harness/failure";
 import { formatDuration } from "../../../options/durations.ts";
 import { formatPercent } from "../../../results/statistics.ts";
 import { pluralise } from "../../../terminal/text.ts";
+import type { ChoiceEvidence } from "./choices/find-choices.ts";
+import { choiceRowOf, choicesText } from "./choices/wording.ts";
 import type { TunedLine } from "./lines/tuning.ts";
-import { clauseOf, namedPlaceOf, placeOf, type Row, rowOf } from "./lines/wording.ts";
+import { clauseOf, formatList, namedPlaceOf, placeOf, type Row, rowOf } from "./lines/wording.ts";
 import type { FailingRun, Rate } from "./trials.ts";
 
 /** Options that reproduce a failure, and seeds that fail under those options. */
@@ -32,7 +34,7 @@ interface PlanSize {
   readonly stepsBefore: number;
 }
 
-type SlowLinesFinding = Arms & {
+export type SlowLinesFinding = Arms & {
   readonly type: "slowLines";
   readonly lines: readonly TunedLine[];
   readonly caller?: Row | undefined;
@@ -40,11 +42,18 @@ type SlowLinesFinding = Arms & {
   readonly delays?: { readonly count: number; readonly totalMs: number } | undefined;
   readonly withGoTest?: string | undefined;
   readonly size?: PlanSize;
+  /** The selects that decide whether a run with these delays fails. */
+  readonly choices?: ChoiceEvidence | undefined;
 };
 
 export type ExperimentFinding =
   /** The failure occurs if goroutines are delayed at certain lines. */
   | SlowLinesFinding
+  /**
+   * The failure depends on the order of a map or the case of a select. `rate` is that of ordinary
+   * runs, and `choices` has the two arms.
+   */
+  | (Arms & { readonly type: "choice"; readonly choices: ChoiceEvidence })
   /** The failure occurs if the test starts at certain times of day. */
   | (Arms & { readonly type: "timeOfDay"; readonly window: StartWindow })
   /**
@@ -76,6 +85,8 @@ export type ExperimentFinding =
       readonly last: Line | undefined;
       readonly isUnfinished: boolean;
     }
+  /** Without preemption the test fails in other ways, so no control group would pass. */
+  | { readonly type: "noPassingControl"; readonly control: Rate }
   /** The budget ran out before the failed run was repeated. */
   | { readonly type: "outOfTime"; readonly isUnfinished: true }
   /** Repeating the failed run did not reproduce the failure. */
@@ -86,7 +97,9 @@ export type ExperimentFinding =
 /** Converts a finding to the form used by the failure report, the log and the JSON lines. */
 export function proofOf(finding: ExperimentFinding, hungAfterMs?: number): Omit<Proof, "command"> {
   const counts = ({ failed, runs }: Rate) => ({ failed, runs });
-  const lines = "lines" in finding ? finding.lines.map(rowOf) : [];
+  const slowLines = "lines" in finding ? finding.lines : [];
+  const choiceLines = "choices" in finding ? (finding.choices?.lines ?? []) : [];
+  const lines = [...slowLines.map(rowOf), ...choiceLines.map(choiceRowOf)];
   const needsNoDelay =
     finding.type === "slowLines" && finding.lines.every(({ delayMs }) => delayMs === 0);
   return {
@@ -112,8 +125,6 @@ function earlyEndText(finding: ExperimentFinding, hungAfterMs: number | undefine
   return `; runs counted as hanging after ${formatDuration(hungAfterMs)}`;
 }
 
-const formatList = (clauses: readonly string[]) => new Intl.ListFormat("en-GB").format(clauses);
-
 function sentenceOf(finding: ExperimentFinding): string {
   switch (finding.type) {
     case "slowLines": {
@@ -125,8 +136,13 @@ function sentenceOf(finding: ExperimentFinding): string {
       const sum =
         count > finding.lines.length ? `; this run is delayed ${count} times, ${total}` : "";
       const condition = formatList(finding.lines.map(clauseOf));
-      return `${size}${comparisonText(finding, condition)}${sum}${start}`;
+      const choices = finding.choices
+        ? `; with that delay, the failure depends on ${choicesText(finding.choices)}`
+        : "";
+      return `${size}${comparisonText(finding, condition)}${sum}${start}${choices}`;
     }
+    case "choice":
+      return `the failure depends on ${choicesText(finding.choices)}`;
     case "timeOfDay":
       return (
         comparisonText(finding, `the test starts ${windowText(finding.window)}`) +
@@ -135,8 +151,10 @@ function sentenceOf(finding: ExperimentFinding): string {
     case "inTurn": {
       const { lines } = finding;
       const other =
-        lines.length > 0 ? `if ${formatList(lines.map(clauseOf))}` : "with other schedules";
-      return comparisonText(finding, "goroutines are scheduled in FIFO order", other);
+        lines.length > 0
+          ? `if ${formatList(lines.map(clauseOf))}`
+          : "if goroutines are preempted at random";
+      return comparisonText(finding, "no goroutine is ever preempted", other);
     }
     case "plan":
       return planSizeText(finding.size, finding.isUnfinished) + planRateText(finding);
@@ -144,6 +162,13 @@ function sentenceOf(finding: ExperimentFinding): string {
       return noPreemptionText(finding);
     case "unproven":
       return unprovenText(finding);
+    case "noPassingControl": {
+      const { others, runs } = finding.control;
+      return (
+        `if no goroutine is ever preempted, ${others} of ${runs} new runs fail in another way, ` +
+        "so fix that failure first"
+      );
+    }
     case "outOfTime":
       return "the time for shrinking ran out before the run could be replayed";
     case "notRepeated":
@@ -231,22 +256,23 @@ function noPreemptionText({ control, start }: ExperimentFinding & { type: "noPre
   const clock =
     "; the failure depends on the date or the exact time, which may be used as a random seed";
   const more = start === "clockSeed" ? clock : "";
-  return `it also fails if no goroutine is ever preempted (${which})${more}`;
+  const verb = failed > 1 ? "fail" : "fails";
+  return `${which} ${verb} this way even if no goroutine is ever preempted${more}`;
 }
 
+/** Says what is known. That the search has found nothing is said only if nothing is known. */
 function unprovenText({
   control,
   last,
   isUnfinished,
 }: ExperimentFinding & { type: "unproven" }): string {
+  const newRuns = pluralise(control.runs, "new run");
   const facts = [
-    ...(control.runs > 0
-      ? [`${pluralise(control.runs, "run")} without preemption did not fail this way`]
-      : []),
-    ...(last ? [`this one needs a preemption at ${namedPlaceOf(last)}`] : []),
+    ...(last ? [`this run needs a goroutine to be preempted at ${namedPlaceOf(last)}`] : []),
+    ...(control.runs > 0 ? [`0 of ${newRuns} fail this way if no goroutine is preempted`] : []),
   ];
-  const result = isUnfinished
-    ? "no slow line has been found yet"
-    : "no line was found at which a delay reliably triggers the failure";
-  return facts.length === 0 ? result : `${result}: ${facts.join(", and ")}`;
+  if (facts.length > 0) return facts.join(", and ");
+  return isUnfinished
+    ? "the time for experiments ran out before they had a result"
+    : "no delay that was tried makes this failure more likely";
 }

@@ -33,15 +33,15 @@ async function marked(trials: Trials, stalls: readonly InjectedStall[], needed: 
   );
   if (!isSameRun) return stalls;
   const endsWithStall = kept.at(-1)?.switchNumber === needed.count;
-  const isLastNeeded = endsWithStall && (await avoidsFailure(trials, needed.count - 1));
+  const isLastNeeded = endsWithStall && (await passes(trials, needed.count - 1));
   return stalls.map((stall, i) => {
     if (i >= kept.length) return { ...stall, isNeeded: false };
     return isLastNeeded && i === kept.length - 1 ? { ...stall, isNeeded: true } : stall;
   });
 }
 
-/** A bisection also moves on if a run has no verdict, or only words its failure differently. */
-async function avoidsFailure(trials: Trials, lastSwitch: number): Promise<boolean> {
+/** A bisection also moves on if a run has no verdict, or fails in another way. */
+async function passes(trials: Trials, lastSwitch: number): Promise<boolean> {
   const rate = await trials.count({ probe: { lastSwitch } }, [trials.job.seed]);
-  return rate.runs === 1 && rate.failed + rate.atSameLine === 0;
+  return rate.runs === 1 && rate.failed + rate.others === 0;
 }

@@ -3,6 +3,7 @@ import type { FailedRun } from "../../../results/tally.ts";
 import type { ReduceRequest } from "../../../running/reduction.ts";
 import { isHang } from "../hangs.ts";
 import type { Experiments } from "./experiments.ts";
+import { findCause } from "./find-cause.ts";
 import type { ExperimentFinding } from "./finding.ts";
 import { findLines } from "./lines/find-lines.ts";
 import { bisectOwnDelays, type OwnDelays } from "./own-delays.ts";
@@ -98,7 +99,7 @@ async function searchAll(
   // A lab's runs are long, and most of its failures need no preemption at all.
   const bisectsFirst = !experiments.isLab || failure?.stalls !== undefined;
   const own = bisectsFirst ? await bisectOwnDelays(trials, failure?.stalls) : undefined;
-  return { own, finding: await findLines(trials, experiments) };
+  return { own, finding: await findCause(trials, experiments) };
 }
 
 /** A delay may only have made the runs so slow that they were taken for hangs. */

@@ -7,7 +7,7 @@ import {
   type Variation,
 } from "@raft-stress/engine/run/variation";
 import { isTesterFile, type Switches } from "@raft-stress/go";
-import { Arm, failsMoreOften } from "../arms.ts";
+import { Arm, failsMoreOften, reallyPasses } from "../arms.ts";
 import type { ExperimentFinding } from "../finding.ts";
 import { findTimeOfDay, startDependence } from "../time-of-day.ts";
 import { type FailingRun, proofRuns, type Trials } from "../trials.ts";
@@ -21,6 +21,9 @@ export interface TestedPackage extends Pick<SearchContext, "isLab" | "nameOf"> {
   /** The root directory of its module. */
   readonly root: string;
 }
+
+/** Fewer runs than this do not show that a control group usually fails. */
+const minControlRuns = 5;
 
 /** `failedRun` is the job's own run, or one with a smaller plan. */
 export async function findLines(
@@ -49,6 +52,9 @@ export async function findLines(
   const { failed, runs } = control.asControl;
   if (failed > Math.min(1, runs / 2))
     return (await explainFifoFailure(control, context)) ?? noPreemption();
+
+  if (failed === 0 && runs >= minControlRuns && !reallyPasses(control.asControl))
+    return { type: "noPassingControl", control: control.asControl };
 
   trials.stage = "finding the last preemption that it needs";
   const switches = await neededSwitches(trials, failedRun.variation, failedRun.seed);

@@ -9,16 +9,21 @@ import type { TunedLine } from "./tuning.ts";
 
 export type Row = NonNullable<Proof["lines"]>[number];
 
-export const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
+type Place = Pick<Line, "file" | "line">;
+
+export const formatList = (clauses: readonly string[]) =>
+  new Intl.ListFormat("en-GB").format(clauses);
+
+export const placeOf = ({ file, line }: Place) => `${shownPath(file)}:${line}`;
 
 /** Names a line of a module in Go's cache by that module, and any other line by its path. */
-export function namedPlaceOf(line: Line): string {
+export function namedPlaceOf(line: Place): string {
   const qualified = qualifiedLineOf(line);
   return qualified.includes("/") ? qualified : placeOf(line);
 }
 
 /** Returns the text of a line; empty if its file cannot be read. */
-export function sourceOf({ file, line }: Line): string {
+export function sourceOf({ file, line }: Place): string {
   return readLines(file)[line - 1]?.trim() ?? "";
 }
 
@@ -27,13 +32,18 @@ const ordinalSuffixes: Readonly<Record<string, string>> = { one: "st", two: "nd"
 
 /** One execution of a line may have several operations, as `ctx.Done()` does. Each is a visit. */
 function frequencyText({ visit, rarity }: SlowLine): string {
-  if (!visit) return rarity ? ` one time in ${rarity}` : "";
+  if (!visit) return rarity ? ` (one time in ${rarity})` : "";
   const suffix = ordinalSuffixes[ordinals.select(visit)] ?? "th";
-  return ` at the line's ${visit}${suffix} operation`;
+  return ` (only at the line's ${visit}${suffix} operation)`;
 }
 
 function delayText({ delayMs }: SlowLine): string {
-  return delayMs === undefined ? "late at random" : delayMs ? `${delayMs} ms late` : "overtaken";
+  if (delayMs === undefined) return "late by a random time";
+  return delayMs > 0 ? `${delayMs} ms late` : "overtaken by the others";
+}
+
+function startText(slow: SlowLine): string {
+  return `starts ${slow.delayMs === 0 ? "after the others have run" : delayText(slow)}`;
 }
 
 /** Returns a clause such as `the goroutine at raft.go:534 is 5 ms late`. */
@@ -45,7 +55,7 @@ export function clauseOf(slow: TunedLine): string {
   const clause = {
     before: `the goroutine at ${place} is ${delayText(slow)}`,
     after: `the goroutine is ${delayText(slow)} after ${place}`,
-    start: `the goroutine from ${place} starts ${slow.delayMs === 0 ? "last" : delayText(slow)}`,
+    start: `the goroutine from ${place} ${startText(slow)}`,
     reply: `the reply at ${place} is ${delayText(slow)}`,
   }[slow.phase];
   return `${clause}${frequencyText(slow)}`;
@@ -55,7 +65,7 @@ export function rowOf(slow: TunedLine): Row {
   const text = {
     before: `${delayText(slow)} before this line`,
     after: `${delayText(slow)} after this line`,
-    start: `starts ${slow.delayMs === 0 ? "last" : delayText(slow)}`,
+    start: startText(slow),
     reply: `its reply is ${delayText(slow)}`,
   }[slow.phase];
   return { place: placeOf(slow.found), text };

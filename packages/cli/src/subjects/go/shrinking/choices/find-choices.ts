@@ -1,0 +1,189 @@
+// Determines by experiment whether a failure depends on the order of a map, or on the case that a
+// select takes.
+//
+// In a long run, any other choice changes all that follows, so it proves nothing that the failed
+// run then passes. That only suggests lines. The evidence comes from fresh seeds with the usual
+// schedules, which must fail with one choice of those lines and pass with another. Under FIFO
+// scheduling, a map from which goroutines are started would also decide a race between them.
+
+import type { ChoiceLine, FixedChoice, ListedChoice } from "@raft-stress/engine/run/choices";
+import type { Variation } from "@raft-stress/engine/run/variation";
+import { leaveOut } from "../../../../running/leave-out.ts";
+import { Arm, failsMoreOften } from "../arms.ts";
+import { type FailingRun, proofRuns, type Rate, type Trials } from "../trials.ts";
+
+/** Lines whose choices decide whether a test fails. */
+export interface ChoiceEvidence {
+  /** As listed in the failed run. */
+  readonly lines: readonly ListedChoice[];
+  /** The treatment group. Unless `isFixed`, its lines choose at random, as they usually do. */
+  readonly failing: Rate & { readonly isFixed: boolean };
+  /** The control group, whose lines are fixed. */
+  readonly passing: Rate;
+}
+
+/** A finding with more lines would be too complicated to be useful. */
+const maxLines = 5;
+/** The share of the budget that may be spent before there is any sign of a dependence. */
+const screeningShare = 0.2;
+/** The number of options that are tried on the failed run. A small map has no more. */
+const maxPassingOptions = 8;
+/** The treatment group must fail so many times as often as the control group. */
+const minRatio = 10;
+/** An option counts as failing if so many fresh seeds in a row fail with it. */
+const failingRuns = 4;
+
+/** Counts the runs that fail at the line of the cause, whatever their message. */
+const failuresOf = ({ failed, atSameLine }: Rate) => failed + atSameLine;
+
+const fixedAt = (lines: readonly ChoiceLine[], option: number): FixedChoice[] =>
+  lines.map(({ file, line, kind }) => ({ file, line, kind, option }));
+
+/**
+ * Returns undefined if no line is shown to decide. Only lines for which `canBlame` holds are
+ * named. If the test also needs others to be fixed, they are fixed in both groups.
+ */
+export async function findChoices(
+  trials: Trials,
+  failed: FailingRun,
+  canBlame: (line: ChoiceLine) => boolean,
+): Promise<ChoiceEvidence | undefined> {
+  if (trials.isSearchOver) return undefined;
+  trials.stage = "trying other orders of maps and cases of selects";
+  const probe = { choices: { fixed: [], fixesHashes: false } };
+  const listed = await trials.run({ ...failed.variation, probe }, failed.seed);
+  const lines = listed?.switches?.choices ?? [];
+  if (!trials.hasCause(listed) || !lines.some(canBlame)) return undefined;
+  return new ChoiceSearch(trials, failed, lines, canBlame).search();
+}
+
+class ChoiceSearch {
+  readonly #trials: Trials;
+  readonly #failed: FailingRun;
+  readonly #lines: readonly ListedChoice[];
+  readonly #canBlame: (line: ChoiceLine) => boolean;
+
+  constructor(
+    trials: Trials,
+    failed: FailingRun,
+    lines: readonly ListedChoice[],
+    canBlame: (line: ChoiceLine) => boolean,
+  ) {
+    this.#trials = trials;
+    this.#failed = failed;
+    this.#lines = lines;
+    this.#canBlame = canBlame;
+  }
+
+  async search(): Promise<ChoiceEvidence | undefined> {
+    const trials = this.#trials;
+    const option = await this.#passingOption();
+    if (option === undefined) return undefined;
+    trials.stage = "finding the lines whose choices matter";
+    const needed = await this.#neededLines(option);
+    const lines = needed.filter(this.#canBlame);
+    if (lines.length === 0 || lines.length > maxLines) return undefined;
+    const others = needed.filter((line) => !lines.includes(line));
+    const withOption = (each: number | undefined) =>
+      this.#variation([
+        ...fixedAt(others, option),
+        ...(each === undefined ? [] : fixedAt(lines, each)),
+      ]);
+    const failingOption = await this.#failingOption(lines, option, withOption);
+
+    trials.stage = "confirming the result with new seeds";
+    const seeds = trials.newProofSeeds();
+    const treatment = new Arm(trials, withOption(failingOption), seeds);
+    const control = new Arm(trials, withOption(option), seeds);
+    if (!(await failsMoreOften(trials, treatment, control))) return undefined;
+    if (minRatio * control.asControl.failed > treatment.rate.failed) return undefined;
+    const failing = { ...treatment.rate, isFixed: failingOption !== undefined };
+    return { lines, failing, passing: control.asControl };
+  }
+
+  #variation(fixed: readonly FixedChoice[]): Variation {
+    const fixesHashes = this.#lines.some(({ isLarge }) => isLarge);
+    return { ...this.#failed.variation, probe: { choices: { fixed, fixesHashes } } };
+  }
+
+  /**
+   * Returns an option with which the failure is gone if all lines take it. Most failures that do
+   * not depend on any choice end here, because their own run fails with each option.
+   */
+  async #passingOption(): Promise<number | undefined> {
+    const trials = this.#trials;
+    const endShare = trials.usedShare + screeningShare;
+    const options = Math.min(maxPassingOptions, optionsOf(this.#lines));
+    for (let option = 0; option < options && trials.usedShare < endShare; option++) {
+      const variation = this.#variation(fixedAt(this.#lines, option));
+      if (!(await this.#avoidsFailure(variation, [this.#failed.seed]))) continue;
+      const isRefuted = (rate: Rate) => failuresOf(rate) > 1;
+      const fresh = await trials.count(variation, trials.newSeeds(minRatio), isRefuted);
+      if (!isRefuted(fresh)) return option;
+    }
+    return undefined;
+  }
+
+  async #avoidsFailure(variation: Variation, seeds: readonly string[]): Promise<boolean> {
+    const rate = await this.#trials.count(variation, seeds, (soFar) => failuresOf(soFar) > 0);
+    return rate.runs === seeds.length && failuresOf(rate) === 0;
+  }
+
+  /**
+   * Returns the fewest lines that must take the passing option. There are several if two loops
+   * must agree on their order, or if one loop fills the map of another.
+   */
+  async #neededLines(option: number): Promise<readonly ListedChoice[]> {
+    const trials = this.#trials;
+    if (this.#lines.length === 1) return this.#lines;
+    const seeds = await this.#curedSeeds(option);
+    const { kept, isMinimal } = await leaveOut(this.#lines, {
+      width: 1,
+      isOver: () => trials.isSearchOver,
+      isEnough: async ([fewer]) => [
+        await this.#avoidsFailure(this.#variation(fixedAt(fewer!, option)), seeds),
+      ],
+    });
+    return isMinimal ? kept : [];
+  }
+
+  /**
+   * Returns seeds that fail unless all lines take the passing option. With only one, an unrelated
+   * line could avoid the failure by luck.
+   */
+  async #curedSeeds(option: number): Promise<readonly string[]> {
+    const trials = this.#trials;
+    const { seeds } = await trials.count(
+      this.#variation([]),
+      [this.#failed.seed, ...trials.newSeeds(2 * proofRuns)],
+      ({ failed, runs }) => failed >= 8 || (failed > 0 && runs > proofRuns),
+    );
+    const allFixed = this.#variation(fixedAt(this.#lines, option));
+    const cured: string[] = [];
+    for (const seed of seeds) if (await this.#avoidsFailure(allFixed, [seed])) cured.push(seed);
+    return cured;
+  }
+
+  /**
+   * Returns an option with which fresh seeds fail. There is none if the failure needs the choice to
+   * vary, as when two replicas must disagree, or if it also needs a rare schedule.
+   */
+  async #failingOption(
+    lines: readonly ListedChoice[],
+    passingOption: number,
+    withOption: (option: number) => Variation,
+  ): Promise<number | undefined> {
+    const trials = this.#trials;
+    const endShare = trials.usedShare + screeningShare;
+    for (let option = 0; option < optionsOf(lines) && trials.usedShare < endShare; option++) {
+      if (option === passingOption) continue;
+      const hasPassed = ({ failed, runs }: Rate) => failed < runs;
+      const rate = await trials.count(withOption(option), trials.newSeeds(failingRuns), hasPassed);
+      if (rate.failed === failingRuns) return option;
+    }
+    return undefined;
+  }
+}
+
+const optionsOf = (lines: readonly ListedChoice[]) =>
+  Math.max(...lines.map(({ options }) => options));
