@@ -158,7 +158,7 @@ export class ReportStream {
         else if (kind === kinds.question) this.#ask(text(), virtualMs);
         else if (kind === kinds.note) this.#reader.note?.(bytes(), virtualMs, this.event);
         else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes()));
-        else if (kind === kinds.switch) this.switches.add(text(), virtualMs);
+        else if (kind === kinds.switch) this.switches.add(text(), virtualMs, this.event);
         else if (kind === kinds.refusal) this.limitErrno = words[start >> 2];
         else if (kind === kinds.loop) this.#loop(bytes(), virtualMs);
         else if (kind === kinds.chargedTurn) this.chargedTurns.push(words[start >> 2]!);

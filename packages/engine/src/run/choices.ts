@@ -27,6 +27,9 @@ export interface ListedChoice extends ChoiceLine {
   readonly cases: readonly number[];
   /** Whether a map had more than eight slots, so that its order also depends on hashes. */
   readonly isLarge: boolean;
+  /** The event and time of its last choice before the test failed. */
+  readonly event: number;
+  readonly atMs: number;
 }
 
 /**
@@ -40,8 +43,16 @@ export interface FixedChoice extends ChoiceLine {
 
 export interface ChoiceProbe {
   readonly fixed: readonly FixedChoice[];
-  /** Whether equal keys have equal hashes in all maps and runs. It needs Go 1.24. */
-  readonly fixesHashes: boolean;
+  /**
+   * The number of a hash function for all maps, from 0. By default the seed chooses one for each
+   * map, as it always does before Go 1.24.
+   */
+  readonly hashes?: number | undefined;
+}
+
+/** Returns the value of `isWatched` in RAFT_STRESS_SCHEDULE. */
+export function watchLevelOf({ hashes }: ChoiceProbe): number {
+  return hashes === undefined ? 2 : 3 + hashes;
 }
 
 export function choiceKindOf(phase: number): ChoiceLine["kind"] {

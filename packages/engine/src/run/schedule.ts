@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { encodeChoices } from "./choices.ts";
+import { encodeChoices, watchLevelOf } from "./choices.ts";
 import { encodeLines, parseSlowLines, type SlowLine } from "./slow-lines.ts";
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import { parseKinds, parseTimeOfDay, type ScheduleKind, type Variation } from "./variation.ts";
@@ -192,9 +192,8 @@ export function scheduleVariables(
   const delays = [delayNames.indexOf(name), rate, maxMs, unitNs, share, loopUnits, endMs];
   const { only, choices, isListed = false, lastSwitch = 999_999_999 } = probe ?? {};
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";
-  // The runtime knows these levels as the values of `isWatched`; see choices.go.
-  const choiceLevel = choices && (choices.fixesHashes ? 3 : 2);
-  const watched = [choiceLevel ?? isWatched, isListed, only !== undefined, lastSwitch];
+  const level = choices ? watchLevelOf(choices) : isWatched;
+  const watched = [level, isListed, only !== undefined, lastSwitch];
   const files = profile.hasFilePoints ?? false;
   const given = parseSlowLines(slowLines ?? "") ?? [];
   const lines = given.map((line) => ({ ...line, file: profile.fileOfLine?.(line) ?? line.file }));

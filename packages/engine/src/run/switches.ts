@@ -9,7 +9,7 @@ export interface Probe {
   /** The only lines at which switches take place. */
   readonly only?: readonly Line[];
   readonly isListed?: boolean;
-  /** Lists the lines that make choices, and fixes some of them. */
+  /** Fixes the choices of some lines. With `isListed`, all choices are listed too. */
   readonly choices?: ChoiceProbe;
 }
 
@@ -48,7 +48,7 @@ export interface Switches {
   readonly callers: readonly Line[];
   /** The listed stalls before the test failed, oldest first. */
   readonly stalls?: readonly Stall[];
-  /** In the order of their first choices, if the probe has `choices`. */
+  /** The listed lines that made choices before the test failed, oldest first. */
   readonly choices?: readonly ListedChoice[];
 }
 
@@ -79,13 +79,17 @@ export class SwitchCollector {
     this.#hasFailed ||= report === '["failed"]';
   }
 
-  add(report: string, atMs: number): void {
+  add(report: string, atMs: number, event: number): void {
     const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
     const position = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
     const key = `${phase},${line},${position.file}`;
     if (kind === kinds.chosen) {
-      const choice = { file: position.file, line: position.line, options: Number(visit) };
-      this.#addChoice(key, { ...choice, kind: choiceKindOf(Number(phase)) }, Number(ns));
+      const choice = {
+        file: position.file,
+        line: position.line,
+        kind: choiceKindOf(Number(phase)),
+      };
+      this.#addChoice(key, { ...choice, options: Number(visit), event, atMs }, Number(ns));
     } else if (kind === kinds.stallChosen) {
       this.#latestStack = [];
       this.#stallStacks.set(`${visit},${key}`, this.#latestStack);
@@ -115,6 +119,7 @@ export class SwitchCollector {
 
   /** `result` is the case of a select, or 1 for a large map. */
   #addChoice(key: string, choice: Omit<ListedChoice, "cases" | "isLarge">, result: number): void {
+    if (this.#hasFailed) return;
     const { options = 0, cases = [], isLarge = false } = this.#choices.get(key) ?? {};
     this.#choices.set(key, {
       ...choice,

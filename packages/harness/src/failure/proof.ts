@@ -3,6 +3,9 @@ interface ProvenLine {
   /** `raft/raft.go:534`, relative to the directory in which the command was started. */
   readonly place: string;
   readonly text: string;
+  /** For a choice, the last event before the failure in which the displayed run makes it. */
+  readonly event?: number | undefined;
+  readonly atMs?: number | undefined;
 }
 
 /** What experiments have shown about a failure of a Go test. */

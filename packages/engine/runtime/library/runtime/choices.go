@@ -12,7 +12,8 @@ import _ "unsafe"
 // The values of isWatched above 1.
 const (
 	raftStressWatchesChoices = 2
-	// The order of a large map also depends on the hashes of its keys, so all seeds get the same.
+	// The order of a large map also depends on the hashes of its keys. From this value on, it is
+	// isWatched that chooses them, and not the seed.
 	raftStressFixesHashes = 3
 )
 
@@ -21,7 +22,8 @@ const (
 	raftStressSmallMapOptions = 8
 	raftStressLargeMapOptions = 64
 	// A loop may repeat a choice until it gets another result, so later choices are random again.
-	raftStressMaxFixedChoices = 100_000
+	// They are not listed either.
+	raftStressMaxChoices = 100_000
 )
 
 // If this is not 0, bootstrapRand counts on from it instead of using the seed.
@@ -108,18 +110,17 @@ func raftStressChoosingLine(phase raftStressPhase) uint16 {
 // raftStressFixedOption counts a choice of a line. RAFT_STRESS_LINES gives its option as `visit`.
 func raftStressFixedOption(index uint16) (option uint64, isFixed bool) {
 	line := &raftStressLines.all[index]
-	if !line.isGiven || line.visits >= raftStressMaxFixedChoices {
+	if index == 0 || line.visits == raftStressMaxChoices {
 		return 0, false
 	}
 	line.visits++
-	return line.visit, true
+	return line.visit, line.isGiven
 }
 
-// raftStressTellChoice sends each result of a line once: a select's case, or 1 for a large map.
+// raftStressTellChoice sends a choice. `result` is a select's case, or 1 for a large map.
 func raftStressTellChoice(index uint16, options, result int) {
-	line, bit := &raftStressLines.all[index], uint64(1)<<(result%64)
-	if index != 0 && line.toldResults&bit == 0 {
-		line.toldResults |= bit
+	isCounted := index != 0 && raftStressLines.all[index].visits < raftStressMaxChoices
+	if isCounted && raftStressSchedule.isListed != 0 {
 		at := raftStressPosition{index, uint32(options)}
 		raftStressTell(raftStressChosen, getg(), at, int64(result))
 	}

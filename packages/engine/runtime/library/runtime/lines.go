@@ -38,8 +38,6 @@ type raftStressLine struct {
 	// 0 lets all others run until they wait. Unless hasDelay, the seed chooses each length.
 	hasDelay bool
 	delayNs  int64
-	// A bit for each result of a choice that the host has got.
-	toldResults uint64
 }
 
 // raftStressPosition is a visit of a line. Line 0 stands for all code that is not the user's.

@@ -13,7 +13,7 @@ const raftStressReadsMaps = true
 // raftStressFixHashes makes hashes independent of the seed. It runs before any map exists.
 func raftStressFixHashes() {
 	maps.RaftStressHasFixedSeeds = true
-	raftStressHashKey = 1
+	raftStressHashKey = raftStressSchedule.isWatched << 32
 	raftStressInitHashes()
 	raftStressHashKey = 0
 }

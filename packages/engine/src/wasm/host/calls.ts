@@ -88,7 +88,7 @@ export class HostCalls {
       case "event":
         return this.#eventOf(process);
       case "switch":
-        return void this.#switches.add(bytes.toString(), clock.elapsedMs);
+        return void this.#switches.add(bytes.toString(), clock.elapsedMs, this.#eventOf(process));
       case "realTime":
         throw new StopRun("unsimulated", this.#whyNotStarted + bytes.toString());
       case "heading":

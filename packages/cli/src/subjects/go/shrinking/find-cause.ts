@@ -59,5 +59,7 @@ async function withSelects(
   const failedRun = { seed: replay.seeds[0]!, variation: replay.variation };
   // These runs have FIFO scheduling, under which a map can decide a race of goroutines.
   const isSelect = (line: ChoiceLine) => line.kind === "select" && canBlame(line);
-  return { ...finding, choices: await findChoices(trials, failedRun, isSelect) };
+  const choices = await findChoices(trials, failedRun, isSelect);
+  // Reports show the caller with each line of a proof, and it need not be that of the select.
+  return choices ? { ...finding, choices, caller: undefined } : finding;
 }

@@ -50,7 +50,7 @@ export async function findChoices(
 ): Promise<ChoiceEvidence | undefined> {
   if (trials.isSearchOver) return undefined;
   trials.stage = "trying other orders of maps and cases of selects";
-  const probe = { choices: { fixed: [], fixesHashes: false } };
+  const probe = { choices: { fixed: [] }, isListed: true };
   const listed = await trials.run({ ...failed.variation, probe }, failed.seed);
   const lines = listed?.switches?.choices ?? [];
   if (!trials.hasCause(listed) || !lines.some(canBlame)) return undefined;
@@ -62,6 +62,8 @@ class ChoiceSearch {
   readonly #failed: FailingRun;
   readonly #lines: readonly ListedChoice[];
   readonly #canBlame: (line: ChoiceLine) => boolean;
+  /** If a line has a large map, the hash function that all runs share. */
+  #hashes: number | undefined;
 
   constructor(
     trials: Trials,
@@ -102,8 +104,7 @@ class ChoiceSearch {
   }
 
   #variation(fixed: readonly FixedChoice[]): Variation {
-    const fixesHashes = this.#lines.some(({ isLarge }) => isLarge);
-    return { ...this.#failed.variation, probe: { choices: { fixed, fixesHashes } } };
+    return { ...this.#failed.variation, probe: { choices: { fixed, hashes: this.#hashes } } };
   }
 
   /**
@@ -115,6 +116,8 @@ class ChoiceSearch {
     const endShare = trials.usedShare + screeningShare;
     const options = Math.min(maxPassingOptions, optionsOf(this.#lines));
     for (let option = 0; option < options && trials.usedShare < endShare; option++) {
+      // Where a range begins hardly changes the order of two keys that lie close together.
+      if (this.#lines.some(({ isLarge }) => isLarge)) this.#hashes = option;
       const variation = this.#variation(fixedAt(this.#lines, option));
       if (!(await this.#avoidsFailure(variation, [this.#failed.seed]))) continue;
       const isRefuted = (rate: Rate) => failuresOf(rate) > 1;

@@ -1,13 +1,14 @@
 // Describes the lines whose choices decide a test.
 
 import type { ListedChoice } from "@raft-stress/engine/run/choices";
+import { qualifiedLineOf } from "@raft-stress/go/diagnose";
 import { readLines } from "../../../../terminal/text-file.ts";
-import { formatList, namedPlaceOf, placeOf, type Row, sourceOf } from "../lines/wording.ts";
+import { formatList, placeOf, type Row, sourceOf } from "../lines/wording.ts";
 import type { ChoiceEvidence } from "./find-choices.ts";
 
 /**
- * Returns a text such as `the order of the map at shelf.go:13: it occurs in 20 of 20 runs with one
- * order, and in 0 of 20 with another`. It follows the words "the failure depends on".
+ * Returns a text such as `the order of map iteration at shelf.go:13: it occurs in 20 of 20 runs
+ * with one order, and in 0 of 20 with another`. It follows "the failure depends on".
  */
 export function choicesText({ lines, failing, passing }: ChoiceEvidence): string {
   const noun = lines.every(({ kind }) => kind === "map") ? "order" : "choice";
@@ -15,26 +16,35 @@ export function choicesText({ lines, failing, passing }: ChoiceEvidence): string
     ? [`one ${noun}`, "another"]
     : [`Go's random ${noun}`, "a fixed one"];
   return (
-    `${formatList(lines.map(subjectOf))}: it occurs in ${failing.failed} of ${failing.runs} runs ` +
+    `${formatList(subjectsOf(lines))}: it occurs in ${failing.failed} of ${failing.runs} runs ` +
     `with ${treatment}, and in ${passing.failed} of ${passing.runs} with ${control}`
   );
 }
 
 /** The choice may be made in a function of the standard library that the line calls. */
-function subjectOf(choice: ListedChoice): string {
-  const [place, source] = [namedPlaceOf(choice), sourceOf(choice)];
-  if (choice.kind === "map")
-    return `the order of ${/\brange\b/.test(source) ? "the map" : "a map in the call"} at ${place}`;
-  const select = /\bselect\b/.test(source) ? "the select" : "a select in the call";
-  return `which of several ready cases ${select} at ${place} takes`;
+function subjectsOf(lines: readonly ListedChoice[]): readonly string[] {
+  const maps = lines.filter(({ kind }) => kind === "map");
+  const places = formatList(maps.map(qualifiedLineOf));
+  const selects = lines.filter(({ kind }) => kind === "select");
+  return [
+    ...(maps.length > 0 ? [`the order of map iteration at ${places}`] : []),
+    ...selects.map((choice) => {
+      const select = /\bselect\b/.test(sourceOf(choice)) ? "the select" : "a select in the call";
+      return `which ready case ${select} at ${qualifiedLineOf(choice)} takes`;
+    }),
+  ];
 }
 
 export function choiceRowOf(choice: ListedChoice): Row {
-  const place = placeOf(choice);
-  if (choice.kind === "map") return { place, text: "Go iterates over a map in a random order" };
+  const { kind, event, atMs } = choice;
+  const text = kind === "map" ? "Go iterates over a map in a random order" : selectText(choice);
+  return { place: placeOf(choice), text, event, atMs };
+}
+
+function selectText(choice: ListedChoice): string {
   const taken = takenCaseOf(choice);
   const which = taken === undefined ? "one of them" : `\`${taken}\``;
-  return { place, text: `several cases were ready, and Go took ${which} at random` };
+  return `several cases were ready, and Go took ${which} at random`;
 }
 
 /** Returns the case that a select took whenever it had a choice, if its source shows that. */
