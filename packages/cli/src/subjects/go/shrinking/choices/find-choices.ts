@@ -97,6 +97,10 @@ class ChoiceSearch {
     const seeds = trials.newProofSeeds();
     const treatment = new Arm(trials, withOption(failingOption), seeds);
     const control = new Arm(trials, withOption(option), seeds);
+    // A control group that fails so often would miss the ratio even if the other always failed.
+    const isHopeless = (rate: Rate) => minRatio * failuresOf(rate) > proofRuns;
+    await control.extend(proofRuns, isHopeless);
+    if (isHopeless(control.rate)) return undefined;
     if (!(await failsMoreOften(trials, treatment, control))) return undefined;
     if (minRatio * control.asControl.failed > treatment.rate.failed) return undefined;
     const failing = { ...treatment.rate, isFixed: failingOption !== undefined };
