@@ -1,15 +1,11 @@
 // The standard library patches with which an experiment fixes the order of a map or the case of a
 // select. The functions are in runtime/library: runtime/choices.go and internal/runtime/maps.
-import { after, before, type Changes, type Edit } from "./changes.ts";
+import { after, before, type Changes } from "./changes.ts";
 
 /** Go's maps have had their present form since this version. */
 const since = 24;
 
 const initHashes = (call: string) => `func raftStressInitHashes() { ${call} }`;
-const fixesSeed: Edit = { begin: "m.raftStressFixSeed()", since };
-const assignments = ["", "_fast32", "_fast32ptr", "_fast64", "_fast64ptr", "_faststr"].map(
-  (variant) => [`runtime_mapassign${variant}(typ, m, key)`, fixesSeed],
-);
 
 export const choiceChanges: Changes = {
   runtime: {
@@ -20,8 +16,8 @@ export const choiceChanges: Changes = {
     "mapiterinit(t, h, it)": {
       ...before(
         "it.startBucket = r",
-        `if offset, isFixed := raftStressOrderMap(h.count, h.B > 0); isFixed {
-          r = uintptr(offset)
+        `if option, isFixed := raftStressOrderMap(h.count, h.B > 0); isFixed {
+          r = uintptr(option)
         }`,
       ),
       until: since - 1,
@@ -40,13 +36,10 @@ export const choiceChanges: Changes = {
     },
   },
   "internal/runtime/maps": {
-    "(it *Iter) Init(typ, m)": {
-      end: `if offset, isFixed := raftStressOrderMap(int(m.used), m.dirLen > 0); isFixed {
-        it.entryOffset, it.dirOffset = offset, offset>>32
-      }`,
+    "(it *Iter) Init": { end: "it.raftStressFixOrder()", since },
+    "(it *Iter) Next": {
+      begin: "if it.raftStressIsSorted() { it.raftStressNextSorted(); return }",
       since,
     },
-    "(m *Map) PutSlot": fixesSeed,
-    ...Object.fromEntries(assignments),
   },
 };

@@ -3,7 +3,7 @@
 import { phases } from "./slow-lines.ts";
 
 /**
- * Where a range over a `map` begins, or which of several ready cases a `select` takes. The runtime
+ * The order of a range over a `map`, or which of several ready cases a `select` takes. The runtime
  * numbers these kinds after the phases of slow lines.
  */
 const choiceKinds = ["map", "select"] as const;
@@ -25,17 +25,16 @@ export interface ListedChoice extends ChoiceLine {
    * and then the receives from the last to the first.
    */
   readonly cases: readonly number[];
-  /** Whether a map had more than eight slots, so that its order also depends on hashes. */
-  readonly isLarge: boolean;
   /** The event and time of its last choice before the test failed. */
   readonly event: number;
   readonly atMs: number;
 }
 
 /**
- * A line that makes the same choice each time, whatever the seed. With option 0 a small map is
- * visited in the order of its slots, and with option 1 from its second slot on. A select prefers
- * the case with that number, and then the following ones. Each option is a choice that Go can make.
+ * A line that makes the same choice each time, whatever the seed. A select prefers the case with
+ * the number `option`, and then the following ones. A map of up to eight entries is visited from
+ * that slot on, so option 0 is usually the order of insertion. For larger maps and options, the
+ * keys are sorted by a hash that the option chooses. Before Go 1.24, they never are.
  */
 export interface FixedChoice extends ChoiceLine {
   readonly option: number;
@@ -43,16 +42,16 @@ export interface FixedChoice extends ChoiceLine {
 
 export interface ChoiceProbe {
   readonly fixed: readonly FixedChoice[];
-  /**
-   * The number of a hash function for all maps, from 0. By default the seed chooses one for each
-   * map, as it always does before Go 1.24.
-   */
-  readonly hashes?: number | undefined;
+  /** Whether all seeds get the same hash function. That changes the order of other large maps. */
+  readonly fixesHashes: boolean;
 }
 
+/** The first option that sorts the keys of any map. */
+export const sortedOption = 8;
+
 /** Returns the value of `isWatched` in RAFT_STRESS_SCHEDULE. */
-export function watchLevelOf({ hashes }: ChoiceProbe): number {
-  return hashes === undefined ? 2 : 3 + hashes;
+export function watchLevelOf({ fixesHashes }: ChoiceProbe): number {
+  return fixesHashes ? 3 : 2;
 }
 
 export function choiceKindOf(phase: number): ChoiceLine["kind"] {

@@ -117,15 +117,13 @@ export class SwitchCollector {
     });
   }
 
-  /** `result` is the case of a select, or 1 for a large map. */
-  #addChoice(key: string, choice: Omit<ListedChoice, "cases" | "isLarge">, result: number): void {
+  #addChoice(key: string, choice: Omit<ListedChoice, "cases">, takenCase: number): void {
     if (this.#hasFailed) return;
-    const { options = 0, cases = [], isLarge = false } = this.#choices.get(key) ?? {};
+    const { options = 0, cases = [] } = this.#choices.get(key) ?? {};
     this.#choices.set(key, {
       ...choice,
       options: Math.max(options, choice.options),
-      cases: choice.kind === "select" ? [...new Set([...cases, result])] : [],
-      isLarge: isLarge || (choice.kind === "map" && result === 1),
+      cases: choice.kind === "select" ? [...new Set([...cases, takenCase])] : [],
     });
   }
 

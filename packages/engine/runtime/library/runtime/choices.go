@@ -1,4 +1,4 @@
-// A choice is a random decision of Go itself: where a range over a map begins, or which of several
+// A choice is a random decision of Go itself: the order of a range over a map, or which of several
 // ready cases a select takes. An experiment lists the lines that make choices, and fixes those of
 // some lines; see src/run/choices.ts. Go still draws its random number for a fixed choice, so all
 // other lines get the numbers that they would have got.
@@ -12,40 +12,41 @@ import _ "unsafe"
 // The values of isWatched above 1.
 const (
 	raftStressWatchesChoices = 2
-	// The order of a large map also depends on the hashes of its keys. From this value on, it is
-	// isWatched that chooses them, and not the seed.
+	// A sorted map has the order of its hashes, so all seeds must get the same hash function.
 	raftStressFixesHashes = 3
 )
 
 const (
-	// A small map has eight slots, which are filled in order. A range begins at any of them.
+	// A small map has eight slots, at any of which a range may begin. See raftStressFixOrder.
 	raftStressSmallMapOptions = 8
 	raftStressLargeMapOptions = 64
-	// A loop may repeat a choice until it gets another result, so later choices are random again.
-	// They are not listed either.
+	// A loop may repeat a choice until it gets another result, so the later choices of a line are
+	// random again. They are not listed either.
 	raftStressMaxChoices = 100_000
+	// Sorting a map takes quadratic time, and so many of its steps count as a choice.
+	raftStressStepsPerChoice = 256
 )
 
 // If this is not 0, bootstrapRand counts on from it instead of using the seed.
 var raftStressHashKey uint64
 
-// raftStressOrderMap is called when a range over a map begins. If its line is fixed, it returns the
-// offset that replaces Go's random one.
+// raftStressOrderMap is called when a range over a map begins.
 //
 //go:linkname raftStressOrderMap
-func raftStressOrderMap(entries int, isLarge bool) (offset uint64, isFixed bool) {
+func raftStressOrderMap(entries int, isLarge bool) (option uint64, isFixed bool) {
 	if raftStressSchedule.isWatched < raftStressWatchesChoices || entries < 2 {
 		return 0, false
 	}
 	line := raftStressChoosingLine(raftStressAtMap)
-	option, isFixed := raftStressFixedOption(line)
-	if isLarge {
-		raftStressTellChoice(line, raftStressLargeMapOptions, 1)
-		// An odd factor reaches each slot, and puts consecutive options far apart.
-		return option * raftStressGolden, isFixed
+	if !raftStressCountChoices(line, 1+entries*entries/raftStressStepsPerChoice) {
+		return 0, false
 	}
-	raftStressTellChoice(line, raftStressSmallMapOptions, 0)
-	return option, isFixed
+	options := raftStressSmallMapOptions
+	if isLarge {
+		options = raftStressLargeMapOptions
+	}
+	raftStressTellChoice(line, options, 0)
+	return raftStressFixedOption(line)
 }
 
 // raftStressOrderCases is called with the random order in which a select will try its cases. If its
@@ -64,6 +65,9 @@ func raftStressOrderCases(cases []scase, order []uint16, sends int) {
 		return
 	}
 	line := raftStressChoosingLine(raftStressAtSelect)
+	if !raftStressCountChoices(line, 1) {
+		return
+	}
 	if option, isFixed := raftStressFixedOption(line); isFixed {
 		length := 0
 		for i := range cases {
@@ -107,21 +111,24 @@ func raftStressChoosingLine(phase raftStressPhase) uint16 {
 	return 0
 }
 
-// raftStressFixedOption counts a choice of a line. RAFT_STRESS_LINES gives its option as `visit`.
-func raftStressFixedOption(index uint16) (option uint64, isFixed bool) {
+// raftStressCountChoices reports whether a line may make so many more listed or fixed choices.
+func raftStressCountChoices(index uint16, count int) bool {
 	line := &raftStressLines.all[index]
-	if index == 0 || line.visits == raftStressMaxChoices {
-		return 0, false
+	if index == 0 || int(line.visits)+count > raftStressMaxChoices {
+		return false
 	}
-	line.visits++
-	return line.visit, line.isGiven
+	line.visits += uint32(count)
+	return true
 }
 
-// raftStressTellChoice sends a choice. `result` is a select's case, or 1 for a large map.
-func raftStressTellChoice(index uint16, options, result int) {
-	isCounted := index != 0 && raftStressLines.all[index].visits < raftStressMaxChoices
-	if isCounted && raftStressSchedule.isListed != 0 {
+// raftStressFixedOption returns the option that RAFT_STRESS_LINES gives in the place of a visit.
+func raftStressFixedOption(index uint16) (option uint64, isFixed bool) {
+	return raftStressLines.all[index].visit, raftStressLines.all[index].isGiven
+}
+
+func raftStressTellChoice(index uint16, options, takenCase int) {
+	if raftStressSchedule.isListed != 0 {
 		at := raftStressPosition{index, uint32(options)}
-		raftStressTell(raftStressChosen, getg(), at, int64(result))
+		raftStressTell(raftStressChosen, getg(), at, int64(takenCase))
 	}
 }

@@ -10,10 +10,9 @@ import (
 
 const raftStressReadsMaps = true
 
-// raftStressFixHashes makes hashes independent of the seed. It runs before any map exists.
+// raftStressFixHashes gives all seeds the same hash function. It runs before any map exists.
 func raftStressFixHashes() {
-	maps.RaftStressHasFixedSeeds = true
-	raftStressHashKey = raftStressSchedule.isWatched << 32
+	raftStressHashKey = 1
 	raftStressInitHashes()
 	raftStressHashKey = 0
 }

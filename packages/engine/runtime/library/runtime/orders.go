@@ -107,7 +107,7 @@ func init() {
 	getg().raftStress.random = raftStressDraw()
 	raftStressGivenLines = gogetenv("RAFT_STRESS_LINES")
 	raftStressTesterFiles = gogetenv("RAFT_STRESS_TESTER")
-	if s.isWatched >= raftStressFixesHashes {
+	if s.isWatched == raftStressFixesHashes {
 		raftStressFixHashes()
 	}
 }

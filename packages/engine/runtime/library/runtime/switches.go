@@ -19,7 +19,7 @@ const (
 	raftStressStallFrame  = 'f'
 	// A line from which a visit of a slow line was reached.
 	raftStressCalledFrom = 'c'
-	// A line has made a choice. Its options replace the visit, and its result the delay.
+	// A line has made a choice. Its options replace the visit, and its case the delay.
 	raftStressChosen      = 'r'
 	raftStressMostYields  = 1000
 	raftStressSwitchBytes = 1024

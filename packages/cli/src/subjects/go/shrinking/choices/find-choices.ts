@@ -6,10 +6,15 @@
 // schedules, which must fail with one choice of those lines and pass with another. Under FIFO
 // scheduling, a map from which goroutines are started would also decide a race between them.
 
-import type { ChoiceLine, FixedChoice, ListedChoice } from "@raft-stress/engine/run/choices";
+import {
+  type ChoiceLine,
+  type FixedChoice,
+  type ListedChoice,
+  sortedOption,
+} from "@raft-stress/engine/run/choices";
 import type { Variation } from "@raft-stress/engine/run/variation";
 import { leaveOut } from "../../../../running/leave-out.ts";
-import { Arm, failsMoreOften } from "../arms.ts";
+import { Arm, failsMoreOften, reallyPasses } from "../arms.ts";
 import { type FailingRun, proofRuns, type Rate, type Trials } from "../trials.ts";
 
 /** Lines whose choices decide whether a test fails. */
@@ -26,12 +31,10 @@ export interface ChoiceEvidence {
 const maxLines = 5;
 /** The share of the budget that may be spent before there is any sign of a dependence. */
 const screeningShare = 0.2;
-/** The number of options that are tried on the failed run. A small map has no more. */
-const maxPassingOptions = 8;
 /** The treatment group must fail so many times as often as the control group. */
 const minRatio = 10;
 /** An option counts as failing if so many fresh seeds in a row fail with it. */
-const failingRuns = 4;
+const failingRuns = 5;
 
 /** Counts the runs that fail at the line of the cause, whatever their message. */
 const failuresOf = ({ failed, atSameLine }: Rate) => failed + atSameLine;
@@ -50,7 +53,7 @@ export async function findChoices(
 ): Promise<ChoiceEvidence | undefined> {
   if (trials.isSearchOver) return undefined;
   trials.stage = "trying other orders of maps and cases of selects";
-  const probe = { choices: { fixed: [] }, isListed: true };
+  const probe = { choices: { fixed: [], fixesHashes: false }, isListed: true };
   const listed = await trials.run({ ...failed.variation, probe }, failed.seed);
   const lines = listed?.switches?.choices ?? [];
   if (!trials.hasCause(listed) || !lines.some(canBlame)) return undefined;
@@ -62,8 +65,6 @@ class ChoiceSearch {
   readonly #failed: FailingRun;
   readonly #lines: readonly ListedChoice[];
   readonly #canBlame: (line: ChoiceLine) => boolean;
-  /** If a line has a large map, the hash function that all runs share. */
-  #hashes: number | undefined;
 
   constructor(
     trials: Trials,
@@ -108,25 +109,23 @@ class ChoiceSearch {
   }
 
   #variation(fixed: readonly FixedChoice[]): Variation {
-    return { ...this.#failed.variation, probe: { choices: { fixed, hashes: this.#hashes } } };
+    return { ...this.#failed.variation, probe: { choices: { fixed, fixesHashes: true } } };
   }
 
   /**
-   * Returns an option with which the failure is gone if all lines take it. Most failures that do
+   * Returns an option with which the test passes if all lines take it. Most failures that do
    * not depend on any choice end here, because their own run fails with each option.
    */
   async #passingOption(): Promise<number | undefined> {
     const trials = this.#trials;
     const endShare = trials.usedShare + screeningShare;
-    const options = Math.min(maxPassingOptions, optionsOf(this.#lines));
-    for (let option = 0; option < options && trials.usedShare < endShare; option++) {
-      // Where a range begins hardly changes the order of two keys that lie close together.
-      if (this.#lines.some(({ isLarge }) => isLarge)) this.#hashes = option;
+    for (const option of passingCandidates(this.#lines)) {
+      if (trials.usedShare > endShare) break;
       const variation = this.#variation(fixedAt(this.#lines, option));
-      if (!(await this.#avoidsFailure(variation, [this.#failed.seed]))) continue;
+      if (!reallyPasses(await trials.count(variation, [this.#failed.seed]))) continue;
       const isRefuted = (rate: Rate) => failuresOf(rate) > 1;
       const fresh = await trials.count(variation, trials.newSeeds(minRatio), isRefuted);
-      if (!isRefuted(fresh)) return option;
+      if (!isRefuted(fresh) && reallyPasses(fresh)) return option;
     }
     return undefined;
   }
@@ -138,7 +137,7 @@ class ChoiceSearch {
 
   /**
    * Returns the fewest lines that must take the passing option. There are several if two loops
-   * must agree on their order, or if one loop fills the map of another.
+   * must agree on their order.
    */
   async #neededLines(option: number): Promise<readonly ListedChoice[]> {
     const trials = this.#trials;
@@ -172,19 +171,20 @@ class ChoiceSearch {
   }
 
   /**
-   * Returns an option with which fresh seeds fail. There is none if the failure needs the choice to
-   * vary, as when two replicas must disagree, or if it also needs a rare schedule.
+   * Returns an option with which fresh seeds fail, unless they do with Go's own choices. There is
+   * none if the choice must vary, as when two loops must disagree, or if a rare schedule is needed.
    */
   async #failingOption(
     lines: readonly ListedChoice[],
     passingOption: number,
-    withOption: (option: number) => Variation,
+    withOption: (option: number | undefined) => Variation,
   ): Promise<number | undefined> {
     const trials = this.#trials;
     const endShare = trials.usedShare + screeningShare;
-    for (let option = 0; option < optionsOf(lines) && trials.usedShare < endShare; option++) {
-      if (option === passingOption) continue;
-      const hasPassed = ({ failed, runs }: Rate) => failed < runs;
+    const others = [...Array(optionsOf(lines)).keys()].filter((each) => each !== passingOption);
+    const hasPassed = ({ failed, runs }: Rate) => failed < runs;
+    for (const option of [undefined, ...others]) {
+      if (trials.usedShare > endShare) break;
       const rate = await trials.count(withOption(option), trials.newSeeds(failingRuns), hasPassed);
       if (rate.failed === failingRuns) return option;
     }
@@ -194,3 +194,9 @@ class ChoiceSearch {
 
 const optionsOf = (lines: readonly ListedChoice[]) =>
   Math.max(...lines.map(({ options }) => options));
+
+/** Sorted keys come first: they need no help from the lines that have filled the map. */
+function passingCandidates(lines: readonly ListedChoice[]): readonly number[] {
+  const first = [...Array(Math.min(sortedOption, optionsOf(lines))).keys()];
+  return lines.some(({ kind }) => kind === "map") ? [sortedOption, ...first] : first;
+}
