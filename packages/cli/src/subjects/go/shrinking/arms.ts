@@ -62,14 +62,19 @@ export function reallyPasses({ runs, failed, others }: Rate): boolean {
  * Runs both arms, and reports whether the first fails significantly more often than the control,
  * whose other runs must really pass.
  */
-export async function failsMoreOften(trials: Trials, arm: Arm, control: Arm): Promise<boolean> {
+export async function failsMoreOften(
+  trials: Trials,
+  arm: Arm,
+  control: Arm,
+  isOver = () => trials.isOver,
+): Promise<boolean> {
   const isSignificant = () => {
     const counts = ({ failed, runs }: Rate) => ({ failed, total: runs });
     return pValueOfRise(counts(control.asControl), counts(arm.rate)) < significanceLevel;
   };
   for (const goal of [proofRuns, maxProofRuns]) {
     // Alternate in small batches, so that the arms are about equally large when the budget ends.
-    for (let runs = 5; runs <= goal && !trials.isOver; runs += 5)
+    for (let runs = 5; runs <= goal && !isOver(); runs += 5)
       for (const each of [arm, control]) await each.extend(runs);
     if (isSignificant()) return reallyPasses(control.asControl);
     if (arm.rate.failed <= control.asControl.failed) return false;

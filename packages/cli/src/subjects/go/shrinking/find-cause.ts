@@ -7,19 +7,23 @@ import type { ExperimentFinding, SlowLinesFinding } from "./finding.ts";
 import { findLines, type TestedPackage } from "./lines/find-lines.ts";
 import { maxProofRuns, proofRuns, type Trials } from "./trials.ts";
 
+/** The share of the budget that choices may take before the search for slow lines. */
+const earlyShare = 0.3;
+
 export async function findCause(trials: Trials, tested: TestedPackage): Promise<ExperimentFinding> {
-  const failedRun = { seed: trials.job.seed, variation: {} };
   const canBlame = (line: ChoiceLine) => isUsers(line, tested);
+  const request = { failed: { seed: trials.job.seed, variation: {} }, canBlame };
   // The search for slow lines may take the whole budget, so the choices of a plain test come first.
   // A lab's runs are long, and its choices seldom matter.
-  const early = tested.isLab ? undefined : await findChoices(trials, failedRun, canBlame);
+  const endShare = trials.usedShare + earlyShare;
+  const early = tested.isLab ? undefined : await findChoices(trials, { ...request, endShare });
   if (early && !mayNeedDelay(early)) return choiceFinding(trials, early);
+  const isPostponed = tested.isLab || (early === undefined && trials.usedShare > endShare);
 
   const finding = await findLines(trials, tested);
   if (finding.type === "slowLines") return withSelects(trials, finding, canBlame);
   const isExplained = "replay" in finding;
-  const choices =
-    tested.isLab && !isExplained ? await findChoices(trials, failedRun, canBlame) : early;
+  const choices = isPostponed && !isExplained ? await findChoices(trials, request) : early;
   return choices ? choiceFinding(trials, choices) : finding;
 }
 
@@ -56,10 +60,10 @@ async function withSelects(
 ): Promise<SlowLinesFinding> {
   const { rate, replay } = finding;
   if (rate.failed >= 0.9 * rate.runs) return finding;
-  const failedRun = { seed: replay.seeds[0]!, variation: replay.variation };
+  const failed = { seed: replay.seeds[0]!, variation: replay.variation };
   // These runs have FIFO scheduling, under which a map can decide a race of goroutines.
   const isSelect = (line: ChoiceLine) => line.kind === "select" && canBlame(line);
-  const choices = await findChoices(trials, failedRun, isSelect);
+  const choices = await findChoices(trials, { failed, canBlame: isSelect });
   // Reports show the caller with each line of a proof, and it need not be that of the select.
   return choices ? { ...finding, choices, caller: undefined } : finding;
 }

@@ -53,11 +53,33 @@ it("equal rates are evidence in under 1 of 200 experiments, and unequal ones are
   expect(await evidence(0, 0.3, 20)).toBe(20);
 });
 
+it.each([
+  { line: 7, share: 1, isEvidence: false },
+  { line: 8, share: 1, isEvidence: false },
+  { line: 8, share: 0.8, isEvidence: false },
+  { line: 8, share: 0.1, isEvidence: true },
+])("a control with a share of $share of other failures at line $line", async (control) => {
+  const trials = await trialsOf(1, ({ seed }, { slowLines }) => {
+    if (slowLines) return [cause];
+    return chanceOf(seed) < control.share ? [`a_test.go:${control.line}: gone`] : [];
+  });
+  expect(await compare(trials)).toBe(control.isEvidence);
+});
+
 it("a control that fails at the same line with other words has failed", async () => {
-  const atLine = (line: number) =>
-    trialsOf(1, (_, { slowLines }) => [slowLines ? cause : `a_test.go:${line}: gone`]);
-  expect(await compare(await atLine(7))).toBe(false);
-  expect(await compare(await atLine(8))).toBe(true);
+  const trials = await trialsOf(1, () => ["a_test.go:7: gone"]);
+  const control = new Arm(trials, {}, trials.newProofSeeds());
+  await control.extend(5);
+  expect(control.asControl).toMatchObject({ failed: 5, others: 0 });
+});
+
+it("no slow line is sought if the test fails in another way without one", async () => {
+  const trials = await trialsOf(1, (_, { slowLines }) => [slowLines ? cause : "a_test.go:8: gone"]);
+  const tested = { isLab: true, root: "/m", nameOf: () => ({ file: "a.go" }) };
+  const proof = proofOf(await findLines(trials, tested));
+  expect(proof.sentence).toContain("20 of 20 new runs fail in another way");
+  expect(proof.lines).toBeUndefined();
+  expect(trials.runs).toBe(21);
 });
 
 it("no line is named that does nothing without the user's schedules", async () => {
@@ -72,5 +94,5 @@ it("no line is named that does nothing without the user's schedules", async () =
   const tested = { isLab: false, root: "/m", nameOf: () => ({ file: "a.go" }) };
   const finding = await findLines(trials, tested);
   expect(finding).toMatchObject({ type: "unproven", isUnfinished: false });
-  expect(proofOf(finding).sentence).toMatch(/needs a preemption at \/m\/a\.go:1$/);
+  expect(proofOf(finding).sentence).toMatch(/needs a goroutine to be preempted at \/m\/a\.go:1,/);
 });

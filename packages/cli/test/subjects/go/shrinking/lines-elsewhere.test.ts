@@ -10,7 +10,7 @@ import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/fl
 import { execute } from "../../../support/in-process.ts";
 import { fileOf } from "../../../support/rafts.ts";
 
-const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
+const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken by the others`);
 const firstFailure = ["-n", "100", "-x"];
 
 describe.runIf(has("linux", "go"))("a proof", { tags: "nightly" }, () => {
@@ -43,7 +43,7 @@ describe.runIf(has("linux", "go"))("a proof", { tags: "nightly" }, () => {
     skip(Number(minor) < 25, "synctest needs Go 1.25");
     // Without delays this failure is rarer. Its gap lies between the check's unlock and the use.
     const { text } = await runFlaky(["TestInBubble", "-n", "1000", "-x"]);
-    const after = atWill(`the goroutine is overtaken after ${placeOf("lets go")}`);
+    const after = atWill(`the goroutine is overtaken by the others after ${placeOf("lets go")}`);
     expect([uses, after].filter((sentence) => text.includes(sentence))).toHaveLength(1);
   });
 

@@ -9,7 +9,7 @@ import { logsIn, newDirectory, runLines } from "../../../support/command.ts";
 import { atWill, flaky, placeOf, runFlaky, unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
 
-const overtaken = `the goroutine at ${placeOf("counts late")} is overtaken`;
+const overtaken = `the goroutine at ${placeOf("counts late")} is overtaken by the others`;
 const failures = async (...args: string[]) => {
   const { stdout } = await runFlaky([...args, "--json", "-"], { env: {} });
   return runLines(stdout).filter(({ outcome }) => outcome !== "pass").length;
@@ -18,7 +18,7 @@ const failures = async (...args: string[]) => {
 describe.runIf(has("linux", "go"))("a proof", () => {
   const cwd = newDirectory();
   let tickets: Awaited<ReturnType<typeof runFlaky>>;
-  const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
+  const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken by the others`);
 
   beforeAll(async () => {
     const args = ["TestTickets", "-n", "100", "-x", "-o", "out", "--report", "--json", "runs"];
@@ -89,7 +89,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     ...atNight(
       ["TestInChild", atWill(overtaken)],
       ["TestListens", atWill(`the goroutine from ${placeOf("starts")} starts 2 ms late`)],
-      ["TestDice", /also fails if no goroutine is ever preempted \(\d+ of 20 new runs\)/],
+      ["TestDice", /\d+ of 20 new runs fail this way even if no goroutine is ever preempted/],
     ),
   ])("is found for %s", async (test, sentence) => {
     expect((await runFlaky([test, "-n", "400", "-x"])).text).toMatch(sentence);

@@ -41,7 +41,7 @@ it.each([
   expect(await marksOf(failsFrom(needed))).toEqual(marks);
 });
 
-it.each([{ without: undefined }, { without: ["a_test.go:7: gone"] }])(
+it.each([undefined, ["a_test.go:7: gone"], ["a_test.go:8: gone"]].map((without) => ({ without })))(
   "does not call a stall needed if the result without it is $without",
   async ({ without }) => {
     const marks = await marksOf((switches) => (switches >= 4 ? [cause] : without));

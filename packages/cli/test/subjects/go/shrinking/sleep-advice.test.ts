@@ -26,6 +26,6 @@ it("counts a line's operations, because one execution may have several", () => {
   const line = { file: "a.go", line: 1 };
   const slow = { ...line, found: line, phase: "before", delayMs: 5, visit: 4 };
   expect(clauseOf(slow as Parameters<typeof clauseOf>[0])).toBe(
-    "the goroutine at a.go:1 is 5 ms late at the line's 4th operation",
+    "the goroutine at a.go:1 is 5 ms late (only at the line's 4th operation)",
   );
 });

@@ -29,7 +29,7 @@ describe.runIf(isNative())("a proof", () => {
   }, async () => {
     expect((await run("something", ["TestStopsEarly", ...first])).text).toMatch(
       new RegExp(
-        "fails in (\\d+) of \\1 runs if goroutines are scheduled in FIFO order, and in 0 of 20 " +
+        "fails in (\\d+) of \\1 runs if no goroutine is ever preempted, and in 0 of 20 " +
           `if the goroutine from ${placeOf("has not run")} runs before its parent continues`,
       ),
     );
@@ -169,10 +169,11 @@ describe.runIf(isNative())("where there is nothing to prove", () => {
           const { stdout } = await run("nothing", [group, ...options, ...kinds]);
           proofs.push(...(JSON.parse(stdout.split("\n").at(-1)!).proofs ?? []));
         }
-    // Four slow lines do make that test fail.
+    // Four slow lines do make one test fail, and the order of a map another.
     const wrong = proofs.filter(
       ({ type, test, lines = [] }) =>
-        ["slowLines", "timeOfDay", "inTurn"].includes(type) &&
+        ["slowLines", "timeOfDay", "inTurn", "choice"].includes(type) &&
+        !(test === "TestInputMap" && type === "choice") &&
         !(test === "TestInputManyLines" && lines.length >= 4),
     );
     if (PROOF_KINDS)

@@ -29,8 +29,8 @@ export interface ChoiceEvidence {
 
 /** A finding with more lines would be too complicated to be useful. */
 const maxLines = 5;
-/** The share of the budget that may be spent before there is any sign of a dependence. */
-const screeningShare = 0.2;
+/** The share of the budget that each search for an option may take. */
+const optionShare = 0.2;
 /** The treatment group must fail so many times as often as the control group. */
 const minRatio = 10;
 /** An option counts as failing if so many fresh seeds in a row fail with it. */
@@ -42,74 +42,83 @@ const failuresOf = ({ failed, atSameLine }: Rate) => failed + atSameLine;
 const fixedAt = (lines: readonly ChoiceLine[], option: number): FixedChoice[] =>
   lines.map(({ file, line, kind }) => ({ file, line, kind, option }));
 
-/**
- * Returns undefined if no line is shown to decide. Only lines for which `canBlame` holds are
- * named. If the test also needs others to be fixed, they are fixed in both groups.
- */
+export interface ChoiceRequest {
+  readonly failed: FailingRun;
+  /** Only these lines are named. If the test needs others to be fixed, they are in both groups. */
+  canBlame(line: ChoiceLine): boolean;
+  /** The share of the budget at which to give up, if other experiments need the rest. */
+  readonly endShare?: number;
+}
+
+/** Returns undefined if no line is shown to decide. */
 export async function findChoices(
   trials: Trials,
-  failed: FailingRun,
-  canBlame: (line: ChoiceLine) => boolean,
+  request: ChoiceRequest,
 ): Promise<ChoiceEvidence | undefined> {
+  const { failed, canBlame } = request;
   if (trials.isSearchOver) return undefined;
   trials.stage = "trying other orders of maps and cases of selects";
   const probe = { choices: { fixed: [], fixesHashes: false }, isListed: true };
   const listed = await trials.run({ ...failed.variation, probe }, failed.seed);
   const lines = listed?.switches?.choices ?? [];
   if (!trials.hasCause(listed) || !lines.some(canBlame)) return undefined;
-  return new ChoiceSearch(trials, failed, lines, canBlame).search();
+  return new ChoiceSearch(trials, request, lines).search();
 }
 
 class ChoiceSearch {
   readonly #trials: Trials;
-  readonly #failed: FailingRun;
+  readonly #request: ChoiceRequest;
   readonly #lines: readonly ListedChoice[];
-  readonly #canBlame: (line: ChoiceLine) => boolean;
 
-  constructor(
-    trials: Trials,
-    failed: FailingRun,
-    lines: readonly ListedChoice[],
-    canBlame: (line: ChoiceLine) => boolean,
-  ) {
+  constructor(trials: Trials, request: ChoiceRequest, lines: readonly ListedChoice[]) {
     this.#trials = trials;
-    this.#failed = failed;
+    this.#request = request;
     this.#lines = lines;
-    this.#canBlame = canBlame;
   }
 
   async search(): Promise<ChoiceEvidence | undefined> {
-    const trials = this.#trials;
     const option = await this.#passingOption();
     if (option === undefined) return undefined;
-    trials.stage = "finding the lines whose choices matter";
+    this.#trials.stage = "finding the lines whose choices matter";
     const needed = await this.#neededLines(option);
-    const lines = needed.filter(this.#canBlame);
+    const lines = needed.filter(this.#request.canBlame);
     if (lines.length === 0 || lines.length > maxLines) return undefined;
     const others = needed.filter((line) => !lines.includes(line));
-    const withOption = (each: number | undefined) =>
-      this.#variation([
-        ...fixedAt(others, option),
-        ...(each === undefined ? [] : fixedAt(lines, each)),
-      ]);
-    const failingOption = await this.#failingOption(lines, option, withOption);
+    return this.#prove(lines, option, fixedAt(others, option));
+  }
 
+  /** Compares the two groups. `shared` is fixed in both. */
+  async #prove(
+    lines: readonly ListedChoice[],
+    passingOption: number,
+    shared: readonly FixedChoice[],
+  ): Promise<ChoiceEvidence | undefined> {
+    const trials = this.#trials;
+    const withOption = (option: number | undefined) =>
+      this.#variation(option === undefined ? shared : [...shared, ...fixedAt(lines, option)]);
     trials.stage = "confirming the result with new seeds";
     const seeds = trials.newProofSeeds();
-    const treatment = new Arm(trials, withOption(failingOption), seeds);
-    const control = new Arm(trials, withOption(option), seeds);
+    const control = new Arm(trials, withOption(passingOption), seeds);
     // A control group that fails so often would miss the ratio even if the other always failed.
     const isHopeless = (rate: Rate) => minRatio * failuresOf(rate) > proofRuns;
-    await control.extend(proofRuns, isHopeless);
+    await control.extend(proofRuns, (rate) => isHopeless(rate) || this.#isOver());
     if (isHopeless(control.rate)) return undefined;
-    if (!(await failsMoreOften(trials, treatment, control))) return undefined;
-    if (minRatio * control.asControl.failed > treatment.rate.failed) return undefined;
+
+    const failingOption = await this.#failingOption(lines, passingOption, withOption);
+    const treatment = new Arm(trials, withOption(failingOption), seeds);
+    if (!(await failsMoreOften(trials, treatment, control, () => this.#isOver()))) return undefined;
+    const passing = control.asControl;
     const failing = { ...treatment.rate, isFixed: failingOption !== undefined };
-    return { lines, failing, passing: control.asControl };
+    const isDecisive = failing.failed / failing.runs >= (minRatio * passing.failed) / passing.runs;
+    return isDecisive ? { lines, failing, passing } : undefined;
+  }
+
+  #isOver(): boolean {
+    return this.#trials.isOver || this.#trials.usedShare > (this.#request.endShare ?? 1);
   }
 
   #variation(fixed: readonly FixedChoice[]): Variation {
-    return { ...this.#failed.variation, probe: { choices: { fixed, fixesHashes: true } } };
+    return { ...this.#request.failed.variation, probe: { choices: { fixed, fixesHashes: true } } };
   }
 
   /**
@@ -118,11 +127,11 @@ class ChoiceSearch {
    */
   async #passingOption(): Promise<number | undefined> {
     const trials = this.#trials;
-    const endShare = trials.usedShare + screeningShare;
+    const endShare = trials.usedShare + optionShare;
     for (const option of passingCandidates(this.#lines)) {
-      if (trials.usedShare > endShare) break;
+      if (trials.usedShare > endShare || this.#isOver()) break;
       const variation = this.#variation(fixedAt(this.#lines, option));
-      if (!reallyPasses(await trials.count(variation, [this.#failed.seed]))) continue;
+      if (!reallyPasses(await trials.count(variation, [this.#request.failed.seed]))) continue;
       const isRefuted = (rate: Rate) => failuresOf(rate) > 1;
       const fresh = await trials.count(variation, trials.newSeeds(minRatio), isRefuted);
       if (!isRefuted(fresh) && reallyPasses(fresh)) return option;
@@ -140,12 +149,11 @@ class ChoiceSearch {
    * must agree on their order.
    */
   async #neededLines(option: number): Promise<readonly ListedChoice[]> {
-    const trials = this.#trials;
     if (this.#lines.length === 1) return this.#lines;
     const seeds = await this.#curedSeeds(option);
     const { kept, isMinimal } = await leaveOut(this.#lines, {
       width: 1,
-      isOver: () => trials.isSearchOver,
+      isOver: () => this.#isOver(),
       isEnough: async ([fewer]) => [
         await this.#avoidsFailure(this.#variation(fixedAt(fewer!, option)), seeds),
       ],
@@ -161,8 +169,8 @@ class ChoiceSearch {
     const trials = this.#trials;
     const { seeds } = await trials.count(
       this.#variation([]),
-      [this.#failed.seed, ...trials.newSeeds(2 * proofRuns)],
-      ({ failed, runs }) => failed >= 8 || (failed > 0 && runs > proofRuns),
+      [this.#request.failed.seed, ...trials.newSeeds(2 * proofRuns)],
+      ({ failed, runs }) => failed >= 8 || (failed > 0 && runs > proofRuns) || this.#isOver(),
     );
     const allFixed = this.#variation(fixedAt(this.#lines, option));
     const cured: string[] = [];
@@ -180,11 +188,11 @@ class ChoiceSearch {
     withOption: (option: number | undefined) => Variation,
   ): Promise<number | undefined> {
     const trials = this.#trials;
-    const endShare = trials.usedShare + screeningShare;
+    const endShare = trials.usedShare + optionShare;
     const others = [...Array(optionsOf(lines)).keys()].filter((each) => each !== passingOption);
     const hasPassed = ({ failed, runs }: Rate) => failed < runs;
     for (const option of [undefined, ...others]) {
-      if (trials.usedShare > endShare) break;
+      if (trials.usedShare > endShare || this.#isOver()) break;
       const rate = await trials.count(withOption(option), trials.newSeeds(failingRuns), hasPassed);
       if (rate.failed === failingRuns) return option;
     }
