@@ -1,4 +1,5 @@
 // Parses a run's reports of its switches (preemptions); see runtime/library/runtime/switches.go.
+import { type ChoiceProbe, choiceKindOf, type ListedChoice } from "./choices.ts";
 import { type Line, phases } from "./slow-lines.ts";
 
 /** Limits which of a schedule's preemptions take place in a run, and can request a list of them. */
@@ -8,6 +9,8 @@ export interface Probe {
   /** The only lines at which switches take place. */
   readonly only?: readonly Line[];
   readonly isListed?: boolean;
+  /** Fixes the choices of some lines. With `isListed`, all choices are listed too. */
+  readonly choices?: ChoiceProbe;
 }
 
 /** A line at which goroutines were preempted, with details of the last preemption there. */
@@ -45,6 +48,8 @@ export interface Switches {
   readonly callers: readonly Line[];
   /** The listed stalls before the test failed, oldest first. */
   readonly stalls?: readonly Stall[];
+  /** The listed lines that made choices before the test failed, oldest first. */
+  readonly choices?: readonly ListedChoice[];
 }
 
 const kinds = {
@@ -53,6 +58,7 @@ const kinds = {
   caller: "c",
   stallChosen: "p",
   stallFrame: "f",
+  chosen: "r",
 } as const;
 
 export class SwitchCollector {
@@ -66,17 +72,25 @@ export class SwitchCollector {
   readonly #stallStacks = new Map<string, Line[]>();
   #latestStack: Line[] = [];
   readonly #stalls: Stall[] = [];
+  readonly #choices = new Map<string, ListedChoice>();
   #hasFailed = false;
 
   onTextReport(report: string): void {
     this.#hasFailed ||= report === '["failed"]';
   }
 
-  add(report: string, atMs: number): void {
+  add(report: string, atMs: number, event: number): void {
     const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
     const position = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
     const key = `${phase},${line},${position.file}`;
-    if (kind === kinds.stallChosen) {
+    if (kind === kinds.chosen) {
+      const choice = {
+        file: position.file,
+        line: position.line,
+        kind: choiceKindOf(Number(phase)),
+      };
+      this.#addChoice(key, { ...choice, options: Number(visit), event, atMs }, Number(ns));
+    } else if (kind === kinds.stallChosen) {
       this.#latestStack = [];
       this.#stallStacks.set(`${visit},${key}`, this.#latestStack);
     } else if (kind === kinds.stallFrame) this.#latestStack.push(position);
@@ -103,9 +117,19 @@ export class SwitchCollector {
     });
   }
 
-  /** Returns an empty object if the run reported no switches. */
+  #addChoice(key: string, choice: Omit<ListedChoice, "cases">, takenCase: number): void {
+    if (this.#hasFailed) return;
+    const { options = 0, cases = [] } = this.#choices.get(key) ?? {};
+    this.#choices.set(key, {
+      ...choice,
+      options: Math.max(options, choice.options),
+      cases: choice.kind === "select" ? [...new Set([...cases, takenCase])] : [],
+    });
+  }
+
+  /** Returns an empty object if the run reported neither switches nor choices. */
   result(): { readonly switches?: Switches } {
-    if (this.#count === 0 && this.#slowed.length === 0) return {};
+    if (this.#count === 0 && this.#slowed.length === 0 && this.#choices.size === 0) return {};
     const lines = [...this.#lines.values()].toSorted((a, b) => b.lastSwitch - a.lastSwitch);
     const switches = {
       count: this.#count,
@@ -114,6 +138,7 @@ export class SwitchCollector {
       stalls: this.#stalls,
       slowed: this.#slowed,
       callers: this.#callers.get(lines[0]?.visit ?? 0) ?? [],
+      ...(this.#choices.size > 0 && { choices: [...this.#choices.values()] }),
     };
     return { switches };
   }

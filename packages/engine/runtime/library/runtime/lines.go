@@ -17,6 +17,9 @@ const (
 	raftStressAtStart
 	// The line is an RPC of a lab, and its reply is late.
 	raftStressAtReply
+	// No goroutine is late at these lines, which make a choice; see choices.go.
+	raftStressAtMap
+	raftStressAtSelect
 )
 
 type raftStressLine struct {
