@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import type { Proof } from "@raft-stress/harness/failure";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { failureOf, leadsOf } from "../reports/shown-cause.ts";
 import { addRunsToShowFix } from "../results/log-file.ts";
@@ -170,8 +171,15 @@ async function withRecording(
     comparison: other && comparing ? await comparing.shownIn(other, signal) : shown.comparison,
     recorded: otherLog === undefined ? undefined : { log: otherLog },
   };
-  const failure = { ...page.run.failure!, ...(proof && { proof }) };
+  const ofPage = proof && (otherLog === undefined ? proof : withoutEvents(proof));
+  const failure = { ...page.run.failure!, ...(ofPage && { proof: ofPage }) };
   return { run, withEvents: { ...run, failure } };
+}
+
+/** The events of a proof's lines are those of the run that the experiments began with. */
+function withoutEvents(proof: Proof): Proof {
+  const lines = proof.lines?.map(({ place, text }) => ({ place, text }));
+  return { ...proof, ...(lines && { lines }) };
 }
 
 /** Returns the number of ordinary runs that `fixed:` demands besides the replay command. */
