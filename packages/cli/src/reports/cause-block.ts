@@ -5,7 +5,6 @@ import { userShell } from "../options/shell.ts";
 import { runsToConfirm } from "../results/statistics.ts";
 import type { Cause } from "../results/tally.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
-import { pluralise } from "../terminal/text.ts";
 import type { CauseGroup } from "./cause-groups.ts";
 import { allRemarks, frequency, mainRemarks } from "./cause-notes.ts";
 import type { ClosingOptions } from "./closing.ts";
@@ -63,7 +62,7 @@ export function groupBlock(
     ...planLines(block),
     ...eventLines(block),
     ...siteLines(shown, width),
-    ...symptomLines(group, block),
+    ...symptomLines(group, width),
     ...remarkLines(block),
     ...commandLines(group, block),
   ];
@@ -111,15 +110,8 @@ function eventLines({ shown, width, isBrief }: Block): readonly string[] {
   return stepLines(steps, width - 2, !isBrief, mark).map((line) => `  ${line}`);
 }
 
-function symptomLines(
-  { symptoms, link }: CauseGroup,
-  { options, width }: Block,
-): readonly string[] {
-  if (link === undefined) return [];
-  const lines = symptoms.map(
-    (cause) => `- ${shownCause(cause, options).headline} [${pluralise(cause.count, "run")}]`,
-  );
-  return [link, ...lines].flatMap((text, i) => labelledLines(i === 0 ? "also" : "", text, width));
+function symptomLines({ symptomTexts = [] }: CauseGroup, width: number): readonly string[] {
+  return symptomTexts.flatMap((text, i) => labelledLines(i === 0 ? "also" : "", text, width));
 }
 
 function remarkLines({ cause, shown, options, width, isBrief }: Block): readonly string[] {

@@ -1,6 +1,7 @@
 // Finds the causes that one bug probably has in common, so that they get one report. Only reports
 // are grouped: counts, identities and accepted failures stay per cause.
 import type { ShownEvent } from "@raft-stress/harness";
+import { type FailureId, locationsOf } from "@raft-stress/harness/failure";
 import type { Cause } from "../results/tally.ts";
 import { pluralise } from "../terminal/text.ts";
 import { type ShownCause, shownCause } from "./shown-cause.ts";
@@ -9,8 +10,8 @@ export interface CauseGroup {
   /** The cause that gets the report. */
   readonly root: Cause;
   readonly symptoms: readonly Cause[];
-  /** Introduces the symptoms with what they share with the root. Absent if there are none. */
-  readonly link?: string;
+  /** A sentence about what the symptoms share with the root, and then a line for each of them. */
+  readonly symptomTexts?: readonly string[];
 }
 
 type Context = Parameters<typeof shownCause>[1];
@@ -63,7 +64,7 @@ function originsOf({ failure, run, mark }: ShownCause): readonly Origin[] {
   // Its report has the command that accepts it.
   if (failure.knownBug !== undefined) return [];
   if (failure.id?.check === "data-race") {
-    const functions = new Set(failure.id.component?.split(", "));
+    const functions = new Set(functionsOf(failure.id));
     return [...functions].map((name) => ({ kind: "function", name }));
   }
   // With --check-state, the test's own failure is a further cause of a run with a violation.
@@ -74,11 +75,12 @@ function originsOf({ failure, run, mark }: ShownCause): readonly Origin[] {
   return [{ kind: "write", name }];
 }
 
-/** Returns the last step of a violation if it is a write. A message may be sent much later. */
+/** The last step of a violation may also be a message, which is sent long after the write. */
 function violatingWrite(failure: ShownCause["run"]["failure"]): ShownEvent | undefined {
-  const last = failure?.property === undefined ? undefined : failure.explanation?.steps.at(-1);
+  if (failure?.property === undefined) return undefined;
+  const last = failure.explanation?.steps.at(-1);
   const isWrite = last?.action !== undefined && "part" in last.action;
-  return isWrite ? last : undefined;
+  return failure.violatingWrite ?? (isWrite ? last : undefined);
 }
 
 /** Returns the origin that most causes have, unless no two have one in common. */
@@ -99,10 +101,25 @@ function groupOf(sharing: readonly Member[], { kind, name }: Origin): CauseGroup
   const isAtWrite = ({ shown }: Member) =>
     violatingWrite(shown.failure) !== undefined && !shown.failure.state;
   const root = sharing.find(isAtWrite) ?? sharing[0]!;
-  const symptoms = sharing.filter((member) => member !== root).map(({ cause }) => cause);
+  const symptoms = sharing.filter((member) => member !== root);
   const link =
     kind === "function"
-      ? `${name} also has an access in ${pluralise(symptoms.length, "other data race")}:`
-      : `the write at ${name} also comes before ${pluralise(symptoms.length, "other failure")}:`;
-  return { root: root.cause, symptoms, link };
+      ? `${name} has an access in ${pluralise(symptoms.length, "more data race")}:`
+      : `the write at ${name} comes before ${pluralise(symptoms.length, "more failure")}:`;
+  const lines = symptoms.map(({ cause, shown }) => {
+    const text = (kind === "function" ? raceText(shown, name) : undefined) ?? shown.headline;
+    return `- ${text} [${pluralise(cause.count, "run")}]`;
+  });
+  const causes = symptoms.map(({ cause }) => cause);
+  return { root: root.cause, symptoms: causes, symptomTexts: [link, ...lines] };
 }
+
+/** Returns `a.go:7 with T.Get (a.go:20)`, where the first line is in the shared function. */
+function raceText({ failure: { id = {} } }: ShownCause, shared: string): string | undefined {
+  const [functions, lines] = [functionsOf(id), locationsOf(id)];
+  if (functions.length !== 2 || lines.length !== 2) return undefined;
+  const own = functions.indexOf(shared);
+  return `${lines[own]} with ${functions[1 - own]} (${lines[1 - own]})`;
+}
+
+const functionsOf = ({ component }: FailureId) => component?.split(", ") ?? [];

@@ -129,6 +129,7 @@ function failureFields(failure: RunFailure | undefined): object {
     formerly: undefined,
     leads: undefined,
     hang: undefined,
+    violatingWrite: undefined,
   };
   const { field, value, isStall } = failure.observed ?? {};
   return {

@@ -49,12 +49,15 @@ function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonl
 }
 
 /** Returns the first events of the leads. */
-function codeList(leads: readonly Lead[], { event: last, observed }: RunFailure): string {
+function codeList(leads: readonly Lead[], { event: last, observed, proof }: RunFailure): string {
   // A pinned line opens all calls around it, which leaves less room for the first lead. But an
   // event of a plain test may run any amount of code.
   const isPinned = (lead: Lead) =>
     lead === leads[0] || lead.basis === "correlation" || observed?.isPlainTest;
+  // Beside a proven line, the slice of a plain test mostly finds the code that made its input.
+  const isProven = observed?.isPlainTest && leads[0]?.basis === "experiment" && proof?.lines;
   const words = leads
+    .filter(({ basis }) => !isProven || basis !== "dependence")
     .filter((lead) => !isRepeatedGuess(lead, leads))
     .filter((lead, _, all) => lead === all.find(({ event }) => event === lead.event))
     .slice(0, maxEvents)

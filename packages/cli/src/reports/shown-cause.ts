@@ -90,7 +90,8 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   const known = [...(failure.sites ?? []), ...events, ...(failure.proof?.lines ?? [])];
   const withFullPath = (text: string) => withPath(text, known, context.packageDirectory);
   const headline = withFullPath(check.headline);
-  const hasPointer = isExplained || listedLeads.length > 0;
+  const mark = markOf(leads, events);
+  const hasPointer = isExplained || listedLeads.length > 0 || mark !== undefined;
   const asked = { ...run, recorded: cause.shortest.recorded };
   return {
     run,
@@ -105,7 +106,7 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     experiments: experimentsOf(failure, hasPointer),
     listedLeads,
     events,
-    mark: markOf(leads, events),
+    mark,
     isExplained,
     place: placeOf(failure, failure.place && withFullPath(failure.place), events),
     sites: sitesOf(failure, headline, hasPointer || events.length > 0),

@@ -159,7 +159,7 @@ describe("one report", () => {
     for (const text of [report, markdownSummary(tally, ending)]) {
       expect(text.match(/log: /g)).toHaveLength(2);
       expect(text).toMatch(
-        /also: +lab.Reset also has an access in 2 other data races:\n.*\n.*r.go:3/,
+        /also: +lab.Reset has an access in 2 more data races:\n.*\n +- r.go:3 with lab.Raise/,
       );
     }
     expect(JSON.parse(summaryLine(tally, ending)).causes).toHaveLength(4);
@@ -177,8 +177,16 @@ describe("one report", () => {
     );
     expect(report.match(/^\S.*/gm)).toEqual(["truncated", "other"]);
     expect(report).toMatch(
-      /raft.go:5 also comes before 2 other failures:\n +- lost \[2 runs\]\n +- stale/,
+      /raft.go:5 comes before 2 more failures:\n +- lost \[2 runs\]\n +- stale/,
     );
+  });
+
+  it("has a violation that a message has shown, if the state had it at the same write", () => {
+    const sent = { cause: "sent", property: "Log Truncation", ...explained(step(9, "S0 sent")) };
+    const symptom = { cause: "lost", ...explained(step(9, "lost")), state: violation };
+    const report = reportOf(symptom, { ...sent, violatingWrite: truncation });
+    expect(report.match(/^\S.*/gm)).toEqual(["sent"]);
+    expect(reportOf(symptom, sent)).not.toContain("also:");
   });
 
   it("does not join the writes that one helper makes for different callers", () => {

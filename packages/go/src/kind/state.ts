@@ -59,8 +59,10 @@ function withViolation(verdict: Verdict, check: StateCheck, use: StateUse): Verd
   if (failures.some(({ kind }) => kind === "race")) return verdict;
   if (use === "verdict" && failure?.kind !== "violation")
     return { outcome: "fail", failure: withOwnFailures(violation, failures) };
-  if (failure === undefined || failure.property === violation.property) return verdict;
+  if (failure === undefined) return verdict;
   const { property, source, explanation } = violation;
+  if (failure.property === property)
+    return { ...verdict, failure: { ...failure, violatingWrite: explanation.steps.at(-1) } };
   const sentence = `The state first violates ${property} (${source}): ${explanation.sentence}`;
   const state: StateEvidence = { ...explanation, sentence, property };
   return { ...verdict, failure: { ...failure, state } };

@@ -1,5 +1,5 @@
 import type { Evidence } from "./evidence.ts";
-import type { Explanation } from "./explanation.ts";
+import type { Explanation, ShownEvent } from "./explanation.ts";
 import type { FailureId, FormerIdentity } from "./id.ts";
 import type { Lead } from "./lead.ts";
 import type { Proof } from "./proof.ts";
@@ -183,6 +183,8 @@ export interface RunFailure {
   /** What the checker or the slice has found, unranked. */
   readonly leads?: readonly Lead[] | undefined;
   readonly state?: StateEvidence | undefined;
+  /** If a message has shown a violation, the write with which the state had the same one. */
+  readonly violatingWrite?: ShownEvent | undefined;
   /** The source lines that are relevant to the failure, the innermost first. */
   readonly sites?: readonly Site[];
   /** The stalls of a Go run up to its failure, oldest first. */

@@ -15,10 +15,11 @@ export function withStateEvidence(result: RunResult, observed: GoRun): RunResult
   if (failure === undefined || observed.traceHash !== traceHash) return result;
   if (observed.fault !== undefined)
     return { ...result, failure: withFault(failure, observed.fault) };
-  const state = observed.verdict.failure?.state;
+  const { state, violatingWrite } = observed.verdict.failure ?? {};
   // A broken Raft explains why replicas differ, but the role of a server does not.
   if (failure.state?.field !== undefined && state?.property === undefined) return result;
-  return state === undefined ? result : { ...result, failure: { ...failure, state } };
+  const found = { ...(state && { state }), ...(violatingWrite && { violatingWrite }) };
+  return { ...result, failure: { ...failure, ...found } };
 }
 
 /** Adds what a recorded repetition has found in the replicas of a service. */
