@@ -71,6 +71,7 @@ describe.each(failures)("the stored failure $name", ({ name, sources, command, e
     const { stdout, exitCode } = await execute(args, { cwd: sources() });
     const text = `${stdout}\n\n==== --summary\n${readFileSync(summary, "utf8")}`
       .replaceAll(directory, "logs")
+      .replaceAll(output, "merged")
       .replaceAll(/\S+\/raft-stress /g, "raft-stress ");
     await expect(text).toMatchFileSnapshot(join(directory, "report.txt"));
     expect(exitCode).toBe(1);

@@ -33,7 +33,7 @@ async function compare(name: string, texts: Readonly<Record<string, string>>): P
   const sections = Object.entries(texts).map(([title, text]) => `==== ${title}\n${text}\n`);
   // The name of the program depends on how the tests were started.
   await expect(
-    sections.join("\n").replaceAll(/(?<=next: {3}|replay: ).* (logs|replay) /g, "raft-stress $1 "),
+    sections.join("\n").replaceAll(/(?<=next: {3}|replay: |fixed: {2}).* (logs|replay) /g, "raft-stress $1 "),
   ).toMatchFileSnapshot(fileOf(name));
 }
 
