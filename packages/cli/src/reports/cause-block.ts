@@ -69,7 +69,10 @@ export function groupBlock(
 }
 
 function whatHappened({ cause, shown, options, width, isBrief }: Block): readonly string[] {
-  const { explanation, excerpt = [], timeline = [] } = shown.failure;
+  const { explanation, story, excerpt = [], timeline = [] } = shown.failure;
+  const diagram = explanation ? [] : timeline.map((line) => `    ${line}`);
+  // The diagram of the operations illustrates the sentence of the check, and not their story.
+  const storyAt = diagram.length > 0 && story ? shown.sentences.indexOf(story.sentence) : Infinity;
   const paragraph = (text: string) => hardWrap(`  ${text}`, width);
   const remark = simulationRemark(cause, shown);
   return [
@@ -77,9 +80,10 @@ function whatHappened({ cause, shown, options, width, isBrief }: Block): readonl
     ...(remark?.command ? [`  real:   ${remark.command}`] : []),
     ...excerpt.map((line) => `    ${truncate(line, width - 4)}`),
     ...(isBrief ? [] : paragraph(frequency(cause, options.goal.maxFailures))),
-    ...joinedIfShort(shown.sentences, width - 2).flatMap(paragraph),
+    ...joinedIfShort(shown.sentences.slice(0, storyAt), width - 2).flatMap(paragraph),
+    ...diagram,
+    ...shown.sentences.slice(storyAt).flatMap(paragraph),
     ...(isBrief ? [] : shown.details.flatMap((text) => paragraph(`- ${text}`))),
-    ...(explanation ? [] : timeline.map((line) => `    ${line}`)),
   ];
 }
 

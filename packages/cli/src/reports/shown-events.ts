@@ -61,13 +61,13 @@ function covers(other: ShownEvent, step: ShownEvent, isPreferred: boolean): bool
   return other.text === step.text && (isPreferred || other.place !== undefined);
 }
 
-/** A plain test has no explanation. Its events are what its slice has found in other goroutines. */
-function slicedEvents(
-  { observed, proof }: RunFailure,
-  leads: readonly Lead[],
-): readonly ShownEvent[] {
+/**
+ * Without an explanation, the events are those on which the failure depends: in a plain test what
+ * other goroutines did, and for real servers an exit or a restore.
+ */
+function slicedEvents({ proof }: RunFailure, leads: readonly Lead[]): readonly ShownEvent[] {
   // A line that makes the failure come and go needs no further hints.
-  if (!observed?.isPlainTest || proof?.lines !== undefined) return [];
+  if (proof?.lines !== undefined) return [];
   return leads.flatMap(({ basis, event, atMs, text, server, place }) => {
     if (basis !== "dependence" || event === undefined || atMs === undefined) return [];
     return { event, atMs, text, ...(server !== undefined && { server }), ...(place && { place }) };
@@ -124,5 +124,9 @@ function byImportance(
     return [...new Set([...ofState, ofCheck[0] ?? events.at(-1)!])];
   const ranked = leads.flatMap((lead) => events.find((step) => isStepOf(lead, step)) ?? []);
   const first = [...ranked.slice(0, 1), ...ofState.slice(0, 1), ...ofCheck.slice(0, 2)];
-  return [...new Set([...first, ...ranked, ...events.toReversed()])];
+  // As in `next:`, another event says more than a second step of one event.
+  const ofOtherEvents = ranked.filter(
+    (step) => step === ranked.find((it) => it.event === step.event),
+  );
+  return [...new Set([...first, ...ofOtherEvents, ...ranked, ...events.toReversed()])];
 }
