@@ -406,16 +406,15 @@ class MyRaft implements Raft {
 
   // ---- Persistence ----
 
-  persist(snapshot = this.env.persister.readSnapshot()): void {
+  persist(snapshot?: Uint8Array): void {
     const { currentTerm, votedFor, snapshotIndex, log } = this;
-    const state = JSON.stringify({ currentTerm, votedFor, snapshotIndex, log });
-    this.env.persister.save(new TextEncoder().encode(state), snapshot);
+    const state: SavedState = { currentTerm, votedFor, snapshotIndex, log };
+    this.env.persister.saveValue!(state, snapshot);
   }
 
   restore(): void {
-    const bytes = this.env.persister.readState();
-    if (bytes.length === 0) return; // the first boot
-    const state = JSON.parse(new TextDecoder().decode(bytes));
+    const state = this.env.persister.readValue!() as SavedState | undefined;
+    if (state === undefined) return; // the first boot
     this.currentTerm = state.currentTerm;
     this.votedFor = state.votedFor;
     this.log = state.log;
@@ -472,4 +471,11 @@ interface Group {
   learners: readonly number[];
   /** Number of entries with a group up to this one. */
   count: number;
+}
+
+interface SavedState {
+  currentTerm: number;
+  votedFor: number | undefined;
+  snapshotIndex: number;
+  log: Entry[];
 }

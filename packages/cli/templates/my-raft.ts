@@ -141,18 +141,23 @@ class MyRaft implements Raft {
    * or reply that depends on the change.
    */
   persist(): void {
-    const state = { currentTerm: this.currentTerm, votedFor: this.votedFor, log: this.log };
-    const bytes = new TextEncoder().encode(JSON.stringify(state));
-    // save() replaces both the state and the snapshot, so pass the old snapshot again.
-    this.env.persister.save(bytes, this.env.persister.readSnapshot());
+    const { currentTerm, votedFor, log } = this;
+    // The state is copied, so later changes are not saved. 2D: the second argument is a snapshot.
+    this.env.persister.saveValue!({ currentTerm, votedFor, log } satisfies SavedState);
   }
 
   restore(): void {
-    const bytes = this.env.persister.readState();
-    if (bytes.length === 0) return; // the first boot
-    // 2C: decode what persist() has saved. 2D: the entries in the snapshot are already applied, so
-    // continue with the next one.
+    const state = this.env.persister.readValue!() as SavedState | undefined;
+    if (state === undefined) return; // the first boot
+    // 2C: take over what persist() has saved. 2D: the entries in the snapshot are already applied,
+    // so continue with the next one.
   }
+}
+
+interface SavedState {
+  currentTerm: number;
+  votedFor: number | undefined;
+  log: Entry[];
 }
 
 /**

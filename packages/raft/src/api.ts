@@ -125,6 +125,15 @@ export interface Persister {
    */
   save(state: Uint8Array | readonly Uint8Array[], snapshot: Uint8Array): void;
   /**
+   * Like `save`, for a value of primitives, arrays, plain objects and Uint8Array. It is much faster
+   * than encoding the state, because only what has changed is copied. Without a snapshot, the saved
+   * one is kept. raft-stress always provides this and `readValue`; they are optional for
+   * environments that you build yourself.
+   */
+  saveValue?(state: unknown, snapshot?: Uint8Array): void;
+  /** A copy of the state as it was when `saveValue` was last called. Undefined at first boot. */
+  readValue?(): unknown;
+  /**
    * Like `save`, but takes time: persisted when it resolves, not persisted if it rejects. After a
    * crash before that, the previous or the new state is there. Only the tests of disks provide it.
    */

@@ -70,6 +70,8 @@ export function plainLog(simulation: Simulation, incarnation: Incarnation): Raft
 function plainPersister(persister: MemoryPersister): Persister {
   return {
     save: (state, snapshot) => persister.save(state, snapshot),
+    saveValue: (state, snapshot) => persister.saveValue(state, snapshot),
+    readValue: () => persister.readValue(),
     readState: () => persister.readState(),
     readSnapshot: () => persister.readSnapshot(),
     stateSize: () => persister.stateSize(),

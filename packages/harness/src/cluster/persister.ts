@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import type { Persister } from "@raft-stress/raft/api";
 import { mix32 } from "../sim/random.ts";
 import type { Simulation } from "../sim/simulation.ts";
+import { digestOf, fromSaved, hashBytes, type SavedValue, sizeOf, toSaved } from "./saved-value.ts";
 
 const noBytes = new Uint8Array(0);
 
@@ -38,6 +39,8 @@ export class MemoryPersister implements Persister {
   /** The persisted state occupies the first `stateBytes` bytes; the rest is spare capacity. */
   private state: Uint8Array = noBytes;
   private stateBytes = 0;
+  /** The state, if `saveValue` saved it. Then `stateBytes` is its size, and `state` is unused. */
+  private value: SavedValue = undefined;
   /**
    * Whether `state` can be overwritten, because no former incarnation shares it. Copies for reading
    * a disk may share it: they are discarded before the next save.
@@ -77,6 +80,7 @@ export class MemoryPersister implements Persister {
     const copy = new MemoryPersister(simulation, server, observer, saveObservers);
     copy.state = this.state;
     copy.stateBytes = this.stateBytes;
+    copy.value = this.value;
     copy.snapshot = this.snapshot;
     copy.attached = false;
     return copy;
@@ -85,7 +89,7 @@ export class MemoryPersister implements Persister {
   /** Returns a copy that stays valid. */
   deepCopy(): MemoryPersister {
     const copy = this.copy();
-    copy.state = this.readState();
+    if (this.value === undefined) copy.state = this.readState();
     return copy;
   }
 
@@ -96,19 +100,46 @@ export class MemoryPersister implements Persister {
         "persister.save(state, snapshot) needs a Uint8Array, or a list of them, and a Uint8Array",
       );
     }
+    this.store(state instanceof Uint8Array ? [state] : state, undefined, snapshot);
+  }
+
+  /** Like `save`, for a plain value. Without a snapshot, the saved one is kept. */
+  saveValue(state: unknown, snapshot = this.snapshot): void {
+    if (state === undefined || !(snapshot instanceof Uint8Array))
+      throw new TypeError(
+        "persister.saveValue(state, snapshot) needs a state other than undefined, and a " +
+          "Uint8Array or no snapshot",
+      );
+    if (this.attached) this.store([], toSaved(state, this.value), snapshot);
+  }
+
+  /** The state is `value`, or `chunks` if that is undefined. */
+  private store(chunks: readonly Uint8Array[], value: SavedValue, snapshot: Uint8Array): void {
     if (!this.attached) return;
     for (const observer of this.saveObservers) observer.before?.(this.server, "save");
     if (!this.attached) return;
     const isNew = !sameBytes(this.snapshot, snapshot);
     this.observer?.willSave(this.server, isNew, this);
-    this.writeState(state instanceof Uint8Array ? [state] : state);
+    this.value = value;
+    if (value === undefined) this.writeState(chunks);
+    else this.stateBytes = sizeOf(value);
     if (isNew) this.snapshot = copyOf(snapshot);
     this.observer?.saved(this.server, isNew ? this.snapshot : undefined);
     this.record();
     for (const observer of this.saveObservers) observer.after(this.server, "save");
   }
 
+  readValue(): unknown {
+    if (this.value === undefined && this.stateBytes > 0)
+      throw new TypeError("persister.readValue() cannot read bytes from save(): call readState()");
+    return fromSaved(this.value);
+  }
+
   readState(): Uint8Array {
+    if (this.value !== undefined)
+      throw new TypeError(
+        "persister.readState() cannot read a value from saveValue(): call readValue()",
+      );
     const copy = new Uint8Array(this.stateBytes);
     copy.set(this.state.subarray(0, this.stateBytes));
     return copy;
@@ -146,15 +177,18 @@ export class MemoryPersister implements Persister {
     this.ownsState = true;
   }
 
+  private hashState(): number {
+    const { state, value, stateBytes: size } = this;
+    return value === undefined ? hashBytes(state, 0, size, size) : digestOf(value);
+  }
+
   private record(): void {
     const { hash, trace, observer } = this.simulation;
-    const { state, stateBytes: size, snapshot } = this;
+    const { state, value, stateBytes: size, snapshot } = this;
     hash.mix(mix32(size, snapshot.length));
-    const headEnd = Math.min(size, hashedBytes);
-    const head = hashBytes(state, 0, headEnd, size);
-    hash.mix(hashBytes(state, Math.max(headEnd, size - hashedBytes), size, head));
+    hash.mix(value === undefined ? hashEnds(state, size) : digestOf(value));
     // Hash every byte when this run is being compared with another one.
-    observer?.hashed?.(hashBytes(snapshot, 0, snapshot.length, hashBytes(state, 0, size, size)));
+    observer?.hashed?.(hashBytes(snapshot, 0, snapshot.length, this.hashState()));
     if (!trace.traceOn) return;
     const sizes = { stateBytes: this.stateBytes, snapshotBytes: this.snapshot.length };
     trace.line("PERS", this.server, { kind: "persisted", ...sizes }, { kind: "save", ...sizes });
@@ -166,11 +200,10 @@ export function copyOf(bytes: Uint8Array): Uint8Array {
   return Uint8Array.prototype.slice.call(bytes);
 }
 
-/** Adds the bytes in the range [from, to) to a hash. */
-function hashBytes(bytes: Uint8Array, from: number, to: number, start: number): number {
-  let digest = start;
-  for (let i = from; i < to; i++) digest = Math.imul(digest ^ bytes[i]!, 0x01000193);
-  return digest;
+function hashEnds(state: Uint8Array, size: number): number {
+  const headEnd = Math.min(size, hashedBytes);
+  const head = hashBytes(state, 0, headEnd, size);
+  return hashBytes(state, Math.max(headEnd, size - hashedBytes), size, head);
 }
 
 function isState(state: unknown): boolean {
@@ -182,5 +215,5 @@ function isState(state: unknown): boolean {
 
 /** Most saves repeat the current snapshot: comparing it is faster than copying it again. */
 function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && (a.length === 0 || Buffer.compare(a, b) === 0);
+  return a === b || (a.length === b.length && (a.length === 0 || Buffer.compare(a, b) === 0));
 }
