@@ -7,7 +7,7 @@ import { measureGo } from "./go-lab.mjs";
 import { inWorker } from "./in-worker.mjs";
 import { tableTestNames } from "./lab-tests.mjs";
 import { median, runCommand, runScript, shareOfWaiting } from "./measure.mjs";
-import { add, compareWithBuiltIn, labStyleFile } from "./users-raft.mjs";
+import { add, compareWithBuiltIn, labStyleFile, membersFile } from "./users-raft.mjs";
 
 const quick = process.argv.includes("--quick");
 const labModule = new URL("./lab-tests.mjs", import.meta.url).href;
@@ -26,6 +26,7 @@ coldPass();
 await perTest();
 await keyValue();
 await usersRaft();
+usersCommand();
 await checkedRuns();
 wholeCommand();
 await realClock();
@@ -196,6 +197,20 @@ async function usersRaft() {
   show("speed of lab-style relative to the built-in Raft, 21 tests", ratio, (value) =>
     value.toFixed(2),
   );
+}
+
+function usersCommand() {
+  const args = ["2A", "2B", "2C", "-n", "3", "--seed", "1"];
+  const turns = quick ? 1 : 5;
+  console.log(`\nA user's Raft, the whole command ${args.join(" ")}, CPU: medians of ${turns}`);
+  const rafts = {
+    "examples/lab-style, which encodes each entry once": labStyleFile,
+    "examples/members, the tutorial's Raft with saveValue() and membership changes": membersFile,
+  };
+  for (const [name, file] of Object.entries(rafts)) {
+    const runs = Array.from({ length: turns }, () => runCommand(["--raft", file, ...args]));
+    show(name, median(runs.map((run) => run.cpuSeconds)), seconds);
+  }
 }
 
 async function checkedRuns() {

@@ -11,6 +11,9 @@ export const labStyleFile = fileURLToPath(
   new URL("../examples/lab-style/raft.ts", import.meta.url),
 );
 
+/** The Raft of examples/members, which saves its state as the skeleton does. */
+export const membersFile = fileURLToPath(new URL("../examples/members/raft.ts", import.meta.url));
+
 /**
  * Runs the tests `rounds` times with both Rafts. Returns a row for each test, with the virtual and
  * CPU seconds of each Raft in the second half of the rounds.

@@ -55,7 +55,7 @@ export async function run(args: readonly string[], chosen: ChosenOptions): Promi
     const tree = new WorkTree(repository, process.cwd());
     try {
       const inTree = await tree.redirect({ patterns, options });
-      const session = { ...inTree, cancelSignal };
+      const session = { ...inTree, usesMachine: chosen.usesMachine, cancelSignal };
       return await new Search(repository, tree, output.print, session).run(good!, bad!);
     } finally {
       await tree.remove();
@@ -250,7 +250,8 @@ class Search {
     if (why !== undefined) return { why };
     const { directory } = this.#tree;
     const options = { ...this.#session.options, iter: runs, maxFailures: failures };
-    const measured = await measure({ patterns, options }, directory, this.#session.cancelSignal);
+    const { usesMachine, cancelSignal } = this.#session;
+    const measured = await measure({ patterns, options, usesMachine }, directory, cancelSignal);
     const { notLoaded, noTest } = exitCodes;
     if ("why" in measured && measured.exitCode !== notLoaded && measured.exitCode !== noTest)
       throw new UserError(`bisect: ${measured.why}`, measured.exitCode);

@@ -31,7 +31,12 @@ export async function run(args: readonly string[], chosen: ChosenOptions): Promi
   const output = createOutput(given);
   const options = { ...given, seed: given.seed ?? randomSeed() };
   return untilInterrupted(async (cancelSignal) => {
-    const sides = await resultsOf(a!, b!, { patterns, options }, cancelSignal);
+    const sides = await resultsOf(
+      a!,
+      b!,
+      { patterns, options, usesMachine: chosen.usesMachine },
+      cancelSignal,
+    );
     const { lines, isWorse } = compareResults(sides);
     output.print([`A: ${a}`, `B: ${b}`, "", ...lines].join("\n"));
     return isWorse ? exitCodes.changed : exitCodes.passed;

@@ -112,6 +112,7 @@ async function requestOf(
     options: { ...options, seed: first },
     given,
     notices: [...notices, ...unused],
+    usesMachine: chosen.usesMachine,
     patterns: [test],
     directory: process.cwd(),
   });

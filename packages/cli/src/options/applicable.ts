@@ -24,6 +24,8 @@ export interface ChosenOptions {
   /** The options that are on the command line, and apply. */
   readonly given: readonly OptionName[];
   readonly notices: readonly Notice[];
+  /** Whether simulated runs may use all processors: in a terminal, if no source sets -p. */
+  readonly usesMachine?: boolean | undefined;
 }
 
 const commandNames: Partial<Record<CommandKind, string>> = {
@@ -87,7 +89,7 @@ const offValues: readonly unknown[] = [false, 0, "off", "none"];
 
 /** Gives options their `neutral` values. `whyNot` is asked about each that this changes. */
 function without(
-  { options, given, notices }: ChosenOptions,
+  { options, given, notices, usesMachine }: ChosenOptions,
   neutral: Partial<Options>,
   whyNot: (name: OptionName) => string,
 ): ChosenOptions {
@@ -101,6 +103,7 @@ function without(
     options: { ...options, ...neutral },
     given: given.filter((name) => !(name in neutral)),
     notices: [...notices, ...added],
+    usesMachine,
   };
 }
 

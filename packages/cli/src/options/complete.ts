@@ -58,6 +58,11 @@ export function misspeltVariables(environment: Environment): readonly string[] {
 /** These commands learn from their arguments what is tested, and then call `forSubject`. */
 const findingSubject: readonly CommandKind[] = ["replay", "logs", "bisect"];
 const withoutSubject: readonly CommandKind[] = ["merge", "init"];
+/** These commands may choose the number of parallel runs. */
+const usingMachine: readonly CommandKind[] = ["run", "replay", "bisect", "compare"];
+
+/** Some CI systems give their jobs a terminal. */
+const isInteractive = () => process.stdout.isTTY === true && !process.env.CI;
 
 /**
  * Takes each option from the first source that sets it, and keeps those that apply. Throws
@@ -76,7 +81,9 @@ export function completeOptions(
     ];
   });
   const given = optionNames.filter((name) => sourceOf(name)?.isCommandLine);
-  const used = forCommand({ options: Object.fromEntries(values), given, notices: [] }, command);
+  const usesMachine = !sourceOf("workers") && usingMachine.includes(command) && isInteractive();
+  const all = { options: Object.fromEntries(values), given, notices: [], usesMachine };
+  const used = forCommand(all, command);
   const isSet = (name: OptionName) => !!sourceOf(name) && scopes[name].commands.includes(command);
   const { exec, go, clock, coverage, coverprofile } = used.options;
   const options = {

@@ -12,7 +12,7 @@ What to test (default: the built-in Raft):
   --exec CMD    any command that passes with exit status 0
 
   -n N          runs of each test (default: 10)
-  -p N          parallel runs (default: 1)
+  -p N          parallel runs (default: 1, or all processors in a terminal)
   -r            adversarial scheduling; with --go, also the race detector
   -x            stop a test after its first failure
   -o DIR        where to save the logs of failures

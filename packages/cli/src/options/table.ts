@@ -28,7 +28,8 @@ import {
 
 const runs = {
   workers: wholeNumber(
-    "Number of parallel runs. Built-in tests use at most one thread for each processor.",
+    "Number of parallel runs. Built-in tests use at most one thread for each processor. In a " +
+      "terminal, simulated runs use all processors by default.",
     { letter: "p", default: 1 },
   ),
   iter: wholeNumber("Number of runs of each test.", { letter: "n", default: 10 }),

@@ -33,9 +33,10 @@ export function longRunLimit({ tests }: Tally, name: string) {
   return { unusualMs: longRunFactor * seconds * 1000, why };
 }
 
-export function longRunLines({ tests, facts }: Tally): readonly string[] {
+/** Returns the tests that the summary names as slow, the slowest first. */
+export function slowTests({ tests, facts }: Tally): readonly { name: string; line: string }[] {
   const typical = typicalSeconds(tests) ?? 0;
-  const lines = facts.of("longRun").flatMap(({ test: name, text, rank = 0 }) => {
+  return facts.of("longRun").flatMap(({ test: name = "", text, rank = 0 }) => {
     // The line about busy tests is more informative.
     const busy = [...facts.of("busy"), ...facts.of("busyLoop")];
     if (busy.some(({ test }) => test === name)) return [];
@@ -44,15 +45,24 @@ export function longRunLines({ tests, facts }: Tally): readonly string[] {
     const others = real.count > 1 ? real.without(seconds).mean : Number.POSITIVE_INFINITY;
     const times = (ratio: number) => `${formatNumber(Math.round(ratio))} times as long as`;
     const time = `${seconds.toFixed(1)} s`;
-    if (seconds >= longRunFactor * others)
-      return `A run of ${name} took ${time}, ${times(seconds / others)} its others: ${text}`;
+    if (seconds >= longRunFactor * others) {
+      const line = `A run of ${name} took ${time}, ${times(seconds / others)} its others: ${text}`;
+      return { name, line };
+    }
     if (!hasManyTests(tests) || real.mean < longRunFactor * typical) return [];
     const all = `${pluralise(real.count, "run")} in ${real.sum.toFixed(1)} s`;
-    return `${name} takes ${times(real.mean / typical)} most tests (${all}): in ${time}, ${text}`;
+    const ratio = times(real.mean / typical);
+    return { name, line: `${name} takes ${ratio} most tests (${all}): in ${time}, ${text}` };
   });
-  const hidden = lines.length - maxNamed;
+}
+
+export function longRunLines(tally: Tally): readonly string[] {
+  const slow = slowTests(tally);
+  const profilesOf = (name: string) =>
+    tally.facts.of("hotFunctions").flatMap(({ test, text }) => (test === name ? text : []));
+  const hidden = slow.length - maxNamed;
   return [
-    ...lines.slice(0, maxNamed),
+    ...slow.slice(0, maxNamed).flatMap(({ name, line }) => [line, ...profilesOf(name)]),
     ...(hidden > 0 ? [`So do ${pluralise(hidden, "more test")}`] : []),
   ];
 }

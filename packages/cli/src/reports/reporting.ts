@@ -222,7 +222,7 @@ async function printRows(
 
 /** Returns the first line of the output: tests, implementation, options and seed. */
 function header(
-  { options, settings: { clock }, tests, subject, seed }: Session,
+  { options, settings: { clock }, tests, subject, seed, maxWorkers }: Session,
   { iterations }: CommandGoal,
 ): string {
   const { loop, growth, shard, workers, for: forMs } = options;
@@ -232,6 +232,7 @@ function header(
     subject.replace(/^built-in(?=$|,)/, "built-in Raft"),
     ...(shard === undefined ? [] : [`shard ${formatShard(shard)}`]),
     ...(workers === 1 ? [] : [`${workers} at a time`]),
+    ...(maxWorkers === undefined ? [] : [`up to ${maxWorkers} at a time`]),
     // Only an unusual clock is shown: external tests normally use the real one.
     ...(isExternal(options) === (clock === "virtual") ? [`${clock} clock`] : []),
     ...(isAdversarial(options) ? ["adversarial scheduling"] : []),

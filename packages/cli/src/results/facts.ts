@@ -18,6 +18,7 @@ import type { QualificationKind } from "./qualification.ts";
  * - `busy`: the timings of a run that is slower than real time.
  * - `busyLoop`: the iterations and times of a loop that slows down a lab's run. `key` is its line.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
+ * - `hotFunctions`: a sentence about the functions that took the time of that run.
  * - `unchecked`: the name of an invariant whose inputs a Go run did not expose.
  * - `missedInvariant`: why a run did not check the invariant `key`, which had been announced.
  * - `unreadable`: an example of the messages that the invariants could not read. `key` is what is
@@ -65,6 +66,7 @@ export type FactKind =
   | "busy"
   | "busyLoop"
   | "longRun"
+  | "hotFunctions"
   | "stopped"
   | "unfinished"
   | "edited"

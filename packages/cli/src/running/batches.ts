@@ -14,12 +14,15 @@ export class Batches {
   #order: RunSource;
   /** The average real milliseconds of a run, for each test that has finished one. */
   #costMs = new Map<number, number>();
-  #executor: Pick<Executor, "capacity" | "batchSize">;
+  #executor: Pick<Executor, "capacity" | "maxCapacity" | "batchSize">;
   #size: BatchSize;
   /** Runs that were returned without a result. */
   #returned: OrderedRun[] = [];
 
-  constructor(order: RunSource, executor: Pick<Executor, "capacity" | "batchSize">) {
+  constructor(
+    order: RunSource,
+    executor: Pick<Executor, "capacity" | "maxCapacity" | "batchSize">,
+  ) {
     this.#order = order;
     this.#executor = executor;
     this.#size = executor.batchSize ?? threadBatches;
@@ -35,13 +38,18 @@ export class Batches {
     this.#returned.push(run);
   }
 
+  /** The number of runs of this round that have not been started. */
+  get remaining(): number {
+    return this.#order.remaining + this.#returned.length;
+  }
+
   /** Returns the next batch; empty at the end of the round. */
   take(): readonly OrderedRun[] {
     const runs: OrderedRun[] = [];
     // Batches get smaller towards the end of a round, to keep all threads busy until it ends.
     const { targetMs, maxRuns } = this.#size;
-    const remaining = this.#order.remaining + this.#returned.length;
-    const share = Math.ceil(remaining / (2 * this.#executor.capacity));
+    const { capacity, maxCapacity = capacity } = this.#executor;
+    const share = Math.ceil(this.remaining / (2 * maxCapacity));
     const limit = Math.min(maxRuns, Math.max(1, share));
     for (let costMs = 0; runs.length < limit && costMs < targetMs; ) {
       const run = this.#returned.shift() ?? this.#order.next();

@@ -28,6 +28,11 @@ export interface Batch {
   readonly signal?: AbortSignal;
   /** If set, the batch only loads the implementation and checks that it supports these tests. */
   readonly loadFor?: readonly string[];
+  /**
+   * If set, the batch has no results. Its run is profiled for at most this many real milliseconds,
+   * and may go on until the executor is closed. Only the executors of TypeScript support this.
+   */
+  readonly profileMs?: number;
 }
 
 /** A batch ended because its thread or process crashed or was stopped. */
@@ -60,6 +65,8 @@ export type BatchEnd =
       readonly methods?: readonly OptionalMethod[] | undefined;
       /** With `loadFor`, the tests of --tests. */
       readonly userTests?: readonly TestInfo[];
+      /** With `profileMs`, a sentence about the user's functions that took the time. */
+      readonly hotFunctions?: string | undefined;
     }
   | Loss
   /** The implementation or the external command cannot be started. */
@@ -108,6 +115,8 @@ export const oneRun: BatchSize = { targetMs: 1, maxRuns: 1 };
 export interface Executor {
   /** The number of batches that run in parallel. */
   readonly capacity: number;
+  /** Without -p, the capacity to which the runner may grow. Workers start when they get a batch. */
+  readonly maxCapacity?: number | undefined;
   /** Undefined for the default, which suits worker threads. */
   readonly batchSize?: BatchSize | undefined;
   /**

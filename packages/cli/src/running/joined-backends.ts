@@ -4,6 +4,7 @@ import type { Job } from "@raft-stress/harness";
 import type { CommandFact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { type Executor, oneRun } from "./executor.ts";
+import { inRealTimeTurn } from "./real-time-turn.ts";
 import type { Reduction } from "./reduction.ts";
 import { stoppedRuns } from "./slow-runs.ts";
 import type { Backend } from "./suite.ts";
@@ -81,17 +82,24 @@ function joinExecutors(parts: readonly Part[], partOf: PartOf): Executor {
   const keyOf = ({ test, seed }: Job) => `${test} ${seed}`;
   const namedJob = (job: Job, { fullName }: Part) =>
     withTestName(job, fullNames.get(keyOf(job)) ?? fullName(job.test));
+  const maxCapacity = executors.find(([executor]) => executor.maxCapacity)?.[0].maxCapacity;
   return {
     capacity: parts[0]!.backend.executor.capacity,
+    maxCapacity,
     batchSize: oneRun,
     async run({ jobs, ...batch }, onResults) {
       for (const [position, job] of jobs.entries()) {
         const part = partOf(job.test);
         const own = withTestName(job, part.test);
         if (part.label === undefined) fullNames.set(keyOf(own), job.test);
-        const end = await part.backend.executor.run({ ...batch, jobs: [own] }, (results) =>
-          onResults(results.map(([, result]) => [position, resultOfPart(result, job, part)])),
-        );
+        const { executor } = part.backend;
+        const run = () =>
+          executor.run({ ...batch, jobs: [own] }, (results) =>
+            onResults(results.map(([, result]) => [position, resultOfPart(result, job, part)])),
+          );
+        // Among parts that may grow, one that may not runs in real time.
+        const needsTurn = maxCapacity !== undefined && executor.maxCapacity === undefined;
+        const end = await (needsTurn ? inRealTimeTurn(run) : run());
         fullNames.delete(keyOf(own));
         if (end.type !== "done") return end;
       }

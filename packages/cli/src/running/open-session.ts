@@ -15,6 +15,7 @@ import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { goalOf } from "./goal.ts";
 import { type OpenRequest, reportNotice, type Session, type SessionRequest } from "./request.ts";
+import { usableMachine, workersFor } from "./usable-machine.ts";
 
 const adversarial = "adversarial scheduling";
 
@@ -57,7 +58,20 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
         "its plan or timing",
     );
   const accepted = isFixCheck ? { trialAcceptance: acceptance } : { acceptance };
-  return { request, options, output, settings, facts, warn, ...accepted };
+  const maxWorkers = maxWorkersOf(request);
+  return { request, options, output, settings, maxWorkers, facts, warn, ...accepted };
+}
+
+function maxWorkersOf({ options, usesMachine }: SessionRequest): number | undefined {
+  const isSimulated = options.clock === "virtual" && options.exec === undefined;
+  if (!usesMachine || !isSimulated) return undefined;
+  const workers = workersFor(options, usableMachine());
+  return workers > 1 ? workers : undefined;
+}
+
+/** Returns the number of parallel runs, for people. */
+function workersText({ options, maxWorkers }: OpenRequest): string {
+  return `${maxWorkers === undefined ? options.workers : `up to ${maxWorkers}`} at a time`;
 }
 
 /** Adds the tests, the seed and earlier runs to a request. Throws UserError. */
@@ -134,13 +148,14 @@ export function randomSeed(): string {
 }
 
 /** Prints the tests that would run. Returns the exit status. */
-export function dryRun({ options, output, tests, seed, settings, facts }: Session): number {
+export function dryRun(session: Session): number {
+  const { options, output, tests, seed, settings, facts } = session;
   const { iterations } = goalOf(options);
   const total = tests.reduce((sum, { runs = iterations }) => sum + runs, 0);
   const all = options.loop ? "then further rounds" : `${total} in all`;
   output.print(
     `would execute ${runsOfEach(tests, iterations)} runs of each of these tests, ${all}, ` +
-      `${options.workers} at a time, seed ${seed}, ${settings.clock} ` +
+      `${workersText(session)}, seed ${seed}, ${settings.clock} ` +
       `clock${isAdversarial(options) ? `, ${adversarial}` : ""}:`,
   );
   for (const { name, part, servers, title } of tests) {

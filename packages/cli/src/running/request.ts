@@ -89,6 +89,11 @@ export interface OpenRequest {
   readonly options: Options;
   readonly output: Output;
   readonly settings: RunSettings;
+  /**
+   * In a terminal and without -p, the number of simulated runs that may be in progress at a time,
+   * if that is more than one. `options.workers` stays 1, so that nothing stored depends on this.
+   */
+  readonly maxWorkers?: number | undefined;
   /** Whether the command only asks about a log, and so has no output directory. */
   readonly isQuestion?: boolean;
   /** Undefined if no failure is accepted. */

@@ -9,6 +9,7 @@ import { deletedDirectory, isCurrentDirectoryDeleted } from "../terminal/directo
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { Batches } from "./batches.ts";
 import type { Batch, Executor, Loss, OnResults } from "./executor.ts";
+import { GrowingCapacity, growthIntervalMs } from "./growing-capacity.ts";
 import { describeLoss, hungInEvent, lostResult } from "./lost-run.ts";
 import { LoadMonitor } from "./machine-load.ts";
 
@@ -47,6 +48,8 @@ const retryMs = 200;
 export class Runner {
   #options: RunnerOptions;
   #batches: Batches;
+  readonly #capacity: GrowingCapacity;
+  #growthTimer: NodeJS.Timeout | undefined;
   #failures: Float64Array;
   readonly #seed: Parameters<typeof runSeed>[0];
   readonly #load: LoadMonitor | undefined;
@@ -75,6 +78,7 @@ export class Runner {
     this.#seed = parseSeed(seed)!;
     if (options.options.loadLimit !== undefined) this.#load = new LoadMonitor();
     this.#batches = new Batches(order, executor);
+    this.#capacity = new GrowingCapacity(executor);
     this.#failures = Float64Array.from(options.failedBefore);
     for (const test of tests.keys()) this.#dropIfAtMaxFailures(test);
   }
@@ -84,7 +88,10 @@ export class Runner {
     this.#startedMs = performance.now();
     return new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
-      this.#options.executor.onMoreCapacity?.(() => this.#fill());
+      const { executor } = this.#options;
+      executor.onMoreCapacity?.(() => this.#fill());
+      if (executor.maxCapacity !== undefined)
+        this.#growthTimer = setInterval(() => this.#fill(), growthIntervalMs);
       this.#fill();
     });
   }
@@ -104,11 +111,13 @@ export class Runner {
     if (this.#ended) return;
     this.#ended = true;
     clearTimeout(this.#retryTimer);
+    clearInterval(this.#growthTimer);
     this.#settle?.resolve(reason);
   }
 
   #fail(error: unknown): void {
     this.#ended = true;
+    clearInterval(this.#growthTimer);
     this.#settle?.reject(error);
   }
 
@@ -126,11 +135,12 @@ export class Runner {
 
   #fill(): void {
     if (this.#ended) return;
-    const { executor } = this.#options;
     if (this.#hasTimeForSuspects && (!this.#exclusive || this.#active === 0)) this.#startSuspect();
     if (!this.#isPastDeadline) {
       if (this.#suspects.length === 0 && !this.#suspectActive) this.#exclusive = false;
-      while (!this.#exclusive && this.#active < executor.capacity) {
+      const remaining = this.#options.options.loop ? Infinity : this.#batches.remaining;
+      const capacity = this.#capacity.at(performance.now() - this.#startedMs, remaining);
+      while (!this.#exclusive && this.#active < capacity) {
         if (!this.#mayStart()) break;
         const runs = this.#batches.take();
         if (runs.length === 0) break;
@@ -256,6 +266,7 @@ export class Runner {
       this.#fail(new UserError(deletedDirectory, exitCodes.incomplete));
       return;
     }
+    this.#capacity.runFinished();
     this.#batches.recordCost(run.test, result.realMs);
     this.#options.order.ended?.(run, result.realMs);
     // An unreadable run is not counted. The executor's fact about it prevents a pass.

@@ -74,6 +74,11 @@ export interface Backend {
   replayCommand(test: string, seed: string, log?: string): string;
   /** Called for each result. */
   onRun?(result: RunResult): void;
+  /**
+   * Profiles a repetition of the test's slowest run, and returns a sentence about where its time
+   * goes. Afterwards the executor can only be closed.
+   */
+  profileSlowest?(test: string, signal: AbortSignal): Promise<string | undefined>;
   /** Called after the log of a run was saved in a directory. */
   saved?(result: RunResult, directory: string): void;
   /** Returns a line for each worker machine; undefined if only this machine is used. */

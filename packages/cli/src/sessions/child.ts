@@ -5,8 +5,8 @@ import { exit } from "../terminal/output.ts";
 import type { ChildSessionRequest } from "./measure.ts";
 import { runTests } from "./run-tests.ts";
 
-const { patterns, options } = JSON.parse(await text(process.stdin)) as ChildSessionRequest;
-runTests({ patterns, options, directory: process.cwd() }).then(exit, (error: unknown) => {
+const request = JSON.parse(await text(process.stdin)) as ChildSessionRequest;
+runTests({ ...request, directory: process.cwd() }).then(exit, (error: unknown) => {
   const { text, exitCode } = describeError(error);
   process.stderr.write(`${text}\n`);
   exit(exitCode);

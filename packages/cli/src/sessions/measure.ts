@@ -10,7 +10,7 @@ import type { SessionRequest } from "../running/request.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
 
 /** The session to run, as JSON. */
-export type ChildSessionRequest = Pick<SessionRequest, "options" | "patterns">;
+export type ChildSessionRequest = Pick<SessionRequest, "options" | "patterns" | "usesMachine">;
 
 /** The number of runs and failures of a test. */
 export interface TestRuns extends Counts {
@@ -40,7 +40,7 @@ const program = fileURLToPath(new URL("../session.mjs", import.meta.url));
  * results. Rejects only if it is cancelled.
  */
 export async function measure(
-  { patterns, options }: ChildSessionRequest,
+  { patterns, options, usesMachine }: ChildSessionRequest,
   directory: string,
   cancelSignal: AbortSignal,
 ): Promise<MeasuredResults | NotRun> {
@@ -51,7 +51,7 @@ export async function measure(
   try {
     const { exitCode, signal, stderr } = await execa(process.execPath, [program], {
       cwd: directory,
-      input: JSON.stringify({ patterns, options: { ...options, ...quiet, ...files } }),
+      input: JSON.stringify({ patterns, usesMachine, options: { ...options, ...quiet, ...files } }),
       reject: false,
       stdout: "ignore",
       // Full logs of all failed runs would fill the disk during a long search.

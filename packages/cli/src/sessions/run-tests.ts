@@ -2,7 +2,7 @@ import { RunOrder } from "../jobs/order.ts";
 import { TimeShares } from "../jobs/time-shares.ts";
 import { isBareReplay } from "../options/settings.ts";
 import { logWriter } from "../reports/log-writer.ts";
-import { longRunLimit } from "../reports/long-runs.ts";
+import { longRunLimit, slowTests } from "../reports/long-runs.ts";
 import { openReportFiles } from "../reports/report-files.ts";
 import { type Reporting, startReporting } from "../reports/reporting.ts";
 import { dropUnrecordedRuns } from "../reports/resumed-json.ts";
@@ -90,6 +90,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       record.code = code.atEnd();
     }
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
+    if (!isInterrupted) await profileSlowTest(command, interruption);
     // Shut down the threads while the files are being written.
     const closed = backend.executor.close();
     const historyReport = isInterrupted ? undefined : await recordHistory(command, unmet);
@@ -118,6 +119,20 @@ async function testsToRun(suite: Suite, request: SessionRequest): Promise<Sessio
   return selected
     .filter(({ name }) => only?.has(name) ?? true)
     .toSorted((a, b) => Number(first.has(b.name)) - Number(first.has(a.name)));
+}
+
+/** Finds out where the time of the slowest test goes, if the summary names one. */
+async function profileSlowTest({ backend, tally }: Command, interruption: InterruptWatcher) {
+  if (backend.profileSlowest === undefined || interruption.exitCode !== undefined) return;
+  const test = slowTests(tally)[0]?.name;
+  if (test === undefined) return;
+  const cancel = new AbortController();
+  interruption.onSignal(() => cancel.abort());
+  const text = await backend.profileSlowest(test, cancel.signal);
+  if (text === undefined) return;
+  // With --resume, this replaces the profile of an earlier command.
+  tally.facts.remove("hotFunctions", test, "");
+  tally.facts.add({ kind: "hotFunctions", key: "", test, text, runs: 0 });
 }
 
 function unmetAfterRuns({ session, goal, tally }: Command): readonly UnmetRequirement[] {

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
+import { usableMachine, workersFor } from "../../src/running/usable-machine.ts";
 import { bin, fixtures, newDirectory } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -65,6 +66,20 @@ describe.runIf(has("tmux", "coreutils"))("the terminal", () => {
     await shows(/ready>/);
   });
   afterEach(() => void spawnSync("tmux", ["-L", server, "kill-server"]));
+
+  it.runIf(workersFor({ go: undefined, race: false }, usableMachine()) > 1)(
+    "offers all processors to simulated runs, unless -p is set or the output is piped",
+    async () => {
+      type(`clear; ${command} TestInitialElection2A -n 2; echo status $?`);
+      const text = await shows(/status 0/);
+      expect(text).toMatch(/ · up to \d+ at a time · /);
+      expect(text).toMatch(/^Try .* -n 2$/m);
+      const others = ["2A -p 1", "2A --clock real", "--exec true", "2A | cat"];
+      const dryRuns = others.map((words) => `${command} --dry-run ${words}`).join("; ");
+      type(`clear; ${dryRuns}; echo ended $?`);
+      expect((await shows(/ended 0/)).match(/, 1 at a time/g)).toHaveLength(others.length);
+    },
+  );
 
   it("shows a panel with the total and each test, and then the table", async () => {
     // The last runs wait until the panel has been read.

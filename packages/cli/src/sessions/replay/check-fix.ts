@@ -44,6 +44,7 @@ export async function checkFix(given: readonly string[], all: ChosenOptions): Pr
     directory: process.cwd(),
     notices,
     options,
+    usesMachine: chosen.usesMachine,
     replayOf: directories,
     fixVerdicts: () => suite!.verdicts(),
   };
@@ -142,15 +143,15 @@ class FixSuite extends LogSuite<FixRow> {
   };
 
   announceCost(): void {
-    const { options, output } = this.command;
+    const { options, output, maxWorkers: workers = options.workers } = this.command;
     const rows = [...this.#openRows];
     const runs = rows.reduce((sum, row) => sum + this.#runsOf(row), 0);
     const seconds = rows.reduce((sum, row) => sum + this.#runsOf(row) * row.before.real.mean, 0);
-    const duration = longDurationText(seconds / options.workers);
+    const duration = longDurationText(seconds / workers);
     if (duration === undefined) return;
     output.notify(
       `raft-stress: this check makes ${formatNumber(runs)} runs, which take ${duration} with ` +
-        `-p ${options.workers}; --bail stops at the first failure`,
+        `-p ${workers}; --bail stops at the first failure`,
     );
   }
 

@@ -38,6 +38,7 @@ export function runKeptLogs(paths: readonly string[], all: ChosenOptions): Promi
     directory: process.cwd(),
     comment: () => undefined,
     notices,
+    usesMachine: all.usesMachine,
     replayOf: resultsOfLogs(files),
     // A fixed seed gives a pull request the same verdict each time.
     options: { ...options, seed: options.seed ?? "1", explainBudget: options.explainBudget ?? 0 },

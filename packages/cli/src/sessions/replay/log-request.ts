@@ -96,6 +96,7 @@ export async function logRequest(
   return {
     patterns: [catalogue ? patternFor(header.test, catalogue) : header.test],
     options: withTestedPaths(options),
+    usesMachine: chosen.usesMachine,
     given,
     notices: [
       ...notices,

@@ -13,6 +13,7 @@ import {
   type OnResults,
   oneRun,
 } from "../../running/executor.ts";
+import { inRealTimeTurn } from "../../running/real-time-turn.ts";
 import { checkSpace } from "../../running/run-directory.ts";
 import { setLongTimeout } from "../../running/timer.ts";
 import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
@@ -40,6 +41,8 @@ const minEndlessCpuMs = 5000;
 export interface VirtualExecutorDependencies extends VirtualRunsDependencies {
   readonly realTime: RealTimeTests;
   readonly trialFailures: TrialFailures;
+  /** See `OpenRequest`. */
+  readonly maxWorkers?: number | undefined;
 }
 
 type OnResult = (result: RunResult) => void;
@@ -52,6 +55,7 @@ const stacksTimeoutMs = 700;
 /** Runs Go tests on the virtual clock. */
 export class VirtualExecutor implements Executor {
   readonly capacity: number;
+  readonly maxCapacity: number | undefined;
   readonly batchSize = oneRun;
   readonly runs: VirtualRuns;
   readonly #dependencies: VirtualExecutorDependencies;
@@ -74,6 +78,7 @@ export class VirtualExecutor implements Executor {
     const { runner, options } = dependencies;
     this.#dependencies = dependencies;
     this.capacity = options.workers;
+    this.maxCapacity = dependencies.maxWorkers;
     this.runs = new VirtualRuns({
       ...dependencies,
       onTrialFailure: (...trial) => dependencies.trialFailures.add(...trial),
@@ -92,7 +97,8 @@ export class VirtualExecutor implements Executor {
     for (const [position, job] of jobs.entries()) {
       const onResult = (result: RunResult) => onResults([[position, result]]);
       if (realTime.has(job.test) || !(await this.#runJob(job, onResult, signal))) {
-        const end = await realTime.run(job, onResult);
+        const run = () => realTime.run(job, onResult);
+        const end = await (this.maxCapacity === undefined ? run() : inRealTimeTurn(run));
         if (end.type !== "done") return end;
       }
     }

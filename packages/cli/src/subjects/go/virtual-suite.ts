@@ -74,7 +74,8 @@ export async function openVirtual(
   const { directory, scratch, notify, announce } = tested;
   if (options.plan !== undefined) checkPlanText(options.plan, directory);
   let realTime: RealTimeTests | undefined;
-  const { tags, race, workers, coverage: cover } = options;
+  const { tags, race, coverage: cover } = options;
+  const { maxWorkers } = opened;
   const debug = opened.request.isDebugged;
   const onCompile = (name: string) => announce(`compiling ${name} for the virtual clock ...`);
   const onCompileTests = (withLibrary: boolean) => {
@@ -105,7 +106,7 @@ export async function openVirtual(
     const runner = new GoRunner({
       tests,
       directory,
-      workers,
+      workers: maxWorkers ?? options.workers,
       timeoutMs: runTimeoutMs(options),
       formatLimit: formatDuration,
       selectsSubtests: selectsSubtests(options.testArgs),
@@ -209,7 +210,7 @@ export async function openVirtual(
           realTime.add(test, `is in ${name}, which is not compiled for WebAssembly`);
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
-        const parts = { runner, realTime, scratch, pending, cluster, trialFailures };
+        const parts = { runner, realTime, scratch, pending, cluster, trialFailures, maxWorkers };
         return backend(session, tested, goRuns, parts);
       },
       async close() {
@@ -256,7 +257,7 @@ function backend(
   const { loggedHash } = session.request;
   const executor = new VirtualExecutor({ ...parts, options, loggedHash });
   const experiments: Experiments = {
-    capacity: executor.capacity,
+    capacity: executor.maxCapacity ?? executor.capacity,
     isLab: tests.isLab,
     root: tests.root,
     nameOf: lineNamer(sources, tests.root),

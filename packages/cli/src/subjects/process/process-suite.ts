@@ -51,7 +51,12 @@ export function processSuite(
   const options: Options = { ...opened.options, clock: "real" };
   let executor: ExternalExecutor | undefined;
   return {
-    opened: { ...opened, options, settings: { ...opened.settings, clock: "real" } },
+    opened: {
+      ...opened,
+      options,
+      settings: { ...opened.settings, clock: "real" },
+      maxWorkers: undefined,
+    },
     subject: target.subject,
     select,
     async start({ request }, order, keepDirectory) {

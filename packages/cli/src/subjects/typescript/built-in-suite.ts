@@ -9,6 +9,7 @@ import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { scriptBranchRuns } from "./branch-runs.ts";
 import { implementationFiles, startPool, supportedTests } from "./implementation.ts";
+import { slowestRunProfiler } from "./slowest-runs.ts";
 import { codeAt, sourcesOf } from "./sources.ts";
 import { userTestsOf } from "./user-tests.ts";
 import { bundlesOf, type WorkerSetup } from "./workers/task.ts";
@@ -56,7 +57,17 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
       const { executor, setup } = pool!;
       if (areRunsFew(session)) await executor.run({ jobs: [], areRunsFew: true }, () => {});
       const coverageHooks = options.coverage ? await coverageBackend(executor, setup, session) : {};
-      return { ...backend(executor, setup, session), ...coverageHooks };
+      const isProfiled = bundlesOf(setup).length > 0 && setup.settings.clock === "virtual";
+      const profiler = isProfiled ? slowestRunProfiler(executor) : undefined;
+      return {
+        ...backend(executor, setup, session),
+        ...coverageHooks,
+        ...profiler,
+        onRun(result) {
+          coverageHooks.onRun?.(result);
+          profiler?.onRun(result);
+        },
+      };
     },
     sources,
     codeOf: (_, location) => pool && codeAt(location, pool.setup),

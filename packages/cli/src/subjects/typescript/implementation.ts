@@ -49,6 +49,8 @@ export async function startPool(
   files: ImplementationFiles,
 ): Promise<{ readonly executor: Executor; readonly setup: WorkerSetup }> {
   const { options, settings } = opened;
+  // In a replay of several logs, only some may have the virtual clock.
+  const maxWorkers = settings.clock === "virtual" ? opened.maxWorkers : undefined;
   const { workers } = options;
   const { timeoutMs } = goalOf(options);
   // One extra thread is needed to repeat the runs of a lost thread.
@@ -61,14 +63,14 @@ export async function startPool(
     };
     if (!isBuiltIn && settings.clock === "virtual") process.env.TZ = "UTC";
     const { Pool } = await import("./workers/pool.ts");
-    return { executor: new Pool({ setup, workers, timeoutMs }), setup };
+    return { executor: new Pool({ setup, workers, maxWorkers, timeoutMs }), setup };
   }
   const { ChildPool } = await import("./workers/child-pool.ts");
   const { notify } = opened.output.colour;
   const print = (text: string) => void process.stderr.write(sanitise(text, notify));
   const executor = new ChildPool(options.clock, print);
   const setup = { ...(await bundle(files, opened)), settings, coverage: options.coverage };
-  executor.setUp({ setup, workers, timeoutMs });
+  executor.setUp({ setup, workers, maxWorkers, timeoutMs });
   return { executor, setup };
 }
 

@@ -36,6 +36,7 @@ export const fixedEnvironment = { TZ: "UTC", LC_ALL: "en_US.UTF-8" };
  */
 export class ChildPool implements Executor {
   capacity = 0;
+  maxCapacity: number | undefined;
   batchSize: BatchSize | undefined;
   readonly #clock: ClockKind;
   readonly #print: (text: string) => void;
@@ -81,6 +82,7 @@ export class ChildPool implements Executor {
 
   setUp(setup: PoolSetup): void {
     this.capacity = capacityFor(setup.workers, this.#clock);
+    this.maxCapacity = setup.maxWorkers;
     this.batchSize = batchSizeFor(setup.setup);
     this.#setup = setup;
     this.#send({ type: "setup", ...setup });

@@ -12,8 +12,10 @@ import type {
   Loss,
   OnResults,
 } from "../../../running/executor.ts";
+import { describeHotFunctions } from "./hot-functions.ts";
 import { loadLimitMs, RunWatch } from "./run-watch.ts";
 import type { PoolSetup, RestOfBatch, Task, TaskEnd, WorkerSetup } from "./task.ts";
+import { profileOfThread } from "./thread-profile.ts";
 import { batchSizeFor, capacityFor, engineResourceLimits } from "./thread-settings.ts";
 import { stackOfThread } from "./thread-stack.ts";
 
@@ -49,6 +51,7 @@ const bytesPerThread = 256 * 2 ** 20;
 /** Runs batches in worker threads. Stops and replaces a thread that exceeds a limit. */
 export class Pool implements Executor {
   readonly capacity: number;
+  readonly maxCapacity: number | undefined;
   readonly batchSize;
   readonly #setup: PoolSetup;
   readonly #onUnstoppableThread: () => void;
@@ -59,7 +62,6 @@ export class Pool implements Executor {
   #isDedicatedThreadUsed = false;
   #active = new Set<ActiveBatch>();
   readonly #watchdog: NodeJS.Timeout;
-  readonly #limitBytes: number;
   readonly #firstBytes = process.memoryUsage.rss();
   /**
    * Memory excluded from the limit: the process's initial usage, plus whatever lost threads have
@@ -73,22 +75,30 @@ export class Pool implements Executor {
 
   /** `onUnstoppableThread` is called when a thread cannot be stopped: it is in a native call. */
   constructor(poolSetup: PoolSetup, onUnstoppableThread = () => {}) {
-    const { setup, workers, timeoutMs } = poolSetup;
+    const { setup, workers, maxWorkers, timeoutMs } = poolSetup;
     const { clock } = setup.settings;
     const threads = Math.min(workers, availableParallelism());
     this.#setup = poolSetup;
     this.#onUnstoppableThread = onUnstoppableThread;
     this.capacity = capacityFor(workers, clock);
     this.batchSize = batchSizeFor(setup);
-    this.#threads = startThreads(threads, Math.ceil(this.capacity / threads), setup);
-    this.#limitBytes = sharedBytes + (threads + 1) * bytesPerThread;
+    this.maxCapacity = maxWorkers;
+    const counts = { min: threads, max: maxWorkers ?? threads };
+    this.#threads = startThreads(counts, Math.ceil(this.capacity / threads), setup);
     const intervalMs = Math.min(checkIntervalMs, Math.max(5, timeoutMs / 10));
     // Adds a fixed interval, so that time during which the machine was suspended does not count.
     this.#watchdog = setInterval(() => this.#watch(intervalMs), intervalMs).unref();
   }
 
+  get #limitBytes(): number {
+    const { minThreads, threads } = this.#threads;
+    return sharedBytes + (Math.max(minThreads, threads.length) + 1) * bytesPerThread;
+  }
+
   async run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
-    if (batch.alone) this.#dedicatedThread ??= startThreads(1, 1, this.#setup.setup);
+    if (batch.profileMs !== undefined) return this.#profile(batch.jobs, batch.profileMs);
+    if (batch.alone)
+      this.#dedicatedThread ??= startThreads({ min: 1, max: 1 }, 1, this.#setup.setup);
     const threads = batch.alone ? this.#dedicatedThread! : this.#threads;
     let abandon: ActiveBatch["abandon"] = () => {};
     const unstoppable = new Promise<never>((_, reject) => {
@@ -133,6 +143,21 @@ export class Pool implements Executor {
           process.memoryUsage.rss() - this.#limitBytes / 2,
         );
     }
+  }
+
+  async #profile(jobs: readonly Job[], limitMs: number): Promise<BatchEnd> {
+    // Load the code first, so that this is not in the profile.
+    await this.run({ jobs: [], alone: true }, () => {});
+    const [worker] = this.#dedicatedThread!.threads;
+    if (worker === undefined) return { type: "done" };
+    const settings = { confirmFailures: false, checkDeterminism: false, archive: false };
+    const profile = await profileOfThread(worker, () =>
+      Promise.race([
+        this.run({ jobs, alone: true, settings }, () => {}),
+        sleep(limitMs, undefined, { ref: false }),
+      ]),
+    );
+    return { type: "done", hotFunctions: profile && describeHotFunctions(profile) };
   }
 
   #loss(active: ActiveBatch, message: string): Omit<Loss, "position"> {
@@ -229,11 +254,17 @@ export class Pool implements Executor {
 
 const workerFile = fileURLToPath(new URL("../../../worker.cjs", import.meta.url));
 
-function startThreads(threads: number, runsPerThread: number, setup: WorkerSetup): Piscina {
+/** Threads beyond `min` start when a task has to wait. */
+function startThreads(
+  threads: { readonly min: number; readonly max: number },
+  runsPerThread: number,
+  setup: WorkerSetup,
+): Piscina {
   const pool = new Piscina({
     filename: workerFile,
-    minThreads: threads,
-    maxThreads: threads,
+    minThreads: threads.min,
+    maxThreads: threads.max,
+    idleTimeout: Infinity,
     concurrentTasksPerWorker: runsPerThread,
     // While a thread waits for its next task in Atomics.wait, no timers fire. Runs on the real
     // clock need timers.

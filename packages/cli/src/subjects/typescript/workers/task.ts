@@ -48,6 +48,8 @@ export interface PoolSetup {
   readonly setup: WorkerSetup;
   /** The number of parallel runs. */
   readonly workers: number;
+  /** See `OpenRequest`. */
+  readonly maxWorkers?: number | undefined;
   /** The time limit of a run, in real milliseconds. */
   readonly timeoutMs: number;
 }

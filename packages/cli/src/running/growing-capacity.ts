@@ -1,0 +1,47 @@
+import type { Executor } from "./executor.ts";
+
+/** The first runs are much slower than later ones, so no estimate is made before this time. */
+const firstEstimateMs = 500;
+/** A new worker loads and optimises all code again. It needs this much work to make up for that. */
+const workPerWorkerMs = 1000;
+
+/** How often to ask for the capacity while no run ends, in real milliseconds. */
+export const growthIntervalMs = 250;
+
+/**
+ * The number of batches to run in parallel. It starts at the executor's `capacity`, and grows
+ * towards its `maxCapacity` only as far as the remaining runs keep more workers busy. It never
+ * shrinks.
+ *
+ * If 50 runs have taken 1 s and 150 remain, they will take another 3 s, so 3 workers share them.
+ */
+export class GrowingCapacity {
+  readonly #executor: Pick<Executor, "capacity" | "maxCapacity">;
+  #workers = 1;
+  #finishedRuns = 0;
+  /** The real milliseconds that all workers together have had. */
+  #workedMs = 0;
+  #elapsedMs = 0;
+
+  constructor(executor: Pick<Executor, "capacity" | "maxCapacity">) {
+    this.#executor = executor;
+  }
+
+  runFinished(): void {
+    this.#finishedRuns++;
+  }
+
+  /** `elapsedMs` is the real time since the first run began. */
+  at(elapsedMs: number, remainingRuns: number): number {
+    const { capacity, maxCapacity } = this.#executor;
+    if (maxCapacity === undefined) return capacity;
+    this.#workedMs += this.#workers * (elapsedMs - this.#elapsedMs);
+    this.#elapsedMs = elapsedMs;
+    if (elapsedMs < firstEstimateMs) return capacity;
+    const runMs = this.#workedMs / Math.max(1, this.#finishedRuns);
+    // Long runs that are in progress occupy their workers, so they count as remaining.
+    const useful = Math.floor(((remainingRuns + this.#workers) * runMs) / workPerWorkerMs);
+    this.#workers = Math.max(this.#workers, Math.min(useful, maxCapacity));
+    return this.#workers;
+  }
+}

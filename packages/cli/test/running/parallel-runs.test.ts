@@ -1,0 +1,76 @@
+import { describe, expect, it } from "vitest";
+import type { BatchEnd } from "../../src/running/executor.ts";
+import { GrowingCapacity } from "../../src/running/growing-capacity.ts";
+import { inRealTimeTurn } from "../../src/running/real-time-turn.ts";
+import { processorQuota, workersFor } from "../../src/running/usable-machine.ts";
+
+const gigabyte = 1024 ** 3;
+
+it.each([
+  { go: undefined, race: false, memory: 64, disk: 0, workers: 16 },
+  { go: undefined, race: false, memory: 2, disk: 100, workers: 4 },
+  { go: undefined, race: false, memory: 0.1, disk: 100, workers: 1 },
+  { go: ".", race: false, memory: 8, disk: 100, workers: 8 },
+  { go: ".", race: true, memory: 8, disk: 100, workers: 4 },
+  { go: ".", race: false, memory: 64, disk: 7, workers: 3 },
+])("$memory GB of memory and $disk GB of disk allow $workers of 16 processors", (row) => {
+  const sizes = { memoryBytes: row.memory * gigabyte, diskBytes: row.disk * gigabyte };
+  expect(workersFor(row, { processors: 16, ...sizes })).toBe(row.workers);
+});
+
+it.each<[Record<string, string>, number]>([
+  [{}, Infinity],
+  [{ "cpu.max": "max 100000\n" }, Infinity],
+  [{ "cpu.max": "150000 100000\n" }, 2],
+  [{ "a/cpu.max": "300000 100000\n", "a/b/cpu.max": "max 100000\n" }, 3],
+  [{ "cpu/cpu.cfs_quota_us": "-1\n", "cpu/cpu.cfs_period_us": "100000\n" }, Infinity],
+  [{ "cpu/cpu.cfs_quota_us": "50000\n", "cpu/cpu.cfs_period_us": "100000\n" }, 1],
+])("the control groups %j allow %d processors", (files, processors) => {
+  const read = (path: string) =>
+    path === "/proc/self/cgroup" ? "0::/a/b\n" : (files[path.replace("/sys/fs/cgroup/", "")] ?? "");
+  expect(processorQuota(read)).toBe(processors);
+});
+
+describe("the number of workers", () => {
+  const after = (finished: number, maxCapacity: number | undefined) => {
+    const capacity = new GrowingCapacity({ capacity: 1, maxCapacity });
+    for (let run = 0; run < finished; run++) capacity.runFinished();
+    return capacity;
+  };
+
+  it("stays at one at first, in a short command, and if it is given", () => {
+    expect(after(1, 8).at(100, 1000)).toBe(1);
+    expect(after(100, 8).at(1000, 150)).toBe(1);
+    expect(after(100, undefined).at(1000, Infinity)).toBe(1);
+  });
+
+  it("grows with the remaining work, up to its limit, and does not shrink", () => {
+    const capacity = after(50, 8);
+    expect(capacity.at(1000, 150)).toBe(3);
+    expect(capacity.at(1001, 0)).toBe(3);
+    expect(capacity.at(1002, Infinity)).toBe(8);
+  });
+
+  it("grows while the first run is still in progress", () => {
+    expect(after(0, 8).at(500, 7)).toBe(4);
+  });
+});
+
+it("a run in real time does not overlap another, and is handed back after it", async () => {
+  const started: string[] = [];
+  let finish = (_: BatchEnd) => {};
+  const run = (name: string) =>
+    inRealTimeTurn(() => {
+      started.push(name);
+      return new Promise((resolve) => {
+        finish = resolve;
+      });
+    });
+  const both = Promise.all([run("first"), run("second")]);
+  finish({ type: "done" });
+  await both;
+  const again = run("second again");
+  finish({ type: "done" });
+  await again;
+  expect(started).toEqual(["first", "second again"]);
+});
