@@ -1,9 +1,10 @@
 import type { Executor } from "./executor.ts";
+import { processorShare } from "./machine-load.ts";
 
-/** The first runs are much slower than later ones, so no estimate is made before this time. */
-const firstEstimateMs = 500;
+/** The first runs are much slower than later ones, so no estimate is made before this much work. */
+const firstEstimateMs = 1000;
 /** A new worker loads and optimises all code again. It needs this much work to make up for that. */
-const workPerWorkerMs = 1000;
+const workPerWorkerMs = 1500;
 
 /** How often to ask for the capacity while no run ends, in real milliseconds. */
 export const growthIntervalMs = 250;
@@ -13,17 +14,20 @@ export const growthIntervalMs = 250;
  * towards its `maxCapacity` only as far as the remaining runs keep more workers busy. It never
  * shrinks.
  *
- * If 50 runs have taken 1 s and 150 remain, they will take another 3 s, so 3 workers share them.
+ * If 50 runs have taken 1 s and 250 remain, they will take another 5 s, so 3 workers share them.
  */
 export class GrowingCapacity {
   readonly #executor: Pick<Executor, "capacity" | "maxCapacity">;
+  readonly #share: () => number;
   #workers = 1;
   #finishedRuns = 0;
-  /** The real milliseconds that all workers together have had. */
+  /** The milliseconds on a processor that all workers together have had. */
   #workedMs = 0;
   #elapsedMs = 0;
 
-  constructor(executor: Pick<Executor, "capacity" | "maxCapacity">) {
+  /** On a busy machine, real time would make a short command look long. */
+  constructor(executor: Pick<Executor, "capacity" | "maxCapacity">, share = processorShare()) {
+    this.#share = share;
     this.#executor = executor;
   }
 
@@ -35,9 +39,9 @@ export class GrowingCapacity {
   at(elapsedMs: number, remainingRuns: number): number {
     const { capacity, maxCapacity } = this.#executor;
     if (maxCapacity === undefined) return capacity;
-    this.#workedMs += this.#workers * (elapsedMs - this.#elapsedMs);
+    this.#workedMs += this.#workers * (elapsedMs - this.#elapsedMs) * this.#share();
     this.#elapsedMs = elapsedMs;
-    if (elapsedMs < firstEstimateMs) return capacity;
+    if (this.#workedMs < firstEstimateMs) return capacity;
     const runMs = this.#workedMs / Math.max(1, this.#finishedRuns);
     // Long runs that are in progress occupy their workers, so they count as remaining.
     const useful = Math.floor(((remainingRuns + this.#workers) * runMs) / workPerWorkerMs);

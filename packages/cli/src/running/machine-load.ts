@@ -1,5 +1,5 @@
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { availableParallelism, devNull, loadavg } from "node:os";
+import { availableParallelism, cpus, devNull, loadavg } from "node:os";
 
 /**
  * Returns the machine's load. On Linux this is the current number of other runnable threads. On
@@ -43,6 +43,18 @@ export class LoadMonitor {
 }
 
 export const processors = availableParallelism();
+
+/** Returns a function that estimates the share of its time that a busy thread has a processor. */
+export function processorShare(): () => number {
+  let load: LoadMonitor | undefined;
+  let allProcessors = 0;
+  return () => {
+    load ??= new LoadMonitor();
+    // The load is that of the whole machine, also in a container.
+    allProcessors ||= cpus().length || processors;
+    return Math.min(1, allProcessors / Math.max(1, load.now()));
+  };
+}
 
 /** Reports whether threads have to wait for a CPU at this load. */
 export function isOverloaded(load: number): boolean {

@@ -32,27 +32,32 @@ it.each<[Record<string, string>, number]>([
 });
 
 describe("the number of workers", () => {
-  const after = (finished: number, maxCapacity: number | undefined) => {
-    const capacity = new GrowingCapacity({ capacity: 1, maxCapacity });
+  const after = (finished: number, maxCapacity: number | undefined, share = 1) => {
+    const capacity = new GrowingCapacity({ capacity: 1, maxCapacity }, () => share);
     for (let run = 0; run < finished; run++) capacity.runFinished();
     return capacity;
   };
 
   it("stays at one at first, in a short command, and if it is given", () => {
     expect(after(1, 8).at(100, 1000)).toBe(1);
-    expect(after(100, 8).at(1000, 150)).toBe(1);
+    expect(after(100, 8).at(1000, 250)).toBe(1);
     expect(after(100, undefined).at(1000, Infinity)).toBe(1);
   });
 
   it("grows with the remaining work, up to its limit, and does not shrink", () => {
     const capacity = after(50, 8);
-    expect(capacity.at(1000, 150)).toBe(3);
+    expect(capacity.at(1000, 250)).toBe(3);
     expect(capacity.at(1001, 0)).toBe(3);
     expect(capacity.at(1002, Infinity)).toBe(8);
   });
 
+  it("does not mistake a busy machine for a long command", () => {
+    expect(after(100, 8).at(5000, 100)).toBe(3);
+    expect(after(100, 8, 0.2).at(5000, 100)).toBe(1);
+  });
+
   it("grows while the first run is still in progress", () => {
-    expect(after(0, 8).at(500, 7)).toBe(4);
+    expect(after(0, 8).at(1000, 5)).toBe(4);
   });
 });
 

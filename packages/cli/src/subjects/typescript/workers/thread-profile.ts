@@ -5,8 +5,8 @@ import type { Worker } from "node:worker_threads";
 const stopId = 2;
 
 /**
- * Profiles a thread until `work` ends. The inspector interrupts the thread, so this also works in an
- * endless loop. Returns undefined if the thread exits first, or cannot be inspected.
+ * Profiles a thread until `work` ends. The inspector interrupts the thread, so this also works in
+ * an endless loop. Returns undefined if the thread exits first, or cannot be inspected.
  */
 export async function profileOfThread(
   worker: Worker,
