@@ -45,7 +45,7 @@ export class GrowingCapacity {
     const runMs = this.#workedMs / Math.max(1, this.#finishedRuns);
     // Long runs that are in progress occupy their workers, so they count as remaining.
     const useful = Math.floor(((remainingRuns + this.#workers) * runMs) / workPerWorkerMs);
-    this.#workers = Math.max(this.#workers, Math.min(useful, maxCapacity));
+    this.#workers = Math.max(capacity, this.#workers, Math.min(useful, maxCapacity));
     return this.#workers;
   }
 }

@@ -27,8 +27,11 @@ interface RunnerOptions {
   readonly failedBefore: readonly number[];
   /** Reports whether a failure does not count towards `maxFailures` and --bail. */
   isAccepted?(test: number, result: RunResult): boolean;
-  /** Saves the log of a run, if it has one, and returns its path. */
-  save?(result: RunResult, test: number): string | undefined;
+  /**
+   * Saves the log of a run, if it has one, and returns its path. If the number of workers may grow,
+   * `startedBefore` is the number of runs that this command has started before that one.
+   */
+  save?(result: RunResult, test: number, startedBefore?: number): string | undefined;
   /** See `Backend`. */
   readonly seedOf?: ((job: Job) => string) | undefined;
   onRun(run: RunFinished): void;
@@ -67,6 +70,9 @@ export class Runner {
   #exclusive = false;
   /** The results of the lost runs that are being replayed for their logs. */
   readonly #lostRuns = new Map<OrderedRun, RunResult>();
+  /** See `save`. A run that is started again keeps its number. */
+  readonly #startedBefore = new WeakMap<OrderedRun, number>();
+  #startedRuns = 0;
   #startedMs = 0;
   #ended = false;
   #retryTimer: NodeJS.Timeout | undefined;
@@ -186,6 +192,9 @@ export class Runner {
 
   #start(runs: readonly OrderedRun[], alone: boolean): void {
     this.#active++;
+    if (this.#options.executor.maxCapacity !== undefined)
+      for (const run of runs)
+        if (!this.#startedBefore.has(run)) this.#startedBefore.set(run, this.#startedRuns++);
     void this.#work(runs, alone).then(
       () => {
         this.#active--;
@@ -270,18 +279,18 @@ export class Runner {
     this.#batches.recordCost(run.test, result.realMs);
     this.#options.order.ended?.(run, result.realMs);
     // An unreadable run is not counted. The executor's fact about it prevents a pass.
-    if (!result.isUnreadable) this.count(run.test, result);
+    if (!result.isUnreadable) this.count(run.test, result, this.#startedBefore.get(run));
   }
 
   /** Counts a result. It need not be from a batch, and may come before or after all of them. */
-  count(test: number, result: RunResult): void {
+  count(test: number, result: RunResult, startedBefore?: number): void {
     const { save, onRun, isAccepted, options, tests, order } = this.#options;
     if (result.outcome !== "pass" && !isAccepted?.(test, result)) {
       this.#failures[test]! += 1;
       this.#dropIfAtMaxFailures(test);
       if (options.bail) for (const each of tests.keys()) order.drop(each);
     }
-    onRun({ result, test, log: save?.(result, test) });
+    onRun({ result, test, log: save?.(result, test, startedBefore) });
   }
 
   #dropIfAtMaxFailures(test: number): void {

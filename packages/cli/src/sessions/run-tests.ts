@@ -193,12 +193,14 @@ async function executeRuns(
       : order,
     failedBefore: tally.tests.map((test) => known.unacceptedBefore(test)),
     isAccepted: (test, result) => known.isAccepted(test, result),
-    save(result, test) {
+    save(result, test, startedBefore) {
       const mayNeedNoLog = result.outcome !== "pass" || result.reported !== undefined;
       if (mayNeedNoLog && !known.needsLog(test, result, tally.tests[test]!, options))
         return undefined;
       const finishedBefore = tally.passed + tally.failed;
-      const path = saveLog(result, `${finishedBefore}`);
+      // Workers that the user has not asked for must not change the names of logs.
+      const number = startedBefore === undefined ? finishedBefore : tally.before + startedBefore;
+      const path = saveLog(result, `${number}`);
       if (path !== undefined) backend.saved?.(result, logs.directory);
       return path;
     },

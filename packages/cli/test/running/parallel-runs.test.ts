@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { BatchEnd } from "../../src/running/executor.ts";
+import { RunOrder } from "../../src/jobs/order.ts";
+import type { BatchEnd, Executor } from "../../src/running/executor.ts";
 import { GrowingCapacity } from "../../src/running/growing-capacity.ts";
 import { inRealTimeTurn } from "../../src/running/real-time-turn.ts";
+import { Runner } from "../../src/running/runner.ts";
 import { processorQuota, workersFor } from "../../src/running/usable-machine.ts";
+import { finished, someTests } from "../support/tests.ts";
 
 const gigabyte = 1024 ** 3;
 
@@ -59,6 +62,39 @@ describe("the number of workers", () => {
   it("grows while the first run is still in progress", () => {
     expect(after(0, 8).at(1000, 5)).toBe(4);
   });
+});
+
+it("numbers logs in the order in which their runs started, if workers may be added", async () => {
+  let releaseFirst = () => {};
+  const lastHasEnded = new Promise<void>((resolve) => {
+    releaseFirst = resolve;
+  });
+  const executor: Executor = {
+    capacity: 2,
+    maxCapacity: 2,
+    async run({ jobs: [job] }, onResults) {
+      if (job!.iteration === 0) await lastHasEnded;
+      onResults([[0, { ...finished({ test: 0 }).result, job: job! }]]);
+      if (job!.iteration === 2) releaseFirst();
+      return { type: "done" };
+    },
+    currentRuns: () => [],
+    close: async () => {},
+  };
+  const numbers: (number | undefined)[] = [];
+  await new Runner({
+    executor,
+    order: new RunOrder({ tests: 1, iterations: 3, sequential: false, growth: 1 }),
+    tests: someTests.slice(0, 1),
+    seed: "1",
+    options: {},
+    maxFailures: undefined,
+    timeoutMs: 1000,
+    failedBefore: [0],
+    save: (_result, _test, startedBefore) => void numbers.push(startedBefore),
+    onRun() {},
+  }).run();
+  expect(numbers).toEqual([1, 2, 0]);
 });
 
 it("a run in real time does not overlap another, and is handed back after it", async () => {
