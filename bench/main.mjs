@@ -6,7 +6,13 @@ import { compareChecks } from "./checks.mjs";
 import { measureGo } from "./go-lab.mjs";
 import { inWorker } from "./in-worker.mjs";
 import { tableTestNames } from "./lab-tests.mjs";
-import { median, runCommand, runScript, shareOfWaiting } from "./measure.mjs";
+import {
+  cpuSecondsWithChildren,
+  median,
+  runCommand,
+  runScript,
+  shareOfWaiting,
+} from "./measure.mjs";
 import { add, compareWithBuiltIn, labStyleFile, membersFile } from "./users-raft.mjs";
 
 const quick = process.argv.includes("--quick");
@@ -208,8 +214,9 @@ function usersCommand() {
     "examples/members, the tutorial's Raft with saveValue() and membership changes": membersFile,
   };
   for (const [name, file] of Object.entries(rafts)) {
-    const runs = Array.from({ length: turns }, () => runCommand(["--raft", file, ...args]));
-    show(name, median(runs.map((run) => run.cpuSeconds)), seconds);
+    const measure = () => cpuSecondsWithChildren(["--raft", file, ...args]);
+    const cpu = median(Array.from({ length: turns }, measure));
+    show(name, cpu, cpu === undefined ? () => "not measured, because sh is missing" : seconds);
   }
 }
 

@@ -34,6 +34,20 @@ export function runCommand(args, { cwd, window } = {}) {
   return runNode([command, ...args], cwd, window);
 }
 
+/**
+ * Returns the CPU seconds of raft-stress with a user's Raft; undefined without a POSIX shell. The
+ * Raft's process is killed at the end, so only the system can report its time.
+ */
+export function cpuSecondsWithChildren(args) {
+  const words = ["-c", '"$@" >/dev/null && times', "sh", process.execPath, command, ...args];
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined, LC_ALL: "C" };
+  const { error, status, stdout, stderr } = spawnSync("sh", words, { env, encoding: "utf8" });
+  if (error?.code === "ENOENT") return undefined;
+  if (status !== 0) throw new Error(`${args.join(" ")} ended with status ${status}: ${stderr}`);
+  const times = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)];
+  return times.reduce((sum, [, minutes, seconds]) => sum + 60 * minutes + Number(seconds), 0);
+}
+
 /** Runs a script of this folder in a new process. */
 export function runScript(name, args = []) {
   return runNode([join(here, name), ...args]);
