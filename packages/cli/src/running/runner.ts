@@ -9,6 +9,7 @@ import { deletedDirectory, isCurrentDirectoryDeleted } from "../terminal/directo
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { Batches } from "./batches.ts";
 import type { Batch, Executor, Loss, OnResults } from "./executor.ts";
+import { GrowingCapacity, growthIntervalMs } from "./growing-capacity.ts";
 import { describeLoss, hungInEvent, lostResult } from "./lost-run.ts";
 import { LoadMonitor } from "./machine-load.ts";
 
@@ -26,8 +27,11 @@ interface RunnerOptions {
   readonly failedBefore: readonly number[];
   /** Reports whether a failure does not count towards `maxFailures` and --bail. */
   isAccepted?(test: number, result: RunResult): boolean;
-  /** Saves the log of a run, if it has one, and returns its path. */
-  save?(result: RunResult, test: number): string | undefined;
+  /**
+   * Saves the log of a run, if it has one, and returns its path. If the number of workers may grow,
+   * `startedBefore` is the number of runs that this command has started before that one.
+   */
+  save?(result: RunResult, test: number, startedBefore?: number): string | undefined;
   /** See `Backend`. */
   readonly seedOf?: ((job: Job) => string) | undefined;
   onRun(run: RunFinished): void;
@@ -47,6 +51,8 @@ const retryMs = 200;
 export class Runner {
   #options: RunnerOptions;
   #batches: Batches;
+  readonly #capacity: GrowingCapacity;
+  #growthTimer: NodeJS.Timeout | undefined;
   #failures: Float64Array;
   readonly #seed: Parameters<typeof runSeed>[0];
   readonly #load: LoadMonitor | undefined;
@@ -64,6 +70,9 @@ export class Runner {
   #exclusive = false;
   /** The results of the lost runs that are being replayed for their logs. */
   readonly #lostRuns = new Map<OrderedRun, RunResult>();
+  /** See `save`. A run that is started again keeps its number. */
+  readonly #startedBefore = new WeakMap<OrderedRun, number>();
+  #startedRuns = 0;
   #startedMs = 0;
   #ended = false;
   #retryTimer: NodeJS.Timeout | undefined;
@@ -75,6 +84,7 @@ export class Runner {
     this.#seed = parseSeed(seed)!;
     if (options.options.loadLimit !== undefined) this.#load = new LoadMonitor();
     this.#batches = new Batches(order, executor);
+    this.#capacity = new GrowingCapacity(executor);
     this.#failures = Float64Array.from(options.failedBefore);
     for (const test of tests.keys()) this.#dropIfAtMaxFailures(test);
   }
@@ -84,7 +94,10 @@ export class Runner {
     this.#startedMs = performance.now();
     return new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
-      this.#options.executor.onMoreCapacity?.(() => this.#fill());
+      const { executor } = this.#options;
+      executor.onMoreCapacity?.(() => this.#fill());
+      if (executor.maxCapacity !== undefined)
+        this.#growthTimer = setInterval(() => this.#fill(), growthIntervalMs);
       this.#fill();
     });
   }
@@ -104,11 +117,13 @@ export class Runner {
     if (this.#ended) return;
     this.#ended = true;
     clearTimeout(this.#retryTimer);
+    clearInterval(this.#growthTimer);
     this.#settle?.resolve(reason);
   }
 
   #fail(error: unknown): void {
     this.#ended = true;
+    clearInterval(this.#growthTimer);
     this.#settle?.reject(error);
   }
 
@@ -126,11 +141,12 @@ export class Runner {
 
   #fill(): void {
     if (this.#ended) return;
-    const { executor } = this.#options;
     if (this.#hasTimeForSuspects && (!this.#exclusive || this.#active === 0)) this.#startSuspect();
     if (!this.#isPastDeadline) {
       if (this.#suspects.length === 0 && !this.#suspectActive) this.#exclusive = false;
-      while (!this.#exclusive && this.#active < executor.capacity) {
+      const remaining = this.#options.options.loop ? Infinity : this.#batches.remaining;
+      const capacity = this.#capacity.at(performance.now() - this.#startedMs, remaining);
+      while (!this.#exclusive && this.#active < capacity) {
         if (!this.#mayStart()) break;
         const runs = this.#batches.take();
         if (runs.length === 0) break;
@@ -176,6 +192,9 @@ export class Runner {
 
   #start(runs: readonly OrderedRun[], alone: boolean): void {
     this.#active++;
+    if (this.#options.executor.maxCapacity !== undefined)
+      for (const run of runs)
+        if (!this.#startedBefore.has(run)) this.#startedBefore.set(run, this.#startedRuns++);
     void this.#work(runs, alone).then(
       () => {
         this.#active--;
@@ -256,21 +275,22 @@ export class Runner {
       this.#fail(new UserError(deletedDirectory, exitCodes.incomplete));
       return;
     }
+    this.#capacity.runFinished();
     this.#batches.recordCost(run.test, result.realMs);
     this.#options.order.ended?.(run, result.realMs);
     // An unreadable run is not counted. The executor's fact about it prevents a pass.
-    if (!result.isUnreadable) this.count(run.test, result);
+    if (!result.isUnreadable) this.count(run.test, result, this.#startedBefore.get(run));
   }
 
   /** Counts a result. It need not be from a batch, and may come before or after all of them. */
-  count(test: number, result: RunResult): void {
+  count(test: number, result: RunResult, startedBefore?: number): void {
     const { save, onRun, isAccepted, options, tests, order } = this.#options;
     if (result.outcome !== "pass" && !isAccepted?.(test, result)) {
       this.#failures[test]! += 1;
       this.#dropIfAtMaxFailures(test);
       if (options.bail) for (const each of tests.keys()) order.drop(each);
     }
-    onRun({ result, test, log: save?.(result, test) });
+    onRun({ result, test, log: save?.(result, test, startedBefore) });
   }
 
   #dropIfAtMaxFailures(test: number): void {
