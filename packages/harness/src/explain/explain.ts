@@ -30,7 +30,10 @@ export function explain(failure: Failure, entries: readonly TraceEntry[]): Expla
   const history = new TraceHistory(entries);
   if (isStall(failure)) {
     const found = explainStall(history, failure.symptom?.kind);
-    return found && wordStall(found, history, [])?.explanation;
+    if (found === undefined) return undefined;
+    // A lab's report adds the steps that lead to the end of the run, which are in the last round.
+    const steps = found.lastRound ?? found.steps ?? [];
+    return wordStall({ ...found, steps }, history, [])?.explanation;
   }
   const found = explainViolation(failure, history);
   return found && assemble(failure, history, [...found.suspects.slice(0, 1), ...found.facts]);

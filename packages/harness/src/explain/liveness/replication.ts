@@ -120,7 +120,9 @@ const byRejections: Rule = (exchange, stall) => {
   const repeated = refusals.slice(refusals.findLastIndex((it) => !isAtIndex(it)) + 1);
   const call = repeated.find(({ reply }) => reply) ?? last;
   const anomaly = impliedLogs(history)?.anomalies.find(({ entry }) => entry.server === follower);
-  const refusal = join(eventAt(call.answer!, "reply"), "while", stateOf(follower, "before", index));
+  const refusalOf = ({ answer }: TracedCall) =>
+    join(eventAt(answer!, "reply"), "while", stateOf(follower, "before", index));
+  const refusal = refusalOf(call);
   const [request] = wrongRequest(history, call);
   // Every log matches at index 0, so the leader can do no more.
   const state = history.stateBefore(follower, call.answer!.event);
@@ -142,6 +144,7 @@ const byRejections: Rule = (exchange, stall) => {
     }),
     facts: [...(request ? [request] : []), ...(anomaly ? [anomaly] : [])],
     steps: [eventAt(call.sent, "position"), refusal],
+    lastRound: [eventAt(last.sent, "position"), refusalOf(last)],
     decisions: isStuckSinceElection ? [changeAt(exchange.elected, "role")] : [],
     lostAt: request ?? reply ?? refusal,
   };

@@ -27,6 +27,8 @@ export const minRepetitions = 5;
 export interface Diagnosis extends Omit<Analysis, "suspects"> {
   readonly headline: Finding;
   readonly steps?: readonly EventFinding[];
+  /** If `steps` are the first round of an exchange that repeats, the last round. */
+  readonly lastRound?: readonly EventFinding[];
   readonly stalled?: Stalled;
   /**
    * The event in which a server first failed to do what the cluster needed, or else the last one
