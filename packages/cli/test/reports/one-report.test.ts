@@ -125,6 +125,15 @@ describe("a difference between replicas", () => {
     expect(mentioned({ observed: { dependsOn: ["KV.waiters"] } })).toBeUndefined();
   });
 
+  it("is not mentioned beside a story if it is a single value that was only read", () => {
+    const finding = { ...findings[0]!, isAfterLoad: false };
+    const story = { sentence: "it took effect twice", steps: [], event: 1 };
+    const observed = { dependsOn: ["KV.writes"] };
+    const failure: RunFailure = { cause: "", reason: "", story, observed };
+    const { state } = withReplicaEvidence(failure, { ...comparison, findings: [finding] }, false);
+    expect(state?.isUnrelated).toBe(true);
+  });
+
   it("is mentioned elsewhere if a result is wrong and a table differs", () => {
     expect(mentioned({ aspect: "safety" })).toBe("KV.data.Value");
     expect(mentioned({ aspect: "progress" })).toBeUndefined();

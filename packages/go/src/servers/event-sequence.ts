@@ -102,7 +102,8 @@ export class EventSequence {
       const entry = this.#numbered.get(ending);
       if (entry === undefined) return [];
       const site = "frame" in ending && ending.frame ? siteOf("in", ending.frame) : undefined;
-      const lead = leadAt("dependence", { ...entry, text: textOf(entry), place: site?.place });
+      const text = `S${entry.server}: ${textOf(entry)}`;
+      const lead = leadAt("dependence", { ...entry, text, place: site?.place });
       return { ...lead, source: site?.source };
     });
   }

@@ -1,6 +1,6 @@
 // Which records the way back reaches; ../support/records.ts has the format of the texts.
 import { describe, expect, it } from "vitest";
-import { explained } from "../support/records.ts";
+import { explained, explainedFailure } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
 /** The first goroutine of the records panics in a line of S0. */
@@ -37,6 +37,16 @@ describe("a panic", () => {
         "S0 failed at raft.go:222",
       ]
     `);
+  });
+
+  it("is at the event of the panic, although a deferred call has later ones", () => {
+    const records = `${next(1, 0)}
+      S0/reply 222 panic
+      S0/reply 230 set "rf.saved", 1 | Raft.saved <-`;
+    const output = "panic: boom\n\ngoroutine 1 [running]:\nlab/raft.f()\n\t/lab/raft.go:222\n";
+    const more = { failure: { kind: "panic" }, output } as const;
+    const { steps } = explainedFailure("panic: boom", records, more).explanation!;
+    expect(steps.find(({ text }) => text === "S0 failed")?.event).toBe(1);
   });
 
   it("shows several elements if the index is not known, or a loop has read them all", () => {

@@ -142,9 +142,9 @@ it("shows the first vote that a second one overwrites", () => {
 });
 
 describe("the step at which a server lost its first vote", () => {
-  function marked(lines: readonly string[]) {
+  function marked(lines: readonly string[], votedAt = 0) {
     const records = lines.map((line, i) => `S0 ${200 + i} set ${line}`).join("\n");
-    const evidence = [0, 99].map((event) => ({
+    const evidence = [votedAt, votedAt + 99].map((event) => ({
       event,
       atMs: event,
       server: 0,
@@ -162,6 +162,12 @@ describe("the step at which a server lost its first vote", () => {
   it("is marked if it erases the vote", () => {
     expect(marked([term(2), vote(-1), vote(1), term(2), vote(-1), vote(2)])).toEqual([
       "S0 erased its vote for S1 in term 2 at 204",
+    ]);
+  });
+
+  it("is marked if the server voted before another goroutine assigned the term", () => {
+    expect(marked([vote(2), vote(1), term(2), vote(-1), vote(2)], 2)).toEqual([
+      "S0 erased its vote for S1 in term 2 at 203",
     ]);
   });
 

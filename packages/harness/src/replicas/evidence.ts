@@ -40,10 +40,12 @@ export function withReplicaEvidence<Failure extends RunFailure>(
 
 function dependsOn(
   failure: RunFailure,
-  { field = "", isSingleValue }: StateEvidence,
+  { field = "", isSingleValue, isAfterLoad }: StateEvidence,
   compared: readonly string[],
 ): boolean {
   if (field === changedCommandField) return true;
+  // A handler also reads local values, such as the last term, which do not explain its result.
+  if (failure.story !== undefined && isSingleValue && isAfterLoad === false) return false;
   const read = failure.observed?.dependsOn;
   if (read !== undefined) return read.some((name) => isPartOf(field, name));
   // Only a lab records what was read. Elsewhere, a wrong result comes from the service's tables.

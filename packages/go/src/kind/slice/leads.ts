@@ -45,7 +45,7 @@ export async function sliceLeads(
   const wide = windows && (await recordCode(windows));
   const timeline = wide === undefined || wide.cutAt !== undefined ? near : wide;
   const steps = new Steps(timeline);
-  const dependences = slice(steps, checks).map((found) => leadOf(timeline, found));
+  const dependences = slice(steps, checks).map((found) => leadOf(timeline, steps, found));
   return [...dependences, ...visitsOf(timeline, steps, provenPlaces)];
 }
 
@@ -80,8 +80,17 @@ function slice(steps: Steps, checks: readonly Lead[]): readonly Dependence[] {
     .slice(0, maxLeads);
 }
 
-/** A key may stand for several objects, so the text says who used it when, and nothing more. */
-function leadOf(timeline: Timeline, { step, kind, reader, key }: Dependence): Lead {
+/** Fields are matched by name, so the reader may have used that of another object. */
+function mayBeOtherObject(steps: Steps, { step, reader, key }: Dependence): boolean {
+  const objectOf = ({ statement }: Step) => statement.call.object;
+  if (objectOf(step) === undefined || objectOf(step) === objectOf(reader!)) return false;
+  return steps
+    .changing(key!)
+    .some((other) => objectOf(other) && objectOf(other) !== objectOf(step));
+}
+
+function leadOf(timeline: Timeline, steps: Steps, dependence: Dependence): Lead {
+  const { step, kind, reader, key } = dependence;
   const { entry, place } = step;
   const name = key!.replaceAll(/^local |@\d+$/g, "").replace(/^chan /, "a $&");
   const usedAt = shortPlace(reader!.place, filesIn(timeline.stacks));
@@ -92,7 +101,8 @@ function leadOf(timeline: Timeline, { step, kind, reader, key }: Dependence): Le
       : `, and later ${user} used ${name} at ${usedAt}`;
   const [, caller] = placesOf(timeline, entry);
   const text = `g${entry.goroutine} ${actionOf(step, name)}${use}`;
-  return { ...leadOfEntry("dependence", timeline, entry), place, caller, text };
+  const basis = mayBeOtherObject(steps, dependence) ? "guess" : "dependence";
+  return { ...leadOfEntry(basis, timeline, entry), place, caller, text };
 }
 
 function actionOf({ entry, condition }: Step, name: string): string {

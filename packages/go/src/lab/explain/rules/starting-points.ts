@@ -215,7 +215,10 @@ function crashClues(
   [process, crashed]: NonNullable<RunEvidence["crash"]>,
 ): Clues {
   // The tester keeps running for a while after a server's process crashes.
-  const end = run.records.findLast((record) => record.process === process);
+  const ofProcess = run.records.filter((record) => record.process === process);
+  // Deferred calls may cause further events after a panic, but `logs` shows the run up to it.
+  const panic = ofProcess.findLast((it) => it.kind === "panic" && it.goroutine === crashed.id);
+  const end = panic ?? ofProcess.at(-1);
   const last = run.ofGoroutine({ process, goroutine: crashed.id }).at(-1);
   const server = crashed.server ?? last?.server;
   if (end === undefined || !server) return {};

@@ -20,11 +20,14 @@ export function lostVote(evidence: RunEvidence): Clues {
   const entered = termWrites.find(({ value }) => value === term);
   if (entered === undefined) return {};
   const left = termWrites.find((it) => it.position > entered.position && it.value !== term);
-  // A candidate may record its own vote just before it increments the term.
+  // A server may record its vote just before it assigns the term, even in another goroutine.
+  const votedAt = failure.evidence?.[0]?.event ?? 0;
+  const recorded = sinceBoot.findLast((it) => writes("votedFor", it) && it.event <= votedAt);
+  const startEvent = Math.min(entered.event, recorded?.event ?? Infinity);
   const voteWrites = sinceBoot
     .filter((record) => writes("votedFor", record))
     .filter(
-      ({ event, position }) => event >= entered.event && position < (left?.position ?? Infinity),
+      ({ event, position }) => event >= startEvent && position < (left?.position ?? Infinity),
     );
 
   const isVote = ({ value }: AssignmentRecord) => votes.some((candidate) => candidate === value);
