@@ -7,7 +7,8 @@ import { sectionOf, topicAliases } from "../../src/terminal/manual-topics.ts";
 import { docs, tutorials } from "../support/manual.ts";
 import { fileOf } from "../support/rafts.ts";
 
-const readmes = [".", "examples", "packages/go", "packages/harness", "packages/raft"];
+const packages = ["cli", "engine", "go", "harness", "raft"].map((name) => `packages/${name}`);
+const readmes = [".", "examples", ...packages];
 const pages = [
   ...docs,
   ...tutorials,
