@@ -170,6 +170,7 @@ export function readEarlierRuns(
 function readRecord(directory: string): RunsRecordFile | undefined {
   const file = join(directory, recordFileName);
   if (!existsSync(file)) return undefined;
+  const advice = "restore it, or remove it to start again";
   try {
     const stored = parseJson(readText(file)) as RunsRecordFile | RecordOfVersion1;
     const record: RunsRecordFile =
@@ -182,12 +183,10 @@ function readRecord(directory: string): RunsRecordFile | undefined {
           }
         : stored;
     if (isValid(record)) return record;
-  } catch {
-    // Reported below.
+  } catch (error) {
+    throw invalidFile(file, advice, error);
   }
-  throw new UserError(
-    `'${file}' is not a valid results file: restore it, or remove it to start again`,
-  );
+  throw invalidFile(file, advice);
 }
 
 /** May also throw if the record is invalid. */
@@ -201,13 +200,19 @@ function isValid(record: RunsRecordFile): boolean {
 function readMergedRecords(directory: string): readonly RunsRecordFile[] {
   const file = join(directory, mergedFileName);
   if (!existsSync(file)) return [];
+  const advice = "remove it, and merge again";
   try {
     const { v, shards } = parseJson(readText(file)) as { v: number; shards: RunsRecordFile[] };
     if (v === 1 && shards.every(isValid)) return shards;
-  } catch {
-    // Reported below.
+  } catch (error) {
+    throw invalidFile(file, advice, error);
   }
-  throw new UserError(`'${file}' is not a valid results file: remove it, and merge again`);
+  throw invalidFile(file, advice);
+}
+
+function invalidFile(file: string, advice: string, error?: unknown): UserError {
+  const why = error instanceof SyntaxError ? ` (${error.message})` : "";
+  return new UserError(`'${file}' is not a valid results file${why}: ${advice}`);
 }
 
 /** Saves copies, because the directory of `merge` is often downloaded without the shards. */

@@ -1,6 +1,6 @@
 /**
- * Further topics of `help`, as PAGE or PAGE#ANCHOR. Each was once a page of its own, so stored
- * messages and users' notes name it.
+ * Further topics of `help`, as PAGE or PAGE#ANCHOR. Most were once pages of their own, so stored
+ * messages and users' notes name them.
  */
 export const topicAliases: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -21,6 +21,7 @@ export const topicAliases: ReadonlyMap<string, string> = new Map(
     "qualified-results": "failure-reference#qualified-results",
     "reading-a-failure": "debugging",
     replay: "failure-reference#replays",
+    story: "failure-reference#operations-of-a-service",
     terminal: "commands#working-in-a-terminal",
     "writing-a-raft": "typescript",
   }),

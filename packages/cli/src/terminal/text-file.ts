@@ -1,5 +1,7 @@
 import { closeSync, openSync, readFileSync, readSync } from "node:fs";
+import { createRequire } from "node:module";
 import { basename } from "node:path";
+import type * as Jsonc from "jsonc-parser";
 import { errorReason, exitCodes, UserError } from "./exit-codes.ts";
 
 /**
@@ -45,7 +47,8 @@ export function withoutQuotation(text: string): string {
 
 /**
  * Parses JSON leniently: it may have comments and trailing commas, and be inside a quotation or a
- * code block. Returns undefined if the text contains nothing else. Throws SyntaxError.
+ * code block. Returns undefined if the text contains nothing else. Throws a SyntaxError that has
+ * the line and column.
  */
 export function parseJson(text: string): unknown {
   try {
@@ -56,7 +59,37 @@ export function parseJson(text: string): unknown {
     const json = withoutQuotation(text)
       .replaceAll(comment, blankUnlessString)
       .replaceAll(trailingComma, blankUnlessString);
-    return json.trim() === "" ? undefined : JSON.parse(json);
+    return json.trim() === "" ? undefined : parseStrictly(json);
+  }
+}
+
+const syntaxProblems: Readonly<Record<string, string>> = {
+  InvalidSymbol: "expected a value or a name in double quotes",
+  PropertyNameExpected: "expected a name in double quotes",
+  ValueExpected: "expected a value",
+  ColonExpected: "expected ':'",
+  CommaExpected: "expected ','",
+  CloseBraceExpected: "expected '}'",
+  CloseBracketExpected: "expected ']'",
+  EndOfFileExpected: "expected the end of the file",
+  UnexpectedEndOfString: "the string has no closing quote",
+  InvalidEscapeCharacter: "the string has an unknown escape; write a backslash as \\\\",
+};
+
+/** The errors of JSON.parse have no line in Node 20, and often no position at all. */
+function parseStrictly(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch (error) {
+    // Loaded only now, because every command imports this file.
+    const jsonc = createRequire(import.meta.url)("jsonc-parser") as typeof Jsonc;
+    jsonc.visit(json, {
+      onError(code, _offset, _length, line, column) {
+        const problem = syntaxProblems[jsonc.printParseErrorCode(code)] ?? "this is not valid JSON";
+        throw new SyntaxError(`line ${line + 1}, column ${column + 1}: ${problem}`);
+      },
+    });
+    throw error;
   }
 }
 

@@ -354,12 +354,15 @@ describe("--resume", () => {
         /'d\/runs\.json' records runs of '--exec sh -c .*', but this command runs '--exec true'/,
       );
       const kept = JSON.parse(readFileSync(join(cwd, "d", "runs.json"), "utf8")) as object;
-      for (const text of ["{", JSON.stringify({ ...kept, tests: [{ name: "T" }] })]) {
+      const damaged = [
+        { text: "{", why: " (line 1, column 2: expected '}')" },
+        { text: JSON.stringify({ ...kept, tests: [{ name: "T" }] }), why: "" },
+      ];
+      for (const { text, why } of damaged) {
         writeFileSync(join(cwd, "d", "runs.json"), text);
         expect((await start([...exec, "T", "--resume", "d"], { cwd })).stderr).toBe(
-          "raft-stress: 'd/runs.json' is not a valid results file: restore it, or " +
-            "remove it to start " +
-            "again",
+          `raft-stress: 'd/runs.json' is not a valid results file${why}: restore it, or ` +
+            "remove it to start again",
         );
       }
     },

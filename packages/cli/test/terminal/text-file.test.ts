@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { bundleRaft } from "../../src/subjects/typescript/loading/bundle.ts";
+import { parseJson } from "../../src/terminal/text-file.ts";
 import { fixtures, newDirectory, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
@@ -61,4 +62,19 @@ it("names the encoding of a module that a Raft imports", async () => {
   await expect(bundleRaft(join(directory, "raft.ts"), "raft.ts")).rejects.toThrow(
     "'log.ts' is in UTF-16",
   );
+});
+
+it.each([
+  ['{\n  "iter": 5\n  "seed": 1\n}', "line 3, column 3: expected ','"],
+  ['/* a\n b */ {\n  "iter": five }', "line 3, column 11: expected a value"],
+  ['> {\n>   "go": "C:\\labs"\n> }', "line 2, column 11: the string has an unknown escape"],
+  ['{ "a": [1,],\n', "line 2, column 1: expected"],
+])("an error in the JSON %j has its line and column", (text, message) => {
+  expect(() => parseJson(text)).toThrow(message);
+});
+
+it("names the line and column of an error in a configuration file", async () => {
+  writeFileSync(join(cwd, "broken.json"), "{\n  iter: 5\n}");
+  const { stderr } = await start(["2A", "--config", "broken.json"], { cwd });
+  expect(stderr).toContain("'broken.json' cannot be read: line 2, column 3: expected a value or");
 });
