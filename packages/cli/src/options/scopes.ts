@@ -32,10 +32,10 @@ export type CommandKind = (typeof commandKinds)[number];
  *
  * A log records the first three, which are the settings of its run.
  */
-export type Role = "code" | "setup" | "run" | "process" | "command";
+export type OptionRole = "code" | "setup" | "run" | "process" | "command";
 
 interface Scope {
-  readonly role: Role;
+  readonly role: OptionRole;
   readonly subjects: readonly SubjectKind[];
   readonly commands: readonly CommandKind[];
   /** Whether it asks for a check or a fault, so that a pass means less without it. */
@@ -47,7 +47,7 @@ interface Scope {
 }
 
 function scope(
-  role: Role,
+  role: OptionRole,
   subjects: Scope["subjects"],
   commands: Scope["commands"],
   rest: Partial<Scope> = {},
@@ -165,11 +165,11 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   }),
 };
 
-export const settingRoles: readonly Role[] = ["code", "setup", "run"];
+export const settingRoles: readonly OptionRole[] = ["code", "setup", "run"];
 
 /** Returns the options that have one of these roles: for one subject, or else for any. */
 export function namesWithRole(
-  roles: readonly Role[],
+  roles: readonly OptionRole[],
   subject?: SubjectKind,
 ): readonly OptionName[] {
   return optionNames.filter((name) => {

@@ -48,8 +48,13 @@ interface ExternalFacts {
 type CommonFields = "job" | "outcome" | "seconds" | "realMs";
 
 /**
- * The result of a built-in or external run. An external run has only a few of the metrics, and
+ * What an executor returns for a job, whatever the subject. The job, the outcome and the two
+ * durations are always present. A run of an external command has only a few of the metrics, and
  * `files` instead of a log.
+ *
+ * For example, a passing run that simulates 14 s in 20 ms has at least:
+ *
+ *     { job, outcome: "pass", seconds: 14, realMs: 20 }
  */
 export interface RunResult
   extends Pick<IterationResult, CommonFields>,

@@ -81,6 +81,13 @@ export interface TestTally extends Readonly<Record<(typeof momentNames)[number],
   readonly coverage: number[];
 }
 
+/**
+ * All that a command has learned from its runs. Its exit status is derived from the tally alone,
+ * and runs.json stores it, so a merged or resumed command concludes the same as a single one.
+ *
+ * `tests` has one element for each selected test, in their order, and the counts are sums over
+ * them. For example, after `TestA TestB -n 50` with one failure, `passed` is 99 and `failed` is 1.
+ */
 export interface Tally {
   readonly tests: readonly TestTally[];
   readonly facts: Facts;

@@ -109,8 +109,12 @@ export interface BatchSize {
 export const oneRun: BatchSize = { targetMs: 1, maxRuns: 1 };
 
 /**
- * Executes runs: built-in tests in worker threads or on other machines, external commands in
- * processes.
+ * Executes batches of runs. The `Runner` chooses the jobs, and has at most `capacity` batches in
+ * progress, or `maxCapacity` if it may grow. A failure of the tested code is a result, and never an
+ * exception.
+ *
+ * For example, `Pool` runs a TypeScript Raft in worker threads. If that Raft loops forever, the
+ * pool stops its thread, and the batch ends with a `Loss`.
  */
 export interface Executor {
   /** The number of batches that run in parallel. */

@@ -23,6 +23,10 @@ export interface WatchedFiles {
 /**
  * A kind of tested code: TypeScript, Go, or a command. Shared code asks it what it can do; an
  * absent member is something that it cannot. All members may throw UserError.
+ *
+ * For example, the subject of `--exec` has no `recorder`, because its runs cannot be repeated
+ * exactly. A command proceeds from `Subject.open` to a `Suite`, from `Suite.start` to a `Backend`,
+ * and from there to its `Executor`.
  */
 export interface Subject {
   /** Loads or compiles the tested code. */

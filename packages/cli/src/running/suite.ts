@@ -15,7 +15,13 @@ import type { Investigation, ReduceRequest, Reduction } from "./reduction.ts";
 import type { OpenRequest, Session } from "./request.ts";
 import type { Subject } from "./subject.ts";
 
-/** The tested code with its tests: the built-in ones, a command, or those of a Go package. */
+/**
+ * The tested code with its tests: the built-in ones, a command, or those of a Go package. Its tests
+ * can be selected and listed without running one. Whoever opens a suite must close it.
+ *
+ * For example, the suite of `--go src/raft` has compiled that package, and `select` returns those
+ * of its tests that the command line names.
+ */
 export interface Suite {
   /** The request, with the clock that the runs use. */
   readonly opened: OpenRequest;
@@ -42,7 +48,13 @@ export interface Suite {
   close(): Promise<void>;
 }
 
-/** Executes the runs of a suite. */
+/**
+ * A suite that is ready to run its selected tests. Its executor makes the runs, and its other
+ * members examine them afterwards. An absent member is a stage that the command leaves out.
+ *
+ * For example, the backend of `--exec` has no `reduce`, so its failures are reported without being
+ * shrunk.
+ */
 export interface Backend {
   readonly executor: Executor;
   /** Shrinks a failure, and records the run to show. Absent if runs are not reproducible. */

@@ -1,12 +1,12 @@
 // Finds what a run has changed in its copy, by the attributes that each entry had before.
 import { lstatSync, type Stats } from "node:fs";
-import type { Entry } from "./entries.ts";
+import type { TreeEntry } from "./entries.ts";
 import { hasOtherContent, type MayHideWrite } from "./mapped-writes.ts";
 import { unlessUnreadable } from "./paths.ts";
 
 /** An entry as it was when the last run started. */
 export interface Created {
-  readonly entry: Entry;
+  readonly entry: TreeEntry;
   readonly stamp: Stamp;
   /** Only for a directory. */
   readonly children?: Children;

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { Stats } from "node:fs";
 
-export type Entry = FileEntry | ContentEntry | LinkEntry | DirectoryEntry;
+export type TreeEntry = FileEntry | ContentEntry | LinkEntry | DirectoryEntry;
 
 interface Versioned {
   /** Entries with the same version have the same content, even if they are of different scans. */
@@ -37,7 +37,7 @@ export interface LinkEntry extends Versioned {
 export interface DirectoryEntry extends Versioned, Attributes {
   readonly kind: "directory";
   /** In the order in which they are created. */
-  readonly children: ReadonlyMap<string, Entry>;
+  readonly children: ReadonlyMap<string, TreeEntry>;
 }
 
 export function linkEntry(target: string, startsInRun = false): LinkEntry {
@@ -56,7 +56,11 @@ export function contentEntry(content: string | Uint8Array): ContentEntry {
 }
 
 /** Returns a directory that has `entry` at a relative path, and is otherwise like the given one. */
-export function withEntry(directory: DirectoryEntry, path: string, entry: Entry): DirectoryEntry {
+export function withEntry(
+  directory: DirectoryEntry,
+  path: string,
+  entry: TreeEntry,
+): DirectoryEntry {
   const [name = "", ...rest] = path.split("/");
   const existing = directory.children.get(name);
   const parent = existing?.kind === "directory" ? existing : directoryEntry();
@@ -65,7 +69,7 @@ export function withEntry(directory: DirectoryEntry, path: string, entry: Entry)
 }
 
 export function directoryEntry(
-  children: ReadonlyMap<string, Entry> = new Map(),
+  children: ReadonlyMap<string, TreeEntry> = new Map(),
   { mode, mtimeMs }: Attributes = ownAttributes,
 ): DirectoryEntry {
   const content = [...children].map(([name, { version }]) => `${name}\0${version}`).join("\0");

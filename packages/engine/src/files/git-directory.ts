@@ -8,8 +8,8 @@ import {
   contentEntry,
   type DirectoryEntry,
   directoryEntry,
-  type Entry,
   fileEntry,
+  type TreeEntry,
   withEntry,
 } from "./entries.ts";
 import { gitDirectories, pathInRun, type RunLayout } from "./layout.ts";
@@ -23,7 +23,7 @@ export interface Repository {
   /** Where the copy of the Git directory belongs, relative to the run's directory. */
   readonly place: string;
   /** The `.git` of the copy: a file that names `place`, or a directory that is still empty. */
-  readonly dotGit: Entry;
+  readonly dotGit: TreeEntry;
 }
 
 /** Returns undefined if this `.git` leads to no directory. */
@@ -91,7 +91,7 @@ export class GitDirectories {
     return directoryEntry(own);
   }
 
-  #read(directory: string): Map<string, Entry> {
+  #read(directory: string): Map<string, TreeEntry> {
     return readChildren(directory, (path, name) => {
       if (name === "objects") return this.#objects(path);
       if (name === "config" || name === "config.worktree") return configOf(path);
@@ -101,7 +101,7 @@ export class GitDirectories {
   }
 
   /** A copy is better: Git touches a borrowed object that it adds again, and go-git finds none. */
-  #objects(directory: string): Entry | undefined {
+  #objects(directory: string): TreeEntry | undefined {
     const copy = copyOf(directory, this.#limit);
     if (copy === undefined)
       return withEntry(directoryEntry(), "info/alternates", contentEntry(`${directory}\n`));
@@ -113,7 +113,7 @@ export class GitDirectories {
 /** Follows links, because some tools share Git's files through them. Undefined if too large. */
 function copyOf(top: string, limit: Size) {
   const size: Size = { bytes: 0, entries: 0 };
-  const read = (path: string): Entry | undefined => {
+  const read = (path: string): TreeEntry | undefined => {
     const stats = exceeds(size, limit) ? undefined : statOf(path);
     if (stats === undefined) return undefined;
     size.entries++;
@@ -125,7 +125,7 @@ function copyOf(top: string, limit: Size) {
   return exceeds(size, limit) ? undefined : { entry, size };
 }
 
-function configOf(file: string): Entry {
+function configOf(file: string): TreeEntry {
   const settings = readFileSync(file, "utf8").replaceAll(/(?<=^|\])[ \t]*worktree\s*=.*/gim, "");
   return contentEntry(settings + ownSettings);
 }
@@ -134,14 +134,17 @@ function configOf(file: string): Entry {
  * Reads the content now. If the user commits during the runs, the real refs and index name objects
  * that the copy lacks.
  */
-function snapshotOf(path: string): Entry | undefined {
+function snapshotOf(path: string): TreeEntry | undefined {
   const stats = statOf(path);
   if (stats?.isDirectory()) return directoryEntry(readChildren(path, snapshotOf));
   return stats?.isFile() ? contentEntry(readFileSync(path)) : undefined;
 }
 
-function readChildren(directory: string, read: (path: string, name: string) => Entry | undefined) {
-  const children = new Map<string, Entry>();
+function readChildren(
+  directory: string,
+  read: (path: string, name: string) => TreeEntry | undefined,
+) {
+  const children = new Map<string, TreeEntry>();
   for (const name of namesIn(directory) ?? []) {
     // The Git command that holds a lock would never release its copy.
     if (name.endsWith(".lock")) continue;

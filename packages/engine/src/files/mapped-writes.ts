@@ -2,7 +2,7 @@
 // it does so always. Only the content then shows that a run has changed the file.
 import fs, { type Stats } from "node:fs";
 import { join } from "node:path";
-import type { Entry } from "./entries.ts";
+import type { TreeEntry } from "./entries.ts";
 import { unlessUnreadable } from "./paths.ts";
 
 /** Reports whether a run may have written to a file although its attributes are the same. */
@@ -39,7 +39,7 @@ function recordsAccess(directory: string): boolean {
 }
 
 /** Reports whether the file at `path` is no longer a copy of `entry`. */
-export function hasOtherContent(path: string, entry: Entry): boolean {
+export function hasOtherContent(path: string, entry: TreeEntry): boolean {
   const differs = () => {
     if (entry.kind === "content") return !fs.readFileSync(path).equals(Buffer.from(entry.content));
     return entry.kind === "file" && !fs.readFileSync(path).equals(fs.readFileSync(entry.original));

@@ -1,7 +1,7 @@
 // Gives each run of a package its copy of the user's files, on both engines and in real time.
 import { CopyPool } from "./copy-pool.ts";
 import { DiscardedChanges } from "./discarded.ts";
-import { type DirectoryEntry, directoryEntry, type Entry } from "./entries.ts";
+import { type DirectoryEntry, directoryEntry, type TreeEntry } from "./entries.ts";
 import { filesLeftIn } from "./left-files.ts";
 import type { FileSelection } from "./selection.ts";
 import type { CopyStyle, WorkingCopy } from "./working-copy.ts";
@@ -11,13 +11,13 @@ export class RunCopies {
   readonly discarded = new DiscardedChanges();
   readonly pool: CopyPool;
   /** What a run's directory has besides the user's files. */
-  readonly ownEntries: ReadonlyMap<string, Entry>;
+  readonly ownEntries: ReadonlyMap<string, TreeEntry>;
   readonly #contents = new Map<DirectoryEntry, DirectoryEntry>();
 
   constructor(
     files: FileSelection,
     style: CopyStyle,
-    ownEntries: ReadonlyMap<string, Entry> = new Map(),
+    ownEntries: ReadonlyMap<string, TreeEntry> = new Map(),
   ) {
     this.files = files;
     this.ownEntries = ownEntries;

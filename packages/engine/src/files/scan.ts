@@ -3,7 +3,7 @@ import { lstatSync, readlinkSync, type Stats } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import type { FileNeeds } from "../build/target.ts";
-import { directoryEntry, type Entry, fileEntry, linkEntry } from "./entries.ts";
+import { directoryEntry, fileEntry, linkEntry, type TreeEntry } from "./entries.ts";
 import { type Repository, repositoryAt } from "./git-directory.ts";
 import { pathInRun, type RunLayout } from "./layout.ts";
 import { ancestorsOf, contains, isDenied, isMissing, namesIn, realPath, statOf } from "./paths.ts";
@@ -15,7 +15,7 @@ const blockBytes = 4096;
 /** The scan of one file or directory. It stops, incomplete, when `size` exceeds the limit. */
 export class Scan {
   readonly path: string;
-  readonly entry: Entry | undefined;
+  readonly entry: TreeEntry | undefined;
   readonly size: Size = { bytes: 0, entries: 0 };
   readonly repositories: Repository[] = [];
   /** The paths in the project that its links name. */
@@ -33,7 +33,7 @@ export class Scan {
     this.entry = this.#read(path);
   }
 
-  #read(path: string): Entry | undefined {
+  #read(path: string): TreeEntry | undefined {
     if (exceeds(this.size, this.#limit)) return undefined;
     try {
       const stats = lstatSync(path);
@@ -57,18 +57,18 @@ export class Scan {
     return undefined;
   }
 
-  #file(original: string, stats: Stats): Entry {
+  #file(original: string, stats: Stats): TreeEntry {
     this.size.bytes += Math.ceil(stats.size / blockBytes) * blockBytes;
     this.hasGoFiles ||= original.endsWith(".go");
     return fileEntry(original, stats);
   }
 
-  #directory(path: string, stats: Stats): Entry | undefined {
+  #directory(path: string, stats: Stats): TreeEntry | undefined {
     const names = namesIn(path);
     if (names === undefined) return directoryEntry(new Map(), { ...stats, mode: 0 });
     if (this.#scope.isUnrelated(path, names)) return undefined;
     this.size.bytes += blockBytes;
-    const children = new Map<string, Entry>();
+    const children = new Map<string, TreeEntry>();
     for (const name of names) {
       const child = this.#read(path + sep + name);
       if (child !== undefined) children.set(name, child);
@@ -76,7 +76,7 @@ export class Scan {
     return directoryEntry(children, stats);
   }
 
-  #link(path: string): Entry {
+  #link(path: string): TreeEntry {
     // On Windows, not all users may create links to files.
     const followed = process.platform === "win32" ? statOf(path) : undefined;
     if (followed?.isFile()) return this.#file(path, followed);

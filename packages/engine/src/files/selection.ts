@@ -6,8 +6,8 @@ import type { FileNeeds } from "../build/target.ts";
 import {
   type DirectoryEntry,
   directoryEntry,
-  type Entry,
   linkEntry,
+  type TreeEntry,
   withEntry,
 } from "./entries.ts";
 import { GitDirectories } from "./git-directory.ts";
@@ -85,12 +85,12 @@ export class FileSelection {
 
 interface PlacedEntry {
   readonly path: string;
-  readonly entry: Entry | undefined;
+  readonly entry: TreeEntry | undefined;
 }
 
 /** Joins parts with the directories that lead to them and to the package. */
 function contentOf(parts: readonly PlacedEntry[], { layout, directory }: ScanScope) {
-  const entries = new Map<string, Entry>();
+  const entries = new Map<string, TreeEntry>();
   for (const { path, entry } of parts) if (entry !== undefined) entries.set(path, entry);
   const childPaths = new Map<string, Set<string>>();
   for (const start of [directory, ...entries.keys()]) {
@@ -100,7 +100,7 @@ function contentOf(parts: readonly PlacedEntry[], { layout, directory }: ScanSco
     }
   }
   const directoryAt = (path: string): DirectoryEntry => {
-    const children = new Map<string, Entry>();
+    const children = new Map<string, TreeEntry>();
     // With the order of a scan, the packages of a module get the same version and share copies.
     for (const child of [...(childPaths.get(path) ?? [])].sort())
       children.set(basename(child), entries.get(child) ?? directoryAt(child));

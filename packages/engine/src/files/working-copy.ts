@@ -15,7 +15,7 @@ import {
   pathTreeOf,
   stampOf,
 } from "./changes.ts";
-import type { DirectoryEntry, Entry } from "./entries.ts";
+import type { DirectoryEntry, TreeEntry } from "./entries.ts";
 import { hiddenWritesIn, type MayHideWrite } from "./mapped-writes.ts";
 import { isDenied, isMissing, unlessUnreadable } from "./paths.ts";
 import { removeTree } from "./remove.ts";
@@ -106,7 +106,7 @@ export class WorkingCopy {
     if (this.#newestMs > 0) await this.#awaitTick();
   }
 
-  async #extend(path: string, wanted: Entry, previous: Created): Promise<Created> {
+  async #extend(path: string, wanted: TreeEntry, previous: Created): Promise<Created> {
     if (wanted.kind !== "directory" || wanted.version === previous.entry.version) return previous;
     const isStillThere = unlessUnreadable(() => fs.lstatSync(path).isDirectory());
     if (!isStillThere) return previous;
@@ -163,7 +163,7 @@ export class WorkingCopy {
     return children;
   }
 
-  #replace(path: string, wanted: Entry, previous?: Created, changes?: PathTree) {
+  #replace(path: string, wanted: TreeEntry, previous?: Created, changes?: PathTree) {
     if (wanted.kind === "directory") return this.#restoreDirectory(path, wanted, previous, changes);
     // Never write into the entry: the run may have made it a link to any file.
     removeTree(path);
@@ -180,7 +180,7 @@ export class WorkingCopy {
   }
 
   /** Returns undefined if the user has removed the original in the meantime. */
-  async #create(path: string, entry: Entry): Promise<Created | undefined> {
+  async #create(path: string, entry: TreeEntry): Promise<Created | undefined> {
     if (performance.now() > this.#pauseAtMs) await this.#pause();
     if (entry.kind === "directory") return this.#restoreDirectory(path, entry);
     if (entry.kind === "link") {

@@ -1,5 +1,5 @@
 // What the native engine expects of the directory of a run.
-import { type Entry, linkEntry } from "../files/entries.ts";
+import { linkEntry, type TreeEntry } from "../files/entries.ts";
 import { type RunLayout, sourcePrefix } from "../files/layout.ts";
 import type { EngineFiles } from "../run/base-runner.ts";
 import { virtualRunDirectory } from "./descriptors.ts";
@@ -22,7 +22,7 @@ export const nativeFiles: EngineFiles = {
  * The links that begin with a colon lead nowhere: they hold text for sources_linux.go and
  * uses_linux.go. The first also tells files_linux.go when the directory was created.
  */
-function ownEntries(layout: RunLayout, binary: string): ReadonlyMap<string, Entry> {
+function ownEntries(layout: RunLayout, binary: string): ReadonlyMap<string, TreeEntry> {
   return new Map([
     ["real-sources", linkEntry(`:${sourcePrefix(layout)}/`)],
     ["own-sources", linkEntry(`:${virtualRunDirectory}/${layout.top}/`)],

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { runArguments } from "../arguments.ts";
-import { directoryEntry, type Entry } from "../files/entries.ts";
+import { directoryEntry, type TreeEntry } from "../files/entries.ts";
 import { type RunLayout, runLayoutOf } from "../files/layout.ts";
 import { RunCopies, type RunCopy } from "../files/run-copies.ts";
 import { FileSelection } from "../files/selection.ts";
@@ -33,7 +33,7 @@ export interface LaunchOptions {
 
 /** What an engine needs in the directory of a run. */
 export interface EngineFiles extends CopyStyle {
-  ownEntries?(layout: RunLayout, binary: string): ReadonlyMap<string, Entry>;
+  ownEntries?(layout: RunLayout, binary: string): ReadonlyMap<string, TreeEntry>;
 }
 
 export function closedRun(schedule: GoSchedule): EngineRun {

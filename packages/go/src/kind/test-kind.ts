@@ -17,9 +17,13 @@ import type { ReplicaRequest } from "../replicas/comparison.ts";
 import type { VerdictContext } from "../verdict/outcome.ts";
 
 /**
- * Everything that differs between a plain Go test, a test of a lab and a test of real servers.
- * `Known` is what the kind has learned about the package, from its build or from a trial run. It is
- * plain data, because worker threads get a copy.
+ * Everything that differs between a plain Go test, a test of a lab and a test of real servers. Each
+ * test has one kind: the most specific one that `owns` it. `Known` is what the kind has learned
+ * about the package, from its build or from a trial run. It is plain data, because worker threads
+ * get a copy.
+ *
+ * For example, the kind for labs adds the tests of part X, hooks labrpc so that it reports each
+ * message, and has a reader that checks Raft's invariants on those reports.
  */
 export interface TestKind<Known = unknown> {
   /** The names of the tests that this kind adds to the package in a directory. */

@@ -2,6 +2,13 @@
 // hooks in labs and in real servers are translated into these events for checks and traces.
 import type { Members, RaftReply, RaftRequest, RaftView } from "@raft-stress/harness/invariants";
 
+/**
+ * Something that one Raft server has done. Servers are numbered from 0, whatever their IDs are in
+ * the tested code, and the events of a run are in the order in which they happened.
+ *
+ * For example, a vote is a `requestSent` at the candidate, a `requestArrived` and a `replySent` at
+ * the voter, and a `replyArrived` at the candidate, all with the same `call`.
+ */
 export type RaftEvent = LifecycleEvent | CallEvent | StateEvent | UnsettledState | SettledState;
 
 export interface ObservedEntry {

@@ -22,7 +22,7 @@ const eventsPerQuery = 500;
 
 /** Entries are completed by later records, such as a request by its arrival. */
 export type Mutable<Fields> = { -readonly [Key in keyof Fields]: Fields[Key] };
-export type Entry = Mutable<TimelineEntry>;
+export type DraftEntry = Mutable<TimelineEntry>;
 
 /** Turns the records of assignments and of changed fields into entries. */
 interface Writes {
@@ -142,13 +142,13 @@ export class TimelineRecorder {
     return origin;
   }
 
-  add(entry: Entry): void {
+  add(entry: DraftEntry): void {
     this.#writes.flush();
     this.#builder.add(entry);
   }
 
   /** Adds an entry that later records complete. */
-  addIncomplete(entry: Entry): void {
+  addIncomplete(entry: DraftEntry): void {
     this.#writes.flush();
     this.#builder.addIncomplete(entry);
   }

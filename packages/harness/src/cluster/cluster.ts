@@ -44,6 +44,10 @@ const notLeader: StartResult = { index: -1, term: -1, isLeader: false };
 /**
  * The servers of one run. The test starts, crashes and pauses them through this class, and calls
  * their methods. Each call into a server is an event of its own.
+ *
+ * A server's number and its disk last for the whole run, but its Raft object lasts only until a
+ * crash. For example, after S1 has crashed and restarted, it has a new Raft that reads what the old
+ * one had persisted. The old one's timers, replies and writes have no effect.
  */
 export class SimCluster extends Connections implements ObservedCluster {
   readonly logs: ServiceLogs;

@@ -7,6 +7,10 @@
  *
  * Within one command, failures are grouped by their `cause`, so two failures with different ids
  * must not have the same cause.
+ *
+ * For example, "expected 3 entries" and "expected 5 entries" from one line of a test are both:
+ *
+ *     { location: "raft_test.go:120", message: "expected # entries" }
  */
 export interface FailureId {
   /**

@@ -21,7 +21,15 @@ export type LeadBasis =
   | "check"
   | "guess";
 
-/** A step of a failed run at which its bug may be. Part of the JSON format. */
+/**
+ * A step of a failed run at which its bug may be. Each mechanism that examines a failure returns
+ * leads, and only their bases decide how they are ranked and shown. Part of the JSON format.
+ *
+ * For example, a vote that is erased within its term gives:
+ *
+ *     { basis: "violation", text: "S1 erased its vote for S2 in term 1", event: 252, server: 1,
+ *       place: "raft/raft.go:400" }
+ */
 export interface Lead {
   readonly basis: LeadBasis;
   /** What happened. It states facts, so a wrong lead is irrelevant but not false. */

@@ -117,7 +117,19 @@ export interface KnownBug {
   readonly summary: string;
 }
 
-/** Why a run did not pass, for every kind of test. Plain data, which runs.json stores. */
+/**
+ * Why a run did not pass, for every kind of test. It passes between threads and is stored in
+ * runs.json, so it contains only what JSON can hold. Only `cause` and `reason` are always present.
+ * The stages that explain and shrink a failure add the other fields.
+ *
+ * A Go test that calls `t.Error("sold twice")` begins as:
+ *
+ *     {
+ *       id: { location: "shop_test.go:31", message: "sold twice" },
+ *       cause: "shop_test.go:31: sold twice",
+ *       reason: "shop_test.go:31: sold twice",
+ *     }
+ */
 export interface RunFailure {
   /** Absent in results that were stored before 1.4.0. */
   readonly id?: FailureId | undefined;

@@ -5,7 +5,14 @@ import type { Position } from "../timeline/names.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
 import { evidence, type ViolationInfo } from "./violation.ts";
 
-/** Checks one invariant in one run. */
+/**
+ * Checks one invariant in one run. A check must hold for every correct Raft, not only for a literal
+ * implementation of Figure 2, because a violation fails the user's test.
+ *
+ * A subclass has a method for each fact that it needs, which the monitor calls. The method
+ * increments `checked`, and calls `violated` if the fact breaks the rule. `MonotoneTerm` is a short
+ * example.
+ */
 export abstract class Check {
   abstract readonly invariant: Invariant;
   /** How often the invariant was checked. */

@@ -36,9 +36,12 @@ interface Link {
 }
 
 /**
- * The simulated network. Behaves like labrpc, the network of the course: endpoints can be disabled,
- * servers can be removed, and calls and bytes are counted. Copies, measures and hashes each
- * message.
+ * The simulated network. It behaves like labrpc, the network of the course: endpoints can be
+ * disabled, servers can be removed, and calls and bytes are counted.
+ *
+ * Each message is copied, measured and hashed when it is sent, and arrives in a later event. For
+ * example, if a leader changes `args.entries` after sending them, the follower still gets the
+ * entries as they were.
  */
 export class Network {
   reliable = true;

@@ -1,4 +1,4 @@
-import type { Apply, Attempt, Entry, Operation, Progress } from "./model.ts";
+import type { Apply, Attempt, Operation, OperationEntry, Progress } from "./model.ts";
 
 interface Fields {
   /** It changed the state, but its caller got a definite refusal. */
@@ -14,7 +14,7 @@ interface Fields {
   /** A replica answered it without having applied it, although it had proposed it. */
   answeredEarly: { attempt: Attempt };
   /** A replica answered this read before it had the entry of an acknowledged write. */
-  staleRead: { write: Operation; entry: Entry; appliedIndex: number };
+  staleRead: { write: Operation; entry: OperationEntry; appliedIndex: number };
   /** It was committed, but a later read lacks it. The reader may have got a snapshot instead. */
   lostWrite: { read: Operation; snapshot?: Progress | undefined };
   /** The replica that proposed it has applied it, but its caller has not got the result. */

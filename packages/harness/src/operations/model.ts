@@ -44,7 +44,7 @@ export interface Apply extends ServerStep {
   readonly isObserved: boolean;
 }
 
-export interface Entry {
+export interface OperationEntry {
   readonly group: string;
   /** Undefined if a handler has executed the request itself, as in a service without a log. */
   readonly index: number | undefined;
@@ -70,7 +70,7 @@ export interface Attempt {
   isAtLeader?: boolean;
   readonly proposals: Proposal[];
   /** The proposals that were committed. */
-  readonly entries: Entry[];
+  readonly entries: OperationEntry[];
   answer?: ServerStep & { readonly text: string };
   /** The client stops waiting. Without a text, it has got no reply. */
   end?: Step & { readonly text: string | undefined };
@@ -119,7 +119,7 @@ export interface ServiceHistory {
   readonly hidesApplies?: boolean;
 }
 
-export const entriesOf = ({ attempts }: Operation): readonly Entry[] =>
+export const entriesOf = ({ attempts }: Operation): readonly OperationEntry[] =>
   attempts.flatMap(({ entries }) => entries);
 
 export const appliesOf = (operation: Operation): readonly Apply[] =>

@@ -4,9 +4,9 @@ import { pluralise } from "../failure/wording.ts";
 import {
   type Apply,
   type Attempt,
-  type Entry,
   isAt,
   type Operation,
+  type OperationEntry,
   type Progress,
   type Proposal,
   type Replica,
@@ -31,7 +31,7 @@ const serverRow = (step: ServerStep, text: string): Row =>
 const clientRow = ({ client, numbers }: Operation, step: Step, text: string): Row =>
   rowAt(step, `${client} ${text}`, numbers);
 
-export function applyRow({ index }: Entry, apply: Apply, what = "it"): Row {
+export function applyRow({ index }: OperationEntry, apply: Apply, what = "it"): Row {
   const applied =
     index === undefined ? `executed ${what} in its handler` : `applied ${what} as entry ${index}`;
   const { change, replica } = apply;
@@ -76,7 +76,10 @@ export function progressRow(progress: Progress): Row {
 }
 
 /** Returns the apply that stands for an entry: one with a change, and then that of the proposer. */
-export function mainApply({ applies }: Entry, proposer: Replica | undefined): Apply | undefined {
+export function mainApply(
+  { applies }: OperationEntry,
+  proposer: Replica | undefined,
+): Apply | undefined {
   const changing = applies.filter(({ change }) => change);
   const telling = changing.length > 0 ? changing : applies;
   return telling.find((apply) => isAt(apply, proposer)) ?? telling[0];

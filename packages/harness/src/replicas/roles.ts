@@ -8,9 +8,9 @@ import type { CellChange, Field, Replicas } from "./replica.ts";
  * - `shared`: both do, as with a table of waiting requests
  * - `bookkeeping`: it is about the server's log, snapshots or files
  */
-export type Role = "constant" | "unapplied" | "shared" | "bookkeeping" | "replicated";
+export type FieldRole = "constant" | "unapplied" | "shared" | "bookkeeping" | "replicated";
 
-export function roleOf(field: Field, replicas: Replicas): Role {
+export function roleOf(field: Field, replicas: Replicas): FieldRole {
   const { changes } = field;
   if (changes.length === 0) return "constant";
   if (changes.some(isOutsideCommands)) return changes.some(isByCommand) ? "shared" : "unapplied";
@@ -19,7 +19,7 @@ export function roleOf(field: Field, replicas: Replicas): Role {
 }
 
 /** Correct replicas may differ in such a field, so it is compared only if the user names it. */
-export const looksLocal = (role: Role) => role === "shared" || role === "bookkeeping";
+export const looksLocal = (role: FieldRole) => role === "shared" || role === "bookkeeping";
 
 const isByCommand = ({ writer, input }: CellChange) =>
   writer === "applier" && input.kind === "command";

@@ -97,7 +97,14 @@ export function formatSeed({ high, low, forks = [], steps }: Seed): string {
   );
 }
 
-/** One run of one test. */
+/**
+ * One run of one test, before it is executed. In a simulation, the job, the options and the tested
+ * code determine the whole run, so any worker on any machine may execute or repeat it.
+ *
+ * `raft-stress TestBackup2B -n 50 --seed 1` has 50 jobs, of which the first is:
+ *
+ *     { test: "TestBackup2B", iteration: 0, seed: "0000000000000001" }
+ */
 export interface Job {
   /** For example `TestBackup2B`. */
   readonly test: string;

@@ -68,8 +68,12 @@ const { testerWake, invoke } = eventKinds;
 const { event: eventCell, virtualMs: virtualMsCell, turn: turnCell } = progressCells;
 
 /**
- * The event loop of one run, with its clock, its random streams and its records. Each event belongs
- * to the tester or to one server, and ends with all its promises before the next event begins.
+ * The event loop of one run, with its clock, its random streams and its records. Events run one at
+ * a time, in the order of their virtual times. Each belongs to the tester or to one server, and
+ * ends with all its promises before the next event begins.
+ *
+ * For example, a server's election timeout of 300 ms is an event at that time. If nothing is due
+ * earlier, `runNextEvent` sets the clock to it at once, and calls the server's callback.
  */
 export class Simulation {
   readonly seed: Seed;

@@ -29,6 +29,13 @@ export interface Origin extends Actor {
   readonly isKilled?: boolean | undefined;
 }
 
+/**
+ * One thing that happened within an event. An event has many entries, which share its number. The
+ * content is data, and becomes a sentence only when it is shown, so no code parses the sentence.
+ *
+ * For example, the event in which a follower handles AppendEntries has a RECV entry, a SETS entry
+ * for each assignment, and an ANSW entry for the reply.
+ */
 export interface TimelineEntry extends Origin {
   readonly topic: string;
   /** A string is text, such as a program's output or a test's step. wording.ts words the rest. */
@@ -198,6 +205,14 @@ interface PinnedStep {
   readonly line: number;
 }
 
+/**
+ * What happened in a run, in any language. `logs`, `replay --step` and report.html are views of it.
+ * It is recorded in a replay, and usually only in part, because to record everything takes many
+ * times as long as the run. So the absence of an entry means something only within `scope`.
+ *
+ * For example, `logs --around 141` records the events near 141 in full. It gets the state at one of
+ * them by adding up the `changes` of the entries until then.
+ */
 export interface Timeline {
   /** In the order in which they happened. */
   readonly entries: readonly TimelineEntry[];

@@ -1,5 +1,5 @@
 // What the name of a field, and the code that assigns to it, say about its meaning.
-import type { Field, Role } from "./handlers.ts";
+import type { Field, FieldMeaning } from "./handlers.ts";
 
 /** What a number is. `ownTerm` is the sender's current term, and `logTerm` that of an entry. */
 type Quantity = "ownTerm" | "logTerm" | "index" | "commit" | "other";
@@ -43,21 +43,21 @@ function quantitiesOf({ path, assigned = [] }: Field): readonly Quantity[] {
   return [both, byCode, byName].find(({ length }) => length > 0) ?? [];
 }
 
-function quantitiesFor(role: Role, isInEntry: boolean): readonly Quantity[] {
+function quantitiesFor(role: FieldMeaning, isInEntry: boolean): readonly Quantity[] {
   if (role === "Term") return isInEntry ? ["ownTerm", "logTerm"] : ["ownTerm"];
   if (role === "LeaderCommit") return ["commit"];
   return role.endsWith("Term") ? ["logTerm"] : ["index"];
 }
 
 /** Reports whether a number can have a role; undefined if nothing is known about it. */
-export function canBe(role: Role, field: Field, isInEntry: boolean): boolean | undefined {
+export function canBe(role: FieldMeaning, field: Field, isInEntry: boolean): boolean | undefined {
   const quantities = quantitiesOf(field);
   if (quantities.length === 0) return undefined;
   return quantitiesFor(role, isInEntry).some((each) => quantities.includes(each));
 }
 
 /** Reports whether a field is more likely than others of its quantity to have a role. */
-export function isHinted(role: Role, { path, assigned = [] }: Field): boolean {
+export function isHinted(role: FieldMeaning, { path, assigned = [] }: Field): boolean {
   const text = wordsOf([path, ...assigned].join(" "));
   if (role.startsWith("Prev")) return /\b(?:prev?|previous|before|next)\b/.test(text);
   return role.startsWith("LastIncluded") && /includ|snap/.test(text);

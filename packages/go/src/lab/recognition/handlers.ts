@@ -29,7 +29,7 @@ export interface Field {
 }
 
 /** What a field means. `Result` is VoteGranted or Success. */
-export type Role =
+export type FieldMeaning =
   | "Term"
   | "LastLogIndex"
   | "LastLogTerm"
@@ -63,7 +63,7 @@ export const isInferred = ({ basis }: { basis: Basis }) => basis === "named" || 
 
 export interface Reading {
   readonly part: Part;
-  readonly role: Role;
+  readonly role: FieldMeaning;
   readonly field: Field;
   /** The constants or literals that mean yes, if a result is no plain bool. */
   readonly yes?: readonly string[] | undefined;
@@ -81,21 +81,21 @@ export interface Rpc extends Handler {
 }
 
 /** The fields that the checks need in each request, in the order of Figures 2 and 13. */
-export const requestRoles: Readonly<Record<RpcKind, readonly Role[]>> = {
+export const requestRoles: Readonly<Record<RpcKind, readonly FieldMeaning[]>> = {
   [rpcKinds.requestVote]: ["Term", "LastLogIndex", "LastLogTerm"],
   [rpcKinds.appendEntries]: ["Term", "PrevLogIndex", "PrevLogTerm", "Entries", "LeaderCommit"],
   [rpcKinds.installSnapshot]: ["Term", "LastIncludedIndex", "LastIncludedTerm"],
 };
 
-export function paperName(kind: RpcKind, role: Role): string {
+export function paperName(kind: RpcKind, role: FieldMeaning): string {
   if (role !== "Result") return role;
   return kind === rpcKinds.requestVote ? "VoteGranted" : "Success";
 }
 
-export const find = (readings: readonly Reading[], part: Part, role: Role) =>
+export const find = (readings: readonly Reading[], part: Part, role: FieldMeaning) =>
   readings.find((each) => each.part === part && each.role === role);
 
-export function hasType(role: Role, { kind, entry }: Field): boolean {
+export function hasType(role: FieldMeaning, { kind, entry }: Field): boolean {
   if (role === "Entries") return kind === "list" || (kind === "pointer" && entry !== undefined);
   return kind === (role === "Result" || role === "Valid" ? "bool" : "number");
 }

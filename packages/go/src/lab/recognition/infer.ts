@@ -3,12 +3,12 @@ import { type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
 import { canBe, isHinted, meansRefusal, meansYes } from "./evidence.ts";
 import {
   type Field,
+  type FieldMeaning,
   type Handler,
   hasType,
   isZero,
   type Part,
   type Reading,
-  type Role,
 } from "./handlers.ts";
 
 /** Returns the fields that pass a test, or all if none does. */
@@ -22,20 +22,20 @@ function preferring(fields: readonly Field[], test: (field: Field) => boolean | 
  */
 export function inferNumbers(
   part: Part,
-  roles: readonly Role[],
+  roles: readonly FieldMeaning[],
   fields: readonly Field[],
 ): readonly Reading[] {
-  const fits = (role: Role, field: Field) => canBe(role, field, part === "entry");
+  const fits = (role: FieldMeaning, field: Field) => canBe(role, field, part === "entry");
   let open = roles;
   let free = fields.filter(({ kind }) => kind === "number");
   const readings: Reading[] = [];
-  const take = (role: Role, field: Field, isGuess = false) => {
+  const take = (role: FieldMeaning, field: Field, isGuess = false) => {
     const basis = isGuess ? "guess" : fits(role, field) ? "named" : "placed";
     readings.push({ part, role, field, basis });
     open = open.filter((each) => each !== role);
     free = free.filter((each) => each !== field);
   };
-  const candidates = (role: Role) => {
+  const candidates = (role: FieldMeaning) => {
     const possible = free.filter((field) => fits(role, field) !== false);
     const likely = preferring(possible, (field) => fits(role, field));
     const hinted = preferring(likely, (field) => isHinted(role, field));
@@ -46,8 +46,9 @@ export function inferNumbers(
       ({ path }) => path === index?.field.path.replace(/Index|Idx/, "Term"),
     );
   };
-  const only = (role: Role) => (candidates(role).length === 1 ? candidates(role)[0] : undefined);
-  const isDecided = (role: Role) =>
+  const only = (role: FieldMeaning) =>
+    candidates(role).length === 1 ? candidates(role)[0] : undefined;
+  const isDecided = (role: FieldMeaning) =>
     only(role) !== undefined && open.every((other) => other === role || only(other) !== only(role));
   for (let role = open.find(isDecided); role; role = open.find(isDecided)) take(role, only(role)!);
 

@@ -6,13 +6,13 @@ import { type NamePair, parseNames } from "../names.ts";
 import {
   type Basis,
   type Field,
+  type FieldMeaning,
   find,
   type Handler,
   hasType,
   type Part,
   paperName,
   type Reading,
-  type Role,
   type Rpc,
   requestRoles,
   withoutInferences,
@@ -79,7 +79,12 @@ function kindOf(handler: Handler, given: GivenNames): { kind: RpcKind; basis: Ba
 function readingsOf({ request, reply }: Handler, kind: RpcKind, given: GivenNames): Reading[] {
   const readings: Reading[] = [];
   /** Adds what the names say, and returns the roles and the fields that are left. */
-  const addNamed = (part: Part, roles: readonly Role[], fields: readonly Field[], prefix = "") => {
+  const addNamed = (
+    part: Part,
+    roles: readonly FieldMeaning[],
+    fields: readonly Field[],
+    prefix = "",
+  ) => {
     const own = given.readings(kind, part, roles, fields, prefix);
     const others = fields.filter((field) => !own.some((each) => each.field === field));
     const all = [...own, ...usualReadings(part, others).filter((it) => !find(own, part, it.role))];
@@ -102,7 +107,7 @@ function readingsOf({ request, reply }: Handler, kind: RpcKind, given: GivenName
   const bytes = snapshot.length > 0 ? free.find((field) => field.kind === "bytes") : undefined;
   const isInSnapshot = isIn(bytes?.path.replace(/\.[^.]*$/, ""));
   const outside = free.filter((field) => !isIn(entries?.path)(field) && !isInSnapshot(field));
-  const among = (roles: readonly Role[]) =>
+  const among = (roles: readonly FieldMeaning[]) =>
     open.filter((it) => it !== "Entries" && roles.includes(it));
   readings.push(
     ...inferNumbers("request", among(needed), outside),
@@ -139,7 +144,13 @@ class GivenNames {
   }
 
   /** `prefix` is the path of the list, if the fields are those of an entry. */
-  readings(kind: RpcKind, part: Part, roles: readonly Role[], all: readonly Field[], prefix = "") {
+  readings(
+    kind: RpcKind,
+    part: Part,
+    roles: readonly FieldMeaning[],
+    all: readonly Field[],
+    prefix = "",
+  ) {
     const found: Reading[] = [];
     // Term comes last: `Term=X` applies to every message, but in one of them X may be a log term.
     for (const role of [...roles.filter((each) => each !== "Term"), "Term" as const]) {
@@ -193,7 +204,11 @@ const resultNames = ["VoteGranted", "Success"];
 const isCalled = (path: string, { own }: NamePair) => `.${path}`.endsWith(`.${own}`);
 
 /** Returns undefined if the field cannot have the role. */
-function valuesFor(role: Role, field: Field, pair: NamePair): Pick<Reading, "yes"> | undefined {
+function valuesFor(
+  role: FieldMeaning,
+  field: Field,
+  pair: NamePair,
+): Pick<Reading, "yes"> | undefined {
   if (pair.values.length === 0 && hasType(role, field)) return {};
   if (role !== "Result") return undefined;
   const yes = pair.values.length > 0 ? pair.values : yesValues(field).yes;

@@ -2,19 +2,25 @@
 // fields of a message itself.
 import { type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
 import { helperFiles } from "../../hook-sources.ts";
-import { type Field, hasType, type Part, type Reading, type Role } from "./handlers.ts";
+import { type Field, type FieldMeaning, hasType, type Part, type Reading } from "./handlers.ts";
 
-const runtimeRoles: Readonly<Record<string, Role>> = { Commit: "LeaderCommit", Yes: "Result" };
+const runtimeRoles: Readonly<Record<string, FieldMeaning>> = {
+  Commit: "LeaderCommit",
+  Yes: "Result",
+};
 const entryTermNames = ["term", "logterm", "entryterm", "commandterm"];
 
-let table: ReadonlyMap<Role, readonly string[]> | undefined;
+let table: ReadonlyMap<FieldMeaning, readonly string[]> | undefined;
 
 /** Returns `raftStressFieldNames` of the runtime, so that both sides know the same names. */
-export function usualNames(): ReadonlyMap<Role, readonly string[]> {
+export function usualNames(): ReadonlyMap<FieldMeaning, readonly string[]> {
   table ??= new Map(
     Array.from(
       helperFiles("network_fields")[0]![1].matchAll(/^\traftStress(\w+): +\{([^}]*)\}/gm),
-      ([, meaning, names]) => [runtimeRoles[meaning!] ?? (meaning as Role), names!.match(/\w+/g)!],
+      ([, meaning, names]) => [
+        runtimeRoles[meaning!] ?? (meaning as FieldMeaning),
+        names!.match(/\w+/g)!,
+      ],
     ),
   );
   return table;
@@ -44,7 +50,7 @@ export const outerFirst = (fields: readonly Field[]) =>
  * Returns the names under which a field may be known. A struct has a `Term` or a `Log` for many
  * reasons, but `Snapshot.LastIncludedTerm` and `PrevLog.Term` can mean only one thing.
  */
-function namesOf({ path, isPromoted }: Field, role: Role): readonly string[] {
+function namesOf({ path, isPromoted }: Field, role: FieldMeaning): readonly string[] {
   const parts = path.split(".").map(spelled);
   const own = parts.at(-1)!;
   if (!/^(?:Last|Prev)/.test(role)) return isPromoted ? [own] : [];
@@ -53,7 +59,8 @@ function namesOf({ path, isPromoted }: Field, role: Role): readonly string[] {
 }
 
 export function usualReadings(part: Part, fields: readonly Field[]): readonly Reading[] {
-  const names = part === "entry" ? new Map([["Term" as Role, entryTermNames]]) : usualNames();
+  const names =
+    part === "entry" ? new Map([["Term" as FieldMeaning, entryTermNames]]) : usualNames();
   const isUsual = (field: Field) => depthOf(field) === 1;
   return [...names].flatMap(([role, usual]) => {
     const fitting = fields.filter((field) => hasType(role, field) && field.kind !== "pointer");

@@ -7,7 +7,7 @@ import {
   messageTopics,
   type Origin,
 } from "@raft-stress/harness/timeline";
-import type { Entry, Mutable, TimelineRecorder } from "../../recorder/timeline-recorder.ts";
+import type { DraftEntry, Mutable, TimelineRecorder } from "../../recorder/timeline-recorder.ts";
 
 /**
  * A record has the lab's own fields and the stack, and a trace entry what a diagram needs. The
@@ -17,15 +17,15 @@ import type { Entry, Mutable, TimelineRecorder } from "../../recorder/timeline-r
 export class JoinedEntries {
   readonly #recorder: TimelineRecorder;
   /** Only the next trace entry can complete it. */
-  #awaitingTrace: Entry | undefined;
+  #awaitingTrace: DraftEntry | undefined;
   /** Other records may come before its own, so both may be waiting. */
-  #awaitingRecord: Entry | undefined;
+  #awaitingRecord: DraftEntry | undefined;
 
   constructor(recorder: TimelineRecorder) {
     this.#recorder = recorder;
   }
 
-  add(...parts: Parameters<typeof entryAt>): Entry {
+  add(...parts: Parameters<typeof entryAt>): DraftEntry {
     const entry = entryAt(...parts);
     // The peer of a request is known only later.
     if (entry.topic === "SEND") this.#recorder.addIncomplete(entry);
@@ -45,7 +45,7 @@ export class JoinedEntries {
   }
 
   /** Returns the new entry, or undefined if that of a record was completed. */
-  addTraced(traced: TraceEntry, group: string | undefined): Entry | undefined {
+  addTraced(traced: TraceEntry, group: string | undefined): DraftEntry | undefined {
     const { event, topic, server, detail } = traced;
     const last = this.#awaitingTrace;
     this.#awaitingTrace = undefined;
@@ -56,7 +56,7 @@ export class JoinedEntries {
       if ("call" in detail) (last.content as Mutable<Message>).peer ??= { server: detail.peer };
       return undefined;
     }
-    const entry: Entry = entryOfLine(traced);
+    const entry: DraftEntry = entryOfLine(traced);
     entry.group = group;
     this.#awaitingRecord = entry;
     this.#recorder.addIncomplete(entry);

@@ -13,7 +13,7 @@ import {
 } from "@raft-stress/harness/timeline";
 import { RecordContents } from "../../recorder/record-contents.ts";
 import type { ExecutionRecord } from "../../recorder/records.ts";
-import { type Entry, TimelineRecorder } from "../../recorder/timeline-recorder.ts";
+import { type DraftEntry, TimelineRecorder } from "../../recorder/timeline-recorder.ts";
 import { wholeValue } from "../../recorder/values.ts";
 import type { WantedRecords } from "../../recorder/wanted-records.ts";
 import { ownFrames } from "../../verdict/frames.ts";
@@ -41,8 +41,8 @@ export class LabTimeline {
   readonly #contents = new RecordContents(ownFrames);
   readonly #messages = new RpcMessages();
   /** A group's name is known only when its first server has been made. */
-  readonly #known = new Map<RaftGroup, { name?: string; unnamed: Entry[]; links: string }>();
-  readonly #steps = new Map<number, Entry>();
+  readonly #known = new Map<RaftGroup, { name?: string; unnamed: DraftEntry[]; links: string }>();
+  readonly #steps = new Map<number, DraftEntry>();
   /** The record of a boot, which names the group, precedes the report that the server is made. */
   #bootedGroup: string | undefined;
   #network: Network = { name: "settled" };

@@ -39,6 +39,10 @@ export interface MonitorOptions extends ClusterExtensions {
  * applies or crashes; the network calls `messages`. At the end of each event the monitor calls
  * inspect() on the server, if it has it, and `StateMonitor` checks the result. The first violation
  * ends the run.
+ *
+ * The monitor only gathers facts and passes them on, and each rule is in a `Check`. For example, if
+ * inspect() returns term 3 after term 4, it passes both to `MonotoneTerm`, which reports the
+ * violation.
  */
 export class Monitor implements ClusterObserver, EventEndObserver {
   readonly messages: MessageMonitor;

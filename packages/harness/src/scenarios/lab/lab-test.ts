@@ -34,7 +34,14 @@ export function isUsable(raft: Raft, name: OptionalMethod): boolean {
   return name === "readIndex" || raft[name].length > 0 || !/^[^(]*\(\s*\)/.test(`${raft[name]}`);
 }
 
-/** One test: of a lab, an additional built-in one, or a user's. */
+/**
+ * One test of a TypeScript Raft: of a lab, an additional built-in one, or a user's. It describes
+ * the cluster that it needs, and has the script that runs on it. All runs share this object, so
+ * whatever changes during a run belongs in the script's `Lab`.
+ *
+ * For example, `raftTest("2B", "Backup", 5, title, backup)` makes TestBackup2B, which has the alias
+ * TestBackup3B and runs the function `backup` on five servers.
+ */
 export interface LabTest extends ClusterExtensions {
   /** The test's name in course editions where Raft is lab 2, e.g. `TestBackup2B`. */
   readonly name: string;
