@@ -33,7 +33,7 @@ type BinaryRequest = CompileRequest &
  * CannotCompile or NeedsRealTime.
  */
 export async function compileBinary(request: BinaryRequest): Promise<TestBinary> {
-  const settings = await goSettings(request.directory);
+  const settings = request.settings ?? (await goSettings(request.directory));
   const flags = flagsOf(request);
   const asWasm = async () => compileFor(wasmTarget(settings, flags), request);
   if (request.engine === "wasm") return asWasm();

@@ -9,7 +9,7 @@ import { CannotCompile, go, HooksDoNotCompile, whyNotCompiled } from "./go-tool.
 import { placeHooks } from "./hooks.ts";
 import type { Instrument, Instrumented, PlaceHooks } from "./instrumentation.ts";
 import { hasLibrary, markLibrary } from "./library-mark.ts";
-import { type Overlay, writeOverlay } from "./overlay.ts";
+import { keepOverlay, type Overlay, type OverlayFiles, writeOverlay } from "./overlay.ts";
 import { programSources } from "./own-programs.ts";
 import type { GoPackage } from "./packages.ts";
 import type { BuildTarget, CompileRequest, TestBinary } from "./target.ts";
@@ -55,11 +55,11 @@ export async function cachedBinary(binary: Binary): Promise<string> {
   await keepInCache(file, async (workDirectory) => {
     const isFirst = !hasLibrary(target);
     binary.onCompile?.(isFirst);
-    const library = new Map([...target.settings.overlay, ...(await target.library())]);
+    const library = keepOverlay(await target.library(), workDirectory);
+    const unhooked = overlayFor(target, library, new Map(), join(workDirectory, "unhooked"));
     const place: PlaceHooks = async (request) => {
       if (request.recorder === undefined) return placeHooks(hooksProgram, request, target.settings);
-      const overlayFile = writeOverlay(library, join(workDirectory, "types"));
-      const types = await exportDataFor(binary, request.folders, overlayFile);
+      const types = await exportDataFor(binary, request.folders, unhooked);
       const recorder = { ...request.recorder, ...types };
       return placeHooks(hooksProgram, { ...request, recorder }, target.settings);
     };
@@ -68,7 +68,9 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     const build = async (changes: Instrumented): Promise<{ findings: string; placed: object }> => {
       const { overlay, placed, fallback } = changes;
       try {
-        return { findings: await compile(binary, library, overlay, workDirectory), placed };
+        const hooked =
+          overlay.size === 0 ? unhooked : overlayFor(target, library, overlay, workDirectory);
+        return { findings: await compile(binary, { hooked, unhooked }, workDirectory), placed };
       } catch (error) {
         if (!fallback || !(error instanceof HooksDoNotCompile)) throw error;
         return build(await fallback(whyNotCompiled(error)));
@@ -79,12 +81,26 @@ export async function cachedBinary(binary: Binary): Promise<string> {
       ...(await instrumentation.apply(place, patch)),
       fallback: fallback && ((why) => fallback(place, why, patch)),
     });
-    if (isFirst) await markLibrary(target, binary.directory, library, workDirectory);
+    if (isFirst) await markLibrary(target, binary.directory, unhooked, workDirectory);
     renameSync(join(workDirectory, outputName), file);
     writeInCache(hooksFile(file), JSON.stringify(placed), workDirectory);
     writeInCache(findingsFile(file), findings, workDirectory);
   });
   return file;
+}
+
+/**
+ * Writes the file for -overlay. The hooks take precedence over the library, and the library over
+ * the overlay in the user's GOFLAGS.
+ */
+function overlayFor(
+  { settings }: BuildTarget,
+  library: OverlayFiles,
+  hooks: Overlay,
+  directory: string,
+): string {
+  const fromGoFlags = [...settings.overlay].filter(([path]) => !library.has(path));
+  return writeOverlay(new Map([...fromGoFlags, ...hooks]), directory, library);
 }
 
 /**
@@ -105,32 +121,34 @@ export function isAboutLibrary(output: string, importPaths: readonly string[]): 
 
 const outputName = "binary";
 
-/** Compiles into `workDirectory`. Returns the findings of `go vet`, which is only run on tests. */
+/**
+ * Compiles into `workDirectory`, given the overlay files with and without hooks. Returns the
+ * findings of `go vet`, which is only run on tests.
+ */
 async function compile(
   binary: Binary,
-  library: Overlay,
-  hooks: Overlay,
+  { hooked, unhooked }: Readonly<Record<"hooked" | "unhooked", string>>,
   workDirectory: string,
 ): Promise<string> {
   const { target, directory, program, packages } = binary;
   const file = join(workDirectory, outputName);
-  const build = (overlay: Overlay) => {
-    const flags = ["-overlay", writeOverlay(overlay, workDirectory), ...target.flags, "-o", file];
+  const build = (overlayFile: string) => {
+    const flags = ["-overlay", overlayFile, ...target.flags, "-o", file];
     const args = program ? ["build", ...flags, ...program] : ["test", "-c", "-vet=off", ...flags];
     return go(directory, args, target.environment);
   };
-  const { exitCode, all } = await build(new Map([...library, ...hooks]));
+  const { exitCode, all } = await build(hooked);
   const importPaths = packages.map(({ importPath }) => importPath);
   if (exitCode !== 0 && isAboutLibrary(all, importPaths))
     throw doesNotCompile(target.settings, all);
   if (exitCode !== 0) {
-    if (hooks.size === 0) throw new CannotCompile(all);
+    if (hooked === unhooked) throw new CannotCompile(all);
     // With hooks, an error can name a rewritten copy instead of the user's file.
-    const original = await build(library);
+    const original = await build(unhooked);
     throw original.exitCode === 0 ? new HooksDoNotCompile(all) : new CannotCompile(original.all);
   }
   if (!existsSync(file)) throw new CannotCompile("it has no test files");
-  return program ? "" : vet(binary, writeOverlay(library, join(workDirectory, "vet")));
+  return program ? "" : vet(binary, unhooked);
 }
 
 /**

@@ -92,6 +92,19 @@ export function newWorkDirectory(): string {
 }
 
 /**
+ * Returns a directory that all commands with this `hash` share. It is evicted like a binary. Its
+ * files may be missing or damaged, and must be written with `writeInCache`.
+ */
+export function sharedWorkDirectory(hash: string): string {
+  const directory = join(cacheDirectory(), workPrefix + hash);
+  lease(directory);
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const now = new Date();
+  lutimesSync(directory, now, now);
+  return directory;
+}
+
+/**
  * Replaces a file of the cache atomically, because another command may be reading it. This also
  * never writes through a link.
  */

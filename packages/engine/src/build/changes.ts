@@ -3,8 +3,9 @@
 import { join } from "node:path";
 import { execa } from "execa";
 import { firstError, type GoSettings, NotSupported, replaceableRoot } from "./go-tool.ts";
+import { cachedAnswer } from "./library-answers.ts";
 import type { Overlay } from "./overlay.ts";
-import { ownProgram } from "./own-programs.ts";
+import { ownProgram, programSources } from "./own-programs.ts";
 
 /** The range of Go 1 minor versions to which an edit applies. Default: all. */
 interface Versions {
@@ -99,19 +100,24 @@ export async function changedSources(
   ...tables: readonly Changes[]
 ): Promise<Overlay> {
   const root = join(replaceableRoot(settings), "src");
-  const { files, missing } = await runPatcher(settings, platform, { root }, tables);
-  if (missing !== "") throw notSupported(settings, missing);
+  const call = patcherCall(settings, platform, { root }, tables);
+  const input = [programSources("patcher"), call];
+  const directories = tables.flatMap(Object.keys).map((name) => join(root, name));
+  const files = await cachedAnswer(settings, { input, directories }, async () => {
+    const reply = await runPatcher(settings, call);
+    if (reply.missing !== "") throw notSupported(settings, reply.missing);
+    return reply.files;
+  });
   return new Map(Object.entries(files));
 }
 
-/** See `Request` and `Reply` in patcher/main.go. */
-export async function runPatcher(
-  settings: GoSettings,
+/** Returns the patcher's input and variables. See `Request` in patcher/main.go. */
+export function patcherCall(
+  { minorVersion, experiment }: GoSettings,
   { system, architecture, tags }: Platform,
   request: { root: string; sources?: Record<string, string>; keepsLines?: boolean },
   tables: readonly Changes[],
-): Promise<{ files: Record<string, string>; missing: string }> {
-  const { minorVersion, experiment } = settings;
+) {
   const changes = tables
     .flatMap((table) => Object.entries(table))
     .flatMap(([name, heads]) =>
@@ -120,10 +126,18 @@ export async function runPatcher(
       ),
     )
     .filter(({ since = 0, until = Infinity }) => since <= minorVersion && minorVersion <= until);
-  const { stdout } = await execa(await ownProgram("patcher", settings), {
+  return {
     input: JSON.stringify({ ...request, tags, changes }),
     env: { GOOS: system, GOARCH: architecture, GOEXPERIMENT: experiment, GOGC: "off" },
-  });
+  };
+}
+
+/** See `Reply` in patcher/main.go. */
+export async function runPatcher(
+  settings: GoSettings,
+  call: ReturnType<typeof patcherCall>,
+): Promise<{ files: Record<string, string>; missing: string }> {
+  const { stdout } = await execa(await ownProgram("patcher", settings), call);
   return JSON.parse(stdout);
 }
 

@@ -3,7 +3,7 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { cacheDirectory, hashOf } from "./cache.ts";
-import { type Changes, runPatcher } from "./changes.ts";
+import { type Changes, patcherCall, runPatcher } from "./changes.ts";
 import { parseFlags } from "./flags.ts";
 import { CannotCompile, ensureLink, firstError, go } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
@@ -48,9 +48,8 @@ export async function patchPackage(
   );
   const tags = parseFlags(target.flags).flags.get("tags")?.split(",") ?? [];
   const request = { root, sources, keepsLines: true };
-  const { files, missing } = await runPatcher(settings, { ...settings, tags }, request, [
-    { ".": edits },
-  ]);
+  const call = patcherCall(settings, { ...settings, tags }, request, [{ ".": edits }]);
+  const { files, missing } = await runPatcher(settings, call);
   if (missing !== "") throw new CannotCompile(missing.replace("in package ., ", ""));
   for (const [path, text] of Object.entries(files)) result.set(path, text);
   for (const [name, text] of added) result.set(join(root, name), text);

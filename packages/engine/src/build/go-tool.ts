@@ -29,7 +29,7 @@ export class HooksDoNotCompile extends CannotCompile {}
 export function firstError(output: string): string {
   const line = output.split("\n").find((text) => text !== "" && !text.startsWith("#")) ?? "";
   // The copy of a file in the overlay is gone when the message is read.
-  return line.replace(/^.*[\\/]work-\w+[\\/]\d+-/, "");
+  return line.replace(/^.*[\\/]work-\w+[\\/](?:unhooked[\\/])?\d+-/, "");
 }
 
 /**
@@ -46,6 +46,14 @@ export function whyNotCompiled(error: CannotCompile): string {
 
 /** The tests cannot run on the virtual clock. The message is the reason. */
 export class NeedsRealTime extends Error {}
+
+/**
+ * Returns the variables for a short Go program. With less garbage collection, the first compilation
+ * takes a fifth less CPU time.
+ */
+export function lessCollection(): Readonly<Record<string, string>> {
+  return { GOGC: process.env.GOGC ?? "off", GOMEMLIMIT: process.env.GOMEMLIMIT ?? "1GiB" };
+}
 
 export interface GoToolResult {
   readonly exitCode: number;
@@ -70,9 +78,7 @@ export async function go(
     env: {
       // For its VCS stamp, the tool runs `git status`, which would rewrite the user's index.
       GIT_OPTIONAL_LOCKS: "0",
-      // With less garbage collection, the first compilation takes a fifth less CPU time.
-      GOGC: process.env.GOGC ?? "off",
-      GOMEMLIMIT: process.env.GOMEMLIMIT ?? "1GiB",
+      ...lessCollection(),
       ...environment,
       ...goEnvironment(directory),
     },
@@ -115,6 +121,8 @@ export interface GoSettings {
   readonly variables: Readonly<Record<string, string>>;
   /** Changes whenever anything that affects a build changes, other than sources and flags. */
   readonly identity: string;
+  /** Like `identity`, but the same for all modules and workspaces. */
+  readonly toolchainIdentity: string;
 }
 
 /** Returns the settings of the Go tool for a package, with additional variables. */
@@ -146,6 +154,7 @@ export async function goSettings(
     overlay: readOverlay(directory, flags.get("overlay")),
     variables,
     identity: hashOf([env, files.map((file) => readFileSync(resolve(directory, file!), "utf8"))]),
+    toolchainIdentity: hashOf({ ...env, GOMOD: "", GOWORK: "" }),
   };
 }
 

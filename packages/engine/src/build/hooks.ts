@@ -1,6 +1,6 @@
 // Runs the caller's Go program that inserts hooks into sources, such as packages/go/hooks.
 import { execa } from "execa";
-import type { GoSettings } from "./go-tool.ts";
+import { type GoSettings, lessCollection } from "./go-tool.ts";
 import { ownProgram } from "./own-programs.ts";
 
 /** A package, including its external tests, and the helpers whose hooks are inserted into it. */
@@ -48,6 +48,6 @@ export async function placeHooks(
 ): Promise<readonly ChangedFile[]> {
   const input = JSON.stringify(request);
   const program = await ownProgram(hooksProgram, settings);
-  const { stdout } = await execa(program, { input, maxBuffer: 2 ** 30 });
+  const { stdout } = await execa(program, { input, env: lessCollection(), maxBuffer: 2 ** 30 });
   return JSON.parse(stdout) as readonly ChangedFile[];
 }

@@ -4,7 +4,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { cachedFile, writeInCache } from "./cache.ts";
 import { go } from "./go-tool.ts";
-import { type Overlay, writeOverlay } from "./overlay.ts";
 import type { BuildTarget } from "./target.ts";
 
 /**
@@ -21,14 +20,13 @@ export function hasLibrary(target: BuildTarget): boolean {
   return existsSync(marker) && existsSync(readFileSync(marker, "utf8"));
 }
 
-/** Writes the marker. Call it after a build with the overlay `library`. */
+/** Writes the marker. Call it after a build with the library in `overlayFile`. */
 export async function markLibrary(
   target: BuildTarget,
   directory: string,
-  library: Overlay,
+  overlayFile: string,
   workDirectory: string,
 ) {
-  const overlayFile = writeOverlay(library, workDirectory);
   const flags = ["-export", "-json=false", "-overlay", overlayFile, ...target.flags];
   const args = ["list", ...flags, "-f", "{{.Export}}", "runtime"];
   const { stdout } = await go(directory, args, target.environment);

@@ -4,6 +4,8 @@ import type { Overlay } from "./overlay.ts";
 export interface CompileRequest {
   /** The directory of the package. */
   readonly directory: string;
+  /** The result of `goSettings` for that directory, if the caller has just asked for it. */
+  readonly settings?: GoSettings | undefined;
   readonly tags: string | undefined;
   /** Whether to compile with the race detector, if the tests run natively. */
   readonly race?: boolean;

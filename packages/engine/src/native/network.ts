@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { changedSources, notSupported } from "../build/changes.ts";
 import { type GoSettings, go, replaceableRoot } from "../build/go-tool.ts";
+import { cachedAnswer } from "../build/library-answers.ts";
 import { networkChanges } from "../build/network.ts";
 import type { Overlay } from "../build/overlay.ts";
 
@@ -16,20 +17,23 @@ export async function networkInMemory(
     { system: "js", architecture: "wasm" },
     networkChanges,
   );
+  const args = ["list", "-f", '{{join .GoFiles " "}} {{join .CgoFiles " "}}', "net"];
+  // Replace the user's flags, some of which js does not support. An empty value would not override
+  // `go env -w`.
+  const listEnvironments = [
+    { GOOS: "linux", CGO_ENABLED: "1" },
+    { GOOS: "linux", CGO_ENABLED: "0" },
+    { GOOS: "js", GOARCH: "wasm" },
+  ].map((platform) => ({ ...environment, ...platform, GOFLAGS: "-tags=faketime" }));
   const filesFor = async (variables: Readonly<Record<string, string>>) => {
-    const args = ["list", "-f", '{{join .GoFiles " "}} {{join .CgoFiles " "}}', "net"];
-    // Replace the user's flags, some of which js does not support. An empty value would not
-    // override `go env -w`.
-    const listEnvironment = { ...environment, ...variables, GOFLAGS: "-tags=faketime" };
-    const { exitCode, stdout, all } = await go(directory, args, listEnvironment);
+    const { exitCode, stdout, all } = await go(directory, args, variables);
     if (exitCode !== 0) throw notSupported(settings, `'go list net' fails: ${all}`);
     return stdout.trim().split(" ");
   };
-  const [withCgo, withoutCgo, js] = await Promise.all([
-    filesFor({ GOOS: "linux", CGO_ENABLED: "1" }),
-    filesFor({ GOOS: "linux", CGO_ENABLED: "0" }),
-    filesFor({ GOOS: "js", GOARCH: "wasm" }),
-  ]);
+  const question = { input: [args, listEnvironments], directories: [directory] };
+  const [withCgo = [], withoutCgo = [], js = []] = await cachedAnswer(settings, question, () =>
+    Promise.all(listEnvironments.map(filesFor)),
+  );
   const overlay: Overlay = new Map();
   const isCommon = (file: string) => withCgo.includes(file) && withoutCgo.includes(file);
   for (const file of new Set([...withCgo, ...withoutCgo]))

@@ -43,8 +43,11 @@ import { joinSuites } from "./several-packages.ts";
 /** Returns the selected tests. `names` maps each package's prefix to its tests. */
 type Select = (names: ReadonlyMap<string, readonly string[]>) => readonly TestInfo[];
 
-/** `args` are for the test binaries. */
-type GoRequest = OpenRequest & { readonly args: readonly string[] };
+/** `args` are for the test binaries. `goSettings` is set if there is only one package. */
+type GoRequest = OpenRequest & {
+  readonly args: readonly string[];
+  readonly goSettings?: GoSettings;
+};
 
 const matcherLine = "raft-stress: compiling the matcher for -run and -skip, which happens once ...";
 
@@ -81,7 +84,10 @@ async function openPackages(request: OpenRequest, given: string): Promise<GoSuit
     for (const warning of warnings) opened.warn(warning);
     return tests;
   };
-  const opening = (packages.length > 1 ? openSeveral : openSingle)(opened, packages, select);
+  const opening =
+    packages.length > 1
+      ? openSeveral(opened, packages, select)
+      : openSingle({ ...opened, goSettings: settings }, packages, select);
   const suite = await withContainerAdvice(opened, directories, opening);
   for (const notice of unusedBy(directories, suite, request.request.given ?? []))
     reportNotice(opened, notice);
@@ -243,6 +249,7 @@ async function openPackage(
   const tested = {
     go,
     directory,
+    settings: opened.goSettings,
     scratch,
     sources: packageInfo.sources,
     select,

@@ -1,5 +1,6 @@
 import { basename, join } from "node:path";
 import { selectsSubtests } from "@raft-stress/engine/arguments";
+import type { GoSettings } from "@raft-stress/engine/build/go-tool";
 import {
   CannotCompile,
   type CompiledTests,
@@ -44,6 +45,7 @@ interface VirtualPackage {
   /** The directory as the user gave it. */
   readonly go: string;
   readonly directory: string;
+  readonly settings: GoSettings | undefined;
   readonly scratch: Scratch;
   /** The arguments for the test binary. */
   readonly args: readonly string[];
@@ -93,6 +95,7 @@ export async function openVirtual(
     const checksState = options.checkState;
     const compiling = compileTests({
       ...request,
+      settings: tested.settings,
       observesAssertions,
       checksState,
       onCompile: onCompileTests,
