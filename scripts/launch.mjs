@@ -4,11 +4,12 @@
 //   node scripts/launch.mjs --prepare   only installs and builds
 //   node scripts/launch.mjs --install   only installs
 //   node scripts/launch.mjs --build     builds with what npm has installed
-import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { withLock } from "./lock.mjs";
+
+requireNode();
+// Every command starts here, and `import` would load all that these modules can export.
+const { existsSync, readdirSync, readFileSync, statSync } = process.getBuiltinModule("node:fs");
+const { join, sep } = process.getBuiltinModule("node:path");
+const { fileURLToPath, pathToFileURL } = process.getBuiltinModule("node:url");
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const at = (...parts) => join(root, ...parts);
@@ -30,10 +31,8 @@ function installIsStale() {
 function newestMtimeMs(path) {
   const stat = statSync(path);
   if (!stat.isDirectory()) return stat.mtimeMs;
-  return readdirSync(path).reduce(
-    (newest, name) => Math.max(newest, newestMtimeMs(join(path, name))),
-    0,
-  );
+  // With `join`, this walk takes twice as long.
+  return Math.max(0, ...readdirSync(path).map((name) => newestMtimeMs(path + sep + name)));
 }
 
 function buildIsStale() {
@@ -55,6 +54,7 @@ function buildIsStale() {
 
 /** Runs a command, and prints its output only if it fails. */
 function setUp(command, args, options = {}) {
+  const { spawnSync } = process.getBuiltinModule("node:child_process");
   const { status, signal, error, stdout, stderr } = spawnSync(command, args, {
     cwd: root,
     encoding: "utf8",
@@ -109,7 +109,6 @@ function requireNode() {
   process.exit(3);
 }
 
-requireNode();
 const mode = process.argv[2];
 if (process.env.npm_config_global === "true" && root.includes("git-clone")) {
   // npm would delete the package at the end, because it also links this copy.
@@ -123,6 +122,7 @@ const needsInstall = () =>
   mode === "--build" ? !existsSync(at("node_modules", "typescript")) : installIsStale();
 const needsBuild = () => mode !== "--install" && buildIsStale();
 if (needsInstall() || needsBuild()) {
+  const { withLock } = await import("./lock.mjs");
   // Another command may do the work while this one waits for the lock.
   await withLock("build", () => {
     if (needsInstall()) install();

@@ -39,7 +39,7 @@ function withSource(script) {
   const path = fileURLToPath(script.url);
   const text = readFileSync(path, "utf8");
   // The offsets of these bundles include the function that cli/src/bundles.ts wraps them in.
-  const source = /(?:command|engine)\.cjs$/.test(path)
+  const source = /(?:command|engine|go-\w+)\.cjs$/.test(path)
     ? `(function (module, require, importMeta, importModule) {${text}\n})`
     : text;
   const sourceMap = JSON.parse(readFileSync(`${path}.map`, "utf8"));

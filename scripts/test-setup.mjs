@@ -18,8 +18,6 @@ export default function setUp() {
   // Set only now, so that it covers the tests and their child processes but not the build.
   if (process.env.TEST_COVERAGE_FOLDER) {
     process.env.NODE_V8_COVERAGE = process.env.TEST_COVERAGE_FOLDER;
-    // The cached code of the bundles has no counters. Any new flag makes V8 compile them again.
-    process.env.NODE_OPTIONS += " --interpreted-frames-native-stack";
   }
   // The name is short, because the paths of sockets have a limit. A test changes its user.
   // Commands print real paths, and the temporary directory of macOS is behind a link.

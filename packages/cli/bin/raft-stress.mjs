@@ -1,6 +1,4 @@
 #!/usr/bin/env node
-import { existsSync } from "node:fs";
-
 const code = new URL("../dist/bundles.js", import.meta.url);
 // npm only warns about `engines`.
 if (process.getBuiltinModule === undefined) {
@@ -8,7 +6,7 @@ if (process.getBuiltinModule === undefined) {
     `raft-stress needs Node 20.19, or 22.3 or newer; this is Node ${process.versions.node}`,
   );
   process.exitCode = 3;
-} else if (existsSync(code)) {
+} else if (process.getBuiltinModule("node:fs").existsSync(code)) {
   const { startCommand } = await import(code.href);
   startCommand();
 } else {

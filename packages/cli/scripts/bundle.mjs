@@ -1,11 +1,11 @@
 // Bundles each program into one file, and keeps V8's compiled code of the larger ones beside: see
 // src/bundles.ts. Part of the build, after tsc.
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { build } from "esbuild";
-import { codeCache, runBundle } from "../dist/bundles.js";
+import { bundleNames, loadBundle, scriptOf, startCommand } from "../dist/bundles.js";
 import { describeTests } from "../dist/jobs/describe-tests.js";
 import { configSchema } from "../dist/options/schema.js";
 import { noticesOf } from "./notices.mjs";
@@ -51,9 +51,14 @@ const shared = {
 const commonJsImportMeta =
   'const importMeta = { url: require("node:url").pathToFileURL(__filename) };';
 
-// Removed before anything is loaded: V8 would take compiled code of another source of the same
-// length.
-for (const name of readdirSync(dist)) if (name.endsWith(".cache")) rmSync(dist + name);
+/** The threads of Go tests: for each bundle, its main module and the file that Piscina loads. */
+const goThreads = [
+  { bundle: "go-native", main: "workers/native.js", loader: "native-worker" },
+  { bundle: "go-wasm", main: "workers/wasm.js", loader: "wasm-worker" },
+  { bundle: "go-explain", main: "lab/explain/worker.js", loader: "explain-worker" },
+];
+
+for (const name of readdirSync(dist)) if (name.includes(".cache")) rmSync(dist + name);
 const bundles = await Promise.all([
   // Only for its list of packages: bundle-page.mjs builds the page.
   build({
@@ -85,8 +90,12 @@ const bundles = await Promise.all([
   }),
   build({
     ...shared,
-    entryPoints: [`${dist}entry.js`],
-    outfile: `${dist}command.cjs`,
+    entryPoints: [
+      { in: `${dist}main-modules.js`, out: "command" },
+      ...goThreads.map(({ bundle, main }) => ({ in: `${packages}go/dist/${main}`, out: bundle })),
+    ],
+    outdir: dist,
+    outExtension: { ".js": ".cjs" },
     format: "cjs",
     supported: { "dynamic-import": false },
     banner: { js: '"use strict";' },
@@ -100,10 +109,8 @@ const bundles = await Promise.all([
   build({
     ...shared,
     entryPoints: {
-      "cli/dist/checkout": `${dist}sessions/remote/checkout-child.js`,
       "cli/dist/child": `${dist}subjects/typescript/workers/child.js`,
       "cli/dist/debugged": `${dist}subjects/typescript/workers/debugged.js`,
-      "cli/dist/session": `${dist}sessions/child.js`,
     },
     outdir: packages,
     outExtension: { ".js": ".mjs" },
@@ -119,17 +126,23 @@ const bundles = await Promise.all([
   // loading could abort the whole process, as it does in Node 20.
   build({
     ...shared,
-    entryPoints: {
-      "cli/dist/worker": `${dist}subjects/typescript/workers/worker.js`,
-      "go/dist/explain-worker": `${packages}go/dist/lab/explain/worker.js`,
-      "go/dist/native-worker": `${packages}go/dist/workers/native.js`,
-      "go/dist/wasm-worker": `${packages}go/dist/workers/wasm.js`,
-    },
-    outdir: packages,
-    outExtension: { ".js": ".cjs" },
+    entryPoints: [`${dist}subjects/typescript/workers/worker.js`],
+    outfile: `${dist}worker.cjs`,
     format: "cjs",
     banner: { js: `"use strict"; ${commonJsImportMeta}` },
   }),
+  ...goThreads.map(({ bundle, loader }) =>
+    build({
+      ...shared,
+      stdin: {
+        contents: `module.exports = require("../dist/bundles.js").loadBundle("${bundle}");`,
+        resolveDir: here,
+      },
+      outfile: `${packages}go/dist/${loader}.cjs`,
+      format: "cjs",
+      banner: { js: `"use strict"; ${commonJsImportMeta}` },
+    }),
+  ),
   // CommonJS for both `import` and `require`: Jest loads no modules unless it is configured to.
   build({
     ...shared,
@@ -140,6 +153,12 @@ const bundles = await Promise.all([
     banner: { js: commonJsImportMeta },
   }),
 ]);
+
+for (const main of ["session", "checkout"])
+  writeFileSync(
+    `${dist}${main}.mjs`,
+    `import { startCommand } from "./bundles.js";\nstartCommand("${main}");\n`,
+  );
 
 writeFileSync(
   `${packages}../THIRD-PARTY-NOTICES.md`,
@@ -171,15 +190,20 @@ for (const owner of ["raft", "kv"]) {
 
 // Source of ASCII characters alone loads several times as fast. esbuild leaves others in comments
 // and regular expressions.
-for (const name of ["engine", "command"]) {
+for (const name of bundleNames) {
   const source = readFileSync(`${dist}${name}.cjs`, "utf8");
   const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   writeFileSync(`${dist}${name}.cjs`, source.replace(/[^\0-\x7f]/g, escaped));
 }
 
-// The compiled code of a function is known when it has been called: every test once calls all that
-// matters.
-const { exports: engine, script } = runBundle("engine", undefined);
+// The runner of WebAssembly changes V8's flags, so its threads could not use code from here.
+for (const name of ["go-native", "go-explain"]) scriptOf(name).save(dist);
+
+// The other bundles can run here, so only the functions that they call are saved, which load faster
+// than all. Every test once calls all that matters.
+const engineCache = scriptOf("engine");
+const engineScript = engineCache.script();
+const engine = loadBundle("engine", engineScript);
 writeFileSync(`${dist}catalogue.json`, JSON.stringify(describeTests(engine)));
 for (const { name } of engine.labTests) {
   const seed = engine.formatSeed(engine.runSeed(engine.parseSeed("5eed"), name, 0));
@@ -197,21 +221,17 @@ for (const { name } of engine.labTests) {
   );
   if (outcome !== "pass") throw new Error(`the built-in Raft fails ${name}: ${failure.reason}`);
 }
-keepCode("engine", script);
-
-function keepCode(name, compiled) {
-  const unfinished = `${codeCache(name)}.${process.pid}`;
-  writeFileSync(unfinished, compiled.createCachedData());
-  renameSync(unfinished, codeCache(name));
-}
+engineCache.save(dist, engineScript);
 
 // A command ends its process, so this is the last thing that happens here. Its output is of no use.
 process.stdout.write = () => true;
 // With --for, the command does not set the flags of `tuneForFewRuns`.
 process.argv = [process.execPath, "raft-stress", "TestBasicAgree2B", "-n1", "-q", "--for=1m"];
-const command = runBundle("command", undefined);
+const commandCache = scriptOf("command");
+const commandScript = commandCache.script();
+startCommand("command", commandScript);
 process.on("exit", () => {
   // V8 takes compiled code only with the flags that it had; worker threads change this one.
   setFlagsFromString("--allocation-site-pretenuring");
-  keepCode("command", command.script);
+  commandCache.save(dist, commandScript);
 });

@@ -1,7 +1,11 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { createRequire } from "node:module";
-import { fileURLToPath } from "node:url";
-import { Script } from "node:vm";
+import type { Script } from "node:vm";
+import { CachedScript } from "./code-cache.ts";
+
+const { readFileSync } = process.getBuiltinModule("node:fs");
+const { createRequire } = process.getBuiltinModule("node:module");
+const { fileURLToPath } = process.getBuiltinModule("node:url");
+
+type MainModules = typeof import("./main-modules.ts").mainModules;
 
 /** The code of a worker thread: the harness, the built-in Raft, and the loader for user code. */
 export type Engine = Pick<
@@ -26,20 +30,23 @@ export type Engine = Pick<
   Pick<typeof import("./subjects/typescript/loading/load-tests.ts"), "loadTests">;
 
 /**
- * The bundles that the build creates, each with a V8 code cache (see scripts/bundle.mjs). They
- * halve the time of a command with few runs.
+ * The bundles that are loaded with a V8 code cache (see scripts/bundle.mjs). They halve the time of
+ * a command with few runs.
  */
-type BundleName = "command" | "engine";
+export const bundleNames = ["command", "engine", "go-native", "go-wasm", "go-explain"] as const;
+
+type BundleName = (typeof bundleNames)[number];
 
 const fileOf = (name: BundleName) => fileURLToPath(new URL(`./${name}.cjs`, import.meta.url));
 
 export function loadEngine(): Engine {
-  return runBundle("engine", readCodeCache("engine")).exports as Engine;
+  return loadBundle("engine") as Engine;
 }
 
-/** Runs the command line of this process. */
-export function startCommand(): void {
-  runBundle("command", readCodeCache("command"));
+/** Runs the command line of this process, or the main module of a process that a command starts. */
+export function startCommand(main: keyof MainModules = "command", script?: Script): void {
+  const { mainModules } = loadBundle("command", script) as { mainModules: MainModules };
+  void mainModules[main]();
 }
 
 /** Returns the code that determines the results of runs. */
@@ -47,44 +54,23 @@ export function engineCode(): Buffer {
   return readFileSync(fileOf("engine"));
 }
 
-/**
- * Returns the path of the file with V8's compiled code of a bundle. The name identifies the Node
- * binary, because V8 rejects the code of another version, but crashes on that of another build of
- * the same version.
- */
-export function codeCache(name: BundleName): string {
-  const program = statSync(process.execPath, { throwIfNoEntry: false });
-  const nodeBuild = [process.version, process.arch, program?.size, program?.mtimeMs].join("-");
-  return fileURLToPath(new URL(`./${name}-${nodeBuild}.cache`, import.meta.url));
+/** Bundles are CommonJS, because Node 20 cannot use a code cache for ES modules. */
+export function scriptOf(name: BundleName): CachedScript {
+  return new CachedScript(
+    fileOf(name),
+    (text) => `(function (module, require, importMeta, importModule) {${text}\n})`,
+  );
 }
 
-/**
- * Compiles a bundle. Bundles are CommonJS, because Node 20 cannot use a code cache for ES modules.
- */
-export function compileBundle(name: BundleName, cachedData: Buffer | undefined): Script {
-  const source = readFileSync(fileOf(name), "utf8");
-  return new Script(`(function (module, require, importMeta, importModule) {${source}\n})`, {
-    filename: fileOf(name),
-    ...(cachedData && { cachedData }),
-  });
-}
-
-export function runBundle(
-  name: BundleName,
-  cachedData: Buffer | undefined,
-): { readonly exports: unknown; readonly script: Script } {
-  const script = compileBundle(name, cachedData);
+/** Evaluates a bundle, and returns its exports. */
+export function loadBundle(name: BundleName, script = scriptOf(name).compile()): unknown {
+  const evaluate = script.runInThisContext();
   const module = { exports: {} };
-  script.runInThisContext()(module, createRequire(fileOf(name)), import.meta, importModule);
-  return { exports: module.exports, script };
+  evaluate(module, createRequire(fileOf(name)), import.meta, importModule);
+  return module.exports;
 }
 
 const importModule = (url: string): Promise<unknown> => import(url);
-
-export function readCodeCache(name: BundleName): Buffer | undefined {
-  const file = codeCache(name);
-  return existsSync(file) ? readFileSync(file) : undefined;
-}
 
 /**
  * Returns the URL of a file that the build writes for a package of this repository. An installed

@@ -1,6 +1,7 @@
 import { execa } from "execa";
 import { expect, it } from "vitest";
-import { type Engine, loadEngine, runBundle } from "../dist/bundles.js";
+import { type Engine, loadBundle, loadEngine, scriptOf } from "../dist/bundles.js";
+import { newDirectory } from "./support/command.ts";
 
 const bundles = new URL("../dist/bundles.js", import.meta.url).href;
 
@@ -26,7 +27,8 @@ async function hashOfRun({
 
 // Must be the first test, because V8 reuses code that this process has already compiled.
 it("ignores compiled code that V8 rejects", () => {
-  const { exports: engine, script } = runBundle("engine", Buffer.alloc(10_000, 7));
+  const script = scriptOf("engine").script(Buffer.alloc(10_000, 7));
+  const engine = loadBundle("engine", script);
   expect(script.cachedDataRejected).toBe(true);
   expect((engine as Engine).labTests.length).toBe(28);
 });
@@ -35,25 +37,26 @@ it("gives the same runs as the separate modules, with and without compiled code"
   const { makeRaft } = await import("@raft-stress/raft");
   const modules = await hashOfRun({ ...(await import("@raft-stress/harness")), makeRaft });
   expect(await hashOfRun(loadEngine())).toBe(modules);
-  expect(await hashOfRun(runBundle("engine", undefined).exports as Engine)).toBe(modules);
+  const uncached = loadBundle("engine", scriptOf("engine").script());
+  expect(await hashOfRun(uncached as Engine)).toBe(modules);
 });
 
 it("V8 accepts the compiled code of the build", async () => {
   // In another process, because V8 reuses code that this one has compiled.
   const { stdout } = await execa(process.execPath, ["--input-type=module"], {
-    // With --coverage, these have a flag that makes V8 reject the code.
-    env: { NODE_OPTIONS: undefined },
+    // Code coverage turns the cache off. The user's cache must not stand in for the build's.
+    env: { NODE_V8_COVERAGE: "", XDG_CACHE_HOME: newDirectory() },
     input: `
-      import { compileBundle, readCodeCache } from ${JSON.stringify(bundles)};
-      for (const name of ["command", "engine"])
-        console.log(name, compileBundle(name, readCodeCache(name)).cachedDataRejected);`,
+      import { scriptOf } from ${JSON.stringify(bundles)};
+      for (const name of ["command", "engine", "go-native", "go-explain"])
+        console.log(scriptOf(name).compile().cachedDataRejected);`,
   });
-  expect(stdout).toBe("command false\nengine false");
+  expect(stdout.split("\n")).toEqual(["false", "false", "false", "false"]);
 });
 
 // The engine's functions replace Node's in a Raft, so they must look like functions of a module.
 it("is strict code", () => {
-  const engine = runBundle("engine", undefined).exports as Engine;
+  const engine = loadEngine();
   expect(Object.getOwnPropertyNames(engine.formatSeed).sort()).toEqual([
     "length",
     "name",

@@ -5,8 +5,12 @@ import { exit } from "../terminal/output.ts";
 import type { ChildSessionRequest } from "./measure.ts";
 import { runTests } from "./run-tests.ts";
 
-const { patterns, options } = JSON.parse(await text(process.stdin)) as ChildSessionRequest;
-runTests({ patterns, options, directory: process.cwd() }).then(exit, (error: unknown) => {
+async function runRequestedSession(): Promise<number> {
+  const { patterns, options } = JSON.parse(await text(process.stdin)) as ChildSessionRequest;
+  return runTests({ patterns, options, directory: process.cwd() });
+}
+
+runRequestedSession().then(exit, (error: unknown) => {
   const { text, exitCode } = describeError(error);
   process.stderr.write(`${text}\n`);
   exit(exitCode);

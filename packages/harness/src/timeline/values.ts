@@ -44,7 +44,13 @@ export function hasParts(value: Value | undefined): value is Parts | readonly Va
   return typeof value === "object" && value !== null && !("#" in value);
 }
 
-const { compare } = new Intl.Collator("en", { numeric: true });
+/** Created on first use, because that takes 6 ms and every command loads this file. */
+let collator: Intl.Collator | undefined;
+
+function compare(a: string, b: string): number {
+  collator ??= new Intl.Collator("en", { numeric: true });
+  return collator.compare(a, b);
+}
 
 /** Returns the fields or elements of a value. Those of a map are sorted. */
 export function partsOf(value: Value | undefined): readonly (readonly [string, Value])[] {
