@@ -140,7 +140,7 @@ const isPrivate = (stats: Stats) => isWindows || (isOwn(stats) && (stats.mode & 
 
 /** Returns the directory of the user's cached code; undefined if it is not private. */
 function privateDirectory(): string | undefined {
-  // Node does not show the permissions of Windows, where only the home directory is known to be safe.
+  // Node does not show the permissions of Windows, so only the home directory is used there.
   const chosen = isWindows ? undefined : process.env.XDG_CACHE_HOME;
   const directory = join(chosen || join(homedir(), ".cache"), "raft-stress", "code");
   if (!isAbsolute(directory)) return undefined;

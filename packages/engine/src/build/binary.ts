@@ -1,6 +1,7 @@
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { vetArguments } from "../arguments.ts";
+import { withFixedDirectories } from "./added-packages.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache, writeInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
 import { type PackagePatch, patchPackage } from "./dependencies.ts";
@@ -68,9 +69,8 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     const build = async (changes: Instrumented): Promise<{ findings: string; placed: object }> => {
       const { overlay, placed, fallback } = changes;
       try {
-        const hooked =
-          overlay.size === 0 ? unhooked : overlayFor(target, library, overlay, workDirectory);
-        return { findings: await compile(binary, { hooked, unhooked }, workDirectory), placed };
+        const findings = await compile(binary, { library, unhooked }, overlay, workDirectory);
+        return { findings, placed };
       } catch (error) {
         if (!fallback || !(error instanceof HooksDoNotCompile)) throw error;
         return build(await fallback(whyNotCompiled(error)));
@@ -121,13 +121,18 @@ export function isAboutLibrary(output: string, importPaths: readonly string[]): 
 
 const outputName = "binary";
 
-/**
- * Compiles into `workDirectory`, given the overlay files with and without hooks. Returns the
- * findings of `go vet`, which is only run on tests.
- */
+/** What all attempts to build a binary share. */
+interface BaseOverlay {
+  readonly library: OverlayFiles;
+  /** The file for -overlay that has no hooks. */
+  readonly unhooked: string;
+}
+
+/** Compiles into `workDirectory`. Returns the findings of `go vet`, which is only run on tests. */
 async function compile(
   binary: Binary,
-  { hooked, unhooked }: Readonly<Record<"hooked" | "unhooked", string>>,
+  { library, unhooked }: BaseOverlay,
+  hooks: Overlay,
   workDirectory: string,
 ): Promise<string> {
   const { target, directory, program, packages } = binary;
@@ -137,15 +142,23 @@ async function compile(
     const args = program ? ["build", ...flags, ...program] : ["test", "-c", "-vet=off", ...flags];
     return go(directory, args, target.environment);
   };
-  const { exitCode, all } = await build(hooked);
+  const buildWith = (overlay: Overlay) =>
+    build(overlayFor(target, library, overlay, workDirectory));
   const importPaths = packages.map(({ importPath }) => importPath);
-  if (exitCode !== 0 && isAboutLibrary(all, importPaths))
-    throw doesNotCompile(target.settings, all);
-  if (exitCode !== 0) {
-    if (hooked === unhooked) throw new CannotCompile(all);
+  const errorFor = (output: string, Kind: typeof CannotCompile) =>
+    isAboutLibrary(output, importPaths)
+      ? doesNotCompile(target.settings, output)
+      : new Kind(output);
+
+  const moved = withFixedDirectories(hooks, target, packages);
+  const first = await buildWith(moved ?? hooks);
+  if (first.exitCode !== 0) {
     // With hooks, an error can name a rewritten copy instead of the user's file.
-    const original = await build(unhooked);
-    throw original.exitCode === 0 ? new HooksDoNotCompile(all) : new CannotCompile(original.all);
+    const original = hooks.size === 0 ? first : await build(unhooked);
+    if (original.exitCode !== 0) throw errorFor(original.all, CannotCompile);
+    // Not every import path is allowed as the path of a module.
+    const inPlace = moved ? await buildWith(hooks) : first;
+    if (inPlace.exitCode !== 0) throw errorFor(inPlace.all, HooksDoNotCompile);
   }
   if (!existsSync(file)) throw new CannotCompile("it has no test files");
   return program ? "" : vet(binary, unhooked);
