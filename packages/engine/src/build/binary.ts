@@ -12,7 +12,7 @@ import type { Instrument, Instrumented, PlaceHooks } from "./instrumentation.ts"
 import { hasLibrary, markLibrary } from "./library-mark.ts";
 import { keepOverlay, type Overlay, type OverlayFiles, writeOverlay } from "./overlay.ts";
 import { programSources } from "./own-programs.ts";
-import type { GoPackage } from "./packages.ts";
+import { areUnchanged, type GoPackage } from "./packages.ts";
 import type { BuildTarget, CompileRequest, TestBinary } from "./target.ts";
 
 /** A test binary or a program, to be built for the virtual clock. */
@@ -53,7 +53,7 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     programSources(hooksProgram),
     instrumentation.identity,
   ]);
-  await keepInCache(file, async (workDirectory) => {
+  const buildInto = async (workDirectory: string) => {
     const isFirst = !hasLibrary(target);
     binary.onCompile?.(isFirst);
     const library = keepOverlay(await target.library(), workDirectory);
@@ -85,7 +85,10 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     renameSync(join(workDirectory, outputName), file);
     writeInCache(hooksFile(file), JSON.stringify(placed), workDirectory);
     writeInCache(findingsFile(file), findings, workDirectory);
-  });
+  };
+  // The compiler reads files without hooks from the disk. If one was saved during the build, the
+  // binary must not be used again when that edit is undone.
+  await keepInCache(file, buildInto, () => areUnchanged(packages, target.settings));
   return file;
 }
 

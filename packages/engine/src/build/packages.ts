@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { goFilesIn, isSource } from "../arguments.ts";
-import { CannotCompile, go } from "./go-tool.ts";
+import { CannotCompile, type GoSettings, go } from "./go-tool.ts";
 import type { BuildTarget } from "./target.ts";
 
 export interface GoModule {
@@ -100,6 +101,21 @@ export async function packagesOf(
     found.set(directory, { name, importPath, directory, ...origin, sources, otherHashes });
   }
   return [...found.values()];
+}
+
+/** Reports whether the user's Go files are still those that `packagesOf` has read. */
+export function areUnchanged(packages: readonly GoPackage[], { overlay }: GoSettings): boolean {
+  const isUnchanged = ({ directory, sources }: GoPackage) =>
+    isDeepStrictEqual(sources, sourcesIn(directory, goFilesIn(directory), overlay));
+  const local = packages.filter(
+    (each) => each.isOwn || !isDownloaded(each.module?.directory ?? ""),
+  );
+  try {
+    return local.every(isUnchanged);
+  } catch {
+    // A file or a directory has been removed.
+    return false;
+  }
 }
 
 function sourcesIn(
