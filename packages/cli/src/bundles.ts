@@ -5,7 +5,10 @@ const { readFileSync } = process.getBuiltinModule("node:fs");
 const { createRequire } = process.getBuiltinModule("node:module");
 const { fileURLToPath } = process.getBuiltinModule("node:url");
 
-type MainModules = typeof import("./main-modules.ts").mainModules;
+/** The exports of the command's bundle; see main-modules.ts. */
+export type MainModules = Readonly<
+  Record<"command" | "session" | "checkout", () => Promise<unknown>>
+>;
 
 /** The code of a worker thread: the harness, the built-in Raft, and the loader for user code. */
 export type Engine = Pick<

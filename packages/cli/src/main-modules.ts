@@ -1,6 +1,8 @@
 // The entry of the command's bundle. The processes that run tests share one bundle, because each
 // needs most of its code. Importing one of these modules starts its process's work.
-export const mainModules = {
+import type { MainModules } from "./bundles.ts";
+
+export const mainModules: MainModules = {
   command: () => import("./entry.ts"),
   session: () => import("./sessions/child.ts"),
   checkout: () => import("./sessions/remote/checkout-child.ts"),
