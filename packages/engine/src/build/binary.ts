@@ -1,6 +1,7 @@
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { vetArguments } from "../arguments.ts";
+import { withFixedDirectories } from "./added-packages.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache, writeInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
 import { type PackagePatch, patchPackage } from "./dependencies.ts";
@@ -9,9 +10,9 @@ import { CannotCompile, go, HooksDoNotCompile, whyNotCompiled } from "./go-tool.
 import { placeHooks } from "./hooks.ts";
 import type { Instrument, Instrumented, PlaceHooks } from "./instrumentation.ts";
 import { hasLibrary, markLibrary } from "./library-mark.ts";
-import { type Overlay, writeOverlay } from "./overlay.ts";
+import { keepOverlay, type Overlay, type OverlayFiles, writeOverlay } from "./overlay.ts";
 import { programSources } from "./own-programs.ts";
-import type { GoPackage } from "./packages.ts";
+import { areUnchanged, type GoPackage } from "./packages.ts";
 import type { BuildTarget, CompileRequest, TestBinary } from "./target.ts";
 
 /** A test binary or a program, to be built for the virtual clock. */
@@ -52,14 +53,14 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     programSources(hooksProgram),
     instrumentation.identity,
   ]);
-  await keepInCache(file, async (workDirectory) => {
+  const buildInto = async (workDirectory: string) => {
     const isFirst = !hasLibrary(target);
     binary.onCompile?.(isFirst);
-    const library = new Map([...target.settings.overlay, ...(await target.library())]);
+    const library = keepOverlay(await target.library(), workDirectory);
+    const unhooked = overlayFor(target, library, new Map(), join(workDirectory, "unhooked"));
     const place: PlaceHooks = async (request) => {
       if (request.recorder === undefined) return placeHooks(hooksProgram, request, target.settings);
-      const overlayFile = writeOverlay(library, join(workDirectory, "types"));
-      const types = await exportDataFor(binary, request.folders, overlayFile);
+      const types = await exportDataFor(binary, request.folders, unhooked);
       const recorder = { ...request.recorder, ...types };
       return placeHooks(hooksProgram, { ...request, recorder }, target.settings);
     };
@@ -68,7 +69,8 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     const build = async (changes: Instrumented): Promise<{ findings: string; placed: object }> => {
       const { overlay, placed, fallback } = changes;
       try {
-        return { findings: await compile(binary, library, overlay, workDirectory), placed };
+        const findings = await compile(binary, { library, unhooked }, overlay, workDirectory);
+        return { findings, placed };
       } catch (error) {
         if (!fallback || !(error instanceof HooksDoNotCompile)) throw error;
         return build(await fallback(whyNotCompiled(error)));
@@ -79,12 +81,29 @@ export async function cachedBinary(binary: Binary): Promise<string> {
       ...(await instrumentation.apply(place, patch)),
       fallback: fallback && ((why) => fallback(place, why, patch)),
     });
-    if (isFirst) await markLibrary(target, binary.directory, library, workDirectory);
+    if (isFirst) await markLibrary(target, binary.directory, unhooked, workDirectory);
     renameSync(join(workDirectory, outputName), file);
     writeInCache(hooksFile(file), JSON.stringify(placed), workDirectory);
     writeInCache(findingsFile(file), findings, workDirectory);
-  });
+  };
+  // The compiler reads files without hooks from the disk. If one was saved during the build, the
+  // binary must not be used again when that edit is undone.
+  await keepInCache(file, buildInto, () => areUnchanged(packages, target.settings));
   return file;
+}
+
+/**
+ * Writes the file for -overlay. The hooks take precedence over the library, and the library over
+ * the overlay in the user's GOFLAGS.
+ */
+function overlayFor(
+  { settings }: BuildTarget,
+  library: OverlayFiles,
+  hooks: Overlay,
+  directory: string,
+): string {
+  const fromGoFlags = [...settings.overlay].filter(([path]) => !library.has(path));
+  return writeOverlay(new Map([...fromGoFlags, ...hooks]), directory, library);
 }
 
 /**
@@ -105,32 +124,47 @@ export function isAboutLibrary(output: string, importPaths: readonly string[]): 
 
 const outputName = "binary";
 
+/** What all attempts to build a binary share. */
+interface BaseOverlay {
+  readonly library: OverlayFiles;
+  /** The file for -overlay that has no hooks. */
+  readonly unhooked: string;
+}
+
 /** Compiles into `workDirectory`. Returns the findings of `go vet`, which is only run on tests. */
 async function compile(
   binary: Binary,
-  library: Overlay,
+  { library, unhooked }: BaseOverlay,
   hooks: Overlay,
   workDirectory: string,
 ): Promise<string> {
   const { target, directory, program, packages } = binary;
   const file = join(workDirectory, outputName);
-  const build = (overlay: Overlay) => {
-    const flags = ["-overlay", writeOverlay(overlay, workDirectory), ...target.flags, "-o", file];
+  const build = (overlayFile: string) => {
+    const flags = ["-overlay", overlayFile, ...target.flags, "-o", file];
     const args = program ? ["build", ...flags, ...program] : ["test", "-c", "-vet=off", ...flags];
     return go(directory, args, target.environment);
   };
-  const { exitCode, all } = await build(new Map([...library, ...hooks]));
+  const buildWith = (overlay: Overlay) =>
+    build(overlayFor(target, library, overlay, workDirectory));
   const importPaths = packages.map(({ importPath }) => importPath);
-  if (exitCode !== 0 && isAboutLibrary(all, importPaths))
-    throw doesNotCompile(target.settings, all);
-  if (exitCode !== 0) {
-    if (hooks.size === 0) throw new CannotCompile(all);
+  const errorFor = (output: string, Kind: typeof CannotCompile) =>
+    isAboutLibrary(output, importPaths)
+      ? doesNotCompile(target.settings, output)
+      : new Kind(output);
+
+  const moved = withFixedDirectories(hooks, target, packages);
+  const first = await buildWith(moved ?? hooks);
+  if (first.exitCode !== 0) {
     // With hooks, an error can name a rewritten copy instead of the user's file.
-    const original = await build(library);
-    throw original.exitCode === 0 ? new HooksDoNotCompile(all) : new CannotCompile(original.all);
+    const original = hooks.size === 0 ? first : await build(unhooked);
+    if (original.exitCode !== 0) throw errorFor(original.all, CannotCompile);
+    // Not every import path is allowed as the path of a module.
+    const inPlace = moved ? await buildWith(hooks) : first;
+    if (inPlace.exitCode !== 0) throw errorFor(inPlace.all, HooksDoNotCompile);
   }
   if (!existsSync(file)) throw new CannotCompile("it has no test files");
-  return program ? "" : vet(binary, writeOverlay(library, join(workDirectory, "vet")));
+  return program ? "" : vet(binary, unhooked);
 }
 
 /**

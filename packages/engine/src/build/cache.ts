@@ -92,6 +92,19 @@ export function newWorkDirectory(): string {
 }
 
 /**
+ * Returns a directory that all commands with this `hash` share. It is evicted like a binary. Its
+ * files may be missing or damaged, and must be written with `writeInCache`.
+ */
+export function sharedWorkDirectory(hash: string): string {
+  const directory = join(cacheDirectory(), workPrefix + hash);
+  lease(directory);
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const now = new Date();
+  lutimesSync(directory, now, now);
+  return directory;
+}
+
+/**
  * Replaces a file of the cache atomically, because another command may be reading it. This also
  * never writes through a link.
  */
@@ -163,18 +176,20 @@ function isIntact(file: string): boolean {
 
 /**
  * Ensures that a binary is in the cache, and stays there until this process ends. If it is missing
- * or damaged, `build` is called with a work directory and must put it there.
+ * or damaged, `build` is called with a work directory and must put it there. If `isCurrent` then
+ * says that its inputs have changed in the meantime, the next call builds it again.
  */
 export async function keepInCache(
   file: string,
   build: (directory: string) => Promise<void>,
+  isCurrent = () => true,
 ): Promise<void> {
   lease(file);
   if (!isIntact(file)) {
     const directory = newWorkDirectory();
     try {
       await build(directory);
-      writeInCache(checksumFile(file), checksumOf(file), directory);
+      if (isCurrent()) writeInCache(checksumFile(file), checksumOf(file), directory);
       removeOldFiles();
     } catch (error) {
       throw withCacheAdvice(error);
