@@ -168,17 +168,19 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     );
     const [first] = /\d+/.exec(question)!;
     expect(report).toMatch(new RegExp(`#${first} .* set rf.commitIndex to 2`));
-    expect(report).toMatch(/set rf.matchIndex\[\d\] to 2/);
+    expect(answer).toMatch(/rf.matchIndex\[\d\] = 2 \(was 0\)/);
     expect(answer).toContain("rf.commitIndex = 2 (was 0)");
   });
 
-  it.runIf(has("cc"))("shows the writes of a data race", async () => {
+  it.runIf(has("cc"))("is absent for a data race, whose write can be asked for", async () => {
     const line = "rf.campaign()\n";
     const races = `${line}go func() {\nrf.role = rf.role\n}()\n`;
     const cwd = copyOf("examples/go-lab", "raft/raft.go", line, races);
-    const { question, answer } = await next("--go raft TestInitialElection2A -n 9 -r", cwd);
-    expect(question).toMatch(/^--grep raft\/\w+.go:\d+ --around end$/);
-    expect(answer).toContain("SETS rf.role");
+    const report = await failure("--go raft TestInitialElection2A -n 9 -r", cwd);
+    expect(report).not.toContain("next:");
+    const [, write, log] = /write: +(\S+).*?log: +(\S+)/s.exec(report)!;
+    const { stdout } = await execute(["logs", log!, "--grep", write!, "--around", "end"], { cwd });
+    expect(stdout).toContain("SETS rf.role");
   });
 
   const early = 'if r.PathValue("value") != "" && node.State() == raft.Leader { return "", nil }';

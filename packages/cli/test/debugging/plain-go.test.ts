@@ -380,8 +380,7 @@ func TestRandom(t *testing.T) { t.Fatal("drew", early, rand.Int()) }`;
   it.runIf(has("linux", "go"))("show a late start, and a wait for a socket", async () => {
     const slow = ["--slow-lines", "start:late_test.go:6=10ms"];
     const report = await run(cwd, ...oneRun, "TestLate", ...slow, "--report", "-o", "logs");
-    const [, next] = /next: \S+ (logs .*)/.exec(report.text)!;
-    const { text } = await run(cwd, ...next!.split(" "));
+    const { text } = await run(cwd, "logs", "logs/TestLate_0.log", "--state", "end");
     const delay = "raft-stress delays this goroutine by 10ms";
     expect(report.text).toContain(delay);
     const [, event] = /\(#(\d+)\) delayed by the schedule/.exec(text)!;
@@ -422,8 +421,9 @@ func TestSum(t *testing.T) {
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
     const report = await run(cwd, ...oneRun, "-r", "-o", "logs");
-    const [, next] = /next: \S+ (logs .*)/.exec(report.text)!;
-    expect((await run(cwd, ...next!.split(" "))).text).toMatch(/s.total = [45] \(was/);
+    const [, write] = /write: +(\S+)/.exec(report.text)!;
+    const code = await run(cwd, "logs", "logs/TestSum_0.log", "--code", "end", "--grep", write!);
+    expect(code.text).toMatch(/s.total = [45] \(was/);
     const { text } = await run(cwd, "logs", "logs/TestSum_0.log", "--field", "total");
     expect(text).toContain("s.total = 4 (was 0) in Sum#1 at sum.go:7");
   });

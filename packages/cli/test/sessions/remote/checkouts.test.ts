@@ -44,7 +44,7 @@ function copyOf(directory: string): string {
 const summary = (stdout: string) =>
   stdout
     .replace(/^(?:Failed test|Cause:|\d+ runs in|.*overloaded machine).*\n/gm, "")
-    .replace(/\S+_\d+\.(?:log|artifacts)|first in run \d+/g, "");
+    .replace(/\S+_\d+\.(?:log|artifacts)|first in run \d+|(?<=--check-fix )\w+/g, "");
 
 const store = () => {
   const client = new Redis(redis.url);

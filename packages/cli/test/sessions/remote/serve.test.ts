@@ -122,7 +122,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     const cause = (stdout: string) => stdout.split("\n\n")[1]!.split("\n").slice(0, 2);
     expect(cause(serve.stdout)).toEqual(cause(alone.stdout));
     expect(cause(serve.stdout)[1]).toContain("TestInitialElection2A");
-    expect(serve.stdout).toMatch(/ did not (lead|act as leader of) term \d+, and it had received /);
+    expect(serve.stdout).toMatch(/^ {2}S\d refused S\d's RequestVote of term \d+/m);
     const log = /log: +(\S+)/.exec(serve.stdout)![1]!;
     expect(readFileSync(join(cwd, log), "utf8")).toContain("RequestVote");
     // The password stays out of all files, the output and the list of processes.

@@ -219,9 +219,6 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
 
   it("is checked for its votes if it is unknown whether AppendEntries is accepted", async () => {
     const { text } = await misleading("unsaved-vote", "TestManyElections2A", "-n", "20", "-x");
-    expect(text).toMatch(
-      /the vote\. lead 1: .* - S\d has not saved since it set rf\.votedFor - after a crash/,
-    );
-    expect(text).toMatch(/rf\.votedFor - after a crash it could vote again in that term #/);
+    expect(text).toMatch(/persisted the vote\. S\d has not saved since it set rf\.votedFor #/);
   });
 });
