@@ -117,6 +117,7 @@ function groupOf(sharing: readonly Member[], { kind, name }: Origin): CauseGroup
 /** Returns `a.go:7 with T.Get (a.go:20)`, where the first line is in the shared function. */
 function raceText({ failure: { id = {} } }: ShownCause, shared: string): string | undefined {
   const [functions, lines] = [functionsOf(id), locationsOf(id)];
+  if (functions.length === 1 && lines.length === 1) return `${lines[0]} with itself`;
   if (functions.length !== 2 || lines.length !== 2) return undefined;
   const own = functions.indexOf(shared);
   return `${lines[own]} with ${functions[1 - own]} (${lines[1 - own]})`;

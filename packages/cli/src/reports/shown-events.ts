@@ -40,13 +40,19 @@ export function eventsOf(
     ...ofState,
   ];
   const sliced = all.length === 0 ? slicedEvents(failure, leads) : [];
+  // A loop can run one line twice within an event, as when it delivers two commands.
+  const areVisits = (a: ShownEvent, b: ShownEvent) =>
+    a.text !== b.text && [a, b].every((step) => explaining.includes(step) && !step.breaksRule);
   const distinct = [...new Set([...all, ...sliced])].filter(
-    (step, i, steps) => !steps.some((other, j) => covers(other, step, j < i)),
+    (step, i, steps) =>
+      !steps.some((other, j) => covers(other, step, j < i) && !areVisits(other, step)),
   );
   // Only the sources know the order of the steps within one event.
   const inOrder = [...withStorySteps(explaining, failure.story), ...ofState, ...sliced];
-  const positionOf = ({ event, place }: ShownEvent) =>
-    inOrder.findIndex((other) => other.event === event && other.place === place);
+  const positionOf = (step: ShownEvent) =>
+    explaining.includes(step) && inOrder.includes(step)
+      ? inOrder.indexOf(step)
+      : inOrder.findIndex(({ event, place }) => event === step.event && place === step.place);
   return distinct.toSorted(
     (a, b) => a.atMs - b.atMs || a.event - b.event || positionOf(a) - positionOf(b),
   );
@@ -122,7 +128,10 @@ function byImportance(
   // After the state has violated an invariant, it matters less how the run went on to fail.
   if (state?.property !== undefined)
     return [...new Set([...ofState, ofCheck[0] ?? events.at(-1)!])];
-  const ranked = leads.flatMap((lead) => events.find((step) => isStepOf(lead, step)) ?? []);
+  const ranked = leads.flatMap((lead) => {
+    const visits = events.filter((step) => isStepOf(lead, step));
+    return visits.find(({ text }) => text === lead.text) ?? visits[0] ?? [];
+  });
   const first = [...ranked.slice(0, 1), ...ofState.slice(0, 1), ...ofCheck.slice(0, 2)];
   // As in `next:`, another event says more than a second step of one event.
   const ofOtherEvents = ranked.filter(

@@ -19,6 +19,8 @@ export function stalledRuns(tests: Cause["tests"]): number {
 export function simulationRemark({ count, tests, shortest }: Cause, { failure }: ShownCause) {
   const { control } = shortest;
   if (control !== undefined) {
+    // The control group of an experiment has passed in the simulation.
+    if (failure.proof?.lines !== undefined) return undefined;
     const sentence = controlTexts[control.outcome];
     return sentence === undefined ? undefined : { sentence, command: control.command };
   }

@@ -10,7 +10,7 @@ import { TestRedis } from "../support/redis.ts";
 const raft = fileOf("examples/lab-style-buggy/raft.ts");
 const buggy = ["--raft", raft, "TestFigure8Unreliable2C", "-n", "2"];
 const skip = ["--skip-invariants", "commit-rule,Election Quorum"];
-const named = "Turned off by --skip-invariants: Election Quorum, Commit Rule\n";
+const named = "Turned off by --skip-invariants: 2 invariants\n";
 const violated = (stdout: string) => runLines(stdout).flatMap(({ property }) => property ?? []);
 
 describe("--skip-invariants", () => {

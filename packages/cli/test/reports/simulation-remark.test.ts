@@ -32,3 +32,10 @@ it("does not mention stalls if the run also fails without them", () => {
   const shown = { failure: { stalls: [{ ...stalls[0], isNeeded: false }] } } as never;
   expect(simulationRemark(cause, shown)).toBeUndefined();
 });
+
+it("does not doubt the simulation if the control runs of an experiment have passed in it", () => {
+  const shortest = { control: { outcome: "pass", command: "real" } };
+  const alwaysFailed = { count: 8, tests: [], shortest } as never;
+  expect(simulationRemark(alwaysFailed, { failure: {} } as never)?.sentence).toContain("at fault");
+  expect(simulationRemark(alwaysFailed, reproducedWith([0]))).toBeUndefined();
+});

@@ -14,7 +14,7 @@ async function explain(cwd: string, ...args: string[]) {
   const { causes } = JSON.parse(readFileSync(join(cwd, "json"), "utf8").trim().split("\n").at(-1)!);
   const question = /next: .*? (logs logs.*)/.exec(stdout)?.[1]?.replaceAll(/["']/g, "").split(" ");
   const next = async () => (await execute(question!, { cwd })).stdout;
-  return { stdout, next, ...causes[0] };
+  return { ...causes[0], stdout, next };
 }
 
 /** Expects a complete comparison, whose branches all failing runs take and no passing one. */
@@ -119,7 +119,7 @@ describe.runIf(has("go")).each(enginesOfTier)("a Go test on the %s engine", (eng
   it("gets the branch that drops a message, in all reports and in a replay", async () => {
     const { stdout, comparison, next, log } = await explainTest("TestHang");
     expectBranches(comparison, ["a.go:21"]);
-    const lines = /lead 1: a.go:21 {2}size > q.limit is true .* #\d+\)\n.* 0 of \d+ passing runs/;
+    const lines = /lead 1: a.go:21 {2}size > q.limit is true\n.* 0 of \d+ passing runs/;
     expect(stdout).toMatch(lines);
     expect(readFileSync(join(cwd, "summary.md"), "utf8")).toMatch(lines);
     expect(await next()).toMatch(/yes: 2 > 1.*last set: .*limit in #\d+ at a.go:25/s);

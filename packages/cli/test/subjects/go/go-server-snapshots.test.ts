@@ -37,7 +37,7 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
 
   it("find a Restore that drops its data, and lead to it", async () => {
     const report = await run("drops-data", install);
-    expect(report).toMatch(/lead 1: main\.go:\d+ func \(s \*store\) Restore/);
+    expect(report).toMatch(/restored a snapshot .*? Restore did not change .*?main\.go:\d+/);
     expect(report).toContain("without it, after it had got a snapshot");
     expect(report).toMatch(/got a snapshot of [1-9]\d+ bytes/);
     const [, log, code] = /next: \S+ logs (\S+) --code '?([^' ]+)/.exec(report)!;
@@ -54,7 +54,7 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
     ["shares-map", restart],
     ...atNight<[string, string]>(["keeps-old", install], ["omits-field", restart]),
   ])("find the bug %s", async (fault, steps) => {
-    expect(await run(fault, steps)).toMatch(/lead \d: .* Restore\(from.* 0 passed, 1 failed/);
+    expect(await run(fault, steps)).toMatch(/restored a snapshot .*? Restore .* 0 passed, 1 failed/);
   });
 
   it.each([

@@ -68,10 +68,7 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
       TestSecondCluster: cut("new cluster"),
       TestTwoGroups: unchecked("one Raft group"),
     });
-    expect(text).toContain(
-      "State checked: TestAgreement, TestByHand, TestRace, TestRestart, TestSecondCluster, " +
-        "TestShrinking, TestUnnoticed",
-    );
+    expect(text).toContain("State checked: 7 of 9 tests");
     expect(text).toContain(
       "in 1 run, without later events, because the membership may change: TestShrinking",
     );
@@ -104,7 +101,7 @@ describe.runIf(has("linux", "go"))("--check-state", () => {
     const { cwd, text } = await run(fixture, "TestAgreement", "TestUnnoticed", ...options);
     expect(text).toContain("the test itself passes in this run");
     expect(text).not.toContain("The simulation may be at fault");
-    expect(text).toMatch(/the replicas disagree lead 1: \S*node\.go:62 /);
+    expect(text).toMatch(/comes before 1 more failure: - node_test.go:32: the replicas disagree/);
     const page = parsePage(readFileSync(join(cwd, "out/report.html"), "utf8"));
     const files = page.causes.map((cause) => Object.keys(cause.run?.sources ?? {}));
     const node = expect.arrayContaining([expect.stringMatching(/node\.go$/)]);

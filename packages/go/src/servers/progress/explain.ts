@@ -34,6 +34,8 @@ export function withLostProgress(
   const entries = run.sequence.recording?.entries;
   // The story of an operation that was applied, but not answered, is more exact.
   if (clues === undefined || entries === undefined || failure.story) return failure;
+  // After a Restore has failed or hung, the lost progress is only its symptom.
+  if (failure.endings?.some(({ kind }) => kind === "restore")) return failure;
   const stall = stallOf(run, entries);
   // A trial does not know yet where the goroutines of a healthy server wait.
   const mayBeIdle = run.isTrial && stall?.isResponsive;

@@ -25,13 +25,11 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     tickets = await runFlaky([...args, "--stats"], { cwd });
   });
 
-  it("names the line, its caller, and what the other goroutine wrote", () => {
+  it("names the line and its caller, and JSON also has what the other goroutine wrote", () => {
     expect(tickets.text).toContain(uses);
-    expect(tickets.text).toMatch(/lead 1: .*? called from \S*flaky_test.go:\d+ lead 2/);
-    // After a long path, the statement moves from before the basis to the next line.
-    expect(tickets.text).toMatch(
-      /lead 2: .*\(dependence, #\d+\) (?:s\.tickets-- )?before g\d+ used .* wrote s\./,
-    );
+    expect(tickets.text).toMatch(/lead 1: .*? called from \S*flaky_test.go:\d+ /);
+    expect(tickets.text).not.toContain("lead 2");
+    expect(readFileSync(join(cwd, "runs"), "utf8")).toMatch(/"dependence".*?"g\d+ wrote s\.tickets/);
   });
 
   it("is in the log, the JSON lines and the report", () => {

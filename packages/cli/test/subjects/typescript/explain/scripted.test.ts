@@ -93,6 +93,7 @@ it("names a snapshot that holds more than its index", async () => {
     await c.commit("b");
     await c.restart(2);
     await c.commit("c");`,
+    "--stats",
   );
   expect(report).toContain(
     "S2 delivered index 3 (command 2), " +
