@@ -4,6 +4,8 @@ package PACKAGE
 
 import (
 	"encoding/gob"
+	"math"
+	"math/bits"
 	"reflect"
 )
 
@@ -43,7 +45,11 @@ func (in *raftStressInput) int() int64 {
 	return int64(value>>1) ^ -int64(value&1)
 }
 
-func (p *raftStressLayout) decode(in *raftStressInput, v reflect.Value) {
+func (p *raftStressLayout) decode(s *raftStressSession, in *raftStressInput, v reflect.Value) {
+	if p.methods != nil {
+		p.methods.decode(s, in, v)
+		return
+	}
 	switch p.kind {
 	case reflect.Bool:
 		v.SetBool(in.uint() != 0)
@@ -55,17 +61,23 @@ func (p *raftStressLayout) decode(in *raftStressInput, v reflect.Value) {
 			panic(errRaftStress)
 		}
 		v.SetInt(number)
+	case reflect.Float32, reflect.Float64:
+		number := math.Float64frombits(bits.ReverseBytes64(in.uint()))
+		if v.OverflowFloat(number) {
+			panic(errRaftStress)
+		}
+		v.SetFloat(number)
 	case reflect.Ptr:
 		if v.IsNil() {
 			v.Set(reflect.New(p.elem.t))
 		}
-		p.elem.decode(in, v.Elem())
+		p.elem.decode(s, in, v.Elem())
 	case reflect.Array:
 		if int(in.uint()) != v.Len() {
 			panic(errRaftStress)
 		}
 		for i := 0; i < v.Len(); i++ {
-			p.elem.decode(in, v.Index(i))
+			p.elem.decode(s, in, v.Index(i))
 		}
 	case reflect.Slice:
 		length := in.length()
@@ -82,7 +94,7 @@ func (p *raftStressLayout) decode(in *raftStressInput, v reflect.Value) {
 			return
 		}
 		for i := 0; i < length; i++ {
-			p.elem.decode(in, v.Index(i))
+			p.elem.decode(s, in, v.Index(i))
 		}
 	case reflect.Map:
 		length := in.length()
@@ -91,8 +103,8 @@ func (p *raftStressLayout) decode(in *raftStressInput, v reflect.Value) {
 		}
 		for ; length > 0; length-- {
 			key, elem := reflect.New(p.key.t).Elem(), reflect.New(p.elem.t).Elem()
-			p.key.decode(in, key)
-			p.elem.decode(in, elem)
+			p.key.decode(s, in, key)
+			p.elem.decode(s, in, elem)
 			v.SetMapIndex(key, elem)
 		}
 	case reflect.Struct:
@@ -103,10 +115,10 @@ func (p *raftStressLayout) decode(in *raftStressInput, v reflect.Value) {
 			}
 			number += int(delta)
 			field := p.fields[number]
-			field.layout.decode(in, v.Field(field.index))
+			field.layout.decode(s, in, v.Field(field.index))
 		}
 	case reflect.Interface:
-		in.decodeInterface(v)
+		in.decodeInterface(s, v)
 	default:
 		number := in.uint()
 		if v.OverflowUint(number) {
@@ -116,29 +128,48 @@ func (p *raftStressLayout) decode(in *raftStressInput, v reflect.Value) {
 	}
 }
 
-func (in *raftStressInput) decodeInterface(v reflect.Value) {
+func (in *raftStressInput) decodeInterface(s *raftStressSession, v reflect.Value) {
 	name := in.take(in.uint())
 	if len(name) == 0 {
 		v.Set(reflect.Zero(v.Type()))
 		return
 	}
-	in.uint() // the id
-	in.uint() // the length
+	in.skipInterfaceHead()
 	if string(name) == "int" {
 		in.uint() // 0, because the value is no struct
 		v.Set(reflect.ValueOf(int(in.int())))
 		return
 	}
+	p := raftStressLayoutNamed(s, name)
+	if !p.isStruct {
+		in.uint()
+	}
+	value := reflect.New(p.t).Elem()
+	p.decode(s, in, value)
+	v.Set(value)
+}
+
+// skipInterfaceHead skips the id and the length that follow the name of an interface's content.
+func (in *raftStressInput) skipInterfaceHead() {
+	if in.int() < 0 {
+		// gob has written this, and describes a type here.
+		panic(errRaftStress)
+	}
+	in.uint()
+}
+
+// raftStressLayoutNamed returns the layout of the type that is registered with a name.
+func raftStressLayoutNamed(s *raftStressSession, name []byte) *raftStressLayout {
+	// A name of less than 128 bytes has one byte for its length.
+	if p := raftStressLast; p != nil && len(name) < 128 && string(p.name[1:]) == string(name) {
+		return p
+	}
+	s.lock()
 	p := raftStressNames[string(name)]
 	if p == nil {
 		// Another process has encoded it.
 		p = raftStressLayoutOf(gob.RaftStressType(string(name)))
 		raftStressNames[string(name)] = p
 	}
-	if !p.isStruct {
-		in.uint()
-	}
-	value := reflect.New(p.t).Elem()
-	p.decode(in, value)
-	v.Set(value)
+	return p
 }

@@ -28,7 +28,9 @@ func (e *raftStressEncoder) Encode(value interface{}) error {
 
 func (e *raftStressEncoder) EncodeValue(v reflect.Value) error {
 	b, err := e.message(v)
-	if err != nil {
+	if err != nil && err != errRaftStress {
+		return err
+	} else if err != nil {
 		var stream bytes.Buffer
 		if err := gob.NewEncoder(&stream).EncodeValue(v); err != nil {
 			return err
@@ -44,7 +46,7 @@ func (e *raftStressEncoder) EncodeValue(v reflect.Value) error {
 	return err
 }
 
-// message encodes a value. It fails for types that gob must encode, and for invalid ones.
+// message encodes a value. It returns errRaftStress for values that gob must encode or refuse.
 func (e *raftStressEncoder) message(v reflect.Value) (b []byte, err error) {
 	for v.Kind() == reflect.Ptr && !v.IsNil() {
 		v = v.Elem()
@@ -52,11 +54,13 @@ func (e *raftStressEncoder) message(v reflect.Value) (b []byte, err error) {
 	if !v.IsValid() || v.Kind() == reflect.Ptr {
 		return nil, errRaftStress
 	}
-	raftStressMutex.Lock()
-	defer raftStressMutex.Unlock()
+	var s raftStressSession
+	s.lock()
+	defer s.unlock()
 	defer raftStressCatch(&err)
 	p := raftStressLayoutOf(v.Type())
-	if p == nil || !p.identify() {
+	// If the whole value encodes itself, gob has little to do.
+	if p == nil || p.methods != nil || !p.identify() || p.isAddressed && !v.CanAddr() {
 		return nil, errRaftStress
 	}
 	if !v.CanAddr() {
@@ -75,7 +79,7 @@ func (e *raftStressEncoder) message(v reflect.Value) (b []byte, err error) {
 	if !p.isStruct {
 		b = append(b, 0)
 	}
-	b = raftStressSeal(p.encode(b, unsafe.Pointer(v.UnsafeAddr())), start)
+	b = raftStressSeal(p.encode(&s, b, unsafe.Pointer(v.UnsafeAddr())), start)
 	if e.first == nil {
 		e.first = p
 	} else if isNew {
@@ -84,9 +88,12 @@ func (e *raftStressEncoder) message(v reflect.Value) (b []byte, err error) {
 	return b, nil
 }
 
-// raftStressCatch sets the error if the codec has panicked, because gob must handle the value.
+// raftStressCatch turns the panics of the codec into errors.
 func raftStressCatch(err *error) {
-	if reason := recover(); reason == errRaftStress {
+	reason := recover()
+	if failure, ok := reason.(raftStressMethodError); ok {
+		*err = failure.err
+	} else if reason == errRaftStress {
 		*err = errRaftStress
 	} else if reason != nil {
 		panic(reason)
@@ -157,19 +164,16 @@ func (d *raftStressDecoder) DecodeValue(v reflect.Value) error {
 		if id == 0 {
 			return gob.NewDecoder(bytes.NewReader(in.b)).DecodeValue(v)
 		}
-		value, err := raftStressDecode(d.descriptions, id, *in, v)
-		if err == nil {
-			return nil
-		}
-		var stream bytes.Buffer
-		if !value.IsValid() {
-			// Another encoder wrote it, or it is damaged.
-			stream.Write(d.descriptions)
-			stream.Write(append(raftStressUint(nil, uint64(len(message))), message...))
-		} else if err := gob.NewEncoder(&stream).EncodeValue(value); err != nil {
+		stream, err := raftStressDecode(d.descriptions, id, *in, v)
+		if err != errRaftStress {
 			return err
 		}
-		return gob.NewDecoder(&stream).DecodeValue(v)
+		if stream == nil {
+			// Another encoder wrote it, or it is damaged.
+			stream = append(stream, d.descriptions...)
+			stream = append(raftStressUint(stream, uint64(len(message))), message...)
+		}
+		return gob.NewDecoder(bytes.NewReader(stream)).DecodeValue(v)
 	}
 }
 
@@ -197,16 +201,24 @@ func (d *raftStressDecoder) next() ([]byte, error) {
 }
 
 // raftStressDecode decodes a value of the type with an id into a variable, through any number of
-// pointers. If the variable has another type, it fails, and returns the value for gob.
+// pointers. It returns errRaftStress if gob must do that, with a stream for gob if the variable has
+// another type.
 func raftStressDecode(
 	descriptions []byte, id uint64, in raftStressInput, v reflect.Value,
-) (other reflect.Value, err error) {
-	raftStressMutex.Lock()
-	defer raftStressMutex.Unlock()
+) (stream []byte, err error) {
+	var s raftStressSession
+	s.lock()
+	defer s.unlock()
 	defer func() {
-		if reason := recover(); reason != nil {
+		if s.isInMethod {
+			return
+		}
+		reason := recover()
+		if failure, ok := reason.(raftStressMethodError); ok {
+			err = failure.err
+		} else if reason != nil {
 			// The message ends too early, or contains an unknown type.
-			other, err = reflect.Value{}, errRaftStress
+			err = errRaftStress
 		}
 	}()
 	spelling := raftStressSpell(descriptions, id)
@@ -225,15 +237,13 @@ func raftStressDecode(
 				}
 				v = v.Elem()
 			}
-			own.decode(&in, v)
-			return other, nil
+			own.decode(&s, &in, v)
+			return nil, nil
 		}
 	}
 	p := raftStressSpelled[spelling]
 	if p == nil {
-		return other, errRaftStress
+		return nil, errRaftStress
 	}
-	other = reflect.New(p.t)
-	p.decode(&in, other.Elem())
-	return other, errRaftStress
+	return raftStressRelayed(&s, p, &in), errRaftStress
 }
