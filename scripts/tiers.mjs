@@ -34,7 +34,7 @@ export const ciFiles = [
   "cli/test/subjects/go/shrinking/{choices,deciding-delay,lines,lines-elsewhere,true-proofs}",
   "cli/test/reports/{ci-reports,go-blocks,truth/*}",
   "cli/test/subjects/go/{delve,go,go-!(short-plans),hashicorp-raft,virtual-go}",
-  "go/test/{bugs,codec,driver,hooks,runner,shutdown}",
+  "go/test/{bugs,codec,driver,hooks,restructure,runner,shutdown}",
   "engine/test/{library,selection}",
 ].map((pattern) => `packages/${pattern}.test.ts`);
 

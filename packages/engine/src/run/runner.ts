@@ -29,6 +29,10 @@ export interface EngineOptions {
   readonly onReplace?: (path: string) => void;
   /** Called with the `Instrumented.placed` value of each program that the tests spawn. */
   readonly onProgram?: (placed: object) => void;
+  /** Called with a sentence about a problem that does not affect the results. */
+  readonly onWarning?: (text: string) => void;
+  /** The CPU time of runs after which WebAssembly is restructured; see wasm/modules.ts. */
+  readonly restructuresAfterMs?: number;
 }
 
 export interface EngineJob {

@@ -1,6 +1,5 @@
 // Gives a worker thread the programs and files that its run asks for. The main thread provides
 // them, while the run blocks its thread, so that no goroutine runs and no virtual time passes.
-import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { MessageChannel } from "node:worker_threads";
 import { CannotCompile } from "../build/go-tool.ts";
@@ -9,16 +8,17 @@ import type { RunCopy } from "../files/run-copies.ts";
 import { pathInModule, type RunPaths } from "../programs/paths.ts";
 import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
 import type { EngineOptions } from "../run/runner.ts";
-import type {} from "./host/web-assembly.ts";
+import type { WasmModules } from "./modules.ts";
 import { wasmTarget } from "./target.ts";
 import type { HostRequest, ProgramChannel, WasmBinary } from "./task.ts";
 
 export class WasmPrograms {
   readonly #builds: ProgramBuilds;
   readonly #testBinary: string;
-  readonly #modules = new Map<string, WebAssembly.Module>();
+  readonly #modules: WasmModules;
 
-  constructor(options: EngineOptions) {
+  constructor(options: EngineOptions, modules: WasmModules) {
+    this.#modules = modules;
     this.#builds = new ProgramBuilds(options, wasmTarget);
     this.#testBinary = options.tests.file;
   }
@@ -28,8 +28,7 @@ export class WasmPrograms {
     const { port1, port2 } = new MessageChannel();
     const answers = new Int32Array(new SharedArrayBuffer(4));
     port1.on("message", async (request: HostRequest) => {
-      const answer =
-        request.kind === "project" ? copy.addProject() : this.#programAt(request.path, run);
+      const answer = this.#answer(request, run, copy);
       port1.postMessage(await answer.catch((error) => abort.abort(error)));
       Atomics.add(answers, 0, 1);
       Atomics.notify(answers, 0);
@@ -37,14 +36,17 @@ export class WasmPrograms {
     return { port: port2, answers };
   }
 
+  #answer(request: HostRequest, run: RunPaths, copy: RunCopy): Promise<unknown> {
+    if (request.kind === "tests") return this.#modules.binaryOf(this.#testBinary);
+    return request.kind === "project" ? copy.addProject() : this.#programAt(request.path, run);
+  }
+
   async #programAt(path: string, run: RunPaths): Promise<WasmBinary | string> {
     if (path === this.#testBinary) return "starts its own binary";
     try {
       const file = await this.#builds.binaryFor(realPath(path), pathInModule(path, run));
       if (file === undefined) return `runs ${basename(path)}, which is outside the module`;
-      if (!this.#modules.has(file))
-        this.#modules.set(file, new WebAssembly.Module(readFileSync(file)));
-      return { file, module: this.#modules.get(file)! };
+      return await this.#modules.binaryOf(file);
     } catch (error) {
       if (error instanceof CannotCompile) return whyNotBuilt(error);
       throw error;

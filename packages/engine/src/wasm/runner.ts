@@ -1,5 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { setFlagsFromString } from "node:v8";
+import { writeFileSync } from "node:fs";
 import { Piscina } from "piscina";
 import { sourcePrefix } from "../files/layout.ts";
 import type { RunCopy } from "../files/run-copies.ts";
@@ -16,7 +15,7 @@ import {
 } from "../run/runner.ts";
 import { memoryLimitBytes } from "./host/machine.ts";
 import { virtualRunDirectory } from "./host/paths.ts";
-import type {} from "./host/web-assembly.ts";
+import { WasmModules } from "./modules.ts";
 import { WasmPrograms } from "./programs.ts";
 import type { WasmTask, WasmWorkerData } from "./task.ts";
 
@@ -30,19 +29,16 @@ export class WasmRunner extends BaseRunner {
   readonly #threads: Piscina;
   /** The current runs, each with its flag `isLate`. */
   readonly #active = new Map<AbortController, Int32Array>();
+  readonly #modules: WasmModules;
   readonly #programs: WasmPrograms;
   /** Resolves when the threads that `#stopAll` has terminated have exited. */
   #exited: Promise<unknown> = Promise.resolve();
 
   constructor(options: EngineOptions, files?: FileSelection) {
     super(options, { name: "wasm" }, files);
-    this.#programs = new WasmPrograms(options);
-    // At the limit, Go reports "out of memory" and prints its stacks.
-    setFlagsFromString(`--wasm-max-mem-pages=${memoryLimitBytes / 65_536}`);
-    // Go's functions are so large that optimising any but the hottest costs more than it saves.
-    setFlagsFromString("--wasm-tiering-budget=20000000");
-    const { file, wasmExec = "", goMinorVersion } = options.tests;
-    const module = new WebAssembly.Module(readFileSync(file));
+    this.#modules = new WasmModules(options);
+    this.#programs = new WasmPrograms(options, this.#modules);
+    const { wasmExec = "", goMinorVersion } = options.tests;
     // Go before 1.24 needs new instances, because it puts its heap after the memory that it finds.
     const reusesInstances = goMinorVersion >= 24;
     this.#threads = new Piscina({
@@ -50,7 +46,7 @@ export class WasmRunner extends BaseRunner {
       minThreads: 1,
       maxThreads: options.workers,
       idleTimeout: 60_000,
-      workerData: { file, module, wasmExec, reusesInstances } satisfies WasmWorkerData,
+      workerData: { wasmExec, reusesInstances } satisfies WasmWorkerData,
       // The thread needs a large stack, because nested calls of Go functions use it.
       resourceLimits: { stackSizeMb: 16 },
     });
@@ -115,6 +111,7 @@ export class WasmRunner extends BaseRunner {
           if (!abort.signal.aborted) throw error;
           if (abort.signal.reason instanceof Error) throw abort.signal.reason;
         });
+      this.#modules.addRun(end?.cpuMs ?? 0);
       copy.isAbandoned = end === undefined;
       copy.setWritten(end?.writtenPaths);
       const output = end

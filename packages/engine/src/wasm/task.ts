@@ -17,10 +17,11 @@ import type {} from "./host/web-assembly.ts";
 export interface WasmBinary {
   readonly file: string;
   readonly module: WebAssembly.Module;
+  readonly isRestructured: boolean;
 }
 
 /** What a worker thread starts with. */
-export interface WasmWorkerData extends WasmBinary, Pick<RunRequest, "wasmExec"> {
+export interface WasmWorkerData extends Pick<RunRequest, "wasmExec"> {
   readonly reusesInstances: boolean;
 }
 
@@ -32,6 +33,7 @@ export interface WasmTask extends Omit<RunRequest, "program" | "wasmExec"> {
 }
 
 export type HostRequest =
+  | { readonly kind: "tests" }
   | { readonly kind: "program"; readonly path: string }
   | { readonly kind: "project" };
 
@@ -57,8 +59,7 @@ async function execute(task: WasmTask, reader: RunReader) {
   let waitedMs = 0;
   const reached = new Set<number>();
   const output = openSync(outputFile, "a");
-  const tests = workerData as WasmWorkerData;
-  const request = { ...task, wasmExec: tests.wasmExec, program: poolOf(tests) };
+  const { wasmExec } = workerData as WasmWorkerData;
   const ask = (message: HostRequest): unknown => {
     const askedMs = performance.now();
     const answered = Atomics.load(programs.answers, 0);
@@ -68,6 +69,7 @@ async function execute(task: WasmTask, reader: RunReader) {
     return receiveMessageOnPort(programs.port)!.message;
   };
   try {
+    const request = { ...task, wasmExec, program: poolOf(ask({ kind: "tests" }) as WasmBinary) };
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
       note: notesTo(reader, task.sources),
@@ -92,10 +94,11 @@ async function execute(task: WasmTask, reader: RunReader) {
   }
 }
 
-const pools = new Map<string, InstancePool>();
+const pools = new Map<string, { readonly pool: InstancePool; readonly isRestructured: boolean }>();
 
-function poolOf({ file, module }: WasmBinary): InstancePool {
+function poolOf({ file, module, isRestructured }: WasmBinary): InstancePool {
   const { reusesInstances } = workerData as WasmWorkerData;
-  if (!pools.has(file)) pools.set(file, new InstancePool(module, reusesInstances));
-  return pools.get(file)!;
+  if (pools.get(file)?.isRestructured !== isRestructured)
+    pools.set(file, { pool: new InstancePool(module, reusesInstances), isRestructured });
+  return pools.get(file)!.pool;
 }

@@ -121,6 +121,7 @@ export async function openVirtual(
       checksState,
       checkedFields: opened.settings.checkedFields,
       onReplace,
+      onWarning: (text) => pending.push({ kind: "warning", text }),
       names: options.goNames,
       outputLimitBytes: options.logLimit,
       skippedInvariants: opened.settings.skippedInvariants,
