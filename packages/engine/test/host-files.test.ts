@@ -33,7 +33,7 @@ function openFiles() {
   );
   onTestFinished(() => files.closeAll());
   const ignore = () => {};
-  const { call, constants } = makeFs(files, ignore, ignore);
+  const { call, constants } = makeFs(files, ignore);
   const errorOf = (name: string, ...args: unknown[]) =>
     (call(name, args)[0] as NodeJS.ErrnoException | null)?.code;
   return { files, constants, errorOf };

@@ -5,7 +5,7 @@ import { SwitchCollector } from "../../run/switches.ts";
 import type { InstancePool } from "./instances.ts";
 import type { WasmMachine } from "./machine.ts";
 import type { GoProcess } from "./process.ts";
-import type { CallName } from "./protocol.ts";
+import { type CallName, flagFields, numberFields } from "./protocol.ts";
 
 /** Connects a run with the code outside the simulation. */
 export interface RunObserver {
@@ -67,12 +67,10 @@ export class HostCalls {
   handle(process: GoProcess, name: CallName | undefined, bytes: Buffer): number | undefined {
     const machine = this.#machine;
     const { sockets, clock } = machine;
-    const handle = process.state.get("handle");
+    const handle = process.state.get(numberFields.handle);
     switch (name) {
       case "text":
-        return void this.#report(process, bytes.toString());
-      case "numbers":
-        return void this.#report(process, new Int32Array(new Uint8Array(bytes).buffer));
+        return void this.report(process, bytes.toString());
       case "encoded":
         return void process.spend(handle * this.#perEncodedByteNs);
       case "spend":
@@ -133,16 +131,16 @@ export class HostCalls {
   }
 
   #eventOf({ state }: GoProcess): number {
-    return this.events + state.get("turns");
+    return this.events + state.get(numberFields.turns);
   }
 
-  #report(process: GoProcess, report: Report): void {
+  report(process: GoProcess, report: Report): void {
     this.events++;
     if (typeof report === "string") this.#switches.onTextReport(report);
     const { elapsedMs } = this.#machine.clock;
     if (!this.#observer.report(report, elapsedMs, this.#eventOf(process))) return;
     this.isViolated = true;
-    process.state.setFlag("isViolated", true);
+    process.state.setFlag(flagFields.isViolated, true);
   }
 
   #print(bytes: Buffer): void {

@@ -38,7 +38,7 @@ interface Timer {
 
 /** The timers of a process. Go rarely has more than one. */
 export class Timers {
-  #all: readonly Timer[] = [];
+  readonly #all: Timer[] = [];
   #lastId = 0;
 
   /** The earliest timer. Ties go to the oldest. */
@@ -47,11 +47,19 @@ export class Timers {
   }
 
   start(run: () => void, atNs: number): number {
-    this.#all = [...this.#all, { id: ++this.#lastId, atNs, run }].sort((a, b) => a.atNs - b.atNs);
+    const all = this.#all;
+    const timer = { id: ++this.#lastId, atNs, run };
+    let place = all.length;
+    for (; place > 0 && all[place - 1]!.atNs > atNs; place--) all[place] = all[place - 1]!;
+    all[place] = timer;
     return this.#lastId;
   }
 
   stop(id: number): void {
-    this.#all = this.#all.filter((timer) => timer.id !== id);
+    const all = this.#all;
+    const found = all.findIndex((timer) => timer.id === id);
+    if (found < 0) return;
+    for (let place = found + 1; place < all.length; place++) all[place - 1] = all[place]!;
+    all.pop();
   }
 }

@@ -345,14 +345,10 @@ function keepOwner({ uid }: { readonly uid: number }, ids: readonly number[]): v
 }
 
 /**
- * Returns the module `fs` for Go. `call` returns an error or null, and a result. Go's runtime
- * prints with `print`. `spend` lets time pass, so that a loop which writes until a deadline ends.
+ * Returns the module `fs` for Go. `call` returns an error or null, and a result. `spend` lets time
+ * pass, so that a loop which writes until a deadline ends.
  */
-export function makeFs(
-  files: WasmFiles,
-  print: (file: number, bytes: Uint8Array) => void,
-  spend: () => void,
-) {
+export function makeFs(files: WasmFiles, spend: () => void) {
   const call = (name: string, args: readonly unknown[]): [error: unknown, result?: unknown] => {
     spend();
     try {
@@ -367,5 +363,5 @@ export function makeFs(
   };
   const flags = { ...constants, O_DIRECTORY: directoryFlag };
   // Go checks that `lchown` exists.
-  return { constants: flags, writeSync: print, call, lchown: true };
+  return { constants: flags, call, lchown: true };
 }

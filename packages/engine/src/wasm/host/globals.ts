@@ -23,8 +23,6 @@ interface OwnWorld {
   readonly timers: Timers;
   /** Called before each read of the calendar or the monotonic clock. Adds its cost to the clock. */
   chargeClockRead(isCalendar: boolean): void;
-  /** Receives what Go's runtime writes. The bytes are a view into the process's memory. */
-  write(file: number, bytes: Uint8Array): void;
 }
 
 const longestWaitNs = 1e15;
@@ -47,7 +45,9 @@ export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, 
     // The time zone is UTC.
     Date: class {
       static now = nowMs;
-      getTimezoneOffset = () => 0;
+      getTimezoneOffset(): number {
+        return 0;
+      }
       getTime(): number {
         own.chargeClockRead(true);
         return shared.startMs + Math.floor(clock.elapsedMs);
@@ -70,7 +70,7 @@ export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, 
     hasRead: (name: string) => void shared.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
-    fs: makeFs(files, own.write, () => own.chargeClockRead(true)),
+    fs: makeFs(files, () => own.chargeClockRead(true)),
     process: {
       pid: own.pid,
       ppid: own.parentPid,

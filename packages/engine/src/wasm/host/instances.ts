@@ -15,9 +15,18 @@ export interface Lease {
 
 interface Slot {
   readonly instance: WebAssembly.Instance;
-  /** The functions of the process that has the instance. */
-  readonly current: { imports: WebAssembly.Imports };
+  readonly links: readonly Link[];
 }
+
+/** An import of an instance, which leads to the function of the process that has the instance. */
+interface Link {
+  readonly module: string;
+  readonly name: string;
+  call: (sp: number) => void;
+}
+
+/** Keeps an idle instance from retaining its last process. */
+const unlinked = () => {};
 
 /**
  * The instances of one program on one thread. They are reused, because V8 frees the memory of an
@@ -39,28 +48,32 @@ export class InstancePool {
   acquire(imports: WebAssembly.Imports): Lease {
     const idle = this.#idle.pop();
     const slot = idle ?? this.#create(imports);
-    const { instance, current } = slot;
+    const { instance, links } = slot;
     const memory = () => instance.exports.mem.buffer;
     this.#initial ??= Buffer.from(memory().slice(0));
     if (idle) restore(Buffer.from(memory()), this.#initial);
-    current.imports = imports;
+    for (const link of links) link.call = imports[link.module]![link.name]!;
     const inheritedBytes = memory().byteLength - this.#initial.length;
     return {
       instance,
       usedBytes: () => memory().byteLength - inheritedBytes,
       release: () => {
-        current.imports = {};
+        for (const link of links) link.call = unlinked;
         if (this.#isReusable && memory().byteLength <= maxReusedBytes) this.#idle.push(slot);
       },
     };
   }
 
   #create(imports: WebAssembly.Imports): Slot {
-    const current = { imports };
+    const links: Link[] = [];
     const forwarded = mapValues(imports, (functions, module) =>
-      mapValues(functions, (_, name) => (sp: number) => current.imports[module]![name]!(sp)),
+      mapValues(functions, (call, name) => {
+        const link = { module, name, call };
+        links.push(link);
+        return (sp: number) => link.call(sp);
+      }),
     );
-    return { instance: new WebAssembly.Instance(this.#module, forwarded), current };
+    return { instance: new WebAssembly.Instance(this.#module, forwarded), links };
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Cipher, createCipheriv, createHash } from "node:crypto";
+import { type Cipher, createCipheriv } from "node:crypto";
 import type { RunLayout } from "../../files/layout.ts";
 import type { SourcePaths } from "../../run/output.ts";
 import type { RunEnd } from "../../run/runner.ts";
@@ -16,8 +16,17 @@ import {
   type ProcessRequest,
   TimedOut,
 } from "./process.ts";
-import { blocked, type CallName, sharedBytes, type Wake } from "./protocol.ts";
+import {
+  blocked,
+  type CallName,
+  flagFields,
+  numberFields,
+  sharedWords,
+  timeFields,
+  type Wake,
+} from "./protocol.ts";
 import { UnixSockets } from "./sockets.ts";
+import { TraceHash } from "./trace-hash.ts";
 
 export interface RunRequest {
   /** The test binary. */
@@ -88,7 +97,7 @@ export class WasmMachine implements ProcessHost {
   readonly #calls: HostCalls;
   readonly #random: Cipher;
   /** Hashes the times of all wake-ups, and the reports. */
-  readonly #hash = createHash("sha256");
+  readonly #hash = new TraceHash();
   /** The process that runs the test. */
   readonly #first: GoProcess;
   /** The processes that have not ended. */
@@ -96,7 +105,7 @@ export class WasmMachine implements ProcessHost {
   /** By pid, all other processes: how each has ended, and who waits for that. */
   readonly #children = new Map<number, { status?: number; readonly waiters: Wake[] }>();
   /** The part of `raftStressState` that the processes share. */
-  readonly #shared = new Uint8Array(sharedBytes);
+  readonly #shared = new Int32Array(sharedWords);
   #mayChooseProcess = false;
   #wakeUps = 0;
 
@@ -146,7 +155,8 @@ export class WasmMachine implements ProcessHost {
     }
     const { exitCode } = this.#first;
     const { nowNs, elapsedMs, lastWaitMs, idleMs } = this.clock;
-    this.#hash.update(`${nowNs} ${exitCode}`).update(this.#shared.subarray(0, 8));
+    this.#hash.addText(`${nowNs} ${exitCode}`);
+    this.#hash.addWords(this.#shared.subarray(0, 2));
     return {
       ...{ exitCode, stopped: stop?.reason, whyRealTime: stop?.whyRealTime },
       ...{ virtualMs: elapsedMs, lastWaitMs, idleMs, wakeUps: this.#wakeUps, memoryLimitBytes },
@@ -154,7 +164,7 @@ export class WasmMachine implements ProcessHost {
       sharedFile: this.tree.uses.sharedFile,
       writtenPaths: this.tree.uses.written,
       readVariables: [...this.readVariables],
-      traceHash: this.#hash.digest("hex").slice(0, 16),
+      traceHash: this.#hash.finish(),
     };
   }
 
@@ -166,13 +176,13 @@ export class WasmMachine implements ProcessHost {
     if (process.isWaiting) {
       clock.waitUntil(dueNs === Infinity ? clock.nowNs : dueNs);
       this.#wakeUps++;
-      this.#hash.update(`${clock.nowNs} `);
+      this.#hash.addText(`${clock.nowNs} `);
     }
-    state.shared.set(this.#shared);
-    state.set("turns", 0);
-    state.setTime("nowNs", clock.nowNs);
+    state.setShared(this.#shared);
+    state.set(numberFields.turns, 0);
+    state.setTime(timeFields.nowNs, clock.nowNs);
     const isAlone = this.#processes.length === 1;
-    state.setTime("shareAtNs", isAlone ? Infinity : clock.nowNs + costs.longestTurnNs);
+    state.setTime(timeFields.shareAtNs, isAlone ? Infinity : clock.nowNs + costs.longestTurnNs);
     return process;
   }
 
@@ -182,20 +192,22 @@ export class WasmMachine implements ProcessHost {
    */
   #next(): GoProcess {
     const all = this.#processes;
+    if (all.length === 1) return all[0]!;
     const due = this.#mayChooseProcess ? all.filter(({ dueNs }) => dueNs <= this.clock.nowNs) : [];
     if (due.length < 2) return all.reduce((a, b) => (b.dueNs < a.dueNs ? b : a));
-    // These bytes hash the order of goroutines, so the choice varies with the seed and the turn.
-    return due[(this.#shared[0]! + 256 * this.#shared[1]!) % due.length]!;
+    // These bits hash the order of goroutines, so the choice varies with the seed and the turn.
+    return due[(this.#shared[0]! & 0xffff) % due.length]!;
   }
 
   #endTurn(process: GoProcess): void {
     const { state, exitCode } = process;
-    this.#shared.set(state.shared);
+    state.getShared(this.#shared);
     // Begin a new event, because the clock may jump even if a goroutine has only yielded.
-    this.#calls.events += state.get("turns") + 1;
-    this.#mayChooseProcess = state.is("mayChooseProcess");
+    this.#calls.events += state.get(numberFields.turns) + 1;
+    this.#mayChooseProcess = state.is(flagFields.mayChooseProcess);
     // Turns take time, or processes could exchange messages forever while no time passes.
-    if (this.#children.size > 0) this.clock.spend(state.get("turns") * costs.goroutineTurnNs);
+    if (this.#children.size > 0)
+      this.clock.spend(state.get(numberFields.turns) * costs.goroutineTurnNs);
     if (process !== this.#first && exitCode !== undefined) {
       this.#remove(process, process.isKilled ? killedStatus : exitCode & 0xff);
       // The server has panicked to show where an invariant is violated, so the run ends too.
@@ -224,8 +236,12 @@ export class WasmMachine implements ProcessHost {
   }
 
   call(process: GoProcess, name: CallName | undefined, bytes: Buffer): number | undefined {
-    if (name === "numbers") this.#hash.update(bytes);
     return this.#calls.handle(process, name, bytes);
+  }
+
+  reportNumbers(process: GoProcess, numbers: Int32Array): void {
+    this.#hash.addWords(numbers);
+    this.#calls.report(process, numbers);
   }
 
   fillRandomly(bytes: Uint8Array): Uint8Array {
@@ -280,7 +296,7 @@ export class WasmMachine implements ProcessHost {
     const nowNs = () => startNs + BigInt(fileTimeNs(this.#request.seed, this.clock.nowNs - 1e9));
     const files = new WasmFiles(this.tree, directory, nowNs);
     const process = new GoProcess(this, { ...request, files });
-    process.state.setFlag("hasPrograms", this.#request.hasPrograms);
+    process.state.setFlag(flagFields.hasPrograms, this.#request.hasPrograms);
     this.#processes = [...this.#processes, process];
     return process;
   }

@@ -4,7 +4,16 @@ import { Timers } from "./clock.ts";
 import type { WasmFiles } from "./files.ts";
 import { makeGlobals, type SharedWorld } from "./globals.ts";
 import type { InstancePool, Lease } from "./instances.ts";
-import { type CallName, callOf, ProcessState, type Wake } from "./protocol.ts";
+import { MemoryViews } from "./memory.ts";
+import {
+  type CallName,
+  callOf,
+  flagFields,
+  numberFields,
+  ProcessState,
+  timeFields,
+  type Wake,
+} from "./protocol.ts";
 import type {} from "./web-assembly.ts";
 
 /** What a process needs of its machine. */
@@ -15,6 +24,7 @@ export interface ProcessHost extends SharedWorld {
   readonly limitMs: number;
   /** Handles output (`name` is undefined) and calls. The bytes are valid only during the call. */
   call(process: GoProcess, name: CallName | undefined, bytes: Buffer): number | undefined;
+  reportNumbers(process: GoProcess, numbers: Int32Array): void;
 }
 
 export interface ProcessRequest {
@@ -44,6 +54,7 @@ interface Go {
 let defineGo: ReturnType<typeof compileFunction> | undefined;
 
 const firstPid = 1000;
+const noBytes = Buffer.alloc(0);
 
 /** Virtual nanoseconds that a read of the clock takes, unless it is free. */
 const perClockReadNs = 5000;
@@ -85,6 +96,7 @@ export class GoProcess {
   readonly #args: readonly string[];
   readonly #go: Go;
   readonly #lease: Lease;
+  readonly #memory: MemoryViews;
   readonly #timers = new Timers();
   /** The addresses of the goroutines whose blocked calls can continue. */
   readonly #woken: number[] = [];
@@ -101,14 +113,13 @@ export class GoProcess {
     this.number = request.number;
     this.pid = firstPid + request.number;
     this.files = request.files;
-    this.state.set("number", request.number);
+    this.state.set(numberFields.number, request.number);
     const globals = makeGlobals(host, {
       pid: this.pid,
       parentPid: request.parentPid,
       files: request.files,
       timers: this.#timers,
       chargeClockRead: (isCalendar) => this.#chargeClockRead(isCalendar),
-      write: (file, bytes) => this.#write(file, bytes),
     });
     defineGo ??= compileFunction(host.wasmExec, ["globalThis", ...Object.keys(globals)]);
     defineGo(globals, ...Object.values(globals));
@@ -119,7 +130,24 @@ export class GoProcess {
         this.exitCode = code;
       },
     });
-    this.#lease = request.program.acquire(this.#go.importObject);
+    this.#lease = request.program.acquire(this.#imports());
+    this.#memory = new MemoryViews(this.#lease.instance.exports.mem);
+  }
+
+  /**
+   * Replaces the two most frequent imports of wasm_exec.js. V8 cannot optimise those, because each
+   * process has its own class `Go` and its own globals.
+   */
+  #imports(): WebAssembly.Imports {
+    const { importObject } = this.#go;
+    // Go 1.21 has renamed the module.
+    const module = "gojs" in importObject ? "gojs" : "go";
+    const functions = {
+      ...importObject[module],
+      "runtime.nanotime1": (sp: number) => this.#readClock(sp),
+      "runtime.wasmWrite": (sp: number) => this.#write(sp),
+    };
+    return { ...importObject, [module]: functions };
   }
 
   /** When it next needs to run; Infinity if nothing will wake it. */
@@ -164,7 +192,7 @@ export class GoProcess {
   resume(): void {
     const { next: timer } = this.#timers;
     this.#clockReads = 0;
-    if (this.state.is("isPaused") || this.#woken.length > 0) this.#go._resume();
+    if (this.state.is(flagFields.isPaused) || this.#woken.length > 0) this.#go._resume();
     else if (timer !== undefined) {
       this.#timers.stop(timer.id);
       timer.run();
@@ -179,16 +207,16 @@ export class GoProcess {
   /** Makes it print its stacks, without running any goroutine. */
   printStacks(): void {
     if (!this.#hasStarted) return;
-    this.state.setTime("nowNs", this.#host.clock.nowNs);
-    this.state.set("turns", 0);
-    this.state.setFlag("printsStacks", true);
+    this.state.setTime(timeFields.nowNs, this.#host.clock.nowNs);
+    this.state.set(numberFields.turns, 0);
+    this.state.setFlag(flagFields.printsStacks, true);
     this.#go._resume();
-    this.state.setFlag("printsStacks", false);
+    this.state.setFlag(flagFields.printsStacks, false);
   }
 
   /** Returns a function that wakes the goroutine which is making a call. */
   waker(): Wake {
-    const goroutine = this.state.get("goroutine");
+    const goroutine = this.state.get(numberFields.goroutine);
     return () => {
       this.#woken.push(goroutine);
       this.#readyAtNs = Math.min(this.#readyAtNs, this.#host.clock.nowNs);
@@ -198,16 +226,16 @@ export class GoProcess {
   /** Adds the time that some work of this process takes. */
   spend(ns: number): void {
     this.#host.clock.spend(ns);
-    this.state.setTime("nowNs", this.#host.clock.nowNs);
+    this.state.setTime(timeFields.nowNs, this.#host.clock.nowNs);
   }
 
   #updateReadiness(): void {
-    const hasWork = this.state.is("isPaused") || this.#woken.length > 0;
+    const hasWork = this.state.is(flagFields.isPaused) || this.#woken.length > 0;
     this.#readyAtNs = hasWork ? this.#host.clock.nowNs : Infinity;
   }
 
   #chargeClockRead(isCalendar: boolean): void {
-    if (this.state.is("isFree")) return;
+    if (this.state.is(flagFields.isFree)) return;
     const { clock, limitMs } = this.#host;
     this.#clockReads++;
     const isBusy = this.#clockReads > freeClockReads;
@@ -216,14 +244,29 @@ export class GoProcess {
       this.spend(perClockReadNs * Math.ceil(this.#clockReads / readsPerCostIncrease));
   }
 
-  #write(file: number, bytes: Uint8Array): void {
-    const name = callOf(file);
-    if (name === "join") this.state.moveTo(this.#lease.instance.exports.mem, bytes.byteOffset);
-    else if (name === "nextReady") this.state.set("result", this.#woken.shift() ?? 0);
+  /** `func nanotime1() int64`. Arguments and results are on Go's stack, after a return address. */
+  #readClock(sp: number): void {
+    this.#chargeClockRead(false);
+    const { nowNs } = this.#host.clock;
+    const { data } = this.#memory;
+    data.setUint32(sp + 8, nowNs, true);
+    data.setUint32(sp + 12, Math.floor(nowNs / 2 ** 32), true);
+  }
+
+  /** `func wasmWrite(file uintptr, bytes unsafe.Pointer, length int32)` */
+  #write(sp: number): void {
+    const memory = this.#memory;
+    const name = callOf(memory.data.getInt32(sp + 8, true));
+    const address = memory.data.getInt32(sp + 16, true);
+    const length = memory.data.getInt32(sp + 24, true);
+    if (name === "numbers")
+      this.#host.reportNumbers(this, memory.words.slice(address >> 2, (address + length) >> 2));
+    else if (name === "nextReady") this.state.set(numberFields.result, this.#woken.shift() ?? 0);
+    else if (name === "join") this.state.moveTo(memory, address);
     else {
-      const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-      const result = this.#host.call(this, name, buffer);
-      if (result !== undefined) this.state.set("result", result);
+      const bytes = length === 0 ? noBytes : memory.bufferAt(address, length);
+      const result = this.#host.call(this, name, bytes);
+      if (result !== undefined) this.state.set(numberFields.result, result);
     }
   }
 }

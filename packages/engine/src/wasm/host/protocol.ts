@@ -1,4 +1,5 @@
 // How a process calls the host. runtime/library/runtime/host_js.go is the other side.
+import { MemoryViews } from "./memory.ts";
 
 /** A process makes a call by writing to the file descriptor of its kind. */
 const callNames = [
@@ -21,72 +22,68 @@ export const blocked = -(2 ** 31);
 /** Wakes a goroutine that is blocked in a call. */
 export type Wake = () => void;
 
-/** The offsets of the fields of `raftStressState`. */
-const offsets = {
-  ...{ nowNs: 32, shareAtNs: 40 },
-  ...{ turns: 48, number: 52, handle: 56, goroutine: 60, result: 64 },
-  ...{ isViolated: 68, isFree: 69, hasPrograms: 70, printsStacks: 71, isPaused: 72 },
+/** The offsets of the fields of `raftStressState`, by their type. */
+export const timeFields = { nowNs: 32, shareAtNs: 40 } as const;
+export const numberFields = {
+  turns: 48,
+  number: 52,
+  handle: 56,
+  goroutine: 60,
+  result: 64,
+} as const;
+export const flagFields = {
+  isViolated: 68,
+  isFree: 69,
+  hasPrograms: 70,
+  printsStacks: 71,
+  isPaused: 72,
   mayChooseProcess: 73,
-};
-type TimeField = "nowNs" | "shareAtNs";
-type NumberField = "turns" | "number" | "handle" | "goroutine" | "result";
-type Flag = Exclude<keyof typeof offsets, TimeField | NumberField>;
+} as const;
+type OffsetIn<Fields> = Fields[keyof Fields];
 
-/** The length of the first fields, which all processes of a run share. */
-export const sharedBytes = offsets.nowNs;
+/** The number of 32-bit words in the first fields, which all processes of a run share. */
+export const sharedWords = timeFields.nowNs / 4;
 const stateBytes = 80;
 
 /** Reads and writes `raftStressState` in the memory of a process. */
 export class ProcessState {
-  #memory: { readonly buffer: ArrayBuffer } = { buffer: new ArrayBuffer(stateBytes) };
+  #memory = new MemoryViews({ buffer: new ArrayBuffer(stateBytes) });
   #address = 0;
-  #bytes = new Uint8Array();
-  #view = new DataView(this.#memory.buffer);
 
   /** Copies the values into the process, once it has said where its variable is. */
-  moveTo(memory: { readonly buffer: ArrayBuffer }, address: number): void {
-    new Uint8Array(memory.buffer).set(this.#currentBytes(), address);
+  moveTo(memory: MemoryViews, address: number): void {
+    memory.bytes.set(this.#memory.bufferAt(this.#address, stateBytes), address);
     this.#memory = memory;
     this.#address = address;
-    this.#bytes = new Uint8Array();
   }
 
-  /** A view of the fields that the processes share. */
-  get shared(): Uint8Array {
-    return this.#currentBytes().subarray(0, sharedBytes);
+  getShared(target: Int32Array): void {
+    const { words } = this.#memory;
+    for (let at = 0; at < sharedWords; at++) target[at] = words[(this.#address >> 2) + at]!;
   }
 
-  is(flag: Flag): boolean {
-    return this.#currentBytes()[offsets[flag]] === 1;
+  setShared(source: Int32Array): void {
+    const { words } = this.#memory;
+    for (let at = 0; at < sharedWords; at++) words[(this.#address >> 2) + at] = source[at]!;
   }
 
-  setFlag(flag: Flag, value: boolean): void {
-    this.#currentBytes()[offsets[flag]] = Number(value);
+  is(flag: OffsetIn<typeof flagFields>): boolean {
+    return this.#memory.bytes[this.#address + flag] === 1;
   }
 
-  get(field: NumberField): number {
-    return this.#currentView().getInt32(offsets[field], true);
+  setFlag(flag: OffsetIn<typeof flagFields>, value: boolean): void {
+    this.#memory.bytes[this.#address + flag] = Number(value);
   }
 
-  set(field: NumberField, value: number): void {
-    this.#currentView().setInt32(offsets[field], value, true);
+  get(field: OffsetIn<typeof numberFields>): number {
+    return this.#memory.data.getInt32(this.#address + field, true);
   }
 
-  setTime(field: TimeField, ns: number): void {
-    this.#currentView().setFloat64(offsets[field], ns, true);
+  set(field: OffsetIn<typeof numberFields>, value: number): void {
+    this.#memory.data.setInt32(this.#address + field, value, true);
   }
 
-  #currentBytes(): Uint8Array {
-    // Create the views again if they are empty, which happens when the memory grows.
-    if (this.#bytes.length === 0) {
-      this.#bytes = new Uint8Array(this.#memory.buffer, this.#address, stateBytes);
-      this.#view = new DataView(this.#memory.buffer, this.#address, stateBytes);
-    }
-    return this.#bytes;
-  }
-
-  #currentView(): DataView {
-    this.#currentBytes();
-    return this.#view;
+  setTime(field: OffsetIn<typeof timeFields>, ns: number): void {
+    this.#memory.data.setFloat64(this.#address + field, ns, true);
   }
 }
