@@ -121,12 +121,10 @@ export class ReportStream {
   /** Reads all complete reports. Returns their length in bytes. */
   #read(): number {
     const words = new Int32Array(this.#bytes.buffer, 0, this.#length >> 2);
+    const buffer = Buffer.from(this.#bytes.buffer);
     let offset = 0;
-    let hashed = 0;
-    const excludeFromHash = (end: number) => {
-      this.#hash.update(this.#bytes.subarray(hashed, offset));
-      hashed = end;
-    };
+    // Each update of the hash is slow, so the reports that it gets are moved together first.
+    let hashedWords = 0;
     while (offset + headBytes <= this.#length) {
       const head = offset >> 2;
       const kind = (words[head]! & 0xf0) === turnsMark ? words[head]! & 0xf : words[head]!;
@@ -141,33 +139,36 @@ export class ReportStream {
       // The trace hash does not depend on the numbers of events.
       words[head] = kind;
       const virtualMs = nanoseconds(words[head + 2]!, words[head + 3]!) / 1e6;
-      const bytes = () => Buffer.from(this.#bytes.buffer, start, length);
-      const text = () => bytes().toString();
+      let isHashed = kind <= kinds.numbers;
       if (kind === kinds.numbers)
         this.#take(words.slice(start >> 2, end >> 2), virtualMs, this.event);
       else if (kind === kinds.text) {
-        const report = text();
-        if (this.#reader.isVolatile?.(report)) excludeFromHash(end);
+        const report = buffer.toString("utf8", start, start + length);
+        isHashed = !this.#reader.isVolatile?.(report);
         this.switches.onTextReport(report);
         this.#take(report, virtualMs, this.event);
-      } else {
-        // The other kinds contain CPU times, paths and execution records, which can differ between
-        // otherwise identical runs.
-        excludeFromHash(end);
-        if (kind === kinds.end) this.#end(words.slice(start >> 2, end >> 2), virtualMs);
-        else if (kind === kinds.question) this.#ask(text(), virtualMs);
-        else if (kind === kinds.note) this.#reader.note?.(bytes(), virtualMs, this.event);
-        else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes()));
-        else if (kind === kinds.switch) this.switches.add(text(), virtualMs, this.event);
-        else if (kind === kinds.refusal) this.limitErrno = words[start >> 2];
-        else if (kind === kinds.loop) this.#loop(bytes(), virtualMs);
-        else if (kind === kinds.chargedTurn) this.chargedTurns.push(words[start >> 2]!);
-        else this.whyRealTime = text();
-      }
+      } else if (kind === kinds.end) {
+        this.#hash.update(words.subarray(0, hashedWords));
+        hashedWords = 0;
+        this.#end(words.slice(start >> 2, end >> 2), virtualMs);
+      } else this.#readUnhashed(kind, buffer.subarray(start, start + length), virtualMs);
+      if (isHashed) for (let at = head; at < end >> 2; at++) words[hashedWords++] = words[at]!;
       offset = end;
     }
-    if (offset > hashed) this.#hash.update(this.#bytes.subarray(hashed, offset));
+    this.#hash.update(words.subarray(0, hashedWords));
     return offset;
+  }
+
+  /** These kinds contain paths and execution records, which can differ between identical runs. */
+  #readUnhashed(kind: number, bytes: Buffer, virtualMs: number): void {
+    if (kind === kinds.question) this.#ask(bytes.toString(), virtualMs);
+    else if (kind === kinds.note) this.#reader.note?.(bytes, virtualMs, this.event);
+    else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes));
+    else if (kind === kinds.switch) this.switches.add(bytes.toString(), virtualMs, this.event);
+    else if (kind === kinds.refusal) this.limitErrno = bytes.readInt32LE();
+    else if (kind === kinds.loop) this.#loop(bytes, virtualMs);
+    else if (kind === kinds.chargedTurn) this.chargedTurns.push(bytes.readInt32LE());
+    else this.whyRealTime = bytes.toString();
   }
 
   #end(words: Int32Array, virtualMs: number): void {

@@ -72,7 +72,7 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
     numbers[9] === 1 && kind === rpcKinds.appendEntries && index >= 0 ? numbers[10]! : 1;
   const count = onlyTerm < 0 ? 0 : onlyTerm === 0 && term > 0 ? -5 : numbers[9]!;
   const commit = orUndefined(numbers[8]!);
-  const terms = count < 0 ? undefined : numbers.subarray(10, 10 + count);
+  const terms = count < 0 ? undefined : termsIn(numbers, count);
   const request = { isOther, term, index, logTerm, commit, terms };
   if (isOther && numbers[4] === flags.other) {
     const reason = "a RequestVote has a flag set that is not in the paper";
@@ -91,6 +91,11 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   if (commit !== undefined) return { request };
   const reason = "AppendEntries has no field LeaderCommit";
   return { request, gap: { inputs: ["leaderCommit"], reason, method: "AppendEntries" } };
+}
+
+/** V8 keeps an array of up to 16 numbers on its heap, and would have to move it for a view. */
+function termsIn(numbers: Int32Array, count: number): Int32Array {
+  return numbers.length <= 16 ? numbers.slice(10, 10 + count) : numbers.subarray(10, 10 + count);
 }
 
 /** Returns a request with the field names of the paper. */

@@ -13,6 +13,8 @@ export const isOperationMark = (note: Buffer) => note[0] === 2;
 
 /** The tester starts or stops a server, takes a step of a plan, or fails. */
 const testerAction = /^\["(?:make|kill|stop|plan|failed)"/;
+const actionOrCommand = new RegExp(`${testerAction.source}|^\\["received"`);
+const linkChange = /^\["enable"/;
 
 /**
  * A test makes progress when the tester acts, or when one of its calls of a clerk begins or
@@ -31,11 +33,12 @@ export class Progress {
     this.#advance(atMs, event);
     if (typeof report === "string") {
       // Texts are not hashed, because they have addresses.
-      const isCommand = !this.#hasClerks && report.startsWith('["received"');
-      if (isCommand || testerAction.test(report)) this.#lastMs = atMs;
-      if (report.startsWith('["enable"')) this.#takeLink(report, atMs);
+      if ((this.#hasClerks ? testerAction : actionOrCommand).test(report)) this.#lastMs = atMs;
+      else if (linkChange.test(report)) this.#takeLink(report, atMs);
     } else {
-      for (let i = 0; i < report.length; i++) this.#mix(report[i]!);
+      let { hash } = this.#current;
+      for (let i = 0; i < report.length; i++) hash = mix(hash, report[i]!);
+      this.#current.hash = hash;
     }
   }
 
@@ -93,14 +96,13 @@ export class Progress {
       current.untilMs = (Math.floor(atMs / checkpointEveryMs) + 1) * checkpointEveryMs;
     }
     current.event = event;
-    this.#mix(event);
-    this.#mix(Math.round(atMs * 1e6));
+    current.hash = mix(mix(current.hash, event), Math.round(atMs * 1e6));
   }
+}
 
-  #mix(value: number): void {
-    const product = Math.imul(this.#current.hash ^ value, 0x9e3779b1);
-    this.#current.hash = product ^ (product >>> 15);
-  }
+function mix(hash: number, value: number): number {
+  const product = Math.imul(hash ^ value, 0x9e3779b1);
+  return product ^ (product >>> 15);
 }
 
 /** Reports whether a run was the same as another up to one of the other's checkpoints. */

@@ -75,6 +75,15 @@ const ambiguousMessages: Gap = {
   reason: "not checked: each command whose ApplyMsg looks like a snapshot, by its names or bytes",
 };
 
+/** The results of `isSaveOfTester`. A lab saves from a few files, but very often. */
+const savingFiles = new Map<string, boolean>();
+
+function isSaveOfTester(caller: string): boolean {
+  if (!savingFiles.has(caller))
+    savingFiles.set(caller, isTesterFile(caller) && !caller.endsWith("/persister.go"));
+  return savingFiles.get(caller)!;
+}
+
 /**
  * Checks the Raft invariants on the reports of an instrumented Go lab. A method or a field that was
  * not recognised is reported as a gap.
@@ -246,9 +255,9 @@ export class RaftReports {
         return;
       }
       case "save": {
-        const [, persister, caller] = report;
+        const persister = report[1];
         // Ignore saves by the tester, which happen even if the Raft does not persist its state yet.
-        if (isTesterFile(caller) && !caller.endsWith("/persister.go")) return;
+        if (isSaveOfTester(report[2])) return;
         const instance = this.#groups.byAddress.get(persister);
         if (instance === undefined || instance.isKilled) return;
         this.#groups.emit(instance.group, { type: "saved", server: instance.server });
@@ -284,7 +293,11 @@ export class RaftReports {
       }
       case "snapshot":
       case "received": {
-        const [kind, channel, index, command = null, isDigest = false, isTester = false] = report;
+        // Array destructuring would be slow here.
+        const { 0: kind, 1: channel, 2: index } = report;
+        const command = kind === "received" ? report[3] : null;
+        const isDigest = kind === "received" && report[4];
+        const isTester = kind === "received" && report[5];
         this.isTesterReceiving = isTester;
         this.#repetitions.progressed();
         const instance = this.#groups.byAddress.get(channel);
@@ -300,9 +313,10 @@ export class RaftReports {
         if (command !== null)
           checks.applied(server, index, isDigest ? new Digest(command) : command);
         checks.delivered(server, index, message.isSnapshot);
+        if (this.planEvents === undefined) return;
         // The small commands of a plan are numbers.
         const commandKind = !isDigest && /\D/.test(`${command}`) ? "longCommand" : "command";
-        this.planEvents?.delivered(server, index, message.isSnapshot ? "snapshot" : commandKind);
+        this.planEvents.delivered(server, index, message.isSnapshot ? "snapshot" : commandKind);
       }
     }
   }

@@ -80,7 +80,8 @@ export class ApplyOrderCheck {
   #command(own: Deliveries, delivery: Delivery): void {
     const { positions, unknown } = own;
     const { server, index } = delivery;
-    own.positions = [...positions.filter((it) => it.isSnapshot && it.index >= index), delivery];
+    const laterSnapshots = positions.filter((it) => it.isSnapshot && it.index >= index);
+    own.positions = laterSnapshots.length === 0 ? [delivery] : [...laterSnapshots, delivery];
     if (unknown !== undefined) own.unknown = "earlier";
     if (!this.#commands.has(index)) this.#commands.set(index, server);
 
@@ -106,8 +107,10 @@ export class ApplyOrderCheck {
   }
 
   #checkSkipped(index: number): void {
-    const [gap, other] = [this.#skipped.get(index), this.#commands.get(index)];
-    if (gap === undefined || other === undefined) return;
+    const gap = this.#skipped.get(index);
+    if (gap === undefined) return;
+    const other = this.#commands.get(index);
+    if (other === undefined) return;
     this.#skipped.delete(index);
     this.#violated(...gap, `, but S${other} delivered a command at index ${index}`);
   }

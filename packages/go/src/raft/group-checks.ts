@@ -146,7 +146,8 @@ export class RaftGroupChecks implements CheckedRun {
   #requestSent({ server: from, to, call, message }: CallEvent & { type: "requestSent" }): void {
     // Pre-votes are not checked, because their term is that of an election that may not take place.
     if (message.isOther) return;
-    const [kind, request] = [kindOf(message), numbersOf(message)];
+    const kind = kindOf(message);
+    const request = numbersOf(message);
     const route = { from, to, kind };
     if (kind === rpcKinds.installSnapshot) this.applyOrder.hasSentSnapshot = true;
     this.#implied.checkTermKept(from, request.term, this.#now());
@@ -201,7 +202,13 @@ export class RaftGroupChecks implements CheckedRun {
     if (isSnapshot) this.#implied.deliveredSnapshot(server);
     // The order is not checked after Kill, because a Raft may then drop messages.
     if (this.#killEvents[server] === undefined)
-      this.applyOrder.delivered({ ...this.#now(), server, index, isSnapshot });
+      this.applyOrder.delivered({
+        event: this.events,
+        atUs: this.nowUs,
+        server,
+        index,
+        isSnapshot,
+      });
   }
 
   /** Called when GetState begins. The term may increase before it returns. */

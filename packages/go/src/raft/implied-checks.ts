@@ -169,14 +169,15 @@ export class ImpliedChecks {
 
   /**
    * Reports a violation and returns false if `term` is lower than that of a message sent before the
-   * last crash. `shown` describes how the server revealed the term.
+   * last crash. `how` describes how the server revealed the term.
    */
-  checkTermKept(server: number, term: number, now: Moment, shown = `is in term ${term}`): boolean {
+  checkTermKept(server: number, term: number, now: Moment, how?: string): boolean {
     const { highestSent, boots } = this.#cluster.servers[server]!;
     if (highestSent === undefined || highestSent.boots === boots) return true;
     this.counts.stableStorage++;
     if (term >= highestSent.term) return true;
     const { name, source } = invariants.stableStorage;
+    const shown = how ?? `is in term ${term}`;
     const { kind, term: before } = highestSent;
     const sent = `${kind ? sentTexts[kind] : "sent a reply of"} term ${before}`;
     const events = [
