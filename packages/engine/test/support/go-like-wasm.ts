@@ -28,12 +28,15 @@ const section = (id: number, ...items: readonly (readonly number[])[]) => [
 ];
 const name = (text: string) => sized([...Buffer.from(text)]);
 
-/** Returns what the host returns, after it has used a register and the stack pointer. */
+/** Unwinds if the host returns 1. It uses a register and the stack pointer. */
 const small = [
-  ...[2, 1, types.i32, 1, types.i64, ...prologue, ops.i64Const, 7, ops.localSet, 2],
+  ...[2, 1, types.i32, 1, types.i64, ...prologue],
+  ...[ops.block, types.none, ops.block, types.none, ops.block, types.none],
+  ...[ops.localGet, 0, ops.brTable, 1, 0, 1, ops.end],
+  ...[ops.i64Const, 7, ops.localSet, 2, ...constant(1), ops.if, types.none],
   ...[ops.localGet, 2, i32WrapI64, ops.localGet, 1, i32Add, ops.call, functions.host],
-  ...[ops.if, types.none, ...constant(1), ops.return, ops.end],
-  ...[...constant(0), ops.return, ops.unreachable, ops.end],
+  ...[ops.brIf, 2, ops.end, ...constant(0), ops.return, ops.end],
+  ...[ops.unreachable, ops.end, ...constant(1), ops.end],
 ];
 
 export interface GoLikeModule {

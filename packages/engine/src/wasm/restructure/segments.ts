@@ -62,7 +62,7 @@ const expandedBytes = { least: 8, most: 256 };
  * Reads the locals and the prologue. Returns undefined for one of the few functions of the runtime
  * that have another calling convention.
  */
-export function readPrologue(reader: Reader): readonly LocalGroup[] | undefined {
+function readPrologue(reader: Reader): readonly LocalGroup[] | undefined {
   const locals = [];
   for (let groups = reader.number(); groups > 0; groups--)
     locals.push({ count: reader.number(), type: reader.byte() });
