@@ -20,6 +20,7 @@ import {
   type RunReader,
 } from "../run/reader.ts";
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
+import { optimiseLater } from "../run/tuning.ts";
 import { type EnvVariables, encodeVariables } from "../run/variables.ts";
 import { BreakFinder } from "./break-point.ts";
 import { announceBusyLoop, BusyLoopFinder } from "./busy-loops.ts";
@@ -94,6 +95,7 @@ export async function runProgram(
   port: MessagePort,
   createReader: CreateReader,
 ): Promise<RunEnd> {
+  optimiseLater();
   const programFor = (panicAt: number, debugged?: BreakFinder) =>
     new Program(task, createReader(task.reading), panicAt, port, debugged);
   if (task.violationAt !== undefined) {

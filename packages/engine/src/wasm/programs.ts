@@ -10,7 +10,7 @@ import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
 import type { EngineOptions } from "../run/runner.ts";
 import type { WasmModules } from "./modules.ts";
 import { wasmTarget } from "./target.ts";
-import type { HostRequest, ProgramChannel, WasmBinary } from "./task.ts";
+import type { HostRequest, ProgramChannel, SentBinary, WasmBinary } from "./task.ts";
 
 export class WasmPrograms {
   readonly #builds: ProgramBuilds;
@@ -36,9 +36,15 @@ export class WasmPrograms {
     return { port: port2, answers };
   }
 
-  #answer(request: HostRequest, run: RunPaths, copy: RunCopy): Promise<unknown> {
-    if (request.kind === "tests") return this.#modules.binaryOf(this.#testBinary);
-    return request.kind === "project" ? copy.addProject() : this.#programAt(request.path, run);
+  async #answer(request: HostRequest, run: RunPaths, copy: RunCopy): Promise<unknown> {
+    if (request.kind === "project") return copy.addProject();
+    const binary = await (request.kind === "tests"
+      ? this.#modules.binaryOf(this.#testBinary)
+      : this.#programAt(request.path, run));
+    if (typeof binary === "string") return binary;
+    const { file, isRestructured } = binary;
+    const isKnown = request.known.get(file) === isRestructured;
+    return isKnown ? ({ file, isRestructured } satisfies SentBinary) : binary;
   }
 
   async #programAt(path: string, run: RunPaths): Promise<WasmBinary | string> {

@@ -9,6 +9,7 @@ import {
 } from "../run/output.ts";
 import { collectReached, notesTo, type RunReader } from "../run/reader.ts";
 import type { RunEnd } from "../run/runner.ts";
+import { optimiseLater } from "../run/tuning.ts";
 import { InstancePool } from "./host/instances.ts";
 import { type RunRequest, WasmMachine } from "./host/machine.ts";
 import type {} from "./host/web-assembly.ts";
@@ -32,9 +33,15 @@ export interface WasmTask extends Omit<RunRequest, "program" | "wasmExec"> {
   readonly programs: ProgramChannel;
 }
 
+/** By file, whether the form that a thread has of a binary is the restructured one. */
+export type KnownBinaries = ReadonlyMap<string, boolean>;
+
+/** It has no module if the thread has that already, because receiving one is slow. */
+export type SentBinary = Omit<WasmBinary, "module"> & Partial<WasmBinary>;
+
 export type HostRequest =
-  | { readonly kind: "tests" }
-  | { readonly kind: "program"; readonly path: string }
+  | { readonly kind: "tests"; readonly known: KnownBinaries }
+  | { readonly kind: "program"; readonly path: string; readonly known: KnownBinaries }
   | { readonly kind: "project" };
 
 /** How a run sends a request to the main thread; see programs.ts. */
@@ -45,6 +52,7 @@ export interface ProgramChannel {
 }
 
 export async function runProgram(task: WasmTask, reader: RunReader): Promise<RunEnd> {
+  optimiseLater();
   const result = await execute(task, reader);
   const output = takeOutput(task.outputFile, false);
   const outputHash = hashOfOutput(output, result.exitCode !== 0, existsSync(task.outputFile));
@@ -69,7 +77,11 @@ async function execute(task: WasmTask, reader: RunReader) {
     return receiveMessageOnPort(programs.port)!.message;
   };
   try {
-    const request = { ...task, wasmExec, program: poolOf(ask({ kind: "tests" }) as WasmBinary) };
+    const request = {
+      ...task,
+      wasmExec,
+      program: poolOf(ask({ kind: "tests", known }) as SentBinary),
+    };
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
       note: notesTo(reader, task.sources),
@@ -82,7 +94,7 @@ async function execute(task: WasmTask, reader: RunReader) {
       },
       addProject: () => ask({ kind: "project" }),
       programAt(path) {
-        const answer = ask({ kind: "program", path }) as WasmBinary | string;
+        const answer = ask({ kind: "program", path, known }) as SentBinary | string;
         return typeof answer === "string" ? answer : poolOf(answer);
       },
     });
@@ -94,11 +106,14 @@ async function execute(task: WasmTask, reader: RunReader) {
   }
 }
 
-const pools = new Map<string, { readonly pool: InstancePool; readonly isRestructured: boolean }>();
+const pools = new Map<string, InstancePool>();
+const known = new Map<string, boolean>();
 
-function poolOf({ file, module, isRestructured }: WasmBinary): InstancePool {
-  const { reusesInstances } = workerData as WasmWorkerData;
-  if (pools.get(file)?.isRestructured !== isRestructured)
-    pools.set(file, { pool: new InstancePool(module, reusesInstances), isRestructured });
-  return pools.get(file)!.pool;
+function poolOf({ file, module, isRestructured }: SentBinary): InstancePool {
+  if (module !== undefined) {
+    const { reusesInstances } = workerData as WasmWorkerData;
+    pools.set(file, new InstancePool(module, reusesInstances));
+    known.set(file, isRestructured);
+  }
+  return pools.get(file)!;
 }
