@@ -20,7 +20,6 @@ import {
   type RunReader,
 } from "../run/reader.ts";
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
-import { optimiseLater } from "../run/tuning.ts";
 import { type EnvVariables, encodeVariables } from "../run/variables.ts";
 import { BreakFinder } from "./break-point.ts";
 import { announceBusyLoop, BusyLoopFinder } from "./busy-loops.ts";
@@ -29,6 +28,7 @@ import { type ExitStatus, Launcher, type LaunchRequest, startError } from "./lau
 import type { StartAnswer } from "./program-resolver.ts";
 import { ReportStream } from "./reports.ts";
 import { readRun, sendSignal } from "./shared-memory.ts";
+import { optimiseLater } from "./tuning.ts";
 import { Watchdog } from "./watchdog.ts";
 
 /** One run of a test binary. */

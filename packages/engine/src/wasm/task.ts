@@ -9,7 +9,6 @@ import {
 } from "../run/output.ts";
 import { collectReached, notesTo, type RunReader } from "../run/reader.ts";
 import type { RunEnd } from "../run/runner.ts";
-import { optimiseLater } from "../run/tuning.ts";
 import { InstancePool } from "./host/instances.ts";
 import { type RunRequest, WasmMachine } from "./host/machine.ts";
 import type {} from "./host/web-assembly.ts";
@@ -52,7 +51,6 @@ export interface ProgramChannel {
 }
 
 export async function runProgram(task: WasmTask, reader: RunReader): Promise<RunEnd> {
-  optimiseLater();
   const result = await execute(task, reader);
   const output = takeOutput(task.outputFile, false);
   const outputHash = hashOfOutput(output, result.exitCode !== 0, existsSync(task.outputFile));

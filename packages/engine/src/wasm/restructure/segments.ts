@@ -1,4 +1,4 @@
-// Takes apart a function that Go's compiler has written (cmd/internal/obj/wasm/wasmobj.go):
+// Takes apart a function in the form that the package `wasm` of Go's assembler gives it:
 //
 //     global.get SP, local.set 1
 //     block                          ; left to switch goroutines; may be missing
@@ -43,7 +43,7 @@ export interface Segment extends Span {
   readonly hasCall: boolean;
 }
 
-export interface LocalGroup {
+interface LocalGroup {
   readonly count: number;
   readonly type: number;
 }

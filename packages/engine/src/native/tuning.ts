@@ -5,7 +5,7 @@ let isTuned = false;
 /**
  * Makes V8 optimise a JavaScript function only after about ten times the usual work. The checks
  * have many functions, and in a command of a few seconds most do not repay their compilation. A
- * long command gets the same code in the end.
+ * long command gets the same code in the end. On WebAssembly this costs as much as it saves.
  *
  * Call this after a thread has loaded its modules, because V8 rejects cached code if the flags have
  * changed.
