@@ -20,7 +20,7 @@ const resumption: Fixture = {
 };
 const processes = {
   path: "fixtures/portable",
-  exitCodes: { TestOkStream: 0, TestOkClose: 0, TestPanic: 2 },
+  exitCodes: { TestOkStream: 0, TestOkClose: 0, TestPanic: 1 },
 };
 const lab = { path: "../../../examples/go-lab/raft", exitCodes: { TestUnreliableAgree2C: 0 } };
 
