@@ -28,6 +28,7 @@ import { type ExitStatus, Launcher, type LaunchRequest, startError } from "./lau
 import type { StartAnswer } from "./program-resolver.ts";
 import { ReportStream } from "./reports.ts";
 import { readRun, sendSignal } from "./shared-memory.ts";
+import { optimiseLater } from "./tuning.ts";
 import { Watchdog } from "./watchdog.ts";
 
 /** One run of a test binary. */
@@ -94,6 +95,7 @@ export async function runProgram(
   port: MessagePort,
   createReader: CreateReader,
 ): Promise<RunEnd> {
+  optimiseLater();
   const programFor = (panicAt: number, debugged?: BreakFinder) =>
     new Program(task, createReader(task.reading), panicAt, port, debugged);
   if (task.violationAt !== undefined) {

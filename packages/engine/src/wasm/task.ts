@@ -17,10 +17,11 @@ import type {} from "./host/web-assembly.ts";
 export interface WasmBinary {
   readonly file: string;
   readonly module: WebAssembly.Module;
+  readonly isRestructured: boolean;
 }
 
 /** What a worker thread starts with. */
-export interface WasmWorkerData extends WasmBinary, Pick<RunRequest, "wasmExec"> {
+export interface WasmWorkerData extends Pick<RunRequest, "wasmExec"> {
   readonly reusesInstances: boolean;
 }
 
@@ -31,8 +32,15 @@ export interface WasmTask extends Omit<RunRequest, "program" | "wasmExec"> {
   readonly programs: ProgramChannel;
 }
 
+/** By file, whether the form that a thread has of a binary is the restructured one. */
+export type KnownBinaries = ReadonlyMap<string, boolean>;
+
+/** It has no module if the thread has that already, because receiving one is slow. */
+export type SentBinary = Omit<WasmBinary, "module"> & Partial<WasmBinary>;
+
 export type HostRequest =
-  | { readonly kind: "program"; readonly path: string }
+  | { readonly kind: "tests"; readonly known: KnownBinaries }
+  | { readonly kind: "program"; readonly path: string; readonly known: KnownBinaries }
   | { readonly kind: "project" };
 
 /** How a run sends a request to the main thread; see programs.ts. */
@@ -57,8 +65,7 @@ async function execute(task: WasmTask, reader: RunReader) {
   let waitedMs = 0;
   const reached = new Set<number>();
   const output = openSync(outputFile, "a");
-  const tests = workerData as WasmWorkerData;
-  const request = { ...task, wasmExec: tests.wasmExec, program: poolOf(tests) };
+  const { wasmExec } = workerData as WasmWorkerData;
   const ask = (message: HostRequest): unknown => {
     const askedMs = performance.now();
     const answered = Atomics.load(programs.answers, 0);
@@ -68,6 +75,11 @@ async function execute(task: WasmTask, reader: RunReader) {
     return receiveMessageOnPort(programs.port)!.message;
   };
   try {
+    const request = {
+      ...task,
+      wasmExec,
+      program: poolOf(ask({ kind: "tests", known }) as SentBinary),
+    };
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
       note: notesTo(reader, task.sources),
@@ -80,7 +92,7 @@ async function execute(task: WasmTask, reader: RunReader) {
       },
       addProject: () => ask({ kind: "project" }),
       programAt(path) {
-        const answer = ask({ kind: "program", path }) as WasmBinary | string;
+        const answer = ask({ kind: "program", path, known }) as SentBinary | string;
         return typeof answer === "string" ? answer : poolOf(answer);
       },
     });
@@ -93,9 +105,13 @@ async function execute(task: WasmTask, reader: RunReader) {
 }
 
 const pools = new Map<string, InstancePool>();
+const known = new Map<string, boolean>();
 
-function poolOf({ file, module }: WasmBinary): InstancePool {
-  const { reusesInstances } = workerData as WasmWorkerData;
-  if (!pools.has(file)) pools.set(file, new InstancePool(module, reusesInstances));
+function poolOf({ file, module, isRestructured }: SentBinary): InstancePool {
+  if (module !== undefined) {
+    const { reusesInstances } = workerData as WasmWorkerData;
+    pools.set(file, new InstancePool(module, reusesInstances));
+    known.set(file, isRestructured);
+  }
   return pools.get(file)!;
 }

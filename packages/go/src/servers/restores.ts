@@ -20,8 +20,10 @@ export function withBrokenRestore(
     if (problem === undefined || (isExit && server !== record.end!.server)) continue;
     const snapshot = bytes === 0 ? "the empty snapshot" : "the snapshot";
     const call = `S${server} called Restore for ${snapshot} up to index ${index}`;
+    // The clues are about the lost progress, which is only a symptom.
+    const { clues: _, ...withoutClues } = failure;
     return {
-      ...failure,
+      ...withoutClues,
       reason: `${failure.reason}\n${call} at ${formatSeconds(atMs)}, which ${problem}`,
       endings: [...(failure.endings ?? []), restore],
     };
