@@ -39,8 +39,9 @@ describe.runIf(has("linux", "go"))("the replicas of a lab's service", () => {
     expect(exitCode).toBe(0);
   });
 
-  it("give the first lead of a failed run, which next: opens", async () => {
-    const { text, options } = await run("omits-field", "TestCount");
+  it("are shown on request if a test reads a field itself, and next: opens them", async () => {
+    expect((await run("omits-field", "TestCount")).text).not.toContain("replicas differ");
+    const { text, options } = await run("omits-field", "TestCount --check-state");
     expect(text).toMatch(/after index 5: Store\.Writes is 1 at S2, but 5 at S[01]/);
     const [, log, code] = /next: \S+ logs (\S+) --code "?(\d+@server\.go:64)/.exec(text)!;
     const { stdout } = await execute(["logs", log!, "--code", code!], options);

@@ -54,7 +54,8 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
     ["shares-map", restart],
     ...atNight<[string, string]>(["keeps-old", install], ["omits-field", restart]),
   ])("find the bug %s", async (fault, steps) => {
-    expect(await run(fault, steps)).toMatch(/restored a snapshot .*? Restore .* 0 passed, 1 failed/);
+    const report = await run(fault, steps);
+    expect(report).toMatch(/restored a snapshot .*? Restore .* 0 passed, 1 failed/);
   });
 
   it.each([

@@ -55,10 +55,13 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
     });
 
     it("fails if its Raft repeats commands", async () => {
-      const { stdout, exitCode } = await run(`rsm TestSubmit --engine ${engine}`, "repeats");
+      const { stdout, exitCode } = await run(
+        `rsm TestSubmit --engine ${engine} --stats`,
+        "repeats",
+      );
       expect(exitCode).toBe(1);
       expect(stdout).toMatch(
-        /^Apply Order is violated: an old index .*\n +S\d delivered index 2 after index 4/m,
+        /^Apply Order is violated: an old index .*\n.*\n +S\d delivered index 2 after index 4/m,
       );
       expect(stdout).toMatch(/S\d delivered index 4 +raft\/raft.go:\d+/);
       expect(stdout).toMatch(/S\d delivered index 2 +raft\/raft.go:\d+/);
@@ -74,7 +77,7 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
   });
 
   it("violates Apply Order in a test that receives the commands and passes", async () => {
-    const { stdout, exitCode } = await run("rsm TestReceives", "repeats");
+    const { stdout, exitCode } = await run("rsm TestReceives --stats", "repeats");
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/^Apply Order is violated.*delivered index 2 +raft\/raft.go:\d+/ms);
   });
@@ -83,8 +86,8 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
     const counts = await run("rsm TestCounts", "repeats");
     expect(counts.stdout).toMatch(/^rsm.rsm_test.go:\d+: got \S+ commands/m);
     expect(counts.stdout).toContain("Apply Order is violated, too: S");
-    const { stdout } = await run("raft TestSnapshotBasic2D", "repeats");
+    const { stdout } = await run("raft TestSnapshotBasic2D --stats", "repeats");
     expect(stdout).toMatch(/apply out of order.*delivered index 4 .*deliver(?:ed)? index 2 /s);
-    expect(stdout).not.toContain("Apply Order");
+    expect(stdout).not.toContain("Apply Order is violated");
   });
 });

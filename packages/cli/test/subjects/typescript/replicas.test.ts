@@ -41,9 +41,10 @@ describe("the replicas of a TypeScript service", { tags: "ci" }, () => {
     expect(known.exitCode).toBe(0);
   });
 
-  it("give a lead in a failed run, without an option", async () => {
+  it("explain a wrong result, without an option", async () => {
     const name = "kv2024:TestSnapshotUnreliableRecoverConcurrentPartition3B";
     const { text } = await run("keeps-old", [...test.with(2, name), "--explain-budget", "1ms"]);
-    expect(text).toMatch(/lead 1: \S+\.mjs:\d+ .*divergence.*The replicas differ .*table\.#values/);
+    expect(text).toMatch(/The replicas differ .*restore did not change table\.#values/);
+    expect(text).toMatch(/next: .* --code "?\d+@diverging-kv\.mjs:45/);
   });
 });

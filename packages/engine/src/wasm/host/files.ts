@@ -2,7 +2,7 @@
 import fs, { type BigIntStats, constants } from "node:fs";
 import { devNull } from "node:os";
 import { isAbsolute, posix } from "node:path";
-import { type Entry, type FileTree, type Inode, systemError, Unsimulated } from "./paths.ts";
+import { type FileTree, type Inode, type ResolvedPath, systemError, Unsimulated } from "./paths.ts";
 
 /** The id of the user and the group. Root stays root, because it may use any file. */
 export const userId = process.getuid?.() === 0 ? 0 : 1000;
@@ -20,7 +20,7 @@ interface OpenFile {
   position: number;
 }
 
-type ExistingEntry = Entry & { readonly stats: BigIntStats };
+type ExistingEntry = ResolvedPath & { readonly stats: BigIntStats };
 type Timespec = readonly [seconds: number, nanoseconds: number];
 
 const big = { bigint: true } as const;
@@ -267,7 +267,7 @@ export class WasmFiles {
     return entry;
   }
 
-  #missing(path: string): Entry {
+  #missing(path: string): ResolvedPath {
     const entry = this.#tree.find(this.directory, path, false);
     if (entry.stats !== undefined) throw systemError("EEXIST");
     return path.endsWith("/") ? fail("ENOENT") : entry;
@@ -290,7 +290,7 @@ export class WasmFiles {
     return this.#created(entry, 0o777);
   }
 
-  #created(entry: Entry, mode: number): Inode {
+  #created(entry: ResolvedPath, mode: number): Inode {
     const stats = fs.lstatSync(entry.real, big);
     const [actual, wanted] = [Number(stats.mode) & 0o7777, mode & 0o777 & ~this.#umask];
     // Correct the mode, because the host has applied its own umask instead of the run's.
@@ -309,7 +309,7 @@ export class WasmFiles {
     inode.mtime = inode.ctime;
   }
 
-  #modifiedParent({ path }: Entry): void {
+  #modifiedParent({ path }: ResolvedPath): void {
     const stats = fs.statSync(this.#tree.realPath(posix.dirname(path)), big);
     this.#modified(this.#tree.inodeOf(stats));
   }

@@ -36,7 +36,7 @@ export interface Inode {
   ctime: bigint;
 }
 
-export interface Entry {
+export interface ResolvedPath {
   /** The absolute path in the run, without the run's own links. */
   readonly path: string;
   readonly real: string;
@@ -102,14 +102,14 @@ export class FileTree {
   }
 
   /** Finds `given`, starting in `directory`. `follows`: whether to follow a link at its end. */
-  find(directory: string, given: string, follows: boolean): Entry {
+  find(directory: string, given: string, follows: boolean): ResolvedPath {
     if (given.includes("\ufffd")) throw new Unsimulated("uses a file name that is not UTF-8");
     // Put a slash before a drive letter, as in a source file's path, or it would look relative.
     const path = isWindows ? given.replace(/^[a-z]:[\\/].*/i, (all) => `/${all}`) : given;
     let above = namesIn(path.startsWith("/") ? "" : directory);
     const rest = namesIn(path);
     let needsDirectory = path.endsWith("/");
-    let entry: Entry | undefined;
+    let entry: ResolvedPath | undefined;
     for (let links = 0; rest.length > 0; ) {
       const name = rest.shift()!;
       const isLast = rest.length === 0;
@@ -148,7 +148,7 @@ export class FileTree {
     this.#addProject = undefined;
   }
 
-  #entryAt(names: readonly string[], follows: boolean): Entry {
+  #entryAt(names: readonly string[], follows: boolean): ResolvedPath {
     const path = `/${names.join("/")}`;
     const real = this.realPath(path);
     if (real.length > maxPathLength && names.every((name) => name.length <= maxNameLength))
@@ -160,7 +160,7 @@ export class FileTree {
   }
 
   /** Returns the text of a link in the run's directory, unless it names a path of the host. */
-  targetOf({ real, stats }: Entry): string | undefined {
+  targetOf({ real, stats }: ResolvedPath): string | undefined {
     if (!stats?.isSymbolicLink()) return stats && this.#inodes.get(keyOf(stats))?.target;
     if (!contains(this.#runDirectory, real)) return undefined;
     const text = fs.readlinkSync(real);
@@ -171,7 +171,7 @@ export class FileTree {
   }
 
   /** Reports whether an entry is in a directory that no other run and no user sees. */
-  isPrivate({ real }: Pick<Entry, "real">): boolean {
+  isPrivate({ real }: Pick<ResolvedPath, "real">): boolean {
     return contains(fs.realpathSync(this.#runDirectory), fs.realpathSync(dirname(real)));
   }
 

@@ -36,18 +36,18 @@ function testsOn(engine: string): void {
   });
 
   it.each([
-    ["TestPolledAlarm", /lead \d: slice_test.go:12 .*\n.* armed .* = 0 \(was 2\)/],
-    ["TestTakenToken", /lead 1: slice_test.go:44 +<-in /],
-    ["TestCleanUp", /: always\n {2}(?!lead)/],
-    ["TestEarlyRead", /lead 1: slice_test.go:54 .*\n +after g\d+ used count at slice_test.go:56/],
-  ])("is not needed to go backwards from the check of %s", { tags: "ci" }, async (test, lead) => {
-    expect(await report("0", test, "--report", "--schedules", "in-turn")).toMatch(lead);
+    ["TestPolledAlarm", /wrote a.armed = 0 \(was 2\) .* slice_test.go:12\n/],
+    ["TestTakenToken", /#\d+ .* slice_test.go:44\n.*--code "?\d+@slice_test.go:44/s],
+    ["TestCleanUp", /: always\n(?! +#)/],
+    ["TestEarlyRead", /had already used count at +slice_test.go:54\n +slice_test.go:56/],
+  ])("is not needed to go backwards from the check of %s", { tags: "ci" }, async (test, step) => {
+    expect(await report("0", test, "--report", "--schedules", "in-turn")).toMatch(step);
   });
 
-  it("has no lead in another subtest's variables or timers", { tags: "ci" }, async () => {
+  it("shows no step in another subtest's variables or timers", { tags: "ci" }, async () => {
     const stdout = await report("0", "TestParallelCounters", "--report", "--schedules", "in-turn");
-    expect(stdout).toMatch(/lead 1: slice_test.go:84 +count.Store\(1\)/);
-    expect(stdout).not.toMatch(/count.Add\(1\)|used C /);
+    expect(stdout).toMatch(/wrote count = 1, .* slice_test.go:84\n/);
+    expect(stdout.match(/^ +#\d+ /gm)).toHaveLength(1);
   });
 
   it("is found for a hang with runs that end early, and keeps its cause", async () => {

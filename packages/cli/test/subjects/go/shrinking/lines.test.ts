@@ -29,7 +29,8 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     expect(tickets.text).toContain(uses);
     expect(tickets.text).toMatch(/lead 1: .*? called from \S*flaky_test.go:\d+ /);
     expect(tickets.text).not.toContain("lead 2");
-    expect(readFileSync(join(cwd, "runs"), "utf8")).toMatch(/"dependence".*?"g\d+ wrote s\.tickets/);
+    const json = readFileSync(join(cwd, "runs"), "utf8");
+    expect(json).toMatch(/"dependence".*?"g\d+ wrote s\.tickets/);
   });
 
   it("is in the log, the JSON lines and the report", () => {

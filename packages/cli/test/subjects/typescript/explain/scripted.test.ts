@@ -95,7 +95,7 @@ it("names a snapshot that holds more than its index", async () => {
     await c.commit("c");`,
     "--stats",
   );
-  expect(report).toContain(
+  expect(report.replaceAll("│ ", "")).toContain(
     "S2 delivered index 3 (command 2), " +
       "while it was installing a snapshot that should end at index 2",
   );
