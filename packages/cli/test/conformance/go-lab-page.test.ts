@@ -50,7 +50,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
 
   it("shows no variable of raft-stress with --coverage", { tags: "nightly" }, async () => {
     const block = await blockOf(["--coverage", "-o", "covered"]);
-    expect(block).toContain(" set rf.votedFor to ");
+    expect(block).toMatch(/> #\d+ .* changed its vote .*rf\.votedFor = /s);
     expect(block).not.toContain("raftStress");
   });
 });
