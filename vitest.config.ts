@@ -11,9 +11,9 @@ const shared = ["packages/*/test/**/*.test.ts"];
 /** These depend on what a process has run before. */
 const alone = [
   "packages/harness/test/sandbox/**/*.test.ts",
-  "packages/cli/test/bundles.test.ts",
+  "packages/cli/test/{bundles,code-cache}.test.ts",
   "packages/cli/test/results/user-files.test.ts",
-  "packages/engine/test/cache-files.test.ts",
+  "packages/engine/test/{cache-files,library-cache,restructure}.test.ts",
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 

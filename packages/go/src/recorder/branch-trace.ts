@@ -2,7 +2,7 @@
 import type { Branch, BranchTrace, BranchVisit, RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { isDependencyFrame, isGoFrame, moduleFrames } from "../verdict/frames.ts";
-import { type ExecutionRecord, recordParser } from "./records.ts";
+import { type ExecutionRecord, isPanicOfTestedCode, recordParser } from "./records.ts";
 
 /** Only stalls and slow lines have records. A late start, for example, can take this long. */
 const unrecordedDelaysMs = 5;
@@ -65,7 +65,7 @@ export class BranchRecords {
 
   /** The program may have recovered from earlier panics. */
   #recordOf({ kind }: RunFailure): ExecutionRecord | undefined {
-    if (kind === "panic") return this.#records.findLast((record) => record.kind === "panic");
+    if (kind === "panic") return this.#records.findLast(isPanicOfTestedCode);
     // Tests of assertions fail a T of their own, which has no name.
     return this.#records.find((record) => record.kind === "+fail" && record.test !== "");
   }

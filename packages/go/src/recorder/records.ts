@@ -344,3 +344,10 @@ function recordOf(
   if (rest !== undefined) record[rest] = values.slice(names.length);
   return record as ExecutionRecord;
 }
+
+/** The labs' codec uses panics to leave its own functions, and recovers from them. */
+export function isPanicOfTestedCode({ kind, callers }: ExecutionRecord): boolean {
+  if (kind !== "panic") return false;
+  const origin = callers.find(({ name }) => !name.startsWith("runtime."));
+  return !origin?.file.includes("zz_raft_stress_codec");
+}

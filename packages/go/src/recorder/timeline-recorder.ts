@@ -14,7 +14,7 @@ import { crashIn } from "../verdict/processes.ts";
 import { CodeSteps, type PathIn } from "./code-steps.ts";
 import { GoroutineWaits } from "./goroutine-waits.ts";
 import { type Attribution, Origins } from "./origins.ts";
-import { type ExecutionRecord, recordParser } from "./records.ts";
+import { type ExecutionRecord, isPanicOfTestedCode, recordParser } from "./records.ts";
 import { noRecords, type WantedRecords, wantedRecords, wantsAny } from "./wanted-records.ts";
 
 /** The runtime asks again after so many events, and so learns when the timeline is full. */
@@ -138,7 +138,7 @@ export class TimelineRecorder {
       return undefined;
     }
     this.#writes.take(record, origin);
-    if (record.kind === "panic") this.#panics.set(record.process, this.mark(origin));
+    if (isPanicOfTestedCode(record)) this.#panics.set(record.process, this.mark(origin));
     return origin;
   }
 

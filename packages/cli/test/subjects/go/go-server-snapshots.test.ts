@@ -55,7 +55,7 @@ describe.runIf(has("linux", "go"))("forced snapshots", () => {
     ...atNight<[string, string]>(["keeps-old", install], ["omits-field", restart]),
   ])("find the bug %s", async (fault, steps) => {
     const report = await run(fault, steps);
-    expect(report).toMatch(/restored a snapshot .*? Restore .* 0 passed, 1 failed/);
+    expect(report).toMatch(/next: \S+ logs \S+ --code '?\d+@main\.go:65\b.* 0 passed, 1 failed/);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 // For each category of failure, finds what the failed check observed. The slice starts there.
 
 import { appliesOf, type ToldStory } from "@raft-stress/harness/operations";
-import type { ExecutionRecord } from "../../../recorder/records.ts";
+import { type ExecutionRecord, isPanicOfTestedCode } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
 import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import { triggerText } from "../describe/steps.ts";
@@ -217,7 +217,7 @@ function crashClues(
   // The tester keeps running for a while after a server's process crashes.
   const ofProcess = run.records.filter((record) => record.process === process);
   // Deferred calls may cause further events after a panic, but `logs` shows the run up to it.
-  const panic = ofProcess.findLast((it) => it.kind === "panic" && it.goroutine === crashed.id);
+  const panic = ofProcess.findLast((it) => isPanicOfTestedCode(it) && it.goroutine === crashed.id);
   const end = panic ?? ofProcess.at(-1);
   const last = run.ofGoroutine({ process, goroutine: crashed.id }).at(-1);
   const server = crashed.server ?? last?.server;
