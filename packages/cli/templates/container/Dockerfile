@@ -10,6 +10,7 @@ COPY bench bench
 COPY docs docs
 COPY examples examples
 COPY mutants mutants
+COPY packages/cli/README.md packages/cli/
 COPY packages/cli/bin packages/cli/bin
 COPY packages/cli/dist packages/cli/dist
 COPY packages/cli/modules.d.ts packages/cli/
@@ -24,8 +25,10 @@ COPY packages/go/README.md packages/go/
 COPY packages/go/dist packages/go/dist
 COPY packages/go/hooks packages/go/hooks
 COPY packages/go/runtime packages/go/runtime
+COPY packages/harness/README.md packages/harness/
 COPY packages/kv/dist packages/kv/dist
 COPY packages/kv/src packages/kv/src
+COPY packages/raft/README.md packages/raft/
 COPY packages/raft/dist packages/raft/dist
 COPY packages/raft/src packages/raft/src
 COPY packages/report/dist packages/report/dist
