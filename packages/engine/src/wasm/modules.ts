@@ -38,6 +38,11 @@ export class WasmModules {
     this.#runsMs += cpuMs;
   }
 
+  /** Reports whether `binaryOf` would try to return the restructured form. */
+  prefersRestructured(file: string): boolean {
+    return this.#restructured.has(file) || this.#isWorthRestructuring(file);
+  }
+
   async binaryOf(file: string): Promise<WasmBinary> {
     if (!this.#restructured.has(file)) {
       if (!this.#isWorthRestructuring(file)) return this.#plainBinary(file);

@@ -79,6 +79,7 @@ export class WasmRunner extends BaseRunner {
       runDirectory,
       layout,
       binary: this.options.tests.file,
+      prefersRestructured: this.#modules.prefersRestructured(this.options.tests.file),
       directory,
       sources: [`${sourcePrefix(layout)}/`, `${virtualRunDirectory}/${layout.top}/`],
       seed,

@@ -30,6 +30,8 @@ export interface WasmTask extends Omit<RunRequest, "program" | "wasmExec"> {
   readonly outputFile: string;
   readonly reading: unknown;
   readonly programs: ProgramChannel;
+  /** A thread that has this form of the test binary does not wait for the main thread. */
+  readonly prefersRestructured: boolean;
 }
 
 /** By file, whether the form that a thread has of a binary is the restructured one. */
@@ -75,11 +77,11 @@ async function execute(task: WasmTask, reader: RunReader) {
     return receiveMessageOnPort(programs.port)!.message;
   };
   try {
-    const request = {
-      ...task,
-      wasmExec,
-      program: poolOf(ask({ kind: "tests", known }) as SentBinary),
-    };
+    const hasTests = known.get(task.binary) === task.prefersRestructured;
+    const program = hasTests
+      ? pools.get(task.binary)!
+      : poolOf(ask({ kind: "tests", known }) as SentBinary);
+    const request = { ...task, wasmExec, program };
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
       note: notesTo(reader, task.sources),
