@@ -1,11 +1,12 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { LogHeader } from "../../src/results/log-file.ts";
 import { logPaths } from "../../src/sessions/replay/paths.ts";
 import { logsIn, newDirectory, start } from "../support/command.ts";
+import { asCommand } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -122,6 +123,35 @@ it("a kept log never tests the checkout that wrote it", () => {
   const directory = project({ "deleted.ts": "" });
   const header = { directory, directoryInCheckout: "." } as LogHeader;
   expect(logPaths(header, "any.log", true).file("deleted.ts")).toBe("deleted.ts");
+});
+
+describe("without Git, the log of a Go package", () => {
+  const lab = { "raft.go": "", "raft_test.go": "" };
+
+  async function testedPackage(original: string, aroundLog: string) {
+    const header = { directory: original } as LogHeader;
+    const log = join(aroundLog, "logs", "any.log");
+    const { result } = await asCommand({}, async () =>
+      resolve(logPaths(header, log).goPackage(".")),
+    );
+    return result;
+  }
+
+  it("tests the copy that stores it", async () => {
+    const copy = project(lab);
+    expect(await testedPackage(project(lab), copy)).toBe(copy);
+    expect(await testedPackage(join(newDirectory(), "gone"), copy)).toBe(copy);
+  });
+
+  it.each(["scratch.go", "other_test.go"])("does not take a stray %s for a copy", async (name) => {
+    const original = project(lab);
+    expect(await testedPackage(original, project({ [name]: "" }))).toBe(original);
+  });
+
+  it("does not test a directory without tests if the original is gone", async () => {
+    const gone = join(newDirectory(), "gone");
+    expect(await testedPackage(gone, project({ "scratch.go": "" }))).toBe(gone);
+  });
 });
 
 it.runIf(has("go"))(

@@ -56,7 +56,10 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
   const stays = existsSync(directory) && !mayMove && (!isKept || isBelow(cwd, directory));
   return {
     file: (path) => shown(find(path, existsSync)),
-    goPackage: (path) => shown(find(path, hasGoFiles)),
+    goPackage(path) {
+      const original = resolve(directory, path);
+      return shown(find(path, (candidate) => mayBeCopyOf(original, candidate)));
+    },
     workingDirectory: testedPath(stays ? directory : mayMove ? find(".", existsSync) : cwd),
   };
 }
@@ -70,11 +73,23 @@ export function testedCheckout(header: LogHeader, log: string): string | undefin
 /** If the package of a log is gone, returns where it is now. Throws UserError if it is nowhere. */
 export async function movedPackage(header: LogHeader, paths: LogPaths) {
   const { go } = header.options;
-  if (go === undefined || hasGoFiles(paths.goPackage(go))) return undefined;
+  if (go === undefined || goFiles(paths.goPackage(go)).length > 0) return undefined;
   return (await subjectFor(header.options)).findMoved?.(header);
 }
 
-function hasGoFiles(directory: string): boolean {
+/**
+ * Without Git, each directory above a log is a candidate for its package, and a home directory or
+ * /tmp may well contain unrelated Go files. So a copy must share the name of a file with the
+ * original. If the original is gone, the copy must at least have tests.
+ */
+function mayBeCopyOf(original: string, candidate: string): boolean {
+  const names = goFiles(candidate);
+  const originalNames = goFiles(original);
+  if (originalNames.length === 0) return names.some((name) => name.endsWith("_test.go"));
+  return names.some((name) => originalNames.includes(name));
+}
+
+function goFiles(directory: string): readonly string[] {
   const isDirectory = existsSync(directory) && statSync(directory).isDirectory();
-  return isDirectory && readdirSync(directory).some((name) => name.endsWith(".go"));
+  return isDirectory ? readdirSync(directory).filter((name) => name.endsWith(".go")) : [];
 }
