@@ -68,28 +68,28 @@ importers:
   examples:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../packages/raft
 
   packages/cli:
     devDependencies:
       '@raft-stress/engine':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../engine
       '@raft-stress/go':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../go
       '@raft-stress/harness':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../harness
       '@raft-stress/kv':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../kv
       '@raft-stress/raft':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../raft
       '@raft-stress/report':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../report
 
   packages/engine:
@@ -104,10 +104,10 @@ importers:
   packages/go:
     devDependencies:
       '@raft-stress/engine':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../engine
       '@raft-stress/harness':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../harness
       execa:
         specifier: 9.6.1
@@ -119,16 +119,16 @@ importers:
   packages/harness:
     devDependencies:
       '@raft-stress/kv':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../kv
       '@raft-stress/raft':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../raft
 
   packages/kv:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../raft
 
   packages/raft: {}
@@ -136,10 +136,10 @@ importers:
   packages/report:
     devDependencies:
       '@raft-stress/harness':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../harness
       '@raft-stress/raft':
-        specifier: 1.10.0
+        specifier: 1.11.0
         version: link:../raft
       '@types/prismjs':
         specifier: 1.26.5
