@@ -10,8 +10,9 @@ import {
   startElection,
 } from "./election.ts";
 import { handleAppendEntries, handleInstallSnapshot } from "./follower.ts";
-import { beginRead, beginTransfer, type Read, takeReads } from "./leadership.ts";
-import { changeMembers, isVoter, mayCampaign } from "./membership.ts";
+import { isVoter } from "./group.ts";
+import { beginRead, beginTransfer, takeReads } from "./leadership.ts";
+import { changeMembers, mayCampaign } from "./membership.ts";
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,
@@ -31,7 +32,7 @@ import {
   nextSendDeadlineMs,
   sendDue,
 } from "./replication.ts";
-import { type CoreConfig, RaftState } from "./state.ts";
+import { type CoreConfig, RaftState, type Read } from "./state.ts";
 
 /**
  * Raft as a synchronous state machine without I/O: Figure 2 and §6 to §8 of the extended paper.

@@ -1,4 +1,5 @@
-import { isVoter, mayCampaign } from "./membership.ts";
+import { isVoter } from "./group.ts";
+import { mayCampaign } from "./membership.ts";
 import type { RequestVoteArgs, RequestVoteReply } from "./messages.ts";
 import type { Progress } from "./progress.ts";
 import { becomeLeader } from "./replication.ts";

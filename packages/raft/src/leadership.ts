@@ -1,23 +1,8 @@
-import { appendMembers, isVoter } from "./membership.ts";
-import type { RaftState } from "./state.ts";
+import { isVoter } from "./group.ts";
+import { appendMembers } from "./membership.ts";
+import type { RaftState, Read, Transfer } from "./state.ts";
 
 /** Linearizable reads (§8) and the transfer of leadership (§3.10 of the dissertation). */
-
-/** A read whose index is known, but not yet whether this server still led at that time. */
-export interface Read {
-  readonly resolve: (index: number | undefined) => void;
-  readonly index: number | undefined;
-  readonly term: number;
-  /** Sequence number of the first request after the read began. */
-  readonly sequence: number;
-}
-
-export interface Transfer {
-  readonly to: number;
-  readonly deadlineMs: number;
-  /** Whether TimeoutNow has been sent. */
-  isSent: boolean;
-}
 
 /**
  * §8: before a read, the leader exchanges heartbeats with a majority, since it may have been

@@ -1,9 +1,8 @@
 import type { Members, RaftView, Random } from "./api.ts";
 import { InvariantError } from "./assert.ts";
 import { restore } from "./codec.ts";
-import type { Read, Transfer } from "./leadership.ts";
+import { Group } from "./group.ts";
 import { RaftLog } from "./log.ts";
-import { Group } from "./membership.ts";
 import type { ArgsOf, Configuration, Outgoing } from "./messages.ts";
 import type { RaftOptions } from "./options.ts";
 import { Progress } from "./progress.ts";
@@ -22,6 +21,22 @@ export interface CoreConfig {
 }
 
 export type Role = "follower" | "candidate" | "leader";
+
+/** A read whose index is known, but not yet whether this server still led at that time. */
+export interface Read {
+  readonly resolve: (index: number | undefined) => void;
+  readonly index: number | undefined;
+  readonly term: number;
+  /** Sequence number of the first request after the read began. */
+  readonly sequence: number;
+}
+
+export interface Transfer {
+  readonly to: number;
+  readonly deadlineMs: number;
+  /** Whether TimeoutNow has been sent. */
+  isSent: boolean;
+}
 
 /**
  * The state of Figure 2, and the output of the current event: requests to send, and whether to

@@ -7,7 +7,7 @@ import type { Cause } from "../results/tally.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import type { CauseGroup } from "./cause-groups.ts";
 import { allRemarks, frequency, mainRemarks } from "./cause-notes.ts";
-import type { ClosingOptions } from "./closing.ts";
+import type { ClosingOptions } from "./closing-options.ts";
 import { fixLines } from "./fix-command.ts";
 import { acceptCommands } from "./known-bug.ts";
 import { leadLines } from "./lead-lines.ts";

@@ -5,7 +5,7 @@ import { shellWord } from "../options/shell.ts";
 import { isFixable, longDurationText, newRunsByTest } from "../results/fix-runs.ts";
 import type { Cause } from "../results/tally.ts";
 import { formatNumber } from "../terminal/text.ts";
-import type { ClosingOptions } from "./closing.ts";
+import type { ClosingOptions } from "./closing-options.ts";
 
 type Context = Pick<ClosingOptions, "resultDirectories">;
 

@@ -8,7 +8,7 @@ import { qualificationsOf } from "../results/qualifications/list.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
 import { groupBlock } from "./cause-block.ts";
 import { type CauseGroup, groupCauses } from "./cause-groups.ts";
-import type { ClosingOptions } from "./closing.ts";
+import type { ClosingOptions } from "./closing-options.ts";
 import { markdownSummary } from "./markdown.ts";
 import { escapeMessage } from "./markup.ts";
 import { summarySentence } from "./remarks.ts";

@@ -25,7 +25,7 @@ import {
 import type { CommandGoal } from "../running/goal.ts";
 import type { Session } from "../running/request.ts";
 import { causeBlock } from "./cause-block.ts";
-import type { ClosingOptions } from "./closing.ts";
+import type { ClosingOptions } from "./closing-options.ts";
 import { fixCommand } from "./fix-command.ts";
 import { shownCause } from "./shown-cause.ts";
 import { stalledRuns } from "./simulation-remark.ts";

@@ -15,7 +15,7 @@ import {
 import type { UnmetRequirement } from "../running/conclusion.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { causeBlock } from "./cause-block.ts";
-import type { ClosingOptions } from "./closing.ts";
+import type { ClosingOptions } from "./closing-options.ts";
 import { escapeAttribute, escapeText } from "./markup.ts";
 import { summarySentence } from "./remarks.ts";
 import { headlineOf } from "./shown-cause.ts";

@@ -9,7 +9,7 @@ import { acceptedLists } from "./accepted-lines.ts";
 import { shownRows } from "./case-lines.ts";
 import { groupBlock } from "./cause-block.ts";
 import { type CauseGroup, groupCauses } from "./cause-groups.ts";
-import type { ClosingOptions } from "./closing.ts";
+import type { ClosingOptions } from "./closing-options.ts";
 import { codeBlock, escapeMarkdown } from "./markup.ts";
 import { remarks, summarySentence } from "./remarks.ts";
 

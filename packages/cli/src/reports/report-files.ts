@@ -18,7 +18,7 @@ import {
   markUnwritten,
   unwrittenSentences,
 } from "../terminal/output.ts";
-import type { ClosingOptions } from "./closing.ts";
+import type { ClosingOptions } from "./closing-options.ts";
 import { noteReports, setPartialReport, wantsGithub } from "./early-end.ts";
 import { summaryLine } from "./json-lines.ts";
 

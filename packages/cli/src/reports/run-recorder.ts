@@ -16,7 +16,8 @@ import {
 } from "../results/runs-record.ts";
 import { causesOf } from "../results/tally.ts";
 import type { TestedCode } from "../results/tested-files.ts";
-import type { Backend, Command } from "../running/suite.ts";
+import type { Command } from "../running/command.ts";
+import type { Backend } from "../running/suite.ts";
 import { markUnwritten } from "../terminal/output.ts";
 
 /**

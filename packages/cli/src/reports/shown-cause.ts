@@ -5,13 +5,7 @@ import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import { mayBeIdle } from "@raft-stress/go/diagnose";
 import type { ClockKind, ShownEvent } from "@raft-stress/harness";
-import {
-  type Lead,
-  type RunComparison,
-  type RunFailure,
-  type Site,
-  storedCauses,
-} from "@raft-stress/harness/failure";
+import type { Lead, RunComparison, RunFailure, Site } from "@raft-stress/harness/failure";
 import { replicaCheck } from "@raft-stress/harness/replicas";
 import { shownPath } from "@raft-stress/harness/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
@@ -20,7 +14,7 @@ import { rankLeads } from "../results/rank-leads.ts";
 import { withSource } from "../results/source-line.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import type { Investigations } from "../running/reduction.ts";
-import { rewordCause } from "./cause-wording.ts";
+import { checkTextsOf } from "./check-texts.ts";
 import { nextCommand } from "./next-command.ts";
 import { eventsOf, isStepOf, relatedState } from "./shown-events.ts";
 
@@ -256,44 +250,6 @@ export function failureOf(
   }
   const { headline: _, story: __, knownBug: ___, ...runFields } = failure;
   return { ...runFields, excerpt: [], sites: [], ...other };
-}
-
-/** If the reason is just the cause with its values filled in, it becomes the headline. */
-function checkTextsOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
-  const { property, explanation, subtests = [] } = failure;
-  const reason = property === undefined ? failure.reason : withoutPrefix(failure.reason, property);
-  const [first = "", ...others] = reason.split("\n");
-  const firstLine = hasSubtests ? first.replace(` in ${subtests[0]}`, "") : first;
-  const sentences = explanation ? [explanation.sentence] : [first, ...others];
-  const isCause = (text: string) =>
-    [...storedCauses(failure), cause].some((each) => containsCause(text, each));
-  const instance = [...(explanation ? [explanation.sentence] : []), firstLine].find(isCause);
-  const headline = failure.headline ?? instance?.replace(/(?<!\.)\.$/, "") ?? cause;
-  return {
-    headline: rewordCause(headline),
-    sentences: sentences
-      .filter((text) => !isCause(text) && !headline.includes(text.replace(/\.$/, "")))
-      .map(rewordCause),
-    all: [headline, ...sentences].map((text) => text.replace(/\.$/, "")),
-  };
-}
-
-function withoutPrefix(reason: string, property: string): string {
-  return reason.startsWith(`${property}: `) ? reason.slice(property.length + 2) : reason;
-}
-
-/** Reports whether a text contains a cause, where each `#` matches anything. */
-function containsCause(text: string, cause: string): boolean {
-  const spaced = text.replaceAll(/\s+/g, " ");
-  // Both may be truncated in the middle, and masking a path also hides its directories.
-  const parts = cause.replace(/ \.\.\. \(# characters\) \.\.\. .*/, "").split(/(?:\/tmp\/)?#|\.\//);
-  const limit = cause.length > 400 ? 3 : parts.length;
-  let offset = 0;
-  return parts.slice(0, limit).every((part) => {
-    const found = spaced.indexOf(part, offset);
-    offset = found + part.length;
-    return found !== -1;
-  });
 }
 
 /**

@@ -2,18 +2,14 @@ import type { Job } from "@raft-stress/harness";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { RunOrder } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
-import type { KnownCauses } from "../results/accepted/known-causes.ts";
 import type { LogOrigin } from "../results/log-file.ts";
-import type { LogStore } from "../results/log-store.ts";
-import type { RunHashes, RunResult, SaveLog } from "../results/run-result.ts";
-import type { CauseCount, Tally } from "../results/tally.ts";
+import type { RunHashes, RunResult } from "../results/run-result.ts";
+import type { CauseCount } from "../results/tally.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { BranchRuns } from "./branch-runs.ts";
 import type { Executor } from "./executor.ts";
-import type { CommandGoal } from "./goal.ts";
 import type { Investigation, ReduceRequest, Reduction } from "./reduction.ts";
 import type { OpenRequest, Session } from "./request.ts";
-import type { Subject } from "./subject.ts";
 
 /**
  * The tested code with its tests: the built-in ones, a command, or those of a Go package. Its tests
@@ -97,17 +93,4 @@ export interface Backend {
   workerLines?(): readonly string[];
   /** With --coverage, returns the user's code that no run has executed. */
   unreachedCode?(): Promise<readonly UnreachedCode[]>;
-}
-
-/** The components of a command that executes runs. */
-export interface Command {
-  readonly subject: Subject;
-  readonly session: Session;
-  readonly goal: CommandGoal;
-  readonly tally: Tally;
-  readonly order: RunOrder;
-  readonly backend: Backend;
-  readonly logs: LogStore;
-  readonly saveLog: SaveLog;
-  readonly known: KnownCauses;
 }

@@ -1,7 +1,8 @@
 // Decides how much is explained after a signal. Ctrl-C is the usual end of a long command, so it
 // only shortens this stage. Other signals come from programs that will not wait, and skip it.
+
+import type { Command } from "../running/command.ts";
 import type { Investigation, Investigations } from "../running/reduction.ts";
-import type { Command } from "../running/suite.ts";
 import { errorReason } from "../terminal/exit-codes.ts";
 import type { InterruptWatcher } from "../terminal/interrupt.ts";
 import { type ExplainOptions, explain } from "./explain.ts";

@@ -13,6 +13,7 @@ import {
   failedRun,
   type Tally,
 } from "../results/tally.ts";
+import type { Command } from "../running/command.ts";
 import {
   type Investigation,
   type Investigations,
@@ -21,7 +22,6 @@ import {
   type Refine,
 } from "../running/reduction.ts";
 import type { Session } from "../running/request.ts";
-import type { Command } from "../running/suite.ts";
 import {
   type CauseComparison,
   comparisonShare,

@@ -3,8 +3,8 @@ import { withTimeline, withWiderCode } from "../reports/page-runs.ts";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { causesOf } from "../results/tally.ts";
+import type { Command } from "../running/command.ts";
 import type { Investigation } from "../running/reduction.ts";
-import type { Command } from "../running/suite.ts";
 
 /** The real time for recording the runs of all causes. */
 const limitMs = { usual: 120_000, withFor: 10_000 };

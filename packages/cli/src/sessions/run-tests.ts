@@ -14,6 +14,7 @@ import type { HistoryReport } from "../results/history/changes.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import { type EndReason, isTrialRun } from "../results/run-result.ts";
 import { hasFailed } from "../results/tally.ts";
+import type { Command } from "../running/command.ts";
 import {
   exitStatus,
   isIncomplete,
@@ -33,7 +34,7 @@ import {
   watchSlowRuns,
   watchUnusualRuns,
 } from "../running/slow-runs.ts";
-import type { Command, Suite } from "../running/suite.ts";
+import type { Suite } from "../running/suite.ts";
 import { openSuite, subjectFor } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type InterruptWatcher, watchForInterrupts } from "../terminal/interrupt.ts";

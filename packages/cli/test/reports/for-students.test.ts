@@ -3,7 +3,7 @@ import type { GoRun } from "@raft-stress/go";
 import type { Proof, RunFailure } from "@raft-stress/harness/failure";
 import { describe, expect, it } from "vitest";
 import { causeBlock } from "../../src/reports/cause-block.ts";
-import type { ClosingOptions } from "../../src/reports/closing.ts";
+import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import { longRunLimit, longRunLines } from "../../src/reports/long-runs.ts";
 import { remarks } from "../../src/reports/remarks.ts";
 import { warningLines } from "../../src/reports/warnings.ts";

@@ -1,6 +1,6 @@
 import type { Failure, IterationResult, Outcome } from "@raft-stress/harness";
 import type { TestInfo } from "../../src/jobs/select.ts";
-import type { ClosingOptions } from "../../src/reports/closing.ts";
+import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import type { RunFinished } from "../../src/results/run-result.ts";
 
 export function testInfo(name: string, part: string, suite = "raft"): TestInfo {

@@ -1,4 +1,5 @@
-import { logUniform, mix32, randomKeys, scale32 } from "../sim/random.ts";
+import { mix32 } from "../sim/hash.ts";
+import { logUniform, randomKeys, scale32 } from "../sim/random.ts";
 import type { Seed } from "../sim/seed.ts";
 import { eventKinds, type SimEvent, TESTER } from "../sim/sim-event.ts";
 import type { EventScheduler } from "../sim/simulation.ts";

@@ -1,7 +1,7 @@
 import type { ApplyMessage } from "@raft-stress/raft/api";
 import { copiedDigest, copyOverWire } from "../net/wire.ts";
 import { callbackEvent } from "../sim/callback.ts";
-import { mix32 } from "../sim/random.ts";
+import { mix32 } from "../sim/hash.ts";
 import { eventKinds, type Incarnation, type SimEvent } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import type { Position } from "../timeline/names.ts";

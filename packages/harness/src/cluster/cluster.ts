@@ -1,7 +1,7 @@
 import type { MakeRaft, Raft, StartResult } from "@raft-stress/raft/api";
 import { copyOverWire } from "../net/wire.ts";
 import { ImplementationError } from "../sim/errors.ts";
-import { mix32 } from "../sim/random.ts";
+import { mix32 } from "../sim/hash.ts";
 import type { ServerList } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import { atPosition } from "../timeline/names.ts";
@@ -10,7 +10,8 @@ import { defaultPace } from "./apply-channel.ts";
 import { bootServer } from "./boot.ts";
 import { Connections } from "./connections.ts";
 import { type ArmedCrash, type CrashPoint, CrashPoints } from "./crash-points.ts";
-import { type DiskContents, readDisk } from "./disk-reader.ts";
+import type { DiskContents } from "./disk-contents.ts";
+import { readDisk } from "./disk-reader.ts";
 import { Machine, ServerIncarnation } from "./machine.ts";
 import type { ClusterExtensions, ClusterObserver, ObservedCluster } from "./observer.ts";
 import { MemoryPersister, type SaveObserver } from "./persister.ts";

@@ -2,26 +2,12 @@ import type { MakeRaft, Raft, RaftView } from "@raft-stress/raft/api";
 import { drain } from "../sim/drain.ts";
 import { randomKeys } from "../sim/random.ts";
 import { Host } from "../sim/sandbox.ts";
+import type { DiskContents } from "./disk-contents.ts";
 import { type EnvironmentParts, environmentOf } from "./environment.ts";
 import { type DiskContext, FileDisk } from "./file-disk.ts";
 import { type Machine, ServerIncarnation } from "./machine.ts";
 import type { MemoryPersister } from "./persister.ts";
 import { finishRecovery } from "./recovery.ts";
-
-/** The persisted state of a server, as it would be after a restart. */
-export interface DiskContents {
-  readonly currentTerm: number;
-  /** Undefined if there is no vote, or if `isComplete` is false. */
-  readonly votedFor: number | undefined;
-  /** False if the implementation has no inspect(): then only currentTerm is known. */
-  readonly isComplete: boolean;
-  /** Last index of the snapshot; 0 without one. */
-  readonly baseIndex: number;
-  /** `baseIndex` in the service's numbering. */
-  readonly baseServiceIndex: number;
-  readonly lastIndex: number;
-  termAt(index: number): number;
-}
 
 /**
  * Returns the state that a server would have after a restart. Only the implementation can decode

@@ -2,7 +2,6 @@
 import { rpcKindOf } from "../invariants/facts/figure2.ts";
 import type { Detail, PacketDetail, TraceEntry } from "../sim/trace.ts";
 import type { EntryOf, TraceHistory } from "./history.ts";
-import { acknowledgedIndex, isAcknowledged } from "./next-index.ts";
 import {
   isPacket,
   methodOf,
@@ -12,6 +11,7 @@ import {
   termOfCall,
   voteTermOf,
 } from "./packets.ts";
+import { acknowledgedIndex, isAcknowledged } from "./replication-calls.ts";
 
 const stages = { sent: "request", received: "arrival", refused: "answer" } as const;
 

@@ -7,7 +7,7 @@ import {
   type Replicas,
   type Write,
 } from "../replicas/replica.ts";
-import { mix32 } from "../sim/random.ts";
+import { mix32 } from "../sim/hash.ts";
 import { formatPath, type Path } from "../timeline/values.ts";
 import { absent, Closure, type ObjectReader } from "./object-reader.ts";
 

@@ -1,4 +1,4 @@
-import type { DiskContents } from "../cluster/disk-reader.ts";
+import type { DiskContents } from "../cluster/disk-contents.ts";
 import { answers, sends } from "../failure/action.ts";
 import { invariants } from "../failure/invariant-catalogue.ts";
 import { Check } from "./check.ts";

@@ -1,6 +1,6 @@
 import { firstIndex } from "./binary-search.ts";
 import type { Operation } from "./operation.ts";
-import type { StringStoreInput, StringStoreOutput } from "./string-store.ts";
+import type { StringStoreInput, StringStoreOutput } from "./store-operations.ts";
 
 type StringOperation = Operation<StringStoreInput, StringStoreOutput>;
 

@@ -5,10 +5,12 @@ export { drawHistory, drawHistory as drawTimeline } from "./diagram.ts";
 export type { Model } from "./model.ts";
 export { History, type Operation } from "./operation.ts";
 export { type RegisterInput, type RegisterOutput, register } from "./register.ts";
-export { type StringStoreInput, type StringStoreOutput, stringStore } from "./string-store.ts";
-export {
-  type VersionedStoreError,
-  type VersionedStoreInput,
-  type VersionedStoreOutput,
-  versionedStore,
-} from "./versioned-store.ts";
+export type {
+  StringStoreInput,
+  StringStoreOutput,
+  VersionedStoreError,
+  VersionedStoreInput,
+  VersionedStoreOutput,
+} from "./store-operations.ts";
+export { stringStore } from "./string-store.ts";
+export { versionedStore } from "./versioned-store.ts";

@@ -1,7 +1,7 @@
 import { firstIndex } from "./binary-search.ts";
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
-import type { StringStoreInput, StringStoreOutput } from "./string-store.ts";
+import type { StringStoreInput, StringStoreOutput } from "./store-operations.ts";
 
 /**
  * A common prefix of returned values: the first `length` characters of the values in the range

@@ -3,17 +3,7 @@ import { formatText, maxTextLength } from "./format.ts";
 import type { Model } from "./model.ts";
 import type { Operation } from "./operation.ts";
 import { seenValues } from "./seen-values.ts";
-
-/** An operation on a store of strings, as in the key/value labs of 2020 to 2024. */
-export type StringStoreInput =
-  | { readonly type: "get"; readonly key: string }
-  | { readonly type: "put" | "append"; readonly key: string; readonly value: string };
-
-/**
- * The value that a get returned; null if it returned no string, which is always wrong. The results
- * of puts and appends are ignored.
- */
-export type StringStoreOutput = string | null;
+import type { StringStoreInput, StringStoreOutput } from "./store-operations.ts";
 
 /** A key that was never written has the empty string. */
 export const stringStore: Model<string, StringStoreInput, StringStoreOutput> = {

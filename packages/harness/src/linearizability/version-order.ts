@@ -1,6 +1,6 @@
 import { firstIndex } from "./binary-search.ts";
 import type { Operation } from "./operation.ts";
-import type { VersionedStoreInput, VersionedStoreOutput } from "./versioned-store.ts";
+import type { VersionedStoreInput, VersionedStoreOutput } from "./store-operations.ts";
 
 type Versioned = Operation<VersionedStoreInput, VersionedStoreOutput>;
 

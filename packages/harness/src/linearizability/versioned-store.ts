@@ -1,26 +1,7 @@
 import { formatText } from "./format.ts";
 import type { Model } from "./model.ts";
+import type { VersionedStoreInput, VersionedStoreOutput } from "./store-operations.ts";
 import { findVersionContradiction } from "./version-order.ts";
-
-/** An operation on a store of values with versions, as in the key/value labs since 2025. */
-export type VersionedStoreInput =
-  | { readonly type: "get"; readonly key: string }
-  | {
-      readonly type: "put";
-      readonly key: string;
-      readonly value: string;
-      /** The put takes effect only if the key has this version; 0 if the key must not exist. */
-      readonly version: number;
-    };
-
-export type VersionedStoreError = "OK" | "ErrNoKey" | "ErrVersion" | "ErrMaybe";
-
-/** The result of a get or a put. A get that fails has no value and version 0. */
-export interface VersionedStoreOutput {
-  readonly error: VersionedStoreError;
-  readonly value?: string;
-  readonly version?: number;
-}
 
 interface VersionedValue {
   readonly value: string;

@@ -1,5 +1,6 @@
 import { ImplementationError } from "../sim/errors.ts";
-import { mix32, scale32 } from "../sim/random.ts";
+import { mix32 } from "../sim/hash.ts";
+import { scale32 } from "../sim/random.ts";
 import {
   type EventAction,
   eventKinds,

@@ -1,5 +1,6 @@
 import { ImplementationError } from "../sim/errors.ts";
-import { mix32, randomKeys } from "../sim/random.ts";
+import { mix32 } from "../sim/hash.ts";
+import { randomKeys } from "../sim/random.ts";
 import { hasStep, type StepKind } from "../sim/seed.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";

@@ -1,5 +1,6 @@
 import { ImplementationError } from "../sim/errors.ts";
-import { logUniform, mix32, scale32 } from "../sim/random.ts";
+import { mix32 } from "../sim/hash.ts";
+import { logUniform, scale32 } from "../sim/random.ts";
 import { type EventAction, eventKinds, machineName, SimEvent } from "../sim/sim-event.ts";
 import type { Method } from "./methods.ts";
 import type { ClientEnd, Network } from "./network.ts";

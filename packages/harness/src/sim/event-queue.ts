@@ -1,4 +1,4 @@
-import { mix32 } from "./random.ts";
+import { mix32 } from "./hash.ts";
 import type { SimEvent } from "./sim-event.ts";
 
 const maxFront = 16;

@@ -1,5 +1,5 @@
 import { withSourcePositions } from "../failure/source-positions.ts";
-import { mix32 } from "./random.ts";
+import { mix32 } from "./hash.ts";
 import type { RunObserver } from "./run-observer.ts";
 import type { SimEvent } from "./sim-event.ts";
 

@@ -1,32 +1,15 @@
 import type { Random } from "@raft-stress/raft/api";
+import { mix32 } from "./hash.ts";
 import type { Fork, Seed } from "./seed.ts";
+
+// This file is the entry point `@raft-stress/harness/random`.
+export { hashString32, mix32 } from "./hash.ts";
 
 /**
  * Random numbers without a shared stream. A single decision, such as the delay of a packet, is a
  * hash of the run's seed and a key of its own: one more draw elsewhere does not change it. Servers
  * and clients have a stream each. Integer arithmetic gives the same numbers on every platform.
  */
-
-/** Mixes a 32-bit word into a 32-bit hash (murmur3's round and finalizer). */
-export function mix32(hash: number, word: number): number {
-  let k = Math.imul(word, 0xcc9e2d51);
-  k = (k << 15) | (k >>> 17);
-  let h = hash ^ Math.imul(k, 0x1b873593);
-  h = (h << 13) | (h >>> 19);
-  h = (Math.imul(h, 5) + 0xe6546b64) | 0;
-  h ^= h >>> 16;
-  h = Math.imul(h, 0x85ebca6b);
-  h ^= h >>> 13;
-  h = Math.imul(h, 0xc2b2ae35);
-  return h ^ (h >>> 16);
-}
-
-/** FNV-1a over UTF-16 code units, finished by `mix32`. */
-export function hashString32(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return mix32(hash, text.length);
-}
 
 /** Scales a 32-bit word to an integer in [0, bound). Exact for `bound` up to 2^21. */
 export function scale32(word: number, bound: number): number {

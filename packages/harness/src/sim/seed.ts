@@ -1,5 +1,5 @@
 import { HarnessFault } from "./errors.ts";
-import { hashString32, mix32 } from "./random.ts";
+import { hashString32, mix32 } from "./hash.ts";
 
 /** A 64-bit seed as two 32-bit words, plus optional modifications of the run that it produces. */
 export interface Seed {

@@ -9,6 +9,7 @@ import {
   type RunError,
   TestFailure,
 } from "./errors.ts";
+import { mix32 } from "./hash.ts";
 import {
   deadlock,
   endlessEvents,
@@ -20,7 +21,7 @@ import {
 import { LocalClock } from "./local-clock.ts";
 import { PendingEvents } from "./pending-events.ts";
 import { progressCells } from "./progress.ts";
-import { mix32, RandomStreams, randomKeys } from "./random.ts";
+import { RandomStreams, randomKeys } from "./random.ts";
 import { RecentEvents } from "./recent-events.ts";
 import type { RunObserver } from "./run-observer.ts";
 import { type ErrorOrigin, type Host, sandbox, uncaughtError } from "./sandbox.ts";

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { hashString32, mix32, RandomStream, scale32 } from "../../src/sim/random.ts";
+import { hashString32, mix32 } from "../../src/sim/hash.ts";
+import { RandomStream, scale32 } from "../../src/sim/random.ts";
 import { parseSeed, runSeed } from "../../src/sim/seed.ts";
 
 /** Pearson's chi-squared statistic for a uniform distribution. */

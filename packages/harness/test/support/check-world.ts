@@ -1,5 +1,5 @@
 import type { ApplyMessage, Members, Raft, RaftView } from "@raft-stress/raft/api";
-import type { DiskContents } from "../../src/cluster/disk-reader.ts";
+import type { DiskContents } from "../../src/cluster/disk-contents.ts";
 import type { MemoryPersister } from "../../src/cluster/persister.ts";
 import { identityOf } from "../../src/failure-identity.ts";
 import { type PaperCall, rpcKindOf } from "../../src/invariants/facts/figure2.ts";

@@ -14,7 +14,7 @@ import { startSearchProgress } from "../../reports/search-progress.ts";
 import { sourceAt } from "../../results/source-line.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
 import type { BranchRuns, TracedRun } from "../../running/branch-runs.ts";
-import type { Command } from "../../running/suite.ts";
+import type { Command } from "../../running/command.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { failsAlways, type Gathered, gather, hasEnough } from "./gather.ts";
 import { type Difference, separatingBranches } from "./separate.ts";

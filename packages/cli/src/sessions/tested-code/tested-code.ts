@@ -6,9 +6,10 @@ import { describeOption } from "../../options/invocation.ts";
 import { differingOptions, namesWithRole, scopes } from "../../options/scopes.ts";
 import { Facts } from "../../results/facts.ts";
 import { changedFiles, differ, fileList, type TestedCode } from "../../results/tested-files.ts";
+import type { Command } from "../../running/command.ts";
 import type { Session } from "../../running/request.ts";
 import type { Subject } from "../../running/subject.ts";
-import type { Command, Suite } from "../../running/suite.ts";
+import type { Suite } from "../../running/suite.ts";
 
 interface WatchedCode {
   readonly atStart: TestedCode;

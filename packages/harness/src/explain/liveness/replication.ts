@@ -14,8 +14,9 @@ import {
 } from "../finding.ts";
 import { impliedLogs, logAfter } from "../implied-logs.ts";
 import type { Interval } from "../interval.ts";
-import { callsTo, ignoredReply } from "../next-index.ts";
+import { ignoredReply } from "../next-index.ts";
 import { fieldOf, numberOf, resultOf, type TracedCall } from "../packets.ts";
+import { callsTo } from "../replication-calls.ts";
 import { wrongRequest } from "../violations/logs.ts";
 import { skippingRequest } from "./silence.ts";
 import { type Diagnosis, isSettled, minRepetitions, type Stall } from "./stall.ts";

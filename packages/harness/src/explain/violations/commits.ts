@@ -12,8 +12,8 @@ import {
 import type { StateChange, TraceHistory } from "../history.ts";
 import { logAfter } from "../implied-logs.ts";
 import { Interval, receiversOf } from "../interval.ts";
-import { callsTo, endOf, isAcknowledged } from "../next-index.ts";
 import { resultOf, type TracedCall } from "../packets.ts";
+import { callsTo, endOf, isAcknowledged } from "../replication-calls.ts";
 
 /** Explains how a server's commitIndex came to cover an index by the end of an event. */
 export function explainCommitIndex(

@@ -3,7 +3,7 @@ import type { SymptomKind } from "../../failure/symptom.ts";
 import { type Analysis, type EventFinding, eventsAt, lastChange } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
 import { impliedLogs } from "../implied-logs.ts";
-import { replyBefore } from "../next-index.ts";
+import { replyBefore } from "../replication-calls.ts";
 import { explainCommitIndex } from "./commits.ts";
 import { explainDeliveries } from "./deliveries.ts";
 import { electionOf } from "./elections.ts";

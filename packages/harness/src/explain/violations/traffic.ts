@@ -3,8 +3,9 @@ import { groupsOf } from "../campaigns.ts";
 import { type Analysis, eventsAt, type Finding } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
 import { Interval } from "../interval.ts";
-import { ignoredReply, replyBefore } from "../next-index.ts";
+import { ignoredReply } from "../next-index.ts";
 import { methodOf, numberOf, resultOf, type TracedCall } from "../packets.ts";
+import { replyBefore } from "../replication-calls.ts";
 
 /** Explains excessive RPCs or bytes by the messages on the busiest link. */
 export function explainTraffic(history: TraceHistory, { symptom, atMs }: Failure): Analysis {

@@ -1,4 +1,4 @@
-import type { DiskContents } from "../../cluster/disk-reader.ts";
+import type { DiskContents } from "../../cluster/disk-contents.ts";
 import type { ObservedCluster } from "../../cluster/observer.ts";
 
 export type DiskOf = ObservedCluster["readDisk"];

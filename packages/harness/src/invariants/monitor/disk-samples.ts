@@ -1,4 +1,4 @@
-import type { DiskContents } from "../../cluster/disk-reader.ts";
+import type { DiskContents } from "../../cluster/disk-contents.ts";
 import { diskText } from "../facts/disk.ts";
 import type { Checks } from "./checks.ts";
 

@@ -4,7 +4,8 @@ import type { ClusterExtensions } from "../../cluster/observer.ts";
 import type { Service } from "../../cluster/service.ts";
 import type { RequiredEvents } from "../../failure/required-events.ts";
 import type { CoverageCounter } from "../../invariants/facts/coverage.ts";
-import { mix32, randomKeys, scale32 } from "../../sim/random.ts";
+import { mix32 } from "../../sim/hash.ts";
+import { randomKeys, scale32 } from "../../sim/random.ts";
 import { type Job, type Seed, simulationSeed } from "../../sim/seed.ts";
 import type { Lab } from "./lab.ts";
 

@@ -1,0 +1,52 @@
+import type { ClockKind } from "@raft-stress/harness";
+import type { HistoryReport } from "../results/history/changes.ts";
+import type { EndReason } from "../results/run-result.ts";
+import type { UnreachedCode } from "../results/unreached-code.ts";
+import type { UnmetRequirement } from "../running/conclusion.ts";
+import type { CommandGoal } from "../running/goal.ts";
+import type { Investigations } from "../running/reduction.ts";
+import type { FixVerdict } from "../running/request.ts";
+import type { Suggestion } from "../running/subject.ts";
+import type { AcceptedReport } from "./accepted-lines.ts";
+
+/** Describes how a command ended. All report formats use it. */
+export interface ClosingOptions {
+  /** The names in --skip-invariants. */
+  readonly skippedInvariants?: readonly string[] | undefined;
+  readonly unmet?: readonly UnmetRequirement[] | undefined;
+  /** Number of columns. Commands and paths are not wrapped, so that they can be copied. */
+  readonly width: number;
+  /** Returns the command line that repeats one run. `log`: the path of its log, if it was saved. */
+  replayCommand(test: string, seed: string, log?: string): string;
+  readonly explained?: Investigations | undefined;
+  /** Only if there is a file of accepted failures. */
+  readonly accepted?: AcceptedReport | undefined;
+  /** Only with --history. */
+  readonly historyReport?: HistoryReport | undefined;
+  readonly clock: ClockKind;
+  readonly reason: EndReason;
+  /** The exit status; undefined while experiments may still follow. */
+  readonly status?: number;
+  readonly wallSeconds: number;
+  readonly goal: CommandGoal;
+  readonly isReplay?: boolean;
+  /** Where the results are saved. The default is the directory of a cause's log. */
+  readonly resultDirectories?: readonly string[] | undefined;
+  /** Only for `replay --check-fix`. */
+  readonly fixVerdicts?: readonly FixVerdict[] | undefined;
+  /** Whether the terminal has the table and the blocks already. */
+  readonly hasPrintedCauses?: boolean;
+  readonly stats?: boolean;
+  /** The number of merged shards. Their throughput is unknown. */
+  readonly shards?: number;
+  /** The command to try after clean runs. */
+  readonly next?: Suggestion | undefined;
+  /** The command that tests what these runs have not reached. */
+  readonly forGap?: Suggestion | undefined;
+  /** The path of the report, if one was written. */
+  readonly report?: string | undefined;
+  /** The directory of the tested Go package. */
+  readonly packageDirectory?: string | undefined;
+  /** Only with --coverage. */
+  readonly unreachedCode?: readonly UnreachedCode[] | undefined;
+}
