@@ -1,26 +1,41 @@
 // Compares the replicas of a run that has ended.
 import type { NewFailure, StateEvidence } from "../failure/run-failure.ts";
-import { type Difference, differenceIn, differs, isOverwritten, pairsOf } from "./differences.ts";
+import {
+  type Difference,
+  differenceIn,
+  differs,
+  isOverwritten,
+  type Pair,
+  pairsOf,
+} from "./differences.ts";
 import type { Field, Replicas } from "./replica.ts";
 import { isNamedBy, isSingleValue, looksLocal, roleOf } from "./roles.ts";
 import { describeChangedCommand, describeDifference, shownName } from "./wording.ts";
 
-/** Plain data. */
+/**
+ * The result of comparing the state machines of a run's replicas, field by field, wherever two of
+ * them had applied the same index. It has only JSON values, so that a worker can send it.
+ *
+ * For example, if a service's snapshot leaves out its table of duplicates, `compared` lists that
+ * table, and `findings` says at which index a restored replica first lacked an entry of it. The run
+ * fails for this only if --check-fields has named the table.
+ */
 export interface ReplicaComparison {
   /** The fields that were compared. */
   readonly compared: readonly string[];
-  /** Sentences about what was not. */
+  /** Sentences that say what could not be compared. */
   readonly limits: readonly string[];
   /** A changed command, and the fields that differ. The likeliest bug comes first. */
   readonly findings: readonly StateEvidence[];
-  /** The names that the user has given, and whether each is that of a compared field. */
+  /** The names in --check-fields, and whether each is the name of a compared field. */
   readonly named: readonly { readonly name: string; readonly isCompared: boolean }[];
-  /** One for each of these fields that differs. */
+  /** A failure for each field that --check-fields has named and that differs. */
   readonly failures: readonly NewFailure[];
 }
 
 export const replicaCheck = "replica-field";
 
+/** `names` are those in --check-fields. */
 export function compareReplicas(replicas: Replicas, names: readonly string[]): ReplicaComparison {
   const pairs = pairsOf(replicas);
   const isNamed = (field: Field) => names.some((name) => isNamedBy(field, name));
@@ -31,13 +46,7 @@ export function compareReplicas(replicas: Replicas, names: readonly string[]): R
   const hasPairs = pairs.some(({ reading }) => reading.index > 0);
   const fields = hasPairs ? [...replicas.fields.values()].filter(isCompared) : [];
   const differences = fields
-    .flatMap((field) => {
-      const mayLag = isSingleValue(field) && !isNamed(field);
-      const first = pairs.find(
-        (pair) => differs(pair, field) && !(mayLag && isOverwritten(pair, pairs, field)),
-      );
-      return first ? differenceIn(first, pairs, field) : [];
-    })
+    .flatMap((field) => firstDifference(field, pairs, isNamed(field)) ?? [])
     .sort(byLikelihood);
   const describe = (difference: Difference) => describeDifference(difference, replicas);
   return {
@@ -47,23 +56,50 @@ export function compareReplicas(replicas: Replicas, names: readonly string[]): R
       ...replicas.changedCommands.slice(0, 1).map(describeChangedCommand),
       ...differences.map(describe),
     ],
-    named: names.map((name) => ({ name, isCompared: fields.some((it) => isNamedBy(it, name)) })),
+    named: names.map((name) => ({
+      name,
+      isCompared: fields.some((field) => isNamedBy(field, name)),
+    })),
     failures: differences
       .filter(({ cell }) => isNamed(cell.field))
       .map((difference) => failureOf(describe(difference), difference)),
   };
 }
 
-/** One difference causes others. Those of harmless fields rarely begin at a restore. */
+/**
+ * A snapshot may leave out a single value, such as the last term, if the next command overwrites
+ * it. That is no difference, unless the user has named the field.
+ */
+function firstDifference(
+  field: Field,
+  pairs: readonly Pair[],
+  isNamed: boolean,
+): Difference | undefined {
+  const mayLagAfterRestore = isSingleValue(field) && !isNamed;
+  const isHarmless = (pair: Pair) => mayLagAfterRestore && isOverwritten(pair, pairs, field);
+  const first = pairs.find((pair) => differs(pair, field) && !isHarmless(pair));
+  return first && differenceIn(first, pairs, field);
+}
+
+/**
+ * Orders differences by how likely each is the bug. Those that begin at a restore come first,
+ * because those of harmless fields rarely do. Then the earliest, because it can cause the others.
+ */
 function byLikelihood(a: Difference, b: Difference): number {
-  const isRestored = ({ suspect }: Difference) => suspect.load && suspect.reading.index > 0;
-  const timeOf = ({ suspect }: Difference) => (suspect.load ?? suspect.change!).spot.event;
   return (
-    Number(!isRestored(a)) - Number(!isRestored(b)) ||
-    timeOf(a) - timeOf(b) ||
+    Number(beginsAtRestore(b)) - Number(beginsAtRestore(a)) ||
+    firstEventOf(a) - firstEventOf(b) ||
     a.cell.path.length - b.cell.path.length ||
     a.cell.field.name.localeCompare(b.cell.field.name, "en")
   );
+}
+
+function beginsAtRestore({ suspect }: Difference): boolean {
+  return suspect.load !== undefined && suspect.reading.index > 0;
+}
+
+function firstEventOf({ suspect }: Difference): number {
+  return (suspect.load ?? suspect.change!).spot.event;
 }
 
 function limitsOf(replicas: Replicas, hasPairs: boolean, fields: readonly Field[]): string[] {

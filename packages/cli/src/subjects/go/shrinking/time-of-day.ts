@@ -16,11 +16,12 @@ export type StartDependence =
   /** The same time of day, on a day that the seed chooses. */
   | { readonly type: "timeOfDay"; readonly starts: StartWindow };
 
-const momentAt = (ms: number, periodMs: number): StartWindow => ({
-  fromMs: ((ms % periodMs) + periodMs) % periodMs,
-  widthMs: 1,
-  periodMs,
-});
+/** Returns the window of the one millisecond at `ms`, which recurs in each period. */
+function momentAt(ms: number, periodMs: number): StartWindow {
+  return { fromMs: ((ms % periodMs) + periodMs) % periodMs, widthMs: 1, periodMs };
+}
+
+const anyTime: StartWindow = { fromMs: 0, widthMs: dayMs, periodMs: dayMs };
 
 /**
  * The number of other start times at which a run must also fail before they are treated as
@@ -28,26 +29,49 @@ const momentAt = (ms: number, periodMs: number): StartWindow => ({
  */
 const variants = 4;
 
+/** Most failures do not depend on the clock, so that question gets only this share of the time. */
+const anyTimeShare = 0.05;
+
 export async function startDependence(trials: Trials): Promise<StartDependence> {
   const { startOfDayMs } = trials.first;
   if (startOfDayMs === undefined) return { type: "any" };
-  const failsAt = async (starts: StartWindow | "usual") =>
-    trials.hasCause(await trials.run({ starts }, trials.job.seed));
-  const alwaysFails = async (window: StartWindow, maxShare = 1) => {
-    for (let variant = 0; variant < variants && trials.usedShare < maxShare; variant++)
-      if (!(await failsAt({ ...window, variant }))) return false;
-    return true;
-  };
-  const anyTime = { fromMs: 0, widthMs: dayMs, periodMs: dayMs };
-  if ((await failsAt("usual")) && (await alwaysFails(anyTime, 0.05))) return { type: "any" };
+  if (await failsAtAnyTime(trials)) return { type: "any" };
   const starts = momentAt(startOfDayMs, dayMs);
-  if (await alwaysFails(starts)) return { type: "timeOfDay", starts };
+  if (await alwaysFails(trials, starts)) return { type: "timeOfDay", starts };
   return { type: trials.isOver ? "any" : "clockSeed" };
 }
 
+async function failsAtAnyTime(trials: Trials): Promise<boolean> {
+  const failsAtUsualTime = await failsAt(trials, "usual");
+  return failsAtUsualTime && alwaysFails(trials, anyTime, anyTimeShare);
+}
+
+/** Tries several start times in the window, until the trials have used `maxShare` of the budget. */
+async function alwaysFails(trials: Trials, window: StartWindow, maxShare = 1): Promise<boolean> {
+  for (let variant = 0; variant < variants && trials.usedShare < maxShare; variant++) {
+    const fails = await failsAt(trials, { ...window, variant });
+    if (!fails) return false;
+  }
+  return true;
+}
+
+async function failsAt(trials: Trials, starts: StartWindow | "usual"): Promise<boolean> {
+  const run = await trials.run({ starts }, trials.job.seed);
+  return trials.hasCause(run);
+}
+
+/** Runs that fail under FIFO scheduling when they start at the failed run's time of day. */
+interface FailingStart {
+  readonly trials: Trials;
+  readonly variation: Variation;
+  readonly seeds: readonly string[];
+  readonly atMs: number;
+}
+
 /**
- * The arm `started` contains runs that fail under FIFO scheduling when started at the failed run's
- * time of day.
+ * Finds the start times at which a test fails, such as the last 50 ms of each minute, and compares
+ * runs that start inside that window with runs that start outside it. The arm `started` has runs
+ * that fail under FIFO scheduling when they start at `atMs`, the failed run's time of day.
  */
 export async function findTimeOfDay(
   trials: Trials,
@@ -55,32 +79,18 @@ export async function findTimeOfDay(
   atMs: number,
 ): Promise<ExperimentFinding | undefined> {
   trials.stage = "finding the times at which it fails";
-  const startingAt = (starts: StartWindow): Variation => ({ ...started.variation, starts });
-  const failing = started.rate.seeds.slice(0, 8);
-  const isPeriod = async (periodMs: number) => {
-    const variation = startingAt(momentAt(atMs, periodMs));
-    const rate = await trials.count(variation, failing, ({ failed, runs }) => failed < runs);
-    return rate.failed === failing.length;
-  };
-  let periodMs = dayMs;
-  for (const shorter of [3_600_000, 60_000, 1000]) if (await isPeriod(shorter)) periodMs = shorter;
-  const extentMs = (direction: number) =>
-    lastHolding(periodMs, async (ms) =>
-      trials.hasCause(
-        await trials.run(startingAt(momentAt(atMs + direction * ms, periodMs)), failing[0]!),
-      ),
-    );
-  const [beforeMs, afterMs] = [await extentMs(-1), await extentMs(1)];
-  const widthMs = beforeMs + 1 + afterMs;
-  if (widthMs >= periodMs) return undefined;
-  const window = { ...momentAt(atMs - beforeMs, periodMs), widthMs };
-  const rest = { ...momentAt(window.fromMs + widthMs, periodMs), widthMs: periodMs - widthMs };
-  const seeds = trials.newProofSeeds();
-  const [inside, outside] = [
-    new Arm(trials, startingAt(window), seeds),
-    new Arm(trials, startingAt(rest), seeds),
-  ];
-  if (!(await failsMoreOften(trials, inside, outside))) return undefined;
+  const seeds = started.rate.seeds.slice(0, 8);
+  const window = await failingWindow({ trials, variation: started.variation, seeds, atMs });
+  if (window === undefined) return undefined;
+
+  const proofSeeds = trials.newProofSeeds();
+  const armOf = (starts: StartWindow) =>
+    new Arm(trials, { ...started.variation, starts }, proofSeeds);
+  const inside = armOf(window);
+  const outside = armOf(restOfPeriod(window));
+  const isProven = await failsMoreOften(trials, inside, outside);
+  if (!isProven) return undefined;
+
   const { starts: _, ...others } = started.variation;
   const variation = { ...others, startTime: formatTimeOfDay(atMs) };
   const { rate } = inside;
@@ -88,13 +98,55 @@ export async function findTimeOfDay(
   return { type: "timeOfDay", window, rate, control: outside.asControl, replay };
 }
 
+/** Returns undefined if the runs fail throughout the period. */
+async function failingWindow(start: FailingStart): Promise<StartWindow | undefined> {
+  const periodMs = await shortestPeriodMs(start);
+  const beforeMs = await extentMs(start, periodMs, -1);
+  const afterMs = await extentMs(start, periodMs, 1);
+  const widthMs = beforeMs + 1 + afterMs;
+  if (widthMs >= periodMs) return undefined;
+  return { ...momentAt(start.atMs - beforeMs, periodMs), widthMs };
+}
+
+/** Returns the shortest of a day, an hour, a minute and a second after which the failure recurs. */
+async function shortestPeriodMs({ trials, variation, seeds, atMs }: FailingStart): Promise<number> {
+  let shortestMs = dayMs;
+  for (const periodMs of [3_600_000, 60_000, 1000]) {
+    const inEachPeriod = { ...variation, starts: momentAt(atMs, periodMs) };
+    const rate = await trials.count(inEachPeriod, seeds, ({ failed, runs }) => failed < runs);
+    if (rate.failed === seeds.length) shortestMs = periodMs;
+  }
+  return shortestMs;
+}
+
+/** Returns how far the start can move earlier (-1) or later (1) while the run still fails. */
+function extentMs(start: FailingStart, periodMs: number, direction: -1 | 1): Promise<number> {
+  const { trials, variation, seeds, atMs } = start;
+  return lastHolding(periodMs, async (shiftMs) => {
+    const starts = momentAt(atMs + direction * shiftMs, periodMs);
+    const run = await trials.run({ ...variation, starts }, seeds[0]!);
+    return trials.hasCause(run);
+  });
+}
+
+function restOfPeriod({ fromMs, widthMs, periodMs }: StartWindow): StartWindow {
+  return { ...momentAt(fromMs + widthMs, periodMs), widthMs: periodMs - widthMs };
+}
+
 /** Returns an n below `limit` such that the condition holds for n but not for n + 1. */
 async function lastHolding(limit: number, holds: (n: number) => Promise<boolean>): Promise<number> {
-  let [low, high] = [0, 1];
-  while (high < limit && (await holds(high))) [low, high] = [high, Math.min(limit, 2 * high)];
+  let low = 0;
+  let high = 1;
+  while (high < limit) {
+    const isHolding = await holds(high);
+    if (!isHolding) break;
+    low = high;
+    high = Math.min(limit, 2 * high);
+  }
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
-    if (await holds(middle)) low = middle;
+    const isHolding = await holds(middle);
+    if (isHolding) low = middle;
     else high = middle;
   }
   return low;
