@@ -14,7 +14,7 @@ export const elections = [
   {
     name: "majority-one-too-small",
     fault: "uses half of the servers, rounded down, as the majority",
-    file: "membership.js",
+    file: "group.js",
     find: "Math.floor(voters.length / 2) + 1",
     replace: "Math.floor(voters.length / 2)",
     caughtBy: [
@@ -70,7 +70,7 @@ export const elections = [
   {
     name: "majority-half-when-even",
     fault: "uses half of the servers as the majority if their number is even",
-    file: "membership.js",
+    file: "group.js",
     find: "Math.floor(voters.length / 2) + 1",
     replace: "Math.ceil(voters.length / 2)",
     rare: true,
@@ -80,7 +80,7 @@ export const elections = [
   {
     name: "majority-one-too-large",
     fault: "requires one server more than a majority",
-    file: "membership.js",
+    file: "group.js",
     find: "Math.floor(voters.length / 2) + 1",
     replace: "Math.floor(voters.length / 2) + 2",
     caughtBy: ["TestReElection2A", "TestManyElections2A", "TestFollowerFailure2B"],

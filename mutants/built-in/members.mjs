@@ -15,7 +15,7 @@ export const members = [
   {
     name: "removed-leader-counts-itself",
     fault: "a leader that is no longer a voter counts its own copy of an entry",
-    file: "membership.js",
+    file: "group.js",
     find: "own: voters.includes(me) ? 1 : 0",
     replace: "own: 1",
     caughtBy: ["TestRemoveLeaders2P"],
@@ -23,7 +23,7 @@ export const members = [
   {
     name: "counts-learners",
     fault: "counts the copies of learners as those of voters",
-    file: "membership.js",
+    file: "group.js",
     find: "peers: peers.filter(({ server }) => voters.includes(server)),",
     replace: "peers: this.peers,",
     caughtBy: ["TestLearners2P"],
@@ -31,7 +31,7 @@ export const members = [
   {
     name: "needs-a-majority-of-all-servers",
     fault: "needs a majority of all servers, not of the voters",
-    file: "membership.js",
+    file: "group.js",
     find: "majority: Math.floor(voters.length / 2) + 1",
     replace: "majority: Math.floor((peers.length + 1) / 2) + 1",
     caughtBy: ["TestReplaceServers2P"],
@@ -118,7 +118,7 @@ export const members = [
   {
     name: "learners-get-no-entries",
     fault: "a leader sends its log only to voters",
-    file: "membership.js",
+    file: "group.js",
     find: " || learners.includes(server)",
     replace: "",
     caughtBy: ["TestLearners2P"],

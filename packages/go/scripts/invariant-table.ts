@@ -23,14 +23,14 @@ const unchecked = "-";
 
 function inTypeScript(key: InvariantKey): string {
   const { needs } = invariants[key];
-  return needs === "nothing" ? "yes" : `with ${needs}`;
+  return needs === "nothing" ? "yes" : needs;
 }
 
 function onState(key: InvariantKey): string {
   if (!stateInvariants.includes(key)) return unchecked;
   const isNeeded = (input: string) => !checkedWith({ [input]: "it is missing" }).includes(key);
   const needs = ["vote", "log", "majority"].filter(isNeeded);
-  return needs.length === 0 ? "yes" : `with ${needs.join(" and ")}`;
+  return needs.length === 0 ? "yes" : needs.join(" and ");
 }
 
 function supplying(name: string, inputs: readonly InvariantInput[]): Subject {
@@ -41,10 +41,9 @@ function supplying(name: string, inputs: readonly InvariantInput[]): Subject {
 const subjects: readonly Subject[] = [
   { name: "TypeScript", cell: inTypeScript },
   supplying("Go lab", goInputs),
-  { name: "`--check-state`", cell: onState },
+  { name: "`--check-state`, hand-written server", cell: onState },
   supplying(hashicorp.name, inputsOf(hashicorp.traits)),
   supplying(etcd.name, inputsOf(etcd.traits)),
-  { name: "hand-written server", cell: onState },
 ];
 
 function rowOf(key: InvariantKey): readonly string[] {

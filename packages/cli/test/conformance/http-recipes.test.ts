@@ -1,5 +1,5 @@
-// The stubs of docs/guides/typescript-raft.md, taken from that page, with the real axios and
-// Express.
+// The stubs of examples/http and the adapter of docs/guides/typescript-raft.md, with the real axios
+// and Express.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
@@ -71,7 +71,7 @@ describe("the recipes for HTTP", { tags: "ci" }, () => {
   beforeAll(async () => {
     cwd = project({
       "package.json": '{ "type": "module" }',
-      "stubs.js": recipe("stubs.js"),
+      "stubs.js": (await start(["help", "examples/http/stubs.js"])).stdout,
       "adapter.js": recipe("adapter.js").replace(/\/\*.*\*\//, hooks),
       "server.js": server,
       "probes.js": probes,

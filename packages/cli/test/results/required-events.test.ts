@@ -42,24 +42,30 @@ describe("the tests of faults", () => {
   const inWords = (events: readonly RequiredEvent[] = []) =>
     events.map((event) => `a ${requiredEvents[event]}`).join("; ");
 
+  /** A test of Go labs is listed separately only if it differs from its namesake in TypeScript. */
   function labRows(): readonly string[] {
     const short = (name: string) => name.slice("Test".length, -"2X".length);
-    const columns = [
-      [...beyondTests, ...paperTests].map(({ name, requires }) => [short(name), inWords(requires)]),
-      kvTests.flatMap(({ name, requires }) => (requires ? [[short(name), inWords(requires)]] : [])),
-      Object.entries(scenarios).map(([name, { requires }]) => [name, inWords(requires)]),
-    ];
-    return [...new Set(columns.flat().map(([, text]) => text))].map((text) => {
-      const names = columns.map((tests) =>
-        tests.flatMap(([name, of]) => (of === text ? name : [])),
+    const tests = typescript.map(({ name, requires }) => ({
+      name: short(name),
+      events: inWords(requires),
+    }));
+    const ofGo = Object.entries(scenarios)
+      .map(([name, { requires }]) => ({ name, events: inWords(requires) }))
+      .filter((go) => !tests.some(({ name, events }) => name === go.name && events === go.events))
+      .map(({ name, events }) => ({ name: `${name} in Go`, events }));
+    return [...new Set([...tests, ...ofGo].map(({ events }) => events))].map((text) => {
+      const names = [...tests, ...ofGo].flatMap(({ name, events }) =>
+        events === text ? name : [],
       );
-      return `| ${text} | ${names.map((each) => each.join(", ")).join(" | ")} |`;
+      return `| ${text} | ${names.join(", ")} |`;
     });
   }
 
   function serverRows(): readonly string[] {
     const cellsOf = (name: string) =>
-      `${requiredVerbsOf(name).join(", ")} | ${inWords(eventsOfClusterTests[name])}`;
+      [requiredVerbsOf(name).join(", "), inWords(eventsOfClusterTests[name])]
+        .filter(Boolean)
+        .join("; ");
     return [...new Set(clusterTests.map(cellsOf))].map((cells) => {
       const names = clusterTests.filter((name) => cellsOf(name) === cells);
       return `| ${names.join(", ").replaceAll("TestCluster", "")} | ${cells} |`;
