@@ -1,6 +1,6 @@
 // Programs and data of released commits work with today's command. Those in the folder of a commit
 // were written for it or by it.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -26,6 +26,7 @@ const commits = [
   "6976404a",
   "7480ec1a",
   "a8cf285c",
+  "cc4e2f63",
 ];
 
 /** The earlier runs determine the seed. */
@@ -256,7 +257,7 @@ describe("fe9b20ff", () => {
   });
 });
 
-describe.each([...atNight("2530cc26", "fc176a85", "6976404a", "7480ec1a"), "a8cf285c"])(
+describe.each([...atNight("2530cc26", "fc176a85", "6976404a", "7480ec1a", "a8cf285c"), "cc4e2f63"])(
   "%s",
   (commit) => {
     const options = { cwd: copyOf(commit), env };
@@ -302,6 +303,34 @@ describe.each([...atNight("2530cc26", "fc176a85", "6976404a", "7480ec1a"), "a8cf
     });
   },
 );
+
+describe("results of cc4e2f63", () => {
+  it("can be accepted from the directory of a merge, without its shards", async () => {
+    const cwd = copyOf("cc4e2f63");
+    for (const shard of ["shard1", "shard2"]) rmSync(join(cwd, shard), { recursive: true });
+    await execute(["accept", "merged", "--accepted", "new.json"], { cwd, env });
+    const idsIn = (file: string) =>
+      JSON.parse(readFileSync(join(cwd, file), "utf8")).failures.map(
+        ({ id }: { id: unknown }) => id,
+      );
+    expect(idsIn("new.json")).toEqual(idsIn("accepted.json"));
+  });
+
+  it.runIf(has("linux", "go"))("can check a fix", async () => {
+    const cwd = copyOf("cc4e2f63");
+    const check = () => execute(["replay", "--check-fix", "go"], { cwd, env });
+    const before = await check();
+    expect(before.stdout).toContain("Still fails");
+    expect(before.exitCode).toBe(1);
+
+    const source = join(cwd, "flaky/flaky_test.go");
+    const swapped = readFileSync(source, "utf8").replace(/(.*close.*\n)(.*Store.*\n)/, "$2$1");
+    writeFileSync(source, swapped);
+    const after = await check();
+    expect(after.stdout).toContain("Gone");
+    expect(after.exitCode).toBe(0);
+  });
+});
 
 describe.runIf(has("linux", "go"))("failures of 6976404a that name nodes", () => {
   const options = { cwd: copyOf("6976404a"), env };
