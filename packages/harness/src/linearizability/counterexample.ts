@@ -63,14 +63,23 @@ function sentenceOf(
   const hasResult = (operation: Operation) =>
     describe(model, operation, operations).result !== undefined;
   const subject = latestFirst.find(hasResult) ?? latestFirst[0]!;
-  const others = latestFirst.filter((operation) => operation !== subject);
+  const callOf = (operation: Operation) => describe(model, operation, operations).call;
+  // A client may repeat a call after the subject has returned. The earlier call's clause covers it.
+  const repetitions = operations.filter(
+    (later) =>
+      later.callMs > subject.returnMs &&
+      once.some((it) => it !== later && callOf(it) === callOf(later)),
+  );
+  const others = latestFirst.filter((it) => it !== subject && !repetitions.includes(it));
   const { call, result } = describe(model, subject, operations);
   const start = { text: `${call} returned${resultText(result)}`, atMs: subject.returnMs };
 
   const clauses = others.slice(0, maxClauses).map((other) => {
     const { call, result } = describe(model, other, operations);
     if (once.includes(other)) {
-      return { text: `${call} was called only once,`, atMs: other.callMs };
+      const isRepeated = repetitions.some((later) => callOf(later) === call);
+      const count = isRepeated ? "only once before that" : "only once";
+      return { text: `${call} was called ${count},`, atMs: other.callMs };
     }
     if (other.callMs > subject.returnMs) {
       return { text: `${call} was called later,`, atMs: other.callMs };

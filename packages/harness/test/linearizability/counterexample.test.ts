@@ -74,6 +74,16 @@ describe("the sentence of a counterexample names the operations that contradict 
         ' but Append(k, "x 0 1 y") was called only once, at 0.1 s',
     ],
     [
+      "an append that took effect twice, and that a client repeats later",
+      [
+        [0, append("x 0 1 y"), null, 100, 200],
+        [1, get, "x 0 1 yx 0 1 y", 300, 400],
+        [0, append("x 0 1 y"), null, 500, 600],
+      ],
+      'Get(k) returned "x 0 1 yx 0 1 y" at 0.4 s,' +
+        ' but Append(k, "x 0 1 y") was called only once before that, at 0.1 s',
+    ],
+    [
       "a value before it was written",
       [
         [0, get, "v", 100, 200],
