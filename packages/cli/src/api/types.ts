@@ -42,6 +42,7 @@ export interface CommandOptions {
   checkState: boolean;
   checkFields: List;
   codeHooks: boolean;
+  fastMachine: boolean;
   coverprofile: string;
 
   exec: string;

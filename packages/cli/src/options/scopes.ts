@@ -113,6 +113,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   maxStall: scope("run", ["go"], general, refusedCheck),
   startTime: scope("run", ["go"], general, refusedCheck),
   codeHooks: scope("run", ["go"], general),
+  fastMachine: scope("run", ["go"], general),
   coverprofile: scope("command", anyGo, oneSubject, { refusedBy: [...subjects, "suite"] }),
 
   exec: scope("code", ["exec"], [...general, "worker"]),

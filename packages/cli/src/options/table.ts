@@ -232,6 +232,7 @@ const go = {
     "Run plain Go tests and real servers with the hooks that record their code. Use it if `logs` " +
       "says that a failure was not found again with these hooks.",
   ),
+  fastMachine: toggle("Simulate a machine that is ten times faster."),
   coverprofile: text(
     "FILE",
     "Like --coverage, and also write a profile for `go tool cover`. Its counts are numbers of " +
@@ -500,6 +501,7 @@ export function namesCode(values: Partial<Record<OptionName, unknown>>): boolean
 
 /** Returns the options that affect which run a Go test's seed produces. */
 export function variationOf(given: Variation) {
-  const { plan, workloads, schedules, slowLines, startTime, maxStall, codeHooks = false } = given;
-  return { plan, workloads, schedules, slowLines, startTime, maxStall, codeHooks };
+  const { plan, workloads, schedules, slowLines, startTime, maxStall } = given;
+  const { codeHooks = false, fastMachine = false } = given;
+  return { plan, workloads, schedules, slowLines, startTime, maxStall, codeHooks, fastMachine };
 }

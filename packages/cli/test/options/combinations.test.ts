@@ -190,7 +190,7 @@ const settings: Record<SubjectKind, readonly OptionName[]> = {
     ...goSettings,
     ...(["clock", "skipInvariants", "goNames", "engine", "plan", "workloads"] as const),
     ...(["assertions", "schedules", "slowLines", "maxStall", "startTime"] as const),
-    ...(["checkDeterminism", "coverage", "codeHooks"] as const),
+    ...(["checkDeterminism", "coverage", "codeHooks", "fastMachine"] as const),
   ],
   realGo: goSettings,
   exec: [...everySetting, "exec", "shell", "before", "failOnFlaky"],

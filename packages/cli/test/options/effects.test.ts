@@ -171,6 +171,7 @@ const effects: Record<OptionName, Effect | string> = {
   maxStall: prints("main", "5s", /stalled for seconds/),
   startTime: prints("main", "07:31", /at=Z 07:31/),
   codeHooks: "debugging/plain-go",
+  fastMachine: "results/evidence",
   coverprofile: writes("profile", "profile"),
   exec: prints("main", "sh probe.sh second $0", /second code/),
   shell: prints("main", undefined, /verbose=\S* \/bin\/sh/),

@@ -102,6 +102,10 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
         if !isFast() { t.Fatal("too slow") }
         if os.Getenv("RAFT_STRESS_SEED") != "0000000000000001" { t.Fatal("another bug") }
       }
+      func TestWrongIfFast(t *testing.T) {
+        if !isFast() { t.Fatal("too slow") }
+        if os.Getenv("RAFT_STRESS_SEED") == "0000000000000001" { t.Fatal("a rare bug") }
+      }
       func mark() { go os.WriteFile(os.Getenv("MARK"), nil, 0o666) }`,
   });
   const run = (...args: string[]) => start(["--go", ".", ...args], { cwd });
@@ -144,10 +148,21 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
   );
 
   it("that fails otherwise in a trial run on the faster machine is counted", async () => {
-    const { stdout } = await run("TestRareIfFast", "-n", "1", "--seed", "1", "--json", "-");
+    const { stdout, stderr } = await run("TestRareIfFast", "-n", "1", "--seed", "1", "--json", "-");
     const runs = runLines(stdout);
     expect(runs).toMatchObject([{ outcome: "fail", iteration: -1 }, { outcome: "pass" }]);
-    expect((await start(["replay", runs[0]!.log!], { cwd })).stdout).toContain("another bug");
+    const replayed = await start(["replay", runs[0]!.log!], { cwd });
+    expect(replayed.stdout).toMatch(/The same run as in the log.*another bug.*0 passed, 1 failed/s);
+    expect(replayed.stdout).toContain("--fast-machine");
+    expect(stderr + replayed.stdout).not.toContain("no longer reproduces");
+  });
+
+  it("that fails otherwise when it is repeated on the faster machine can be queried", async () => {
+    const { stdout } = await run("TestWrongIfFast", "-n", "1", "--json", "-");
+    const [failed] = runLines(stdout);
+    expect(failed).toMatchObject({ outcome: "fail", cause: expect.stringContaining("a rare bug") });
+    const answer = await start(["logs", failed!.log!, "--code", "end"], { cwd });
+    expect(answer.stdout, answer.stderr).toMatch(/FAIL .*a rare bug/);
   });
 
   it("whose input comes from the clock gets no second chance on the faster machine", async () => {

@@ -114,7 +114,8 @@ export abstract class BaseRunner {
       ...inheritedEnvironment(variables),
       ...scheduleVariables(seed, schedule, profile, variation),
     };
-    const costPercent = costPercents[job.machine ?? "usual"];
+    const machine = job.machine ?? (variation?.fastMachine ? "fast" : "usual");
+    const costPercent = costPercents[machine];
     const notesLevel = notesLevelOf(job);
     const launch = { args, schedule, costPercent, environment, variables, notesLevel, reading };
     const run = await this.#runInCopy(launch, job);

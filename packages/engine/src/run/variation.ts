@@ -28,6 +28,8 @@ export interface Variation {
   readonly maxStall?: string | undefined;
   /** Whether a plain test or a real server runs with the hooks that record its code. */
   readonly codeHooks?: boolean;
+  /** Whether the run uses the fast machine, unless its job names a machine. */
+  readonly fastMachine?: boolean;
   /** Only for experiments. It replaces `startTime` and the schedule `times`. */
   readonly starts?: StartWindow | "usual";
   /** Only for plan shrinking: ends the run early if real servers are in a livelock. */

@@ -54,7 +54,13 @@ export function resultsOfLogs(logs: readonly string[]): readonly string[] {
 }
 
 /** Ordinary runs drop the options that force a failure: a partial fix may prevent only that. */
-export const forcingOptions = ["slowLines", "plan", "schedules", "codeHooks"] as const;
+export const forcingOptions = [
+  "slowLines",
+  "plan",
+  "schedules",
+  "codeHooks",
+  "fastMachine",
+] as const;
 
 export const oneRun = { iter: 1, loop: false, until: undefined } as const;
 

@@ -182,6 +182,7 @@ export class VirtualRuns {
     const { run, result } = first;
     const { failure } = result;
     if (isCounted?.(result)) return first;
+    if (this.#options.fastMachine || options.variation?.fastMachine) return first;
     // The command that wrote the log has counted this run.
     if (run.traceHash !== undefined && run.traceHash === this.#loggedHash) return first;
     const wasCpuBound = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= minWorkMs;
@@ -197,7 +198,10 @@ export class VirtualRuns {
     const isFastRunKept = fast.result.failure?.cause !== failure.cause;
     if (isFastRunKept) this.#pending.push(replacedFact(job, failure));
     discard(isFastRunKept ? first : fast);
-    return isFastRunKept ? fast : first;
+    if (!isFastRunKept) return first;
+    // Its log must name the machine, or `logs` would record another run.
+    const variation = { ...options.variation, fastMachine: true };
+    return { ...fast, result: { ...fast.result, variation } };
   }
 
   /**
@@ -226,7 +230,7 @@ export class VirtualRuns {
       // even before the test's own deadline.
       const fails = failure?.cause === cause || failure?.kind === "timeout";
       const isOtherBug = failure !== undefined && !fails && machine === "fast" && !isStopped;
-      if (isOtherBug) this.#onTrialFailure(judged, variation);
+      if (isOtherBug) this.#onTrialFailure(judged, { ...variation, fastMachine: true });
       else discard(judged);
       if (isStopped) return "stopped";
       if (fails === (machine !== "fast")) continue;
