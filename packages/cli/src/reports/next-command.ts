@@ -1,7 +1,7 @@
 // Chooses the question of `logs` that a report suggests: the code of its marked step or its leads.
 
 import { basename } from "node:path";
-import type { Lead, RunFailure } from "@raft-stress/harness/failure";
+import { type Lead, locationsOf, type RunFailure } from "@raft-stress/harness/failure";
 import { commandForLog } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import { isRepeatedGuess } from "../results/rank-leads.ts";
@@ -18,10 +18,30 @@ export function nextCommand(run: FailedRun, failure: RunFailure, leads: readonly
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
   // The report of a data race has both accesses, with their code and their callers.
   if (failure.kind === "race") return;
-  const numbered = leads.filter(({ event }) => event !== undefined);
+  const numbered = startingAtFailure(
+    leads.filter(({ event }) => event !== undefined),
+    failure,
+  );
   const hasEnd = outcome !== "timeout" && (failure.event ?? failure.plan) !== undefined;
   if (numbered.length === 0 && !failure.observed && !hasEnd) return;
   return `${logsCommand(log)} ${questionFor(run, failure, numbered)}`;
+}
+
+/**
+ * If nothing points further back, `next:` opens at the line that threw or that waits for its own
+ * lock. Without that line, the answer may fold the round of a loop that threw, or show only the
+ * goroutines that wait behind the lock.
+ */
+function startingAtFailure(leads: readonly Lead[], failure: RunFailure): readonly Lead[] {
+  const [first, ...others] = leads;
+  const { id = {}, event } = failure;
+  const [line] = locationsOf(id);
+  if (first?.basis !== "check" || line === undefined) return leads;
+  if (id.check === "thrown" && first.event === event)
+    return [{ ...first, place: first.place ?? line }, ...others];
+  if (id.check !== "deadlock/own-lock") return leads;
+  const waiter = leads.find(({ place = "" }) => basename(place) === basename(line));
+  return waiter ? [waiter, ...leads.filter((lead) => lead !== waiter)] : leads;
 }
 
 function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonly Lead[]): string {

@@ -35,6 +35,18 @@ it("asks for the code of the first three leads", () => {
   expect(question({ observed: { ...observed, isStall: true } })).toBe("--state end --around end");
 });
 
+it("opens at the line that threw, or that waits for its own lock", () => {
+  const observed = { hasCode: true };
+  const thrown = { check: "thrown", location: "src/raft.ts:162" };
+  expect(question({ observed, id: thrown, event: 9 }, [step(9, 1)])).toBe("--code 9@raft.ts:162");
+
+  const ownLock = { check: "deadlock/own-lock", location: "candidate.go:13, candidate.go:98" };
+  const waits = [step(5, 1, { place: "raft/candidate.go:13" }), step(8, 1, { place: "rpc.go:29" })];
+  expect(question({ observed, id: ownLock }, waits)).toBe(
+    `--code ${shellWord("5@candidate.go:13,8")}`,
+  );
+});
+
 it("has none for a data race, whose report has both accesses", () => {
   const race = { kind: "race", observed: {}, ...write("a.go:7", "n++") } as const;
   expect(question(race, [step(9)])).toBeUndefined();
