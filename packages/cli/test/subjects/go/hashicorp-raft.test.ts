@@ -106,7 +106,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   });
 
   it.runIf(has("chromium"))(
-    "has a report that opens at the failure",
+    "has a report that opens where progress was lost",
     { tags: "nightly" },
     async () => {
       // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
@@ -129,7 +129,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
       expect(errors).toEqual([]);
       await page.locator(".diagram").waitFor();
       const text = (selector: string) => page.locator(selector).textContent();
-      expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
+      expect(await text('.events [aria-current="true"]')).toMatch(/S\d LOGS .*log not found/);
       expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
       expect(await text("tr.leader")).toMatch(/^S\dleader/);
       expect(await text(".legend")).toContain("call done");
