@@ -172,6 +172,9 @@ export const commonChanges: Changes = {
 
     "(*Frames) Next": { from: "= file, int(line)", to: "= raftStressOwnPath(file), int(line)" },
 
+    "GOMAXPROCS(n)": returning("raftStressSetProcessors(n)"),
+    NumCPU: returning("raftStressProcessors"),
+
     gcSweep: { begin: "raftStressForgetGarbage()", since: 23 },
 
     // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.

@@ -87,9 +87,6 @@ export const libraryChanges: Changes = {
     "(*timer) maybeAdd": { from: ".rand = cheaprand()", to: ".rand = uint32(rand())", since: 25 },
     // Makes object addresses independent of the lengths of environment variables.
     goenvs_unix: { from: "gostring(", to: "gostringnocopy(" },
-    // Programs often derive their number of goroutines from the CPU count.
-    "GOMAXPROCS(n)": returning("raftStressSetProcessors(n)"),
-    NumCPU: returning("raftStressProcessors"),
     SetCPUProfileRate: { begin: 'raftStressNeedRealTime("starts a CPU profile")' },
     setCPUProfileRate: { begin: 'raftStressNeedRealTime("starts a CPU profile")', since: 28 },
   },

@@ -101,6 +101,11 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     expect((await execute(args)).stdout).toContain("2 passed, 0 failed");
   });
 
+  it.each(engines)("see four processors on the engine %s", async (engine) => {
+    const args = [...alone, "TestSimulatedProcessors", "--engine", engine, "-n", "1"];
+    expect((await execute(args)).stdout).toContain("1 passed, 0 failed");
+  });
+
   it.each(enginesOfTier)("are preempted at file operations on the engine %s", async (engine) => {
     const args = [...alone, "TestSimulatedFile*", "--engine", engine, "--seed", "1", "--json", "-"];
     const failed = async (...more: string[]) => {

@@ -26,14 +26,9 @@ var raftStress struct {
 	hasHost uint64
 	// The time at which the run has started.
 	start int64
-	// What GOMAXPROCS returns.
-	processors int
 	// Whether the times of files advance only with the kernel's tick; see raftStressFileTime.
 	hasCoarseFileTimes bool
 }
-
-// The number of processors that programs see.
-const raftStressProcessors = 4
 
 // raftStressStart reads the settings and fills a seed. It runs before there is a heap.
 func raftStressStart(seed []byte) {
@@ -90,7 +85,6 @@ func raftStressStart(seed []byte) {
 	words[0] ^= uint64(raftStressSelf.number) * 0x9e3779b97f4a7c15
 	raftStressAssign(&raftStressRandom.cheaprand, words[0])
 	raftStressRandom.chacha8.Init64([4]uint64{words[0], words[1]})
-	s.processors = raftStressProcessors
 	if memory != 0 && !raceenabled {
 		const prlimit, data = goarch.IsAmd64*302 + goarch.IsArm64*261, 2
 		limit := [2]uint64{memory, memory}
@@ -127,13 +121,4 @@ func raftStressNumber(p unsafe.Pointer, n int32) (value uint64) {
 		value = value*10 + uint64(*(*byte)(add(p, uintptr(i)))-'0')
 	}
 	return
-}
-
-// raftStressSetProcessors is GOMAXPROCS without an effect on the scheduler.
-func raftStressSetProcessors(n int) int {
-	before := raftStress.processors
-	if n > 0 {
-		raftStress.processors = n
-	}
-	return before
 }
