@@ -15,6 +15,7 @@ it.each([
   ["select {", "after", `put ${sleep} at the start of each case of a.go:1`],
   ["os.Mkdir(path, 0o700)", "before", `put ${sleep} before a.go:1`],
   ["os.WriteFile(path, text, 0o600)", "before", undefined],
+  ["}", "before", undefined],
 ])("places the sleep for `%s`", (source, phase, advice) => {
   const file = join(newDirectory(), "a.go");
   writeFileSync(file, `\t${source}\n`);

@@ -98,6 +98,8 @@ export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): strin
   if (severalFileOperations.test(source)) return undefined;
   if (source.startsWith("defer "))
     return `put defer ${sleep} ${phase === "before" ? afterStatement : "before"} ${place}`;
+  // The operation is one of the function's deferred calls, and code after a return never runs.
+  if (phase === "before" && source === "}") return undefined;
   if (phase === "before")
     return `put ${sleep} before ${source.startsWith("case ") ? "the select of " : ""}${place}`;
   if (/^(?:return\b|}$)/.test(source))
