@@ -1,5 +1,17 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
+const heldLocks = new Set<string>();
+
+function releaseLocks(): void {
+  for (const file of heldLocks) {
+    try {
+      rmSync(file);
+    } catch {
+      // The directory may be gone or read-only by now. A stale lock stops nobody.
+    }
+  }
+}
+
 /**
  * Creates a lock file, which is removed when this process exits. Returns undefined if the lock was
  * acquired, or else the pid of the process that holds it. A stale lock from a killed process is
@@ -10,13 +22,8 @@ export function takeLock(file: string): number | undefined {
   for (;;) {
     try {
       writeFileSync(file, identity, { flag: "wx" });
-      process.once("exit", () => {
-        try {
-          rmSync(file);
-        } catch {
-          // The directory may be gone or read-only by now. A stale lock stops nobody.
-        }
-      });
+      if (heldLocks.size === 0) process.once("exit", releaseLocks);
+      heldLocks.add(file);
       return undefined;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
