@@ -118,6 +118,7 @@ export function explainIdleLeader({ server, since }: Tenure, stall: Stall): Diag
   const interval = stall.interval.after(command?.atMs).after(since.atMs);
   // The trace has no refused proposals, so only this failure shows that there were any.
   if (kind !== "noCommandAccepted" || interval.durationMs < maxCommandGapMs) return undefined;
-  const lostAt = command && command.event > since.event ? eventAt(command) : elected;
+  // The trace has a proposal as an event of the test, but the step is the leader's.
+  const lostAt = command && command.event > since.event ? eventAt({ ...command, server }) : elected;
   return { headline: { kind: "commands", server, interval }, steps, lostAt };
 }
