@@ -1,6 +1,7 @@
 // Changes a copy of Go's library as its next version might. Nothing of it is compiled.
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -43,6 +44,8 @@ describe.runIf(has("go"))("the changes of Go's library", () => {
     ];
     for (const name of new Set(tables.flatMap(Object.keys))) {
       const from = join(real.goRoot, "src", name);
+      // Some patches are for packages of later versions.
+      if (!existsSync(from)) continue;
       const filter = (path: string) => path === from || /(?<!_test)\.(?:go|s)$/.test(path);
       // Made here, because the folders of a toolchain that Go has downloaded are read-only.
       mkdirSync(at(name), { recursive: true });

@@ -103,15 +103,17 @@ describe.runIf(has("go"))("a small server", () => {
       test: "Kills",
       plan: "reset:L:F kill:F write:L:1 wait:50 kill:L",
       block: /after the faults.* S\d leads, but .* logged \d+ times from here on: error: no entry/,
+      // After this plan the other two servers have a majority, so only one server is stuck.
+      blockOfPlan: /stays behind after the faults.* S\d logged this \d+ times .*: error: no entry/,
     },
-  ])("with the fault $fault", ({ fault, test, plan, block }) => {
+  ])("with the fault $fault", ({ fault, test, plan, block, blockOfPlan = block }) => {
     it("fails", async () => {
       expect(flat((await run(search(test), fault)).stdout)).toMatch(block);
     });
 
     it("has a given plan shrunk", { tags: "nightly" }, async () => {
       const { stdout } = await run([...withPlan(plan), ...shrink], fault);
-      expect(flat(stdout)).toMatch(block);
+      expect(flat(stdout)).toMatch(blockOfPlan);
       expect(stepsIn(stdout)).not.toContain("reset:L:F");
     });
   });
