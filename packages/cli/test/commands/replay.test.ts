@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { run as replay } from "../../src/commands/replay.ts";
 import { completeOptions } from "../../src/options/complete.ts";
 import { newDirectory } from "../support/command.ts";
+import { asCommand } from "../support/in-process.ts";
 
 describe("replay rejects", () => {
   const chosen = completeOptions([]);
@@ -17,6 +18,8 @@ describe("replay rejects", () => {
     [["nonsense"], /'nonsense' is neither a file nor a seed/],
     [["abc"], /the seed 'abc' needs a test/],
   ])("%j", async (words, sentence) => {
-    await expect(replay(words, chosen)).rejects.toThrow(sentence);
+    // In the checkout, `replay` alone would find the failures of a contributor's own commands.
+    const inEmptyDirectory = asCommand({}, () => replay(words, chosen));
+    await expect(inEmptyDirectory).rejects.toThrow(sentence);
   });
 });
