@@ -57,10 +57,12 @@ export function goLikeModule(
   const entries = [0];
   const segments = Array.from({ length: count }, (_, index) => {
     const loop = count - 1 - index;
-    const jump = (depth: number) => [
-      ...[...constant(random(count)), ops.localSet, 0],
-      ...[ops.br, loop + depth],
-    ];
+    const jump = (depth: number) => {
+      const target = random(count);
+      // Go 1.28 jumps forward without the dispatcher.
+      if (target > index && random(2) === 0) return [ops.br, target - index - 1 + depth];
+      return [...constant(target), ops.localSet, 0, ops.br, loop + depth];
+    };
     const askHost = [...constant(index), ops.call, functions.host];
     // The call is conditional, or each segment would be one at which a goroutine can resume.
     const ifHostAgrees = (then: readonly number[]) => [

@@ -9,7 +9,7 @@ import { inlinableCode } from "./inlining.ts";
 import { readFunction, type Span } from "./segments.ts";
 
 /** Part of the key of cached results. Increase it when `restructure` writes something else. */
-export const restructureRevision = 2;
+export const restructureRevision = 3;
 
 const headerBytes = 8;
 const sections = { imports: 2, code: 10 };

@@ -160,6 +160,11 @@ function readSegment(
         const target = reader.table[constants.value] ?? frame.lastSegment;
         edits.push({ kind: "jump", value: target, depth, from: constants.from, to });
         successors.push(target);
+      } else if (outerLabel < 0 && op === ops.br) {
+        // From version 1.28 on, Go jumps forward by leaving the blocks before the target.
+        const target = index + 1 + operand - depth;
+        edits.push({ kind: "jump", value: target, depth, from: at, to });
+        successors.push(target);
       } else throw new Error("a function has an unknown kind of jump");
     } else if (op === ops.brTable) throw new Error("a function has a second br_table");
     else if ((op === ops.memoryCopy || op === ops.memoryFill) && constants.to === at) {
