@@ -337,6 +337,27 @@ describe("a vote that names no known candidate", () => {
   });
 });
 
+describe.each([-1, 0])("a first candidacy that begins with its vote, which was %i", (vote) => {
+  const campaign = () =>
+    new WrittenStates({ vote })
+      .form()
+      .write(2, { vote: 2 })
+      .write(2, { role: "candidate" })
+      .update(2, { term: 1 });
+
+  it("wins with a quorum, and leaves the checks of votes on", () => {
+    const run = campaign().update(1, { term: 1, vote: 2 }).update(2, { role: "leader" });
+    const { failure, gaps } = run.check(reading);
+    expect(failure).toBeUndefined();
+    expect(gaps).toEqual({});
+  });
+
+  it("violates Election Quorum if it wins alone", () => {
+    const run = campaign().update(2, { role: "leader" });
+    expect(run.check(reading).failure?.reason).toContain("S2 leads term 1 with the votes of 1");
+  });
+});
+
 it("takes a lost report for an error of its own, not for a violation", () => {
   const run = formed().update(1, { log: [1, 1] });
   run.reports.all.length -= 2;

@@ -27,6 +27,11 @@ export class Loading {
     this.#settledTerms.set(server, term);
   }
 
+  /** Reports whether a loading server is in its first process, and has initialised its fields. */
+  hasNothingToLoad(server: number): boolean {
+    return this.#settledTerms.get(server) !== undefined && !this.#initialTerms.has(server);
+  }
+
   /** Reports whether a loading server is running by the time of a write, which `image` lacks. */
   isEndedBy(write: Write, { latest }: StateImage): boolean {
     if (latest === undefined) return false;

@@ -120,8 +120,11 @@ export class StateTranslation {
     const image = this.imageOf(server);
     if (releasesState(write, image)) this.#closed.add(image);
     if (this.#loading.has(server) && this.#loading.isEndedBy(write, image)) {
+      const hasBegunToVote = image.update.hasVoted && this.#loading.hasNothingToLoad(server);
       this.#loading.end(image.state);
       this.#emitSettled(image, true);
+      // A candidate may write its vote before its role and its term. That vote reveals its ID.
+      image.update.hasVoted = hasBegunToVote;
     }
     this.#listener?.write(write);
     const isReset = write.vote !== image.latest?.vote && !write.assignsVote;
