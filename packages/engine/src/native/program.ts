@@ -315,6 +315,8 @@ class Program {
   }
 
   async #execute(): Promise<ExitStatus> {
+    // The process appends, and the file has the beginning of an earlier execution's long output.
+    rmSync(this.#task.outputFile, { force: true });
     const launcher = Launcher.acquire(this.#task.launcher);
     this.#launcher = launcher;
     // Reports can arrive before the pid, which is needed to act on them.

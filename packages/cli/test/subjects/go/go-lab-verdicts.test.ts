@@ -1,5 +1,5 @@
 // What a lab's pass has not tested, and a failure that is not the lab's. Both share one build.
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
@@ -36,11 +36,27 @@ func TestBounce2C(t *testing.T) {
 }
 `;
 
+/** Prints more than the megabyte of output that stays in memory. */
+const longOutput = `package raft
+
+import (
+	"os"
+	"strings"
+)
+
+func init() {
+	if os.Getenv("LONG_OUTPUT") != "" {
+		os.Stdout.WriteString("the first line\\n" + strings.Repeat("another line\\n", 100_000))
+	}
+}
+`;
+
 describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
   let lab = "";
   beforeAll(() => {
     lab = join(copyToEdit(dirname(labWithPlanFaults())), "raft");
     writeFileSync(join(lab, "bounce_test.go"), bounceTest);
+    writeFileSync(join(lab, "output_test.go"), longOutput);
     // Like the course's tester of 2025, this one then takes any instance for the current one.
     change(join(lab, "service_test.go"), "c.rafts[i] != rf ||", "c.rafts[i] == nil ||");
   });
@@ -57,6 +73,15 @@ describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
       "TestSnapshotTransfers2X passed without testing its fault: no follower installed a snapshot",
     ]);
     expect(exitCode).toBe(5);
+  });
+
+  it("has its long output once in the log of a violation, which runs twice", async () => {
+    const cwd = newDirectory();
+    const args = ["--go", lab, "TestEqualHalves2X", "-n", "20", "--bail", "--seed", "1", "-p", "1"];
+    const env = { BUG: "half-is-a-majority", LONG_OUTPUT: "1" };
+    const { stdout } = await execute([...args, "-o", "logs", "--no-report"], { env, cwd });
+    const log = /logs\/TestEqualHalves2X_\d+\.log/.exec(stdout)![0];
+    expect(readFileSync(join(cwd, log), "utf8").match(/the first line/g)).toHaveLength(1);
   });
 
   it("can accept its tester's race, and still fails if it applies out of order", async () => {
