@@ -15,7 +15,6 @@ export const ops = {
   drop: 0x1a,
   localGet: 0x20,
   localSet: 0x21,
-  localTee: 0x22,
   globalGet: 0x23,
   i64Load: 0x29,
   i64Store: 0x37,
@@ -53,7 +52,6 @@ const operandsOf = new Uint8Array(256)
   .fill(operands.prefixed, prefix, prefix + 1);
 
 export const opensLabel = (op: number) => op >= ops.block && op <= ops.if;
-export const usesLocal = (op: number) => op >= ops.localGet && op <= ops.localTee;
 
 export class Reader {
   readonly bytes: Uint8Array;

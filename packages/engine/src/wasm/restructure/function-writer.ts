@@ -1,17 +1,8 @@
 // Writes a function with direct jumps and real loops.
 
 import { ops, types, type Writer } from "./encoding.ts";
-import { inlinedLocals, writeInlined } from "./inlining.ts";
 import { enteredRegion, type Nesting, nestingOf, outside, type Region } from "./nesting.ts";
-import { type Edit, type GoFunction, goLocals, isResumable, type Span } from "./segments.ts";
-
-/** The module that is read, and the one that is written. */
-export interface Rewriting {
-  readonly bytes: Uint8Array;
-  readonly out: Writer;
-  /** The code of the functions that are inlined, by their index. */
-  readonly inlined: ReadonlyMap<number, Span>;
-}
+import { type Edit, type GoFunction, goLocals, isResumable } from "./segments.ts";
 
 const wordBytes = 8;
 
@@ -21,23 +12,24 @@ const wordBytes = 8;
  * `entry` and goes to the loop's head, which passes it on. Other jumps to that head clear `entry`.
  */
 export class FunctionWriter {
-  readonly #rewriting: Rewriting;
+  /** The module that is read. */
+  readonly #bytes: Uint8Array;
   readonly #out: Writer;
   readonly #function: GoFunction;
   readonly #nesting: Nesting;
   /** The locals that are added. */
-  readonly #locals: Readonly<Record<"entry" | "target" | "source" | "firstInlined", number>>;
+  readonly #locals: Readonly<Record<"entry" | "target" | "source", number>>;
   /** The number of open labels. A label is known by this number just after it was opened. */
   #depth = 0;
   #unwindLabel = 0;
 
-  constructor(rewriting: Rewriting, goFunction: GoFunction) {
-    this.#rewriting = rewriting;
-    this.#out = rewriting.out;
+  constructor(bytes: Uint8Array, goFunction: GoFunction, out: Writer) {
+    this.#bytes = bytes;
+    this.#out = out;
     this.#function = goFunction;
     this.#nesting = nestingOf(goFunction.segments);
     const entry = goFunction.locals.reduce((sum, { count }) => sum + count, 1);
-    this.#locals = { entry, target: entry + 1, source: entry + 2, firstInlined: entry + 3 };
+    this.#locals = { entry, target: entry + 1, source: entry + 2 };
   }
 
   write(): void {
@@ -59,8 +51,7 @@ export class FunctionWriter {
   #writeLocals(): void {
     const groups = [
       ...this.#function.locals,
-      { count: this.#locals.firstInlined - this.#locals.entry, type: types.i32 },
-      { count: inlinedLocals, type: types.i64 },
+      { count: Object.keys(this.#locals).length, type: types.i32 },
     ];
     this.#out.number(groups.length);
     for (const { count, type } of groups) {
@@ -133,7 +124,7 @@ export class FunctionWriter {
   }
 
   #writeSegment(position: number): void {
-    const { bytes } = this.#rewriting;
+    const bytes = this.#bytes;
     const { segments } = this.#function;
     const index = this.#nesting.order[position]!;
     const { from, to, edits, fallsThrough } = segments[index]!;
@@ -150,12 +141,11 @@ export class FunctionWriter {
   }
 
   #writeEdit(position: number, { kind, value, depth }: Edit, isLast: boolean): void {
-    const { bytes, inlined, out } = this.#rewriting;
+    const out = this.#out;
     if (kind === "jump") this.#jump(position, this.#nesting.regionOf[value]!, depth, isLast);
     else if (kind === "unwind") out.instruction(value, this.#depth + depth - this.#unwindLabel);
     else if (kind === "copy") this.#writeCopy(value);
-    else if (kind === "clear") this.#writeClear(value);
-    else writeInlined(out, bytes, inlined.get(value)!, this.#locals.firstInlined);
+    else this.#writeClear(value);
   }
 
   /** `depth`: the segment's own open labels. `isLast`: whether the segment ends with the jump. */

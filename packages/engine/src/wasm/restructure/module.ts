@@ -4,15 +4,14 @@
 // the same bytes to its memory and makes the same calls to the host, so a seed has the same run.
 
 import { Reader, Writer } from "./encoding.ts";
-import { FunctionWriter, type Rewriting } from "./function-writer.ts";
-import { inlinableCode } from "./inlining.ts";
-import { readFunction, type Span } from "./segments.ts";
+import { FunctionWriter } from "./function-writer.ts";
+import { readFunction } from "./segments.ts";
 
 /** Part of the key of cached results. Increase it when `restructure` writes something else. */
-export const restructureRevision = 3;
+export const restructureRevision = 4;
 
 const headerBytes = 8;
-const sections = { imports: 2, code: 10 };
+const codeSection = 10;
 
 /** Throws if the binary has code that the known versions of Go do not write. */
 export function restructure(binary: Uint8Array): Uint8Array {
@@ -20,42 +19,32 @@ export function restructure(binary: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(binary.buffer, binary.byteOffset, binary.length);
   const out = new Writer(Math.ceil(1.25 * bytes.length));
   out.copy(bytes, 0, headerBytes);
-  let importedFunctions = 0;
   for (const reader = new Reader(bytes, headerBytes); reader.at < bytes.length; ) {
     const start = reader.at;
     const id = reader.byte();
     const size = reader.number();
     const end = reader.at + size;
-    // Go imports nothing but functions.
-    if (id === sections.imports) importedFunctions = reader.number();
-    if (id === sections.code) {
+    if (id === codeSection) {
       out.byte(id);
-      out.sized(() => writeCode(reader, out, importedFunctions));
+      out.sized(() => writeCode(reader, out));
     } else out.copy(bytes, start, end);
     reader.at = end;
   }
   return out.written;
 }
 
-function writeCode(reader: Reader, out: Writer, importedFunctions: number): void {
+function writeCode(reader: Reader, out: Writer): void {
   const { bytes } = reader;
-  const bodies: Span[] = [];
-  const inlined = new Map<number, Span>();
-  for (let count = reader.number(); count > 0; count--) {
+  const functions = reader.number();
+  out.number(functions);
+  for (let index = 0; index < functions; index++) {
     const size = reader.number();
     const body = { from: reader.at, to: reader.at + size };
-    const code = inlinableCode(bytes, body);
-    if (code !== undefined) inlined.set(importedFunctions + bodies.length, code);
-    bodies.push(body);
+    const goFunction = readFunction(bytes, body);
+    out.sized(() => {
+      if (goFunction === undefined) out.copy(bytes, body.from, body.to);
+      else new FunctionWriter(bytes, goFunction, out).write();
+    });
     reader.at = body.to;
   }
-  out.number(bodies.length);
-  for (const body of bodies) out.sized(() => writeFunction({ bytes, out, inlined }, body));
-}
-
-function writeFunction(rewriting: Rewriting, body: Span): void {
-  const { bytes, out, inlined } = rewriting;
-  const goFunction = readFunction(bytes, body, inlined);
-  if (goFunction === undefined) out.copy(bytes, body.from, body.to);
-  else new FunctionWriter(rewriting, goFunction).write();
 }

@@ -17,17 +17,17 @@ import { opensLabel, ops, Reader } from "./encoding.ts";
 export const goLocals = { counter: 0, stackPointer: 1 } as const;
 
 /** A range of bytes of the module. */
-export interface Span {
+interface Span {
   readonly from: number;
   readonly to: number;
 }
 
 /**
  * Instructions of a segment that are not copied as they are. `value` is the segment of a `jump`,
- * the opcode of an `unwind`, the function of an `inline`, and the bytes of a `copy` or a `clear`.
+ * the opcode of an `unwind`, and the bytes of a `copy` or a `clear`.
  */
 export interface Edit extends Span {
-  readonly kind: "jump" | "unwind" | "inline" | "copy" | "clear";
+  readonly kind: "jump" | "unwind" | "copy" | "clear";
   readonly value: number;
   /** How many of the segment's own labels are open. */
   readonly depth: number;
@@ -84,11 +84,7 @@ interface Frame {
 }
 
 /** Returns undefined if the function has no dispatcher. Throws if its form is unexpected. */
-export function readFunction(
-  bytes: Uint8Array,
-  body: Span,
-  inlined: ReadonlyMap<number, unknown>,
-): GoFunction | undefined {
+export function readFunction(bytes: Uint8Array, body: Span): GoFunction | undefined {
   const reader = new Reader(bytes, body.from);
   const locals = readPrologue(reader);
   if (locals === undefined) return undefined;
@@ -106,7 +102,7 @@ export function readFunction(
   const frame = { lastSegment, hasLoop, hasUnwind: blocks === lastSegment + 2 };
   const segments = [];
   for (let index = 0; index <= lastSegment; index++)
-    segments.push(readSegment(reader, index, frame, inlined));
+    segments.push(readSegment(reader, index, frame));
   // Without a loop, the last segment includes the `unreachable` and the `end` after it.
   const restBytes = (hasLoop ? 2 : 0) + (frame.hasUnwind ? 3 : 0);
   if (reader.at + restBytes !== body.to) throw new Error("a function has code after its segments");
@@ -114,12 +110,7 @@ export function readFunction(
 }
 
 /** Reads up to the `end` after the segment. */
-function readSegment(
-  reader: Reader,
-  index: number,
-  frame: Frame,
-  inlined: ReadonlyMap<number, unknown>,
-): Segment {
+function readSegment(reader: Reader, index: number, frame: Frame): Segment {
   const from = reader.at;
   const edits: Edit[] = [];
   const successors: number[] = [];
@@ -148,8 +139,6 @@ function readSegment(
       return { from, to: at, edits, successors, fallsThrough: !leaves, hasCall };
     } else if (op === ops.call || op === ops.callIndirect) {
       hasCall ||= depth === 0;
-      if (op === ops.call && inlined.has(operand))
-        edits.push({ kind: "inline", value: operand, depth, from: at, to });
     } else if ((op === ops.br || op === ops.brIf) && operand >= depth) {
       const outerLabel = operand - depth - (frame.lastSegment - index);
       // `local.set 0` has two bytes.
