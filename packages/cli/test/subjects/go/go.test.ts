@@ -282,6 +282,8 @@ it.runIf(has("go", "linux"))(
       import ("os"; "testing")
       func TestOnce(t *testing.T) {
         if os.Mkdir(os.Getenv("MARK"), 0o700) == nil { t.Fatal("the first execution fails") }
+        // Later executions end, or the report would wait a minute for them.
+        if os.Mkdir(os.Getenv("MARK")+"-rerun", 0o700) != nil { return }
         for { os.Stat(".") }
       }`,
     });
