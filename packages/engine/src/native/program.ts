@@ -315,7 +315,7 @@ class Program {
   }
 
   async #execute(): Promise<ExitStatus> {
-    // The process appends, and the file has the beginning of an earlier execution's long output.
+    // An earlier execution leaves long output in the file, and this one would append to it.
     rmSync(this.#task.outputFile, { force: true });
     const launcher = Launcher.acquire(this.#task.launcher);
     this.#launcher = launcher;

@@ -337,7 +337,7 @@ describe("a vote that names no known candidate", () => {
   });
 });
 
-describe.each([-1, 0])("a first candidacy that begins with its vote, which was %i", (vote) => {
+describe.each([-1, 0])("a candidate that first changes votedFor from %i", (vote) => {
   const campaign = () =>
     new WrittenStates({ vote })
       .form()
