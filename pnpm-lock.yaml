@@ -86,61 +86,61 @@ importers:
   examples:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../packages/raft
 
   packages/checks:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../timeline
 
   packages/cli:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../checks
       '@raft-stress/engine':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../engine
       '@raft-stress/go':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../go
       '@raft-stress/harness':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../harness
       '@raft-stress/kv':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../kv
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
       '@raft-stress/report':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../report
       '@raft-stress/results':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../timeline
 
   packages/engine:
     devDependencies:
       '@raft-stress/system':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../system
       execa:
         specifier: 9.6.1
@@ -152,22 +152,22 @@ importers:
   packages/go:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../checks
       '@raft-stress/engine':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../engine
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../timeline
       execa:
         specifier: 9.6.1
@@ -179,28 +179,28 @@ importers:
   packages/harness:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../checks
       '@raft-stress/kv':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../kv
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../timeline
 
   packages/kv:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
 
   packages/raft: {}
@@ -208,16 +208,16 @@ importers:
   packages/report:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../checks
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../results
       '@raft-stress/timeline':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../timeline
       '@types/prismjs':
         specifier: 1.26.5
@@ -235,10 +235,10 @@ importers:
   packages/results:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
       '@raft-stress/system':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../system
       valibot:
         specifier: 1.6.0
@@ -249,10 +249,10 @@ importers:
   packages/timeline:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../raft
       '@raft-stress/system':
-        specifier: 1.11.0
+        specifier: 2.0.0
         version: link:../system
 
   tools:
