@@ -20,10 +20,8 @@ configuration file, and the defaults.
 | \`--fail-fast\` | \`RAFT_STRESS_FAIL_FAST=true\` | \`"fail-fast": true\` |
 | \`--no-report\` | \`RAFT_STRESS_REPORT=false\` | \`"report": false\` |
 
-Not every option applies to every command or kind of test: \`raft-stress help OPTION\` says where it
-does, as in \`raft-stress help --race\`. If an option on the command line can have no effect, the
-command says why. If that option asked for a check or a fault, the command does not pass. A
-[replay](failure-reference.md#options-in-a-replay) takes its options from the log.
+\`raft-stress help --race\` says to which commands and tests an option applies. If a requested check
+or fault can have no effect, the command does not pass.
 
 Durations need a unit: \`500ms\`, \`90s\`, \`2m\`, \`8h\`, \`1h30m\`.
 `;
@@ -37,28 +35,11 @@ ${exitStatuses.map((cells) => `| ${cells.join(" | ")} |`).join("\n")}
 ## Output files
 
 Logs are named \`OUTPUT/TEST_N.log\`, where N is the number of runs that finished before this one.
-An existing log is never overwritten: the new one is named \`TEST_N-2.log\`.
-\`raft-stress replay LOG\` repeats the run.
+\`OUTPUT/runs.json\` records the finished runs for \`--resume\`, \`merge\` and \`accept\`.
 
-\`OUTPUT/runs.json\` records the finished runs for \`--resume OUTPUT\`. Without \`--output\` or
-\`--resume\`, the directory is only created when the first log is saved. If another command already
-uses that directory name, \`-2\` is appended.
-
-The output directory may hold your own files. raft-stress replaces only files that it wrote, and
-writes through no symbolic link in that directory. Names that begin with \`.raft-stress-\` are
-reserved. If a file or link of yours has a name that it needs:
-
-| Name | What happens |
-| --- | --- |
-| a log, its \`.artifacts\`, or a Go test binary | The new one gets a number. |
-| \`runs.json\` | The command ends before the first run, with status 2. |
-| \`report.html\`, \`LOG.trials\` | It is reported as missing, and status 0 becomes 74. |
-
-A path that you give, as in \`--output DIR\` or \`--json FILE\`, may be a link. A report replaces
-only an earlier report: if FILE has other content, the command ends with status 2.
-
-\`--resume\` refuses runs of other code, another clock, or other schedules and plans. It warns if
-any other option that shapes a run has changed. \`merge\` refuses shards that differ in any of them.
+The output directory may hold your own files. raft-stress replaces only files that it wrote, never a
+log, and writes through no symbolic link there. Names that begin with \`.raft-stress-\` are
+reserved. Likewise, the file of \`--json\` or another report must be new, or an earlier report.
 
 ## What is tested
 

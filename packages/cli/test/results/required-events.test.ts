@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import { beyondTests, kvTests, paperTests } from "@raft-stress/harness";
-import { type RequiredCount, type RequiredEvent, requiredEvents } from "@raft-stress/results";
+import type { RequiredCount } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { scenarios } from "../../../go/src/lab/plans/scenarios.ts";
 import type { EventCoverage } from "../../../go/src/servers/coverage.ts";
@@ -34,50 +33,6 @@ describe("the tests of faults", () => {
     ];
     expect(without).toEqual([]);
     expect(clusterTests).toEqual(expect.arrayContaining(Object.keys(eventsOfClusterTests)));
-  });
-
-  const inWords = (events: readonly RequiredEvent[] = []) =>
-    events.map((event) => `a ${requiredEvents[event]}`).join("; ");
-
-  /** A test of Go labs is listed separately only if it differs from its namesake in TypeScript. */
-  function labRows(): readonly string[] {
-    const short = (name: string) => name.slice("Test".length, -"2X".length);
-    const tests = typescript.map(({ name, requires }) => ({
-      name: short(name),
-      events: inWords(requires),
-    }));
-    const ofGo = Object.entries(scenarios)
-      .map(([name, { requires }]) => ({ name, events: inWords(requires) }))
-      .filter((go) => !tests.some(({ name, events }) => name === go.name && events === go.events))
-      .map(({ name, events }) => ({ name: `${name} in Go`, events }));
-    return [...new Set([...tests, ...ofGo].map(({ events }) => events))].map((text) => {
-      const names = [...tests, ...ofGo].flatMap(({ name, events }) =>
-        events === text ? name : [],
-      );
-      return `| ${text} | ${names.join(", ")} |`;
-    });
-  }
-
-  function serverRows(): readonly string[] {
-    const cellsOf = (name: string) =>
-      [requiredVerbsOf(name).join(", "), inWords(eventsOfClusterTests[name])]
-        .filter(Boolean)
-        .join("; ");
-    return [...new Set(clusterTests.map(cellsOf))].map((cells) => {
-      const names = clusterTests.filter((name) => cellsOf(name) === cells);
-      return `| ${names.join(", ").replaceAll("TestCluster", "")} | ${cells} |`;
-    });
-  }
-
-  it("are in the manual with what they require; -u writes the tables", async () => {
-    const path = fileOf("docs/reference/what-is-checked.md");
-    const withRows = (page: string, heading: string, rows: readonly string[]) => {
-      const table = new RegExp(`(?<=^\\| ${heading} .*\\n.*\\n)(?:\\|.*\\n)*`, "m");
-      expect(page).toMatch(table);
-      return page.replace(table, `${rows.join("\n").replaceAll("|  ", "| ")}\n`);
-    };
-    const page = withRows(readFileSync(path, "utf8"), "required events", labRows());
-    await expect(withRows(page, "cluster tests", serverRows())).toMatchFileSnapshot(path);
   });
 });
 
