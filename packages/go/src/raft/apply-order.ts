@@ -24,8 +24,16 @@ const maxSkipped = 1000;
 
 /**
  * Checks Apply Order on a lab's apply channels. Unlike the harness's check, this one sees neither
- * the log nor what the service does with a snapshot. docs/reference/what-is-checked.md has the
- * rules.
+ * the log nor what the service does with a snapshot, so it allows every design that the courses do:
+ *
+ * - A command must have a higher index than the previous command and than any snapshot since. After
+ *   an older snapshot, the commands may continue from either index, as in the course's tester. With
+ *   CondInstallSnapshot, only the previous command counts. Any index may follow a message of
+ *   another kind, which may be a snapshot in the lab's own format.
+ * - A skipped index is a violation only if another server of the group delivers a command there.
+ * - Gaps are not checked while a snapshot may have gone unnoticed: before a server's first command,
+ *   after a message of another kind or an RPC that is not in the paper, and between the group's
+ *   first InstallSnapshot and its first SnapshotValid.
  */
 export class ApplyOrderCheck {
   checked = 0;

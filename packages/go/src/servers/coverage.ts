@@ -99,7 +99,11 @@ function snapshotAdvice({ snapshots }: ClusterRecord, raftRun: RaftRun): string 
   return snapshots === "forced" ? "run TestClusterSnapshotCrashes" : raftRun.snapshotAdvice;
 }
 
-/** Returns how often each fault of a plan took effect, including counts of 0. */
+/**
+ * Returns how often each fault of a plan took effect, including counts of 0. The unit depends on
+ * the step: messages, snapshots, reset connections, throttled segments, failed or blocked system
+ * calls, or crashes. Any other step counts once if it has changed something.
+ */
 export function faultCounts(
   { effects }: ClusterRecord,
   plan: string,
