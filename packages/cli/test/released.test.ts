@@ -27,6 +27,7 @@ const commits = [
   "7480ec1a",
   "a8cf285c",
   "cc4e2f63",
+  "2aa542c6",
 ];
 
 /** The earlier runs determine the seed. */
@@ -130,7 +131,9 @@ it.runIf(has("go"))(
     const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
     const { stdout } = await execute([...args, "-n", "12"], options);
     expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
-    expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky \[\d+ runs\]$/gm)).toHaveLength(1);
+    expect(
+      stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky \[\d+ runs; known\]$/gm),
+    ).toHaveLength(1);
     for (const log of ["go/TestUnlucky_0.log", "wasm.log"]) {
       const replayed = await execute(["replay", log], options);
       expect(replayed.stdout).toMatch(/\n(?:The same run as|Not the same run .* version \w+ of )/);
@@ -256,56 +259,54 @@ describe("fe9b20ff", () => {
   });
 });
 
-describe.each([...atNight("2530cc26", "fc176a85", "6976404a", "7480ec1a", "a8cf285c"), "cc4e2f63"])(
-  "%s",
-  (commit) => {
-    const options = { cwd: copyOf(commit), env };
-    const run = (...args: string[]) => execute(args, options);
-    const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
+describe.each([
+  ...atNight("2530cc26", "fc176a85", "6976404a", "7480ec1a", "a8cf285c", "cc4e2f63"),
+  "2aa542c6",
+])("%s", (commit) => {
+  const options = { cwd: copyOf(commit), env };
+  const run = (...args: string[]) => execute(args, options);
+  const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
 
-    it("has a kept log of a user's Raft that replays exactly", async () => {
-      const { stdout, exitCode } = await run("replay", "kept", "-n", "3");
-      expect(unwrapped(stdout)).toContain(
-        "failed 3 as in the log; its own seed gives the same run",
-      );
-      expect(exitCode).toBe(1);
-    });
+  it("has a kept log of a user's Raft that replays exactly", async () => {
+    const { stdout, exitCode } = await run("replay", "kept", "-n", "3");
+    expect(unwrapped(stdout)).toContain("failed 3 as in the log; its own seed gives the same run");
+    expect(exitCode).toBe(1);
+  });
 
-    it.each([
-      ["writes.jsonl", ["--field", "beats"]],
-      ["state.jsonl", ["--state", "5", "--field", "beats"]],
-    ])("has answers of logs that are still the same: %s", async (file, question) => {
-      const { stdout } = await run("logs", "kept/watchdog.log", ...question, "--json", "-");
-      const parsed = (text: string) =>
-        text
-          .trim()
-          .split("\n")
-          .map((line) => JSON.parse(line));
-      expect(parsed(stdout)).toMatchObject(parsed(readFileSync(join(options.cwd, file), "utf8")));
-    });
+  it.each([
+    ["writes.jsonl", ["--field", "beats"]],
+    ["state.jsonl", ["--state", "5", "--field", "beats"]],
+  ])("has answers of logs that are still the same: %s", async (file, question) => {
+    const { stdout } = await run("logs", "kept/watchdog.log", ...question, "--json", "-");
+    const parsed = (text: string) =>
+      text
+        .trim()
+        .split("\n")
+        .map((line) => JSON.parse(line));
+    expect(parsed(stdout)).toMatchObject(parsed(readFileSync(join(options.cwd, file), "utf8")));
+  });
 
-    it("has shards that can be merged, with accepted failures and its history", async () => {
-      const merge = (...more: string[]) => run("merge", "shard1", "shard2", ...more);
-      const { stdout } = await merge("--history", "history.jsonl");
-      expect(stdout).toMatch(/No new cause(.*\n)+9 passed, 3 failed$/);
-      expect((await merge("--accepted", "accepted.json")).exitCode).toBe(0);
-    });
+  it("has shards that can be merged, with accepted failures and its history", async () => {
+    const merge = (...more: string[]) => run("merge", "shard1", "shard2", ...more);
+    const { stdout } = await merge("--history", "history.jsonl");
+    expect(stdout).toMatch(/No new cause(.*\n)+9 passed, 3 failed$/);
+    expect((await merge("--accepted", "accepted.json")).exitCode).toBe(0);
+  });
 
-    it.runIf(has("linux", "go"))("has Go results and a kept log with a slow line", async () => {
-      const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
-      const resumed = await run(...args, "--accepted", "accepted.json", "-n", "24");
-      expect(resumed.stdout).toMatch(
-        /All failures are accepted(.*\n)+12 runs in .* after 12 earlier/,
-      );
-      const { stdout } = await run("replay", "late", "-n", "5");
-      expect(unwrapped(stdout)).toContain("of 5 runs of its slow lines, failed 5 as in the log");
-    });
-  },
-);
+  it.runIf(has("linux", "go"))("has Go results and a kept log with a slow line", async () => {
+    const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
+    const resumed = await run(...args, "--accepted", "accepted.json", "-n", "24");
+    expect(resumed.stdout).toMatch(
+      /All failures are accepted(.*\n)+12 runs in .* after 12 earlier/,
+    );
+    const { stdout } = await run("replay", "late", "-n", "5");
+    expect(unwrapped(stdout)).toContain("of 5 runs of its slow lines, failed 5 as in the log");
+  });
+});
 
-describe("results of cc4e2f63", () => {
+describe.each([...atNight("cc4e2f63"), "2aa542c6"])("results of %s", (commit) => {
   it("can be accepted from the directory of a merge, without its shards", async () => {
-    const cwd = copyOf("cc4e2f63");
+    const cwd = copyOf(commit);
     for (const shard of ["shard1", "shard2"]) rmSync(join(cwd, shard), { recursive: true });
     await execute(["accept", "merged", "--accepted", "new.json"], { cwd, env });
     const idsIn = (file: string) =>
@@ -316,7 +317,7 @@ describe("results of cc4e2f63", () => {
   });
 
   it.runIf(has("linux", "go"))("can check a fix", async () => {
-    const cwd = copyOf("cc4e2f63");
+    const cwd = copyOf(commit);
     const check = () => execute(["replay", "--check-fix", "go"], { cwd, env });
     const before = await check();
     expect(before.stdout).toContain("Still fails");
@@ -329,6 +330,16 @@ describe("results of cc4e2f63", () => {
     expect(after.stdout).toContain("Gone");
     expect(after.exitCode).toBe(0);
   });
+});
+
+it("knows the failures of a command that 2aa542c6 has accepted, kept and recorded", async () => {
+  const options = { cwd: copyOf("2aa542c6"), env };
+  const run = (...args: string[]) =>
+    execute(["--exec", "node errors.mjs {iter}", "-n", "2", ...args], options);
+  expect((await run("--accepted", "accepted-exec.json")).exitCode).toBe(0);
+  expect((await run("--history", "history-exec.jsonl")).stdout).toContain("No new cause");
+  const { stdout } = await execute(["replay", "--check-fix", "exec"], options);
+  expect(stdout).toContain("Still fails: Error: entry");
 });
 
 describe.runIf(has("linux", "go"))("failures of 6976404a that name nodes", () => {
