@@ -28,18 +28,13 @@ import { type Recognition, recognise } from "./lab/recognition/recognise.ts";
 import { openEngine } from "./open-engine.ts";
 import { type ReplicaRequest, replicaEnvironment } from "./replicas/comparison.ts";
 import { SimulationLimits } from "./simulation-limits.ts";
+import { hasReachedEnd, isHang } from "./verdict/slow-detector.ts";
 import { verdictBeforeStop, withPlace } from "./verdict/stopped.ts";
 
-/** The race detector slows a run down by at most about this factor. */
-const maxDetectorSlowdown = 40;
 /**
  * A test counts as quick if another run took less than this fraction of the stopped run's CPU time.
  */
 const quickFraction = 1 / 4;
-
-/** A run that a violation has ended says nothing about how long its test takes. */
-const hasReachedEnd = ({ stopped, verdict }: GoRun) =>
-  stopped === undefined && verdict.failure?.kind !== "violation";
 
 /** The runtime of an older Go writes no records. */
 const minRecordedGo = 23;
@@ -216,14 +211,7 @@ export class GoRunner {
     if (minCpuMs < quickFraction * run.cpuMs) return run;
     const otherFile = `${outputFile}-undetected`;
     const other = await this.#runWithoutDetector({ ...job, outputFile: otherFile });
-    // A lab with thousands of goroutines exceeds the usual slowdown, without doing more work.
-    const isUnderWay =
-      run.gaps !== undefined && run.virtualMs! < other.virtualMs! && run.wakeUps! < other.wakeUps!;
-    const hasEndedEarly =
-      hasReachedEnd(other) &&
-      !isUnderWay &&
-      (other.cpuMs * maxDetectorSlowdown < run.cpuMs || 2 * other.virtualMs! < run.virtualMs!);
-    if (hasEndedEarly) {
+    if (isHang(run, other)) {
       rmSync(otherFile, { force: true });
       return run;
     }
