@@ -6,6 +6,9 @@ import type { JudgedRun } from "./virtual-runs.ts";
 
 const keyOf = ({ job, failure }: RunResult) => `${job.test} ${failure?.cause}`;
 
+/** A test that starts a program is not deterministic, so one pass alone does not acquit it. */
+const maxRepetitions = 20;
+
 /** Decides which simulated runs are repeated alone, and learns from the repetitions. */
 export class Collisions {
   /** Whether a run has had another outcome alone. All later runs are then made alone. */
@@ -26,6 +29,11 @@ export class Collisions {
     // A lab keeps its state in memory, and may have a long failing run for each test.
     const isLab = run.gaps !== undefined;
     return hasSharedFile || (!isLab && !this.#confirmed.has(keyOf(result)));
+  }
+
+  /** Returns how often a suspect run must pass alone. */
+  repetitionsOf({ run }: JudgedRun): number {
+    return run.sharedFile === undefined ? maxRepetitions : 1;
   }
 
   /** Returns what the user needs to know about a run and its repetition. */

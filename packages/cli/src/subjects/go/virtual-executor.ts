@@ -155,7 +155,8 @@ export class VirtualExecutor implements Executor {
       if (this.#mayHaveCollided(judged, turn)) {
         setFailed(judged.result.failure && judged);
         await turn.becomeAlone();
-        if (!this.#isOver) judged = this.#replace(judged, await run(), job);
+        if (!this.#isOver)
+          judged = this.#replace(judged, await this.#repeatAlone(judged, run), job);
       }
       // `takeFailures` has reported it.
       if (!this.#active.has(job)) return done;
@@ -188,6 +189,17 @@ export class VirtualExecutor implements Executor {
   #mayHaveCollided(judged: JudgedRun, turn: Turn): boolean {
     const hasUnwantedCompany = this.maxCapacity !== undefined && turn.hasOverlapped;
     return hasUnwantedCompany && this.#hasVerdict(judged) && this.#collisions.isSuspect(judged);
+  }
+
+  /** Returns the first repetition that does not pass, or else the last. */
+  async #repeatAlone(suspect: JudgedRun, run: () => Promise<JudgedRun>): Promise<JudgedRun> {
+    let alone = await run();
+    for (let left = this.#collisions.repetitionsOf(suspect) - 1; left > 0; left--) {
+      if (this.#isOver || !this.#hasVerdict(alone) || alone.result.failure) break;
+      discard(alone);
+      alone = await run();
+    }
+    return alone;
   }
 
   /** Returns the run that counts, and discards the other one. */

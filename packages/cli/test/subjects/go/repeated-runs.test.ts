@@ -87,36 +87,40 @@ describe("a failure beside runs that nobody asked for", () => {
   });
 
   it.for([
-    { maxWorkers: 2, outcomes: ["pass", "pass"] },
-    { maxWorkers: undefined, outcomes: ["fail", "fail"] },
-  ])("counts only with -p: $outcomes", async ({ maxWorkers, outcomes }) => {
-    const executor = new VirtualExecutor({
-      maxWorkers,
-      options: { workers: 2, checkDeterminism: false, report: false, explainBudget: 0 },
-      runner: { timeoutMs: 1000, kindOf: () => ({}) },
-      realTime: { has: () => false, takeFacts: () => [] },
-      detectorRuns: new DetectorRuns({} as RealTimeTests, () => ""),
-      pending: [],
-    } as unknown as VirtualExecutorDependencies);
-    let active = 0;
-    executor.runs.runWithRetryIfOverloaded = async () => {
-      active++;
-      await Promise.resolve();
-      const result = active > 1 ? fails({}) : pass;
-      await Promise.resolve();
-      active--;
-      return judged(result, { exitCode: 0, stopped: "overdue", cpuMs: 1e9 });
-    };
-    executor.runs.withFiles = (_, result, onResult) => onResult(result);
-    const found: string[] = [];
-    const run = (iteration: number) =>
-      executor.run({ jobs: [{ ...job, iteration }] }, ([first]) => {
-        found.push(first![1].outcome);
-      });
-    await Promise.all([run(0), run(1)]);
-    expect(found).toEqual(outcomes);
-    expect(executor.takeFacts().length > 0).toBe(maxWorkers !== undefined);
-  });
+    { maxWorkers: 2, isFlaky: false, outcomes: ["pass", "pass"] },
+    { maxWorkers: 2, isFlaky: true, outcomes: ["fail", "fail"] },
+    { maxWorkers: undefined, isFlaky: false, outcomes: ["fail", "fail"] },
+  ])(
+    "counts only with -p, or if it is flaky alone: %o",
+    async ({ maxWorkers, isFlaky, outcomes }) => {
+      const executor = new VirtualExecutor({
+        maxWorkers,
+        options: { workers: 2, checkDeterminism: false, report: false, explainBudget: 0 },
+        runner: { timeoutMs: 1000, kindOf: () => ({}) },
+        realTime: { has: () => false, takeFacts: () => [] },
+        detectorRuns: new DetectorRuns({} as RealTimeTests, () => ""),
+        pending: [],
+      } as unknown as VirtualExecutorDependencies);
+      let [active, runsAlone] = [0, 0];
+      executor.runs.runWithRetryIfOverloaded = async () => {
+        active++;
+        await Promise.resolve();
+        const result = active > 1 || (isFlaky && ++runsAlone % 10 === 0) ? fails({}) : pass;
+        await Promise.resolve();
+        active--;
+        return judged(result, { exitCode: 0, stopped: "overdue", cpuMs: 1e9 });
+      };
+      executor.runs.withFiles = (_, result, onResult) => onResult(result);
+      const found: string[] = [];
+      const run = (iteration: number) =>
+        executor.run({ jobs: [{ ...job, iteration }] }, ([first]) => {
+          found.push(first![1].outcome);
+        });
+      await Promise.all([run(0), run(1)]);
+      expect(found).toEqual(outcomes);
+      expect(executor.takeFacts().length > 0).toBe(outcomes[0] === "pass");
+    },
+  );
 });
 
 describe("a run with the race of the course's tester", () => {
