@@ -26,11 +26,14 @@ export function courseOf(tally: Tally): Course | undefined {
   const hasDetector = tally.facts.of("checked").some(({ check }) => check === "raceDetector");
   return {
     verdictOn: (cause) => verdictOn(cause, names),
-    chanceText: (maxFailures) =>
+    chanceText(maxFailures) {
+      if (tally.facts.of("vetFindings").length > 0)
+        return "go test fails before it runs a test, because of the findings of go vet";
       // A single run says nothing new, and runs that stop at a failure overstate its rate.
-      tests.length === 0 || tests.some((it) => it.total < 2 || stoppedByFailures(it, maxFailures))
-        ? undefined
-        : chanceText(tests, hasDetector ? "go test -race" : "go test"),
+      const isBiased = (it: TestTally) => it.total < 2 || stoppedByFailures(it, maxFailures);
+      if (tests.length === 0 || tests.some(isBiased)) return undefined;
+      return chanceText(tests, hasDetector ? "go test -race" : "go test");
+    },
   };
 }
 

@@ -42,6 +42,12 @@ describe("the chance to pass", () => {
     ["two shards", mergeTallies([continued(10, 0), continued(10, 10)]), "about 75%"],
   ])("after %s", (_, tally, text) => expect(chanceOf(tally)).toContain(text));
 
+  it("is nil with findings of go vet", () => {
+    const tally = labWith({});
+    tally.facts.add({ kind: "vetFindings" });
+    expect(chanceOf(tally)).toMatch(/^go test fails before it runs a test/);
+  });
+
   it("is not estimated from runs that stop at a failure, from a replay, or outside a lab", () => {
     const tally = labWith({ failed: 2 });
     expect(chanceOf(tally, { goal: { maxFailures: 2 } })).toBeUndefined();

@@ -65,8 +65,11 @@ export const factKinds = {
   keptLog: kind({ text, finishedRuns: count }, { mergedBy: [], highest: "finishedRuns" }),
   /** The lines in which `replay --check-fix` says whether each cause is gone. */
   fix: kind({ text }, { mergedBy: [] }),
-  /** Names the snapshot of the code with which a test has failed. It is on that machine only. */
-  keptCode: kind({ id: text }, { mergedBy: [] }),
+  /**
+   * Names the snapshot of the code with which a test has failed. It is on that machine only.
+   * `environment` is a short hash of all variables of that command.
+   */
+  keptCode: kind({ id: text }, { mergedBy: [], optional: { environment: text } }),
 
   /** Runs have reached the end of their test, or failed. `code` is that of `RunEvidence`. */
   finished: kind({ code: text }),
@@ -83,6 +86,8 @@ export const factKinds = {
   raceDetectable: kind({}),
   /** The runs are of a lab's own test, with the default schedules. */
   courseTest: kind({}),
+  /** `go vet` has findings, with which `go test` fails before it runs a test. */
+  vetFindings: kind({}),
   /** A race in the course's tester has ended a run, which is not counted. */
   testerRace: kind({}),
   /** A slow line, as --slow-lines names it, has delayed a goroutine. */

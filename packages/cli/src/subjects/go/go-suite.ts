@@ -198,10 +198,11 @@ async function openPackage(
     if (!quiet) output.notify(`raft-stress: ${label}${line}`);
   };
   const printFindings = (findings: string) => {
-    if (findings !== "")
-      output.notify(
-        `${findings}\nraft-stress: these warnings are from go vet; the tests still run`,
-      );
+    if (findings === "") return;
+    opened.facts.add({ kind: "vetFindings", runs: 0 });
+    output.notify(
+      `${findings}\nraft-stress: go test fails on these findings of go vet; here the tests run`,
+    );
   };
   /** `why` is the reason if the whole package runs in real time, and not just single tests. */
   const openReal = async (print: typeof printFindings, why?: string, signal?: AbortSignal) => {

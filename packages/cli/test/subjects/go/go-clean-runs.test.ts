@@ -90,7 +90,7 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
       // Some versions of Go print the name of the package first.
       expect(lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line))).toEqual([
         expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
-        "raft-stress: these warnings are from go vet; the tests still run",
+        "raft-stress: go test fails on these findings of go vet; here the tests run",
       ]);
       expect(result).toEqual({ kinds: [], exitCode: 0 });
     },
