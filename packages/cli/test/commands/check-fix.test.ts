@@ -6,6 +6,7 @@ import { has } from "../../../../scripts/programs.mjs";
 import { logsIn, newDirectory, start } from "../support/command.ts";
 import { flaky, unhurried } from "../support/flaky.ts";
 import { execute } from "../support/in-process.ts";
+import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const summaryOf = (stdout: string) => JSON.parse(stdout.split("\n").at(-1)!);
@@ -61,6 +62,17 @@ it.runIf(has("go"))(
     expect(exitCode).toBe(0);
   },
 );
+
+it("a failure is not gone because its variable is no longer set", async () => {
+  const cwd = project({ "t.mjs": 'if (process.env.BACKEND) throw new Error("lost");' });
+  await execute(["--exec", "node t.mjs", "-n", "4", "-o", "disk"], {
+    cwd,
+    env: { BACKEND: "disk" },
+  });
+  const { stdout, exitCode } = await execute(["replay", "--check-fix", "disk"], { cwd });
+  expect(stdout).toMatch(/Not shown to be gone: Error: lost.*the environment differs/s);
+  expect(exitCode).toBe(5);
+});
 
 describe.runIf(has("linux"))("the check of a runner's tests", () => {
   const passes = (name: string) => `<testcase name="${name}"/>`;

@@ -1,5 +1,6 @@
 // Whether `replay --check-fix` calls a cause gone. The control of most cases has failed so often
 // that three runs suffice. fix-rates.test.ts tests the number of runs.
+import { environmentHash } from "@raft-stress/engine/run/variables";
 import { coverageKeys, invariantKeys, invariants, type RunFailure } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
@@ -104,6 +105,8 @@ describe("the runs of a test", () => {
   it.each<Case>([
     ["enough clean runs", clean, {}, gone],
     ["no run", [], {}, /^unknown/],
+    ["the same environment", clean, { demand: { environment: environmentHash() } }, gone],
+    ["another environment", clean, { demand: { environment: "other" } }, /^unknown.*differs from/s],
     ["one run too few", clean.slice(1), {}, /^unknown: TestA needs 3 new runs, but 2 /],
     ["a failed seed is no new run", clean, twoSeeds, /^unknown: TestA needs/],
     ["a trial run is no new run", endingIn(trialRun), {}, /^unknown: TestA needs/],
@@ -358,11 +361,13 @@ describe("the verdict", () => {
     }
   });
 
-  it("names the variables that the failed run has read and that have changed", () => {
+  it("needs a new control if a variable that the failed run has read has changed", () => {
     const variableHashes = { "*": "old", CHANGED: "old", SAME: "old" };
     const header = { ...demand.header, variableHashes };
     const first = { variableHashes: { "*": "new", CHANGED: "new", SAME: "old", ADDED: "new" } };
-    expect(judge([[first, ...clean], { demand: { header } }])).toMatch(/differs in CHANGED$/);
+    expect(judge([[first, ...clean], { demand: { header } }])).toMatch(
+      /^unknown.* failed runs in CHANGED;/s,
+    );
   });
 
   it.each<[FixVerdict["outcome"][], number]>([

@@ -54,3 +54,12 @@ export function variableHashesOf(
   );
   return Object.fromEntries(names.toSorted().map((name) => [name, hashOf(name)]));
 }
+
+/** Returns the short hash of all variables, for code that does not say which ones it reads. */
+export function environmentHash(): string {
+  // Our own variables are options, which are compared separately.
+  const others = Object.entries(userVariables()).filter(
+    ([name]) => !name.startsWith("RAFT_STRESS"),
+  );
+  return variableHashesOf(["*"], "", Object.fromEntries(others))["*"]!;
+}

@@ -113,8 +113,8 @@ class FixSuite extends LogSuite<FixRow> {
   readonly #recurred = new Set<CheckedCause>();
   /** For each row, its causes that have not recurred. */
   readonly #openCauses = new Map<FixRow, Set<CheckedCause>>();
-  /** The names of the rows whose causes have all recurred, since they were last taken. */
-  readonly #decided: string[] = [];
+  /** The rows whose causes have all recurred, since they were last taken. */
+  readonly #decided = new Set<FixRow>();
   readonly #controls = new Controls();
   #pace: Pace<FixRow> | undefined;
 
@@ -175,8 +175,16 @@ class FixSuite extends LogSuite<FixRow> {
     for (const row of new Set(cause.demands.map((demand) => demand.row))) {
       const open = this.#openCauses.get(row)!;
       open.delete(cause);
-      if (open.size === 0) this.#decided.push(row.name);
+      if (open.size === 0) this.#decided.add(row);
     }
+  }
+
+  /** Each row gets one run, or the summary would report it as untested. */
+  #takeDecided(): readonly string[] {
+    const hasRun = (row: FixRow) => this.#demandsByRow.get(row)![0]!.evidence.runs > 0;
+    const rows = [...this.#decided].filter(hasRun);
+    for (const row of rows) this.#decided.delete(row);
+    return rows.map(({ name }) => name);
   }
 
   #runsOf({ seeds, newRuns }: FixRow): number {
@@ -199,7 +207,7 @@ class FixSuite extends LogSuite<FixRow> {
         const runs = await this.#furtherRuns(endMs, signal);
         return new Map([...runs].map(([{ name }, count]) => [name, count]));
       },
-      takeDecided: () => this.#decided.splice(0),
+      takeDecided: () => this.#takeDecided(),
       otherWork: () => this.#controls.progress,
     };
   }

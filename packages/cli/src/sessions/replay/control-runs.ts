@@ -56,7 +56,8 @@ export class Controls {
       return;
     }
     const { workers, clock } = row.request.options;
-    const key = [code.id, row.test, settingsOf(options), clock === "real" && workers];
+    const { environment } = evidence;
+    const key = [code.id, row.test, settingsOf(options), clock === "real" && workers, environment];
     const name = `${hexHash(JSON.stringify(key), 32)}.control`;
     const shared = this.#shared.get(name) ?? { batches: readKept<Batch[]>(name) ?? [] };
     this.#shared.set(name, shared);

@@ -1,4 +1,5 @@
 // Judges the runs of one row as evidence that one cause is gone.
+import { environmentHash, variableHashesOf } from "@raft-stress/engine/run/variables";
 import {
   invariantKeys,
   invariants,
@@ -9,7 +10,7 @@ import {
 import { flagOf } from "../../options/table.ts";
 import { failureOf } from "../../reports/shown-cause.ts";
 import { caseName, otherCases } from "../../results/cases.ts";
-import { type Control, isRarer } from "../../results/fix-runs.ts";
+import { type Control, isRarer, noControl } from "../../results/fix-runs.ts";
 import { type CaseResult, isTrialRun, type RunResult } from "../../results/run-result.ts";
 import { formatNumber } from "../../terminal/text.ts";
 import { changedVariables } from "./comparison.ts";
@@ -79,8 +80,13 @@ export class FixEvidence {
   realMs = 0;
   /** Whether the test counted as passed in a run whose runner did not name its passing tests. */
   wasUnnamed = false;
-  /** The variables that the failed Go run has read, and that now have other values. */
+  /**
+   * The variables that the failed run may have read, and that now have other values; `*` if their
+   * names are unknown. The old code may pass with them too, so the stored runs are no control.
+   */
   changedVariables: readonly string[] = [];
+  /** Equal for commands in which all those variables are equal. */
+  environment = environmentHash();
   #wasSlowed = false;
   /** The number of runs that are no evidence, by what happened to them. */
   readonly #ends = { early: new Map<string, number>(), suspect: new Map<string, number>() };
@@ -108,11 +114,8 @@ export class FixEvidence {
 
   add(result: RunResult): void {
     const ending = this.#endingOf(result);
-    const { header, row } = this.demand;
-    if (this.runs === 0)
-      this.changedVariables = changedVariables(header, result).filter(
-        (name) => name !== "*" && name in header.variableHashes,
-      );
+    const { row } = this.demand;
+    if (this.runs === 0) this.#compareEnvironment(result);
     const isNew = !isTrialRun(result) && result.job.iteration >= row.seeds.length;
     this.runs++;
     this.realMs += result.realMs;
@@ -128,6 +131,19 @@ export class FixEvidence {
     if (ending.causes) this.#newCauses.push(ending.causes);
     const counts = this.#ends[ending.type];
     counts.set(ending.what, (counts.get(ending.what) ?? 0) + 1);
+  }
+
+  /** Only a simulated Go run says which variables it has read. */
+  #compareEnvironment(result: RunResult): void {
+    const { header, environment = this.environment } = this.demand;
+    if (result.variableHashes === undefined) {
+      this.changedVariables = environment === this.environment ? [] : ["*"];
+    } else {
+      const read = Object.keys(header.variableHashes);
+      this.changedVariables = changedVariables(header, result).filter((it) => read.includes(it));
+      this.environment = JSON.stringify(variableHashesOf(read));
+    }
+    if (this.changedVariables.length > 0) this.control = noControl;
   }
 
   #endingOf(result: RunResult): Ending {

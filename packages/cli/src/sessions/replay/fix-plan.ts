@@ -50,6 +50,8 @@ export interface Demand {
   /** The id of the code that failed, if it was kept, and the options as its log has them. */
   readonly keptCode: string | undefined;
   readonly options: Partial<Options>;
+  /** The hash of all variables of the command that failed, if it is known. */
+  readonly environment: string | undefined;
   readonly failed: FailedTest;
   /** The log of one of its failed runs. */
   readonly header: LogHeader;
@@ -111,8 +113,9 @@ export async function planFixCheck(
         const { name, command = name } = failed.tally.test;
         const before = results.tally.tests.find(({ test }) => test.name === command)!;
         const run = storedRun(results, before, failed.found.shortest);
-        const keptCode = results.tally.facts.of("keptCode").find((it) => it.test === command)?.id;
-        const stored = { failed, header: run.header, before, results, keptCode };
+        const kept = results.tally.facts.of("keptCode").find((it) => it.test === command);
+        const { id: keptCode, environment } = kept ?? {};
+        const stored = { failed, header: run.header, before, results, keptCode, environment };
         for (const series of seriesFor(stored, chosen.options, known !== undefined)) {
           const row = addToRows(rows, series, run, before, await requestFor(run, series));
           sought.demands.push({ ...series, ...stored, row });

@@ -61,7 +61,7 @@ function controlDoubt(checked: CheckedCause): string | undefined {
   if (decisive.length === 0)
     return "it has occurred only with --slow-lines, and no run was delayed at those lines";
   const uncontrolled = decisive.find(({ control }) => control.failed === 0);
-  if (uncontrolled) return noControlText(uncontrolled);
+  if (uncontrolled) return noControlText(uncontrolled) + environmentText(uncontrolled);
   const short = decisive.find(({ pastRuns, control }) => pastRuns < runsToShowGone(control));
   return short && tooFewText(short, checked.lackedMs);
 }
@@ -82,6 +82,16 @@ function noControlText({ demand, control, controlGap, pastRuns }: FixEvidence): 
   return (
     `${clean}, but neither in ${runsText(control.total, "fresh")} of the old code\n  to go ` +
     "on from there, repeat this command with more time, such as --for 2h"
+  );
+}
+
+function environmentText({ changedVariables }: FixEvidence): string {
+  if (changedVariables.length === 0) return "";
+  const names = changedVariables.filter((name) => name !== "*");
+  const where = names.length > 0 ? ` in ${names.join(" and ")}` : "";
+  return (
+    `\n  the environment differs from that of the failed runs${where}; if the failure needs a ` +
+    "variable, set it again"
   );
 }
 
@@ -111,13 +121,11 @@ function goneText(checked: CheckedCause): string {
   );
   const [decisive] = decisiveEvidence(checked) as [FixEvidence];
   const { demand, pastRuns, newRuns } = decisive;
-  const variables = new Set(evidence.flatMap((each) => each.changedVariables));
   const isOrderingBug = ["slowLines", "inTurn"].includes(cause.shortest.failure?.proof?.type ?? "");
   return [
     `not in ${counts.join(", ")}`,
     controlText(decisive) + (counts.length > 1 ? ` of ${demand.row.name}` : ""),
     pastRuns < newRuns && `${formatNumber(pastRuns)} new runs got past it`,
-    variables.size > 0 && `but the environment differs in ${[...variables].join(" and ")}`,
     evidence.some((each) => each.missesSlowLines) && "its slow lines no longer delayed anything",
     evidence.some(({ wasUnnamed }) => wasUnnamed) &&
       "the runner does not name passing tests, so a deleted test would pass too",

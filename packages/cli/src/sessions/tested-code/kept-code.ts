@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync, utimesSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { deserialize, serialize } from "node:v8";
+import { environmentHash } from "@raft-stress/engine/run/variables";
 import { writeAtomically } from "@raft-stress/system/atomic-write";
 import { attempt } from "@raft-stress/system/attempt";
 import { trimCache } from "@raft-stress/system/cache";
@@ -64,7 +65,7 @@ export function codeKeeper(command: Command, suite: Suite): (test: string) => vo
     ids.set(key, id);
     // With --resume, the latest code that has failed counts.
     tally.facts.remove("keptCode", test);
-    tally.facts.add({ kind: "keptCode", test, id });
+    tally.facts.add({ kind: "keptCode", test, id, environment: environmentHash() });
   };
 }
 
