@@ -38,6 +38,7 @@ export interface Raft {
   /**
    * Optional, §6: appends an entry with new voters and learners. `isLeader` is false if this server
    * is not the leader, an earlier change is under way, or this Raft needs several steps for it.
+   * The index in the result is ignored.
    */
   changeMembers?(voters: readonly number[], learners?: readonly number[]): StartResult;
   /**
@@ -47,7 +48,8 @@ export interface Raft {
   transferLeadership?(to: number): void;
   /**
    * Optional, §8: resolves to an index; a read is linearizable once the service has applied that
-   * index. Undefined if this server is not the leader.
+   * index. It counts commands, as in `env.apply()`. Undefined refuses the read. It is also called
+   * on followers, which may ask their leader.
    */
   readIndex?(): Promise<number | undefined>;
   /**
@@ -128,7 +130,8 @@ export interface Persister {
    * Like `save`, for a value of primitives, arrays, plain objects and Uint8Array. It is much faster
    * than encoding the state, because only what has changed is copied. Without a snapshot, the saved
    * one is kept. raft-stress always provides this and `readValue`; they are optional for
-   * environments that you build yourself.
+   * environments that you build yourself. An instance of a class, such as `Map`, is an error. A
+   * change in place is persisted by the next save, and not before.
    */
   saveValue?(state: unknown, snapshot?: Uint8Array): void;
   /** A copy of the state as it was when `saveValue` was last called. Undefined at first boot. */

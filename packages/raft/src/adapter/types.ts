@@ -6,7 +6,10 @@ export interface LogEntry {
   readonly term: Integer;
 }
 
-/** The state of a node. The first entry of a log has index 1, and no-op entries count. */
+/**
+ * The state of a node. The first entry of a log has index 1, and no-op entries count. If yours
+ * start at 0, add 1 to the indexes here and in `adapter.apply`.
+ */
 export interface NodeState<Id, Entry> {
   /** Any capitalization of the three names. A pre-candidate counts as a follower. */
   readonly role: RaftView["role"] | (string & {});

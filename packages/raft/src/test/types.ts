@@ -13,6 +13,10 @@ export interface TestOptions {
   readonly needs?: readonly Feature[];
 }
 
+/**
+ * After it returns, the run waits for its timers. Intervals and timers with `unref()` get 10 s, and
+ * are reported if they are still set.
+ */
 export type TestFunction<Node = unknown> = (cluster: Cluster<Node>) => Promise<void>;
 
 /** Declares a test. `Node` is the type of `cluster.node()`. */
@@ -90,7 +94,7 @@ export interface Cluster<Node = unknown> {
   running(): number[];
   /** The state of a server; undefined while it is down. */
   state(server: number): ServerState | undefined;
-  /** A copy of the commands in a server's state machine. The one with index 1 is first. */
+  /** A copy of the commands in a server's state machine, from index 1. A crash empties it. */
   applied(server: number): unknown[];
   /**
    * The `node` that a running server has passed to `adapter.raft()`, or else the result of its
@@ -127,7 +131,10 @@ export interface Cluster<Node = unknown> {
   /** Stops servers from running, as SIGSTOP does. Their clocks go on, and messages queue up. */
   pause(servers: Servers): void;
   resume(servers: Servers): void;
-  /** Sets the speed of clocks and timers, from 0.001 to 10; 1 is normal. A restart keeps it. */
+  /**
+   * Sets the speed of clocks and timers, from 0.001 to 10; 1 is normal. A restart keeps it, but
+   * `randomFaults` does not.
+   */
   setClockRate(servers: Servers, rate: number): void;
   /**
    * Runs a workload under a random mix of the faults of part X, by default for 10 s. Then it ends
@@ -140,10 +147,13 @@ export interface Cluster<Node = unknown> {
 
   // ---- Messages: a rule acts when a message is about to arrive, and the newest match wins ----
 
+  /** Loses messages. An RPC then fails within 100 ms. */
   drop(matches: MessageFilter): Rule;
+  /** Delivers messages `ms` later. */
   delay(matches: MessageFilter, ms: number): Rule;
   /** Delivers messages again after `ms`. The reply of an RPC cannot arrive twice. */
   duplicate(matches: MessageFilter, ms: number): Rule;
+  /** Keeps messages until `release` or `deliver`. */
   hold(matches: MessageFilter): Hold;
 
   // ---- Optional features ----
