@@ -28,7 +28,7 @@ import { type Recognition, recognise } from "./lab/recognition/recognise.ts";
 import { openEngine } from "./open-engine.ts";
 import { type ReplicaRequest, replicaEnvironment } from "./replicas/comparison.ts";
 import { SimulationLimits } from "./simulation-limits.ts";
-import { hasReachedEnd, isHang } from "./verdict/slow-detector.ts";
+import { hasReachedEnd, isHang } from "./slow-detector.ts";
 import { verdictBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /**

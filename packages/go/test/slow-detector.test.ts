@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { GoRun } from "../src/go-run.ts";
-import { isHang } from "../src/verdict/slow-detector.ts";
+import { isHang } from "../src/slow-detector.ts";
 
 const stopped = { stopped: "busy", cpuMs: 20_000, virtualMs: 5000, wakeUps: 1000, verdict: {} };
 const finished = { cpuMs: 100, virtualMs: 30_000, wakeUps: 9000, verdict: {} };

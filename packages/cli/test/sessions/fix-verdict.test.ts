@@ -33,6 +33,7 @@ const unrelated = "a_test.go:3: no leader";
 const knownBug = { name: "library-bug" };
 const pass: Run = {};
 const skip: Run = { isSkipped: true };
+const skips = (tests: number): Run => ({ facts: [{ kind: "runnerSkips", tests }] });
 const bug = fails(sought);
 const other = fails(unrelated);
 
@@ -105,6 +106,8 @@ describe("the runs of a test", () => {
   it.each<Case>([
     ["enough clean runs", clean, {}, gone],
     ["no run", [], {}, /^unknown/],
+    ["a runner's usual skips", times(4, skips(1)), { before: [bug, skips(1)] }, gone],
+    ["a further skip", times(4, skips(2)), { before: [bug, skips(1)] }, /^unknown.*more tests/],
     ["the same environment", clean, { demand: { environment: environmentHash() } }, gone],
     ["another environment", clean, { demand: { environment: "other" } }, /^unknown.*differs from/s],
     ["one run too few", clean.slice(1), {}, /^unknown: TestA needs 3 new runs, but 2 /],

@@ -70,6 +70,8 @@ export const factKinds = {
    * `environment` is a short hash of all variables of that command.
    */
   keptCode: kind({ id: text }, { mergedBy: [], optional: { environment: text } }),
+  /** The most tests that the runner of a command has skipped in one run. */
+  runnerSkips: kind({ tests: count }, { highest: "tests" }),
 
   /** Runs have reached the end of their test, or failed. `code` is that of `RunEvidence`. */
   finished: kind({ code: text }),

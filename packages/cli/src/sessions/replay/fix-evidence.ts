@@ -158,6 +158,7 @@ export class FixEvidence {
       const skips = results.tally.facts.of("skippedSubtest");
       if (!skips.some(({ test }) => test === before.test.name)) return skip("skipped a subtest");
     }
+    if (this.#skipsMore(result)) return skip("skipped more tests than the old code");
     if (result.excused !== undefined)
       return { type: "early", what: "had an excused liveness failure" };
     if (ending === undefined && result.evidence?.hasEnded === false)
@@ -178,8 +179,16 @@ export class FixEvidence {
     if (result.outcome !== "pass") return this.#endingWith(failuresOf(result), false);
     if (!(reported ? reported.hasUnnamed : before.unnamedRuns > 0))
       return { type: "suspect", what: `did not report ${name}` };
+    if (this.#skipsMore(result)) return skip("skipped more tests than the old code");
     this.wasUnnamed = true;
     return { type: "past" };
+  }
+
+  /** Without results per test, only the runner's counts show that the failed one may be skipped. */
+  #skipsMore({ facts = [] }: RunResult): boolean {
+    const { results, before } = this.demand;
+    const old = results.tally.facts.of("runnerSkips").find(({ test }) => test === before.test.name);
+    return facts.some((it) => it.kind === "runnerSkips" && it.tests > (old?.tests ?? Infinity));
   }
 
   /** `mayBeOwn` is false for the failures of a runner's other tests. */

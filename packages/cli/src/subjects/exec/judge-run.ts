@@ -54,7 +54,10 @@ export function judgeRun(run: EndedRun, project: Project): Judgement {
   const hasExited = run.exitCode !== undefined && !run.timedOut;
   const hasEnded =
     hasExited && !summary?.unfinished && !judged.isSkipped && judged.failure?.kind !== "no-test";
-  return { ...judged, evidence: { code: "user", hasEnded, checks: [] } };
+  const counted = summary
+    ? withFact(judged, { kind: "runnerSkips", tests: summary.skipped })
+    : judged;
+  return { ...counted, evidence: { code: "user", hasEnded, checks: [] } };
 }
 
 function judgeResults(run: EndedRun, summary: Summary | undefined, project: Project): Judgement {

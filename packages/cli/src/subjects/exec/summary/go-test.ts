@@ -19,7 +19,7 @@ export const readGoTest: SummaryReader = (printed, { command = "", program, isCu
     if (i % 2 === 1 || (line === "" && !testBinaryLine.test(text))) return [];
     // If Go's own exit status is 0, a test has printed this.
     if (line === "" ? /^--- FAIL: [\s\S]*^FAIL$/m.test(text) : line.startsWith("FAIL"))
-      return isOwnStatus ? [] : { failed: 1 };
+      return { failed: Number(!isOwnStatus), skipped: testsIn(text, true).skipped ?? 0 };
     // A script may test a package twice.
     if (isCached(line)) return executed.has(packageOf(line)) ? [] : { cached: 1 };
     if (/\[no test/.test(line)) return {};

@@ -1,5 +1,5 @@
 // Tells a run that hangs from one that the race detector has made too slow.
-import type { GoRun } from "../go-run.ts";
+import type { GoRun } from "./go-run.ts";
 
 /** The race detector slows a run down by at most about this factor. */
 const maxDetectorSlowdown = 40;
