@@ -24,6 +24,8 @@ export interface CauseCount {
   underLoad: number;
   /** How many of them had the Go schedule `stalls`. */
   stalled?: number;
+  /** In how many of them another cause came first. */
+  later?: number;
   /** The known bugs among these runs. Absent if there is none. */
   readonly diagnoses?: readonly Diagnosis[] | undefined;
   /** Whether it was a secondary failure in all these runs: see `RunFailure`. */
@@ -164,6 +166,7 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
     ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
+    ...(second.later && { later: (first.later ?? 0) + second.later }),
     ...(second.continued && { continued: addContinued(first.continued, second.continued) }),
     ...(second.standing === "new" && { standing: "new" }),
     ...(seeds.length > 0 && { seeds: seeds.slice(0, maxSeeds) }),
@@ -222,7 +225,7 @@ function runToShow(first: FailedRun, second: FailedRun): FailedRun {
 export function causesOfRun(result: RunResult, log?: string, firstAt = 0): readonly CauseCount[] {
   const { outcome, failure, external } = result;
   const shortest = failedRun(result, log);
-  return [failure, ...(failure?.further ?? [])].map((each) => {
+  return [failure, ...(failure?.further ?? [])].map((each, position) => {
     const subtests = each?.subtests?.map((name) => [name, 1]);
     const retired = each ? retiredIdentities(each) : [];
     const diagnoses = diagnosesOf(each);
@@ -236,6 +239,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
       count: 1,
       underLoad: external?.underLoad ? 1 : 0,
       ...(result.schedule === "stalls" && { stalled: 1 }),
+      ...(position > 0 && { later: 1 }),
       firstAt,
       shortest,
       ...(external === undefined && { seeds: [result.job.seed] }),

@@ -185,16 +185,16 @@ export function reportedCauses({ causes }: TestTally): readonly CauseCount[] {
 }
 
 /**
- * Returns the number of a test's failed runs that are not accepted. A run may have several causes.
+ * Returns the number of a test's failed runs that are not accepted. A run may have several causes,
+ * and counts for its first. If that is accepted and a later one is not, this is a lower bound.
  */
 export function unacceptedRuns(test: TestTally): number {
   const all = [test, ...test.cases.values()].flatMap(({ causes }) => [...causes.values()]);
   const others = all.filter(({ acceptedFor }) => acceptedFor === undefined);
   if (others.length === all.length) return test.failed;
-  return Math.min(
-    test.failed,
-    others.reduce((sum, { count }) => sum + count, 0),
-  );
+  const asFirst = others.reduce((sum, { count, later = 0 }) => sum + count - later, 0);
+  const ofOneCause = others.reduce((most, { count }) => Math.max(most, count), 0);
+  return Math.min(test.failed, Math.max(asFirst, ofOneCause));
 }
 
 /** Reports whether a run has failed with a cause that is not accepted. */

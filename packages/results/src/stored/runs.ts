@@ -47,7 +47,7 @@ const cause = fields(
   { cause: text, count, underLoad: count, firstAt: count, shortest: failedRun },
   {
     ...{ id: json.id, idVersion: count, retired: formerIdentities, code: failingCode },
-    ...{ stalled: count, seeds: texts, subtests: countsByName, isSecondary: flag },
+    ...{ stalled: count, later: count, seeds: texts, subtests: countsByName, isSecondary: flag },
     continued: fields({ runs: count, failed: count }, { reason: text }),
     diagnoses: v.array(v.object({ ...json.knownBug.entries, name: text, runs: count })),
   },

@@ -48,7 +48,8 @@ function failingText(failing: readonly FixEvidence[]): string {
   );
   const [{ demand, newReason = "" }] = failing as [FixEvidence];
   const { found, tally } = demand.failed;
-  const before = `before: ${found.count} of ${tally.total}`;
+  const which = failing.length > 1 ? ` in ${demand.row.name}` : "";
+  const before = `before${which}: ${found.count} of ${tally.total}`;
   // The headline quotes a stored run, and a Raft's messages differ in every run.
   const hasOtherValues =
     !found.shortest.failure?.property && newReason !== found.shortest.failure?.reason;

@@ -199,7 +199,8 @@ describe.each([
 
   it("fail the run in the same way if the command exits with 0", () => {
     const { outcome, reported } = judged(output);
-    expect(judged(output, 0)).toMatchObject({ outcome, reported, facts: [{ kind: "note" }] });
+    const facts = [{ kind: "note" }, { kind: "runnerSkips" }];
+    expect(judged(output, 0)).toMatchObject({ outcome, reported, facts });
   });
 });
 
