@@ -18,8 +18,8 @@ export const ciFiles = [
   "harness/test/invariants/random-histories",
   "harness/test/scenarios/{beyond/scenarios,beyond/snapshot-transfers,kv/all-tests,paper/paper}",
   // They start many commands.
-  "cli/test/{clone,install,released,api/stopping}",
-  "cli/test/results/rules-and-exceptions",
+  "cli/test/{clone,install,limits,released,api/stopping}",
+  "cli/test/results/{local-notes,rules-and-exceptions}",
   "cli/test/commands/{accept,at-commit,init,kept-logs,merge,printed-commands,replay-settings}",
   "cli/test/commands/check-fix",
   "cli/test/sessions/fix-rates",
@@ -30,7 +30,7 @@ export const ciFiles = [
   "cli/test/running/{conclusion,testing-nothing}",
   "cli/test/sessions/{bisect/bisect,branches/command,remote/*,resume}",
   "cli/test/subjects/process/{machine,stopping}",
-  "cli/test/subjects/typescript/loading/{built-files,containment,loading,lost-threads}",
+  "cli/test/subjects/typescript/loading/{built-files,containment,load,loading,lost-threads}",
   "cli/test/subjects/typescript/user-tests/command",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick
   // tier only compiles the one for the native engine.

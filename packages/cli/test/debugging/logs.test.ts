@@ -147,7 +147,9 @@ describe("a TypeScript run", { tags: "ci" }, () => {
   });
 });
 
-it("answers from another run with the same failure, if only raft-stress has changed", async () => {
+it("answers from another run with the same failure, if only raft-stress has changed", {
+  tags: "ci",
+}, async () => {
   const { ask, log } = await run(
     `--raft ${fileOf("examples/lab-style-buggy/raft.ts")} TestFigure8Unreliable2C -n 3`,
   );

@@ -93,7 +93,9 @@ describe("a Raft that takes no snapshots", () => {
   const raft = `import { makeRaft } from ${JSON.stringify(fileOf("examples/lab-style/raft.ts"))};
     export default (env) => Object.assign(makeRaft(env), { snapshot() {} });`;
 
-  it("fails --strict in the tests of snapshots, also when shards are merged", async () => {
+  it("fails --strict in the tests of snapshots, also when shards are merged", {
+    tags: "ci",
+  }, async () => {
     const cwd = project({ "raft.mjs": raft });
     const tests = ["TestSnapshotCrashes2X", "TestSnapshotTransfers2X", "TestPartitions2X"];
     const args = ["--raft", "raft.mjs", ...tests, "-n", "2", "--seed", "1", "-p", "1", "--strict"];

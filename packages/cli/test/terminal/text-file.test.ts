@@ -35,7 +35,9 @@ it.each<[string, (text: string) => Buffer]>([
   expect((await start(["logs", "saved.log"], { cwd })).stdout).toBe(trace);
 });
 
-it("replays a log of another machine, also with spaces at the end of its lines", async () => {
+it("replays a log of another machine, also with spaces at the end of its lines", {
+  tags: "ci",
+}, async () => {
   const raft = { "src/raft.mjs": readFileSync(fixtures.neverElects, "utf8") };
   const [theirs, ours] = [project(raft), project(raft)];
   const args = ["TestInitialElection2A", "-n", "1", "-o", "logs", "--raft", "src/raft.mjs"];

@@ -129,6 +129,7 @@ describe("--exec", () => {
 
   it.runIf(has("sh", "coreutils"))(
     "measures the processor time of a command and its children with --timing",
+    { tags: "ci" },
     async () => {
       const busy = "i=0; while [ \\$i -lt 300000 ]; do i=\\$((i+1)); done";
       const { stdout } = await start([
@@ -157,7 +158,9 @@ describe("--exec", () => {
     },
   );
 
-  it("supports --loop, --for, --max-failures and --until, as built-in tests do", async () => {
+  it("supports --loop, --for, --max-failures and --until, as built-in tests do", {
+    tags: "ci",
+  }, async () => {
     const args = ["--exec", exitWith(0), "-l", "-g", "2", "-n", "2", "-p", "2", "--json", "-"];
     const loop = await withDeadlineWhen((text) => countRuns(text) > 2, args);
     const iterations = runLines(loop.stdout).map(({ iteration }) => iteration);
@@ -218,7 +221,9 @@ describe("--exec", () => {
   });
 
   describe("a run of --exec", () => {
-    it("gets its seed as a number, and has the same iteration when it is replayed", async () => {
+    it("gets its seed as a number, and has the same iteration when it is replayed", {
+      tags: "ci",
+    }, async () => {
       const cwd = newDirectory();
       const print = nodeScript("console.log(...args); process.exitCode = 1");
       const command = ["--exec", `${print} {seed:int} {worker} {iter}`];

@@ -23,7 +23,7 @@ function problems(results: readonly IterationResult[]): string[] {
 describe("the scenarios of the API", () => {
   const seeds = seedsUpTo(repetition({ usual: 1, nightly: 30 }));
 
-  it("pass on the built-in Raft, and repeat exactly", async () => {
+  it("pass on the built-in Raft, and repeat exactly", { tags: "ci" }, async () => {
     const settings = { checkDeterminism: true };
     const results = await runFile(fixture("scenarios.ts"), { seeds, settings });
     expect(problems(results)).toEqual([]);
