@@ -44,7 +44,7 @@ export async function prepareRecording(
     // The verdict is valid without a recording, so the error is only noted.
     const replay = found.log === undefined ? "a replay with" : replayOfLog(found.log);
     const rest = hasResume ? "" : `; for more leads: ${replay} ${moreTimeOption(deadlines)}`;
-    const why = isEndingAfterSignal() ? "a signal left no time" : "there was no time left";
+    const why = isEndingAfterSignal() ? "a signal left no time" : "the budget left no time";
     const note = signal.aborted
       ? `${why} to record this run${rest}`
       : `raft-stress could not record this run; please report this: ${error}`;

@@ -34,6 +34,7 @@ const knownBug = { name: "library-bug" };
 const pass: Run = {};
 const skip: Run = { isSkipped: true };
 const skips = (tests: number): Run => ({ facts: [{ kind: "runnerSkips", tests }] });
+const ran = (tests: number): Run => ({ facts: [{ kind: "runnerTests", tests }] });
 const bug = fails(sought);
 const other = fails(unrelated);
 
@@ -107,7 +108,9 @@ describe("the runs of a test", () => {
     ["enough clean runs", clean, {}, gone],
     ["no run", [], {}, /^unknown/],
     ["a runner's usual skips", times(4, skips(1)), { before: [bug, skips(1)] }, gone],
-    ["a further skip", times(4, skips(2)), { before: [bug, skips(1)] }, /^unknown.*more tests/],
+    ["a further skip", times(4, skips(2)), { before: [bug, skips(1)] }, /^unknown.*or lacked/],
+    ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, gone],
+    ["a missing test", times(4, ran(1)), { before: [bug, ran(2)] }, /^unknown.*or lacked/],
     ["the same environment", clean, { demand: { environment: environmentHash() } }, gone],
     ["another environment", clean, { demand: { environment: "other" } }, /^unknown.*differs from/s],
     ["one run too few", clean.slice(1), {}, /^unknown: TestA needs 3 new runs, but 2 /],

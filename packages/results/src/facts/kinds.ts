@@ -70,7 +70,8 @@ export const factKinds = {
    * `environment` is a short hash of all variables of that command.
    */
   keptCode: kind({ id: text }, { mergedBy: [], optional: { environment: text } }),
-  /** The most tests that the runner of a command has skipped in one run. */
+  /** The most tests that a command's runner is known to have run, or skipped, in one run. */
+  runnerTests: kind({ tests: count }, { highest: "tests" }),
   runnerSkips: kind({ tests: count }, { highest: "tests" }),
 
   /** Runs have reached the end of their test, or failed. `code` is that of `RunEvidence`. */

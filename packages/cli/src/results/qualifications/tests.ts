@@ -20,12 +20,18 @@ export function skippedTests(tally: Tally): readonly QualificationText[] {
     ({ test, total, skipped }) => total === 0 && skipped > 0 && !withoutFault.has(test.name),
   );
   const partly = tally.facts.of("skippedSubtest").map(({ test }) => test!);
+  const withoutRows = tally.tests.filter(({ cases, total }) => cases.size === 0 && total > 0);
+  const unnamed = tally.facts
+    .of("runnerSkips")
+    .filter(({ test, tests }) => tests > 0 && withoutRows.some((row) => row.test.name === test))
+    .map(({ test }) => test!);
   return [
     ...testList(
       "Skipped in every run",
       skipped.map(({ test }) => test.name),
     ),
     ...testList("Passed with skipped subtests", partly),
+    ...testList("Passed, but the runner skipped tests", unnamed),
   ];
 }
 

@@ -32,6 +32,8 @@ type Ending =
       readonly causes?: readonly string[];
     };
 
+const lackedTests: Ending = { type: "suspect", what: "skipped or lacked a test of the old code" };
+
 /** Why a control has too few failures. `why` says why the old code cannot be run. */
 type ControlGap =
   | { readonly type: "noTime" | "unchanged" }
@@ -158,7 +160,7 @@ export class FixEvidence {
       const skips = results.tally.facts.of("skippedSubtest");
       if (!skips.some(({ test }) => test === before.test.name)) return skip("skipped a subtest");
     }
-    if (this.#skipsMore(result)) return skip("skipped more tests than the old code");
+    if (ending === undefined && this.#lacksTests(result)) return lackedTests;
     if (result.excused !== undefined)
       return { type: "early", what: "had an excused liveness failure" };
     if (ending === undefined && result.evidence?.hasEnded === false)
@@ -179,16 +181,21 @@ export class FixEvidence {
     if (result.outcome !== "pass") return this.#endingWith(failuresOf(result), false);
     if (!(reported ? reported.hasUnnamed : before.unnamedRuns > 0))
       return { type: "suspect", what: `did not report ${name}` };
-    if (this.#skipsMore(result)) return skip("skipped more tests than the old code");
+    if (this.#lacksTests(result)) return lackedTests;
     this.wasUnnamed = true;
     return { type: "past" };
   }
 
-  /** Without results per test, only the runner's counts show that the failed one may be skipped. */
-  #skipsMore({ facts = [] }: RunResult): boolean {
+  /** Without results per test, only the runner's counts show that the failed one may be missing. */
+  #lacksTests({ facts = [] }: RunResult): boolean {
     const { results, before } = this.demand;
-    const old = results.tally.facts.of("runnerSkips").find(({ test }) => test === before.test.name);
-    return facts.some((it) => it.kind === "runnerSkips" && it.tests > (old?.tests ?? Infinity));
+    const old = (kind: "runnerTests" | "runnerSkips") =>
+      results.tally.facts.of(kind).find(({ test }) => test === before.test.name)?.tests;
+    return facts.some(
+      (fact) =>
+        (fact.kind === "runnerTests" && fact.tests < (old(fact.kind) ?? 0)) ||
+        (fact.kind === "runnerSkips" && fact.tests > (old(fact.kind) ?? Infinity)),
+    );
   }
 
   /** `mayBeOwn` is false for the failures of a runner's other tests. */

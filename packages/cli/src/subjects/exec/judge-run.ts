@@ -14,6 +14,7 @@ import {
   type Verdict,
   verdict,
 } from "@raft-stress/results";
+import type { CommandFact } from "@raft-stress/results/facts";
 import { unusableReport } from "../../results/cause-count.ts";
 import type { Project } from "../../results/fingerprint/project.ts";
 import { laterTests } from "../../results/qualifications/lost-checks.ts";
@@ -54,10 +55,13 @@ export function judgeRun(run: EndedRun, project: Project): Judgement {
   const hasExited = run.exitCode !== undefined && !run.timedOut;
   const hasEnded =
     hasExited && !summary?.unfinished && !judged.isSkipped && judged.failure?.kind !== "no-test";
-  const counted = summary
-    ? withFact(judged, { kind: "runnerSkips", tests: summary.skipped })
-    : judged;
-  return { ...counted, evidence: { code: "user", hasEnded, checks: [] } };
+  const counts: readonly CommandFact[] = summary
+    ? [
+        { kind: "runnerTests", tests: summary.passed },
+        { kind: "runnerSkips", tests: summary.skipped },
+      ]
+    : [];
+  return { ...counts.reduce(withFact, judged), evidence: { code: "user", hasEnded, checks: [] } };
 }
 
 function judgeResults(run: EndedRun, summary: Summary | undefined, project: Project): Judgement {

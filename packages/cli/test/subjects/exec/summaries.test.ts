@@ -1,13 +1,17 @@
 // Real runners that exited with status 0: Go 1.26, gotestsum 1.13, pytest 9.2, vitest 4, jest 30,
 // mocha 12, Node 20, Cargo 1.95, nextest, CMake 3.25, GoogleTest and Maven 3.8.
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { Project } from "../../../src/results/fingerprint/project.ts";
+import { skippedTests } from "../../../src/results/qualifications/tests.ts";
+import { count, emptyTally } from "../../../src/results/tally.ts";
 import { programOf, withRunnerArguments } from "../../../src/subjects/exec/runners/name-tests.ts";
 import { start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
+import { finished, testInfo } from "../../support/tests.ts";
 import { judgeEnded } from "./judged.ts";
 
 interface Recording {
@@ -80,3 +84,29 @@ func TestCounted(t *testing.T) {
     expect([exitCode, readFileSync(count, "utf8")]).toEqual([0, "xxx"]);
   },
 );
+
+it.runIf(has("go"))("calls no Go test fixed that no longer runs", { tags: "ci" }, async () => {
+  const source = (broken: string) => `package coin
+import "testing"
+func TestSound(t *testing.T) {}
+${broken}`;
+  const cwd = project({
+    "go.mod": "module coin\n",
+    "coin_test.go": source('func TestBroken(t *testing.T) { t.Fatal("lost") }'),
+  });
+  await execute(["--exec", "go test", "-n", "1", "-o", "old", "--no-report"], { cwd });
+  writeFileSync(join(cwd, "coin_test.go"), source(""));
+  const { stdout, exitCode } = await execute(["replay", "--check-fix", "old"], { cwd });
+  expect(stdout).toMatch(/Not shown to be gone: .*lost.*\n.* skipped or lacked a test/);
+  expect(exitCode).toBe(5);
+});
+
+it("reports the skipped tests of a runner whose tests have no rows", () => {
+  const output =
+    "=== RUN   TestA\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n--- SKIP: TestB (0.00s)\n";
+  const { facts = [] } = judge({ command: "go test", output, expected: "pass" }, false);
+  const tally = emptyTally([testInfo("go", "")]);
+  const run = finished({});
+  count(tally, { ...run, result: { ...run.result, facts } });
+  expect(skippedTests(tally)).toMatchObject([{ text: "Passed, but the runner skipped tests: go" }]);
+});

@@ -17,9 +17,15 @@ export const readGoTest: SummaryReader = (printed, { command = "", program, isCu
   return parts.flatMap((text, i): Partial<Summary> | [] => {
     const line = parts[i + 1] ?? "";
     if (i % 2 === 1 || (line === "" && !testBinaryLine.test(text))) return [];
+    // A TestMain may exit with 0 after a failure.
+    if (
+      /^--- FAIL: [\s\S]*^FAIL\n(?:coverage: .*\n)?(?![\s\S])/m.test(text) &&
+      line.startsWith("ok")
+    )
+      return failedPackage(text, 1);
     // If Go's own exit status is 0, a test has printed this.
     if (line === "" ? /^--- FAIL: [\s\S]*^FAIL$/m.test(text) : line.startsWith("FAIL"))
-      return { failed: Number(!isOwnStatus), skipped: testsIn(text, true).skipped ?? 0 };
+      return failedPackage(text, Number(!isOwnStatus));
     // A script may test a package twice.
     if (isCached(line)) return executed.has(packageOf(line)) ? [] : { cached: 1 };
     if (/\[no test/.test(line)) return {};
@@ -30,8 +36,16 @@ export const readGoTest: SummaryReader = (printed, { command = "", program, isCu
 const isCached = (line: string) => line.includes("\t(cached)");
 const packageOf = (line: string) => line.split(/\s+/)[1];
 
+/** The package counts as the one failure, so all tests that it has run count as passed. */
+function failedPackage(text: string, failed: number): Partial<Summary> {
+  const { skipped = 0 } = testsIn(text, true);
+  return { failed, skipped, passed: startedIn(text) - skipped };
+}
+
+const startedIn = (text: string) => matchCount(text, /=== RUN {3}[^\s/]+$/gm);
+
 function testsIn(text: string, isVerbose: boolean): Partial<Summary> {
-  const started = matchCount(text, /=== RUN {3}[^\s/]+$/gm);
+  const started = startedIn(text);
   if (started === 0) return { passed: Number(!isVerbose || /^Benchmark/m.test(text)) };
   const ended = (result: string) =>
     matchCount(text, new RegExp(`--- ${result}: [^\\s/]+ \\(`, "g"));

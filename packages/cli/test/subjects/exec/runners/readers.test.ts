@@ -199,7 +199,7 @@ describe.each([
 
   it("fail the run in the same way if the command exits with 0", () => {
     const { outcome, reported } = judged(output);
-    const facts = [{ kind: "note" }, { kind: "runnerSkips" }];
+    const facts = [{ kind: "note" }, { kind: "runnerTests" }, { kind: "runnerSkips" }];
     expect(judged(output, 0)).toMatchObject({ outcome, reported, facts });
   });
 });
