@@ -108,7 +108,7 @@ function mayShare(reader: Step, writer: Step, key: string): boolean {
   const isInNodes = reader.entry.server >= 0 && writer.entry.server >= 0;
   if (isInNodes && reader.entry.server !== writer.entry.server) return false;
   const typeOf = (object: string | undefined) => object?.replace(/#.*/, "");
-  return own.object === other.object || typeOf(own.object) !== typeOf(other.object);
+  return own.object === writer.object || typeOf(own.object) !== typeOf(writer.object);
 }
 
 /** Returns the last time that a condition on the way to a change had the other result. */

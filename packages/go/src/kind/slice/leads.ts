@@ -82,11 +82,9 @@ function slice(steps: Steps, checks: readonly Lead[]): readonly Dependence[] {
 
 /** Fields are matched by name, so the reader may have used that of another object. */
 function mayBeOtherObject(steps: Steps, { step, reader, key }: Dependence): boolean {
-  const objectOf = ({ statement }: Step) => statement.call.object;
-  if (objectOf(step) === undefined || objectOf(step) === objectOf(reader!)) return false;
-  return steps
-    .changing(key!)
-    .some((other) => objectOf(other) && objectOf(other) !== objectOf(step));
+  const { object } = step;
+  if (object === undefined || object === reader!.statement.call.object) return false;
+  return steps.changing(key!).some((other) => other.object && other.object !== object);
 }
 
 function leadOf(timeline: Timeline, steps: Steps, dependence: Dependence): Lead {

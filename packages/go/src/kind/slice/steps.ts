@@ -17,6 +17,8 @@ export interface Step extends Accesses {
   readonly entry: TimelineEntry;
   readonly place: string;
   readonly statement: Statement;
+  /** The object that it writes to, such as `peer#2`, or else the receiver of its method. */
+  readonly object: string | undefined;
   /** The last statements of the calls that it has made. */
   readonly returns: readonly Statement[];
   /** The last operand of its condition that was evaluated. */
@@ -80,6 +82,9 @@ export class Steps {
       entries.findIndex(({ topic }) => topic === "SETS"),
       0,
     );
+    const { content } = entries[effect]!;
+    const written =
+      typeof content !== "string" && content.kind === "write" ? content.object : undefined;
     const returns = statement.calls.flatMap(({ statements }) => statements.slice(-1));
     // A call that began before the recording, such as a long poll, is not linked to its caller.
     const previous = this.#latestByGoroutine.get(entries[0]!.goroutine);
@@ -98,6 +103,7 @@ export class Steps {
       entry: entries[effect]!,
       place,
       statement,
+      object: written ?? statement.call.object,
       returns,
       condition: parts.findLast((part) => part.step === "condition"),
     };

@@ -39,6 +39,7 @@ function testsOn(engine: string): void {
     ["TestPolledAlarm", /wrote a.armed = 0 \(was 2\) .* slice_test.go:12\n/],
     ["TestTakenToken", /#\d+ .* slice_test.go:44\n.*--code "?\d+@slice_test.go:44/s],
     ["TestCleanUp", /: always\n(?! +#)/],
+    ["TestLaterGate", /: still open.*\n(?! +#)/],
     ["TestEarlyRead", /had already used count at +slice_test.go:54\n +slice_test.go:56/],
   ])("is not needed to go backwards from the check of %s", { tags: "ci" }, async (test, step) => {
     expect(await report("0", test, "--report", "--schedules", "in-turn")).toMatch(step);
