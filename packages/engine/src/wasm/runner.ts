@@ -12,6 +12,7 @@ import {
   type EngineRun,
   type RunEnd,
   runLimitMs,
+  type StopReason,
 } from "../run/runner.ts";
 import { memoryLimitBytes } from "./host/machine.ts";
 import { virtualRunDirectory } from "./host/paths.ts";
@@ -94,7 +95,11 @@ export class WasmRunner extends BaseRunner {
     const abort = new AbortController();
     const beganMs = performance.now();
     // Runs never block, so real time approximates CPU time.
-    const timer = setTimeout(() => abort.abort("overdue"), runLimitMs);
+    let isOverdue = false;
+    const timer = setTimeout(() => {
+      isOverdue = true;
+      stopWithStacks(abort, task.isLate, "overdue");
+    }, runLimitMs);
     const programs = this.#programs.serve({ path: runDirectory, layout, root }, copy, abort);
     const guard = setInterval(() => {
       if (limitOutput(outputFile, this.outputLimitBytes)) abort.abort("output");
@@ -118,11 +123,12 @@ export class WasmRunner extends BaseRunner {
       const output = end
         ? Buffer.from(end.output)
         : withRealPaths(outputOfStopped(outputFile), task.sources);
+      const stopped = end?.stopped ?? abort.signal.reason;
       return {
         // A stopped run does not report its time.
         cpuMs: performance.now() - beganMs,
-        stopped: abort.signal.reason,
         ...end,
+        stopped: isOverdue && stopped === "late" ? "overdue" : stopped,
         schedule,
         memoryLimitBytes,
         output,
@@ -137,10 +143,7 @@ export class WasmRunner extends BaseRunner {
   }
 
   protected stopCurrentRuns(): void {
-    for (const [abort, isLate] of this.#active) {
-      Atomics.store(isLate, 0, 1);
-      setTimeout(() => abort.abort("closed"), stacksLimitMs).unref();
-    }
+    for (const [abort, isLate] of this.#active) stopWithStacks(abort, isLate, "closed");
   }
 
   protected async closeThreads(): Promise<void> {
@@ -153,6 +156,12 @@ export class WasmRunner extends BaseRunner {
     this.#exited = Promise.all([this.#exited, this.#threads.destroy()]);
     for (const abort of this.#active.keys()) abort.abort(reason);
   }
+}
+
+/** Asks a run to print its stacks and end. If it does not, it is aborted with `reason`. */
+function stopWithStacks(abort: AbortController, isLate: Int32Array, reason: StopReason): void {
+  Atomics.store(isLate, 0, 1);
+  setTimeout(() => abort.abort(reason), stacksLimitMs).unref();
 }
 
 /** Piscina may emit an error if a result was already sent when its task was cancelled. */

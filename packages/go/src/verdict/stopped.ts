@@ -1,7 +1,7 @@
 // Judges and describes runs that raft-stress has stopped.
 
 import type { RunEnd, StopReason } from "@raft-stress/engine/run/runner";
-import { idAt, type RunFailure, type Verdict, verdict } from "@raft-stress/results";
+import { idAt, type RunFailure, type Verdict, verdict, withFormer } from "@raft-stress/results";
 import type { FinishedRun } from "./checker.ts";
 import { failingCall } from "./failing-call.ts";
 import { goRace, hasFailed, raceReport } from "./failure.ts";
@@ -96,8 +96,11 @@ export function checkLimits({ run, output, context: { test } }: FinishedRun): Ve
       return withServerName(stoppedServer(output)?.server, verdict("memory", found));
     }
     case "overdue": {
-      const sentence = `spinning: 5 minutes of CPU time${where}`;
-      return stuckVerdict(output) ?? verdict("spinning", { id, cause: sentence, sites });
+      const cause = "spinning: 5 minutes of CPU time";
+      const found =
+        stuckVerdict(output) ?? verdict("spinning", { id, cause: cause + where, sites });
+      const failure = withFormer(found.failure!, "overdueWithoutStacks", { id: { check }, cause });
+      return { ...found, failure };
     }
     case "busy": {
       const sentence = `still running after 20 s of CPU time with the race detector${where}`;

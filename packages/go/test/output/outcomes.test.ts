@@ -127,9 +127,10 @@ lab/kvtest.TestA(0x2)
 
 gs     0x0
 `;
-  expect(judgeVirtualRun(run, output, context).failure?.reason).toBe(
-    "spinning: 5 minutes of CPU time, the test waits (sleep) in kvtest.TestA (a_test.go:5)",
-  );
+  expect(judgeVirtualRun(run, output, context).failure).toMatchObject({
+    reason: "spinning: 5 minutes of CPU time, the test waits (sleep) in kvtest.TestA (a_test.go:5)",
+    formerly: [{ cause: "spinning: 5 minutes of CPU time", id: { check: "limit/overdue" } }],
+  });
 });
 
 it.each([

@@ -51,6 +51,8 @@ const changes = {
   earlyDeadlock: { hadId: true, isBroad: true, idVersion: 3 },
   /** Up to 1.11.0, an assertion was placed in its library, if that does not call `t.Helper`. */
   assertionLibrary: { hadId: true, isBroad: true, idVersion: 3 },
+  /** Up to 1.11.0, a run that used up its CPU time on WebAssembly had no stacks. */
+  overdueWithoutStacks: { hadId: true, isBroad: true, idVersion: 3 },
 } satisfies Record<string, Change>;
 
 /** Adds the identities that a failure had before a change, unless they are its current one. */

@@ -4,8 +4,9 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileTests, GoRunner } from "@raft-stress/go";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { runLimitMs } from "../../../../engine/src/run/runner.ts";
 import { describeStopPosition } from "../../../../go/src/verdict/stopped.ts";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
 import { logsIn, newDirectory, runLines, start, until } from "../../support/command.ts";
@@ -59,14 +60,26 @@ describe.runIf(has("go"))("the engines of --go", () => {
       workers: 1,
       timeoutMs: 2 ** 31,
     });
-    const outputFile = join(newDirectory(), "output");
-    const seed = "5e1f09a7c3d2b481";
-    const run = runner.run({ test: "TestBusy", seed, isHarsh: false, outputFile });
-    await until(() => existsSync(outputFile) && readFileSync(outputFile).includes("waits"));
-    runner.stopLate();
-    const position = describeStopPosition("TestBusy", await run);
+    const stopped = async (stop: () => void) => {
+      const outputFile = join(newDirectory(), "output");
+      const seed = "5e1f09a7c3d2b481";
+      const run = runner.run({ test: "TestBusy", seed, isHarsh: false, outputFile });
+      await until(() => existsSync(outputFile) && readFileSync(outputFile).includes("waits"));
+      stop();
+      return run;
+    };
+    const timers = vi.spyOn(globalThis, "setTimeout");
+    onTestFinished(() => timers.mockRestore());
+    const overdue = await stopped(() =>
+      timers.mock.calls.find(([, ms]) => ms === runLimitMs)![0](),
+    );
+    const late = await stopped(() => runner.stopLate());
     await runner.close();
-    expect(position).toContain("a goroutine runs in busy.wait (busy_test.go:4)");
+    expect([overdue.stopped, late.stopped]).toEqual(["overdue", "late"]);
+    for (const run of [overdue, late])
+      expect(describeStopPosition("TestBusy", run)).toContain(
+        "a goroutine runs in busy.wait (busy_test.go:4)",
+      );
   });
 
   it("runs a lab as WebAssembly, and checks its invariants", async () => {
