@@ -45,7 +45,9 @@ function verdictOf(recording: Recording, isInScript: boolean): string {
 
 it.each(recordings)("$command gives $expected", (recording) => {
   const { command, expected } = recording;
-  expect(verdictOf(recording, true)).toBe(command.includes("-DskipTests") ? "pass" : expected);
+  // A script may only build or list the tests with a runner, and then run them in its own way.
+  const isPreparation = /-DskipTests|--no-run|--list|--co | -c$/.test(command);
+  expect(verdictOf(recording, true)).toBe(isPreparation ? "pass" : expected);
   // The command would have added -v.
   if (!/^go test (?!-v|-json)/.test(command)) expect(verdictOf(recording, false)).toBe(expected);
 });

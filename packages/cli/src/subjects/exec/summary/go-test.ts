@@ -10,6 +10,7 @@ export const readGoTest: SummaryReader = (printed, { command = "", program, isCu
   // The output of each package is followed by its line. A test binary on its own has no such line.
   const parts = withoutJson(printed).split(packageLine);
   const isOwnStatus = program === "go test";
+  if (isOwnStatus && / -c(?: |$)/.test(command) && printed === "") return [{}];
   // See `withRunnerArguments`.
   const isVerbose = isOwnStatus && !command.includes("-v=false");
   const freshLines = parts.filter((line, i) => i % 2 === 1 && !isCached(line));

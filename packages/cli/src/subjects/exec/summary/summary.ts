@@ -73,7 +73,9 @@ const pytestProgress = /^(?:[.sxXFERu,]+|\S+\.py::.+ )$/;
 const pytest: SummaryReader = (output, source) => {
   const lastLine = output.slice(output.lastIndexOf("\n") + 1);
   const isUnfinished = /\bpytest\b/.test(source.command ?? "") && pytestProgress.test(lastLine);
-  return isUnfinished ? [{ unfinished: 1 }] : pytestSessions(output, source);
+  if (isUnfinished) return [{ unfinished: 1 }];
+  const hasOnlyCollected = source.program === "pytest" && /^\d+ tests? collected in /m.test(output);
+  return hasOnlyCollected ? [{}] : pytestSessions(output, source);
 };
 
 const unittest = runner({
@@ -112,10 +114,11 @@ const cargoBinaries: SummaryReader = (output, { command = "", isCut }) => {
   });
 };
 
-const cargo: SummaryReader = (output, source) =>
-  source.program === "cargo"
-    ? cargoBinaries(output, source)
-    : withCount(cargoBinaries, "failed", cargoError)(output, source);
+const cargo: SummaryReader = (output, source) => {
+  if (source.program !== "cargo")
+    return withCount(cargoBinaries, "failed", cargoError)(output, source);
+  return / --(?:no-run|list)\b/.test(source.command ?? "") ? [{}] : cargoBinaries(output, source);
+};
 
 const cargoError = /^error: (?:could not compile `.*test\)|(?:doc)?test failed, to rerun)/gm;
 
