@@ -58,7 +58,9 @@ describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine)
   }, async () => {
     const countIn = (stdout: string) =>
       Number(/^runs to show a fix: (\d+)/m.exec(readFileSync(logOf(stdout), "utf8"))?.[1]);
-    const first = await report("TestLease", "-n", "100");
+    // With few stalls, the failure is rare enough to need more than the usual 100 runs.
+    const mix = ["--schedules", "in-turn,plain,locks,points,starts,times,stalls"];
+    const first = await report("TestLease", "-n", "100", ...mix);
     expect(countIn(first)).toBeGreaterThan(100);
     const second = await run("replay", logOf(first), "--explain-budget", "1h");
     expect(countIn(second)).toBe(countIn(first));
