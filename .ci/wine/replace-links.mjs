@@ -28,6 +28,19 @@ const filesOf = (target) =>
   typeof target === "string" ? [target, target.replace(/\.js$/, ".d.ts")] : Object.values(target);
 
 /**
+ * Returns the files that a pattern such as `./dist/*.js` will match once a package is built.
+ * @param {string} pattern
+ * @param {string} directory
+ */
+function matchesOf(pattern, directory) {
+  if (!pattern.includes("*")) return [pattern];
+  const sources = join(directory, pattern.slice(0, pattern.indexOf("*")).replace("dist", "src"));
+  return readdirSync(sources, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".ts"))
+    .map((name) => pattern.replace("*", name.slice(0, -".ts".length)));
+}
+
+/**
  * Replaces the link to a workspace package with modules that re-export those of the package.
  * Through the link, Node would load a second instance of each module.
  * @param {string} link
@@ -37,7 +50,8 @@ function forwardPackage(link) {
   /** @type {{ name: string, exports: Record<string, string | Record<string, string>> }} */
   const { name, exports } = manifestOf(target);
   rmSync(link);
-  for (const file of Object.values(exports).flatMap(filesOf)) {
+  const patterns = Object.values(exports).flatMap(filesOf);
+  for (const file of patterns.flatMap((pattern) => matchesOf(pattern, target))) {
     const path = join(link, file);
     const original = relative(dirname(path), join(target, file)).replace(/\.d\.ts$/, ".js");
     mkdirSync(dirname(path), { recursive: true });
