@@ -22,6 +22,10 @@ const maxBytes = 2 * 1024 ** 3;
 /** A copy has the whole path of its original, so that relative paths between projects hold. */
 export const pathInCopy = (copy: string, path: string) => join(copy, path.replace(/^(\w):/, "$1"));
 
+/** On Windows, `cpSync` gives its filter paths such as `\\?\C:\a` and `\\?\UNC\host\a`. */
+const withoutNamespace = (path: string) =>
+  path.replace(/^\\\\\?\\UNC\\/, "\\\\").replace(/^\\\\\?\\/, "");
+
 const isPackage = (path: string) => /[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^@\\/]+$/.test(path);
 
 /**
@@ -48,7 +52,8 @@ export function restore(snapshot: Snapshot, copy: string, runsCommands: boolean)
 function copyOtherFiles({ roots, listings, files }: Snapshot, copy: string, runsCommands: boolean) {
   const kept = new Set(files.map(({ path }) => path));
   let bytes = 0;
-  const filter = (from: string, to: string) => {
+  const filter = (...paths: [string, string]) => {
+    const [from, to] = paths.map(withoutNamespace) as [string, string];
     const name = basename(from);
     const isNew = listings.get(dirname(from))?.includes(name) === false;
     if (isNew || kept.has(from)) return false;
