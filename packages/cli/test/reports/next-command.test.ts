@@ -37,7 +37,7 @@ it("asks for the code of the first three leads", () => {
 it("asks for every branch that the report lists", () => {
   const bases = ["correlation", "experiment", "dependence", "correlation", "dependence"];
   const leads = bases.map((basis, i) => ({ basis, text: "", event: i + 1, place: `a.go:${i}` }));
-  expect(question({ observed: { isPlainTest: true }, leads } as never)).toMatch(/,4@a.go:3'?$/);
+  expect(question({ observed: { isPlainTest: true }, leads } as never)).toMatch(/,4@a.go:3['"]?$/);
 });
 
 it("opens at the line that threw, or that waits for its own lock", () => {

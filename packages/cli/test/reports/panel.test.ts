@@ -146,8 +146,8 @@ describe.runIf(has("tmux", "coreutils"))("the terminal", () => {
   });
 
   it("shows a formatted page of the manual, also if the pager is missing", async () => {
-    type(`clear; PAGER=no-such-pager ${command} help commands#working-in-a-terminal`);
-    await shows(/^Reading the manual\n┄+$/m);
+    type(`clear; PAGER=no-such-pager ${command} help commands#reading-the-manual`);
+    await shows(/^Reading the manual\n─+$/m);
   });
 
   it("gives a pager the terminal as its stderr, from which `more` reads keys", async () => {
