@@ -1,10 +1,11 @@
-// The cache of binaries leaves other files alone, and writes through no link.
+// The cache of binaries leaves other files and those in use alone, and writes through no link.
 import {
   existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
+  rmSync,
   symlinkSync,
   truncateSync,
   utimesSync,
@@ -12,15 +13,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { expect, it, vi } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import {
-  hashOf,
-  keepInCache,
-  newWorkDirectory,
-  releaseCache,
-  temporaryCache,
-} from "../src/build/cache.ts";
+import { hashOf, keepInCache, newWorkDirectory, temporaryCache } from "../src/build/cache.ts";
+import { evictUnlessLeased, releaseLeases } from "../src/build/leases.ts";
 
 const home = mkdtempSync(join(tmpdir(), "cache-"));
 const directory = join(home, "raft-stress", "go");
@@ -62,9 +59,54 @@ it.runIf(has("linux"))("holds its limit, except for what a command still uses", 
   for (const file of [used, unused]) truncateSync(file, 2 ** 30 + 1);
   await build(join(directory, hashOf("third")));
   expect([used, unused].map(existsSync)).toEqual([true, false]);
-  releaseCache();
+  releaseLeases();
   await build(join(directory, hashOf("fourth")));
   expect(existsSync(used)).toBe(false);
+});
+
+it("keeps an entry that was leased after it had been chosen for eviction", async () => {
+  const file = join(directory, hashOf("chosen"));
+  await build(file);
+  evictUnlessLeased(file, () => rmSync(file));
+  expect(existsSync(file)).toBe(true);
+});
+
+it("builds an entry again that was being evicted when it was leased", async () => {
+  const file = join(directory, hashOf("contested"));
+  await build(file);
+  releaseLeases();
+  let kept: Promise<void> | undefined;
+  evictUnlessLeased(file, () => {
+    kept = build(file);
+    rmSync(file);
+  });
+  await kept;
+  expect(kept).toBeDefined();
+  expect(readFileSync(file, "utf8")).toBe("binary");
+});
+
+it("announces an eviction while it lasts, and lets no second one begin", () => {
+  const file = join(directory, hashOf("announced"));
+  const second = vi.fn();
+  let wasAnnounced = false;
+  evictUnlessLeased(file, () => {
+    evictUnlessLeased(file, second);
+    wasAnnounced = existsSync(`${file}.evicting`);
+  });
+  expect(second).not.toHaveBeenCalled();
+  expect([wasAnnounced, existsSync(`${file}.evicting`)]).toEqual([true, false]);
+});
+
+it("waits for the eviction of another process, but not for that of a killed one", async () => {
+  const file = join(directory, hashOf("noticed"));
+  const notice = `${file}.evicting`;
+  writeFileSync(notice, "");
+  const kept = build(file);
+  await setImmediate();
+  expect(existsSync(file)).toBe(false);
+  utimesSync(notice, 1, 1);
+  await kept;
+  expect([file, notice].map(existsSync)).toEqual([true, false]);
 });
 
 it.runIf(has("linux"))("does not fall back to a link in TMPDIR", () => {

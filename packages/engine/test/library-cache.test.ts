@@ -49,19 +49,19 @@ const library = new Map([
   ["/go/b.go", "package b"],
 ]);
 
-it("repairs the kept files of an overlay, and shares none with another overlay", () => {
-  const keep = (overlay = library) => [...keepOverlay(overlay).values()];
-  const files = keep();
+it("repairs the kept files of an overlay, and shares none with another overlay", async () => {
+  const keep = async (overlay = library) => [...(await keepOverlay(overlay)).values()];
+  const files = await keep();
   writeFileSync(files[0]!, "package");
   rmSync(files[1]!);
-  expect(keep()).toEqual(files);
-  keep(new Map([...library, ["/go/a.go", "package c"]]));
+  expect(await keep()).toEqual(files);
+  await keep(new Map([...library, ["/go/a.go", "package c"]]));
   expect(files.map((file) => readFileSync(file, "utf8"))).toEqual([...library.values()]);
 });
 
-it("lets an overlay replace a kept file", () => {
+it("lets an overlay replace a kept file", async () => {
   const work = newWorkDirectory();
-  const list = writeOverlay(new Map([["/go/a.go", "hooked"]]), work, keepOverlay(library));
+  const list = writeOverlay(new Map([["/go/a.go", "hooked"]]), work, await keepOverlay(library));
   const files = Object.values<string>(JSON.parse(readFileSync(list, "utf8")).Replace);
   expect(files.map((file) => readFileSync(file, "utf8"))).toEqual(["hooked", "package b"]);
 });

@@ -62,7 +62,7 @@ export async function cachedBinary(binary: Binary): Promise<string> {
   const buildInto = async (workDirectory: string) => {
     const isFirst = !hasLibrary(target);
     binary.onCompile?.(isFirst);
-    const library = keepOverlay(await target.library());
+    const library = await keepOverlay(await target.library());
     const unhooked = overlayFor(target, library, new Map(), join(workDirectory, "unhooked"));
     const place: PlaceHooks = async (request) => {
       if (request.recorder === undefined) return placeHooks(hooksProgram, request, target.settings);

@@ -1,6 +1,5 @@
-import { createHash, randomUUID } from "node:crypto";
+import { createHash } from "node:crypto";
 import {
-  appendFileSync,
   constants,
   type Dirent,
   existsSync,
@@ -8,7 +7,6 @@ import {
   lutimesSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -21,7 +19,7 @@ import { attempt } from "@raft-stress/system/attempt";
 import { cacheEntries, userCache } from "@raft-stress/system/cache";
 import { isAccessible } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
-import { isRunning } from "@raft-stress/system/processes";
+import { evictUnlessLeased, lease, leasedNames } from "./leases.ts";
 
 let chosenDirectory: string | undefined;
 
@@ -81,9 +79,9 @@ export function newWorkDirectory(): string {
  * Returns a directory that all commands with this `hash` share. It is evicted like a binary. Its
  * files may be missing or damaged, and must be written with `writeAtomically`.
  */
-export function sharedWorkDirectory(hash: string): string {
+export async function sharedWorkDirectory(hash: string): Promise<string> {
   const directory = join(cacheDirectory(), workPrefix + hash);
-  lease(directory);
+  await lease(directory);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const now = new Date();
   lutimesSync(directory, now, now);
@@ -109,10 +107,6 @@ const minEntryBytes = 3 * 1024 ** 2;
 const buildMs = 3_600_000;
 /** An interrupted build leaves a directory of unknown size, so one that is unused for long goes. */
 const directoryMs = 7 * 24 * 3_600_000;
-/** A process renews its lease, because it is not visible from another container. */
-const renewalMs = 60_000;
-/** How long a lease stays valid. A visible process may be suspended, or another with its pid. */
-const leaseMs = { visible: 7 * 24 * 3_600_000, invisible: 30 * renewalMs };
 
 export function hashOf(content: unknown): string {
   return hexHash(JSON.stringify(content), 32);
@@ -151,7 +145,7 @@ function isIntact(file: string): boolean {
 }
 
 /**
- * Ensures that a binary is in the cache, and stays there until `releaseCache` or the end of this
+ * Ensures that a binary is in the cache, and stays there until `releaseLeases` or the end of this
  * process. If it is missing or damaged, `build` is called with a work directory and must put it
  * there. Unless `isReusable` then says so, the next call builds it again.
  */
@@ -160,7 +154,7 @@ export async function keepInCache(
   build: (directory: string) => Promise<void>,
   isReusable = () => true,
 ): Promise<void> {
-  lease(file);
+  await lease(file);
   if (!isIntact(file)) {
     const directory = newWorkDirectory();
     try {
@@ -177,47 +171,6 @@ export async function keepInCache(
   lutimesSync(file, now, now);
 }
 
-let leaseFile: string | undefined;
-
-/** Records that this process uses a binary, so that other commands do not evict it. */
-function lease(file: string): void {
-  if (leaseFile === undefined) {
-    // Processes in two containers can have the same pid.
-    const path = join(cacheDirectory(), `lease-${process.pid}-${randomUUID()}`);
-    process.once("exit", () => rmSync(path, { force: true }));
-    setInterval(() => attempt(() => lutimesSync(path, new Date(), new Date())), renewalMs).unref();
-    leaseFile = path;
-  }
-  try {
-    appendFileSync(leaseFile, `${basename(file)}\n`);
-  } catch {
-    // If the disk is full, the binaries in the cache still work.
-  }
-}
-
-/** Lets the binaries of this process be evicted. Call it only when it has no runs or builds. */
-export function releaseCache(): void {
-  if (leaseFile !== undefined) rmSync(leaseFile, { force: true });
-}
-
-/** Returns the binary names listed in a lease file. Removes the file if its process was killed. */
-function leasedBy(name: string): readonly string[] {
-  const path = join(cacheDirectory(), name);
-  try {
-    const validMs = isRunning(Number(name.split("-")[1])) ? leaseMs.visible : leaseMs.invisible;
-    if (statSync(path).mtimeMs > Date.now() - validMs)
-      return readFileSync(path, "utf8").split("\n");
-    rmSync(path);
-  } catch {
-    // The process that held the lease has just exited.
-  }
-  return [];
-}
-
-function isLease(entry: Dirent): boolean {
-  return entry.isFile() && /^lease-\d+-[\da-f-]{36}$/.test(entry.name);
-}
-
 /** Ctrl-C leaves work directories behind. */
 function isEvictable(entry: Dirent): boolean {
   if (entry.isDirectory()) return entry.name.startsWith(workPrefix);
@@ -228,8 +181,7 @@ const isBinaryName = (name: string) => /^[\da-f]{32}(?:\.wasm|\.exe)?$/.test(nam
 
 /** Removes the least recently used entries, until the rest fit. */
 function removeOldFiles(): void {
-  const entries = readdirSync(cacheDirectory(), { withFileTypes: true });
-  const leased = new Set(entries.filter(isLease).flatMap(({ name }) => leasedBy(name)));
+  const leased = leasedNames(cacheDirectory());
   const isInUse = ({ path, usedMs }: { path: string; usedMs: number }) =>
     leased.has(basename(path)) || (!isBinaryName(basename(path)) && usedMs > Date.now() - buildMs);
   const all = cacheEntries(cacheDirectory(), isEvictable);
@@ -240,6 +192,8 @@ function removeOldFiles(): void {
     return (bytes > maxCacheBytes || isStale) && !isInUse(entry);
   });
   for (const { path } of old)
-    for (const each of [checksumFile(path), findingsFile(path), hooksFile(path), path])
-      rmSync(each, { force: true, recursive: true });
+    evictUnlessLeased(path, () => {
+      for (const each of [checksumFile(path), findingsFile(path), hooksFile(path), path])
+        rmSync(each, { force: true, recursive: true });
+    });
 }

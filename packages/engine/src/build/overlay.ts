@@ -31,10 +31,10 @@ export function writeOverlay(
  * Keeps the sources of an overlay in the cache, and repairs any that are missing or damaged. This
  * is for the 200 files of the standard library, which are faster to compare than to write.
  */
-export function keepOverlay(overlay: Overlay): OverlayFiles {
+export async function keepOverlay(overlay: Overlay): Promise<OverlayFiles> {
   const hash = createHash("sha256");
   for (const [path, text] of overlay) hash.update(`${path}\0${text.length}\0`).update(text);
-  const directory = sharedWorkDirectory(hash.digest("hex").slice(0, 32));
+  const directory = await sharedWorkDirectory(hash.digest("hex").slice(0, 32));
   return placeSources(overlay, directory, (file, text) => {
     if (attempt(() => readFileSync(file, "utf8")) !== text) writeAtomically(file, text);
   });

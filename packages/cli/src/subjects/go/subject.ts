@@ -33,7 +33,7 @@ export const goSubject: Subject = {
     },
   },
   watchedFiles: async (request) => (await import("./watched-files.ts")).watchedFiles(request),
-  releaseCache: async () => (await import("@raft-stress/engine/build/cache")).releaseCache(),
+  releaseCache: async () => (await import("@raft-stress/engine/build/leases")).releaseLeases(),
   entriesOfDeletedTests({ acceptance, options, request, tests }) {
     const selectsTests = options.testArgs || request.patterns.some((word) => !word.startsWith("."));
     if (acceptance === undefined || selectsTests) return undefined;
