@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { takeCoverage } from "node:v8";
 import { TestRunner } from "vitest";
+import { releaseLeases } from "../packages/engine/dist/build/leases.js";
 import { commandsOf, find, isProgram, runner } from "./programs.mjs";
 import { WithDeclarations } from "./test-declarations.mjs";
 
@@ -58,8 +59,11 @@ class WithDeclaredPrograms extends WithDeclarations {
   async onAfterRunSuite(suite) {
     await super.onAfterRunSuite(suite);
     this.#leave(suite);
+    if (suite !== suite.file) return;
+    // The leases of a worker would fill the cache, and displace binaries between two commands.
+    releaseLeases();
     // Vitest ends its workers with a signal, so Node would not write their coverage.
-    if (suite === suite.file && process.env.NODE_V8_COVERAGE) takeCoverage();
+    if (process.env.NODE_V8_COVERAGE) takeCoverage();
   }
 
   /** @override @param {Task} test */
