@@ -5,6 +5,7 @@ import { shellWord } from "../../src/options/shell.ts";
 import { suggestNextCommand } from "../../src/reports/reporting.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { subjectFor } from "../../src/subjects/choose.ts";
+import { execute } from "../support/in-process.ts";
 import { commandStart } from "../support/portable.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
@@ -61,6 +62,11 @@ describe("the next command after clean runs", () => {
     const kv = { ...testInfo("TestBasic3A", "3A", "kv"), edition: "kv2024" };
     expect(await next({}, [kv])).toBe("kv2024:3X");
     expect(await next({}, [kv, { ...kv, edition: "kv2025" }])).toBe("kv2024:3X kv2025:3X");
+  });
+
+  it("does not depend on a command that an earlier test has executed", async () => {
+    expect((await execute(["list", "--raft", "built-in"])).exitCode).toBe(0);
+    expect(await next({})).toBe("2X");
   });
 
   it("is undefined for a replay, the real clock, external tests and other suites", async () => {

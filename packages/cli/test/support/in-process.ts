@@ -1,5 +1,6 @@
 // Executes command lines in the process of the test. Half of a short command's CPU time is Node's
 // cold start, which a test need not pay again for every case of a path.
+import { setNamedBuiltIns } from "../../src/options/invocation.ts";
 import { runProgram } from "../../src/program.ts";
 import { describeError } from "../../src/terminal/error-text.ts";
 import { bin, type CommandOptions, environment, newDirectory } from "./command.ts";
@@ -52,6 +53,7 @@ async function withProcess<Result>(
     replaceVariables(before.variables);
     process.chdir(before.directory);
     process.argv = before.argv;
+    setNamedBuiltIns([]);
   }
 }
 
