@@ -1,6 +1,6 @@
-// Keeps one command from evicting an entry of the cache that another uses. A user writes its lease
-// and then looks for an eviction notice. An evictor writes its notice and then reads the leases.
-// So at least one of the two sees the other.
+// Keeps one command from evicting an entry of the cache that another uses. To use an entry, a
+// process writes its lease and then looks for an eviction notice. To evict one, it writes the
+// notice and then reads the leases. So at least one of two such processes sees the other.
 import { randomUUID } from "node:crypto";
 import {
   appendFileSync,
