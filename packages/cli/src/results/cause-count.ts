@@ -209,8 +209,10 @@ function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const branches = ({ comparison }: FailedRun) => Math.sign(comparison?.branches.length ?? 0);
   // A cause is a known bug only if all of its runs are.
   const own = ({ failure }: FailedRun) => Number(failure?.knownBug === undefined);
+  const whole = ({ failure }: FailedRun) => Number(!failure?.isStoppedByFor);
   const order =
     own(second) - own(first) ||
+    whole(second) - whole(first) ||
     rank(second) - rank(first) ||
     branches(second) - branches(first) ||
     logs(second) - logs(first) ||

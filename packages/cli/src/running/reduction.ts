@@ -97,8 +97,3 @@ export function failureFor({ failure }: Pick<RunResult, "failure">, cause: strin
     (each) => each && storedCauses(each).includes(cause),
   );
 }
-
-/** Reports whether --for has stopped a failed run. Its repetition might not end. */
-export function isStoppedByFor(failure: RunFailure | undefined): boolean {
-  return failure?.id?.check?.endsWith("/late") ?? false;
-}

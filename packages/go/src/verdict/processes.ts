@@ -37,6 +37,11 @@ export function withoutServerStacks(output: string): string {
   return first?.before ?? output;
 }
 
+/** On WebAssembly, a stopped test's own stacks have a heading, which Go's time limit lacks. */
+export function withoutOwnHeading(output: string): string {
+  return output.replace(/\n--- STACKS: process 0\b.*\n/, "\n\n");
+}
+
 /** Returns the goroutines of each process whose stacks are in a text. */
 export function goroutinesOf(text: string): readonly (readonly Goroutine[])[] {
   const all = processStacks(text).filter(({ kind }) => kind === "STACKS");

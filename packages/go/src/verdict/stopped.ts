@@ -1,7 +1,14 @@
 // Judges and describes runs that raft-stress has stopped.
 
 import type { RunEnd, StopReason } from "@raft-stress/engine/run/runner";
-import { idAt, type RunFailure, type Verdict, verdict, withFormer } from "@raft-stress/results";
+import {
+  type Identity,
+  idAt,
+  type RunFailure,
+  type Verdict,
+  verdict,
+  withFormer,
+} from "@raft-stress/results";
 import type { FinishedRun } from "./checker.ts";
 import { failingCall } from "./failing-call.ts";
 import { goRace, hasFailed, raceReport } from "./failure.ts";
@@ -16,10 +23,11 @@ import {
   packageOf,
 } from "./frames.ts";
 import { type Goroutine, parseGoroutines } from "./goroutines.ts";
-import { processStacks } from "./processes.ts";
+import { processStacks, withoutOwnHeading } from "./processes.ts";
 import { crashVerdict, stuckVerdict, withServerName } from "./server-outcome.ts";
 import { stackSites } from "./sites.ts";
 import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
+import { timeLimitCheck, timeLimitVerdict } from "./time-limit.ts";
 
 /** The reasons to stop a run that are not failures in themselves. */
 const harmlessStops: Partial<Record<StopReason, string>> = {
@@ -82,7 +90,9 @@ export function hasOtherFailure({ failure }: Verdict, output: string): boolean {
 export const unreadableReports = "a bug in raft-stress made the reports of a run unreadable";
 
 /** Judges a run that exceeded a limit on memory, CPU time or output. */
-export function checkLimits({ run, output, context: { test } }: FinishedRun): Verdict | undefined {
+export function checkLimits(finished: FinishedRun): Verdict | undefined {
+  const { run, output } = finished;
+  const { test } = finished.context;
   if (run.stopped === undefined) return undefined;
   const check = `limit/${run.stopped}`;
   const loopSentence = loopSentences[run.stopped];
@@ -108,18 +118,30 @@ export function checkLimits({ run, output, context: { test } }: FinishedRun): Ve
     }
     case "late": {
       const waited = `${where} for ${minutesWaited(test, output)}m`;
-      const sentence = `still running at the end of --for${waited}`;
-      return (
-        crashVerdict(output) ??
-        stuckVerdict(output) ??
-        verdict("timeout", { id, cause: sentence, sites })
-      );
+      const cause = `still running at the end of --for${waited}`;
+      return crashVerdict(output) ?? lateVerdict(finished, { id, cause });
     }
     case "unreadable":
       return verdict("signal", { id: { check: "unreadable-reports" }, cause: unreadableReports });
     default:
       return undefined;
   }
+}
+
+/**
+ * A hang has the identity that it would have at its time limit, so that it is one cause however it
+ * was ended. Only its sentence, which `late` has, says that --for did so.
+ */
+function lateVerdict(finished: FinishedRun, late: Identity): Verdict {
+  const { output } = finished;
+  const found = timeLimitVerdict({ ...finished, output: withoutOwnHeading(output) });
+  const texts = found.failure!.id?.check === timeLimitCheck && {
+    headline: late.cause,
+    reason: late.cause,
+  };
+  const failure = { ...found.failure!, ...texts, isStoppedByFor: true };
+  const former = stuckVerdict(output)?.failure ?? late;
+  return { ...found, failure: withFormer(failure, "hangAtEndOfFor", former) };
 }
 
 /** Keyed by the reason why the run was stopped. */

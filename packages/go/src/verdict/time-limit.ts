@@ -11,6 +11,9 @@ import { waitSites } from "./sites.ts";
 import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
 import { deadlockOf, followLocks, lockDeadlock, lockVerdict } from "./waits.ts";
 
+/** The check of a hang that is not a deadlock. */
+export const timeLimitCheck = "timeout/virtual";
+
 interface Hang extends FinishedRun {
   /** The goroutines of the test's process. */
   readonly all: readonly Goroutine[];
@@ -86,7 +89,7 @@ function timeout({ main, all, run, context }: Hang): NewFailure {
     run.virtualMs !== undefined && {
       waitedSinceMs: Math.max(0, Math.round(run.virtualMs - waitedMs)),
     };
-  return { id: idAt("timeout/virtual", position), cause, reason: cause, sites, ...since };
+  return { id: idAt(timeLimitCheck, position), cause, reason: cause, sites, ...since };
 }
 
 /** Returns the failures that the lengths of the waits alone suggest. */

@@ -1,4 +1,4 @@
-import { verdict } from "@raft-stress/results";
+import { isSameMessage, verdict } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import type { RunEnd } from "../../../engine/src/run/runner.ts";
 import { anyCause } from "../../src/verdict/any-cause.ts";
@@ -172,3 +172,22 @@ it.each([
   const run = { exitCode: 1, virtualMs: 100, idleMs: 49, ...more };
   expect(wasOverloaded(run as RunEnd)).toBe(expected);
 });
+
+it.each(["", "\n--- STACKS: process 0: a.test\n"])(
+  "a hang is one cause, whether --for or its time limit ends it (heading %j)",
+  (heading) => {
+    const stacks =
+      "goroutine 7 [sync.Mutex.Lock, 1 minutes]:\nlab.TestA(...)\n\t/lab/a_test.go:5 +0x2\n" +
+      "waited: 90000 ms\nlock: taken by goroutine 9 at /lab/a.go:7\n\n" +
+      "goroutine 9 [chan receive, 1 minutes]:\nlab.hold(...)\n\t/lab/a.go:8 +0x2\n";
+    const context = { test: "TestA", limit: "3m", isGo: true, causeIn: anyCause };
+    const output = `panic: test timed out after 3m0s\n\n${stacks}`;
+    const atLimit = judge(endCheckers, { run: { exitCode: 2 }, output, context }).failure;
+    const late = checkLimits({ run: { stopped: "late" }, output: heading + stacks, context });
+    expect(late.failure).toMatchObject({ id: atLimit.id, cause: atLimit.cause });
+    expect(atLimit.reason).toMatch(/^still running after 3m /);
+    expect(late.failure.headline).toMatch(/^still running at the end of --for, .* for 1m$/);
+    // Up to 2.0.0, that sentence was the cause.
+    expect(isSameMessage(late.failure.headline, atLimit.cause)).toBe(true);
+  },
+);

@@ -53,6 +53,8 @@ const changes = {
   assertionLibrary: { hadId: true, isBroad: true, idVersion: 3 },
   /** Up to 1.11.0, a run that used up its CPU time on WebAssembly had no stacks. */
   overdueWithoutStacks: { hadId: true, isBroad: true, idVersion: 3 },
+  /** Up to 2.0.0, a hang that --for had ended was a cause of its own. */
+  hangAtEndOfFor: { hadId: true, isBroad: true, idVersion: 3 },
 } satisfies Record<string, Change>;
 
 /** Adds the identities that a failure had before a change, unless they are its current one. */

@@ -16,6 +16,8 @@ export const comparable = remembered((masked) => {
   const uuid = /(?<![\w#])(?:[#\da-f]+-){4}[#\da-f]+(?![\w#])/gi;
   const text = messageOf(
     inCurrentWords(masked)
+      // Up to 2.0.0, a hang that --for had ended was a cause of its own.
+      .replace(/at the end of --for(.*) for \d+m$/, "after 1m of virtual time (--timeout)$1")
       .replace(uuid, "#")
       .replace(/#x[#\da-f]+/gi, "#"),
   );

@@ -49,6 +49,7 @@ const oneFailure = fields(json.failure.entries, {
     calls: v.array(v.object({ client: text, atMs: number })),
     ...{ hasCode: flag, isPlainTest: flag, dependsOn: texts },
   }),
+  isStoppedByFor: flag,
   hang: v.object({ sinceMs: number, explained: checkpoint, recorded: checkpoint }),
 });
 

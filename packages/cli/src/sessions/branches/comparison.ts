@@ -22,7 +22,6 @@ import {
   untilAborted,
 } from "../../running/budget.ts";
 import type { Command } from "../../running/command.ts";
-import { isStoppedByFor } from "../../running/reduction.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { failsAlways, type Gathered, gather, hasEnough } from "./gather.ts";
 import { type Difference, separatingBranches } from "./separate.ts";
@@ -67,7 +66,7 @@ export function openComparison(command: Command, cause: Cause, deadlines: Deadli
 
 function isComparable({ failure, external, outcome, length }: FailedRun): boolean {
   const isRepeatable = external === undefined && outcome !== "nondeterministic" && length > 0;
-  if (failure === undefined || !isRepeatable || isStoppedByFor(failure)) return false;
+  if (failure === undefined || !isRepeatable || failure.isStoppedByFor) return false;
   // Runs that note their branches do not compare replicas, and would all seem to pass.
   if (failure.id?.check === replicaCheck) return false;
   // A data race does not end its run, and its report has both lines already.

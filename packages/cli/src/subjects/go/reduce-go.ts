@@ -1,7 +1,7 @@
 import { isTrialPlan } from "@raft-stress/go/cluster";
 import { replayOfLog } from "../../options/invocation.ts";
 import { minBudgetMs, moreTimeOption } from "../../running/budget.ts";
-import { isStoppedByFor, type ReduceRequest, type Reduction } from "../../running/reduction.ts";
+import type { ReduceRequest, Reduction } from "../../running/reduction.ts";
 import type { Session } from "../../running/request.ts";
 import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
 import { controlRun } from "./control.ts";
@@ -16,7 +16,7 @@ export async function reduceGo(
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines, startTime } = options;
   const { run, deadlines, triesOnlyProvenLines } = request;
-  if (isStoppedByFor(run.failure)) return { type: "unrecorded" };
+  if (run.failure?.isStoppedByFor) return { type: "unrecorded" };
   // --plan and --slow-lines replay a failure that is already shrunk.
   const isShrunk = slowLines || isTrialPlan(plan) || (plan && explainBudget === undefined);
   // Most failures that a lab's report explains are errors of logic, which no delay provokes.
