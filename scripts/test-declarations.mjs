@@ -19,6 +19,8 @@ export class WithDeclarations extends WithCpuTime {
   /** @override @param {import("vitest").RunnerTestFile} file */
   onCollectStart(file) {
     this.#calls = [];
+    // Commands with the same variables count each other's failures. Those of two files must not.
+    process.env.TEST_FILE = file.id;
     runner.declare = (needed) => {
       const siblings = TestRunner.getCurrentSuite().tasks;
       this.#calls.push({ siblings, index: siblings.length, needed });

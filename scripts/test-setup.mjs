@@ -24,7 +24,7 @@ export default function setUp() {
   const folder = realpathSync.native(mkdtempSync(join(tmpdir(), "t")));
   chmodSync(folder, 0o1777);
   process.env[process.platform === "win32" ? "TEMP" : "TMPDIR"] = folder;
-  // Commands that fail keep their code there, which must not displace the user's.
+  // Commands remove old files there.
   process.env.XDG_STATE_HOME = join(folder, "state");
   // A small --explain-budget turns the searches off, but must not cut a recording short.
   process.env.RAFT_STRESS_OVERTIME_MS = "3600000";

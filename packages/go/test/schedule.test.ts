@@ -2,7 +2,12 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { testNames } from "../../engine/src/arguments.ts";
 import { scheduleOf } from "../../engine/src/run/schedule.ts";
-import { formatSlowLines, parseSlowLines, phases } from "../../engine/src/run/slow-lines.ts";
+import {
+  formatSlowLines,
+  parseSlowLines,
+  phases,
+  withChosenVisit,
+} from "../../engine/src/run/slow-lines.ts";
 import { plainProfile } from "../src/kind/plain.ts";
 import { labProfile } from "../src/lab/schedule.ts";
 
@@ -69,4 +74,13 @@ it.each(["", "a.go", "a.go:0", "a.ts:1", "a.go:1=5", "a.go:1=-1ms", "a.go:1@0", 
 
 it("a test that the binary lists twice is one test", () => {
   expect(testNames("TestA\nTestB\nPASS\nTestA\nTestB\n")).toEqual(["TestA", "TestB"]);
+});
+
+it("chooses one execution of a range, and its ends most often", () => {
+  const [line] = parseSlowLines("a.go:3=50ms@2-9+abcdef")!;
+  expect(formatSlowLines([line!])).toBe("a.go:3=50ms@2-9+abcdef");
+  const visits = Array.from({ length: 32 }, (_, random) => withChosenVisit(line!, random).visit);
+  expect(new Set(visits)).toEqual(new Set([2, 9, 3, 4, 5, 6, 7, 8]));
+  expect(visits.filter((visit) => visit === 9)).toHaveLength(10);
+  expect(parseSlowLines("a.go:3=50ms@9-2")).toBeUndefined();
 });

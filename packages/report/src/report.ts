@@ -16,8 +16,13 @@ export interface Report {
   readonly causes: readonly CauseReport[];
   /** Says why the causes have more runs than have failed, if they do. */
   readonly overlap?: string | undefined;
-  /** The command that checks a fix of all causes, and a warning if it needs very many runs. */
-  readonly fixed?: { readonly command: string; readonly cost?: string | undefined } | undefined;
+  /**
+   * The command that checks a fix of all causes. `note` says if that needs very many runs, or more
+   * failures of this code, which the command `collect` provides.
+   */
+  readonly fixed?:
+    | { readonly command: string; readonly note?: string; readonly collect?: string }
+    | undefined;
   /** The accepted failures that occurred, and then those that did not. */
   readonly accepted: readonly { readonly heading: string; readonly items: readonly string[] }[];
   /** For a lab, the chance that its own tests pass. */

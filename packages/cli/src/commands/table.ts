@@ -31,12 +31,12 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "replay [WORD...]",
     guide: "failure-reference#replays",
-    usage: "[LOG | SEED TEST | DIR | LOG LOG... | --check-fix DIR...]",
+    usage: "[LOG | SEED TEST | DIR | LOG LOG... | --check-fix DIR|LOG...]",
     description:
       "Replay a run from its log or its seed, or run several logs as a regression suite. " +
       "Without an argument, check whether the latest failures are fixed.",
     flags: {
-      "--check-fix": "Run what failed in the results in DIR, and say whether each cause is gone.",
+      "--check-fix": "Say whether each cause in the results in DIR is gone, or only that of LOG.",
       "--break-at [EVENT]":
         "Stop in a debugger before this event. For Go, the default is to stop at the failure.",
       "--step": "Print a TypeScript run event by event, with what changed.",

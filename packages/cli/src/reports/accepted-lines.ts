@@ -11,7 +11,6 @@ export interface AcceptedReport {
 
 /** Returns lists of the entries that occurred and of those that did not, each with a heading. */
 export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) {
-  if (report === undefined) return [];
   const occurred = rowsOf(tally).flatMap((test) =>
     acceptedCauses(test).map(
       (found) =>
@@ -19,14 +18,14 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
         `${headlineOf(found)} (${found.acceptedFor})`,
     ),
   );
-  const unused = report.unused.map(({ entry, runs }) => {
+  const unused = (report?.unused ?? []).map(({ entry, runs }) => {
     const { test, code } = entry;
     const detail = runs === undefined ? "which no longer exists" : `in ${pluralise(runs, "run")}`;
     return `${test}, ${detail}: ${failureTextOf(entry)}${code ? ` (at ${code})` : ""}`;
   });
   const subject = hasFailed(tally) ? "These failures" : "All failures";
   return [
-    { heading: `${subject} are accepted by ${report.file}:`, items: occurred },
+    { heading: `${subject} are accepted${report ? ` by ${report.file}` : ""}:`, items: occurred },
     {
       heading:
         "Accepted failures that did not occur (after a long run, accept --prune removes them):",

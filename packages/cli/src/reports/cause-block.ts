@@ -1,5 +1,6 @@
 // Lays out the report of a cause as text. Every subject has the same parts in the same order.
 import type { CauseReport, Command, Report } from "@raft-stress/report";
+import { wrap } from "../terminal/text.ts";
 import { leadLines } from "./lead-lines.ts";
 import { hardWrap, labelledLines, labelWidth, stepLines, truncate, wrapAtClause } from "./rows.ts";
 import { siteLines } from "./site-lines.ts";
@@ -78,11 +79,16 @@ export function commandLine({ label, text, withLog = text }: Command, hasLog = f
   return `${`  ${label}:`.padEnd(labelWidth)}${hasLog ? withLog : text}`;
 }
 
-/** Returns the `fixed:` line, and a second line if the check needs very many runs. */
+/** Returns the `fixed:` line, with any advice below it. */
 export function fixedLines({ fixed }: Pick<Report, "fixed">): readonly string[] {
   if (fixed === undefined) return [];
-  const cost = fixed.cost === undefined ? [] : [`${" ".repeat(labelWidth)}(${fixed.cost})`];
-  return [commandLine({ label: "fixed", text: fixed.command }), ...cost];
+  const { command, note, collect } = fixed;
+  const noteLines = note ? wrap(`(${note})`, maxBlockWidth - labelWidth, "") : [];
+  return [
+    commandLine({ label: "fixed", text: command }),
+    ...noteLines.map((line) => " ".repeat(labelWidth) + line),
+    ...(collect ? [commandLine({ label: "more", text: collect })] : []),
+  ];
 }
 
 /** Returns the causes that have a report of their own. */

@@ -10,7 +10,7 @@ import type {
 import { formatSeconds, locationsOf, sourceLocationsIn } from "@raft-stress/results";
 import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
-import { runsToConfirm } from "../results/statistics.ts";
+import { runsToConfirm } from "../results/control.ts";
 import type { Cause } from "../results/tally.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
 import type { GroupMember } from "./cause-groups.ts";

@@ -32,6 +32,8 @@ export interface ClosingOptions {
   readonly isReplay?: boolean;
   /** Where the results are saved. The default is the directory of a cause's log. */
   readonly resultDirectories?: readonly string[] | undefined;
+  /** See the function of this name. */
+  readonly hasEarlierControl?: boolean;
   /** Only for `replay --check-fix`. */
   readonly fixVerdicts?: readonly FixVerdict[] | undefined;
   /** Whether the terminal has the table and the blocks already. */

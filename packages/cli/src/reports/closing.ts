@@ -58,6 +58,9 @@ export function closingLines(
     ...(unmet ?? []).flatMap((each) =>
       wrap(summarySentence(each), each.isLong ? Math.min(width, maxBlockWidth) : width),
     ),
+    ...[...new Set(options.fixVerdicts?.flatMap(({ next }) => next ?? []))]
+      .slice(0, maxSuggestions)
+      .flatMap((command) => suggestionLines({ why: "more runs", command }, width)),
     ...historySection(report, options, paint),
     ...(options.forGap && !options.isReplay && !hasFailed(tally)
       ? suggestionLines(options.forGap, width)
@@ -66,6 +69,8 @@ export function closingLines(
     lastLine(tally, options, paint),
   ];
 }
+
+const maxSuggestions = 3;
 
 /** Begins with `N passed, N failed`, and adds the result if these counts would suggest another. */
 function lastLine(tally: Tally, options: ClosingOptions, paint: Paints): string {

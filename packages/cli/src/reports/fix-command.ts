@@ -1,20 +1,34 @@
-// The `fixed:` line of a report: the command that shows whether a fix has worked.
+// The `fixed:` line of a report: the command that shows whether a fix has worked, and what to do
+// before the edit so that it can.
 import { dirname } from "node:path";
 import type { Report } from "@raft-stress/report";
-import { programCommand } from "../options/invocation.ts";
+import { programCommand, replayOfLog } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
-import { expectedRuns, isFixable, longDurationText, ownFailures } from "../results/fix-runs.ts";
-import type { Cause } from "../results/tally.ts";
+import {
+  controlFailures,
+  isFixable,
+  longDurationText,
+  runsToShowGone,
+} from "../results/control.ts";
+import { type DecidingTest, decidingTests } from "../results/deciding-tests.ts";
+import { realTimeWorkers } from "../results/samples.ts";
+import { type Cause, explainedCauses, type Tally } from "../results/tally.ts";
 import { formatNumber } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 
-type Context = Pick<ClosingOptions, "resultDirectories">;
+type Context = Pick<ClosingOptions, "resultDirectories" | "hasEarlierControl">;
+
+/** `paths` are directories of results, or logs. */
+export function checkFixCommand(paths: readonly string[]): string {
+  const words = paths.map((each) => shellWord(each.replace(/^(?=-)/, "./")));
+  return `${programCommand()} replay --check-fix ${words.join(" ")}`;
+}
 
 /**
- * Returns the command that checks these causes, and all others in the same results. Undefined for
- * known bugs, which no change of the user's code fixes, and if the results were not saved.
+ * The command checks these causes, and all others in the same results. Undefined for known bugs,
+ * which no change of the user's code fixes, and if the results were not saved.
  */
-function fixCommand(causes: readonly Cause[], context: Context): string | undefined {
+export function fixOf(tally: Tally, causes: readonly Cause[], context: Context): Report["fixed"] {
   const fixable = causes.filter(isFixable);
   if (fixable.length === 0) return undefined;
   // A regression suite is its own check.
@@ -22,29 +36,51 @@ function fixCommand(causes: readonly Cause[], context: Context): string | undefi
   const ofLogs = fixable.flatMap(({ shortest: { log } }) => (log ? dirname(log) : []));
   const directories = [...new Set(context.resultDirectories ?? ofLogs)];
   if (directories.length === 0) return undefined;
-  const words = directories.map((each) => shellWord(each.replace(/^(?=-)/, "./")));
-  return `${programCommand()} replay --check-fix ${words.join(" ")}`;
+  const command = checkFixCommand(directories);
+  if (context.hasEarlierControl) return { command };
+  return { command, ...adviceFor(tally, fixable.slice(0, explainedCauses)) };
 }
 
-export function fixOf(causes: readonly Cause[], context: Context): Report["fixed"] {
-  const command = fixCommand(causes, context);
-  return command === undefined ? undefined : { command, cost: costText(causes.filter(isFixable)) };
-}
+/** A check that needs more runs than this, or more seconds of them, gets a warning. */
+const many = { runs: 1000, seconds: 600 };
 
-const manyRuns = 1000;
-
-function costText(causes: readonly Cause[]): string | undefined {
-  // An experiment that fails on demand needs few runs.
-  const needs = causes
+/** Returns the advice for the first cause that needs any. */
+function adviceFor(tally: Tally, causes: readonly Cause[]) {
+  const deciding = causes
+    // An experiment that fails on demand needs few runs.
     .filter(({ shortest }) => !(shortest.variation && shortest.failure?.proof?.rate?.failed))
-    .flatMap(({ tests }) => tests.find((test) => ownFailures(test) > 0) ?? [])
-    .map((test) => [test, expectedRuns(test)] as const);
-  if (needs.length === 0) return undefined;
-  const [{ tally }, runs] = needs.toSorted(([, a], [, b]) => b - a)[0]!;
-  if (runs < manyRuns) return undefined;
-  // A test that a runner reports takes only a part of its command's time.
-  const duration = tally.test.command ? undefined : longDurationText(runs * tally.real.mean);
-  const time = duration === undefined ? "" : `, ${duration} with -p 1`;
-  const rounded = formatNumber(Number(runs.toPrecision(2)));
-  return `the failure is rare, so this needs about ${rounded} runs${time}`;
+    .flatMap((cause) => decidingTests(tally, cause));
+  const uncontrolled = deciding.find(({ control }) => control.failed === 0);
+  if (uncontrolled) {
+    const { name } = uncontrolled.test.tally.test;
+    const note = `one failure of ${name} does not say how many passes would show a fix`;
+    return withMoreFailures(note, tally, uncontrolled);
+  }
+  for (const each of deciding) {
+    const { test, real } = each.test.tally;
+    const runs = runsToShowGone(each.control);
+    // A test that a runner reports takes only a part of its command's time.
+    const command = tally.tests.find((row) => row.test.name === test.command);
+    const seconds = runs * (command?.real ?? real).mean;
+    if (runs < many.runs && seconds < many.seconds) continue;
+    const duration = longDurationText(seconds);
+    const note =
+      `this needs about ${formatNumber(Number(runs.toPrecision(2)))} runs of ${test.name}` +
+      (duration === undefined ? "" : `, ${duration} with -p 1`);
+    return each.control.failed < controlFailures ? withMoreFailures(note, tally, each) : { note };
+  }
+  return undefined;
+}
+
+/** Adds the command that is expected to complete a control, with one failure to spare. */
+function withMoreFailures(note: string, tally: Tally, { test, control }: DecidingTest) {
+  const { log, variation } = test.found.shortest;
+  if (log === undefined || variation !== undefined) return { note };
+  const runsPerFailure = (test.found.firstAt + control.total) / (1 + control.failed);
+  const runs = 1 + Math.ceil((controlFailures + 1 - control.failed) * runsPerFailure);
+  const workers = realTimeWorkers(tally, test);
+  return {
+    note: `${note}; collect more failures before you edit`,
+    collect: `${replayOfLog(log)} -n ${runs}${workers > 1 ? ` -p ${workers}` : ""}`,
+  };
 }

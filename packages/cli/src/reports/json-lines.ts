@@ -13,7 +13,7 @@ import {
 } from "@raft-stress/results/json";
 import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
-import { isFixable } from "../results/fix-runs.ts";
+import { isFixable } from "../results/control.ts";
 import { declaredSkips, unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import { changeLine, type HistoryReport } from "../results/history/changes.ts";
 import { returnLine } from "../results/history/returns.ts";
@@ -131,12 +131,7 @@ export function summaryLine(report: Report, tally: Tally, ending: ClosingOptions
     history: ending.historyReport && historyFields(ending.historyReport),
     causes: nonEmpty(causeFields(report, tally)),
     chance: report.chance,
-    fixes: ending.fixVerdicts?.map(({ cause, headline, outcome, reason }) => ({
-      cause,
-      headline,
-      outcome,
-      reason,
-    })),
+    fixes: ending.fixVerdicts,
     ...(tally.before > 0 && { before: tally.before }),
     wallSeconds: round(wallSeconds, 3),
     virtualSeconds: round(

@@ -2,7 +2,7 @@ import type { ClockKind } from "@raft-stress/harness";
 import ora, { type Ora } from "ora";
 import { formatElapsed } from "../options/durations.ts";
 import type { Paints } from "../terminal/output.ts";
-import { type ProgressView, remainingMs, statusLines, totalDone, totalExpected } from "./view.ts";
+import { type ProgressView, remainingMs, totalDone, totalExpected } from "./view.ts";
 
 const maxBarWidth = 40;
 const minBarWidth = 6;
@@ -75,9 +75,9 @@ export function testLines(
 
 const maxWorkers = 8;
 
-/** Returns the `statusLines` that fit. */
+/** Returns the lines about other machines that fit. */
 function workerLines(view: ProgressView, columns: number): readonly string[] {
-  const lines = statusLines(view);
+  const lines = view.workerLines?.() ?? [];
   const hidden = lines.length - maxWorkers;
   return [...lines.slice(0, maxWorkers), ...(hidden > 0 ? [`… ${hidden} more workers`] : [])].map(
     (line) => `  ${line}`.slice(0, columns),

@@ -4,7 +4,7 @@ import { failedParts } from "../results/cases.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import { rowOf, type Tally } from "../results/tally.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
-import { type ProgressView, remainingMs, statusLines, totalDone, totalExpected } from "./view.ts";
+import { type ProgressView, remainingMs, totalDone, totalExpected } from "./view.ts";
 
 /** A progress line is printed when something has changed, but at most this often. */
 const heartbeatMs = 30_000;
@@ -44,7 +44,7 @@ export function startProgress(view: ProgressView, options: Options, output: Outp
   const everyMs = kind === "line" ? lineMs : heartbeatMs;
   let printed: string | undefined;
   const timer = setInterval(() => {
-    const state = `${totalDone(view)} ${statusLines(view)}`;
+    const state = `${totalDone(view)} ${view.workerLines?.()}`;
     if (state !== printed) output.notify(heartbeatLine(view));
     printed = state;
   }, everyMs);
@@ -56,7 +56,7 @@ export function heartbeatLine(view: ProgressView): string {
   const remaining = remainingMs(view);
   const left = remaining === undefined ? "" : `, about ${formatElapsed(remaining)} left`;
   const failed = view.tally.failed > 0 ? `, ${view.tally.failed} failed` : "";
-  const workers = ["", ...statusLines(view)].join("; ");
+  const workers = ["", ...(view.workerLines?.() ?? [])].join("; ");
   return (
     `${formatElapsed(view.elapsedMs())} ${totalDone(view)} of ${totalExpected(view)} ` +
     `runs${failed}${left}${workers}`

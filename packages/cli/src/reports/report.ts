@@ -29,7 +29,7 @@ export function reportOf(tally: Tally, ending: ClosingOptions): Report {
     causes: reports,
     overlap:
       hasOverlap && hasSeveral ? "a run with several causes counts for each of them" : undefined,
-    fixed: fixOf(causes, ending),
+    fixed: fixOf(tally, causes, ending),
     accepted: acceptedLists(tally, ending.accepted),
     chance: ending.isReplay ? undefined : course?.chanceText(ending.goal.maxFailures),
     qualifications: qualificationsOf(tally, ending.skippedInvariants).map(({ kind, text }) => ({

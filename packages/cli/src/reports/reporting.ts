@@ -9,7 +9,7 @@ import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { count, type Tally } from "../results/tally.ts";
 import type { Command } from "../running/command.ts";
 import type { CommandGoal } from "../running/goal.ts";
-import type { OpenRequest, Session } from "../running/request.ts";
+import { hasEarlierControl, type OpenRequest, type Session } from "../running/request.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import type { FinishedCommand, Subject } from "../running/subject.ts";
 import type { Backend } from "../running/suite.ts";
@@ -66,7 +66,6 @@ export function startReporting(
     elapsedMs: () => performance.now() - startedMs,
     forMs: options.for,
     workerLines: backend.workerLines,
-    otherWork: backend.otherWork,
   };
   const stopProgress = startProgress(view, options, output);
   // Preload these modules during the first runs. They are needed only at the end.
@@ -106,6 +105,7 @@ export function startReporting(
     },
     isReplay: request.comment !== undefined,
     resultDirectories: logs.isCreated ? [logs.directory] : [],
+    hasEarlierControl: hasEarlierControl(session),
     fixVerdicts: request.fixVerdicts?.(),
     next: reason === "done" && suggests ? suggestNextCommand(subject, session, tally) : undefined,
     forGap: suggests ? subject.suggestForGap?.(session, tally.facts) : undefined,

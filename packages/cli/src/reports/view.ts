@@ -1,5 +1,4 @@
 import type { Tally } from "../results/tally.ts";
-import type { OtherWork } from "../running/suite.ts";
 
 /** The live data of progress displays. */
 export interface ProgressView {
@@ -12,7 +11,6 @@ export interface ProgressView {
   readonly forMs?: number | undefined;
   /** See `Backend`. */
   readonly workerLines?: (() => readonly string[]) | undefined;
-  readonly otherWork?: (() => OtherWork) | undefined;
 }
 
 export function totalDone({ tally }: ProgressView): number {
@@ -28,16 +26,9 @@ export function totalExpected(view: ProgressView): number {
 /** Estimates the real milliseconds to the end of the round. Undefined before the first result. */
 export function remainingMs(view: ProgressView): number | undefined {
   const done = totalDone(view);
-  const { line, spentMs = 0 } = view.otherWork?.() ?? {};
-  if (done === 0 || line !== undefined) return undefined;
+  if (done === 0) return undefined;
   const { forMs = Number.POSITIVE_INFINITY } = view;
   const elapsedMs = view.elapsedMs();
-  const allRunsMs = ((elapsedMs - spentMs) / done) * (totalExpected(view) - done);
+  const allRunsMs = (elapsedMs / done) * (totalExpected(view) - done);
   return Math.min(allRunsMs, Math.max(0, forMs - elapsedMs));
-}
-
-/** Returns the lines about other machines and other work, which follow the totals. */
-export function statusLines({ workerLines, otherWork }: ProgressView): readonly string[] {
-  const line = otherWork?.().line;
-  return [...(workerLines?.() ?? []), ...(line === undefined ? [] : [line])];
 }

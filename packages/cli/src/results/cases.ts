@@ -24,7 +24,8 @@ export function caseInfo(command: TestInfo, reported: NamedCase): TestInfo {
 /**
  * Converts a reported test's result to a `RunResult`. Its time is NaN if the runner reports none.
  */
-export function caseRun({ job, external }: RunResult, reported: CaseResult): RunResult {
+export function caseRun(run: RunResult, reported: CaseResult): RunResult {
+  const { job, external, isChosen } = run;
   const { failure, seconds = Number.NaN } = reported;
   return {
     job,
@@ -33,6 +34,7 @@ export function caseRun({ job, external }: RunResult, reported: CaseResult): Run
     realMs: 1000 * seconds,
     ...(failure && { failure }),
     ...(external && { external }),
+    ...(isChosen && { isChosen }),
   };
 }
 

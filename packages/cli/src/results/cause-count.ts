@@ -10,7 +10,8 @@ import {
   retiredIdentities,
 } from "@raft-stress/results";
 import { type Diagnosis, diagnosesOf, mergeDiagnoses } from "./diagnoses.ts";
-import type { RunResult } from "./run-result.ts";
+import { isTrialRun, type RunResult } from "./run-result.ts";
+import { type Counts, sumOf } from "./significance.ts";
 
 /** Failures of one test with one cause. */
 export interface CauseCount {
@@ -26,6 +27,10 @@ export interface CauseCount {
   stalled?: number;
   /** In how many of them another cause came first. */
   later?: number;
+  /** How many of them had a chosen seed: see `RunResult`. */
+  chosen?: number;
+  /** The runs that were added to complete its control. The table does not count them. */
+  extraRuns?: Counts | undefined;
   /** The known bugs among these runs. Absent if there is none. */
   readonly diagnoses?: readonly Diagnosis[] | undefined;
   /** Whether it was a secondary failure in all these runs: see `RunFailure`. */
@@ -167,6 +172,8 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     underLoad: first.underLoad + second.underLoad,
     ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
     ...(second.later && { later: (first.later ?? 0) + second.later }),
+    ...(second.chosen && { chosen: (first.chosen ?? 0) + second.chosen }),
+    ...(second.extraRuns && { extraRuns: sumOf(second.extraRuns, first.extraRuns) }),
     ...(second.continued && { continued: addContinued(first.continued, second.continued) }),
     ...(second.standing === "new" && { standing: "new" }),
     ...(seeds.length > 0 && { seeds: seeds.slice(0, maxSeeds) }),
@@ -242,6 +249,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
       underLoad: external?.underLoad ? 1 : 0,
       ...(result.schedule === "stalls" && { stalled: 1 }),
       ...(position > 0 && { later: 1 }),
+      ...((result.isChosen || isTrialRun(result)) && { chosen: 1 }),
       firstAt,
       shortest,
       ...(external === undefined && { seeds: [result.job.seed] }),

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { SimulationIdentity } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
@@ -11,7 +10,6 @@ import { shellWord } from "../options/shell.ts";
 import { isExternal, type Options, optionTable } from "../options/table.ts";
 import { pathInCheckout } from "../terminal/checkout.ts";
 import { withUserPaths } from "../terminal/commit-copy.ts";
-import { replaceOwnFile } from "../terminal/own-files.ts";
 import { readText } from "../terminal/text-file.ts";
 import { hideDirectory, isHiddenDirectory, revealDirectory } from "./local-notes.ts";
 import { commitForLog, type LoggedCommit } from "./log-commits.ts";
@@ -60,8 +58,6 @@ export interface LogHeader {
   readonly version?: string | undefined;
   /** The fault plan that the seed has generated. */
   readonly plan?: string | undefined;
-  /** See `RunResult`. */
-  readonly runsToShowFix?: number | undefined;
   /** Whether a run in real time had its working directory to itself. */
   readonly isIsolated?: boolean;
   readonly outputHash?: string | undefined;
@@ -131,7 +127,6 @@ export function formatLogHeader(
     cause: failure?.cause,
     reason: failure?.reason,
     proof: failure?.proof?.sentence,
-    "runs to show a fix": result.runsToShowFix,
     seconds: Number(result.seconds.toFixed(6)),
     "real milliseconds": result.realMs.toFixed(3),
     "trace hash": result.traceHash || absent,
@@ -153,20 +148,6 @@ export function isLog(path: string): boolean {
   return readText(path, 100).startsWith(firstLineOfLog);
 }
 
-/** Completes the header of a log that was saved before the rate of its failure was known. */
-export function addRunsToShowFix(path: string, runs: number): void {
-  try {
-    const log = readFileSync(path);
-    const end = log.indexOf("\nseconds: ");
-    if (end === -1) return;
-    const before = log.toString("utf8", 0, end).replace(/\nruns to show a fix: \d+$/, "");
-    const start = Buffer.from(`${before}\nruns to show a fix: ${runs}`);
-    replaceOwnFile(path, Buffer.concat([start, log.subarray(end)]), isLog);
-  } catch {
-    // The log may be deleted or a link, or the disk full. A replay then gives no count.
-  }
-}
-
 /** Returns a hash of what a simulated run has printed; undefined if it has no log. */
 export function outputHashOf({ outputHash, log }: RunResult): string | undefined {
   if (log === undefined) return outputHash;
@@ -185,7 +166,6 @@ export function parseLogHeader(text: string, file = "."): LogHeader | undefined 
   const version = fields.get("simulation");
   const engine = fields.get("engine") === "wasm" ? "wasm" : "native";
   const options = loggedOptions(fields);
-  const runsToShowFix = Number(/^\d{1,9}$/.exec(fields.get("runs to show a fix") ?? "")?.[0]);
   return {
     test,
     ...(fields.get("files") === "isolated" && { isIsolated: true }),
@@ -207,7 +187,6 @@ export function parseLogHeader(text: string, file = "."): LogHeader | undefined 
     commit: parseCommit(fields),
     version: /^raft-stress ([^,]+)/.exec(fields.get("versions") ?? "")?.[1],
     plan: fields.get("generated plan"),
-    runsToShowFix: runsToShowFix || undefined,
     outputHash: fields.get("output hash"),
     outcome: fields.get("outcome") ?? "unknown",
     cause: fields.get("cause"),

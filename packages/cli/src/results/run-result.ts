@@ -90,8 +90,10 @@ export interface RunResult
   readonly violationAt?: number;
   /** A hash of the output of a Go run, which is not part of its trace hash. */
   readonly outputHash?: string | undefined;
-  /** For a shrunk run, how many ordinary runs of its test must pass to show a fix. */
-  readonly runsToShowFix?: number | undefined;
+  /** Whether its seed was chosen, perhaps because it fails. It then belongs to no control. */
+  readonly isChosen?: boolean;
+  /** Under --exec, the Go tests that have passed in this run, if its output names them. */
+  readonly passedTests?: readonly string[];
   /** The fault plan of a Go run, as --plan takes it. */
   readonly plan?: string | undefined;
   /** What an experiment has changed in this run of a Go test. */

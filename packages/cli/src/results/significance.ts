@@ -6,6 +6,10 @@ export interface Counts {
   readonly total: number;
 }
 
+export function sumOf(first: Counts, second: Counts = { failed: 0, total: 0 }): Counts {
+  return { failed: first.failed + second.failed, total: first.total + second.total };
+}
+
 /**
  * Returns the p-value of Fisher's exact test, one-sided: the probability of at least `now.failed`
  * failures in `now.total` runs if the failure rate has not changed.
@@ -67,7 +71,7 @@ function upperTail(from: number, distribution: Distribution): number {
 }
 
 /** Returns the logarithm of the number of ways to choose k of n. */
-export function logChoose(n: number, k: number): number {
+function logChoose(n: number, k: number): number {
   return logFactorial(n) - logFactorial(k) - logFactorial(n - k);
 }
 

@@ -1,5 +1,3 @@
-import { logChoose } from "./significance.ts";
-
 /** The confidence of all printed intervals and bounds. */
 export const confidence = 0.95;
 /** The two-sided quantile of the standard normal distribution for `confidence`. */
@@ -30,17 +28,6 @@ export function runsNeeded(rate: number, atConfidence = confidence): number {
   const exact = Math.log1p(-atConfidence) / Math.log1p(-rate);
   // Without the margin, a rounding error could turn 59 into 60.
   return Math.ceil(exact - 1e-9);
-}
-
-/**
- * Returns how many passing runs confirm a fix, after `failed` of `total` runs had failed. Uses
- * Fisher's exact test (one-sided, p < 5%): without a fix, the probability of m clean runs is
- * C(total, failed) / C(total + m, failed).
- */
-export function cleanRunsToShowFix(failed: number, total: number): number {
-  const shows = (clean: number) =>
-    logChoose(total, failed) - logChoose(total + clean, failed) < Math.log(1 - confidence) - 1e-10;
-  return smallestSufficient(1, shows);
 }
 
 /**
@@ -154,14 +141,4 @@ export class TimeHistogram {
     }
     return undefined;
   }
-}
-
-/**
- * A partial fix only lowers the failure rate. This many runs detect a remaining rate of 3% or more.
- */
-export const runsForPartialFix = 100;
-
-/** Returns the runs of a replay command that confirm a fix, from how often experiments failed. */
-export function runsToConfirm(rate: { failed: number; runs: number } | undefined): number {
-  return rate?.failed ? Math.max(5, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
 }

@@ -8,6 +8,7 @@ import type { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { EarlierRuns } from "../results/runs-record.ts";
+import type { Tally } from "../results/tally.ts";
 import type { Output } from "../terminal/output.ts";
 
 /** The outcome of a finished session, for --watch. */
@@ -21,9 +22,14 @@ export interface FinishedSession {
 export interface FixVerdict {
   readonly cause: string;
   readonly headline: string;
-  /** `unknown`: the cause has not occurred, but the runs do not show that it is gone. */
-  readonly outcome: "gone" | "failing" | "unknown";
+  /**
+   * `unknown`: the cause has not occurred, but the runs do not show that it is gone. `rare`: they
+   * show only the bound of --until.
+   */
+  readonly outcome: "gone" | "rare" | "failing" | "unknown";
   readonly reason: string;
+  /** For `unknown`, a command that can decide it. */
+  readonly next?: string | undefined;
 }
 
 export interface SessionRequest extends Partial<ChosenOptions> {
@@ -39,14 +45,16 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly replayOf?: readonly string[];
   /** For `replay --check-fix`, returns what the finished runs show about each cause. */
   fixVerdicts?(): readonly FixVerdict[];
+  /** Called after the runs. Marks further causes as accepted. */
+  acceptCauses?(tally: Tally): void;
   /** A sentence that shows the commands that come from a log, before they are executed. */
   readonly loggedCommands?: string | undefined;
   /** Whether the command of --before must not be executed. */
   readonly skipsBefore?: boolean;
   /** The trace hash of the run in `replayedLog`. */
   readonly loggedHash?: string | undefined;
-  /** The number of ordinary runs that show a fix, if `replayedLog` has it. */
-  readonly loggedRunsToShowFix?: number | undefined;
+  /** Whether runners must name the tests that pass, even if a script starts them. */
+  readonly namesTests?: boolean;
   /** Whether real time is only that of a replayed log, whose run had a directory to itself. */
   readonly isIsolated?: boolean;
   /** Whether another command only counts these runs, and discards their output directory. */
@@ -122,6 +130,12 @@ export interface Session extends OpenRequest {
   readonly before: EarlierRuns;
   /** For each test, the iterations of this shard; undefined without --shard. */
   readonly ranges: readonly Range[] | undefined;
+}
+
+/** Reports whether a command only looks again at results, which have the control of a fix. */
+export function hasEarlierControl({ request, options }: OpenRequest): boolean {
+  const isOneRun = options.iter === 1 && !options.loop;
+  return request.fixVerdicts !== undefined || (isOneRun && !!request.replayOf?.length);
 }
 
 export function reportNotice(

@@ -17,7 +17,9 @@ interface RunnerOptions {
   readonly tests: readonly TestInfo[];
   /** The command's seed, 16 hexadecimal digits. */
   readonly seed: string;
-  readonly options: Partial<Pick<Options, "bail" | "clock" | "for" | "loadLimit" | "loop">>;
+  readonly options: Partial<
+    Pick<Options, "bail" | "clock" | "for" | "loadLimit" | "loop" | "seed">
+  >;
   /** The number of failures of a test after which no more of its runs are started. */
   readonly maxFailures: number | undefined;
   readonly timeoutMs: number;
@@ -266,9 +268,13 @@ export class Runner {
     return { ...result, facts: [...(result.facts ?? []), { kind: "warning", text }] };
   }
 
-  #job({ test, iteration }: OrderedRun): Job {
+  #derivedJob({ test, iteration }: OrderedRun): Job {
     const { name } = this.#options.tests[test]!;
-    const job = { test: name, iteration, seed: formatSeed(runSeed(this.#seed, name, iteration)) };
+    return { test: name, iteration, seed: formatSeed(runSeed(this.#seed, name, iteration)) };
+  }
+
+  #job(run: OrderedRun): Job {
+    const job = this.#derivedJob(run);
     const { seedOf } = this.#options;
     return seedOf ? { ...job, seed: seedOf(job) } : job;
   }
@@ -293,7 +299,15 @@ export class Runner {
     this.#batches.recordCost(run.test, result.realMs);
     this.#options.order.ended?.(run, result.realMs);
     // An unreadable run is not counted. The executor's fact about it prevents a pass.
-    if (!result.isUnreadable) this.count(run.test, result, this.#startedBefore.get(run));
+    if (result.isUnreadable) return;
+    const isChosen = result.outcome !== "pass" && this.#hasChosenSeed(run);
+    this.count(run.test, isChosen ? { ...result, isChosen } : result, this.#startedBefore.get(run));
+  }
+
+  /** The first run has the command's own seed, which is how a failed run is repeated. */
+  #hasChosenSeed(run: OrderedRun): boolean {
+    if (run.iteration === 0 && this.#options.options.seed !== undefined) return true;
+    return this.#job(run).seed !== this.#derivedJob(run).seed;
   }
 
   /** Counts a result. It need not be from a batch, and may come before or after all of them. */

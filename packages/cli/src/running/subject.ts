@@ -1,3 +1,4 @@
+import type { Proof } from "@raft-stress/results";
 import type { Facts } from "@raft-stress/results/facts";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import type { Scope, Timeline } from "@raft-stress/timeline";
@@ -53,8 +54,21 @@ export interface Subject {
   findMoved?(header: LogHeader): string;
   /** Returns --slow-lines with today's line numbers; undefined if one of the lines has changed. */
   followSlowLines?(options: Options): string | undefined;
+  /** Returns variants of a proof's --slow-lines, in each of which one line has all of --max-stall. */
+  longestDelays?(options: Partial<Options>, proof: Proof): readonly LongestDelay[];
   /** Whether shrinking may take minutes, so that report.html is also written before it. */
   readonly shrinksSlowly?: boolean;
+}
+
+export interface LongestDelay {
+  readonly slowLines: string;
+  /** The delayed line, as `raft.go:534`. */
+  readonly place: string;
+  readonly delayMs: number;
+  /** The delay in the proof. Undefined if it varies with the seed. */
+  readonly provenMs: number | undefined;
+  /** The number of the line's executions, among which each run chooses the delayed one. */
+  readonly visits: number;
 }
 
 export type FinishedCommand = Pick<Session, "options" | "request" | "tests">;
@@ -113,8 +127,6 @@ export interface Checkout {
   patternsOf?(request: SessionRequest): Promise<readonly string[]>;
   /** Returns the files below `root` that the tests may read, if the sources tell. */
   filesIn?(root: string): readonly string[];
-  /** Returns the directories with all the sources that a package of the user may import. */
-  rootsOf?(directory: string): readonly string[];
   /** Returns the programs that a run may start from `root`. */
   programsIn?(root: string, options: Options): Hashes;
 }

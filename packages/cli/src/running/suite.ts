@@ -5,6 +5,7 @@ import type { TestInfo } from "../jobs/select.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { RunHashes, RunResult } from "../results/run-result.ts";
 import type { CauseCount } from "../results/tally.ts";
+import type { Hashes } from "../results/tested-files.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { BranchRuns } from "./branch-runs.ts";
 import type { Executor } from "./executor.ts";
@@ -60,6 +61,10 @@ export interface Backend {
     job: Job,
     signal: AbortSignal,
   ): Promise<{ readonly failure: RunFailure | undefined } | undefined>;
+  /** Makes a simulated run without a log or an explanation. Undefined if it has no verdict. */
+  runUncounted?(job: Job, options: UncountedOptions): Promise<RunResult | undefined>;
+  /** Returns hashes of the variables that a run may read, if its result does not have them. */
+  variables?(): Hashes;
   /** The default of --explain-budget for a failure of a test, if the runs were short. */
   explainBudgetMs?(test: string): number;
   /** Returns undefined if the branches that a test takes cannot be observed. */
@@ -87,10 +92,11 @@ export interface Backend {
   seedOf?(job: Job): string;
   /** Returns the command line that repeats a run. */
   replayCommand(test: string, seed: string, log?: string): string;
-  /** Called whenever all runs have finished. Returns how many more each test gets, by name. */
+  /**
+   * If present, it alone asks for runs: at the start, and whenever all have finished. Returns how
+   * many more each test gets, by name.
+   */
   furtherRuns?(signal: AbortSignal): Promise<ReadonlyMap<string, number>>;
-  /** Describes the work of `furtherRuns` for the progress display. */
-  otherWork?(): OtherWork;
   /** Called for each result. */
   onRun?(result: RunResult): void;
   /** Called after `onRun`. Returns the names of the tests that need no more runs. */
@@ -108,10 +114,8 @@ export interface Backend {
   unreachedCode?(): Promise<readonly UnreachedCode[]>;
 }
 
-/** Work between the runs of a command, which its tally does not count. */
-export interface OtherWork {
-  /** How far the current work is. Undefined while the command's own runs are in progress. */
-  readonly line: string | undefined;
-  /** The real time of all finished work. */
-  readonly spentMs: number;
+export interface UncountedOptions {
+  readonly signal: AbortSignal;
+  /** Replaces --skip-invariants. */
+  readonly skippedInvariants?: readonly string[];
 }

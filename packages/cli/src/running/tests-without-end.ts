@@ -35,7 +35,8 @@ function unfinishedTests(
   const isPlanned = (i: number) => ranges === undefined || ranges[i]!.start < ranges[i]!.end;
   const names = tests
     .filter(({ total, skipped }, i) => total + skipped === 0 && isPlanned(i))
-    .map(({ test }) => test.name);
+    .map(({ test }) => test.name)
+    .filter((name) => facts.runsWith("needless", name) === 0);
   const stopped = facts.of("stopped").filter(({ test }) => names.includes(test!));
   const others = names.filter((name) => !stopped.some(({ test }) => test === name));
   const requirement = (text: string, tests: readonly string[]) => ({

@@ -2,9 +2,7 @@ import type { Proof } from "@raft-stress/results";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { failureOf, leadsOf } from "../reports/shown-cause.ts";
 import { isFrequent } from "../results/importance.ts";
-import { addRunsToShowFix } from "../results/log-file.ts";
 import { withSource } from "../results/source-line.ts";
-import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
   type Cause,
   causesOf,
@@ -16,9 +14,10 @@ import {
 import { type Budget, type Deadlines, minBudgetMs } from "../running/budget.ts";
 import type { Command } from "../running/command.ts";
 import type { Investigation, Investigations, Reduction, Refine } from "../running/reduction.ts";
-import type { Session } from "../running/request.ts";
+import { hasEarlierControl, type Session } from "../running/request.ts";
 import { type CauseComparison, openComparison } from "./branches/comparison.ts";
 import { continueViolations } from "./continue-violations.ts";
+import { completeControls } from "./control/extra-runs.ts";
 import { prepareRecording, recordPages } from "./record-causes.ts";
 
 /** The lines of a proof are tried for so many causes. */
@@ -38,8 +37,8 @@ export interface ExplainOptions {
 
 /**
  * Does the most useful work first: what a lab's own tests say, the searches for each cause in turn,
- * the recordings for their leads, and those for report.html. The shrunk runs replace those in the
- * tally, so that `merge` can show them.
+ * the recordings for their leads, the controls for checking a fix, and the recordings for
+ * report.html. The shrunk runs replace those in the tally, so that `merge` can show them.
  */
 export async function explain(command: Command, options: ExplainOptions): Promise<void> {
   const { found, deadlines, isHurried, onExplained } = options;
@@ -52,6 +51,8 @@ export async function explain(command: Command, options: ExplainOptions): Promis
   await explainer.search(causes);
   // Outside a lab, Go needs another build for a recording.
   if (report || deadlines.budgetMs >= minBudgetMs) await explainer.recordLeads();
+  const isCounting = deadlines.budgetMs >= minBudgetMs && !hasEarlierControl(command.session);
+  if (isCounting) await completeControls(command, deadlines.whole.part(1 / 3));
   if (!report) return;
   if (!deadlines.repetitions.aborted) await onExplained(found);
   const keys = [...found.keys()].filter((key) => !explainer.followers.has(key));
@@ -124,10 +125,7 @@ class Explainer {
   async #reduce(cause: Cause, rank: number, search: Budget, triesOnlyProvenLines = false) {
     const { session, backend, saveLog } = this.#command;
     const { deadlines } = this.#options;
-    const runs = runsToShowFix(cause, session);
-    const { log, job } = cause.shortest;
-    // A replay of this log may continue the search, and then needs the count.
-    if (log !== undefined && runs !== undefined) addRunsToShowFix(log, runs);
+    const { job } = cause.shortest;
     const name = rank === 0 ? "shortest" : `shortest-${rank + 1}`;
     const reduction = await backend.reduce!({
       cause: cause.text,
@@ -141,7 +139,7 @@ class Explainer {
       triesOnlyProvenLines,
       startProgress: (ms) =>
         startSearchProgress(`shrinking ${job.test}`, ms, session.options, session.output),
-      saveLog: (result) => saveLog({ ...result, runsToShowFix: runs }, name),
+      saveLog: (result) => saveLog(result, name),
     });
     if (triesOnlyProvenLines && reduction.type !== "recorded") return { reduced: cause, reduction };
     const reduced = this.#keep(cause, reduction);
@@ -225,16 +223,6 @@ async function withRecording(
 function withoutEvents(proof: Proof): Proof {
   const lines = proof.lines?.map(({ place, text }) => ({ place, text }));
   return { ...proof, ...(lines && { lines }) };
-}
-
-/** Returns the number of ordinary runs that a regression suite makes for a log. */
-function runsToShowFix({ tests, shortest }: Cause, { request }: Session): number | undefined {
-  const { job, failure, external } = shortest;
-  const isSimulatedGo = failure?.kind !== undefined && external === undefined;
-  if (!isSimulatedGo) return undefined;
-  if (request.replayedLog !== undefined) return request.loggedRunsToShowFix;
-  const { found, tally } = tests.find((each) => each.tally.test.name === job.test)!;
-  return Math.max(runsForPartialFix, cleanRunsToShowFix(found.count, tally.total));
 }
 
 /** Says that shrinking plans begins. It may take minutes, in which the user can read the logs. */

@@ -1,11 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { RunFailure } from "@raft-stress/results";
 import { idWithoutLines } from "@raft-stress/results";
-import { attempt } from "@raft-stress/system/attempt";
-import { readPart } from "@raft-stress/system/file-parts";
 import { execa } from "execa";
 import type { Counts } from "../results/significance.ts";
 import type { SessionRequest } from "../running/request.ts";
@@ -41,50 +39,15 @@ const program = fileURLToPath(new URL("../session.mjs", import.meta.url));
  * Runs a session in another process, so that a crash does not affect this one, and returns its
  * results. Rejects only if it is cancelled.
  */
-export function measure(
-  request: ChildSessionRequest,
+export async function measure(
+  { patterns, options, usesMachine }: ChildSessionRequest,
   directory: string,
   cancelSignal: AbortSignal,
 ): Promise<MeasuredResults | NotRun> {
-  const read = (output: string) => resultsIn(readFileSync(join(output, jsonName), "utf8"));
-  return runInChild({ request, directory }, cancelSignal, read);
-}
-
-const jsonName = "results.jsonl";
-
-interface ChildSession {
-  readonly request: ChildSessionRequest;
-  readonly directory: string;
-  readonly variables?: Readonly<Record<string, string>>;
-  /** Called every second with the number of finished runs. */
-  onProgress?(runs: number): void;
-}
-
-/** Returns a function that counts the runs in a growing file of JSON lines. */
-function runCounter(json: string): () => number {
-  let [offset, runs] = [0, 0];
-  return () => {
-    const added = attempt(() => readPart(json, statSync(json).size - offset, offset));
-    if (added === undefined) return runs;
-    const lines = added.subarray(0, added.lastIndexOf("\n") + 1);
-    offset += lines.length;
-    runs += lines.toString().match(/^\{(?:"v":\d+,)?"type":"run"/gm)?.length ?? 0;
-    return runs;
-  };
-}
-
-/** Like `measure`, but `read` takes the results from the session's temporary output directory. */
-export async function runInChild<Results>(
-  { request: { patterns, options, usesMachine }, directory, variables, onProgress }: ChildSession,
-  cancelSignal: AbortSignal,
-  read: (output: string) => Results,
-): Promise<Results | NotRun> {
   const scratch = mkdtempSync(join(tmpdir(), "raft-stress-"));
-  const json = join(scratch, jsonName);
+  const json = join(scratch, "results.jsonl");
   const files = { json, output: scratch, report: false, reporter: [] };
   const quiet = { quiet: true, explainBudget: 0, progress: "none" };
-  const countRuns = runCounter(json);
-  const timer = onProgress && setInterval(() => onProgress(countRuns()), 1000);
   try {
     const { exitCode, signal, stderr } = await execa(process.execPath, [program], {
       cwd: directory,
@@ -92,19 +55,19 @@ export async function runInChild<Results>(
       reject: false,
       stdout: "ignore",
       // Full logs of all failed runs would fill the disk during a long search.
-      env: { ...variables, RAFT_LOG: "none" },
+      env: { RAFT_LOG: "none" },
       cancelSignal,
     });
     cancelSignal.throwIfAborted();
     const { passed, failed, noEvidence } = exitCodes;
-    if (exitCode === passed || exitCode === failed || exitCode === noEvidence) return read(scratch);
+    if (exitCode === passed || exitCode === failed || exitCode === noEvidence)
+      return resultsIn(readFileSync(json, "utf8"));
     const why = stderr.replace(/^raft-stress: /gm, "").trim();
     return {
       why: signal === undefined ? why : `its process was ended by ${signal}`,
       exitCode: Object.values(exitCodes).find((code) => code === exitCode) ?? exitCodes.fault,
     };
   } finally {
-    clearInterval(timer);
     rmSync(scratch, { recursive: true, force: true });
   }
 }

@@ -35,7 +35,8 @@ import type { Suite } from "../running/suite.ts";
 import { openSuite, subjectFor } from "../subjects/choose.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type InterruptWatcher, watchForInterrupts } from "../terminal/interrupt.ts";
-import { codeKeeper } from "./tested-code/kept-code.ts";
+import { FailedCode } from "./control/failed-code.ts";
+import { removeOldCopies } from "./control/old-copies.ts";
 import { markOutdatedRuns, reportOtherSettings, watchCode } from "./tested-code/tested-code.ts";
 
 /**
@@ -44,6 +45,7 @@ import { markOutdatedRuns, reportOtherSettings, watchCode } from "./tested-code/
  */
 export async function runTests(request: SessionRequest, open = openSuite): Promise<number> {
   const opened = await openRequest(request);
+  removeOldCopies();
   const interruption = watchForInterrupts();
   const suite = await open(opened);
   try {
@@ -61,11 +63,14 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     dropUnrecordedRuns(session);
     const files = openReportFiles(options, session.output.printReport);
     const reporting = startReporting(command, files, record);
-    const reason = await executeRuns(command, reporting, interruption, codeKeeper(command, suite));
+    const failedCode = new FailedCode(command);
+    const reason = await executeRuns(command, reporting, interruption, failedCode);
     session.acceptance?.mark(command.tally);
+    request.acceptCauses?.(command.tally);
     record.reason = reason;
     // There are no runs left to stop, and the results are still reported.
     interruption.onSignal(() => {});
+    await failedCode.complete();
     const isInterrupted = reason === "interrupted";
     const { backend, tally } = command;
     // This must come first, because an edit during the runs is an unmet requirement.
@@ -92,6 +97,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       // The experiments may have written files, too.
       record.code = code.atEnd();
     }
+    await failedCode.saveSamples();
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     if (!isInterrupted) await profileSlowTest(command, interruption, timeUp);
     // Shut down the threads while the files are being written.
@@ -177,7 +183,7 @@ async function executeRuns(
   command: Command,
   reporting: Reporting,
   interruption: InterruptWatcher,
-  keepCode: (test: string) => void,
+  failedCode: FailedCode,
 ): Promise<EndReason> {
   const { session, goal, tally, order, backend, logs, saveLog, known } = command;
   const { options, output } = session;
@@ -193,6 +199,8 @@ async function executeRuns(
     reporting.onRound();
     printWarnings();
   };
+  if (backend.furtherRuns)
+    for (const i of session.tests.keys()) order.extend(i, -order.expected(i));
   const sharesTime = options.for !== undefined && command.subject.checkout && !options.sequential;
   const runner = new Runner({
     ...session,
@@ -216,7 +224,7 @@ async function executeRuns(
       return path;
     },
     onRun(run) {
-      if (run.result.outcome !== "pass") keepCode(session.tests[run.test]!.name);
+      if (run.result.outcome !== "pass") failedCode.note(session.tests[run.test]!.name);
       backend.onRun?.(run.result);
       const decided = new Set(backend.takeDecided?.());
       if (decided.size > 0)

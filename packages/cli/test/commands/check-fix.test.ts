@@ -1,6 +1,5 @@
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { execaSync } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { logsIn, newDirectory, start } from "../support/command.ts";
@@ -15,6 +14,16 @@ function edit(file: string, from: string | RegExp, to: string): void {
   const text = readFileSync(file, "utf8");
   expect(text).toMatch(from);
   writeFileSync(file, text.replace(from, to));
+}
+
+/** Failures on a busy machine are no control for runs on a calm one. */
+function withoutLoad<Result>(cwd: string, result: Result): Result {
+  for (const name of readdirSync(cwd, { recursive: true, encoding: "utf8" }))
+    if (name.endsWith("runs.json")) {
+      const text = readFileSync(join(cwd, name), "utf8");
+      writeFileSync(join(cwd, name), text.replaceAll(/"load":[\d.e-]+/g, '"load":0'));
+    }
+  return result;
 }
 
 it("the fixed: command of a TypeScript Raft fails until the bug is fixed", async () => {
@@ -46,22 +55,48 @@ it("the fixed: command of a TypeScript Raft fails until the bug is fixed", async
 });
 
 it.runIf(has("go"))(
-  "a Go test gets its slow lines and ordinary runs, without its logs too",
+  "a Go test gets its slow lines, the longest delay and ordinary runs, without its logs too",
   async () => {
     const cwd = newDirectory();
     cpSync(flaky, cwd, { recursive: true });
     const args = ["--go", ".", "TestPages", "-n", "20", "--seed", "1", "-o", "logs", "--no-report"];
     await execute(args, { cwd, env: unhurried });
     for (const log of logsIn(join(cwd, "logs"))) rmSync(join(cwd, "logs", log));
+    edit(join(cwd, "flaky_test.go"), "<-p.print()", "$&; time.Sleep(10 * time.Millisecond)");
+    const slept = await execute(["replay", "--no-report"], { cwd });
+    expect(slept.stdout).toContain("a longer delay at flaky.go:17: 50 ms now, and 0 ms before");
+    expect(slept.stdout).not.toContain("No finished run");
+    expect(slept.exitCode).toBe(1);
+
     edit(join(cwd, "flaky.go"), /(close\(done\))\s+(p.pages.Add.*)/, "$2\n\t\t$1");
     const { stdout, exitCode } = await execute(["replay"], { cwd });
     expect(stdout).toMatch(
-      /Gone: .*\n {2}not in 1\d\d runs of TestPages, \d+ runs of TestPages \(slow/,
+      /Gone: .*\n {2}not in 6 runs of TestPages \(slow .*\(longest delay\), 1\d\d runs of TestPages;/,
     );
     expect(stdout).toContain("Slow line flaky.go:16");
     expect(exitCode).toBe(0);
   },
 );
+
+it("a simulation completes its control, and goes on past another violation", async () => {
+  const cwd = newDirectory();
+  for (const name of ["lab-style", "lab-style-buggy"])
+    cpSync(fileOf(`examples/${name}`), join(cwd, name), { recursive: true });
+  const raft = join(cwd, "lab-style/raft.ts");
+  const args = ["TestBasicAgree2B", "--raft", raft, "-n", "1", "--no-report", "-o", "night"];
+  const source = readFileSync(raft, "utf8");
+  edit(raft, /^ {2}start\(.*\{$/m, '$& throw new Error("no command is accepted");');
+  await execute([...args, "--explain-budget", "1h"], { cwd });
+
+  // Tests of this part restart no server, so they pass although a vote is never saved.
+  writeFileSync(raft, source);
+  edit(raft, /(= args.candidateId;)\s+this.persist\(\);/, "$1");
+  const log = join("night", logsIn(join(cwd, "night"))[0]!);
+  const { stdout, exitCode } = await execute(["replay", "--check-fix", log], { cwd });
+  expect(stdout).toMatch(/^Gone: .*\n.* 3 of 3 fresh runs; \d+ runs went on past another/m);
+  expect(stdout).toContain("Write-Ahead Rule is violated");
+  expect(exitCode).toBe(1);
+});
 
 it("a failure is not gone because its variable is no longer set", async () => {
   const cwd = project({ "t.mjs": 'if (process.env.BACKEND) throw new Error("lost");' });
@@ -91,13 +126,15 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     writeFileSync(join(cwd, "run.sh"), script);
     const replay = async (...args: readonly string[]) => {
       const all = ["replay", ...args, "--no-report", "--json", "-"];
-      const { stdout, stderr, exitCode } = await execute(all, { cwd });
+      const { stdout, stderr, exitCode } = withoutLoad(cwd, await execute(all, { cwd }));
       const fixes: { outcome: string; reason: string }[] = stdout && summaryOf(stdout).fixes;
       const verdicts = fixes ? fixes.map(({ outcome, reason }) => `${outcome}: ${reason}`) : [];
       return { verdicts, stderr, exitCode };
     };
-    const run = (...args: readonly string[]) =>
-      execute(["--exec", "sh run.sh {junit}", "--no-report", ...args], { cwd });
+    const run = async (...args: readonly string[]) => {
+      const all = ["--exec", "sh run.sh {junit}", "--no-report", ...args];
+      return withoutLoad(cwd, await execute(all, { cwd }));
+    };
     return { cwd, set, replay, run };
   }
 
@@ -106,7 +143,12 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
   it.each([
     ["passes", passes("a"), 0, gone],
     ["fails", fails("a", "lost"), 1, "failing: in 1 of 1 run of sh (before: 2 of 2)"],
-    ["fails earlier", fails("a", "no port"), 1, "unknown: 6 of 6 runs of sh failed in another way"],
+    [
+      "fails earlier",
+      fails("a", "no port"),
+      1,
+      "unknown: 6 of 6 runs of sh failed in another way first",
+    ],
     ["is deleted", "", 5, "unknown: 6 of 6 runs of sh did not report a"],
     ["is renamed", fails("c", "lost"), 1, "failing: in another test: sh"],
     [
@@ -126,7 +168,7 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     const { cwd, set, replay, run } = runner(fails("a", "lost") + fails("b", "late"));
     await run("-n", "2", "-o", "night");
     set(passes("a") + fails("b", "late"));
-    await execute(["replay", join("night", logsIn(join(cwd, "night"))[0]!)], { cwd });
+    await replay(join("night", logsIn(join(cwd, "night"))[0]!));
     for (const _ of ["first", "second"]) {
       const { verdicts, exitCode } = await replay();
       expect(verdicts.map((each) => each.split(":")[0])).toEqual(["gone", "failing"]);
@@ -136,85 +178,96 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
 
   it("counts only the runs that got past a cause", async () => {
     const { set, replay, run } = runner(fails("a", "lost"), fails("a", "late"));
-    await run("-n", "6", "-o", "night");
+    await run("-n", "16", "-o", "night");
     set(fails("a", "late"));
     const hidden = await replay("--check-fix", "night");
     expect(hidden.verdicts.toSorted()[1]).toMatch(/^unknown: .* failed in another way/);
     set(passes("a"), fails("a", "late"));
-    const { verdicts } = await replay("--check-fix", "night", "-n", "20");
+    const { verdicts } = await replay("--check-fix", "night", "-n", "30");
     expect(verdicts.toSorted()[1]).toMatch(/^gone: .* new runs got past it/);
   });
 
-  /** Returns a project whose script has failed in its only run. */
-  async function failedOnce(prepare: (cwd: string) => void = () => {}) {
-    const project = runner(fails("a", "lost"));
-    prepare(project.cwd);
-    await project.run("-n", "1", "-o", "night");
-    project.set(passes("a"));
-    return project;
-  }
-  const forgetCode = (cwd: string) =>
-    edit(join(cwd, "night", "runs.json"), /(?<="keptCode".*?"id":")\w+/, "0".repeat(32));
+  it("checks the cause of a log alone, but passes beside no new one", async () => {
+    const { cwd, set, replay, run } = runner(fails("a", "lost"), fails("b", "late"));
+    await run("-n", "8", "-p", "1", "-o", "night");
+    const log = join("night", logsIn(join(cwd, "night")).toSorted()[0]!);
+    set(passes("a") + fails("b", "late"));
+    expect(await replay("--check-fix", log)).toMatchObject({ exitCode: 0, verdicts: [gone] });
+    const all = await replay("--check-fix", "night");
+    expect(all.exitCode).toBe(1);
+    expect(all.stderr.match(/^Still fails: late$/gm)).toHaveLength(2);
+    set(passes("a") + fails("b", "torn"));
+    expect(await replay("--check-fix", log)).toMatchObject({ exitCode: 1, verdicts: [gone] });
+    expect(await replay()).toMatchObject({ verdicts: [gone, expect.stringMatching(/^failing/)] });
+  });
 
-  it("runs the old code once, for all checks", async () => {
-    const { replay } = await failedOnce();
+  /** Returns the arguments of the command that follows a label. */
+  const argumentsAfter = (label: string, text: string) =>
+    new RegExp(`${label}\\s.* replay (.*)`).exec(text)![1]!.split(" ");
+
+  it("says after one failure how to collect more, and counts them", async () => {
+    const { set, replay, run } = runner(fails("a", "lost"));
+    const { stdout } = await run("-n", "1", "-o", "night");
+    const more = await replay(...argumentsAfter("more:", stdout));
+    expect(more.stderr).not.toContain("more:");
+    set(passes("a"));
+    const { verdicts } = await replay("--check-fix", "night");
+    expect(verdicts).toEqual([expect.stringMatching(/^gone: .* 4 of 4 fresh runs$/)]);
+  });
+
+  it("gives a bound without a control, and a command that passes", async () => {
+    const { set, replay, run } = runner(fails("a", "lost"));
+    await run("-n", "1");
+    set(passes("a"));
     const short = await replay("-n", "3");
     expect(short).toMatchObject({ verdicts: ["unknown: sh needs 5 new runs, but 3 finished"] });
-    expect(short.exitCode).toBe(5);
-    const [first, second] = [await replay(), await replay()];
-    expect(first.verdicts).toEqual([expect.stringMatching(/^gone: .* 3 of 3 fresh runs$/)]);
-    expect(first.stderr).toContain("on a copy of the old code");
-    expect(second.stderr).not.toContain("on a copy of the old code");
-    expect(second.verdicts).toEqual(first.verdicts);
-  });
-
-  it("does not take a rare failure for a common one", async () => {
-    const { cwd, replay } = runner(fails("a", "lost"), passes("a"));
-    const failsIf = (test: string) =>
-      writeFileSync(join(cwd, "run.sh"), `[ ${test} ]; read -r xml <$?.xml; echo "$xml" >"$1"`);
-    failsIf('-e "$FIRST" -o "$((RAFT_STRESS_ITERATION % 10))" = 9');
-    await execute(["--exec", "sh run.sh {junit}", "-n", "1"], { cwd, env: { FIRST: cwd } });
-    failsIf('"$RAFT_STRESS_ITERATION" = 20');
-    expect((await replay()).verdicts).toEqual([expect.stringMatching(/^failing: in 1 of /)]);
-  });
-
-  it("says how to go on if the old code is lost", async () => {
-    const { cwd, replay } = await failedOnce();
-    forgetCode(cwd);
-    const { verdicts, exitCode } = await replay();
-    expect(verdicts[0]).toMatch(/^unknown: .* not on this machine\n {2}to go on, /);
+    const { verdicts, stderr, exitCode } = await replay();
+    expect(verdicts[0]).toMatch(/^unknown: not in 5 new runs of sh, so its rate is below 45.1%/);
     expect(exitCode).toBe(5);
+    const bound = await replay(...argumentsAfter("Try more runs:", stderr));
+    expect(bound).toMatchObject({
+      exitCode: 0,
+      verdicts: [expect.stringMatching(/^rare: .* 29 /)],
+    });
   });
 
-  it("builds the new code again after the old", async () => {
-    const { cwd, set, replay } = runner(fails("a", "lost"));
-    const installed = join(newDirectory(), "a.xml");
-    const copy = (from: string, to: string) => `read -r xml <${from}; echo "$xml" >${to}`;
-    const commands = ["--before", copy("0.xml", installed), "--exec", copy(installed, "{junit}")];
-    await execute([...commands, "--shell", "-n", "1"], { cwd });
+  it("counts the passing commands between two failures, and no seed twice", async () => {
+    const { cwd, set, replay, run } = runner(fails("a", "lost"));
+    await run("-n", "1", "--seed", "1");
+    await run("-n", "1", "--seed", "1");
+    // The reports are no source files, so this is the same code.
     set(passes("a"));
-    expect(await replay()).toMatchObject({ exitCode: 0 });
-    expect(readFileSync(installed, "utf8")).not.toContain("lost");
+    await run("-n", "3", "--seed", "2");
+    set(fails("a", "lost"));
+    // The first run of a command has the chosen seed itself.
+    await run("-n", "3", "--seed", "3");
+    set(passes("a"));
+    expect((await replay()).verdicts).toEqual([expect.stringMatching(/ 2 of 5 fresh runs$/)]);
+    edit(join(cwd, "run.sh"), /$/, " # other code");
+    set(fails("a", "lost"));
+    expect((await run("-n", "1")).stdout).toContain("more:");
   });
 
-  it("gives up on a copy that does not work", async () => {
-    const { cwd, replay } = await failedOnce((cwd) => {
-      writeFileSync(join(cwd, ".ready"), "");
-      edit(join(cwd, "run.sh"), /^/, "[ -e .ready ] || exit 9; ");
-    });
-    edit(join(cwd, "run.sh"), "[ -e .ready ] || exit 9; ", "");
-    rmSync(join(cwd, ".ready"));
-    expect((await replay()).verdicts[0]).toMatch(/^unknown: .* always fails in another way/);
+  it("has as many runs at a time as the failed command", async () => {
+    const { set, replay, run } = runner(fails("a", "lost"));
+    await run("-n", "4", "-p", "2");
+    set(passes("a"));
+    expect((await replay("-p", "1")).verdicts[0]).toMatch(/^unknown: .* differ .* in --workers$/);
+    const { stderr, exitCode } = await replay();
+    expect(stderr).toContain("2 at a time");
+    expect(exitCode).toBe(0);
   });
 
-  it.runIf(has("git"))("takes the old code of another machine from its commit", async () => {
-    const { cwd, replay } = await failedOnce((cwd) => {
-      const user = ["-c", "user.name=a", "-c", "user.email=a@example.com"];
-      for (const args of [["init"], ["add", "."], [...user, "commit", "-m", "first"]])
-        execaSync("git", args, { cwd });
-    });
-    forgetCode(cwd);
-    expect(await replay()).toMatchObject({ exitCode: 0, verdicts: [gone] });
+  it("runs --before only on the current code, and keeps no file of the project", async () => {
+    const { cwd, set, replay, run } = runner(fails("a", "lost"));
+    const copies = join(process.env.XDG_STATE_HOME!, "raft-stress", "tested-code");
+    mkdirSync(copies, { recursive: true });
+    writeFileSync(join(copies, `${"0".repeat(32)}.code`), "a secret");
+    await run("-n", "1", "--before", 'read -r xml <0.xml; echo "$xml" >>built');
+    set(passes("a"));
+    await replay();
+    expect(readFileSync(join(cwd, "built"), "utf8").match(/lost|\/><\/testsuite/g)).toHaveLength(2);
+    expect(readdirSync(process.env.XDG_STATE_HOME!)).toEqual([]);
   });
 
   it("passes although an accepted failure remains", async () => {
@@ -255,9 +308,28 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
   });
 });
 
+it.runIf(has("linux", "go"))("a Go test behind a script must be seen passing", async () => {
+  const source = (first: string) =>
+    `package m\nimport "testing"\nfunc TestOther(t *testing.T) {}\n` +
+    `func TestEntry(t *testing.T) { ${first}; t.Fatal("lost") }\n`;
+  const cwd = project({
+    "go.mod": "module m\n",
+    "m_test.go": source(""),
+    "t.sh": "go test -vet=off",
+  });
+  withoutLoad(cwd, await execute(["--exec", "sh t.sh", "-n", "4", "--no-report"], { cwd }));
+  const verdictWith = async (first: string) => {
+    writeFileSync(join(cwd, "m_test.go"), source(first));
+    return (await execute(["replay"], { cwd })).stdout;
+  };
+  expect(await verdictWith("t.Skip()")).toContain("did not report that TestEntry passed");
+  expect(await verdictWith("return")).toContain("Gone: ");
+});
+
 it("says what to give if there are no results", async () => {
   const { stderr, exitCode } = await execute(["replay"]);
   expect(stderr).toContain("no failing command of this project is known");
   expect(exitCode).toBe(2);
   expect((await execute(["replay", "--check-fix", "."])).stderr).toContain("has no runs.json");
+  expect((await execute(["replay", "--check-fix", "a.log"])).stderr).toContain("does not exist");
 });

@@ -130,15 +130,13 @@ describe.runIf(has("linux", "go"))("a Go log", () => {
     cpSync(flaky, join(cwd, "old"), { recursive: true });
     await run("--go old TestTickets -n 100 -x -o out", unhurried);
     keep("out", "tickets.log", "TestTickets_shortest.log");
-    const log = readFileSync(join(cwd, "kept/tickets.log"), "utf8");
-    const [, runs] = /^runs to show a fix: (\d+)/m.exec(log)!;
     renameSync(join(cwd, "old"), join(cwd, "new"));
     const found = await run("replay kept -n 1 --dry-run");
     expect(found.text).toContain("so TestTickets runs in './new'");
     const { text, exitCode } = await run("replay kept --go new");
     expect(text).toContain("--go new overrides the log, which has --go old");
     expect(text).toContain("tickets: of 100 runs of its slow lines, failed 100 as in the log");
-    expect(text).toMatch(`tickets (ordinary runs): of ${runs} runs of its test, failed `);
+    expect(text).toMatch("tickets (ordinary runs): of 100 runs of its test, failed ");
     expect(exitCode).toBe(1);
   });
 

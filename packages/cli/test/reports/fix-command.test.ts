@@ -3,22 +3,30 @@ import { fixOf } from "../../src/reports/fix-command.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
 import { finished, someTests } from "../support/tests.ts";
 
-/** Each argument has the failed and all runs of a test. */
-function causesAfter(...tests: readonly (readonly [failed: number, total: number])[]) {
+function fixAfter(failed: number, total: number, context = {}) {
   const tally = emptyTally(someTests);
-  for (const [test, [failed, total]] of tests.entries())
-    for (let i = 0; i < total; i++)
-      count(tally, finished({ test, outcome: i < failed ? "fail" : "pass", log: "my logs/a.log" }));
-  return causesOf(tally);
+  for (let i = 0; i < total; i++)
+    count(tally, finished({ outcome: i < failed ? "fail" : "pass", log: "my logs/a.log" }));
+  return fixOf(tally, [...causesOf(tally), ...causesOf(tally)], context);
 }
 
 it("names the directory of the results once, and is absent without one", () => {
-  const causes = [...causesAfter([2, 2]), ...causesAfter([3, 3])];
-  expect(fixOf(causes, {})?.command).toMatch(/ replay --check-fix ['"]my logs['"]$/);
-  expect(fixOf(causes, { resultDirectories: [] })).toBeUndefined();
+  expect(fixAfter(2, 2)?.command).toMatch(/ replay --check-fix ['"]my logs['"]$/);
+  expect(fixAfter(2, 2, { resultDirectories: [] })).toBeUndefined();
+});
+
+it("says how to collect failures if the check has too few", () => {
+  expect(fixAfter(4, 20)).toEqual({ command: expect.any(String) });
+  expect(fixAfter(1, 200)?.collect).toMatch(/ replay ['"]my logs\/a.log['"] -n 801$/);
+  expect(fixAfter(2, 200)).toMatchObject({
+    note: expect.stringMatching(/about 7,800 runs .* before you edit$/),
+    collect: expect.stringMatching(/ -n 301$/),
+  });
+  expect(fixAfter(1, 1, { hasEarlierControl: true })).toEqual({ command: expect.any(String) });
 });
 
 it("says if a rare failure needs very many runs", () => {
-  expect(fixOf(causesAfter([4, 20]), {})).toMatchObject({ cost: undefined });
-  expect(fixOf(causesAfter([1, 200]), {})?.cost).toContain("about 2,500 runs");
+  const { note, collect } = fixAfter(4, 2000)!;
+  expect(note).toContain("about 4,800 runs");
+  expect(collect).toBeUndefined();
 });

@@ -169,13 +169,6 @@ describe("progress", () => {
     );
   });
 
-  it("follows other work, and does not take its time for that of runs", () => {
-    const during = (line?: string) =>
-      heartbeatLine({ ...view(tally), otherWork: () => ({ line, spentMs: 8000 }) });
-    expect(during("2 runs on the old code")).toMatch(/ failed; 2 runs on the old code$/);
-    expect(during()).toMatch(/, about 0:00:05 left$/);
-  });
-
   it("ends at --for if that is earlier than the last run", () => {
     const until = (forMs: number) => heartbeatLine({ ...view(tally), forMs });
     expect(until(12_000)).toMatch(/, about 0:00:02 left$/);

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { runsToShowGone } from "../../src/results/control.ts";
 import {
-  cleanRunsToShowFix,
   formatInterval,
   formatPercent,
   Moments,
@@ -42,12 +42,11 @@ describe("estimates of a failure rate", () => {
   });
 
   it.each([
-    [3, 50, 84],
-    [5, 100, 81],
-    [1, 100, 1901],
-    [20, 20, 1],
+    [3, 150, 361],
+    [1, 100, 3900],
+    [20, 20, 2],
   ])("after %i of %i, %i clean runs show a fix (Fisher's exact test)", (failed, total, runs) => {
-    expect(cleanRunsToShowFix(failed, total)).toBe(runs);
+    expect(runsToShowGone({ failed, total })).toBe(runs);
   });
 
   it("agree with Fisher's exact test in whole numbers", () => {
@@ -61,11 +60,11 @@ describe("estimates of a failure rate", () => {
       .chain((total) => fc.tuple(fc.integer({ min: 1, max: total }), fc.constant(total)));
     fc.assert(
       fc.property(small, ([failed, total]) => {
-        const clean = cleanRunsToShowFix(failed, total);
-        // p < 5% <=> 20 × C(total, failed) < C(total + clean, failed)
-        expect(20n * choose(total, failed) < choose(total + clean, failed)).toBe(true);
+        const clean = runsToShowGone({ failed, total });
+        // p ≤ 2.5% <=> 40 × C(total, failed) ≤ C(total + clean, failed)
+        expect(40n * choose(total, failed) <= choose(total + clean, failed)).toBe(true);
         if (clean > 1)
-          expect(20n * choose(total, failed) < choose(total + clean - 1, failed)).toBe(false);
+          expect(40n * choose(total, failed) <= choose(total + clean - 1, failed)).toBe(false);
       }),
     );
   });

@@ -15,7 +15,6 @@ import { writeCached } from "../../src/debugging/cache.ts";
 import { writeAccepted } from "../../src/results/accepted/edit-file.ts";
 import { DiskReserve } from "../../src/results/disk-reserve.ts";
 import { appendHistory, checkHistory } from "../../src/results/history/file.ts";
-import { addRunsToShowFix } from "../../src/results/log-file.ts";
 import { LogStore } from "../../src/results/log-store.ts";
 import { writeRecord } from "../../src/results/runs-record.ts";
 import { readTrials, saveTrials } from "../../src/subjects/go/shrinking/trial-store.ts";
@@ -74,15 +73,6 @@ describe.runIf(has("symlinks"))("an output directory", () => {
     new LogStore(directory).claim(true);
     new DiskReserve().reserve(directory, 10);
     expect(stateOf(notes)).toBe("mine");
-  });
-
-  it("keeps a link to a log whose header would be completed", () => {
-    const log = join(newDirectory(), "T_0.log");
-    const text = "raft-stress log, format 1\nseconds: 1\n";
-    plant("link", log);
-    writeFileSync(log, text);
-    addRunsToShowFix(log, 5);
-    expect(stateOf(log)).toEqual({ link: text });
   });
 
   describe.each(obstacles)("keeps a %s in place of", (obstacle) => {

@@ -3,13 +3,13 @@
 import { RandomStream } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { repetition } from "../../../../scripts/tiers.mjs";
-import { nextControlRuns, runsAfterFirst } from "../../src/results/fix-runs.ts";
+import { controlFailures, controlOf, type Sample, sampleOf } from "../../src/results/control.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
 import { FixEvidence } from "../../src/sessions/replay/fix-evidence.ts";
-import { completeControls, furtherRuns } from "../../src/sessions/replay/fix-needs.ts";
+import { furtherRuns } from "../../src/sessions/replay/fix-needs.ts";
 import type { Demand } from "../../src/sessions/replay/fix-plan.ts";
-import { mayBeGone, verdictOn } from "../../src/sessions/replay/fix-verdict.ts";
+import { hasRecurred, verdictOn } from "../../src/sessions/replay/fix-verdict.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
 const sought = "a_test.go:20: lost update";
@@ -20,6 +20,11 @@ interface Scenario {
   readonly oneIn: number;
   /** The runs of the command that the user repeats until the bug shows. */
   readonly firstRuns: number;
+  /**
+   * After that, the control is completed, as a simulation or the `more:` command does. A `hasty`
+   * user makes only as many runs as the bug takes on average, and edits if one of them has failed.
+   */
+  readonly isHasty?: boolean;
   /** Another bug, which fails 3 in 10 of the runs that reach it, and is not fixed. */
   readonly other?: keyof typeof otherCauses;
 }
@@ -39,58 +44,58 @@ function run(random: RandomStream, { oneIn, other }: Scenario, hasBug: boolean):
 
 const isSought = ({ failure }: RunResult) => failure?.cause === sought;
 
-function firstFailure(random: RandomStream, scenario: Scenario) {
-  let runs: RunResult[] = [];
-  while (!runs.some(isSought))
-    runs = Array.from({ length: scenario.firstRuns }, () => run(random, scenario, true));
+function command(random: RandomStream, scenario: Scenario, runs: number) {
+  const all = Array.from({ length: runs }, () => run(random, scenario, true));
+  if (!all.some(isSought)) return undefined;
   const tally = emptyTally([testInfo("TestA", "")]);
-  for (const result of runs) count(tally, { test: 0, result, log: undefined });
-  const cause = causesOf(tally).find(({ text }) => text === sought)!;
+  for (const result of all) count(tally, { test: 0, result, log: undefined });
+  return { tally, cause: causesOf(tally).find(({ text }) => text === sought)! };
+}
+
+function oldResults(random: RandomStream, scenario: Scenario) {
+  let first = command(random, scenario, scenario.firstRuns);
+  while (first === undefined) first = command(random, scenario, scenario.firstRuns);
+  const { tally, cause } = first;
   const [failed, before] = [cause.tests[0]!, tally.tests[0]!];
+  const samples: Sample[] = [{ ...sampleOf(failed), seed: "first", code: "old" }];
+  const addCommand = (total: number) => {
+    const test = command(random, scenario, total)?.cause.tests[0];
+    const seed = `${samples.length}`;
+    samples.push({ seed, code: "old", failed: 0, total, ...(test && sampleOf(test)) });
+    return test !== undefined;
+  };
+  if (scenario.isHasty) for (let i = 0; i < 5; i++) addCommand(scenario.oneIn / 5);
+  else
+    for (let { failed } = controlOf(samples); failed < controlFailures; )
+      failed += Number(addCommand(1));
   const row = { name: "TestA", request: { options: {} }, overrides: [], seeds: [] };
   const demand = {
-    ...{ row, failed, before, results: { tally }, header: { variableHashes: {} }, options: {} },
-    ...{ newRuns: Math.min(100, before.total), hasFailed: true, control: runsAfterFirst(failed) },
+    ...{ row, failed, before, results: { tally }, options: {}, changedVariables: [], samples },
+    ...{ newRuns: Math.min(100, before.total), hasFailed: true },
   };
   return { cause, demand: demand as unknown as Demand };
 }
 
-/** Follows the stages of the command. Returns its verdict, and its runs of both versions. */
-async function check(random: RandomStream, scenario: Scenario, isFixed: boolean) {
-  const { cause, demand } = firstFailure(random, scenario);
+/** Follows the stages of the command. Returns its verdict, and its runs of the new code. */
+function check(random: RandomStream, scenario: Scenario, isFixed: boolean) {
+  const { cause, demand } = oldResults(random, scenario);
   const evidence = new FixEvidence(demand);
-  const checked = {
-    cause,
-    headline: "",
-    demands: [],
-    evidence: [evidence],
-    seenIn: new Set<string>(),
-  };
-  const rows = new Set([demand.row]);
-  const runOldCode = async () => {
-    while (nextControlRuns(evidence.control) > 0) {
-      const length = nextControlRuns(evidence.control);
-      const runs = Array.from({ length }, () => run(random, scenario, true));
-      const { failed, total } = evidence.control;
-      evidence.control = { failed: failed + runs.filter(isSought).length, total: total + length };
-      for (const { failure } of runs)
-        if (failure && failure.cause !== sought) evidence.otherCauses.add(failure.cause);
-    }
-  };
+  const seenIn = new Set<string>();
+  const checked = { cause, headline: "", demands: [], evidence: [evidence], seenIn };
   for (let runs = demand.newRuns; runs > 0; runs = furtherRuns(checked).get(demand.row) ?? 0) {
-    for (let i = 0; i < runs; i++) evidence.add(run(random, scenario, !isFixed));
-    if (!mayBeGone(checked, rows)) break;
-    await completeControls(checked, runOldCode);
+    for (let i = 0; i < runs && !hasRecurred(checked); i++)
+      evidence.add(run(random, scenario, !isFixed));
+    if (hasRecurred(checked)) break;
   }
-  const runs = evidence.runs + evidence.control.total - demand.control.total;
-  return { isGone: verdictOn(checked, rows).outcome === "gone", runs };
+  const { outcome } = verdictOn(checked, { openRows: new Set([demand.row]), command: "" });
+  return { isGone: outcome === "gone", runs: evidence.runs };
 }
 
-async function shareOfGone(scenario: Scenario, isFixed: boolean, checks: number) {
+function shareOfGone(scenario: Scenario, isFixed: boolean, checks: number) {
   const random = new RandomStream({ high: scenario.oneIn, low: scenario.firstRuns });
   let [gone, runs] = [0, 0];
   for (let i = 0; i < checks; i++) {
-    const result = await check(random, scenario, isFixed);
+    const result = check(random, scenario, isFixed);
     gone += Number(result.isGone);
     runs += result.runs;
   }
@@ -105,17 +110,37 @@ const scenarios = rates.flatMap((oneIn) =>
 );
 
 describe.each(scenarios)("1 failure in $oneIn runs, seen among $firstRuns", (scenario) => {
-  it("is gone after at most 1 in 20 harmless edits", async () => {
+  it.each([false, true])("is gone after at most 1 in 20 harmless edits (hasty: %s)", (isHasty) => {
     const checks = repetition({ usual: 200, nightly: 4000 });
-    expect(await shareOfGone(scenario, false, checks)).toBeLessThanOrEqual(0.05);
+    expect(shareOfGone({ ...scenario, isHasty }, false, checks)).toBeLessThanOrEqual(0.05);
   });
 
   it.each([undefined, "earlier", "later"] as const)(
     "is gone after 9 in 10 fixes, with the other cause %s",
-    async (other) => {
+    (other) => {
       const checks = repetition({ usual: 10, nightly: 200 });
       const beside = { ...scenario, ...(other && { other }) };
-      expect(await shareOfGone(beside, true, checks)).toBeGreaterThanOrEqual(0.9);
+      expect(shareOfGone(beside, true, checks)).toBeGreaterThanOrEqual(0.9);
     },
   );
+});
+
+describe("the control of several commands", () => {
+  const sample = (seed: string, failed: number, total: number, more = {}) => ({
+    ...{ seed, code: "a", failed, total },
+    ...(failed > 0 && { firstAt: 1 }),
+    ...more,
+  });
+
+  it.each([
+    ["lacks the first failure", [sample("1", 3, 100, { firstAt: 20 })], 2, 80],
+    ["has later first failures", [sample("1", 1, 1), sample("2", 0, 7), sample("3", 1, 3)], 1, 10],
+    ["ends with its last failure", [sample("1", 3, 10), sample("2", 0, 500)], 2, 9],
+    ["has a seed once", [sample("1", 3, 10), sample("1", 5, 20), sample("1", 3, 10)], 4, 19],
+    ["grows after an edit", [sample("1", 6, 11), sample("2", 1, 2, { code: "b" })], 6, 12],
+    ["follows a partial fix", [sample("1", 6, 11), sample("2", 1, 40, { code: "b" })], 1, 40],
+    ["ignores a harmful edit", [sample("1", 3, 91), sample("2", 9, 9, { code: "b" })], 2, 90],
+  ])("%s", (_, samples, failed, total) => {
+    expect(controlOf(samples)).toEqual({ failed, total });
+  });
 });

@@ -1,6 +1,6 @@
 // Whether `replay --check-fix` calls a cause gone. The control of most cases has failed so often
 // that three runs suffice. fix-rates.test.ts tests the number of runs.
-import { environmentHash } from "@raft-stress/engine/run/variables";
+import { environmentHash, variableHashesOf } from "@raft-stress/engine/run/variables";
 import { coverageKeys, invariantKeys, invariants, type RunFailure } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
@@ -9,8 +9,9 @@ import type { CaseResult, RunResult } from "../../src/results/run-result.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
 import { exitStatus, unmetRequirements } from "../../src/running/conclusion.ts";
 import type { FixVerdict } from "../../src/running/request.ts";
+import { changedEnvironment } from "../../src/sessions/replay/comparison.ts";
 import { FixEvidence } from "../../src/sessions/replay/fix-evidence.ts";
-import { completeControls, furtherRuns } from "../../src/sessions/replay/fix-needs.ts";
+import { furtherRuns, plannedRuns } from "../../src/sessions/replay/fix-needs.ts";
 import type { Demand, FixRow, SoughtCause } from "../../src/sessions/replay/fix-plan.ts";
 import { verdictFacts, verdictOn } from "../../src/sessions/replay/fix-verdict.ts";
 import { SoughtCauses } from "../../src/sessions/replay/old-causes.ts";
@@ -31,9 +32,16 @@ const sought = "a_test.go:10: lost update";
 const moved = "a_test.go:14: lost update";
 const unrelated = "a_test.go:3: no leader";
 const knownBug = { name: "library-bug" };
+const code = { text: "t.Fatal(lost)", anchor: "a1" };
+const checkOf = (openRows: ReadonlySet<FixRow>) => ({ openRows, command: "check" });
 const pass: Run = {};
 const skip: Run = { isSkipped: true };
-const skips = (tests: number): Run => ({ facts: [{ kind: "runnerSkips", tests }] });
+const skips = (tests: number): Run => ({
+  facts: [
+    { kind: "runnerSkips", tests },
+    { kind: "runnerTests", tests: 1 },
+  ],
+});
 const ran = (tests: number): Run => ({ facts: [{ kind: "runnerTests", tests }] });
 const bug = fails(sought);
 const other = fails(unrelated);
@@ -48,6 +56,9 @@ interface Stored {
   readonly before?: readonly Run[];
   readonly demand?: Partial<Demand>;
   readonly row?: Partial<FixRow>;
+  readonly control?: Partial<Demand["samples"][number]>;
+  /** Whether the failing line is still where it was. */
+  readonly isInPlace?: boolean;
   readonly slowLines?: string;
 }
 
@@ -64,19 +75,23 @@ function causeOf({ before = [bug, ...times(9, pass)], slowLines, ...given }: Sto
     ...common,
     row,
     hasFailed: true,
-    isExperiment: false,
-    control: { failed: 5, total: 5 },
+    kind: "ordinary",
+    code: "old",
+    changedVariables: [],
+    samples: [{ seed: "1", code: "old", firstAt: 0, failed: 5, total: 5, ...given.control }],
     options: {},
     failed: cause.tests[0]!,
     header: { seed: "1", variableHashes: {} },
     results: { tally },
     ...given.demand,
   } as Demand;
+  if (given.isInPlace) demand.failed.found.code = code;
   return { cause, headline: "lost update", demands: [demand] };
 }
 
 function evidenceOf(demand: Demand, runs: readonly Run[]): FixEvidence {
   const evidence = new FixEvidence(demand);
+  evidence.compareCode(() => code);
   for (const [i, run] of runs.entries()) evidence.add(resultOf(run, i));
   return evidence;
 }
@@ -86,10 +101,11 @@ function judge(...rows: (readonly [runs: readonly Run[], stored?: Stored])[]): s
   const causes = rows.map(([, stored]) => causeOf(stored));
   const evidence = rows.map(([runs], i) => evidenceOf(causes[i]!.demands[0]!, runs));
   const openRows = new Set(evidence.map(({ demand }) => demand.row));
-  return textOf(verdictOn({ ...causes[0]!, evidence, seenIn: new Set() }, openRows));
+  return textOf(verdictOn({ ...causes[0]!, evidence, seenIn: new Set() }, checkOf(openRows)));
 }
 
-const textOf = ({ outcome, reason }: FixVerdict) => `${outcome}: ${reason}`;
+const textOf = ({ outcome, reason, next }: FixVerdict) =>
+  `${outcome}: ${reason}${next ? ` => ${next}` : ""}`;
 const clean = times(4, pass);
 /** Returns enough runs, of which the last is the given one. */
 const endingIn = (run: Run, others = pass) => [...times(3, others), run];
@@ -100,6 +116,7 @@ const check = (...[, runs, stored, verdict]: Case) =>
   expect(judge([runs, stored])).toMatch(verdict);
 
 describe("the runs of a test", () => {
+  const named = { before: [{ ...bug, facts: [{ kind: "failedTest", name: "TestB" }] }] } as Stored;
   const twoSeeds = { row: { seeds: ["1", "2"] } };
   const trialRun = { job: { test: "TestA", iteration: -1, seed: "1" } };
   const newRun = { job: { test: "TestA", iteration: 5, seed: "5" } };
@@ -111,8 +128,16 @@ describe("the runs of a test", () => {
     ["a further skip", times(4, skips(2)), { before: [bug, skips(1)] }, /^unknown.*or lacked/],
     ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, gone],
     ["a missing test", times(4, ran(1)), { before: [bug, ran(2)] }, /^unknown.*or lacked/],
-    ["the same environment", clean, { demand: { environment: environmentHash() } }, gone],
-    ["another environment", clean, { demand: { environment: "other" } }, /^unknown.*differs from/s],
+    ["no summary", clean, { before: [bug, ran(2)] }, /^unknown.*printed no summary/],
+    ["the named test passes", times(4, { passedTests: ["TestB"] }), named, gone],
+    ["another one passes", times(4, { passedTests: ["TestC"] }), named, /that TestB passed$/],
+    ["none is named", clean, named, /^unknown.*that TestB passed, .* only with -v$/],
+    [
+      "another environment",
+      clean,
+      { demand: { changedVariables: ["DISK"], samples: [] } },
+      /^unknown.*differs from that of the failed runs in DISK; .* => check --until 1%@95%$/s,
+    ],
     ["one run too few", clean.slice(1), {}, /^unknown: TestA needs 3 new runs, but 2 /],
     ["a failed seed is no new run", clean, twoSeeds, /^unknown: TestA needs/],
     ["a trial run is no new run", endingIn(trialRun), {}, /^unknown: TestA needs/],
@@ -162,10 +187,19 @@ describe("runs that end early", () => {
     ["a later failure has got past it", times(4, later), had(later), gone],
     ["even if it has moved", times(4, fails("a_test.go:8: wrong sum")), had(later), gone],
     ["so has a data race", times(4, race), had(race), gone],
-    ["a new failure may be the cause", [...clean, ...times(9, later)], {}, /the same bug$/],
-    ["unless it is much rarer", [...times(20, pass), later], {}, /^gone/],
-    ["so may new skips", [...clean, ...times(9, skip)], {}, /skipped, which may be/],
-    ["the cause may have moved to another", endingIn(fails(moved)), had(fails(moved)), /^unknown/],
+    ["a new failure is none of the cause", [...clean, ...times(9, later)], {}, /^gone: .* 3 new /],
+    ["it is not known to be later", times(4, later), {}, /^unknown: 4 of 4 .* another way first$/],
+    ["unless the failing line is in place", times(4, later), { isInPlace: true }, gone],
+    ["then an earlier one is known too", times(4, other), { isInPlace: true }, /^unknown: 4 of 4/],
+    ["new skips may be the cause", [...clean, ...times(9, skip)], {}, /^unknown: 9 .* skipped$/],
+    ["unless they are much rarer", [...times(20, pass), skip], {}, /^gone/],
+    ["the cause may have moved to another", endingIn(fails(moved)), had(fails(moved)), /^failing/],
+    [
+      "unless it is in place",
+      times(4, fails(moved)),
+      { ...had(fails(moved)), isInPlace: true },
+      gone,
+    ],
   ])("%s", check);
 
   it("do not hide the cause", () => {
@@ -225,6 +259,42 @@ describe("passing runs that could not have failed", () => {
   ])("%s", check);
 });
 
+describe("a run that another violation has ended", () => {
+  const checks = (count: number) => ({ checkCounts: invariantKeys.map(() => count) });
+  const violates = (key: "oneVote" | "logMatching", count = 1) => ({
+    ...fails(key === "oneVote" ? "two votes" : sought, { property: invariants[key].name }),
+    ...checks(count),
+  });
+  /** Each argument is the repetition of one new run. */
+  function continued(stored: Stored, ...repetitions: readonly Run[]) {
+    const cause = causeOf(stored);
+    const evidence = evidenceOf(cause.demands[0]!, [pass]);
+    for (const run of repetitions) {
+      const first = resultOf(violates("oneVote"), 1);
+      expect(evidence.add(first).mayContinue).toBe(true);
+      evidence.addContinued(first, resultOf(run));
+    }
+    const checked = { ...cause, evidence: [evidence], seenIn: new Set<string>() };
+    return textOf(verdictOn(checked, checkOf(new Set([evidence.demand.row]))));
+  }
+
+  it("is evidence if it passes without that invariant", () => {
+    expect(continued({}, pass, pass, pass)).toMatch(/^gone: .* 3 runs went on past another /);
+    expect(continued({}, other, other, other)).toMatch(/^unknown: 3 of 4 .* another way first$/);
+  });
+
+  it("does not show that the cause remains, but must have it less often", () => {
+    expect(continued({}, pass, bug, bug)).toMatch(/^unknown: 2 of 4 .* after another violation$/);
+    expect(continued({}, ...times(20, pass), bug)).toMatch(/^gone: .* followed in 1$/);
+  });
+
+  it("is evidence for a violation if it has tried that invariant as often as the old runs", () => {
+    const before = { before: [violates("logMatching", 10), checks(30)] };
+    expect(judge([times(4, violates("oneVote", 20)), before])).toMatch(gone);
+    expect(judge([times(4, violates("oneVote", 19)), before])).toMatch(/^unknown: 4 of 4/);
+  });
+});
+
 describe("the control", () => {
   const checked = (...rows: Stored[]) => {
     const causes = rows.map((stored) => causeOf(stored));
@@ -232,50 +302,49 @@ describe("the control", () => {
     return { ...causes[0]!, evidence, seenIn: new Set<string>() };
   };
   const textFor = (cause: ReturnType<typeof checked>) =>
-    textOf(verdictOn(cause, new Set(cause.evidence.map(({ demand }) => demand.row))));
-  const had = (failed: number, total: number, more = {}) => ({
-    demand: { control: { failed, total }, ...more },
+    textOf(verdictOn(cause, checkOf(new Set(cause.evidence.map(({ demand }) => demand.row)))));
+  const had = (failed: number, total: number, demand = {}) => ({
+    control: { failed, total },
+    demand,
   });
 
-  it("says how to go on without one", () => {
+  it("gives way to a bound if it has no failure", () => {
     const cause = checked(had(0, 900));
-    expect(textFor(cause)).toMatch(/^unknown: .* 900 fresh runs of the old code\n.* --for 2h$/);
-    cause.evidence[0]!.controlGap = { type: "noCode", why: "it is lost" };
-    expect(textFor(cause)).toMatch(/^unknown: .* it is lost\n {2}to go on, run the old code/);
+    expect(textFor(cause)).toMatch(/^unknown: .* below 63.2% .* => check --until 1%@95%$/s);
     expect(furtherRuns(cause).size).toBe(0);
+    const until = (rate: number) => ({ ...cause, until: { rate, confidence: 0.95, text: "P@C" } });
+    expect([...furtherRuns(until(0.01)).values()]).toEqual([296]);
+    expect(textFor(until(0.01))).toMatch(/^unknown: .* 299 new runs .* => check --until P@C$/);
+    expect(textFor(until(0.7))).toMatch(/^rare: not in 3 new runs of TestA, /);
   });
 
   it("says how much time the other runs need", () => {
     const cause = { ...checked(had(3, 9000)), lackedMs: 3_600_000 };
-    expect(textFor(cause)).toMatch(/^unknown: .* 21,\d+ new runs .*\n.* 60 min: .* --for 120m$/);
+    expect(textFor(cause)).toMatch(/^unknown: .* 21,\d+ new runs .* 60 min => check --for 120m$/);
   });
 
-  it("can show that a new failure is an old one", () => {
-    const cause = checked({});
-    for (const run of times(9, other)) cause.evidence[0]!.add(resultOf(run, 9));
-    expect(textFor(cause)).toMatch(/^unknown: .* the same bug$/);
-    cause.evidence[0]!.otherCauses.add(unrelated);
-    expect(textFor(cause)).toMatch(/^gone/);
+  it("has failures on an overloaded machine only if the new runs have a load too", () => {
+    const at = (load: number) => ({ external: { command: "", load, beside: 0, underLoad: true } });
+    const loaded = { before: [{ ...bug, ...at(16) }], control: { underLoad: 5 } } as Stored;
+    expect(judge([times(4, at(9)), loaded])).toMatch(gone);
+    expect(judge([times(4, at(1)), loaded])).toMatch(/^unknown: .* was overloaded/s);
   });
 
   it("is that of the latest code which has failed", () => {
-    const [first, partlyFixed] = [had(5, 5, { keptCode: "a" }), had(3, 90, { keptCode: "b" })];
+    const [first, partlyFixed] = [had(5, 5, { code: "a" }), had(3, 90, { code: "b" })];
     expect(textFor(checked(first, partlyFixed))).toMatch(/^unknown: .* 3 of 90 /);
   });
 
-  it("is not completed if an experiment has one", async () => {
-    const same = { keptCode: "a" };
-    const cause = checked(had(0, 9, same), had(20, 20, { ...same, isExperiment: true }));
-    await completeControls(cause, () => expect.unreachable());
+  it("is that of an experiment, whose runs come first", () => {
+    const cause = checked(had(1, 9), had(20, 20, { kind: "experiment" }));
     expect(textFor(cause)).toMatch(/^gone: .* 20 of 20 fresh runs/);
+    expect([...plannedRuns(cause, () => 6)]).toEqual([[cause.evidence[1]!.demand.row, 2]]);
   });
 
   it("is needed for each test, unless they exercise one Raft", () => {
-    const rare = { ...had(3, 90, { keptCode: "a" }), row: { name: "TestB", test: "TestB" } };
-    const common = had(5, 5, { keptCode: "a" });
-    expect(textFor(checked(common, rare))).toMatch(/^unknown: .* of TestB must/);
-    const inLab = { ...common, before: [{ ...bug, checkCounts: [1] }] };
-    expect(textFor(checked(inLab, rare))).toMatch(/^gone/);
+    const rare = { ...had(3, 90), row: { name: "TestB", test: "TestB" } };
+    expect(textFor(checked({}, rare))).toMatch(/^unknown: .* of TestB must/);
+    expect(textFor(checked({ before: [{ ...bug, checkCounts: [1] }] }, rare))).toMatch(/^gone/);
   });
 });
 
@@ -292,7 +361,7 @@ describe("a test that a runner reports", () => {
   const unnamed = { reported: { cases: [], hasUnnamed: true, explainsFailure: false } };
   const had = (...runs: Run[]) => ({ before: [reports(a({ failure })), ok, ...runs] });
   const last = (run: Run) => endingIn(run, ok);
-  const unnamedNote = /^gone: .* a deleted test would pass too$/;
+  const unnamedNote = /^gone: .* replacing the test would pass too$/;
 
   it.each<Case>([
     ["passes", last(ok), had(), gone],
@@ -305,7 +374,7 @@ describe("a test that a runner reports", () => {
     ["is missing from the report", last(reports(b())), had(), /^unknown: .* did not report a\b/],
     ["has no report", last(pass), had(), /^unknown: .* did not report a\b/],
     ["is among the unnamed tests", last(unnamed), had(), unnamedNote],
-    ["has a runner that is silent on success", last(pass), had(unnamed), unnamedNote],
+    ["has a runner that is silent on success", last(pass), had(unnamed), /did not report a\b/],
   ])("%s", check);
 
   it("is called unnamed even if another row names it", () => {
@@ -328,6 +397,16 @@ describe("slow lines", () => {
     expect(judge([endingIn({ facts: [fact("warning")] }), slow])).toMatch(/^unknown: .*slow-lines/);
     const neverFailed = { demand: { hasFailed: false } };
     expect(judge([clean, slow], [clean, neverFailed])).toMatch(/^unknown: .*slow-lines/);
+  });
+
+  it("may only need a longer delay", () => {
+    const longestDelay = { place: "a.go:1", delayMs: 50, provenMs: 5 };
+    const demand = { kind: "longestDelay", hasFailed: false, longestDelay };
+    const longest = { ...slow, demand } as Stored;
+    const experiment = { ...slow, demand: { kind: "experiment" } } as Stored;
+    const needsMore = /^failing: it only needs a longer delay at a.go:1: 50 ms now, and 5 ms /;
+    expect(judge([delayedOnce, experiment], [[bug], longest])).toMatch(needsMore);
+    expect(judge([[bug], experiment], [[bug], longest])).toMatch(/^failing: in 1 of 1 /);
   });
 
   it("may be gone if ordinary runs had the cause", () => {
@@ -353,11 +432,15 @@ describe("the verdict", () => {
   });
 
   it("is unknown if a row could not be run", () => {
-    expect(textOf(verdictOn(checked(clean), new Set()))).toBe("unknown: TestA could not be run");
+    expect(textOf(verdictOn(checked(clean), checkOf(new Set())))).toBe(
+      "unknown: TestA could not be run",
+    );
   });
 
   it("counts a failure in another test", () => {
-    expect(textOf(verdictOn(checked(clean, "TestB"), openRows))).toMatch(/^failing: .* TestB$/);
+    expect(textOf(verdictOn(checked(clean, "TestB"), checkOf(openRows)))).toMatch(
+      /^failing: .* TestB$/,
+    );
   });
 
   it("says what a pass does not rule out", () => {
@@ -367,17 +450,18 @@ describe("the verdict", () => {
     }
   });
 
-  it("needs a new control if a variable that the failed run has read has changed", () => {
-    const variableHashes = { "*": "old", CHANGED: "old", SAME: "old" };
-    const header = { ...demand.header, variableHashes };
-    const first = { variableHashes: { "*": "new", CHANGED: "new", SAME: "old", ADDED: "new" } };
-    expect(judge([[first, ...clean], { demand: { header } }])).toMatch(
-      /^unknown.* failed runs in CHANGED;/s,
-    );
+  it("knows which of the variables that the failed run has read have changed", () => {
+    const variableHashes = { ...variableHashesOf(["HOME"]), UNSET: "old" };
+    const header = { variableHashes, variableSalt: "", simulation: {} } as never;
+    const failed = (more = {}) => ({ environment: "other", ...more }) as never;
+    expect(changedEnvironment(header, failed())).toEqual(["UNSET"]);
+    expect(changedEnvironment(header, failed({ variables: {} }))).toEqual([]);
+    expect(changedEnvironment(header, failed({ environment: environmentHash() }))).toEqual([]);
+    expect(changedEnvironment({ variableHashes: {} } as never, failed())).toEqual(["*"]);
   });
 
   it.each<[FixVerdict["outcome"][], number]>([
-    [["gone", "gone"], 0],
+    [["gone", "rare"], 0],
     [["gone", "unknown"], 5],
     [["failing"], 5],
   ])("of %j gives passing runs the status %i", (outcomes, status) => {

@@ -1,8 +1,14 @@
 import { createHash } from "node:crypto";
 import { encodeChoices, watchLevelOf } from "./choices.ts";
-import { encodeLines, parseSlowLines, type SlowLine } from "./slow-lines.ts";
+import { encodeLines, parseSlowLines, type SlowLine, withChosenVisit } from "./slow-lines.ts";
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
-import { parseKinds, parseTimeOfDay, type ScheduleKind, type Variation } from "./variation.ts";
+import {
+  defaultMaxStallMs,
+  parseKinds,
+  parseTimeOfDay,
+  type ScheduleKind,
+  type Variation,
+} from "./variation.ts";
 
 /** Which goroutine runs next; see runtime/library/runtime/orders.go. */
 interface Order {
@@ -45,7 +51,7 @@ export interface GoSchedule {
 
 const plain: GoSchedule = { name: "plain", rate: 0, maxMs: 0, hasTicks: true };
 const points: GoSchedule = { name: "points", rate: 12, maxMs: 3 };
-const stalls: GoSchedule = { name: "stalls", rate: 1, maxMs: 50 };
+const stalls: GoSchedule = { name: "stalls", rate: 1, maxMs: defaultMaxStallMs };
 /**
  * Some bugs need one stall and no other, some need several that add up to a timeout, and some need
  * goroutines to interleave at most of their operations.
@@ -214,7 +220,10 @@ export function scheduleVariables(
   const watched = [level, isListed, only !== undefined, lastSwitch];
   const files = profile.hasFilePoints ?? false;
   const given = parseSlowLines(slowLines ?? "") ?? [];
-  const lines = given.map((line) => ({ ...line, file: profile.fileOfLine?.(line) ?? line.file }));
+  const lines = given.map((line) => ({
+    ...withChosenVisit(line, random),
+    file: profile.fileOfLine?.(line) ?? line.file,
+  }));
   return {
     RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched, files),
     RAFT_STRESS_LINES: encodeLines(only ?? lines) + encodeChoices(choices?.fixed ?? []),

@@ -25,6 +25,8 @@ export interface SlowLine extends Line {
   readonly delayMs?: number | undefined;
   /** Delays only the nth execution of the line, counted across all goroutines of the process. */
   readonly visit?: number | undefined;
+  /** With this, the seed chooses one execution from `visit` to `lastVisit`. */
+  readonly lastVisit?: number | undefined;
   /** Delays only one in `rarity` executions of the line. */
   readonly rarity?: number | undefined;
   /** A hash of the line's source text, used to find the line again after the file is edited. */
@@ -34,7 +36,8 @@ export interface SlowLine extends Line {
 const pattern = new RegExp(
   `^(?:(?<phase>${phases.join("|")}):)?(?<file>[^,;=]+\\.go):(?<line>[1-9]\\d{0,6})` +
     "(?:=(?:0|(?<delay>\\d{1,5}(?:\\.\\d{1,3})?)(?<unit>m?s)))?" +
-    "(?:@(?:1/(?<rarity>[1-9]\\d{0,8})|(?<visit>[1-9]\\d{0,8})))?(?:\\+(?<anchor>[\\da-f]{6}))?$",
+    "(?:@(?:1/(?<rarity>[1-9]\\d{0,8})|(?<visit>[1-9]\\d{0,8})(?:-(?<last>[1-9]\\d{0,8}))?))?" +
+    "(?:\\+(?<anchor>[\\da-f]{6}))?$",
 );
 
 /** Returns undefined if the text is not a list of slow lines. */
@@ -46,22 +49,25 @@ export function parseSlowLines(text: string): readonly SlowLine[] | undefined {
 function parseSlowLine(word: string): SlowLine | undefined {
   const found = pattern.exec(word)?.groups;
   if (found === undefined) return undefined;
-  const { phase = "before", file, line, delay = 0, unit, rarity, visit, anchor } = found;
+  const { phase = "before", file, line, delay = 0, unit, rarity, visit, last, anchor } = found;
+  if (Number(last) < Number(visit)) return undefined;
   return {
     file: file!.replaceAll("\\", "/").replace(/^(?:\.\.?\/)+/, ""),
     line: Number(line),
     phase: phase as Phase,
     ...(word.includes("=") && { delayMs: Number(delay) * (unit === "s" ? 1000 : 1) }),
     ...(visit && { visit: Number(visit) }),
+    ...(last && { lastVisit: Number(last) }),
     ...(rarity && { rarity: Number(rarity) }),
     ...(anchor && { anchor }),
   };
 }
 
 export function formatSlowLines(lines: readonly SlowLine[]): string {
-  const words = lines.map(({ file, line, phase, delayMs, visit, rarity, anchor }) => {
+  const words = lines.map(({ file, line, phase, delayMs, visit, lastVisit, rarity, anchor }) => {
     const delay = delayMs === undefined ? "" : delayMs === 0 ? "=0" : `=${delayMs}ms`;
-    const when = visit ? `@${visit}` : rarity ? `@1/${rarity}` : "";
+    const visits = lastVisit ? `${visit}-${lastVisit}` : visit;
+    const when = visit ? `@${visits}` : rarity ? `@1/${rarity}` : "";
     const start = phase === "before" ? "" : `${phase}:`;
     return `${start}${file}:${line}${delay}${when}${anchor ? `+${anchor}` : ""}`;
   });
@@ -79,6 +85,14 @@ export function uniqueSuffix(path: string, sources: readonly string[]): string {
   const parts = path.split("/");
   const suffixes = parts.map((_, i) => parts.slice(-i - 1).join("/"));
   return suffixes.find((end) => !others.some((each) => each.endsWith(`/${end}`))) ?? path;
+}
+
+/** Chooses the delayed execution. The first and the last matter most, so each gets a quarter. */
+export function withChosenVisit(line: SlowLine, random: number): SlowLine {
+  const { visit = 1, lastVisit } = line;
+  if (lastVisit === undefined) return line;
+  const any = visit + (Math.floor(random / 4) % (lastVisit - visit + 1));
+  return { ...line, visit: [visit, lastVisit][random % 4] ?? any, lastVisit: undefined };
 }
 
 /** Returns the value of RAFT_STRESS_LINES. */

@@ -55,11 +55,18 @@ export function variableHashesOf(
   return Object.fromEntries(names.toSorted().map((name) => [name, hashOf(name)]));
 }
 
+/** These differ between two terminals or logins of one user. */
+const sessionVariables = new RegExp(
+  "^(?:(?:COLOR)?TERM|SSH_|TMUX|ZELLIJ|STY$|WINDOW|COLUMNS$|LINES$|GPG_TTY|XDG_SESSION_|DBUS_|" +
+    "GNOME_|KONSOLE_|VSCODE_|ITERM_|KITTY_|WEZTERM_|ALACRITTY_|WT_|WSL_INTEROP|SECURITYSESSIONID|" +
+    "npm_|INIT_CWD)",
+);
+
 /** Returns the short hash of all variables, for code that does not say which ones it reads. */
 export function environmentHash(): string {
   // Our own variables are options, which are compared separately.
   const others = Object.entries(userVariables()).filter(
-    ([name]) => !name.startsWith("RAFT_STRESS"),
+    ([name]) => !name.startsWith("RAFT_STRESS") && !sessionVariables.test(name),
   );
   return variableHashesOf(["*"], "", Object.fromEntries(others))["*"]!;
 }

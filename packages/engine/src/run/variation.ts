@@ -43,6 +43,8 @@ export interface Variation {
   readonly probe?: Probe;
 }
 
+export const defaultMaxStallMs = 50;
+
 export const dayMs = 86_400_000;
 
 /**

@@ -182,12 +182,14 @@ it.each(["", "\n--- STACKS: process 0: a.test\n"])(
       "goroutine 9 [chan receive, 1 minutes]:\nlab.hold(...)\n\t/lab/a.go:8 +0x2\n";
     const context = { test: "TestA", limit: "3m", isGo: true, causeIn: anyCause };
     const output = `panic: test timed out after 3m0s\n\n${stacks}`;
-    const atLimit = judge(endCheckers, { run: { exitCode: 2 }, output, context }).failure;
-    const late = checkLimits({ run: { stopped: "late" }, output: heading + stacks, context });
-    expect(late.failure).toMatchObject({ id: atLimit.id, cause: atLimit.cause });
+    const atLimit = judge(endCheckers, { run: { exitCode: 2 } as RunEnd, output, context })
+      .failure!;
+    const run = { stopped: "late" } as RunEnd;
+    const late = checkLimits({ run, output: heading + stacks, context })!.failure!;
+    expect(late).toMatchObject({ id: atLimit.id, cause: atLimit.cause });
     expect(atLimit.reason).toMatch(/^still running after 3m /);
-    expect(late.failure.headline).toMatch(/^still running at the end of --for, .* for 1m$/);
+    expect(late.headline).toMatch(/^still running at the end of --for, .* for 1m$/);
     // Up to 2.0.0, that sentence was the cause.
-    expect(isSameMessage(late.failure.headline, atLimit.cause)).toBe(true);
+    expect(isSameMessage(late.headline!, atLimit.cause)).toBe(true);
   },
 );

@@ -55,7 +55,7 @@ export function CauseText({ cause, report }: TextProps) {
           <span class="faint">{label}:</span> {text}
         </p>
       ))}
-      {report.fixed?.cost && <p class="faint">fixed: {report.fixed.cost}</p>}
+      {report.fixed?.note && <p class="faint">fixed: {report.fixed.note}</p>}
       {plan.whole.length > 0 && (
         <figure class="plan">
           <figcaption>plan</figcaption>

@@ -68,6 +68,7 @@ function Summary({ cause, report, selected, select }: KeyEventsProps & { report:
     ...cause.commands,
     ...(doubt?.command ? [{ label: "real", text: doubt.command }] : []),
     ...(fixed ? [{ label: "fixed", text: fixed.command }] : []),
+    ...(fixed?.collect ? [{ label: "more", text: fixed.collect }] : []),
   ];
   return (
     <div class="summary">

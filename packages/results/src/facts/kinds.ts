@@ -65,11 +65,23 @@ export const factKinds = {
   keptLog: kind({ text, finishedRuns: count }, { mergedBy: [], highest: "finishedRuns" }),
   /** The lines in which `replay --check-fix` says whether each cause is gone. */
   fix: kind({ text }, { mergedBy: [] }),
-  /**
-   * Names the snapshot of the code with which a test has failed. It is on that machine only.
-   * `environment` is a short hash of all variables of that command.
-   */
-  keptCode: kind({ id: text }, { mergedBy: [], optional: { environment: text } }),
+  /** The check of a fix has left out a test, because the verdicts on its causes were known. */
+  needless: kind({}),
+  /** What a test has failed with. `code` and `environment` are hashes, and `seed` the command's. */
+  failedCode: kind(
+    { code: text, environment: text, seed: text, workers: count },
+    {
+      mergedBy: [],
+      optional: {
+        /** Names the file in which that machine counts the runs of all commands like this one. */
+        setup: text,
+        /** See `Backend.variables`. */
+        variables: v.record(text, text),
+      },
+    },
+  ),
+  /** A command's output has named a Go test as failed. */
+  failedTest: kind({ name: text }),
   /** The most tests that a command's runner is known to have run, or skipped, in one run. */
   runnerTests: kind({ tests: count }, { highest: "tests" }),
   runnerSkips: kind({ tests: count }, { highest: "tests" }),

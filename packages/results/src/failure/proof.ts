@@ -21,6 +21,8 @@ export interface Proof {
    * case of a select. There are none unless the control runs pass.
    */
   readonly lines?: readonly ProvenLine[];
+  /** How often those lines have delayed a goroutine in the displayed run. */
+  readonly delays?: number | undefined;
   /** The place from which the function of the slow line is called. */
   readonly caller?: string | undefined;
   /**

@@ -97,7 +97,9 @@ export type JsonSummary = {
       causes: readonly JsonCause[];
       chance: string;
       proofs: readonly JsonProof[];
-      fixes: readonly Record<"cause" | "headline" | "outcome" | "reason", string>[];
+      fixes: readonly (Record<"cause" | "headline" | "outcome" | "reason", string> & {
+        next?: string | undefined;
+      })[];
       unreached: readonly Record<"test" | "text", string>[];
       accepted: readonly (JsonTestName & { cause: string; failed: number; reason: string })[];
     }

@@ -1,4 +1,4 @@
-// Upgrades versions 1 and 2 of runs.json. Version 2 changed from release to release, so each step
+// Upgrades earlier versions of runs.json. Version 2 changed from release to release, so each step
 // looks for what it needs. The schema then validates the result, and drops the fields it lacks.
 
 import { exitStatusSuffix } from "../failure/message.ts";
@@ -28,6 +28,7 @@ interface OldTest {
 }
 
 interface OldCause extends Pick<RunFailure, "cause" | "id"> {
+  readonly count: number;
   readonly shortest?: OldRun;
   /** Version 1 had these two instead of `shortest`. */
   readonly first: OldRun;
@@ -46,25 +47,45 @@ interface OldFailure extends RunFailure, WithFormerCauses {
 }
 
 /** Throws FormatError. */
-export function upgradeRuns(stored: unknown): object {
-  const record = stored as OldRecord;
+export function upgradeRuns(stored: unknown, version: number): object {
   try {
-    const subject = withoutFlakyMode(record.subject).replace(
-      /, checked mode$/,
-      ", adversarial scheduling",
-    );
-    const tests = record.tests.map((test) => upgradeTest(test, subject));
-    const plan = record.plan && { ...originOfShard(record.plan.replay, tests), ...record.plan };
-    // Every counted run was taken for evidence.
-    const finished = record.tests
-      .filter(({ total }) => total > 0)
-      .map(({ name, total }) => ({ kind: "finished", code: "user", test: name, runs: total }));
-    const facts = [...upgradeFacts(record.facts ?? []), ...finished];
-    return { ...record, v: 3, subject, tests, facts, plan };
+    return toVersion4((version < 3 ? toVersion3(stored as OldRecord) : stored) as RecordOfVersion3);
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     throw new FormatError("a field is missing or has the wrong type", { cause: error });
   }
+}
+
+interface RecordOfVersion3 {
+  readonly tests: readonly OldTest[];
+  readonly facts?: readonly { readonly kind: string }[];
+  readonly replayOf?: readonly string[];
+}
+
+/** The copies that `keptCode` named are gone. A replay did not say which seeds it had chosen. */
+function toVersion4(record: RecordOfVersion3): object {
+  const allChosen = (test: OldTest): object => ({
+    ...test,
+    causes: test.causes.map((cause) => ({ ...cause, chosen: cause.count })),
+    cases: test.cases?.map(allChosen),
+  });
+  const tests = record.replayOf ? record.tests.map(allChosen) : record.tests;
+  return { ...record, v: 4, tests, facts: record.facts?.filter(({ kind }) => kind !== "keptCode") };
+}
+
+function toVersion3(record: OldRecord): object {
+  const subject = withoutFlakyMode(record.subject).replace(
+    /, checked mode$/,
+    ", adversarial scheduling",
+  );
+  const tests = record.tests.map((test) => upgradeTest(test, subject));
+  const plan = record.plan && { ...originOfShard(record.plan.replay, tests), ...record.plan };
+  // Every counted run was taken for evidence.
+  const finished = record.tests
+    .filter(({ total }) => total > 0)
+    .map(({ name, total }) => ({ kind: "finished", code: "user", test: name, runs: total }));
+  const facts = [...upgradeFacts(record.facts ?? []), ...finished];
+  return { ...record, subject, tests, facts, plan };
 }
 
 /** Before 1.6.0, only its commands and the paths of its logs said where a shard had run. */

@@ -23,7 +23,7 @@ import {
 } from "../schema/values.ts";
 import { failingCode, failure, formerIdentities } from "./failure.ts";
 
-const version = 3;
+const version = 4;
 
 const failedRun = fields(
   {
@@ -48,6 +48,7 @@ const cause = fields(
   {
     ...{ id: json.id, idVersion: count, retired: formerIdentities, code: failingCode },
     ...{ stalled: count, later: count, seeds: texts, subtests: countsByName, isSecondary: flag },
+    ...{ chosen: count, extraRuns: v.object({ failed: count, total: count }) },
     continued: fields({ runs: count, failed: count }, { reason: text }),
     diagnoses: v.array(v.object({ ...json.knownBug.entries, name: text, runs: count })),
   },
@@ -162,7 +163,7 @@ export function formatRuns(runs: RunsToStore): string {
 export function readRuns(stored: unknown): StoredRuns {
   const found = validated(v.object({ v: count }), stored).v;
   if (found > version) throw new FormatError("it is from a later version of raft-stress");
-  return validated(record, found < version ? upgradeRuns(stored) : stored);
+  return validated(record, found < version ? upgradeRuns(stored, found) : stored);
 }
 
 export function formatMergedRuns(shards: readonly StoredRuns[]): string {

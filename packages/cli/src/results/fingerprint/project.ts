@@ -25,7 +25,7 @@ export function directoriesUpToRoot(directory: string): readonly string[] {
   return directories.slice(0, 1);
 }
 
-export const excludedDirectory =
+const excludedDirectory =
   /^(?:\..*|node_modules|(?:site|dist)-packages|vendor|target|__pycache__)$/;
 
 /** Directory trees with more entries than this, such as a home directory, are not searched. */

@@ -56,14 +56,9 @@ export class WorkTree {
 
   /** This must come before `redirected` and before any commit is written. */
   async redirectVariables(): Promise<void> {
-    Object.assign(process.env, await this.redirectedVariables());
-  }
-
-  /** Like `redirectVariables`, but returns the variables for another process. */
-  async redirectedVariables(): Promise<Readonly<Record<string, string>>> {
     this.#tracked = await this.#repository.trackedPaths();
-    const paths = Object.entries(process.env).filter(([name]) => name.endsWith("PATH"));
-    return Object.fromEntries(paths.map(([name, value]) => [name, this.redirected(value!)]));
+    for (const [name, value] of Object.entries(process.env))
+      if (name.endsWith("PATH")) process.env[name] = this.redirected(value!);
   }
 
   redirected(text: string): string {

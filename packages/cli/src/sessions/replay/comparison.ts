@@ -1,8 +1,9 @@
 // Compares a run with the one in a log.
 
-import { variableHashesOf } from "@raft-stress/engine/run/variables";
+import { environmentHash, variableHashesOf } from "@raft-stress/engine/run/variables";
 import type { SimulationIdentity } from "@raft-stress/go";
 import { isSameMessage, storedCauses } from "@raft-stress/results";
+import type { FactOf } from "@raft-stress/results/facts";
 import { ownVersion } from "../../options/invocation.ts";
 import { isExternal } from "../../options/table.ts";
 import { type LogHeader, type LogOrigin, outputHashOf } from "../../results/log-file.ts";
@@ -168,7 +169,19 @@ function simulationDifferences(
   ].filter((each) => each !== false);
 }
 
-export function changedVariables(header: LogHeader, result: RunResult) {
+/**
+ * Returns the variables that failed runs may have read, and that now have other values; `*` if
+ * their names are unknown. Simulated Go runs say which ones they read.
+ */
+export function changedEnvironment(header: LogHeader, failed: FactOf<"failedCode"> | undefined) {
+  if (failed?.environment === environmentHash()) return [];
+  const read = failed?.variables ?? header.variableHashes;
+  const changed = changedVariables({ ...header, variableHashes: read }, {});
+  const areKnown = failed?.variables ?? header.simulation;
+  return areKnown || failed === undefined ? changed.filter((name) => name in read) : ["*"];
+}
+
+function changedVariables(header: LogHeader, result: Pick<RunResult, "variableHashes">) {
   const { variableHashes: logged, variableSalt } = header;
   // This run may have ended before reading the logged variables, so fall back to their current
   // values.

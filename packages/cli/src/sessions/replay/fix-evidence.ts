@@ -1,5 +1,4 @@
 // Judges the runs of one row as evidence that one cause is gone.
-import { environmentHash, variableHashesOf } from "@raft-stress/engine/run/variables";
 import {
   invariantKeys,
   invariants,
@@ -10,34 +9,26 @@ import {
 import { flagOf } from "../../options/table.ts";
 import { failureOf } from "../../reports/shown-cause.ts";
 import { caseName, otherCases } from "../../results/cases.ts";
-import { type Control, isRarer, noControl } from "../../results/fix-runs.ts";
+import { type Control, controlOf, isRarer } from "../../results/control.ts";
 import { type CaseResult, isTrialRun, type RunResult } from "../../results/run-result.ts";
+import type { Suite } from "../../running/suite.ts";
 import { formatNumber } from "../../terminal/text.ts";
-import { changedVariables } from "./comparison.ts";
 import type { Demand } from "./fix-plan.ts";
 import { lostCheck } from "./lost-checks.ts";
 import { failuresOf, OtherCauses, withFurther } from "./old-causes.ts";
+import { unseenPass } from "./seen-passing.ts";
 
 /** How a run has ended, as far as the sought cause is concerned. */
 type Ending =
   | { readonly type: "past" }
   | { readonly type: "failing"; readonly reason: string }
   /**
-   * `early`: the run may not have reached the cause, or could not have shown it. `suspect`: the old
-   * code never ended so, and it may be the cause in another form.
+   * `early`: the run may not have reached the cause, or could not have shown it. `suspect`: it may
+   * have had the cause without failing with it, for example by skipping its test instead.
    */
-  | {
-      readonly type: "early" | "suspect";
-      readonly what: string;
-      readonly causes?: readonly string[];
-    };
+  | { readonly type: "early" | "suspect"; readonly what: string };
 
-const lackedTests: Ending = { type: "suspect", what: "skipped or lacked a test of the old code" };
-
-/** Why a control has too few failures. `why` says why the old code cannot be run. */
-type ControlGap =
-  | { readonly type: "noTime" | "unchanged" }
-  | { readonly type: "noCode"; readonly why: string };
+const otherFailure = { type: "early", what: "failed in another way first" } as const;
 
 /** A fix moves lines, so line numbers are ignored. */
 const hasMessage = (failure: RunFailure, cause: string) =>
@@ -62,15 +53,12 @@ function isBelowInFile(cause: string, other: string): boolean {
 
 /**
  * What the runs of one row show about one cause. Only a run that got past the cause is evidence: it
- * passed, or failed later with another cause that the old code had too.
+ * passed, or it failed in another way after the place of the cause.
  *
  * For example, if 300 new runs have 30 failures at an earlier line, `pastRuns` is 270.
  */
 export class FixEvidence {
   readonly demand: Demand;
-  control: Control;
-  controlGap: ControlGap | undefined;
-  readonly otherCauses: OtherCauses;
   /** The finished runs, and those among them that failed with the cause. */
   runs = 0;
   failing = 0;
@@ -79,73 +67,95 @@ export class FixEvidence {
   /** The runs with new seeds, and those among them that got past the cause. */
   newRuns = 0;
   pastRuns = 0;
-  realMs = 0;
+  /** The runs that went on past another violation, and those that then had the cause. */
+  continuedRuns = 0;
+  afterViolation = 0;
   /** Whether the test counted as passed in a run whose runner did not name its passing tests. */
   wasUnnamed = false;
-  /**
-   * The variables that the failed run may have read, and that now have other values; `*` if their
-   * names are unknown. The old code may pass with them too, so the stored runs are no control.
-   */
-  changedVariables: readonly string[] = [];
-  /** Equal for commands in which all those variables are equal. */
-  environment = environmentHash();
+  readonly #otherCauses: OtherCauses;
+  readonly #controls: Readonly<Record<"withLoad" | "withoutLoad", Control>>;
+  #highestLoad = 0;
   #wasSlowed = false;
+  /** Whether the failing line is where it was, so that new line numbers compare with its own. */
+  #isInPlace = false;
   /** The number of runs that are no evidence, by what happened to them. */
   readonly #ends = { early: new Map<string, number>(), suspect: new Map<string, number>() };
-  /** The causes of each suspect run. The control may show later that the old code had them. */
-  readonly #newCauses: (readonly string[])[] = [];
   #invariantChecks = 0;
   /** The position of the violated invariant in `checkCounts`; -1 for another failure. */
   readonly #invariant: number;
   readonly #failure: RunFailure;
 
   constructor(demand: Demand) {
-    const { found } = demand.failed;
+    const { failed, samples } = demand;
     this.demand = demand;
-    this.control = demand.control;
-    this.#failure = failureOf(found.shortest, found.cause);
-    const { property } = this.#failure;
-    this.#invariant = invariantKeys.findIndex((key) => invariants[key].name === property);
-    this.otherCauses = new OtherCauses(demand);
+    this.#controls = { withLoad: controlOf(samples), withoutLoad: controlOf(samples, false) };
+    this.#failure = failureOf(failed.found.shortest, failed.found.cause);
+    this.#invariant = invariantKeys.findIndex((key) => invariants[key].name === this.invariant);
+    this.#otherCauses = new OtherCauses(demand);
   }
 
-  /** Reports whether a cause of the old code is the sought one. */
-  isSought(cause: string): boolean {
-    return isSameMessage(this.demand.failed.found.cause, cause) && !this.otherCauses.has(cause);
+  /** The name of the invariant, if the cause is a violation. */
+  get invariant(): string | undefined {
+    return this.#failure.property;
   }
 
-  add(result: RunResult): void {
+  /** The load varies a lot, so half of the old one is enough for a comparison. */
+  get control(): Control {
+    const { load = 0 } = this.demand.failed.found.shortest.external ?? {};
+    return this.#controls[this.#highestLoad >= load / 2 ? "withLoad" : "withoutLoad"];
+  }
+
+  get hasLostLoad(): boolean {
+    return this.control.failed < this.#controls.withLoad.failed;
+  }
+
+  compareCode(codeOf: NonNullable<Suite["codeOf"]>): void {
+    const { found, tally } = this.demand.failed;
+    const now = found.code && codeOf(tally.test, found.id?.location ?? "");
+    this.#isInPlace = now !== undefined && now.anchor === found.code!.anchor;
+  }
+
+  /** `mayContinue`: the run might get past the cause if another violation did not end it. */
+  add(result: RunResult): { readonly mayContinue: boolean } {
     const ending = this.#endingOf(result);
-    const { row } = this.demand;
-    if (this.runs === 0) this.#compareEnvironment(result);
-    const isNew = !isTrialRun(result) && result.job.iteration >= row.seeds.length;
-    this.runs++;
-    this.realMs += result.realMs;
-    if (isNew) this.newRuns++;
-    if (isNew && ending.type === "past") this.pastRuns++;
+    if (!isTrialRun(result)) this.runs++;
+    if (this.#isNew(result)) this.newRuns++;
+    this.#highestLoad = Math.max(this.#highestLoad, result.external?.load ?? 0);
     this.#wasSlowed ||= result.facts?.some(({ kind }) => kind === "slowed") ?? false;
-    this.#invariantChecks += result.checkCounts?.[this.#invariant] ?? 0;
     if (ending.type === "failing") {
       this.failing++;
       this.newReason ??= ending.reason;
     }
-    if (!("what" in ending)) return;
-    if (ending.causes) this.#newCauses.push(ending.causes);
-    const counts = this.#ends[ending.type];
-    counts.set(ending.what, (counts.get(ending.what) ?? 0) + 1);
+    this.#count(result, ending);
+    const violated = result.failure?.property;
+    const isUnrelated = ![undefined, this.invariant, invariants.eventStorm.name].includes(violated);
+    return { mayContinue: ending === otherFailure && isUnrelated && this.#isNew(result) };
   }
 
-  /** Only a simulated Go run says which variables it has read. */
-  #compareEnvironment(result: RunResult): void {
-    const { header, environment = this.environment } = this.demand;
-    if (result.variableHashes === undefined) {
-      this.changedVariables = environment === this.environment ? [] : ["*"];
-    } else {
-      const read = Object.keys(header.variableHashes);
-      this.changedVariables = changedVariables(header, result).filter((it) => read.includes(it));
-      this.environment = JSON.stringify(variableHashesOf(read));
-    }
-    if (this.changedVariables.length > 0) this.control = noControl;
+  /**
+   * Judges a run again by its repetition without the violated invariant. The cause may then be a
+   * consequence of that violation, so it does not show that the old bug remains.
+   */
+  addContinued(first: RunResult, whole: RunResult): void {
+    const ending = this.#endingOf({ ...whole, job: first.job });
+    this.continuedRuns++;
+    if (ending.type === "early") return;
+    this.#ends.early.set(otherFailure.what, this.#ends.early.get(otherFailure.what)! - 1);
+    if (ending.type === "failing") this.afterViolation++;
+    const followed: Ending = { type: "suspect", what: "had it after another violation" };
+    this.#count({ ...whole, job: first.job }, ending.type === "failing" ? followed : ending);
+  }
+
+  #isNew(result: RunResult): boolean {
+    return result.job.iteration >= this.demand.row.seeds.length;
+  }
+
+  #count(result: RunResult, ending: Ending): void {
+    this.#invariantChecks += result.checkCounts?.[this.#invariant] ?? 0;
+    if (ending.type === "past" && this.#isNew(result)) this.pastRuns++;
+    if (!("what" in ending)) return;
+    const counts = this.#ends[ending.type];
+    counts.set(ending.what, (counts.get(ending.what) ?? 0) + 1);
   }
 
   #endingOf(result: RunResult): Ending {
@@ -153,14 +163,15 @@ export class FixEvidence {
     if (command !== undefined && name !== otherCases) return this.#endingOfCase(result, name);
     const { before, failed, results } = this.demand;
     const failures = failuresOf(result);
-    const ending = failures.length > 0 ? this.#endingWith(failures) : undefined;
+    const ending = failures.length > 0 ? this.#endingWith(failures, result) : undefined;
     if (ending !== undefined && ending.type !== "past") return ending;
     if (result.isSkipped) return skip("skipped", before.skipped > 0);
     if (result.hasSkippedSubtest && failed.found.subtests) {
       const skips = results.tally.facts.of("skippedSubtest");
       if (!skips.some(({ test }) => test === before.test.name)) return skip("skipped a subtest");
     }
-    if (ending === undefined && this.#lacksTests(result)) return lackedTests;
+    const unseen = ending === undefined ? unseenPass(result, this.demand) : undefined;
+    if (unseen !== undefined) return { type: "suspect", what: unseen };
     if (result.excused !== undefined)
       return { type: "early", what: "had an excused liveness failure" };
     if (ending === undefined && result.evidence?.hasEnded === false)
@@ -170,54 +181,43 @@ export class FixEvidence {
   }
 
   #endingOfCase(result: RunResult, name: string): Ending {
-    const { before, failed } = this.demand;
-    const { reported } = result;
     const own = caseIn(result, name);
-    if (own?.isSkipped) return skip(`skipped ${name}`, failed.tally.skipped > 0);
+    if (own?.isSkipped) return skip(`skipped ${name}`, this.demand.failed.tally.skipped > 0);
     if (own !== undefined) {
       const failures = withFurther(own.failure ?? own.retried);
-      return failures.length > 0 ? this.#endingWith(failures) : { type: "past" };
+      return failures.length > 0 ? this.#endingWith(failures, result) : { type: "past" };
     }
-    if (result.outcome !== "pass") return this.#endingWith(failuresOf(result), false);
-    if (!(reported ? reported.hasUnnamed : before.unnamedRuns > 0))
-      return { type: "suspect", what: `did not report ${name}` };
-    if (this.#lacksTests(result)) return lackedTests;
+    if (result.outcome !== "pass") return otherFailure;
+    const isCounted = result.reported?.hasUnnamed;
+    const unseen = isCounted ? unseenPass(result, this.demand) : `did not report ${name}`;
+    if (unseen !== undefined) return { type: "suspect", what: unseen };
     this.wasUnnamed = true;
     return { type: "past" };
   }
 
-  /** Without results per test, only the runner's counts show that the failed one may be missing. */
-  #lacksTests({ facts = [] }: RunResult): boolean {
-    const { results, before } = this.demand;
-    const old = (kind: "runnerTests" | "runnerSkips") =>
-      results.tally.facts.of(kind).find(({ test }) => test === before.test.name)?.tests;
-    return facts.some(
-      (fact) =>
-        (fact.kind === "runnerTests" && fact.tests < (old(fact.kind) ?? 0)) ||
-        (fact.kind === "runnerSkips" && fact.tests > (old(fact.kind) ?? Infinity)),
-    );
-  }
-
-  /** `mayBeOwn` is false for the failures of a runner's other tests. */
-  #endingWith(failures: readonly RunFailure[], mayBeOwn = true): Ending {
-    const { cause } = this.demand.failed.found;
-    const what = "failed in another way";
+  #endingWith(failures: readonly RunFailure[], { checkCounts }: RunResult): Ending {
+    const { before, failed } = this.demand;
+    const { cause } = failed.found;
     const unknown = failures.filter(({ knownBug }) => knownBug === undefined);
-    const similar = mayBeOwn ? unknown.filter((each) => hasMessage(each, cause)) : [];
-    const same = similar.find((each) => !this.otherCauses.has(each.cause));
+    // The sought line may have moved to where another cause with its message was.
+    const isOther = (each: RunFailure) => this.#isInPlace && this.#otherCauses.has(each.cause);
+    const same = unknown.find((each) => hasMessage(each, cause) && !isOther(each));
     if (same) return { type: "failing", reason: same.reason };
+    // For a violation, a run is evidence if it has tried the invariant as often as an old one.
+    const checks = checkCounts?.[this.#invariant] ?? 0;
+    if (checks > 0 && checks >= before.checkCounts[this.#invariant]! / before.total)
+      return { type: "past" };
     // The old causes have the line numbers of the old code, as the sought one has.
-    const formerly = (each: RunFailure) =>
-      storedCauses(each).flatMap((it) => this.otherCauses.like(it));
-    // A cause may have moved to the line of another one with its message.
-    if (similar.length > 0) return { type: "suspect", what };
-    const causes = unknown.filter((each) => formerly(each).length === 0).map((it) => it.cause);
-    if (causes.length > 0) return { type: "suspect", what, causes };
+    const linesOf = (each: RunFailure) =>
+      this.#isInPlace
+        ? [each.cause]
+        : storedCauses(each).flatMap((it) => this.#otherCauses.like(it));
+    const isBelow = (lines: readonly string[]) =>
+      lines.length > 0 && lines.every((line) => isBelowInFile(line, cause));
     // A data race does not end a run.
-    const isLater = (each: RunFailure) =>
-      each.kind === "race" || formerly(each).every((other) => isBelowInFile(other, cause));
-    const isPast = mayBeOwn && unknown.length === failures.length && unknown.every(isLater);
-    return isPast ? { type: "past" } : { type: "early", what };
+    const isLater = (each: RunFailure) => each.kind === "race" || isBelow(linesOf(each));
+    const isPast = unknown.length === failures.length && unknown.every(isLater);
+    return isPast ? { type: "past" } : otherFailure;
   }
 
   /** A fix may change a slow line. Its runs are then ordinary ones, for which it has no control. */
@@ -237,8 +237,8 @@ export class FixEvidence {
       );
     if (this.runs - this.newRuns < row.seeds.length)
       return `not all failed seeds of ${row.name} were repeated`;
-    if (this.pastRuns === 0) return this.earlyEnds;
-    if ((before.checkCounts[this.#invariant] ?? 0) > 0 && this.#invariantChecks === 0)
+    const wasChecked = (before.checkCounts[this.#invariant] ?? 0) > 0;
+    if (wasChecked && this.pastRuns > 0 && this.#invariantChecks === 0)
       return `no run of ${row.name} could check this invariant`;
     return undefined;
   }
@@ -248,18 +248,16 @@ export class FixEvidence {
     return this.#mostCommon([...this.#ends.suspect, ...this.#ends.early]);
   }
 
-  /** Describes the runs that may have the cause in another form, unless they are too rare. */
+  /** Describes the runs that may have had the cause, unless they are rarer than it was. */
   get suspicion(): string | undefined {
-    const isOld = (cause: string) => this.otherCauses.like(cause).length > 0;
-    const cleared = this.#newCauses.filter((causes) => causes.every(isOld)).length;
-    const failed = [...this.#ends.suspect.values()].reduce((sum, count) => sum + count, -cleared);
+    const failed = [...this.#ends.suspect.values()].reduce((sum, count) => sum + count, 0);
     if (failed === 0 || isRarer({ failed, total: failed + this.pastRuns }, this.control))
       return undefined;
-    return `${this.#mostCommon([...this.#ends.suspect])}, which may be the same bug`;
+    return this.#mostCommon([...this.#ends.suspect]);
   }
 
   #mostCommon(ends: readonly (readonly [what: string, runs: number])[]): string | undefined {
-    const [end] = ends.toSorted(([, a], [, b]) => b - a);
+    const [end] = ends.filter(([, runs]) => runs > 0).toSorted(([, a], [, b]) => b - a);
     const { name } = this.demand.row;
     return end && `${formatNumber(end[1])} of ${formatNumber(this.runs)} runs of ${name} ${end[0]}`;
   }

@@ -1,37 +1,42 @@
-// Decides which evidence a cause needs, and how many further runs provide it.
+// Decides which evidence a cause needs, and which runs come next.
 import { groupBy } from "@raft-stress/system/groups";
-import { controlFailures, runsToShowGone } from "../../results/fix-runs.ts";
+import type { RateClaim } from "../../options/spec.ts";
+import { runsToShowGone } from "../../results/control.ts";
+import { strengthOf } from "../../results/deciding-tests.ts";
+import { runsNeeded } from "../../results/statistics.ts";
 import { isLab } from "../../results/tally.ts";
 import type { FixEvidence } from "./fix-evidence.ts";
-import type { FixRow, SoughtCause } from "./fix-plan.ts";
+import { type FixRow, type SoughtCause, seriesKinds } from "./fix-plan.ts";
 
 export interface CheckedCause extends SoughtCause {
   readonly evidence: readonly FixEvidence[];
   /** The names of the rows in which any test has failed with the cause. */
   readonly seenIn: Set<string>;
-  /** The real time that the remaining runs would take, if that is more than the check has. */
+  /** The bound of --until, which takes the place of the controls. */
+  readonly until?: RateClaim | undefined;
+  /** The real time that the check would take for it, if that is more than it has. */
   lackedMs?: number;
 }
+
+/** A number of runs for each row. */
+export type Runs = ReadonlyMap<FixRow, number>;
 
 /**
  * Returns groups of evidence, in each of which one comparison with a control decides. The tests of
  * a Raft exercise the same code, and so form one group. Each group has its best evidence first:
- * that about the latest code which failed, then an experiment, then the highest failure rate.
+ * that about the latest code which failed, then an experiment, then that which needs fewest runs.
  */
 function groupsOf({ evidence }: CheckedCause): readonly (readonly FixEvidence[])[] {
   const sharesCode = isLab(evidence.map(({ demand }) => demand.before));
-  const age = ({ demand: { keptCode, results } }: FixEvidence) =>
-    evidence.findIndex(({ demand }) =>
-      keptCode === undefined ? demand.results === results : demand.keptCode === keptCode,
-    );
-  const rate = ({ demand: { control } }: FixEvidence) => control.failed / (control.total + 1);
+  const age = ({ demand: { code } }: FixEvidence) =>
+    evidence.findIndex(({ demand }) => demand.code === code);
+  const isExperiment = ({ demand }: FixEvidence) => Number(demand.kind === "experiment");
+  const strength = ({ control, pastRuns, newRuns }: FixEvidence) =>
+    (strengthOf(control) * pastRuns) / Math.max(1, newRuns);
   const usable = evidence
     .filter((each) => each.demand.hasFailed && !each.missesSlowLines)
     .toSorted(
-      (a, b) =>
-        age(b) - age(a) ||
-        Number(b.demand.isExperiment) - Number(a.demand.isExperiment) ||
-        rate(b) - rate(a),
+      (a, b) => age(b) - age(a) || isExperiment(b) - isExperiment(a) || strength(b) - strength(a),
     );
   const testOf = ({ demand: { row, failed } }: FixEvidence) =>
     sharesCode
@@ -40,44 +45,44 @@ function groupsOf({ evidence }: CheckedCause): readonly (readonly FixEvidence[])
   return [...groupBy(usable, testOf).values()];
 }
 
-/** Only code that cannot be run gives way to older code, against which a partial fix would pass. */
-const decides = ({ control, controlGap }: FixEvidence) =>
-  control.failed > 0 || (controlGap !== undefined && controlGap.type !== "noCode");
-
-const decisiveIn = (group: readonly FixEvidence[]) => group.find(decides) ?? group[0]!;
+function decisiveIn(group: readonly FixEvidence[]): FixEvidence {
+  const reached = group.filter(({ pastRuns }) => pastRuns > 0);
+  return reached.find(({ control }) => control.failed > 0) ?? reached[0] ?? group[0]!;
+}
 
 /** Returns the evidence that is compared with its control. */
 export function decisiveEvidence(cause: CheckedCause): readonly FixEvidence[] {
   return groupsOf(cause).map(decisiveIn);
 }
 
-/** Calls `complete` for the controls that a cause needs, and that have too few failures. */
-export async function completeControls(
-  cause: CheckedCause,
-  complete: (evidence: FixEvidence) => Promise<void>,
-): Promise<void> {
-  for (const group of groupsOf(cause))
-    for (const each of group) {
-      const isOpen = each.control.failed < controlFailures && each.controlGap === undefined;
-      if (isOpen && !each.demand.isExperiment) await complete(each);
-      if (decides(each)) break;
-    }
+/** Returns how many runs must get past a cause; undefined if no number shows anything. */
+export function neededRuns({ until }: CheckedCause, { control }: FixEvidence): number | undefined {
+  if (until !== undefined) return runsNeeded(until.rate, until.confidence);
+  return control.failed > 0 ? runsToShowGone(control) : undefined;
+}
+
+/** Returns the planned runs that a cause still lacks, for the first kind of series that has any. */
+export function plannedRuns({ evidence }: CheckedCause, runsOf: (row: FixRow) => number): Runs {
+  const lacking = evidence.filter(({ demand, runs }) => runs < runsOf(demand.row));
+  const kind = seriesKinds.find((each) => lacking.some(({ demand }) => demand.kind === each));
+  const next = lacking.filter(({ demand }) => demand.kind === kind);
+  return new Map(next.map(({ demand: { row }, runs }) => [row, runsOf(row) - runs]));
 }
 
 /** Returns the further runs of each row that are expected to show that a cause is gone. */
-export function furtherRuns(cause: CheckedCause): ReadonlyMap<FixRow, number> {
+export function furtherRuns(cause: CheckedCause): Runs {
   const runs = new Map<FixRow, number>();
   const ask = ({ demand: { row } }: FixEvidence, count: number) => {
     if (count > (runs.get(row) ?? 0)) runs.set(row, count);
   };
   for (const group of groupsOf(cause)) {
     const decisive = decisiveIn(group);
-    const { control, pastRuns, newRuns } = decisive;
-    if (control.failed === 0) return new Map();
-    const needed = runsToShowGone(control);
-    ask(decisive, Math.ceil(((needed - pastRuns) * newRuns) / Math.max(1, pastRuns)));
+    const { pastRuns, newRuns } = decisive;
+    const needed = neededRuns(cause, decisive);
+    if (needed === undefined || pastRuns === 0) return new Map();
+    ask(decisive, Math.ceil(((needed - pastRuns) * newRuns) / pastRuns));
     // The highest of several rates is too high. The runs of the other tests make up for that.
-    for (const each of group) ask(each, Math.min(needed, each.demand.before.total) - each.newRuns);
+    for (const each of group) ask(each, Math.min(needed, each.demand.before.total) - each.runs);
   }
   return runs;
 }

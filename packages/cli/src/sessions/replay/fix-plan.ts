@@ -9,17 +9,31 @@ import {
   pickOptions,
   settingsOf,
 } from "../../options/scopes.ts";
-import { type OptionName, type Options, optionNames, variationOf } from "../../options/table.ts";
+import {
+  type OptionName,
+  type Options,
+  optionNames,
+  optionTable,
+  variationOf,
+} from "../../options/table.ts";
 import { headlineOf } from "../../reports/shown-cause.ts";
-import { type Control, noControl, ownFailures, runsAfterFirst } from "../../results/fix-runs.ts";
+import {
+  type FailedTest,
+  minRuns,
+  ownFailures,
+  runsForPartialFix,
+  runsToConfirm,
+  type Sample,
+} from "../../results/control.ts";
 import type { LogHeader } from "../../results/log-file.ts";
-import { runsForPartialFix, runsToConfirm } from "../../results/statistics.ts";
+import { failedCodeOf, realTimeWorkers, samplesOf } from "../../results/samples.ts";
 import type { Cause, TestTally } from "../../results/tally.ts";
 import type { SessionRequest } from "../../running/request.ts";
+import type { LongestDelay } from "../../running/subject.ts";
+import { subjectFor } from "../../subjects/choose.ts";
+import { changedEnvironment } from "./comparison.ts";
 import { forcingOptions, logRequest } from "./log-request.ts";
 import { type StoredResults, type StoredRun, storedRun } from "./stored-results.ts";
-
-type FailedTest = Cause["tests"][number];
 
 /** A row of the table: one test with one set of options. Its failed seeds run first. */
 export interface FixRow {
@@ -37,21 +51,29 @@ export interface FixRow {
   newRuns: number;
 }
 
+/**
+ * The series of runs that a cause may need, in the order in which they run: a proof's experiment,
+ * the same with the longest delay, and runs with the options of the command.
+ */
+export const seriesKinds = ["experiment", "longestDelay", "ordinary"] as const;
+
 /** What a cause needs of a row. Several causes may share the row. */
 export interface Demand {
   readonly row: FixRow;
+  readonly kind: (typeof seriesKinds)[number];
+  readonly longestDelay?: LongestDelay;
   /** The new runs that are made in any case, to notice a partial fix. */
   readonly newRuns: number;
   /** Whether the cause has occurred in such runs, so that they can have a control. */
   readonly hasFailed: boolean;
-  readonly isExperiment: boolean;
-  /** The part of the control that the results have. */
-  readonly control: Control;
-  /** The id of the code that failed, if it was kept, and the options as its log has them. */
-  readonly keptCode: string | undefined;
+  /** Such runs of the code that failed, and of the earlier code that its results are a replay of. */
+  readonly samples: readonly Sample[];
+  /** Identifies the code that failed. */
+  readonly code: string;
+  /** The options as its log has them. */
   readonly options: Partial<Options>;
-  /** The hash of all variables of the command that failed, if it is known. */
-  readonly environment: string | undefined;
+  /** See `changedEnvironment`. The old code may pass with these too, so it has no samples then. */
+  readonly changedVariables: readonly string[];
   readonly failed: FailedTest;
   /** The log of one of its failed runs. */
   readonly header: LogHeader;
@@ -68,8 +90,9 @@ export interface SoughtCause {
 
 /**
  * The runs of a check. For example, a test that failed in 4 of 20 runs, and in all runs with a slow
- * line, gets two rows: the 4 seeds and 100 new ones with the original options, and a few runs with
- * that slow line. Further runs follow if a control calls for them.
+ * line, gets three rows: a few runs with that slow line, a few with the longest delay there, and
+ * the 4 seeds and 100 new ones with the original options. Further runs follow if a control calls
+ * for them.
  */
 export interface FixPlan {
   readonly rows: readonly FixRow[];
@@ -78,12 +101,12 @@ export interface FixPlan {
 
 /** A series of runs that a cause needs, before equal series are joined into rows. */
 interface Series
-  extends Pick<Demand, "newRuns" | "hasFailed" | "isExperiment" | "control" | "options"> {
+  extends Pick<Demand, "kind" | "longestDelay" | "newRuns" | "hasFailed" | "samples" | "options"> {
   readonly seeds: readonly string[];
 }
 
-/** So many runs show whether any can get past a cause. */
-const minRuns = 5;
+/** The most runs that try the executions of a slow line with the longest delay. */
+const maxLongestDelayRuns = 40;
 
 const isForced = ({ slowLines, plan }: Partial<Options>) => (slowLines ?? plan) !== undefined;
 
@@ -98,8 +121,10 @@ export async function planFixCheck(
   // The causes of a runner's tests mostly have the same log.
   const requestFor = async ({ file, header }: StoredRun, { options }: Series) => {
     const key = JSON.stringify([file, header.test, header.seed, options]);
+    // Slow lines have no stalls. For them, --max-stall is the longest delay.
+    const given = chosen.given.filter((name) => name !== "maxStall" || !options.slowLines);
     if (!requests.has(key))
-      requests.set(key, await logRequest({ ...header, options }, chosen, file, true));
+      requests.set(key, await logRequest({ ...header, options }, { ...chosen, given }, file, true));
     return requests.get(key)!;
   };
   for (const results of all) {
@@ -113,18 +138,27 @@ export async function planFixCheck(
         const { name, command = name } = failed.tally.test;
         const before = results.tally.tests.find(({ test }) => test.name === command)!;
         const run = storedRun(results, before, failed.found.shortest);
-        const kept = results.tally.facts.of("keptCode").find((it) => it.test === command);
-        const { id: keptCode, environment } = kept ?? {};
-        const stored = { failed, header: run.header, before, results, keptCode, environment };
-        for (const series of seriesFor(stored, chosen.options, known !== undefined)) {
-          const row = addToRows(rows, series, run, before, await requestFor(run, series));
-          sought.demands.push({ ...series, ...stored, row });
+        const stored = { failed, header: run.header, before, results };
+        const fact = failedCodeOf(results.tally, failed);
+        const changedVariables = changedEnvironment(run.header, fact);
+        const common = { ...stored, code: fact?.code ?? results.record.seed, changedVariables };
+        for (const series of await seriesFor(cause, stored, chosen, known !== undefined)) {
+          const row = addToRows(rows, series, run, stored, await requestFor(run, series));
+          const earlier = sought.demands.findLast(
+            (each) => each.row === row && isSameCase(each.failed, failed),
+          );
+          const own = changedVariables.length > 0 ? [] : series.samples;
+          const samples = [...(earlier?.samples ?? []), ...own];
+          sought.demands.push({ ...series, ...common, samples, row });
         }
       }
     }
   }
   return { rows: [...rows.values()], causes };
 }
+
+const caseOf = ({ tally: { test } }: FailedTest) => test.command && test.name;
+const isSameCase = (a: FailedTest, b: FailedTest) => caseOf(a) === caseOf(b);
 
 /** Returns a function that finds a cause among those that `earlier` has now. */
 function sameCauseAmong(earlier: readonly SoughtCause[]) {
@@ -138,20 +172,15 @@ function sameCauseAmong(earlier: readonly SoughtCause[]) {
     byMessage.get(cause.text).find((each) => prefixOf(each.cause) === prefixOf(cause));
 }
 
-type Stored = Pick<Demand, "failed" | "header" | "results">;
-
-/** Returns the stored runs that can be compared with new ones. */
-function storedControl({ failed, results: { record, tally } }: Stored, { workers }: Options) {
-  const { underLoad, shortest } = failed.found;
-  const hasChosenSeeds = record.replayOf !== undefined;
-  const hasOtherCode = tally.facts.of("outdated").length > 0;
-  // In real time, a busier machine has another failure rate.
-  const wasBusier = underLoad > 0 || (shortest.external?.beside ?? 0) >= workers;
-  return hasChosenSeeds || hasOtherCode || wasBusier ? noControl : runsAfterFirst(failed);
-}
+type Stored = Pick<Demand, "failed" | "header" | "before" | "results">;
 
 /** `isRepeated`: earlier results have the cause, and so provide its ordinary runs. */
-function seriesFor(stored: Stored, now: Options, isRepeated: boolean): readonly Series[] {
+async function seriesFor(
+  cause: Cause,
+  stored: Stored,
+  chosen: ChosenOptions,
+  isRepeated: boolean,
+): Promise<readonly Series[]> {
   const { failed, header, results } = stored;
   const { record } = results;
   const { shortest, seeds = [] } = failed.found;
@@ -166,37 +195,62 @@ function seriesFor(stored: Stored, now: Options, isRepeated: boolean): readonly 
     // Where the simulation has no race detector, only a few of its runs are repeated with one.
     ...(failure?.kind === "race" && shortest.external && { clock: "real" as const }),
   };
-  const original = {
+  const failedSeeds = [...new Set(variation ? seeds : [job.seed, ...seeds])];
+  const original: Series = {
+    kind: "ordinary",
     options,
-    seeds: variation ? seeds : [job.seed, ...seeds],
+    seeds: failedSeeds,
     // A partial fix may prevent only the way in which an experiment makes the test fail.
     newRuns: Math.min(
       runsForPartialFix,
-      variation ? Infinity : Math.max(minRuns, failed.tally.total),
+      variation ? Infinity : Math.max(minRuns, failed.tally.total - failedSeeds.length),
     ),
     hasFailed: true,
-    isExperiment: false,
-    control: storedControl(stored, now),
+    samples: samplesOf(results.tally, cause, failed, record.seed),
   };
-  const rate = failure?.proof?.rate;
-  const experiment = {
-    options: header.options,
+  const unforced: Series = {
+    ...withoutFailures,
+    kind: "ordinary",
+    options: { ...options, ...pickOptions(defaultOptions, forcingOptions) },
+    newRuns: runsForPartialFix,
+  };
+  return [
+    ...(variation ? await experimentsFor(stored, chosen) : []),
+    original,
+    ...(isForced(options) && !isRepeated ? [unforced] : []),
+  ];
+}
+
+const withoutFailures = { seeds: [], hasFailed: false, samples: [] };
+
+/** Returns the series of a failed run that an experiment has provoked. */
+async function experimentsFor({ failed, header, results }: Stored, chosen: ChosenOptions) {
+  const { job, failure } = failed.found.shortest;
+  const { options } = header;
+  const proof = failure?.proof;
+  const rate = proof?.rate;
+  const sample = { seed: job.seed, code: results.record.seed, firstAt: 0 };
+  const experiment: Series = {
+    kind: "experiment",
+    options,
     seeds: [job.seed],
     newRuns: runsToConfirm(rate),
     hasFailed: !!rate?.failed,
-    isExperiment: true,
-    control: rate ? { failed: rate.failed, total: rate.runs } : noControl,
+    samples: rate ? [{ ...sample, failed: rate.failed, total: rate.runs }] : [],
   };
-  const ordinary = {
-    options: { ...options, ...pickOptions(defaultOptions, forcingOptions) },
-    seeds: [],
-    newRuns: runsForPartialFix,
-    hasFailed: false,
-    isExperiment: false,
-    control: noControl,
-  };
-  const needsOrdinary = isForced(options) && !isRepeated;
-  return [original, ...(variation ? [experiment] : []), ...(needsOrdinary ? [ordinary] : [])];
+  if (proof?.type !== "slowLines") return [experiment];
+  const { longestDelays } = await subjectFor(options);
+  const maxStall = chosen.options.maxStall ?? results.record.options?.maxStall;
+  const longest = (longestDelays?.({ ...options, maxStall }, proof) ?? []).map(
+    (longestDelay): Series => ({
+      ...withoutFailures,
+      kind: "longestDelay",
+      longestDelay,
+      options: { ...options, slowLines: longestDelay.slowLines },
+      newRuns: Math.min(maxLongestDelayRuns, 2 * minRuns * longestDelay.visits),
+    }),
+  );
+  return [experiment, ...longest];
 }
 
 /** Adds a series to the row that has the same test and settings, or to a new row. */
@@ -204,22 +258,35 @@ function addToRows(
   rows: Map<string, FixRow>,
   series: Series,
   { file, header }: StoredRun,
-  before: TestTally,
+  { before, failed, results: { tally } }: Stored,
   request: FixRow["request"],
 ): FixRow {
   // The runs of a row are numbered from that of its first log.
   const iteration = series.options.exec?.includes("{iter}") ? header.iteration : 0;
   const settings = settingsOf(request.options);
   const key = JSON.stringify([header.test, request.directory, settings, iteration]);
-  const given = namesWithRole(["run"]).filter((name) => request.given.includes(name));
+  const [now, then] = [request.options, series.options].map(({ maxStall }) =>
+    Number.parseInt(maxStall ?? optionTable.maxStall.defaultText!, 10),
+  );
+  // Longer stalls only make the check harder.
+  const given = namesWithRole(["run"]).filter(
+    (name) => request.given.includes(name) && (name !== "maxStall" || now! < then!),
+  );
+  const hasFewerWorkers = request.options.workers < realTimeWorkers(tally, failed);
   const { prefix } = before.test;
   const row = rows.get(key) ?? {
     name: unusedName(`${prefix ?? ""}${header.test}${labelOf(series)}`, rows),
     file,
     test: header.test,
     prefix,
-    request,
-    overrides: differingOptions(request.options, series.options, given),
+    request: {
+      ...request,
+      namesTests: before.unnamedRuns > 0 || tally.facts.of("failedTest").length > 0,
+    },
+    overrides: [
+      ...differingOptions(request.options, series.options, given),
+      ...(hasFewerWorkers ? (["workers"] as const) : []),
+    ],
     before,
     seeds: [],
     newRuns: 0,
@@ -230,10 +297,11 @@ function addToRows(
   return row;
 }
 
-function labelOf({ options: { slowLines, plan }, isExperiment }: Series): string {
-  const labels = [...(plan ? ["plan"] : []), ...(slowLines ? ["slow lines"] : [])];
+function labelOf({ options: { slowLines, plan }, kind }: Series): string {
+  const delays = kind === "longestDelay" ? "longest delay" : "slow lines";
+  const labels = [...(plan ? ["plan"] : []), ...(slowLines ? [delays] : [])];
   if (labels.length > 0) return ` (${labels.join(" and ")})`;
-  return isExperiment ? " (experiment)" : "";
+  return kind === "experiment" ? " (experiment)" : "";
 }
 
 function unusedName(name: string, rows: ReadonlyMap<string, FixRow>): string {

@@ -2,50 +2,85 @@
 
 import { pluralise } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
-import { longDurationText, runsToShowGone } from "../../results/fix-runs.ts";
+import { isRarer, longDurationText } from "../../results/control.ts";
+import { formatPercent, rateBoundAfterCleanRuns } from "../../results/statistics.ts";
 import type { FixVerdict } from "../../running/request.ts";
 import { formatNumber } from "../../terminal/text.ts";
 import type { FixEvidence } from "./fix-evidence.ts";
-import { type CheckedCause, decisiveEvidence } from "./fix-needs.ts";
+import { type CheckedCause, decisiveEvidence, neededRuns } from "./fix-needs.ts";
 import type { FixRow } from "./fix-plan.ts";
 
-/** Reports whether the verdict on a cause depends only on its controls and on further runs. */
-export function mayBeGone(checked: CheckedCause, openRows: ReadonlySet<FixRow>): boolean {
-  const { evidence, seenIn } = checked;
-  const isClean = ({ demand, failing, obstacle }: FixEvidence) =>
-    openRows.has(demand.row) && failing === 0 && obstacle === undefined;
-  return seenIn.size === 0 && evidence.every(isClean);
+export interface Check {
+  /** The rows whose tests could be run. */
+  readonly openRows: ReadonlySet<FixRow>;
+  /** The command line of the check, without options. */
+  readonly command: string;
 }
 
-/** `openRows` are the rows whose tests could be run. */
-export function verdictOn(checked: CheckedCause, openRows: ReadonlySet<FixRow>): FixVerdict {
-  const { cause, headline, evidence, seenIn } = checked;
-  const verdict = (outcome: FixVerdict["outcome"], reason: string) => ({
-    cause: cause.text,
-    headline,
-    outcome,
-    reason,
-  });
-  const failing = oneForEachRow(evidence.filter((each) => each.failing > 0));
-  if (failing.length > 0) return verdict("failing", failingText(failing));
-  if (seenIn.size > 0) return verdict("failing", `in another test: ${[...seenIn].join(", ")}`);
-  const unopened = evidence.find(({ demand }) => !openRows.has(demand.row));
-  if (unopened) return verdict("unknown", `${unopened.demand.row.name} could not be run`);
-  const doubt =
-    evidence.find((each) => each.obstacle)?.obstacle ??
-    controlDoubt(checked) ??
-    evidence.find((each) => each.suspicion)?.suspicion;
-  return doubt === undefined ? verdict("gone", goneText(checked)) : verdict("unknown", doubt);
+/** Why a cause is not shown to be gone. `options` are those with which the check can decide it. */
+interface Doubt {
+  readonly reason: string;
+  readonly options?: string;
 }
+
+export function hasRecurred({ evidence, seenIn }: CheckedCause): boolean {
+  return seenIn.size > 0 || evidence.some(({ failing }) => failing > 0);
+}
+
+/** Returns what no control and no further run can make up for. */
+export function obstacleOf({ evidence }: CheckedCause, { openRows }: Check): string | undefined {
+  const unopened = evidence.find(({ demand }) => !openRows.has(demand.row));
+  if (unopened) return `${unopened.demand.row.name} could not be run`;
+  return evidence.find((each) => each.obstacle)?.obstacle;
+}
+
+export function verdictOn(checked: CheckedCause, check: Check): FixVerdict {
+  const { cause, headline, evidence } = checked;
+  const about = { cause: cause.text, headline };
+  if (hasRecurred(checked)) return { ...about, outcome: "failing", reason: failingText(checked) };
+  const decisive = decisiveEvidence(checked);
+  const doubt =
+    doubtOf(obstacleOf(checked, check)) ??
+    doubtOf(decisive.length === 0 ? onlyWithSlowLines : undefined) ??
+    doubtOf(decisive.find(({ pastRuns }) => pastRuns === 0)?.earlyEnds) ??
+    doubtOf(evidence.find((each) => each.suspicion)?.suspicion) ??
+    decisive.map((each) => tooFewRuns(checked, each)).find(Boolean);
+  if (doubt !== undefined) {
+    const next = doubt.options === undefined ? undefined : check.command + doubt.options;
+    return { ...about, outcome: "unknown", reason: doubt.reason, next };
+  }
+  const unproven = decisive.find((it) => !isRarer({ failed: 0, total: it.pastRuns }, it.control));
+  if (unproven) return { ...about, outcome: "rare", reason: boundText(unproven) };
+  return { ...about, outcome: "gone", reason: goneText(checked) };
+}
+
+const doubtOf = (reason: string | undefined): Doubt | undefined =>
+  reason === undefined ? undefined : { reason };
+
+const onlyWithSlowLines =
+  "it has occurred only with --slow-lines, and no run was delayed at those lines";
 
 function oneForEachRow(evidence: readonly FixEvidence[]): readonly FixEvidence[] {
   return [...new Map(evidence.map((each) => [each.demand.row, each])).values()];
 }
 
-function failingText(failing: readonly FixEvidence[]): string {
+function failingText({ evidence, seenIn }: CheckedCause): string {
+  const all = evidence.filter((each) => each.failing > 0);
+  if (all.length === 0) return `in another test: ${[...seenIn].join(", ")}`;
+  const failing = oneForEachRow(all);
   const counts = failing.map(
     ({ failing, runs, demand }) => `${failing} of ${pluralise(runs, "run")} of ${demand.row.name}`,
   );
+  const longest = all.find(({ demand }) => demand.longestDelay)?.demand.longestDelay;
+  const needsMoreDelay = longest && !all.some(({ demand }) => demand.kind === "experiment");
+  if (needsMoreDelay) {
+    const { place, delayMs, provenMs } = longest;
+    const before = provenMs === undefined ? "a brief one" : `${provenMs} ms`;
+    return (
+      `it only needs a longer delay at ${place}: ${delayMs} ms now, and ${before} before\n` +
+      `  in ${counts.join(", ")}`
+    );
+  }
   const [{ demand, newReason = "" }] = failing as [FixEvidence];
   const { found, tally } = demand.failed;
   const which = failing.length > 1 ? ` in ${demand.row.name}` : "";
@@ -57,55 +92,51 @@ function failingText(failing: readonly FixEvidence[]): string {
   return `in ${counts.join(", ")} (${before})${now}`;
 }
 
-function controlDoubt(checked: CheckedCause): string | undefined {
-  const decisive = decisiveEvidence(checked);
-  if (decisive.length === 0)
-    return "it has occurred only with --slow-lines, and no run was delayed at those lines";
-  const uncontrolled = decisive.find(({ control }) => control.failed === 0);
-  if (uncontrolled) return noControlText(uncontrolled) + environmentText(uncontrolled);
-  const short = decisive.find(({ pastRuns, control }) => pastRuns < runsToShowGone(control));
-  return short && tooFewText(short, checked.lackedMs);
+function tooFewRuns(checked: CheckedCause, evidence: FixEvidence): Doubt | undefined {
+  const { demand, pastRuns, earlyEnds } = evidence;
+  const needed = neededRuns(checked, evidence);
+  if (needed === undefined) return withoutControl(evidence);
+  if (pastRuns >= needed) return undefined;
+  const { until, lackedMs } = checked;
+  const reason =
+    `${until ? `--until asks for ${until.text}` : controlText(evidence)}, so ` +
+    `${formatNumber(needed)} new runs of ${demand.row.name} must get past it, but ` +
+    `${formatNumber(pastRuns)} did${earlyEnds ? ` (${earlyEnds})` : ""}`;
+  const bound = until ? ` --until ${until.text}` : "";
+  if (lackedMs === undefined) return { reason, options: bound };
+  const duration = longDurationText(lackedMs / 1000) ?? "less than a minute";
+  const options = `${bound} --for ${Math.ceil((2 * lackedMs) / 60_000)}m`;
+  return { reason: `${reason}; all of them take ${duration}`, options };
 }
 
-function noControlText({ demand, control, controlGap, pastRuns }: FixEvidence): string {
-  const clean = `not in ${runsText(pastRuns, "new")} of ${demand.row.name}`;
-  if (controlGap?.type === "unchanged")
-    return (
-      `${clean}, but the project's sources are those that have failed\n  if the fix is ` +
-      "elsewhere, show a bound on the failure rate with --until"
-    );
-  if (controlGap?.type === "noCode")
-    return (
-      `${clean}, but only fresh failures of the old code show how rare it was, and that cannot ` +
-      `be run, because ${controlGap.why}\n  to go on, run the old code here until it fails, and ` +
-      "check those results"
-    );
-  return (
-    `${clean}, but neither in ${runsText(control.total, "fresh")} of the old code\n  to go ` +
-    "on from there, repeat this command with more time, such as --for 2h"
-  );
+/** Suggests a bound of a tenth of the rate that the failure seemed to have. */
+function withoutControl(evidence: FixEvidence): Doubt {
+  const { found, tally } = evidence.demand.failed;
+  const shown = rateBoundAfterCleanRuns(evidence.pastRuns);
+  const rate = Number(Math.min(found.count / tally.total / 10, shown / 2).toPrecision(1));
+  return {
+    reason: `${boundText(evidence)}\n  but ${whyNoControl(evidence)}`,
+    options: ` --until ${formatPercent(rate)}@95%`,
+  };
 }
 
-function environmentText({ changedVariables }: FixEvidence): string {
-  if (changedVariables.length === 0) return "";
+function whyNoControl({ demand: { changedVariables }, hasLostLoad }: FixEvidence): string {
+  if (hasLostLoad) return "the old code failed only while the machine was overloaded";
+  if (changedVariables.length === 0)
+    return "the old code has too few failures to show that it was more frequent";
   const names = changedVariables.filter((name) => name !== "*");
   const where = names.length > 0 ? ` in ${names.join(" and ")}` : "";
   return (
-    `\n  the environment differs from that of the failed runs${where}; if the failure needs a ` +
+    `the environment differs from that of the failed runs${where}; if the failure needs a ` +
     "variable, set it again"
   );
 }
 
-function tooFewText(evidence: FixEvidence, lackedMs: number | undefined): string {
-  const { demand, pastRuns, control, earlyEnds } = evidence;
-  const needs =
-    `${controlText(evidence)}, so ${formatNumber(runsToShowGone(control))} new runs of ` +
-    `${demand.row.name} must get past it, but ${formatNumber(pastRuns)} did` +
-    (earlyEnds ? ` (${earlyEnds})` : "");
-  if (lackedMs === undefined) return `${needs}\n  to go on, repeat it without a limit on the runs`;
-  const duration = longDurationText(lackedMs / 1000) ?? "less than a minute";
-  const minutes = Math.ceil((2 * lackedMs) / 60_000);
-  return `${needs}\n  the others take ${duration}: to make them, repeat it with --for ${minutes}m`;
+function boundText({ demand, pastRuns }: FixEvidence): string {
+  return (
+    `not in ${runsText(pastRuns, "new")} of ${demand.row.name}, so its rate is below ` +
+    `${formatPercent(rateBoundAfterCleanRuns(pastRuns))} (95% confidence)`
+  );
 }
 
 const runsText = (runs: number, kind: string) =>
@@ -122,29 +153,45 @@ function goneText(checked: CheckedCause): string {
   );
   const [decisive] = decisiveEvidence(checked) as [FixEvidence];
   const { demand, pastRuns, newRuns } = decisive;
+  const sum = (count: (each: FixEvidence) => number) =>
+    oneForEachRow(evidence).reduce((total, each) => total + count(each), 0);
+  const [continued, followed] = [sum((it) => it.continuedRuns), sum((it) => it.afterViolation)];
   const isOrderingBug = ["slowLines", "inTurn"].includes(cause.shortest.failure?.proof?.type ?? "");
+  const tried = evidence.find((each) => !each.missesSlowLines && each.demand.longestDelay);
+  const delay = tried ? ` of over ${tried.demand.longestDelay!.delayMs} ms (--max-stall)` : "";
   return [
     `not in ${counts.join(", ")}`,
     controlText(decisive) + (counts.length > 1 ? ` of ${demand.row.name}` : ""),
     pastRuns < newRuns && `${formatNumber(pastRuns)} new runs got past it`,
+    continued > 0 &&
+      `${pluralise(continued, "run")} went on past another violation` +
+        (followed > 0 ? `, which this failure followed in ${followed}` : ""),
     evidence.some((each) => each.missesSlowLines) && "its slow lines no longer delayed anything",
     evidence.some(({ wasUnnamed }) => wasUnnamed) &&
-      "the runner does not name passing tests, so a deleted test would pass too",
-    // A sleep that outlasts the delayed goroutine passes all these runs, but not a busy machine.
-    isOrderingBug && "a fix that only adds a delay would pass too",
+      "the runner only counts passing tests, so replacing the test would pass too",
+    isOrderingBug && `a fix that only adds a delay${delay} would pass too`,
   ]
     .filter(Boolean)
     .join("; ");
 }
 
-const titles = { gone: "Gone", failing: "Still fails", unknown: "Not shown to be gone" };
+const titles = {
+  gone: "Gone",
+  rare: "Below the bound",
+  failing: "Still fails",
+  unknown: "Not shown to be gone",
+};
 
-/** Returns the lines of the verdicts. The command passes only if all causes are gone. */
+export const verdictTitle = ({ outcome, headline }: FixVerdict) =>
+  `${titles[outcome]}: ${headline}`;
+
+/** Returns the lines of the verdicts. The command passes only if no cause is left open. */
 export function verdictFacts(verdicts: readonly FixVerdict[]): readonly CommandFact[] {
-  const lines = verdicts.map((it) => `${titles[it.outcome]}: ${it.headline}\n  ${it.reason}`);
+  const lines = verdicts.map((each) => `${verdictTitle(each)}\n  ${each.reason}`);
   const facts: CommandFact[] = lines.length > 0 ? [{ kind: "fix", text: lines.join("\n") }] : [];
+  if (verdicts.every(({ outcome }) => outcome === "gone" || outcome === "rare")) return facts;
   const gone = verdicts.filter(({ outcome }) => outcome === "gone").length;
-  if (gone === verdicts.length) return facts;
-  const text = `Shown to be gone: ${gone} of ${pluralise(verdicts.length, "cause")}`;
+  const hint = verdicts.length > 1 ? "; to check one alone, give its log" : "";
+  const text = `Shown to be gone: ${gone} of ${pluralise(verdicts.length, "cause")}${hint}`;
   return [...facts, { kind: "missing", text }];
 }

@@ -6,8 +6,8 @@ import { pluralise } from "@raft-stress/results";
 import { type ChosenOptions, forCommand } from "../../options/applicable.ts";
 import { defaultOptions, pickOptions, subjectKind } from "../../options/scopes.ts";
 import type { Options } from "../../options/table.ts";
+import { runsForPartialFix } from "../../results/control.ts";
 import type { LogHeader } from "../../results/log-file.ts";
-import { runsForPartialFix } from "../../results/statistics.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { runTests } from "../run-tests.ts";
@@ -103,15 +103,15 @@ class KeptSuite extends LogSuite<KeptLog> {
       ...opened,
       file,
       shown: { name, isKeptLog: true },
-      runs: this.#runsOf(header, options, isOrdinary),
+      runs: this.#runsOf(options, isOrdinary),
       startRuns: (origin) => new KeptRuns(name, header, options, origin, isOrdinary),
     };
   }
 
-  #runsOf(header: LogHeader, { clock }: Options, isOrdinary: boolean): number {
+  #runsOf({ clock }: Options, isOrdinary: boolean): number {
     const { iter } = this.command.options;
     if (this.given.includes("iter")) return iter;
-    if (isOrdinary) return Math.max(iter, header.runsToShowFix ?? runsForPartialFix);
+    if (isOrdinary) return Math.max(iter, runsForPartialFix);
     const isConfigured = iter !== defaultOptions.iter;
     return isConfigured || clock === "real" ? iter : defaultRuns;
   }

@@ -122,7 +122,6 @@ export async function logRequest(
     iteration: header.iteration,
     isIsolated: header.isIsolated === true && !given.includes("clock"),
     loggedHash: header.traceHash,
-    loggedRunsToShowFix: header.runsToShowFix,
     loggedCommands: commandText ? `${file} runs${commandText}` : undefined,
     // A dry run is how the commands in a log are reviewed.
     skipsBefore: options.dryRun && commands.before !== undefined,

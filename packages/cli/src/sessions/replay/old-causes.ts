@@ -1,6 +1,6 @@
 // Compares the failures of new runs with the causes of the old code. A runner may have thousands of
 // each, so they are looked up by their messages.
-import { isSameMessage, MessageIndex, type RunFailure, storedCauses } from "@raft-stress/results";
+import { MessageIndex, type RunFailure, storedCauses } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
 import { type CauseCount, causeKey, isLab, rowsOf, type TestTally } from "../../results/tally.ts";
 import type { Demand, FixRow, SoughtCause } from "./fix-plan.ts";
@@ -41,8 +41,6 @@ function causesIn(row: TestTally): RowCauses {
 /** The causes that the old code had in a row, other than the sought one. */
 export class OtherCauses {
   readonly #stored: RowCauses;
-  /** Those that only the control has had. */
-  readonly #added = new Set<string>();
   readonly #isSought: (cause: string) => boolean;
 
   constructor({ before, failed: { found, tally } }: Demand) {
@@ -51,20 +49,13 @@ export class OtherCauses {
     this.#isSought = (cause) => keyOf(cause) === keyOf(found.cause);
   }
 
-  add(cause: string): void {
-    this.#added.add(cause);
-  }
-
   has(cause: string): boolean {
-    return this.#added.has(cause) || (this.#stored.counts.has(cause) && !this.#isSought(cause));
+    return this.#stored.counts.has(cause) && !this.#isSought(cause);
   }
 
   /** Returns those with the message of a cause, at any line. */
   like(cause: string): readonly string[] {
-    return [
-      ...this.#stored.texts.get(cause).filter((each) => !this.#isSought(each)),
-      ...[...this.#added].filter((each) => isSameMessage(each, cause)),
-    ];
+    return this.#stored.texts.get(cause).filter((each) => !this.#isSought(each));
   }
 }
 

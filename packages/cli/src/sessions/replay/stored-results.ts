@@ -1,18 +1,22 @@
 // Finds and reads the results whose failures `replay --check-fix` looks for.
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { isSameMessage } from "@raft-stress/results";
 import { attempt } from "@raft-stress/system/attempt";
+import { isFile } from "@raft-stress/system/files";
 import { withParents } from "@raft-stress/system/paths";
 import type { Options } from "../../options/table.ts";
 import { FailureAcceptance } from "../../results/accepted/acceptance.ts";
-import { isFixable } from "../../results/fix-runs.ts";
+import { isFixable } from "../../results/control.ts";
 import { lastFailingResults } from "../../results/local-notes.ts";
 import { isLog, type LogHeader } from "../../results/log-file.ts";
 import { mergedFileName, readResults, recordFileName } from "../../results/runs-record.ts";
 import {
   type Cause,
+  causeKey,
   causesOf,
   type FailedRun,
+  isLab,
   mergeTallies,
   type Tally,
   type TestTally,
@@ -30,8 +34,10 @@ export interface StoredResults {
   readonly tally: Tally;
   /** Those that `storedRun` has read, by path. All tests of a runner share one log. */
   readonly headers: Map<string, LogHeader | undefined>;
-  /** The causes that are neither accepted nor known bugs. */
+  /** The causes to check. They are neither accepted nor known bugs. */
   readonly causes: readonly Cause[];
+  /** Those that are left out, because only logs of other causes were given. */
+  readonly otherCauses: readonly Cause[];
   /** The value of --accepted with which these causes, and no others, fail a command. */
   readonly accepted: string | undefined;
 }
@@ -40,36 +46,73 @@ const fileOf = (directory: string) =>
   [recordFileName, mergedFileName].map((name) => join(directory, name)).find(existsSync);
 
 /**
- * Reads the results in some directories. A replay has usually repeated only one of several causes,
- * and says little about its rate, so the results that it has come from are read too, and come
- * first. Throws UserError.
+ * Reads the results in some directories, or beside some logs. A replay has usually repeated only
+ * one of several causes, and says little about its rate, so the results that it has come from are
+ * read too, and come first. Throws UserError.
  */
 export function readStoredResults(
-  directories: readonly string[],
+  paths: readonly string[],
   { accepted }: Pick<Options, "accepted">,
   notify: (text: string) => void = () => {},
 ): readonly StoredResults[] {
   const visited = new Set<string>();
-  const read = (directory: string): readonly CommandRecord[] => {
-    if (fileOf(directory) === undefined) throw noResults(directory);
+  /** The directories of which all causes are checked, and the logs that select those of others. */
+  const [whole, logs] = [new Set<string>(), [] as string[]];
+  const read = (path: string, isInWhole: boolean): readonly CommandRecord[] => {
+    const directory = directoryOf(path);
+    if (fileOf(directory) === undefined) throw noResults(path, directory);
+    const isWhole = isInWhole && directory === path;
+    if (isInWhole && !isWhole) logs.push(path);
+    if (isWhole) whole.add(realpathSync(directory));
     if (visited.has(realpathSync(directory))) return [];
     visited.add(realpathSync(directory));
     const own = readResults(directory).map((record) => ({ ...record, directory }));
     const origins = (own[0]?.replayOf ?? []).map((each) => relative(".", resolve(directory, each)));
     const earlier = origins.flatMap((origin) => {
-      if (fileOf(origin) !== undefined) return read(origin || ".");
+      if (fileOf(directoryOf(origin)) !== undefined) return read(origin || ".", isWhole);
       notify(`'${directory}' is a replay of '${origin}', which is gone and so is not checked`);
       return [];
     });
     return [...earlier, ...own];
   };
-  return byCommand(directories.flatMap(read)).map((records) => combine(records, accepted));
+  const records = paths.flatMap((path) => read(path, true));
+  const all = byCommand(records).map((each) => combine(each, accepted));
+  const selected = logs.flatMap((log) => causesOfLog(log, all));
+  return all.map((results) => {
+    if (results.directories.some((each) => whole.has(realpathSync(each)))) return results;
+    const own = (cause: Cause) =>
+      selected.includes(cause) ||
+      selected.some((it) => !results.causes.includes(it) && isSameMessage(it.text, cause.text));
+    const { causes } = results;
+    return { ...results, causes: causes.filter(own), otherCauses: causes.filter((it) => !own(it)) };
+  });
 }
 
-function noResults(directory: string): UserError {
+const directoryOf = (path: string) => (isFile(path) ? dirname(path) : path);
+
+/** A run may have several causes, of which its log names only the first. */
+function causesOfLog(log: string, all: readonly StoredResults[]): readonly Cause[] {
+  const { cause: logged = "" } = readHeader(log);
+  const isBeside = (directory: string) => realpathSync(directory) === realpathSync(dirname(log));
+  const causes = all.flatMap((each) => (each.directories.some(isBeside) ? each.causes : []));
+  const counted = (cause: Cause, text: string) =>
+    cause.tests.some(({ tally: { test, causes } }) => {
+      const isInLab = isLab(cause.tests.map(({ tally }) => tally));
+      return causes.has(text) && causeKey(test, text, isInLab) === cause.key;
+    });
+  const own = causes.filter(
+    (cause) =>
+      counted(cause, logged) || cause.shortest.log?.split(/[\\/]/).at(-1) === basename(log),
+  );
+  return own.length > 0 ? own : causes.filter(({ text }) => isSameMessage(logged, text));
+}
+
+function noResults(path: string, directory: string): UserError {
+  if (!existsSync(path))
+    return new UserError(`replay: '${path}' does not exist: give a directory of results, or a log`);
   return new UserError(
-    `replay: '${directory}' has no ${recordFileName}: --check-fix needs the directory in which a ` +
-      "command has saved its results",
+    `replay: '${directory}' has no ${recordFileName}, which says how often each test failed: ` +
+      "--check-fix needs the directory in which a command has saved its results, or a log in it",
   );
 }
 
@@ -102,6 +145,7 @@ function combine(records: readonly CommandRecord[], given: string | undefined): 
     tally,
     headers: new Map(),
     causes: causesOf(tally).filter(isFixable),
+    otherCauses: [],
     accepted: seeksAccepted ? "none" : (acceptance?.file ?? given),
   };
 }

@@ -27,6 +27,7 @@ import { fillIn, type Placeholders, splitWords } from "./command-line.ts";
 import { judgeRun } from "./judge-run.ts";
 import { junitReader } from "./runners/junit-xml.ts";
 import {
+  namingVariables,
   programOf,
   pytestVariables,
   withoutGoCache,
@@ -48,7 +49,10 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   if (!shell && !/\{\w/.test(words[0]!) && !mayBeUnbuilt) check(words[0]!, request.directory);
   const project = new Project(request.directory);
   setCheckouts([project.root]);
-  const target = await execTarget(command, words, project, options);
+  const variables = request.namesTests
+    ? await namingVariables(request.directory)
+    : pytestVariables(command);
+  const target = await execTarget(command, words, project, options, variables);
   // The patterns are the names of the rows in the table.
   const names = request.patterns.length > 0 ? request.patterns : [rowName(command, words[0])];
   const tests = [...new Set(names)].map((name) => namedTest("exec", name));
@@ -68,12 +72,12 @@ async function execTarget(
   words: readonly string[],
   project: Project,
   options: Options,
+  variables: Readonly<Record<string, string>>,
 ): Promise<ProcessTarget> {
   const [timeoutMs, { failOnFlaky }] = [runTimeoutMs(options), options];
   const { directory } = project;
   const readJunit = command.includes("{junit}") ? await junitReader() : undefined;
   const [program, allWords] = [programOf(words), withRunnerArguments(words, directory)];
-  const variables = pytestVariables(command);
   const shell = words.length === 0;
   const launch = (job: ExternalJob, keepDirectory?: string): ProcessSpec => {
     const { test, seed, iteration, worker, artifacts } = job;

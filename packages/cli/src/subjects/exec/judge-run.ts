@@ -28,7 +28,7 @@ import {
   locatedFailures,
   narrowFailures,
 } from "./runners/failures.ts";
-import { goFailure, goTestExit } from "./runners/go-output.ts";
+import { goFailure, goTestExit, namedGoTests } from "./runners/go-output.ts";
 import type { TestCase } from "./runners/junit-xml.ts";
 import { withPythonStack } from "./runners/python-hang.ts";
 import type { RunnerReport } from "./runners/report.ts";
@@ -55,13 +55,21 @@ export function judgeRun(run: EndedRun, project: Project): Judgement {
   const hasExited = run.exitCode !== undefined && !run.timedOut;
   const hasEnded =
     hasExited && !summary?.unfinished && !judged.isSkipped && judged.failure?.kind !== "no-test";
+  // A failed test has run too. Some runners count other failures, so only one is certain.
   const counts: readonly CommandFact[] = summary
     ? [
-        { kind: "runnerTests", tests: summary.passed },
+        { kind: "runnerTests", tests: summary.passed + Math.min(1, summary.failed) },
         { kind: "runnerSkips", tests: summary.skipped },
       ]
     : [];
-  return { ...counts.reduce(withFact, judged), evidence: { code: "user", hasEnded, checks: [] } };
+  const { passed, failed } = namedGoTests(run.output);
+  const isFailed = judged.outcome !== "pass" && judged.reported === undefined;
+  const names = isFailed ? failed.map((name) => ({ kind: "failedTest", name }) as const) : [];
+  return {
+    ...[...counts, ...names].reduce(withFact, judged),
+    ...(passed.length > 0 && { passedTests: passed }),
+    evidence: { code: "user", hasEnded, checks: [] },
+  };
 }
 
 function judgeResults(run: EndedRun, summary: Summary | undefined, project: Project): Judgement {

@@ -1,6 +1,4 @@
-import { dirname, resolve } from "node:path";
-import { moduleFile } from "@raft-stress/engine/arguments";
-import { localModules } from "@raft-stress/engine/files/project";
+import { resolve } from "node:path";
 import { tableLines } from "../../jobs/select.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Subject } from "../../running/subject.ts";
@@ -10,6 +8,7 @@ import { suggestLongLog } from "./cluster/long-log-suggestion.ts";
 import { findPackages } from "./go-packages.ts";
 import { selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
 import { openGo, sourcesOfModule } from "./go-suite.ts";
+import { longestDelays } from "./longest-delays.ts";
 import { entriesOfDeletedTests, findMoved } from "./modules.ts";
 import { describePackages, moduleFiles } from "./sources.ts";
 import { suggest } from "./suggestion.ts";
@@ -26,11 +25,6 @@ export const goSubject: Subject = {
     describe: describePackages,
     patternsOf: async (request) => (await findPackages(request.options.go!, request)).patterns,
     filesIn: moduleFiles,
-    rootsOf(directory) {
-      const file = moduleFile(directory);
-      // Without a module, a lab imports the packages beside it.
-      return file === undefined ? [dirname(directory)] : localModules(dirname(file), undefined);
-    },
   },
   watchedFiles: async (request) => (await import("./watched-files.ts")).watchedFiles(request),
   releaseCache: async () => (await import("@raft-stress/engine/build/leases")).releaseLeases(),
@@ -48,6 +42,7 @@ export const goSubject: Subject = {
     });
     return hasChangedLine ? undefined : followed;
   },
+  longestDelays,
   shrinksSlowly: true,
 };
 

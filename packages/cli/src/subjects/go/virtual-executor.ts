@@ -14,6 +14,7 @@ import {
   oneRun,
 } from "../../running/executor.ts";
 import { checkSpace } from "../../running/run-directory.ts";
+import type { UncountedOptions } from "../../running/suite.ts";
 import { setLongTimeout } from "../../running/timer.ts";
 import { inTurn, type Turn } from "../../running/turns.ts";
 import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
@@ -274,6 +275,19 @@ export class VirtualExecutor implements Executor {
     const hungAfterMs = failure?.kind === "timeout" ? judged.hangsAfterMs : undefined;
     return { ...trialOf(judged), virtualMs: hangs.fullLimitMs, hungAfterMs };
   };
+
+  /** See `Backend`. */
+  async runUncounted(job: Job, options: UncountedOptions): Promise<RunResult | undefined> {
+    if (this.#dependencies.realTime.has(job.test)) return undefined;
+    // A run that continues past a violation is part of the time of --for.
+    if (options.skippedInvariants === undefined) this.#cancelStop?.();
+    const judged = await this.hangsOf(job.test).run(async (hangsAfterMs) => {
+      const each = await this.runs.runWithRetryIfOverloaded(job, { ...options, hangsAfterMs });
+      discard(each);
+      return hasNoVerdict(each) || each.run.stopped === "late" ? undefined : each;
+    });
+    return judged?.result;
+  }
 
   /** Executes and explains a run, and passes its files to `onResult`; see `Experiments`. */
   async record(job: Job, options: RecordOptions, onResult: OnResult): Promise<void> {

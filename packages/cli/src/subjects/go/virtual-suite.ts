@@ -306,6 +306,7 @@ function backend(
     reduce: async (request) =>
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
     verdictOfTest: (job, signal) => verdictOfTest(executor.runs, job, { signal }),
+    runUncounted: (...run) => executor.runUncounted(...run),
     explainBudgetMs: (test) => runner.kindOf(test).explainBudgetMs,
     branchRuns: (test) => goBranchRuns(goRuns, test, options, executor.hangsOf(test)),
     origin,

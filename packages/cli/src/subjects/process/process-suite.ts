@@ -5,7 +5,7 @@ import type { TestInfo } from "../../jobs/select.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
 import type { Options } from "../../options/table.ts";
-import type { OpenRequest, SessionRequest } from "../../running/request.ts";
+import type { OpenRequest } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
@@ -17,17 +17,11 @@ import type { ProcessTarget } from "./target.ts";
 
 /** Runs the command of --before. Throws UserError with its output if it fails. */
 export async function prepareProcesses({ options, request, output }: OpenRequest): Promise<void> {
-  const { dryRun } = options;
+  const { dryRun, before } = options;
   const { loggedCommands: line } = request;
   if (line !== undefined && dryRun) output.print(line);
   else if (line !== undefined) output.notify(`raft-stress: ${line}`);
-  if (!request.skipsBefore) await runBefore({ options, directory: request.directory });
-}
-
-/** Like `prepareProcesses`, but prints nothing. */
-export async function runBefore(request: Pick<SessionRequest, "options" | "directory">) {
-  const { before } = request.options;
-  if (before === undefined) return;
+  if (before === undefined || request.skipsBefore) return;
   const { exitCode, all } = await runShell(before, request.directory);
   if (exitCode !== 0)
     throw new UserError(`--before: '${before}' failed${all && `:\n${all}`}`, exitCodes.notLoaded);

@@ -5,16 +5,19 @@ import { patternFor, selectTests, type TestInfo } from "../../jobs/select.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
+import type { RunResult } from "../../results/run-result.ts";
 import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
+import { variablesIn } from "../process/sources.ts";
 import { scriptBranchRuns } from "./branch-runs.ts";
 import { implementationFiles, startPool, supportedTests } from "./implementation.ts";
 import { slowestRunProfiler } from "./slowest-runs.ts";
 import { codeAt, sourcesOf } from "./sources.ts";
 import { userTestsOf } from "./user-tests.ts";
 import { bundlesOf, type WorkerSetup } from "./workers/task.ts";
+import { untilCancelled } from "./workers/until-cancelled.ts";
 
 /** The built-in tests, on the built-in Raft or the user's. */
 export interface BuiltInSuite extends Suite {
@@ -120,10 +123,19 @@ function backend(
   const keepsRun = request.comment !== undefined && !request.given?.includes("explainBudget");
   const reduce: Backend["reduce"] = async (failure) =>
     (await import("./shrinking/investigate.ts")).reduceBuiltIn(executor, failure, keepsRun);
+  const runUncounted: Backend["runUncounted"] = async (job, { signal, ...skipped }) => {
+    let result: RunResult | undefined;
+    const batch = { jobs: [job], settings: { ...skipped, confirmFailures: false, archive: false } };
+    await untilCancelled(executor, signal).run(batch, (results) => {
+      result = results[0]?.[1];
+    });
+    return result;
+  };
   const replayCommand = replayCommandFor(options);
   return {
     executor,
-    ...(settings.clock === "virtual" && { reduce }),
+    ...(settings.clock === "virtual" && { reduce, runUncounted }),
+    variables: () => variablesIn(bundlesOf(setup).flatMap(sourcesOf).map(readOrEmpty)),
     explainBudgetMs: () => defaultBudgetMs,
     ...(bundlesOf(setup).length > 0 && { branchRuns: () => scriptBranchRuns(executor, keepsRun) }),
     ...((setup.raft ?? setup.kv) && {

@@ -99,7 +99,7 @@ ${broken}`;
   await execute(["--exec", "go test", "-n", "1", "-o", "old", "--no-report"], { cwd });
   writeFileSync(join(cwd, "coin_test.go"), source(""));
   const { stdout, exitCode } = await execute(["replay", "--check-fix", "old"], { cwd });
-  expect(stdout).toMatch(/Not shown to be gone: .*lost.*\n.* skipped or lacked a test/);
+  expect(stdout).toMatch(/Not shown to be gone: .*lost.*\n.* did not report that TestBroken /);
   expect(exitCode).toBe(5);
 });
 

@@ -52,17 +52,4 @@ describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine)
   it("names the call of an embedded method, and not its wrapper", { tags: "ci" }, async () => {
     expect(await report("TestEmbedded", ...stalls)).toMatch(/(?:before|after)\s+node.go:3[89],/);
   });
-
-  it("passes its count for a fix on to a replay that finds the slow line", {
-    tags: "nightly",
-  }, async () => {
-    const countIn = (stdout: string) =>
-      Number(/^runs to show a fix: (\d+)/m.exec(readFileSync(logOf(stdout), "utf8"))?.[1]);
-    // With few stalls, the failure is rare enough to need more than the usual 100 runs.
-    const mix = ["--schedules", "in-turn,plain,locks,points,starts,times,stalls"];
-    const first = await report("TestLease", "-n", "100", ...mix);
-    expect(countIn(first)).toBeGreaterThan(100);
-    const second = await run("replay", logOf(first), "--explain-budget", "1h");
-    expect(countIn(second)).toBe(countIn(first));
-  });
 });

@@ -30,6 +30,19 @@ export function goFailure(output: string, project: Project): NewFailure | undefi
   return anyCause(output, (place, call) => isLogCall(place, project, call));
 }
 
+/** Returns the tests and subtests that Go has named, also with -json. */
+export function namedGoTests(output: string) {
+  const names = (pattern: RegExp) => new Set(Array.from(output.matchAll(pattern), (it) => it[1]!));
+  // gotestsum names only some failed tests, but it counts all.
+  if (/^DONE \d+ /m.test(output)) return { passed: [], failed: [] };
+  // Two packages may have a test of one name.
+  const skipped = names(/--- SKIP: (\S+) \(/g);
+  return {
+    passed: [...names(/--- PASS: (\S+) \(/g)].filter((name) => !skipped.has(name)),
+    failed: [...names(/(?:--- FAIL:|\brunning tests:)\s+(\S+) \(/g)],
+  };
+}
+
 const goTrailer = /^(?:=== [A-Z]+ |exit status \d+$|FAIL(?:\t|$))/;
 
 /**

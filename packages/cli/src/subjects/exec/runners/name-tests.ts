@@ -3,16 +3,27 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { readLines } from "@raft-stress/system/files";
+import { execa } from "execa";
 import { directoriesUpToRoot } from "../../../results/fingerprint/project.ts";
+
+/** Returns the variables for a command that evidently starts pytest. */
+export function pytestVariables(command: string): Readonly<Record<string, string>> {
+  // A shell command may pipe the output to a program that expects the default format.
+  return /\bpytest\b/.test(command) && !/[|>]|\{junit\}/.test(command) ? verbosePytest() : {};
+}
 
 /**
  * Unlike -v, this setting does not change assertion messages. It has no effect before pytest 8.1.
  */
-export function pytestVariables(command: string): Readonly<Record<string, string>> {
-  // A shell command may pipe the output to a program that expects the default format.
-  if (!/\bpytest\b/.test(command) || /[|>]|\{junit\}/.test(command)) return {};
-  const userOptions = process.env.PYTEST_ADDOPTS ?? "";
-  return { PYTEST_ADDOPTS: `-o verbosity_test_cases=1 ${userOptions}`.trim() };
+function verbosePytest() {
+  return { PYTEST_ADDOPTS: `-o verbosity_test_cases=1 ${process.env.PYTEST_ADDOPTS ?? ""}`.trim() };
+}
+
+/** Returns the variables that reach pytest and `go test` behind any script. */
+export async function namingVariables(cwd: string): Promise<Readonly<Record<string, string>>> {
+  // The variable replaces the flags of `go env -w`.
+  const { stdout = "" } = await execa("go", ["env", "GOFLAGS"], { cwd, reject: false });
+  return { ...verbosePytest(), GOFLAGS: `${stdout} -v`.trim() };
 }
 
 /**

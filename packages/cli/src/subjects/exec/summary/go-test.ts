@@ -37,10 +37,10 @@ export const readGoTest: SummaryReader = (printed, { command = "", program, isCu
 const isCached = (line: string) => line.includes("\t(cached)");
 const packageOf = (line: string) => line.split(/\s+/)[1];
 
-/** The package counts as the one failure, so all tests that it has run count as passed. */
+/** The package counts as one failure, so all other tests that it has run count as passed. */
 function failedPackage(text: string, failed: number): Partial<Summary> {
   const { skipped = 0 } = testsIn(text, true);
-  return { failed, skipped, passed: startedIn(text) - skipped };
+  return { failed, skipped, passed: Math.max(0, startedIn(text) - skipped - failed) };
 }
 
 const startedIn = (text: string) => matchCount(text, /=== RUN {3}[^\s/]+$/gm);

@@ -83,9 +83,10 @@ const unittest = runner({
   // Its number of skipped tests includes classes and subtests, so only its progress tells.
   count: (text) => {
     const hasSkippedAll = /^s*/.exec(text)![0].length === after(text, "Ran");
+    const failed = Number(text.includes("FAILED"));
     return {
-      passed: hasSkippedAll ? 0 : after(text, "Ran"),
-      failed: Number(text.includes("FAILED")),
+      passed: hasSkippedAll ? 0 : after(text, "Ran") - failed,
+      failed,
       skipped: after(text, "skipped"),
     };
   },

@@ -16,7 +16,7 @@ import { withoutLiterals } from "../comparable-output.ts";
 import type { GoRuns } from "../record-timeline.ts";
 import { discard, hasNoVerdict, type JudgedRun, type VirtualRuns } from "../virtual-runs.ts";
 
-export interface SoughtFailure extends Pick<RunResult, "job" | "variation" | "runsToShowFix"> {
+export interface SoughtFailure extends Pick<RunResult, "job" | "variation"> {
   readonly cause: string;
   /** The path of the original's log. */
   readonly log: string;
@@ -78,7 +78,7 @@ export async function findAgain(
       const causes = [failure, ...(failure.further ?? [])].map((each) => each.cause);
       if (!causes.some((each) => isSameCause(cause, each))) continue;
       const { entries = [] } = judged.run;
-      const run = { ...judged.result, variation, entries, runsToShowFix: sought.runsToShowFix };
+      const run = { ...judged.result, variation, entries };
       const log = saveBeside(sought.log, { ...judged, result: run }, runs, goRuns, opened);
       return log === undefined ? undefined : { run, log };
     } finally {

@@ -17,7 +17,7 @@ import { RecordedRun } from "./recorded-run.ts";
 /** The package is compiled only if a recording is needed. */
 export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSignal): Recorder {
   const go = given.options.go!;
-  const { test, iteration, seed, traceHash, outputHash, cause, runsToShowFix } = header;
+  const { test, iteration, seed, traceHash, outputHash, cause } = header;
   const job = { test, iteration, seed };
   // With a plan, real servers need only one trial run.
   const plan = given.options.plan ?? header.plan;
@@ -68,7 +68,7 @@ export function recorder(header: LogHeader, given: OpenRequest, signal: AbortSig
       if (cause === undefined || !noCode?.hasOtherRuns) return undefined;
       // Otherwise the recording says what has changed since the log was written.
       if (!(await run.isRepeatable())) return undefined;
-      const sought = { job, cause, log, runsToShowFix };
+      const sought = { job, cause, log };
       let found = foundEarlier(goRuns, sought);
       if (found === undefined && kept.earlierSearch() !== "notFound")
         found = (await findAgain(goRuns, suite!.opened, sought, signal))?.log;

@@ -111,7 +111,7 @@ export function proofOf(finding: ExperimentFinding, hungAfterMs?: number): Omit<
     ...("rate" in finding && finding.rate.runs > 0 && { rate: counts(finding.rate) }),
     ...("rate" in finding && "control" in finding && { control: counts(finding.control) }),
     ...(lines.length > 0 && { lines }),
-    ...(finding.type === "slowLines" && { caller: finding.caller }),
+    ...(finding.type === "slowLines" && { caller: finding.caller, delays: finding.delays?.count }),
     ...(needsNoDelay && { needsNoDelay }),
     ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
     ...(finding.type === "unproven" &&

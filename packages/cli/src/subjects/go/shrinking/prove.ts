@@ -2,8 +2,8 @@
 
 import type { Variation } from "@raft-stress/engine/run/variation";
 import type { Proof, RunFailure } from "@raft-stress/results";
+import { runsToConfirm } from "../../../results/control.ts";
 import type { RunResult } from "../../../results/run-result.ts";
-import { runsToConfirm } from "../../../results/statistics.ts";
 import { minBudgetMs } from "../../../running/budget.ts";
 import {
   failureFor,

@@ -1,0 +1,30 @@
+// Under --exec, a command also passes if its failed test is skipped or deleted.
+import type { CommandFact } from "@raft-stress/results/facts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { Demand } from "./fix-plan.ts";
+
+/**
+ * Returns why a passing run does not show that the failed tests have passed. That takes their
+ * names, or else counts of the runner that leave room for no missing test.
+ */
+export function unseenPass(result: RunResult, { results, before }: Demand): string | undefined {
+  const { facts = [], passedTests = [] } = result;
+  const isOwn = ({ test }: { readonly test?: string | undefined }) => test === before.test.name;
+  const named = results.tally.facts.of("failedTest").filter(isOwn);
+  if (named.length > 0) {
+    const unseen = named.find(({ name }) => !passedTests.includes(name));
+    const hint = passedTests.length === 0 ? ", which go test does only with -v" : "";
+    return unseen && `did not report that ${unseen.name} passed${hint}`;
+  }
+  const old = [...results.tally.facts].filter(isOwn);
+  const [tests, oldTests] = [countIn(facts, "runnerTests"), countIn(old, "runnerTests")];
+  if (oldTests === undefined) return undefined;
+  if (tests === undefined)
+    return "printed no summary of their tests; let the runner write a report to {junit}";
+  const hasMoreSkips = countIn(facts, "runnerSkips")! > countIn(old, "runnerSkips")!;
+  return tests < oldTests || hasMoreSkips ? "skipped or lacked a test of the old code" : undefined;
+}
+
+function countIn(facts: readonly CommandFact[], kind: "runnerTests" | "runnerSkips") {
+  return facts.flatMap((fact) => (fact.kind === kind ? fact.tests : [])).at(0);
+}
