@@ -91,7 +91,7 @@ describe("the runs.json of each release", () => {
         let seen = 0;
         const text = JSON.stringify(record, (_, each) => (seen++ === position ? value : each));
         try {
-          expect(readRuns(JSON.parse(text)).v).toBe(3);
+          expect(readRuns(JSON.parse(text)).v).toBe(4);
         } catch (error) {
           expect(error).toBeInstanceOf(FormatError);
         }
@@ -102,8 +102,17 @@ describe("the runs.json of each release", () => {
 });
 
 it("names what is wrong with a record", () => {
-  expect(() => readRuns({ v: 4 })).toThrow("from a later version");
+  expect(() => readRuns({ v: 5 })).toThrow("from a later version");
   expect(() => readRuns({ v: 3, subject: "s", seed: 1, tests: [] })).toThrow("seed is 1");
+});
+
+it("drops the kept code of version 3, and takes the failures of its replays for chosen", () => {
+  const record = JSON.parse(formatRuns(recordWith({ cause: "lost", reason: "lost" }) as never));
+  const old = { ...record, v: 3, facts: [{ kind: "keptCode", id: "a", test: "T" }] };
+  const causeIn = (stored: object) => readRuns(stored).tests[0]!.causes[0]!;
+  expect(readRuns(old).facts).toEqual([]);
+  expect(causeIn(old).chosen).toBeUndefined();
+  expect(causeIn({ ...old, replayOf: ["../logs"] }).chosen).toBe(causeIn(old).count);
 });
 
 describe("version 2 of runs.json", () => {

@@ -10,7 +10,7 @@ import {
   longDurationText,
   runsToShowGone,
 } from "../results/control.ts";
-import { type DecidingTest, decidingTests } from "../results/deciding-tests.ts";
+import { type DecidingTest, decidingTests, failsOnDemand } from "../results/deciding-tests.ts";
 import { realTimeWorkers } from "../results/samples.ts";
 import { type Cause, explainedCauses, type Tally } from "../results/tally.ts";
 import { formatNumber } from "../terminal/text.ts";
@@ -47,8 +47,7 @@ const many = { runs: 1000, seconds: 600 };
 /** Returns the advice for the first cause that needs any. */
 function adviceFor(tally: Tally, causes: readonly Cause[]) {
   const deciding = causes
-    // An experiment that fails on demand needs few runs.
-    .filter(({ shortest }) => !(shortest.variation && shortest.failure?.proof?.rate?.failed))
+    .filter((cause) => !failsOnDemand(cause))
     .flatMap((cause) => decidingTests(tally, cause));
   const uncontrolled = deciding.find(({ control }) => control.failed === 0);
   if (uncontrolled) {

@@ -27,8 +27,8 @@ const maxFalseFixes = 1 / 40;
 
 /** The runs of one test that had fresh seeds in one command, and their failures with one cause. */
 export interface Sample extends Counts {
-  /** The command's seed. Commands with the same seed make the same runs. */
-  readonly seed: string;
+  /** Equal for commands that make the same runs, as simulations with one seed do. */
+  readonly id: string;
   /** Equal for commands that have tested the same code. */
   readonly code: string;
   /** The runs up to the first failure: 0 if its seed was chosen, and absent without a failure. */
@@ -46,7 +46,7 @@ export function isFixable({ tests }: Cause): boolean {
   return tests.some((test) => ownFailures(test) > 0);
 }
 
-export function sampleOf(test: FailedTest): Omit<Sample, "seed" | "code"> {
+export function sampleOf(test: FailedTest): Omit<Sample, "id" | "code"> {
   const { chosen = 0, extraRuns = noControl, firstAt, underLoad } = test.found;
   return {
     failed: Math.max(0, ownFailures(test) - chosen) + extraRuns.failed,
@@ -62,7 +62,7 @@ export function sampleOf(test: FailedTest): Omit<Sample, "seed" | "code"> {
  * machine count only `withLoad`, because the new code may pass just for lack of that load.
  */
 export function controlOf(samples: readonly Sample[], withLoad = true): Control {
-  const distinct = [...groupBy(samples, ({ seed }) => seed).values()].map((repeated) =>
+  const distinct = [...groupBy(samples, ({ id }) => id).values()].map((repeated) =>
     repeated.reduce((kept, each) => (each.total >= kept.total ? each : kept)),
   );
   const hasFailure = ({ firstAt }: Sample) => firstAt !== undefined;

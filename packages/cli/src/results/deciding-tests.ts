@@ -8,11 +8,15 @@ export interface DecidingTest {
   readonly control: Control;
 }
 
+/** Reports whether an experiment has provoked a cause, and so is its control. */
+export const failsOnDemand = ({ shortest }: Cause) =>
+  !!(shortest.variation && shortest.failure?.proof?.rate?.failed);
+
 /** Of several controls, that with the highest value needs about the fewest runs. */
 export const strengthOf = ({ failed, total }: Control) =>
   failed ** 2 / ((failed + 3) * (total + 1));
 
-/** The tests of a Raft exercise the same code, so one of them decides. Others each have their own. */
+/** The tests of a Raft exercise the same code, so one decides. Other tests each need a control. */
 export function decidingTests(tally: Tally, cause: Cause): readonly DecidingTest[] {
   const tests = cause.tests
     .filter((test) => ownFailures(test) > 0)

@@ -13,7 +13,7 @@ import { type FailedTest, type Sample, sampleOf } from "./control.ts";
 import type { Cause, Tally } from "./tally.ts";
 
 /** What one command has seen in one test. A cause that is not listed has not occurred. */
-export interface CommandSamples extends Pick<Sample, "seed" | "code" | "total"> {
+export interface CommandSamples extends Pick<Sample, "id" | "code" | "total"> {
   readonly causes: Readonly<Record<string, ReturnType<typeof sampleOf>>>;
 }
 
@@ -58,18 +58,18 @@ const commandsByFact = new WeakMap<FactOf<"failedCode">, readonly CommandSamples
 
 /**
  * Returns the samples of a cause from a tally and from the other commands on its code. `seed` is
- * that of the tally's command, which results of 2.0.0 and earlier have nowhere else.
+ * that of the tally's command. It identifies results that lack the fact `failedCode`.
  */
 export function samplesOf(tally: Tally, cause: Cause, test: FailedTest, seed = ""): Sample[] {
   // With --resume, the runs may be those of several versions.
   if (tally.facts.of("outdated").length > 0) return [];
   const fact = failedCodeOf(tally, test);
-  if (fact === undefined) return [{ ...sampleOf(test), seed, code: seed }];
+  if (fact === undefined) return [{ ...sampleOf(test), id: seed, code: seed }];
   if (!commandsByFact.has(fact)) commandsByFact.set(fact, readCommands(fact.setup ?? ""));
   const key = sampleKey(cause, test);
   const others = commandsByFact
     .get(fact)!
     .filter(({ code }) => code === fact.code)
     .map(({ causes, ...command }) => ({ ...command, failed: 0, ...causes[key] }));
-  return [...others, { ...sampleOf(test), seed: fact.seed, code: fact.code }];
+  return [...others, { ...sampleOf(test), id: fact.id ?? seed, code: fact.code }];
 }

@@ -54,7 +54,7 @@ export interface Subject {
   findMoved?(header: LogHeader): string;
   /** Returns --slow-lines with today's line numbers; undefined if one of the lines has changed. */
   followSlowLines?(options: Options): string | undefined;
-  /** Returns variants of a proof's --slow-lines, in each of which one line has all of --max-stall. */
+  /** Returns a variant of a proof's --slow-lines for each line, which gets all of --max-stall. */
   longestDelays?(options: Partial<Options>, proof: Proof): readonly LongestDelay[];
   /** Whether shrinking may take minutes, so that report.html is also written before it. */
   readonly shrinksSlowly?: boolean;

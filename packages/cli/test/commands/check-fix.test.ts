@@ -71,7 +71,7 @@ it.runIf(has("go"))(
     edit(join(cwd, "flaky.go"), /(close\(done\))\s+(p.pages.Add.*)/, "$2\n\t\t$1");
     const { stdout, exitCode } = await execute(["replay"], { cwd });
     expect(stdout).toMatch(
-      /Gone: .*\n {2}not in 6 runs of TestPages \(slow .*\(longest delay\), 1\d\d runs of TestPages;/,
+      /Gone: .*\n {2}not in 6 .*\(slow lines\), .*\(longest delay\), 1\d\d runs of TestPages;/,
     );
     expect(stdout).toContain("Slow line flaky.go:16");
     expect(exitCode).toBe(0);
@@ -231,7 +231,7 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     });
   });
 
-  it("counts the passing commands between two failures, and no seed twice", async () => {
+  it("counts the passing commands between two failures, but no chosen seed", async () => {
     const { cwd, set, replay, run } = runner(fails("a", "lost"));
     await run("-n", "1", "--seed", "1");
     await run("-n", "1", "--seed", "1");

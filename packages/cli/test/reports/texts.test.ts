@@ -31,7 +31,7 @@ const fileOf = (name: string) => fileURLToPath(new URL(`texts/${name}`, import.m
 async function compare(name: string, texts: Readonly<Record<string, string>>): Promise<void> {
   const sections = Object.entries(texts).map(([title, text]) => `==== ${title}\n${text}\n`);
   // The name of the program depends on how the tests were started.
-  const program = /(?<=next: {3}|replay: |fixed: {2}).* (logs|replay) /g;
+  const program = /(?<=next: {3}|replay: |fixed: {2}|more: {3}).* (logs|replay) /g;
   await expect(sections.join("\n").replaceAll(program, "raft-stress $1 ")).toMatchFileSnapshot(
     fileOf(name),
   );

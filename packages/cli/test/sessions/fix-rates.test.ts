@@ -57,11 +57,11 @@ function oldResults(random: RandomStream, scenario: Scenario) {
   while (first === undefined) first = command(random, scenario, scenario.firstRuns);
   const { tally, cause } = first;
   const [failed, before] = [cause.tests[0]!, tally.tests[0]!];
-  const samples: Sample[] = [{ ...sampleOf(failed), seed: "first", code: "old" }];
+  const samples: Sample[] = [{ ...sampleOf(failed), id: "first", code: "old" }];
   const addCommand = (total: number) => {
     const test = command(random, scenario, total)?.cause.tests[0];
-    const seed = `${samples.length}`;
-    samples.push({ seed, code: "old", failed: 0, total, ...(test && sampleOf(test)) });
+    const id = `${samples.length}`;
+    samples.push({ id, code: "old", failed: 0, total, ...(test && sampleOf(test)) });
     return test !== undefined;
   };
   if (scenario.isHasty) for (let i = 0; i < 5; i++) addCommand(scenario.oneIn / 5);
@@ -126,8 +126,8 @@ describe.each(scenarios)("1 failure in $oneIn runs, seen among $firstRuns", (sce
 });
 
 describe("the control of several commands", () => {
-  const sample = (seed: string, failed: number, total: number, more = {}) => ({
-    ...{ seed, code: "a", failed, total },
+  const sample = (id: string, failed: number, total: number, more = {}) => ({
+    ...{ id, code: "a", failed, total },
     ...(failed > 0 && { firstAt: 1 }),
     ...more,
   });

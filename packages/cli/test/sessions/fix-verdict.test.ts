@@ -78,7 +78,7 @@ function causeOf({ before = [bug, ...times(9, pass)], slowLines, ...given }: Sto
     kind: "ordinary",
     code: "old",
     changedVariables: [],
-    samples: [{ seed: "1", code: "old", firstAt: 0, failed: 5, total: 5, ...given.control }],
+    samples: [{ id: "1", code: "old", firstAt: 0, failed: 5, total: 5, ...given.control }],
     options: {},
     failed: cause.tests[0]!,
     header: { seed: "1", variableHashes: {} },

@@ -67,16 +67,17 @@ export const factKinds = {
   fix: kind({ text }, { mergedBy: [] }),
   /** The check of a fix has left out a test, because the verdicts on its causes were known. */
   needless: kind({}),
-  /** What a test has failed with. `code` and `environment` are hashes, and `seed` the command's. */
+  /** A test has failed with the code of this hash, and so many runs at a time. */
   failedCode: kind(
-    { code: text, environment: text, seed: text, workers: count },
+    { code: text, workers: count },
     {
       mergedBy: [],
+      highest: "workers",
       optional: {
+        /** See `Sample.id` and `Backend.variables`. `environment` is a hash of all variables. */
+        ...{ id: text, environment: text, variables: v.record(text, text) },
         /** Names the file in which that machine counts the runs of all commands like this one. */
         setup: text,
-        /** See `Backend.variables`. */
-        variables: v.record(text, text),
       },
     },
   ),

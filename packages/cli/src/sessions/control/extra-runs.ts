@@ -5,7 +5,8 @@ import { groupBy } from "@raft-stress/system/groups";
 import { startSearchProgress } from "../../reports/search-progress.ts";
 import { causesOfRun } from "../../results/cause-count.ts";
 import { controlFailures, noControl } from "../../results/control.ts";
-import { type DecidingTest, decidingTests } from "../../results/deciding-tests.ts";
+import { type DecidingTest, decidingTests, failsOnDemand } from "../../results/deciding-tests.ts";
+import type { RunResult } from "../../results/run-result.ts";
 import { causeKey, causesOf, explainedCauses, isLab } from "../../results/tally.ts";
 import type { Budget } from "../../running/budget.ts";
 import type { Command } from "../../running/command.ts";
@@ -16,28 +17,37 @@ const limitFactor = 10;
 
 /** Sets `extraRuns` in the counts of the causes that are explained. */
 export async function completeControls(command: Command, budget: Budget): Promise<void> {
-  const { tally, session } = command;
+  const { tally, session, backend } = command;
   const lacking = causesOf(tally)
     .slice(0, explainedCauses)
+    // A fix may remove a slow line, but any other experiment remains a control.
+    .filter((cause) => !failsOnDemand(cause) || cause.shortest.variation?.slowLines)
     .flatMap((cause) => decidingTests(tally, cause))
     .filter(({ control }) => control.failed < controlFailures)
     .filter(({ test }) => test.found.shortest.external === undefined);
   const byTest = [...groupBy(lacking, ({ test }) => test.tally.test.name)];
   for (const [i, [name, causes]] of byTest.entries()) {
+    const { backend: owner = backend, test = name } = backend.partOf?.(name) ?? {};
+    if (owner.runUncounted === undefined || budget.isOver) continue;
     const share = budget.part(1 / (byTest.length - i));
     const activity = `counting the failures of ${name}`;
     const progress = await startSearchProgress(activity, share.ms, session.options, session.output);
-    await addRuns(command, name, causes, share).finally(progress.stop);
+    const run = (iteration: number) => {
+      const seed = formatSeed(
+        runSeed(parseSeed(session.seed)!, `control of ${name}`, iteration + 1),
+      );
+      return owner.runUncounted!({ test, iteration, seed }, { signal: share.signal });
+    };
+    await addRuns(command, causes, run).finally(progress.stop);
   }
 }
 
+/** `run` returns undefined when the time is up. */
 async function addRuns(
-  { session, tally, backend }: Command,
-  name: string,
+  { tally, backend }: Command,
   causes: readonly DecidingTest[],
-  budget: Budget,
+  run: (iteration: number) => Promise<RunResult | undefined>,
 ): Promise<void> {
-  const { backend: owner = backend, test = name } = backend.partOf?.(name) ?? {};
   const { capacity, maxCapacity = capacity } = backend.executor;
   const row = causes[0]!.test.tally;
   const keyOf = (cause: string) => causeKey(row.test, cause, isLab(tally.tests));
@@ -45,17 +55,13 @@ async function addRuns(
     found: row.causes.get(test.found.cause)!,
     lacking: controlFailures - control.failed,
   }));
-  const start = (iteration: number) => {
-    const seed = formatSeed(runSeed(parseSeed(session.seed)!, `control of ${name}`, iteration + 1));
-    return owner.runUncounted?.({ test, iteration, seed }, { signal: budget.signal });
-  };
   // With --resume, the earlier seeds have been used.
   let next = Math.max(...counts.map(({ found }) => found.extraRuns?.total ?? 0));
   // Runs count in the order of their seeds. Otherwise quick failures would seem more frequent.
-  const started: ReturnType<typeof start>[] = [];
+  const started: ReturnType<typeof run>[] = [];
   const end = next + Math.max(minLimit, limitFactor * row.total);
-  while (counts.some(({ lacking }) => lacking > 0) && !budget.isOver && next < end) {
-    while (started.length < maxCapacity) started.push(start(next++));
+  while (counts.some(({ lacking }) => lacking > 0) && next < end) {
+    while (started.length < maxCapacity) started.push(run(next++));
     const result = await started.shift();
     if (result === undefined) break;
     const seen = result.outcome === "pass" ? [] : causesOfRun(result);

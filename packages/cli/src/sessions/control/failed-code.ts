@@ -39,7 +39,7 @@ export class FailedCode {
       kind: "failedCode",
       test: name,
       code: await this.#codeOf(name),
-      seed: session.seed,
+      id: this.#idOf(name),
       setup: this.#setupOf(name),
       environment: this.#environment,
       variables: backend.variables?.(),
@@ -52,7 +52,7 @@ export class FailedCode {
 
   /** Adds the runs of each test that has failed with this code, now or in an earlier command. */
   async saveSamples(): Promise<void> {
-    const { session, tally } = this.#command;
+    const { tally } = this.#command;
     if (tally.facts.of("outdated").length > 0) return;
     const failures = groupBy(
       causesOf(tally).flatMap((cause) => cause.tests.map((test) => ({ cause, test }))),
@@ -66,13 +66,26 @@ export class FailedCode {
       const code = await this.#codeOf(test.name);
       if (own.length === 0 && !earlier.some((each) => each.code === code)) continue;
       const causes = own.map(({ cause, test }) => [sampleKey(cause, test), sampleOf(test)]);
-      addCommand(setup, { seed: session.seed, code, total, causes: Object.fromEntries(causes) });
+      addCommand(setup, {
+        id: this.#idOf(test.name),
+        code,
+        total,
+        causes: Object.fromEntries(causes),
+      });
     }
   }
 
   #partOf(name: string) {
     const { backend, session } = this.#command;
     return { backend, session, test: name, ...backend.partOf?.(name) };
+  }
+
+  /** In real time, a seed gives new runs each time, unless they use it or --resume has them. */
+  #idOf(name: string): string {
+    const { session, logs } = this.#command;
+    const { clock, exec = "" } = this.#partOf(name).session.options;
+    const areNew = clock === "real" && !exec.includes("{seed");
+    return areNew ? hexHash(session.seed + resolve(logs.directory), 16) : session.seed;
   }
 
   /** Hashes all but the code that a failure rate depends on. Undefined if the runs are not kept. */

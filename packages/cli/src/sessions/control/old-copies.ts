@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { attempt } from "@raft-stress/system/attempt";
 import { trimCache } from "@raft-stress/system/cache";
 
-/** Removes only the files that raft-stress has written, and then the directories if they are empty. */
+/** Removes only the files that raft-stress has written, and then the empty directories. */
 export function removeOldCopies(): void {
   const state = process.env.XDG_STATE_HOME || join(homedir(), ".local", "state");
   const directory = join(state, "raft-stress", "tested-code");

@@ -66,7 +66,7 @@ export interface Demand {
   readonly newRuns: number;
   /** Whether the cause has occurred in such runs, so that they can have a control. */
   readonly hasFailed: boolean;
-  /** Such runs of the code that failed, and of the earlier code that its results are a replay of. */
+  /** Such runs of the code that failed. For a replay, also those of the results before it. */
   readonly samples: readonly Sample[];
   /** Identifies the code that failed. */
   readonly code: string;
@@ -229,7 +229,7 @@ async function experimentsFor({ failed, header, results }: Stored, chosen: Chose
   const { options } = header;
   const proof = failure?.proof;
   const rate = proof?.rate;
-  const sample = { seed: job.seed, code: results.record.seed, firstAt: 0 };
+  const sample = { id: job.seed, code: results.record.seed, firstAt: 0 };
   const experiment: Series = {
     kind: "experiment",
     options,

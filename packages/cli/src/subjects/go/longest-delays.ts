@@ -1,5 +1,5 @@
-// A sleep that outlasts the proven delay hides a race. The longest delay that runs may have shows it
-// again. Only one execution of the line gets that delay, because many would add up to any timeout.
+// A sleep that outlasts the proven delay hides a race, which a delay of --max-stall shows again.
+// Only one execution of the line gets that delay, because many would add up to any timeout.
 import {
   defaultMaxStallMs,
   formatSlowLines,
