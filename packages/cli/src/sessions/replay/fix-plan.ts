@@ -18,11 +18,13 @@ import {
 } from "../../options/table.ts";
 import { headlineOf } from "../../reports/shown-cause.ts";
 import {
+  controlOf,
   type FailedTest,
   minRuns,
   ownFailures,
   runsForPartialFix,
   runsToConfirm,
+  runsToShowGone,
   type Sample,
 } from "../../results/control.ts";
 import type { LogHeader } from "../../results/log-file.ts";
@@ -196,17 +198,20 @@ async function seriesFor(
     ...(failure?.kind === "race" && shortest.external && { clock: "real" as const }),
   };
   const failedSeeds = [...new Set(variation ? seeds : [job.seed, ...seeds])];
+  const samples = samplesOf(results.tally, cause, failed, record.seed);
+  // A partial fix may prevent only the way in which an experiment makes the test fail. Runs with
+  // plans are expensive, so their own control sets their number.
+  const control = controlOf(samples);
+  const afterExperiment =
+    variation?.plan && control.failed > 0 ? runsToShowGone(control) : Infinity;
+  const least = Math.max(failed.tally.total - failedSeeds.length, variation ? afterExperiment : 0);
   const original: Series = {
     kind: "ordinary",
     options,
     seeds: failedSeeds,
-    // A partial fix may prevent only the way in which an experiment makes the test fail.
-    newRuns: Math.min(
-      runsForPartialFix,
-      variation ? Infinity : Math.max(minRuns, failed.tally.total - failedSeeds.length),
-    ),
+    newRuns: Math.min(runsForPartialFix, Math.max(minRuns, least)),
     hasFailed: true,
-    samples: samplesOf(results.tally, cause, failed, record.seed),
+    samples,
   };
   const unforced: Series = {
     ...withoutFailures,
