@@ -70,7 +70,6 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     record.reason = reason;
     // There are no runs left to stop, and the results are still reported.
     interruption.onSignal(() => {});
-    await failedCode.complete();
     const isInterrupted = reason === "interrupted";
     const { backend, tally } = command;
     // This must come first, because an edit during the runs is an unmet requirement.
@@ -97,7 +96,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       // The experiments may have written files, too.
       record.code = code.atEnd();
     }
-    await failedCode.saveSamples();
+    failedCode.saveSamples();
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     if (!isInterrupted) await profileSlowTest(command, interruption, timeUp);
     // Shut down the threads while the files are being written.

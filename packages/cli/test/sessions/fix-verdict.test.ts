@@ -338,7 +338,8 @@ describe("the control", () => {
   it("is that of an experiment, whose runs come first", () => {
     const cause = checked(had(1, 9), had(20, 20, { kind: "experiment" }));
     expect(textFor(cause)).toMatch(/^gone: .* 20 of 20 fresh runs/);
-    expect([...plannedRuns(cause, () => 6)]).toEqual([[cause.evidence[1]!.demand.row, 2]]);
+    const demands = cause.evidence.map(({ demand }) => demand);
+    expect([...plannedRuns({ ...cause, demands }, () => 6)]).toEqual([[demands[1]!.row, 6]]);
   });
 
   it("is needed for each test, unless they exercise one Raft", () => {

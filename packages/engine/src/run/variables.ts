@@ -66,7 +66,7 @@ const sessionVariables = new RegExp(
 export function environmentHash(): string {
   // Our own variables are options, which are compared separately.
   const others = Object.entries(userVariables()).filter(
-    ([name]) => !name.startsWith("RAFT_STRESS") && !sessionVariables.test(name),
+    ([name]) => !/^(?:RAFT_STRESS|RAFT_LOG$|VERBOSE$)/.test(name) && !sessionVariables.test(name),
   );
   return variableHashesOf(["*"], "", Object.fromEntries(others))["*"]!;
 }

@@ -4,19 +4,23 @@ import { resolve } from "node:path";
 import { environmentHash } from "@raft-stress/engine/run/variables";
 import { groupBy } from "@raft-stress/system/groups";
 import { hexHash } from "@raft-stress/system/hash";
-import { sampleOf } from "../../results/control.ts";
+import { type Sample, sampleOf } from "../../results/control.ts";
 import { Project } from "../../results/fingerprint/project.ts";
-import { addCommand, readCommands, sampleKey } from "../../results/samples.ts";
+import { addCommand, type CommandSamples, readCommands, sampleKey } from "../../results/samples.ts";
 import { causesOf } from "../../results/tally.ts";
 import type { Command } from "../../running/command.ts";
-import { hasCodeName, hashesOf, trackedFiles } from "../../subjects/process/sources.ts";
+import { hasCodeName, hashesOf } from "../../subjects/process/sources.ts";
+import { askGit } from "../../terminal/git.ts";
+
+/** Of a large project, only so many sources are read. Git tells of the others. */
+const maxSources = 2000;
 
 export class FailedCode {
   readonly #command: Command;
   readonly #environment = environmentHash();
   /** The hashes of projects by their directories, for code that raft-stress does not compile. */
-  readonly #projects = new Map<string, Promise<string>>();
-  readonly #noted = new Map<string, Promise<void>>();
+  readonly #projects = new Map<string, string>();
+  readonly #noted = new Set<string>();
 
   constructor(command: Command) {
     this.#command = command;
@@ -24,34 +28,21 @@ export class FailedCode {
 
   /** Call it at once when a test fails, because the user may then begin to edit. */
   note(name: string): void {
-    if (!this.#noted.has(name)) this.#noted.set(name, this.#addFact(name));
-  }
-
-  /** Resolves when the tally has the facts of all `note` calls. */
-  async complete(): Promise<void> {
-    await Promise.all(this.#noted.values());
-  }
-
-  async #addFact(name: string): Promise<void> {
+    if (this.#noted.has(name)) return;
+    this.#noted.add(name);
     const { session, tally } = this.#command;
-    const { backend } = this.#partOf(name);
-    const fact = {
-      kind: "failedCode",
-      test: name,
-      code: await this.#codeOf(name),
-      id: this.#idOf(name),
-      setup: this.#setupOf(name),
-      environment: this.#environment,
-      variables: backend.variables?.(),
-      workers: session.options.workers,
-    } as const;
     // With --resume, the latest code that has failed counts.
     tally.facts.remove("failedCode", name);
-    tally.facts.add(fact);
+    tally.facts.add({
+      ...{ kind: "failedCode", test: name, ...this.#identityOf(name), setup: this.#setupOf(name) },
+      environment: this.#environment,
+      variables: this.#partOf(name).backend.variables?.(),
+      workers: session.options.workers,
+    });
   }
 
   /** Adds the runs of each test that has failed with this code, now or in an earlier command. */
-  async saveSamples(): Promise<void> {
+  saveSamples(): void {
     const { tally } = this.#command;
     if (tally.facts.of("outdated").length > 0) return;
     const failures = groupBy(
@@ -60,15 +51,13 @@ export class FailedCode {
     );
     for (const { test, total } of tally.tests) {
       const setup = this.#setupOf(test.name);
-      if (setup === undefined || total === 0) continue;
-      const [own = [], earlier] = [failures.get(test.name), readCommands(setup)];
-      if (own.length + earlier.length === 0) continue;
-      const code = await this.#codeOf(test.name);
-      if (own.length === 0 && !earlier.some((each) => each.code === code)) continue;
+      if (setup === undefined) continue;
+      const own = failures.get(test.name) ?? [];
+      const isSameCode = ({ code }: CommandSamples) => code === this.#identityOf(test.name).code;
+      if (own.length === 0 && !readCommands(setup).some(isSameCode)) continue;
       const causes = own.map(({ cause, test }) => [sampleKey(cause, test), sampleOf(test)]);
       addCommand(setup, {
-        id: this.#idOf(test.name),
-        code,
+        ...this.#identityOf(test.name),
         total,
         causes: Object.fromEntries(causes),
       });
@@ -78,14 +67,6 @@ export class FailedCode {
   #partOf(name: string) {
     const { backend, session } = this.#command;
     return { backend, session, test: name, ...backend.partOf?.(name) };
-  }
-
-  /** In real time, a seed gives new runs each time, unless they use it or --resume has them. */
-  #idOf(name: string): string {
-    const { session, logs } = this.#command;
-    const { clock, exec = "" } = this.#partOf(name).session.options;
-    const areNew = clock === "real" && !exec.includes("{seed");
-    return areNew ? hexHash(session.seed + resolve(logs.directory), 16) : session.seed;
   }
 
   /** Hashes all but the code that a failure rate depends on. Undefined if the runs are not kept. */
@@ -102,20 +83,25 @@ export class FailedCode {
     return hexHash(JSON.stringify([test, place, others, workers, this.#environment]), 32);
   }
 
-  async #codeOf(name: string): Promise<string> {
+  #identityOf(name: string): Pick<Sample, "id" | "code"> {
+    const { seed } = this.#command.session;
     const { backend, session } = this.#partOf(name);
-    const { codeHash, options } = backend.origin;
-    if (codeHash !== undefined || (options.go ?? options.exec) === undefined) return codeHash ?? "";
+    const { clock, exec, go } = session.options;
+    // In real time, a seed gives new runs each time, unless they use it or --resume has them.
+    const areNew = clock === "real" && !exec?.includes("{seed");
+    const id = areNew ? hexHash(seed + resolve(this.#command.logs.directory), 16) : seed;
+    const { codeHash = "", options } = backend.origin;
+    if (codeHash || (exec ?? go) === undefined) return { id, code: codeHash };
     const directory = resolve(session.request.directory, options.go ?? ".");
     if (!this.#projects.has(directory)) this.#projects.set(directory, hashOfProject(directory));
-    return this.#projects.get(directory)!;
+    return { id, code: this.#projects.get(directory)! };
   }
 }
 
-async function hashOfProject(directory: string): Promise<string> {
-  const project = new Project(directory);
-  const files =
-    (await trackedFiles(project.root, ":/")) ??
-    hashesOf(project.root, project.files.filter(hasCodeName));
-  return hexHash(JSON.stringify(files), 16);
+function hashOfProject(directory: string): string {
+  const { root, files } = new Project(directory);
+  const sources = hashesOf(root, files.filter(hasCodeName).slice(0, maxSources));
+  // Unlike `git diff`, this never writes the index.
+  const git = [askGit(root, "rev-parse", "HEAD"), askGit(root, "diff-index", "-p", "HEAD")];
+  return hexHash(JSON.stringify([sources, git]), 16);
 }

@@ -178,7 +178,9 @@ export function changedEnvironment(header: LogHeader, failed: FactOf<"failedCode
   const read = failed?.variables ?? header.variableHashes;
   const changed = changedVariables({ ...header, variableHashes: read }, {});
   const areKnown = failed?.variables ?? header.simulation;
-  return areKnown || failed === undefined ? changed.filter((name) => name in read) : ["*"];
+  // -v sets VERBOSE, which only adds output.
+  const names = changed.filter((name) => name in read && name !== "VERBOSE");
+  return areKnown || failed === undefined ? names : ["*"];
 }
 
 function changedVariables(header: LogHeader, result: Pick<RunResult, "variableHashes">) {

@@ -62,11 +62,11 @@ export function neededRuns({ until }: CheckedCause, { control }: FixEvidence): n
 }
 
 /** Returns the planned runs that a cause still lacks, for the first kind of series that has any. */
-export function plannedRuns({ evidence }: CheckedCause, runsOf: (row: FixRow) => number): Runs {
-  const lacking = evidence.filter(({ demand, runs }) => runs < runsOf(demand.row));
-  const kind = seriesKinds.find((each) => lacking.some(({ demand }) => demand.kind === each));
-  const next = lacking.filter(({ demand }) => demand.kind === kind);
-  return new Map(next.map(({ demand: { row }, runs }) => [row, runsOf(row) - runs]));
+export function plannedRuns({ demands }: SoughtCause, lackingIn: (row: FixRow) => number): Runs {
+  const lacking = demands.filter(({ row }) => lackingIn(row) > 0);
+  const kind = seriesKinds.find((each) => lacking.some((demand) => demand.kind === each));
+  const next = lacking.filter((demand) => demand.kind === kind);
+  return new Map(next.map(({ row }) => [row, lackingIn(row)]));
 }
 
 /** Returns the further runs of each row that are expected to show that a cause is gone. */

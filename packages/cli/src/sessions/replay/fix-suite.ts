@@ -47,6 +47,8 @@ export class FixSuite extends LogSuite<FixRow> {
   readonly #open: Set<CheckedCause>;
   readonly #sought: SoughtCauses<CheckedCause>;
   readonly #demandsByRow: ReadonlyMap<FixRow, readonly RowDemand[]>;
+  /** The planned runs of the rows that have had none yet. */
+  readonly #unstarted = new Map<FixRow, number>();
   /** The rows whose causes have all recurred, since they were last taken. */
   readonly #decided = new Set<FixRow>();
   /** The runs that a violation has ended, with the causes that they have not reached. */
@@ -87,13 +89,16 @@ export class FixSuite extends LogSuite<FixRow> {
     const slowLines = await this.followSlowLines(file, request.options);
     const opened = await this.openTest(request, row.test, slowLines);
     this.#check.openRows.add(row);
+    const runs =
+      seeds.length + (this.given.includes("iter") ? this.command.options.iter : row.newRuns);
+    this.#unstarted.set(row, runs);
     for (const { evidence } of this.#demandsByRow.get(row)!)
       evidence.compareCode((test, place) => codeIn(opened, test, place));
     const startRuns: OpenRow["startRuns"] = () => ({
       seedOf: ({ iteration, seed }) => seeds[iteration] ?? seed,
       add: (result) => this.#add(row, result),
     });
-    return [{ ...opened, file, shown: { name, prefix }, runs: this.#runsOf(row), startRuns }];
+    return [{ ...opened, file, shown: { name, prefix }, runs, startRuns }];
   }
 
   #add(row: FixRow, result: RunResult): void {
@@ -116,10 +121,6 @@ export class FixSuite extends LogSuite<FixRow> {
     if (!options.quiet && this.#open.size > 0 && this.#causes.length <= maxRows)
       output.print(verdicts.verdictTitle(verdicts.verdictOn(cause, this.#check)));
     return true;
-  }
-
-  #runsOf({ seeds, newRuns }: FixRow): number {
-    return seeds.length + (this.given.includes("iter") ? this.command.options.iter : newRuns);
   }
 
   /** Accepted failures are recognised by their source code. */
@@ -148,7 +149,7 @@ export class FixSuite extends LogSuite<FixRow> {
   }
 
   /** Repeats each run that a violation has ended, with only the invariants that it must reach. */
-  async #continueRuns({ executor, partOf }: Backend, signal: AbortSignal): Promise<void> {
+  async #continueRuns({ partOf }: Backend, signal: AbortSignal): Promise<void> {
     const ended = this.#ended.splice(0).values();
     const work = async () => {
       for (const { row, result, waiting } of ended) {
@@ -166,22 +167,22 @@ export class FixSuite extends LogSuite<FixRow> {
         if (whole) for (const { evidence } of open) evidence.addContinued(result, whole);
       }
     };
-    await Promise.all(Array.from({ length: this.#workers(executor.maxCapacity) }, work));
+    await Promise.all(Array.from({ length: this.#workers }, work));
   }
 
-  #workers(max = this.command.maxWorkers): number {
-    return max ?? this.command.options.workers;
+  get #workers(): number {
+    return this.command.maxWorkers ?? this.command.options.workers;
   }
 
   /** Returns runs for the first cause that needs any. Those before it have their verdicts. */
   #nextBatch(): Runs {
     const nowMs = performance.now();
-    if (this.#batch && nowMs - this.#batch.startMs >= this.#timedMs())
+    const timedMs = Math.min(timedBatchMs, (this.#endMs - this.#startMs) / 10);
+    if (this.#batch && nowMs - this.#batch.startMs >= timedMs)
       this.#pace.set(this.#batch.cause, (nowMs - this.#batch.startMs) / this.#batch.runs);
     for (const cause of this.#open) {
-      const planned = plannedRuns(cause, (row) =>
-        this.#check.openRows.has(row) ? this.#runsOf(row) : 0,
-      );
+      const planned = plannedRuns(cause, (row) => this.#unstarted.get(row) ?? 0);
+      for (const row of planned.keys()) this.#unstarted.delete(row);
       const runs = planned.size > 0 ? planned : this.#furtherRuns(cause, nowMs);
       if (runs === undefined) continue;
       if (runs.size === 0) {
@@ -192,10 +193,6 @@ export class FixSuite extends LogSuite<FixRow> {
       return runs;
     }
     return new Map();
-  }
-
-  #timedMs(): number {
-    return Math.min(timedBatchMs, (this.command.options.for ?? Infinity) / 10);
   }
 
   /** Returns undefined if the cause has moved to the end of the queue. */
@@ -218,7 +215,7 @@ export class FixSuite extends LogSuite<FixRow> {
     }
     // Until the pace is known, a batch at most doubles the runs.
     const limitOf = (row: FixRow) =>
-      Math.max(this.#workers(), this.#demandsByRow.get(row)![0]!.evidence.runs);
+      Math.max(this.#workers, this.#demandsByRow.get(row)![0]!.evidence.runs);
     if (this.#pace.has(cause)) return runs;
     return new Map([...runs].map(([row, count]) => [row, Math.min(count, limitOf(row))]));
   }
