@@ -58,9 +58,7 @@ export function closingLines(
     ...(unmet ?? []).flatMap((each) =>
       wrap(summarySentence(each), each.isLong ? Math.min(width, maxBlockWidth) : width),
     ),
-    ...[...new Set(options.fixVerdicts?.flatMap(({ next }) => next ?? []))]
-      .slice(0, maxSuggestions)
-      .flatMap((command) => suggestionLines({ why: "more runs", command }, width)),
+    ...fixLines(report, options),
     ...historySection(report, options, paint),
     ...(options.forGap && !options.isReplay && !hasFailed(tally)
       ? suggestionLines(options.forGap, width)
@@ -71,6 +69,18 @@ export function closingLines(
 }
 
 const maxSuggestions = 3;
+
+/** Follows the verdicts of a check with its new failure, and with the commands that decide more. */
+function fixLines({ causes: [cause] }: Report, { fixVerdicts, width }: ClosingOptions) {
+  const isNew = cause && fixVerdicts?.every(({ outcome }) => outcome !== "failing");
+  const commands = [...new Set(fixVerdicts?.flatMap(({ next }) => next ?? []))];
+  return [
+    ...(isNew ? wrap(`Another failure: ${cause.headline}`, width) : []),
+    ...commands
+      .slice(0, maxSuggestions)
+      .flatMap((command) => suggestionLines({ why: "more runs", command }, width)),
+  ];
+}
 
 /** Begins with `N passed, N failed`, and adds the result if these counts would suggest another. */
 function lastLine(tally: Tally, options: ClosingOptions, paint: Paints): string {

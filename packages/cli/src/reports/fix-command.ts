@@ -73,13 +73,14 @@ function adviceFor(tally: Tally, causes: readonly Cause[]) {
 
 /** Adds the command that is expected to complete a control, with one failure to spare. */
 function withMoreFailures(note: string, tally: Tally, { test, control }: DecidingTest) {
-  const { log, variation } = test.found.shortest;
+  const { log, variation, external } = test.found.shortest;
   if (log === undefined || variation !== undefined) return { note };
   const runsPerFailure = (test.found.firstAt + control.total) / (1 + control.failed);
   const runs = 1 + Math.ceil((controlFailures + 1 - control.failed) * runsPerFailure);
   const workers = realTimeWorkers(tally, test);
+  const options = external ? (workers > 1 ? ` -p ${workers}` : "") : " --explain-budget 0";
   return {
     note: `${note}; collect more failures before you edit`,
-    collect: `${replayOfLog(log)} -n ${runs}${workers > 1 ? ` -p ${workers}` : ""}`,
+    collect: `${replayOfLog(log)} -n ${runs}${options}`,
   };
 }

@@ -94,7 +94,7 @@ it("a simulation completes its control, and goes on past another violation", asy
   const log = join("night", logsIn(join(cwd, "night"))[0]!);
   const { stdout, exitCode } = await execute(["replay", "--check-fix", log], { cwd });
   expect(stdout).toMatch(/^Gone: .*\n.* 3 of 3 fresh runs; \d+ runs went on past another/m);
-  expect(stdout).toContain("Write-Ahead Rule is violated");
+  expect(stdout).toContain("Another failure: Write-Ahead Rule is violated");
   expect(exitCode).toBe(1);
 });
 

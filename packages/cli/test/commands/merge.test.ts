@@ -46,7 +46,7 @@ describe("merge", () => {
     const planned = async (...directories: readonly string[]) =>
       (await start(["replay", "--check-fix", ...directories, "--dry-run"], { cwd })).stdout;
     const ofShards = await planned("3", "1", "2");
-    expect(ofShards).toContain("would execute 8 runs");
+    expect(ofShards).toContain("would execute 7 runs");
     expect(ofShards).toBe(await planned("whole"));
     // Explained with positions in the source code, as the shard was.
     expect(merged.stdout).toMatch(/ sent RequestVote of term \d+ [^#]*?\s[\w./-]+:\d+\n/);

@@ -1,6 +1,6 @@
 // Whether `replay --check-fix` calls a cause gone. The control of most cases has failed so often
 // that three runs suffice. fix-rates.test.ts tests the number of runs.
-import { environmentHash, variableHashesOf } from "@raft-stress/engine/run/variables";
+import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
 import { coverageKeys, invariantKeys, invariants, type RunFailure } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
@@ -110,6 +110,7 @@ const clean = times(4, pass);
 /** Returns enough runs, of which the last is the given one. */
 const endingIn = (run: Run, others = pass) => [...times(3, others), run];
 const gone = /^gone: not in \d+ runs of TestA; the old code failed \d+ of \d+ fresh runs$/;
+const byCounts = /^gone: .* replacing the test would pass too$/;
 
 type Case = [name: string, runs: readonly Run[], stored: Stored, verdict: RegExp];
 const check = (...[, runs, stored, verdict]: Case) =>
@@ -124,9 +125,9 @@ describe("the runs of a test", () => {
   it.each<Case>([
     ["enough clean runs", clean, {}, gone],
     ["no run", [], {}, /^unknown/],
-    ["a runner's usual skips", times(4, skips(1)), { before: [bug, skips(1)] }, gone],
+    ["a runner's usual skips", times(4, skips(1)), { before: [bug, skips(1)] }, byCounts],
     ["a further skip", times(4, skips(2)), { before: [bug, skips(1)] }, /^unknown.*or lacked/],
-    ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, gone],
+    ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, byCounts],
     ["a missing test", times(4, ran(1)), { before: [bug, ran(2)] }, /^unknown.*or lacked/],
     ["no summary", clean, { before: [bug, ran(2)] }, /^unknown.*printed no summary/],
     ["the named test passes", times(4, { passedTests: ["TestB"] }), named, gone],
@@ -136,7 +137,7 @@ describe("the runs of a test", () => {
       "another environment",
       clean,
       { demand: { changedVariables: ["DISK"], samples: [] } },
-      /^unknown.*differs from that of the failed runs in DISK; .* => check --until 1%@95%$/s,
+      /^unknown.*differs from that of the failed runs in DISK: .* => check --until 1%@95%$/s,
     ],
     ["one run too few", clean.slice(1), {}, /^unknown: TestA needs 3 new runs, but 2 /],
     ["a failed seed is no new run", clean, twoSeeds, /^unknown: TestA needs/],
@@ -362,7 +363,6 @@ describe("a test that a runner reports", () => {
   const unnamed = { reported: { cases: [], hasUnnamed: true, explainsFailure: false } };
   const had = (...runs: Run[]) => ({ before: [reports(a({ failure })), ok, ...runs] });
   const last = (run: Run) => endingIn(run, ok);
-  const unnamedNote = /^gone: .* replacing the test would pass too$/;
 
   it.each<Case>([
     ["passes", last(ok), had(), gone],
@@ -374,12 +374,12 @@ describe("a test that a runner reports", () => {
     ["was skipped before", [...last(ok), skips], had(skips), /^gone: .* got past it/],
     ["is missing from the report", last(reports(b())), had(), /^unknown: .* did not report a\b/],
     ["has no report", last(pass), had(), /^unknown: .* did not report a\b/],
-    ["is among the unnamed tests", last(unnamed), had(), unnamedNote],
+    ["is among the unnamed tests", last(unnamed), had(), byCounts],
     ["has a runner that is silent on success", last(pass), had(unnamed), /did not report a\b/],
   ])("%s", check);
 
   it("is called unnamed even if another row names it", () => {
-    expect(judge([last(unnamed), had()], [last(ok), had()])).toMatch(unnamedNote);
+    expect(judge([last(unnamed), had()], [last(ok), had()])).toMatch(byCounts);
   });
 
   it("is judged by the whole run if it has no row of its own", () => {
@@ -454,11 +454,15 @@ describe("the verdict", () => {
   it("knows which of the variables that the failed run has read have changed", () => {
     const variableHashes = { ...variableHashesOf(["HOME"]), UNSET: "old" };
     const header = { variableHashes, variableSalt: "", simulation: {} } as never;
-    const failed = (more = {}) => ({ environment: "other", ...more }) as never;
+    const failed = (more = {}) => ({ environment: ["other"], ...more }) as never;
     expect(changedEnvironment(header, failed())).toEqual(["UNSET"]);
     expect(changedEnvironment(header, failed({ variables: {} }))).toEqual([]);
-    expect(changedEnvironment(header, failed({ environment: environmentHash() }))).toEqual([]);
-    expect(changedEnvironment({ variableHashes: {} } as never, failed())).toEqual(["*"]);
+    const { PATH, ...others } = environmentHashes();
+    const external = { variableHashes: {} } as never;
+    const environment = Object.values(others);
+    expect(changedEnvironment(external, failed({ environment }))).toEqual([]);
+    environment.push(`not ${PATH}`);
+    expect(changedEnvironment(external, failed({ environment }))).toEqual(["*", "PATH"]);
   });
 
   it.each<[FixVerdict["outcome"][], number]>([

@@ -62,11 +62,10 @@ const sessionVariables = new RegExp(
     "npm_|INIT_CWD)",
 );
 
-/** Returns the short hash of all variables, for code that does not say which ones it reads. */
-export function environmentHash(): string {
+/** Returns the hashes of all variables, for code that does not say which ones it reads. */
+export function environmentHashes(): VariableHashes {
   // Our own variables are options, which are compared separately.
-  const others = Object.entries(userVariables()).filter(
-    ([name]) => !/^(?:RAFT_STRESS|RAFT_LOG$|VERBOSE$)/.test(name) && !sessionVariables.test(name),
-  );
-  return variableHashesOf(["*"], "", Object.fromEntries(others))["*"]!;
+  const isOwn = (name: string) => /^(?:RAFT_STRESS|RAFT_LOG$|VERBOSE$)/.test(name);
+  const names = Object.keys(userVariables());
+  return variableHashesOf(names.filter((name) => !isOwn(name) && !sessionVariables.test(name)));
 }

@@ -74,8 +74,8 @@ export const factKinds = {
       mergedBy: [],
       highest: "workers",
       optional: {
-        /** See `Sample.id` and `Backend.variables`. `environment` is a hash of all variables. */
-        ...{ id: text, environment: text, variables: v.record(text, text) },
+        /** See `Sample.id` and `Backend.variables`. `environment` has a hash of each variable. */
+        ...{ id: text, environment: texts, variables: v.record(text, text) },
         /** Names the file in which that machine counts the runs of all commands like this one. */
         setup: text,
       },

@@ -1,7 +1,7 @@
 // Records which code a test has failed with, and adds the command's runs to the samples of that
 // code. Only hashes are kept.
 import { resolve } from "node:path";
-import { environmentHash } from "@raft-stress/engine/run/variables";
+import { environmentHashes } from "@raft-stress/engine/run/variables";
 import { groupBy } from "@raft-stress/system/groups";
 import { hexHash } from "@raft-stress/system/hash";
 import { type Sample, sampleOf } from "../../results/control.ts";
@@ -10,14 +10,13 @@ import { addCommand, type CommandSamples, readCommands, sampleKey } from "../../
 import { causesOf } from "../../results/tally.ts";
 import type { Command } from "../../running/command.ts";
 import { hasCodeName, hashesOf } from "../../subjects/process/sources.ts";
-import { askGit } from "../../terminal/git.ts";
 
-/** Of a large project, only so many sources are read. Git tells of the others. */
-const maxSources = 2000;
+/** Of a large project, only so many sources are read. */
+const maxSources = 5000;
 
 export class FailedCode {
   readonly #command: Command;
-  readonly #environment = environmentHash();
+  readonly #environment = Object.values(environmentHashes()).sort();
   /** The hashes of projects by their directories, for code that raft-stress does not compile. */
   readonly #projects = new Map<string, string>();
   readonly #noted = new Set<string>();
@@ -98,10 +97,11 @@ export class FailedCode {
   }
 }
 
+/** Only sources count, because tests may rewrite other files, such as their reports. */
 function hashOfProject(directory: string): string {
   const { root, files } = new Project(directory);
-  const sources = hashesOf(root, files.filter(hasCodeName).slice(0, maxSources));
-  // Unlike `git diff`, this never writes the index.
-  const git = [askGit(root, "rev-parse", "HEAD"), askGit(root, "diff-index", "-p", "HEAD")];
-  return hexHash(JSON.stringify([sources, git]), 16);
+  return hexHash(
+    JSON.stringify(hashesOf(root, files.filter(hasCodeName).slice(0, maxSources))),
+    16,
+  );
 }

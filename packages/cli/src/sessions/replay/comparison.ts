@@ -1,6 +1,6 @@
 // Compares a run with the one in a log.
 
-import { environmentHash, variableHashesOf } from "@raft-stress/engine/run/variables";
+import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
 import type { SimulationIdentity } from "@raft-stress/go";
 import { isSameMessage, storedCauses } from "@raft-stress/results";
 import type { FactOf } from "@raft-stress/results/facts";
@@ -170,17 +170,19 @@ function simulationDifferences(
 }
 
 /**
- * Returns the variables that failed runs may have read, and that now have other values; `*` if
- * their names are unknown. Simulated Go runs say which ones they read.
+ * Returns the variables that failed runs may have read, and that are no longer set to those values.
+ * `*` stands for one whose name is unknown. Simulated runs say which ones they read.
  */
 export function changedEnvironment(header: LogHeader, failed: FactOf<"failedCode"> | undefined) {
-  if (failed?.environment === environmentHash()) return [];
+  const [old, now] = [failed?.environment, environmentHashes()];
+  if (old?.every((hash) => Object.values(now).includes(hash))) return [];
   const read = failed?.variables ?? header.variableHashes;
-  const changed = changedVariables({ ...header, variableHashes: read }, {});
-  const areKnown = failed?.variables ?? header.simulation;
+  if (old && ("*" in read || !(failed?.variables ?? header.simulation)))
+    return ["*", ...Object.keys(now).filter((name) => !old.includes(now[name]!))];
   // -v sets VERBOSE, which only adds output.
-  const names = changed.filter((name) => name in read && name !== "VERBOSE");
-  return areKnown || failed === undefined ? names : ["*"];
+  return changedVariables({ ...header, variableHashes: read }, {}).filter(
+    (name) => name in read && name !== "VERBOSE",
+  );
 }
 
 function changedVariables(header: LogHeader, result: Pick<RunResult, "variableHashes">) {

@@ -172,6 +172,8 @@ export class FixEvidence {
     }
     const unseen = ending === undefined ? unseenPass(result, this.demand) : undefined;
     if (unseen !== undefined) return { type: "suspect", what: unseen };
+    const isCounted = result.facts?.some(({ kind }) => kind === "runnerTests");
+    if (isCounted && !result.passedTests && !result.reported) this.wasUnnamed = true;
     if (result.excused !== undefined)
       return { type: "early", what: "had an excused liveness failure" };
     if (ending === undefined && result.evidence?.hasEnded === false)

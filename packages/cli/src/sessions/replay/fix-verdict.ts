@@ -4,6 +4,7 @@ import { pluralise } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { isRarer, longDurationText } from "../../results/control.ts";
 import { formatPercent, rateBoundAfterCleanRuns } from "../../results/statistics.ts";
+import { fileList } from "../../results/tested-files.ts";
 import type { FixVerdict } from "../../running/request.ts";
 import { formatNumber } from "../../terminal/text.ts";
 import type { FixEvidence } from "./fix-evidence.ts";
@@ -125,11 +126,8 @@ function whyNoControl({ demand: { changedVariables }, hasLostLoad }: FixEvidence
   if (changedVariables.length === 0)
     return "the old code has too few failures to show that it was more frequent";
   const names = changedVariables.filter((name) => name !== "*");
-  const where = names.length > 0 ? ` in ${names.join(" and ")}` : "";
-  return (
-    `the environment differs from that of the failed runs${where}; if the failure needs a ` +
-    "variable, set it again"
-  );
+  const how = names.length > 0 ? `in ${fileList(names)}` : "in a variable that is no longer set";
+  return `the environment differs from that of the failed runs ${how}: restore it if it matters`;
 }
 
 function boundText({ demand, pastRuns }: FixEvidence): string {
