@@ -16,7 +16,7 @@ import { type Cause, explainedCauses, type Tally } from "../results/tally.ts";
 import { formatNumber } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 
-type Context = Pick<ClosingOptions, "resultDirectories" | "hasEarlierControl">;
+type Context = Pick<ClosingOptions, "resultDirectories" | "hasEarlierControl" | "replayCommand">;
 
 /** `paths` are directories of results, or logs. */
 export function checkFixCommand(paths: readonly string[]): string {
@@ -38,14 +38,14 @@ export function fixOf(tally: Tally, causes: readonly Cause[], context: Context):
   if (directories.length === 0) return undefined;
   const command = checkFixCommand(directories);
   if (context.hasEarlierControl) return { command };
-  return { command, ...adviceFor(tally, fixable.slice(0, explainedCauses)) };
+  return { command, ...adviceFor(tally, fixable.slice(0, explainedCauses), context) };
 }
 
 /** A check that needs more runs than this, or more seconds of them, gets a warning. */
 const many = { runs: 1000, seconds: 600 };
 
 /** Returns the advice for the first cause that needs any. */
-function adviceFor(tally: Tally, causes: readonly Cause[]) {
+function adviceFor(tally: Tally, causes: readonly Cause[], context: Context) {
   const deciding = causes
     .filter((cause) => !failsOnDemand(cause))
     .flatMap((cause) => decidingTests(tally, cause));
@@ -53,7 +53,7 @@ function adviceFor(tally: Tally, causes: readonly Cause[]) {
   if (uncontrolled) {
     const { name } = uncontrolled.test.tally.test;
     const note = `one failure of ${name} does not say how many passes would show a fix`;
-    return withMoreFailures(note, tally, uncontrolled);
+    return withMoreFailures(note, tally, uncontrolled, context);
   }
   for (const each of deciding) {
     const { test, real } = each.test.tally;
@@ -66,21 +66,30 @@ function adviceFor(tally: Tally, causes: readonly Cause[]) {
     const note =
       `this needs about ${formatNumber(Number(runs.toPrecision(2)))} runs of ${test.name}` +
       (duration === undefined ? "" : `, ${duration} with -p 1`);
-    return each.control.failed < controlFailures ? withMoreFailures(note, tally, each) : { note };
+    return each.control.failed < controlFailures
+      ? withMoreFailures(note, tally, each, context)
+      : { note };
   }
   return undefined;
 }
 
 /** Adds the command that is expected to complete a control, with one failure to spare. */
-function withMoreFailures(note: string, tally: Tally, { test, control }: DecidingTest) {
-  const { log, variation, external } = test.found.shortest;
-  if (log === undefined || variation !== undefined) return { note };
-  const runsPerFailure = (test.found.firstAt + control.total) / (1 + control.failed);
-  const runs = 1 + Math.ceil((controlFailures + 1 - control.failed) * runsPerFailure);
+function withMoreFailures(
+  note: string,
+  tally: Tally,
+  { test, control }: DecidingTest,
+  { replayCommand }: Context,
+) {
+  const { shortest, firstAt, seeds = [] } = test.found;
+  const { job, log, variation, external } = shortest;
+  const runsPerFailure = (firstAt + control.total) / (1 + control.failed);
+  const runs = ` -n ${1 + Math.ceil((controlFailures + 1 - control.failed) * runsPerFailure)}`;
   const workers = realTimeWorkers(tally, test);
   const options = external ? (workers > 1 ? ` -p ${workers}` : "") : " --explain-budget 0";
-  return {
-    note: `${note}; collect more failures before you edit`,
-    collect: `${replayOfLog(log)} -n ${runs}${options}`,
-  };
+  // The log of an experiment would repeat that, and not the runs of the command.
+  const command =
+    log === undefined || variation !== undefined
+      ? replayCommand(job.test, seeds[0] ?? job.seed).replace(/ -n 1(?= |$)|$/, runs)
+      : replayOfLog(log) + runs;
+  return { note: `${note}; collect more failures before you edit`, collect: command + options };
 }

@@ -3,11 +3,13 @@ import { fixOf } from "../../src/reports/fix-command.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
 import { finished, someTests } from "../support/tests.ts";
 
-function fixAfter(failed: number, total: number, context = {}) {
+const replayCommand = (test: string) => `raft-stress ${test} -n 1 -r`;
+
+function fixAfter(failed: number, total: number, context = {}, log = "my logs/a.log") {
   const tally = emptyTally(someTests);
   for (let i = 0; i < total; i++)
-    count(tally, finished({ outcome: i < failed ? "fail" : "pass", log: "my logs/a.log" }));
-  return fixOf(tally, [...causesOf(tally), ...causesOf(tally)], context);
+    count(tally, finished({ outcome: i < failed ? "fail" : "pass", ...(log && { log }) }));
+  return fixOf(tally, [...causesOf(tally), ...causesOf(tally)], { replayCommand, ...context });
 }
 
 it("names the directory of the results once, and is absent without one", () => {
@@ -24,6 +26,7 @@ it("says how to collect failures if the check has too few", () => {
     note: expect.stringMatching(/about 7,800 runs .* before you edit$/),
     collect: expect.stringMatching(/ -n 301 /),
   });
+  expect(fixAfter(1, 1, { resultDirectories: ["out"] }, "")?.collect).toMatch(/A -n 5 -r --expl/);
   expect(fixAfter(1, 1, { hasEarlierControl: true })).toEqual({ command: expect.any(String) });
 });
 

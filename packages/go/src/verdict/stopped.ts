@@ -52,7 +52,8 @@ export function failureBeforeStop({
   if (failed === undefined) return undefined;
   const sentence = `${lineOf(failed)}: the test fails here, and goes on until ${until}`;
   const id = { check: `failed-before-stop/${run.stopped}`, location: lineOf(failed) };
-  return verdict("failed", { id, cause: sentence, sites: stackSites(frames) });
+  const isStoppedByFor = run.stopped === "late";
+  return verdict("failed", { id, cause: sentence, sites: stackSites(frames), isStoppedByFor });
 }
 
 /** Like the invariants, these checks judge what has happened so far, however the run goes on. */

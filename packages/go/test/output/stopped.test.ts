@@ -24,6 +24,8 @@ it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its failures
   expect(causeIn(race)).toBe("data race in a.tick (a.go:3)");
   expect(causeIn(error)).toMatch(/^a_test.go:5: the test fails here/);
   expect(causeIn("working\n")).toBeUndefined();
+  const { failure } = failureBeforeStop({ run: { stopped } as RunEnd, output: error })!;
+  expect(failure!.isStoppedByFor).toBe(stopped === "late");
 });
 
 it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its violations", (stopped) => {

@@ -219,7 +219,7 @@ export interface RunFailure {
   readonly subtests?: readonly string[];
   /** For a run that timed out, the virtual time at which its test began to wait. */
   readonly waitedSinceMs?: number;
-  /** Whether --for has ended this hang before its time limit. A repetition might take long. */
+  /** Whether --for has ended the run. A repetition might not end. */
   readonly isStoppedByFor?: boolean;
   readonly hang?: Hang | undefined;
   /** For a test with a fault plan, a description of the plan, one step per line. */

@@ -62,15 +62,23 @@ interface RecordOfVersion3 {
   readonly replayOf?: readonly string[];
 }
 
-/** The copies that `keptCode` named are gone. A replay did not say which seeds it had chosen. */
+/**
+ * The copies that `keptCode` named are gone. A replay did not say which seeds it had chosen, and
+ * only the check of a failure said that --for had ended its run.
+ */
 function toVersion4(record: RecordOfVersion3): object {
-  const allChosen = (test: OldTest): object => ({
+  const upgraded = (test: OldTest): object => ({
     ...test,
-    causes: test.causes.map((cause) => ({ ...cause, chosen: cause.count })),
-    cases: test.cases?.map(allChosen),
+    causes: test.causes.map(({ shortest, ...cause }) => {
+      const isStopped = cause.id?.check?.endsWith("/late");
+      const stopped = isStopped && { failure: { ...shortest!.failure, isStoppedByFor: true } };
+      const chosen = record.replayOf && { chosen: cause.count };
+      return { ...cause, ...chosen, shortest: { ...shortest, ...stopped } };
+    }),
+    cases: test.cases?.map(upgraded),
   });
-  const tests = record.replayOf ? record.tests.map(allChosen) : record.tests;
-  return { ...record, v: 4, tests, facts: record.facts?.filter(({ kind }) => kind !== "keptCode") };
+  const facts = record.facts?.filter(({ kind }) => kind !== "keptCode");
+  return { ...record, v: 4, tests: record.tests.map(upgraded), facts };
 }
 
 function toVersion3(record: OldRecord): object {
