@@ -21,10 +21,10 @@ interface Scenario {
   /** The runs of the command that the user repeats until the bug shows. */
   readonly firstRuns: number;
   /**
-   * After that, the control is completed, as a simulation or the `more:` command does. A `hasty`
-   * user makes only as many runs as the bug takes on average, and edits if one of them has failed.
+   * After that, the control is completed, as a simulation or the `more:` command does. A user
+   * who edits early makes only as many runs as the bug takes on average.
    */
-  readonly isHasty?: boolean;
+  readonly editsEarly?: boolean;
   /** Another bug, which fails 3 in 10 of the runs that reach it, and is not fixed. */
   readonly other?: keyof typeof otherCauses;
 }
@@ -64,7 +64,7 @@ function oldResults(random: RandomStream, scenario: Scenario) {
     samples.push({ id, code: "old", failed: 0, total, ...(test && sampleOf(test)) });
     return test !== undefined;
   };
-  if (scenario.isHasty) for (let i = 0; i < 5; i++) addCommand(scenario.oneIn / 5);
+  if (scenario.editsEarly) for (let i = 0; i < 5; i++) addCommand(scenario.oneIn / 5);
   else
     for (let { failed } = controlOf(samples); failed < controlFailures; )
       failed += Number(addCommand(1));
@@ -110,10 +110,13 @@ const scenarios = rates.flatMap((oneIn) =>
 );
 
 describe.each(scenarios)("1 failure in $oneIn runs, seen among $firstRuns", (scenario) => {
-  it.each([false, true])("is gone after at most 1 in 20 harmless edits (hasty: %s)", (isHasty) => {
-    const checks = repetition({ usual: 200, nightly: 4000 });
-    expect(shareOfGone({ ...scenario, isHasty }, false, checks)).toBeLessThanOrEqual(0.05);
-  });
+  it.each([false, true])(
+    "is gone after at most 1 in 20 harmless edits (early: %s)",
+    (editsEarly) => {
+      const checks = repetition({ usual: 200, nightly: 4000 });
+      expect(shareOfGone({ ...scenario, editsEarly }, false, checks)).toBeLessThanOrEqual(0.05);
+    },
+  );
 
   it.each([undefined, "earlier", "later"] as const)(
     "is gone after 9 in 10 fixes, with the other cause %s",
