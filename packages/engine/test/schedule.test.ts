@@ -6,7 +6,7 @@ const profile: ScheduleProfile = {
   defaultMix: ({ plain, locks }) => [plain, locks],
   hasLateStarts: false,
   variesStartTime: false,
-  scale: { unitNs: 1, share: 1, loopUnits: 1, endMs: 1 },
+  scale: { unitNs: 1, loopUnits: 1, endMs: 1 },
   tickNs: 1,
   frameworkPaths: [],
 };

@@ -218,14 +218,16 @@ const go = {
   maxStall: option<string>({
     argument: "D",
     defaultText: "50ms",
-    expected: "a duration from 1ms to 1m, such as 500ms",
+    expected: "0, or a duration from 1ms to 1m, such as 500ms",
     parse(text) {
+      if (/^0+(?:m?s)?$/.test(text)) return "0ms";
       const ms = Math.round(parseDuration(text) ?? 0);
       return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
     },
     description:
-      "The longest stall: a delay of a goroutine or a timer, to simulate a busy machine. Labs " +
-      "get stalls only if this is set.",
+      "The most time for which goroutines and timers are delayed, all together, within any " +
+      "period of 20 times D. 0 looks for races only. Labs get stalls and this limit only if it " +
+      "is set.",
   }),
   startTime: option<string>({
     argument: "TIME",

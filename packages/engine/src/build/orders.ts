@@ -1,6 +1,6 @@
 // The standard library patches that add preemption points, for both engines. The functions are in
 // runtime/library: runtime/orders.go and sync/points.go.
-import { before, type Changes, type Edit, renamed } from "./changes.ts";
+import { after, before, type Changes, type Edit, renamed } from "./changes.ts";
 
 const point: Edit = { begin: "raftStressPoint()" };
 const sends: Edit = { begin: "raftStressPoint(); raftStressUse(c, true)" };
@@ -17,11 +17,7 @@ const mapPoints = Object.fromEntries(
     .map((method) => [`(*Map) ${method}`, { ...point, since: 24 }]),
 );
 
-const setsTimer = (arg: string) =>
-  `when = t.raftStressSet(when, raftStressTimerDelayNs(raftStressIsCallback(${arg})), ${arg})`;
-/** Before Go 1.23, the timer itself is late, and a ticker stays behind. */
-const setsOldTimer = (when: string) =>
-  `${when} = raftStressLater(${when}, raftStressTimerDelayNs(false))`;
+const setsTimer = "t.raftStressLate = raftStressLatenessOfTimer()";
 
 const inBubble = (test: string) => `func raftStressIsInBubble(gp *g) bool { return ${test} }`;
 
@@ -56,25 +52,17 @@ export const orderChanges: Changes = {
           raftStressUse((*[1 << 16]scase)(unsafe.Pointer(cas0))[i].c, i < nsends)
         }`,
     },
-    // See runtime/late_timers.go. The new field takes the place of padding.
-    "type timer": { end: "raftStressLateUs int32", since: 23 },
+    // See runtime/late_timers.go. Before Go 1.23, only sleeps are late.
+    "type timer": { end: "raftStressLate raftStressLateness", since: 23 },
     "timeSleep(ns)": {
-      begin: "if ns > 0 { ns = raftStressLater(ns, raftStressTimerDelayNs(false)) }",
+      begin: "if ns > 0 { getg().raftStress.late = raftStressLatenessOfTimer() }",
     },
-    "newTimer(when, period, f, arg, c)": { ...before("t.modify(", setsTimer("arg")), since: 23 },
-    "(t *timer) unlockAndRun": {
-      ...before("delay := now - t.when", "t.raftStressFire()"),
-      since: 23,
-    },
-    "(t *timer) maybeRunChan": {
-      from: "t.when > now",
-      to: "t.when-t.raftStressLateNs() > now",
-      since: 23,
-    },
-    "resetTimer(t, when, period)": { begin: setsTimer("t.arg"), since: 23 },
-    "startTimer(t)": { begin: setsOldTimer("t.when"), until: 22 },
-    "resetTimer(t, when)": { begin: setsOldTimer("when"), until: 22 },
-    "modTimer(t, when, period, f, arg, seq)": { begin: setsOldTimer("when"), until: 22 },
+    "newTimer(when, period, f, arg, c)": { ...before("t.modify(", setsTimer), since: 23 },
+    "resetTimer(t, when, period)": { begin: setsTimer, since: 23 },
+    "(t *timer) unlockAndRun": [
+      { ...before("delay := now - t.when", "t.raftStressFire()"), since: 23 },
+      { ...after("f(arg, seq, delay)", "raftStressFiring.pc = 0"), since: 23 },
+    ],
     // See runtime/leak_checks.go.
     "Stack(buf, all)": { begin: "if all { raftStressAwaitDelays() }" },
     NumGoroutine: { begin: "raftStressBeforeCount()" },

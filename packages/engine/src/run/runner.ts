@@ -168,6 +168,8 @@ export interface EngineRun {
   readonly lastEvent?: number;
   /** The loop with the most iterations. Only native programs report it. */
   readonly hottestLoop?: HotLoop | undefined;
+  /** The loops that have polled for long, such as `raft.go:200`; see polling.go. */
+  readonly pollingLoops?: readonly string[];
   /** The turns of goroutines in which time passed for their earlier work; see work_linux.go. */
   readonly chargedTurns?: readonly number[] | undefined;
   readonly traceHash?: string;

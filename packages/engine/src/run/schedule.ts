@@ -4,6 +4,7 @@ import { encodeLines, parseSlowLines, type SlowLine, withChosenVisit } from "./s
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import {
   defaultMaxStallMs,
+  maxStallMs,
   parseKinds,
   parseTimeOfDay,
   type ScheduleKind,
@@ -33,6 +34,10 @@ export interface GoSchedule {
    */
   readonly rate: number;
   readonly maxMs: number;
+  /** The limit of all delays together; see budget.go. Undefined for none. */
+  readonly budgetMs?: number | undefined;
+  /** The number of first stalls that only let others overtake, so that later ones get the budget. */
+  readonly untimed?: number;
   /** Milliseconds since midnight UTC, possibly more than a day; undefined for the default start. */
   readonly startOfDayMs?: number | undefined;
   /** Default: "in turn", which is FIFO order. */
@@ -114,8 +119,10 @@ export interface ScheduleProfile {
    * to 64, depending on the seed.
    */
   readonly candidateLines?: number;
+  /** Whether delays other than stalls are limited only if --max-stall is given. */
+  readonly hasUnlimitedDelays?: boolean;
   /** The unit of `maxMs` for goroutines, and the other settings of `raftStressSchedule`. */
-  readonly scale: Readonly<Record<"unitNs" | "share" | "loopUnits" | "endMs", number>>;
+  readonly scale: Readonly<Record<"unitNs" | "loopUnits" | "endMs", number>>;
   readonly tickNs: number;
   /** The path suffixes of a test framework's files or directories. */
   readonly frameworkPaths: readonly string[];
@@ -173,7 +180,10 @@ export function scheduleOf(run: ScheduledRun, profile: ScheduleProfile): GoSched
   const chosen = variants[random[15]! % variants.length]!;
   const hasTimes = kinds?.includes("times") ?? profile.variesStartTime;
   const { onlyDelays, maxEncodedByteNs = 100 } = profile;
+  const isLimited = maxStall || !profile.hasUnlimitedDelays || chosen.name === "stalls";
+  const budgetMs = maxStallMs(maxStall);
   const common = {
+    ...(isLimited && { budgetMs }),
     ...(maxEncodedByteNs < 100 && { perEncodedByteNs: maxEncodedByteNs }),
     order: chosen.order ?? orders[(bits >> 2) % orders.length]!,
     startOfDayMs: startOfDay(seed, variation, hasTimes ? anyTimeOfDay(random) : undefined),
@@ -184,13 +194,19 @@ export function scheduleOf(run: ScheduledRun, profile: ScheduleProfile): GoSched
     ...chosen,
     ...common,
     ...(chosen === slowLine && { rate: rank }),
-    ...(chosen.name === "stalls" && maxStall && limitedTo(Number.parseInt(maxStall, 10), chosen)),
+    ...(chosen.name === "stalls" && stallsWithin(budgetMs, chosen, random[16]! / 256)),
   };
 }
 
-/** Stalls that are longer than usual stay few, because many would add up to any timeout. */
-function limitedTo(maxMs: number, chosen: GoSchedule): Partial<GoSchedule> {
-  return maxMs > stalls.maxMs ? { rate: 1, maxMs } : { maxMs: Math.min(maxMs, chosen.maxMs) };
+/** A run has about this many stalls for each unit of their density, and its budget pays for two. */
+const stallsPerRate = 6;
+
+/** `chance` is between 0 and 1. Short tests have few stalls, so early ones are timed more often. */
+function stallsWithin(budgetMs: number, { rate, maxMs }: GoSchedule, chance: number) {
+  return {
+    maxMs: Math.ceil((maxMs * budgetMs) / defaultMaxStallMs) || 1,
+    untimed: Math.floor(chance ** 2 * stallsPerRate * rate),
+  };
 }
 
 function startOfDay(seed: string, { starts, startTime }: Variation, seededMs: number | undefined) {
@@ -198,13 +214,15 @@ function startOfDay(seed: string, { starts, startTime }: Variation, seededMs: nu
   return startTime ? parseTimeOfDay(startTime) : seededMs;
 }
 
+const unlimited = 999_999_999;
+
 /**
  * Returns the environment variables that pass a schedule to a run. Except for the lines, each
  * has the same length in all runs.
  */
 export function scheduleVariables(
   seed: string,
-  { name, rate, maxMs, hasTicks, order = fifoOrder }: GoSchedule,
+  { name, rate, maxMs, budgetMs, untimed = 0, hasTicks, order = fifoOrder }: GoSchedule,
   profile: ScheduleProfile,
   { slowLines, probe }: Variation = {},
 ): Readonly<Record<string, string>> {
@@ -212,9 +230,12 @@ export function scheduleVariables(
   const numbers = (...values: readonly (number | boolean)[]) =>
     values.map((value) => String(Number(value)).padStart(9, "0")).join(",");
   const orderNumber = ["in turn", "at random", "by priority"].indexOf(order.name);
-  const { unitNs, share, loopUnits, endMs } = profile.scale;
-  const delays = [delayNames.indexOf(name), rate, maxMs, unitNs, share, loopUnits, endMs];
-  const { only, choices, isListed = false, lastSwitch = 999_999_999 } = probe ?? {};
+  const { unitNs, loopUnits, endMs } = profile.scale;
+  const { only, choices, isListed = false, lastSwitch = unlimited, permille = 1000 } = probe ?? {};
+  const delays = [
+    ...[delayNames.indexOf(name), rate, maxMs, unitNs, untimed, loopUnits, endMs],
+    ...[budgetMs === undefined ? unlimited : 1000 * budgetMs, permille],
+  ];
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";
   const level = choices ? watchLevelOf(choices) : isWatched;
   const watched = [level, isListed, only !== undefined, lastSwitch];

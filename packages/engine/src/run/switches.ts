@@ -1,4 +1,5 @@
 // Parses a run's reports of its switches (preemptions); see runtime/library/runtime/switches.go.
+import { basename } from "node:path";
 import { type ChoiceProbe, choiceKindOf, type ListedChoice } from "./choices.ts";
 import { type Line, phases } from "./slow-lines.ts";
 
@@ -9,6 +10,8 @@ export interface Probe {
   /** The only lines at which switches take place. */
   readonly only?: readonly Line[];
   readonly isListed?: boolean;
+  /** Shortens every delay of the schedule, and --max-stall, to so many thousandths. */
+  readonly permille?: number;
   /** Fixes the choices of some lines. With `isListed`, all choices are listed too. */
   readonly choices?: ChoiceProbe;
 }
@@ -39,6 +42,8 @@ export interface Switches {
   readonly count: number;
   /** The number of listed switches that had a delay, and their total delay. */
   readonly delays?: { readonly count: number; readonly totalMs: number };
+  /** For how long some listed switch delayed a goroutine before the test failed. */
+  readonly delayedMs?: number;
   /** The latest first. */
   readonly lines: readonly SwitchedLine[];
   /** The slow lines that actually delayed a goroutine. */
@@ -57,6 +62,8 @@ const kinds = {
   caller: "c",
   stallChosen: "p",
   stallFrame: "f",
+  stalled: "t",
+  polled: "b",
   chosen: "r",
   chooser: "u",
 } as const;
@@ -75,6 +82,9 @@ export class SwitchCollector {
   readonly #choices = new Map<string, ListedChoice>();
   #latestChoice = "";
   #hasFailed = false;
+  #delayedMs = 0;
+  #delayedUntilMs = 0;
+  readonly #pollingLoops = new Set<string>();
 
   onTextReport(report: string): void {
     this.#hasFailed ||= report === '["failed"]';
@@ -84,7 +94,13 @@ export class SwitchCollector {
     const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
     const position = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
     const key = `${phase},${line},${position.file}`;
-    if (kind === kinds.chosen) {
+    const delayMs = Number(ns) / 1e6;
+    if (kind === kinds.polled) this.#pollingLoops.add(`${basename(position.file)}:${line}`);
+    else if (kind === kinds.stalled) {
+      const stack = this.#stallStacks.get(`${visit},${key}`);
+      if (stack && !this.#hasFailed)
+        this.#stalls.push({ ...position, switchNumber: this.#count, atMs, delayMs, stack });
+    } else if (kind === kinds.chosen) {
       const choice = {
         file: position.file,
         line: position.line,
@@ -102,12 +118,9 @@ export class SwitchCollector {
     else this.#count = Number(number);
     // A goroutine with no user code on its stack has no line.
     if (kind !== kinds.switched || position.line === 0) return;
-    const delayMs = Number(ns) / 1e6;
     if (delayMs > 0) this.#delays.count++;
     this.#delays.totalMs += delayMs;
-    const stack = delayMs > 0 ? this.#stallStacks.get(`${visit},${key}`) : undefined;
-    if (stack && !this.#hasFailed)
-      this.#stalls.push({ ...position, switchNumber: this.#count, atMs, delayMs, stack });
+    if (!this.#hasFailed) this.#cover(atMs, atMs + delayMs);
     this.#lines.set(key, {
       ...position,
       lastSwitch: this.#count,
@@ -117,6 +130,12 @@ export class SwitchCollector {
       isLock: isLock === "1",
       isInBubble: isInBubble === "1",
     });
+  }
+
+  /** Delays that overlap count once, as they do for --max-stall. */
+  #cover(fromMs: number, toMs: number): void {
+    this.#delayedMs += Math.max(0, toMs - Math.max(fromMs, this.#delayedUntilMs));
+    this.#delayedUntilMs = Math.max(this.#delayedUntilMs, toMs);
   }
 
   #addChoice(key: string, choice: Omit<ListedChoice, "cases">, takenCase: number): void {
@@ -135,19 +154,21 @@ export class SwitchCollector {
     if (choice && !this.#hasFailed) this.#choices.set(this.#latestChoice, { ...choice, usersCall });
   }
 
-  /** Returns an empty object if the run reported neither switches nor choices. */
-  result(): { readonly switches?: Switches } {
-    if (this.#count === 0 && this.#slowed.length === 0 && this.#choices.size === 0) return {};
+  /** Has no `switches` if the run reported neither switches nor choices. */
+  result(): { readonly switches?: Switches; readonly pollingLoops?: readonly string[] } {
+    const loops = this.#pollingLoops.size > 0 ? { pollingLoops: [...this.#pollingLoops] } : {};
+    if (this.#count === 0 && this.#slowed.length === 0 && this.#choices.size === 0) return loops;
     const lines = [...this.#lines.values()].toSorted((a, b) => b.lastSwitch - a.lastSwitch);
     const switches = {
       count: this.#count,
       delays: this.#delays,
+      delayedMs: this.#delayedMs,
       lines,
       stalls: this.#stalls,
       slowed: this.#slowed,
       callers: this.#callers.get(lines[0]?.visit ?? 0) ?? [],
       ...(this.#choices.size > 0 && { choices: [...this.#choices.values()] }),
     };
-    return { switches };
+    return { switches, ...loops };
   }
 }

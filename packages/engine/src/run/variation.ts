@@ -24,7 +24,7 @@ export interface Variation {
   readonly slowLines?: string | undefined;
   /** The time of day at which the run starts, in UTC. */
   readonly startTime?: string | undefined;
-  /** The longest stall, such as `200ms`. */
+  /** The limit of all injected delay, such as `200ms`. */
   readonly maxStall?: string | undefined;
   /** Whether a plain test or a real server runs with the hooks that record its code. */
   readonly codeHooks?: boolean;
@@ -44,6 +44,10 @@ export interface Variation {
 }
 
 export const defaultMaxStallMs = 50;
+
+export function maxStallMs(maxStall: string | undefined): number {
+  return maxStall === undefined ? defaultMaxStallMs : Number.parseInt(maxStall, 10);
+}
 
 export const dayMs = 86_400_000;
 

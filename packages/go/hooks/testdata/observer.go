@@ -28,6 +28,7 @@ func RaftStressNameConstants([]any)                            {}
 func RaftStressEnterObject(any) uint64                         { return 0 }
 func RaftStressLeaveObject(uint64)                             {}
 func RaftStressLoop()                                          {}
+func RaftStressPoll([]any) bool                                { return false }
 func RaftStressBeginLogging()                                  {}
 func RaftStressEndLogging()                                    {}
 func RaftStressReport(string)                                  {}

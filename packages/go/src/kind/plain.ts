@@ -28,7 +28,7 @@ export const plainProfile: ScheduleProfile = {
   hasFilePoints: true,
   variesStartTime: true,
   // Ordinary packages have timeouts of a few milliseconds, so delays must be much shorter.
-  scale: { unitNs: 30_000, share: 4, loopUnits: 10, endMs: 0 },
+  scale: { unitNs: 30_000, loopUnits: 10, endMs: 0 },
   tickNs: 1,
   frameworkPaths: [],
 };

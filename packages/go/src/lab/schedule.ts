@@ -27,9 +27,11 @@ export function labProfile(test: string, plan = ""): ScheduleProfile {
     maxEncodedByteNs: Math.floor(maxEncodingNs / largeBytesOf(plan)),
     ...(timedTests.test(test) && { onlyDelays: briefStarts, maxEncodedByteNs: 10 }),
     candidateLines: 128,
+    // Late replies are what a lab must bear, and its timeouts are far above the other delays.
+    hasUnlimitedDelays: true,
     // The timeouts of labs are hundreds of milliseconds. Delays end after a minute, because the
     // tester fails a test after 120 s, which 40,000 delayed calls in a row would exceed.
-    scale: { unitNs: 1_000_000, share: 0, loopUnits: 1, endMs: 60_000 },
+    scale: { unitNs: 1_000_000, loopUnits: 1, endMs: 60_000 },
     tickNs: 1_000_000,
     frameworkPaths: testerSuffixes,
   };

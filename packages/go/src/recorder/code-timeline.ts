@@ -79,7 +79,7 @@ function delayText(record: ExecutionRecord<"+delay"> | ExecutionRecord<"+lateTim
   const { kind, delayNs, callers } = record;
   const how = delayNs > 0 ? `by ${durationText(delayNs)}` : "until the others wait";
   // A new goroutine has only its go statement as a stack. Any other is delayed inside the runtime.
-  const when = callers.some(isGoFrame) ? "" : atStart;
+  const when = kind === "+lateTimer" || callers.some(isGoFrame) ? "" : atStart;
   const what = kind === "+delay" ? "this goroutine" : "the timer that is set here";
   const text = `raft-stress delays ${what} ${how}${when}`;
   const innermost = callers.find((frame) => !isGoFrame(frame));

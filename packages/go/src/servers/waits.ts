@@ -1,7 +1,7 @@
 // Finds goroutines that wait where those of healthy servers do not.
 
 import { callText, innermostText, isGoFrame, type StackCall } from "../verdict/frames.ts";
-import { parseGoroutines } from "../verdict/goroutines.ts";
+import { isPausedInLoop, parseGoroutines } from "../verdict/goroutines.ts";
 import { processStacks } from "../verdict/processes.ts";
 import { followLocks, holderOf } from "../verdict/waits.ts";
 import type { ClusterRecord } from "./record.ts";
@@ -77,9 +77,6 @@ export function busyLoopIn(output: string): string | undefined {
   const busy = processStacks(output)
     .filter(({ kind }) => kind === "STACKS")
     .flatMap(({ text }) => parseGoroutines(text))
-    .find(
-      ({ state, frames }) =>
-        /^runn/.test(state) || frames.some(({ name }) => name.endsWith(".raftStressLoop")),
-    );
+    .find((each) => /^runn/.test(each.state) || isPausedInLoop(each));
   return busy && innermostText(busy.frames);
 }

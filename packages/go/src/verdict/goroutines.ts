@@ -61,6 +61,11 @@ export function parseGoroutines(text: string): readonly Goroutine[] {
 }
 
 /** Reports whether a function of this name, such as `testing.tRunner`, is on the stack. */
+/** The simulation lets a busy loop sleep now and then, so that time passes. */
+export function isPausedInLoop({ frames }: Goroutine): boolean {
+  return frames.some(({ name }) => /\.(?:[rR]aftStressLoop|RaftStressPauseLoop)$/.test(name));
+}
+
 export function hasFrame({ frames }: Goroutine, name: string): boolean {
   return frames.some((frame) => frame.name === name);
 }

@@ -11,7 +11,7 @@ import {
 import { anyCause, lastWords } from "./any-cause.ts";
 import { goPanic, hasFailed } from "./failure.ts";
 import { type GoFrame, innermost, innermostText } from "./frames.ts";
-import { parseGoroutines } from "./goroutines.ts";
+import { isPausedInLoop, parseGoroutines } from "./goroutines.ts";
 import { excerptOf, messageLines } from "./messages.ts";
 import { type ProcessStacks, processStacks } from "./processes.ts";
 import { stackSites } from "./sites.ts";
@@ -89,10 +89,7 @@ export function stuckVerdict(output: string, isAllBlocked = false): Verdict | un
     .map(({ server, text }) => ({ server, all: parseGoroutines(text) }));
   // Busy loops come first, because a loop may hold the lock that others wait for.
   for (const { server, all } of servers) {
-    // An instrumented loop sleeps in this function once every 20,000 iterations.
-    const busy = all.find(({ frames }) =>
-      frames.some(({ name }) => /\.raftStressLoop$/.test(name)),
-    );
+    const busy = all.find(isPausedInLoop);
     if (busy === undefined) continue;
     const id = idAt("busy-loop", innermost(busy.frames));
     const cause = `busy loop in ${innermostText(busy.frames)}`;

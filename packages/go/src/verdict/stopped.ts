@@ -22,7 +22,7 @@ import {
   moduleFrames,
   packageOf,
 } from "./frames.ts";
-import { type Goroutine, parseGoroutines } from "./goroutines.ts";
+import { type Goroutine, isPausedInLoop, parseGoroutines } from "./goroutines.ts";
 import { processStacks, withoutOwnHeading } from "./processes.ts";
 import { crashVerdict, stuckVerdict, withServerName } from "./server-outcome.ts";
 import { stackSites } from "./sites.ts";
@@ -204,9 +204,7 @@ export function describeStopPosition(test: string, { virtualMs, output }: RunEnd
   const stopped = stoppedServer(text);
   const all = lastGoroutines(stopped?.text ?? text);
   const main = testGoroutine(stopped ? lastGoroutines(text) : all, test);
-  // The simulation lets a busy loop sleep now and then, so that time passes.
-  const isBusy = ({ state, frames }: Goroutine) =>
-    /^runn/.test(state) || frames.some(({ name }) => name === "runtime.RaftStressLoop");
+  const isBusy = (each: Goroutine) => /^runn/.test(each.state) || isPausedInLoop(each);
   const places = all
     .filter((each) => each !== main && isBusy(each))
     .toSorted((a, b) => Number(b.state === "running") - Number(a.state === "running"))

@@ -1,14 +1,10 @@
 // A sleep that outlasts the proven delay hides a race, which a delay of --max-stall shows again.
 // Only one execution of the line gets that delay, because many would add up to any timeout.
-import {
-  defaultMaxStallMs,
-  formatSlowLines,
-  parseSlowLines,
-} from "@raft-stress/engine/run/variation";
+import { formatSlowLines, maxStallMs, parseSlowLines } from "@raft-stress/engine/run/variation";
 import type { Subject } from "../../running/subject.ts";
 
 export const longestDelays: Subject["longestDelays"] & {} = ({ slowLines, maxStall }, proof) => {
-  const delayMs = maxStall === undefined ? defaultMaxStallMs : Number.parseInt(maxStall, 10);
+  const delayMs = maxStallMs(maxStall);
   const lines = parseSlowLines(slowLines ?? "") ?? [];
   return lines.flatMap((line, position) => {
     if ((line.delayMs ?? 0) >= delayMs) return [];

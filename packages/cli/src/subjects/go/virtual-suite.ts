@@ -251,9 +251,7 @@ function scheduleWarnings({ schedules, slowLines, maxStall }: Options, isLab: bo
     !isLab &&
       kinds?.includes("replies") &&
       "--schedules: no reply is delayed, as that needs labrpc",
-    maxStall &&
-      kinds?.includes("stalls") === false &&
-      "--max-stall: these schedules have no stalls",
+    maxStall && kinds === "in-turn" && "--max-stall: this schedule has no delays",
   ].filter((line) => typeof line === "string");
 }
 

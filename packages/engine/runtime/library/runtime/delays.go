@@ -2,8 +2,8 @@
 // steps. The settings are fields of raftStressSchedule:
 //
 //	delayRate, maxUnits  one in delayRate operations is delayed, by up to maxUnits of unitNs
-//	share                delays take at most 1/share of the time; 0 for no limit. Otherwise a test
-//	                     that takes a million locks would miss its deadlines
+//	untimed              the number of first stalls that take no time, and so save the budget
+//	budgetUs, permille   see budget.go. An experiment shortens it and all delays to this share
 //	loopUnits            the units that 20,000 rounds of loops take
 //	delaysEndMs          the virtual time after which there are no more delays; 0 for no limit
 
@@ -25,11 +25,7 @@ const (
 	raftStressOneLine
 )
 
-const (
-	raftStressNoDelay = -1
-	// Delays may exceed their share of the time by so many units.
-	raftStressBurstUnits = 1000
-)
+const raftStressNoDelay = -1
 
 // Stalls get rarer in each group on its own, so that a busy group does not use up all of them.
 const (
@@ -42,8 +38,8 @@ const (
 )
 
 var raftStressDelays struct {
-	// The time until which earlier delays have used up their share.
-	usedUntil int64
+	// The stalls that have been chosen.
+	stalls uint64
 	// For each group: the operations so far at which a stall was possible, and those of them with a
 	// stack that none before had.
 	operations, stacks [raftStressStallGroups]uint64
@@ -132,6 +128,9 @@ func (own *raftStressGoroutine) stallNs(
 	if raftStressSchedule.isListed != 0 {
 		raftStressTellStall(at)
 	}
+	if state.stalls++; state.stalls <= raftStressSchedule.untimed {
+		return 0
+	}
 	return int64(1+word>>32%raftStressSchedule.maxUnits) * 1e6
 }
 
@@ -175,23 +174,39 @@ func raftStressMayDelay() bool {
 	return endMs == 0 || raftStressElapsedNs() < int64(endMs*1e6)
 }
 
-// raftStressDelay sleeps, unless delays have used up their share.
-func raftStressDelay(gp *g, ns int64) {
-	if ns == raftStressNoDelay {
+// raftStressDelay sleeps for as much of a delay as the budget allows. If that is nothing, the others
+// can still overtake.
+func raftStressDelay(gp *g, wantedNs int64) {
+	if wantedNs == raftStressNoDelay || !raftStressMayDelay() {
 		return
 	}
-	s, state, start := &raftStressSchedule, &raftStressDelays, nanotime()
-	if state.usedUntil < start {
-		state.usedUntil = start
+	s, ns := &raftStressSchedule, raftStressAffordable(wantedNs)
+	isStall := s.delayAt == raftStressStalls
+	onlyYields := ns == 0 && (wantedNs > 0 || isStall)
+	if onlyYields && !raftStressCanBeOvertaken(gp) || !raftStressAllows(gp, ns) {
+		return
 	}
-	isInShare := state.usedUntil-start <= int64(s.share*raftStressBurstUnits*s.unitNs)
-	if raftStressMayDelay() && isInShare && raftStressAllows(gp, ns) {
-		if s.delayAt != raftStressStalls {
-			state.usedUntil += int64(s.share) * ns
-		} else {
-			RaftStressNoteOutsideLab("+delay", ns)
+	if isStall {
+		raftStressNoteDelay(gp, ns)
+		if s.isListed != 0 && !raftStressIsInBubble(gp) {
+			raftStressTell(raftStressStalled, gp, gp.raftStress.at, ns)
 		}
-		raftStressInjectDelay(gp, ns)
+	}
+	if onlyYields {
+		raftStressLetAllPass(gp, raftStressNow()+raftStressFairNs)
+		return
+	}
+	if ns > 0 && !raftStressIsInBubble(gp) {
+		raftStressCharge(ns)
+	}
+	raftStressInjectDelay(gp, ns)
+}
+
+func raftStressNoteDelay(gp *g, ns int64) {
+	if gp.raftStress.lateTimer != 0 {
+		RaftStressNoteOutsideLab("+lateTimer", ns)
+	} else {
+		RaftStressNoteOutsideLab("+delay", ns)
 	}
 }
 
@@ -230,8 +245,14 @@ func RaftStressDelayReply() int64 {
 	ns := own.delayNs(own.at, 0, raftStressAtReply)
 	if s.delayAt != raftStressHeldReplies {
 		raftStressDelay(gp, ns)
-	} else if ns != raftStressNoDelay && raftStressMayDelay() && raftStressAllows(gp, ns) {
-		return ns / 1e6
+		return 0
 	}
-	return 0
+	if ns == raftStressNoDelay || !raftStressMayDelay() {
+		return 0
+	}
+	if ns = raftStressAffordable(ns); !raftStressAllows(gp, ns) {
+		return 0
+	}
+	raftStressCharge(ns)
+	return ns / 1e6
 }

@@ -38,10 +38,11 @@ const (
 
 // The host knows the address and the layout of this variable.
 var raftStressState struct {
-	// The host passes the first three fields on to the process that runs next. The hash is that of
+	// The host passes the first four fields on to the process that runs next. The hash is that of
 	// the order in which goroutines have run.
 	hash, switches uint64
 	counters       [4]int32
+	budget         raftStressBudget
 	// The clock, and the time at which a busy process must let the others run.
 	nowNs, shareAtNs float64
 	// How often a goroutine has got the processor since the host resumed this process.

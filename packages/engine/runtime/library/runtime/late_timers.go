@@ -1,52 +1,47 @@
-// On a busy machine, timers are late: sleeps, timers, tickers, deadlines and callbacks. A stall or
-// a slow line decides that when the timer is set, and is a switch at the line that sets it.
+// On a busy machine, timers are late: sleeps, timers, tickers, deadlines and callbacks. Here a timer
+// always fires on time, so that Go's guarantees about order and deadlines hold, but the goroutine
+// that it wakes or starts is late. That is a switch at the line that has set the timer.
 //
 // WebAssembly compiles this file, too, so it has only what Go 1.20 has.
 
 package runtime
 
-import "unsafe"
+// raftStressLateness passes from a timer to the goroutines that it wakes.
+type raftStressLateness struct {
+	// The return address of the line that has set the timer; 0 if the timer is not late.
+	pc uintptr
+	at raftStressPosition
+	// The stall. A slow line chooses its delay when the timer has fired.
+	ns int64
+	// Whether it is the deadline of a socket. Its callback is on time, and wakes others late.
+	isDeadline bool
+}
 
-// The delay of the callback whose timer is firing, in nanoseconds.
-var raftStressCallbackDelayNs int64
+// The lateness of the timer that is firing.
+var raftStressFiring raftStressLateness
 
-// raftStressTimerDelayNs returns how late the timer is that the running goroutine sets. Only the
+// raftStressLatenessOfTimer decides about the timer that the running goroutine sets. Only the
 // patches of package runtime may call it, because it skips one frame.
 //
 //go:noinline
-func raftStressTimerDelayNs(isCallback bool) int64 {
+func raftStressLatenessOfTimer() raftStressLateness {
 	s, gp := &raftStressSchedule, getg()
-	own := &gp.raftStress
+	own, late := &gp.raftStress, raftStressLateness{ns: raftStressNoDelay}
 	if s.delayAt != raftStressStalls && s.isWatched == 0 || own.isLate || !raftStressMaySwitch(gp) ||
 		raftStressIsInBubble(gp) {
-		return 0
+		return raftStressLateness{}
 	}
-	pc := raftStressTimerOwner()
-	if pc == 0 {
-		return 0
+	late.pc, late.isDeadline = raftStressTimerOwner()
+	if late.pc != 0 && s.isWatched != 0 {
+		late.at = raftStressVisit(raftStressLineOf(late.pc, raftStressAtTimer))
 	}
-	// The goroutine itself is not late at this line.
-	earlier, ns := own.at, int64(raftStressNoDelay)
-	if s.isWatched != 0 {
-		own.at = raftStressVisit(raftStressLineOf(pc, raftStressAtTimer))
-		ns = raftStressSlowNs(gp)
+	if late.pc != 0 && s.delayAt == raftStressStalls {
+		late.ns = own.stallNs(late.at, late.pc, raftStressAtTimer)
 	}
-	if ns == raftStressNoDelay && s.delayAt == raftStressStalls {
-		ns = own.stallNs(own.at, pc, raftStressAtTimer)
-		if ns <= 0 || !raftStressMayDelay() || !raftStressAllows(gp, ns) {
-			ns = raftStressNoDelay
-		}
+	if late.ns == raftStressNoDelay && !raftStressLines.all[late.at.line].isSlow {
+		return raftStressLateness{}
 	}
-	own.at = earlier
-	if ns <= 0 {
-		return 0
-	}
-	RaftStressNoteOutsideLab("+lateTimer", ns)
-	// A leak checker sees the goroutine of a callback on a real machine, too.
-	if !isCallback {
-		raftStressHideFromLeakChecks(ns)
-	}
-	return ns
+	return late
 }
 
 // raftStressTimerOwner returns the return address of the user's line that sets a timer, itself or
@@ -54,45 +49,49 @@ func raftStressTimerDelayNs(isCallback bool) int64 {
 // lab's tester.
 //
 //go:noinline
-func raftStressTimerOwner() uintptr {
+func raftStressTimerOwner() (owner uintptr, isDeadline bool) {
 	var pcs [2 * raftStressDepth]uintptr
 	for _, pc := range pcs[:callers(3, pcs[:])] {
-		file, _ := funcline1(findfunc(pc-1), pc-1, false)
+		function := findfunc(pc - 1)
+		file, _ := funcline1(function, pc-1, false)
 		if raftStressIsOwnFile(file) {
 			break
 		}
+		isDeadline = isDeadline || raftStressHasPrefix(funcname(function), "net.(*deadlineTimer).")
 		if !raftStressIsInLibrary(file, "runtime/", "time/", "context/", "net/", "os/",
 			"internal/poll/", "crypto/tls/") {
 			if raftStressCodeOf(pc) == raftStressUserCode {
-				return pc
+				return pc, isDeadline
 			}
 			break
 		}
 	}
-	return 0
+	return 0, false
 }
 
-// raftStressLater adds a delay to a time or a duration, unless that would overflow.
-func raftStressLater(ns, delayNs int64) int64 {
-	if ns+delayNs < ns {
-		return ns
-	}
-	return ns + delayNs
-}
-
-// raftStressLateCallbackEntry returns the function with which a late callback's goroutine begins.
-func raftStressLateCallbackEntry() *funcval {
-	late := raftStressCallLate
-	return *(**funcval)(unsafe.Pointer(&late))
-}
-
-// With a name in package runtime, stacks would leave the goroutine out.
+// raftStressPassLateness is called when a goroutine becomes ready. The waker may be nil.
 //
-//go:linkname raftStressCallLate sync.raftStressCallLate
-func raftStressCallLate() {
-	gp := getg()
-	entry := *(*func())(unsafe.Pointer(&gp.raftStress.entry))
-	gp.raftStress.entry = nil
-	raftStressSleep(gp, gp.raftStress.startDelayNs)
-	entry()
+//go:nowritebarrierrec
+func raftStressPassLateness(gp, waker *g) {
+	if raftStressFiring.pc != 0 {
+		gp.raftStress.late = raftStressFiring
+	} else if waker != nil && waker != gp && waker.raftStress.late.isDeadline {
+		gp.raftStress.late = waker.raftStress.late
+	}
+}
+
+// raftStressBeLate delays the running goroutine, if a late timer has woken or started it.
+func raftStressBeLate(gp *g) {
+	own := &gp.raftStress
+	if own.late.pc == 0 {
+		return
+	}
+	late, earlier := own.late, own.at
+	own.late = raftStressLateness{}
+	if raftStressMaySwitch(gp) {
+		own.at, own.lateTimer = late.at, late.pc
+		raftStressBeSlow(gp)
+		raftStressDelay(gp, late.ns)
+		own.at, own.lateTimer = earlier, 0
+	}
 }

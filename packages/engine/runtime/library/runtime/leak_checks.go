@@ -16,16 +16,13 @@ var raftStressLeakChecks struct {
 
 // raftStressInjectDelay sleeps for a delay of the schedule or of a slow line.
 func raftStressInjectDelay(gp *g, ns int64) {
-	if !raftStressIsInBubble(gp) {
-		raftStressHideFromLeakChecks(ns)
+	// A leak checker sees the goroutine of a late callback on a real machine, too.
+	isCallback := gp.raftStress.isStarting && gp.raftStress.lateTimer != 0
+	checks := &raftStressLeakChecks
+	if !raftStressIsInBubble(gp) && !isCallback && ns > checks.longestDelayNs {
+		checks.longestDelayNs = ns
 	}
 	raftStressSleep(gp, ns)
-}
-
-func raftStressHideFromLeakChecks(delayNs int64) {
-	if checks := &raftStressLeakChecks; delayNs > checks.longestDelayNs {
-		checks.longestDelayNs = delayNs
-	}
 }
 
 // raftStressAwaitDelays is called before the program lists its goroutines.

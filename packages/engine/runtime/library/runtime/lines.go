@@ -180,6 +180,7 @@ func raftStressParking() {
 	raftStressNoteWait()
 	if own := &getg().raftStress; !own.isLate {
 		own.freeSteps = 0
+		own.poll.hasActed = own.poll.hasActed || !own.isLocking
 	}
 	if gp := getg(); raftStressSchedule.isWatched != 0 && raftStressWaitsAtLine(gp) {
 		_, pc := raftStressCaller(raftStressTesterCode)
@@ -192,6 +193,7 @@ func raftStressParking() {
 func raftStressWoken() {
 	gp := getg()
 	raftStressEndWait()
+	raftStressBeLate(gp)
 	if raftStressSchedule.isWatched != 0 && raftStressWaitsAtLine(gp) && raftStressMaySwitch(gp) {
 		gp.raftStress.at = raftStressVisit(gp.raftStress.at.line)
 		raftStressBeSlow(gp)

@@ -292,7 +292,9 @@ func (note *raftStressNote) writeHeadOf(gp *g, callers int) {
 	raftStressWriteServer(gp)
 	raftStressPut(",[")
 	var pcs [20]uintptr
-	if gp.raftStress.isStarting && callers > 0 {
+	if note.kind == "+lateTimer" {
+		pcs[0], callers = gp.raftStress.lateTimer, 1
+	} else if gp.raftStress.isStarting && callers > 0 {
 		// It has no frames of its own yet, so its go statement stands for them.
 		pcs[0], callers = gp.gopc, 1
 	} else if note.kind == "+wait" {

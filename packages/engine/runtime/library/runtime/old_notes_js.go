@@ -28,3 +28,7 @@ func raftStressIsKilled(*g) bool                           { return false }
 func raftStressBeginWait(gp *g)                            { gp.waitsince = raftStressNow() }
 func raftStressEndWait()                                   {}
 func raftStressShowServer(*g)                              {}
+
+// Nor do they recognise loops that poll.
+func RaftStressPoll([]any) bool { return false }
+func RaftStressPauseLoop()      {}

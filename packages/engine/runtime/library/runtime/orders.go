@@ -34,7 +34,7 @@ var raftStressSchedule struct {
 	// These are the numbers in RAFT_STRESS_SCHEDULE, in its order.
 	random, order, orderRate uint64
 	// The kind of delays and their settings; see delays.go.
-	delayAt, delayRate, maxUnits, unitNs, share, loopUnits, delaysEndMs uint64
+	delayAt, delayRate, maxUnits, unitNs, untimed, loopUnits, delaysEndMs, budgetUs, permille uint64
 	// What an experiment changes; see switches.go.
 	isWatched, isListed, isMasked, lastSwitch uint64
 	// Whether file operations are points.
@@ -86,14 +86,18 @@ type raftStressGoroutine struct {
 	calls uint64
 	// For a timeline, the event in which it began to wait.
 	waitEvent int32
+	// What a late timer has passed to it, and during that delay the address of the timer's line.
+	late      raftStressLateness
+	lateTimer uintptr
+	poll      raftStressPoll
 }
 
 func init() {
 	s := &raftStressSchedule
 	fields := [...]*uint64{
 		&s.random, &s.order, &s.orderRate, &s.delayAt, &s.delayRate, &s.maxUnits, &s.unitNs,
-		&s.share, &s.loopUnits, &s.delaysEndMs, &s.isWatched, &s.isListed, &s.isMasked,
-		&s.lastSwitch, &s.hasFilePoints,
+		&s.untimed, &s.loopUnits, &s.delaysEndMs, &s.budgetUs, &s.permille, &s.isWatched,
+		&s.isListed, &s.isMasked, &s.lastSwitch, &s.hasFilePoints,
 	}
 	at := 0
 	for _, c := range gogetenv("RAFT_STRESS_SCHEDULE") {
@@ -161,6 +165,7 @@ func raftStressPointAfter() {
 // to the first caller outside the packages that use files on behalf of others. Go's own unwinder
 // is fast enough beside a system call, and it also sees inlined functions such as os.Create.
 func RaftStressFilePoint(isAfter bool) {
+	getg().raftStress.poll.hasActed = true
 	if raftStressSchedule.hasFilePoints == 0 || !raftStressMaySwitch(getg()) ||
 		!raftStressHasChoice() && !raftStressHasWatchers() {
 		return
@@ -186,7 +191,7 @@ func RaftStressFilePoint(isAfter bool) {
 // raftStressHasChoice saves the search for the caller of a point at which nothing can happen.
 func raftStressHasChoice() bool {
 	s, pp := &raftStressSchedule, getg().m.p.ptr()
-	return s.delayAt >= raftStressAtPoints || s.isWatched != 0 ||
+	return s.delayAt >= raftStressAtPoints || s.isWatched != 0 || getg().raftStress.poll.isProbing ||
 		s.order != raftStressInTurn && pp != nil && !runqempty(pp)
 }
 
@@ -197,6 +202,7 @@ func raftStressOvertake(code raftStressCode, pc uintptr, phase raftStressPhase) 
 	if code == raftStressQuietCode || !raftStressMaySwitch(gp) {
 		return
 	}
+	own.poll.isProbing, own.poll.hasChecked = false, true
 	if s.isWatched != 0 {
 		own.at = raftStressVisit(raftStressLineOf(pc, phase))
 		raftStressBeSlow(gp)
@@ -259,8 +265,10 @@ func RaftStressMeasure(change int) {
 func raftStressEntryOf(fn *funcval) *funcval {
 	s, own := &raftStressSchedule, &getg().raftStress
 	own.childAt, own.startDelayNs = raftStressPosition{}, raftStressNoDelay
-	if raftStressCallbackDelayNs != 0 {
-		return raftStressLateCallbackEntry()
+	late := raftStressStartLate
+	lateEntry := *(**funcval)(unsafe.Pointer(&late))
+	if raftStressFiring.pc != 0 && !raftStressFiring.isDeadline {
+		return lateEntry
 	}
 	if s.delayAt < raftStressAtStarts && s.isWatched == 0 || fn == nil || raftStressMeasurements > 0 {
 		return fn
@@ -283,8 +291,7 @@ func raftStressEntryOf(fn *funcval) *funcval {
 	if own.startDelayNs == raftStressNoDelay && !raftStressLines.all[own.childAt.line].isSlow {
 		return fn
 	}
-	late := raftStressStartLate
-	return *(**funcval)(unsafe.Pointer(&late))
+	return lateEntry
 }
 
 // With a name in package runtime, stacks would leave the goroutine out.
@@ -295,6 +302,7 @@ func raftStressStartLate() {
 	entry := *(*func())(unsafe.Pointer(&gp.raftStress.entry))
 	gp.raftStress.entry = nil
 	gp.raftStress.isStarting = true
+	raftStressBeLate(gp)
 	raftStressBeSlow(gp)
 	raftStressDelay(gp, gp.raftStress.startDelayNs)
 	gp.raftStress.isStarting = false
@@ -314,9 +322,6 @@ func raftStressCreated(gp *g, fn *funcval) {
 		// A timer has started it.
 		own.random = raftStressDraw()
 	}
-	if raftStressCallbackDelayNs != 0 {
-		own.startDelayNs, raftStressCallbackDelayNs = raftStressCallbackDelayNs, 0
-	}
 	own.priority = uint32(own.draw() >> 32)
 	if gp.startpc != fn.fn {
 		own.entry = fn
@@ -327,6 +332,11 @@ func raftStressCreated(gp *g, fn *funcval) {
 //
 //go:nowritebarrierrec
 func raftStressReady(gp *g) {
+	waker := getg().m.curg
+	raftStressPassLateness(gp, waker)
+	if waker != nil && !gp.raftStress.isLocking && !raftStressIsCollecting() {
+		waker.raftStress.poll.hasActed = true
+	}
 	if raftStressSchedule.order == raftStressByPriority && !gp.raftStress.hasYielded &&
 		!raftStressGarbage.isCollected {
 		gp.raftStress.readySince = raftStressNow()

@@ -70,7 +70,8 @@ func raftStressSourceAt(pc uintptr) (string, int) {
 	return file, int(line)
 }
 
-func raftStressSwitches() *uint64 { return &raftStressState.switches }
+func raftStressSwitches() *uint64              { return &raftStressState.switches }
+func raftStressBudgetOfRun() *raftStressBudget { return &raftStressState.budget }
 
 //go:nowritebarrierrec
 func raftStressSendSwitch(text []byte) {

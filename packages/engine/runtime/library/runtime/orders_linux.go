@@ -24,7 +24,8 @@ func raftStressWakeWatchers() {
 	}
 }
 
-func raftStressSwitches() *uint64 { return &raftStressShared.scheduled }
+func raftStressSwitches() *uint64              { return &raftStressShared.scheduled }
+func raftStressBudgetOfRun() *raftStressBudget { return &raftStressShared.budget }
 
 //go:nowritebarrierrec
 func raftStressSendSwitch(text []byte) {

@@ -45,6 +45,7 @@ type raftStressSharedMemory struct {
 	lastWait, waited int64
 	// The number of the latest switch of the schedule; see switches.go.
 	scheduled uint64
+	budget    raftStressBudget
 	// The number of reports, and whether one has shown a violation, so that the run ends.
 	reports    uint64
 	isViolated bool

@@ -14,9 +14,12 @@ const (
 	raftStressSwitched = 's'
 	// A slow line has delayed a goroutine for the first time.
 	raftStressSlowed = 'l'
-	// A stall is chosen, and then each line of its stack. Its switch follows if it takes place.
+	// A stall is chosen, and then each line of its stack. Later it may take place, after its switch.
 	raftStressStallChosen = 'p'
 	raftStressStallFrame  = 'f'
+	raftStressStalled     = 't'
+	// A loop polls; see polling.go. Runs that are not watched send this too.
+	raftStressPolled = 'b'
 	// A line from which a visit of a slow line was reached.
 	raftStressCalledFrom = 'c'
 	// A line has made a choice. Its options replace the visit, and its case the delay.
@@ -94,14 +97,13 @@ func raftStressBeSlow(gp *g) {
 	if ns == raftStressNoDelay {
 		return
 	}
-	// Nothing overtakes a goroutine if all others wait or yield too.
-	if pp := gp.m.p.ptr(); ns != 0 || pp.runqtail-pp.runqhead > raftStressYielding {
-		RaftStressNoteOutsideLab("+delay", ns)
+	if ns != 0 || raftStressCanBeOvertaken(gp) {
+		raftStressNoteDelay(gp, ns)
 	}
 	if ns != 0 && !raftStressIsInBubble(gp) {
 		raftStressInjectDelay(gp, ns)
 	} else if line.hasDelay {
-		raftStressLetAllPass(gp)
+		raftStressLetAllPass(gp, maxWhen)
 	} else {
 		raftStressYield(gp, [...]int{1, 1, 2, 16}[own.draw()>>62])
 	}
@@ -139,15 +141,25 @@ func raftStressTellStall(at raftStressPosition) {
 	}
 }
 
-// raftStressLetAllPass yields until all other goroutines wait, or do the same.
-func raftStressLetAllPass(gp *g) {
+// raftStressCanBeOvertaken is false if all other goroutines wait, or let all others pass.
+func raftStressCanBeOvertaken(gp *g) bool {
+	pp := gp.m.p.ptr()
+	return pp.runqtail-pp.runqhead > raftStressYielding
+}
+
+// raftStressLetAllPass yields until all other goroutines wait or do the same, or until a time.
+func raftStressLetAllPass(gp *g, until int64) {
 	raftStressYielding++
-	for turns := 0; turns < raftStressMostYields; turns++ {
+	// Otherwise the order by priority would choose it again at once.
+	priority := gp.raftStress.priority
+	gp.raftStress.priority = 0
+	for turns := 0; turns < raftStressMostYields && raftStressNow() < until; turns++ {
 		if pp := gp.m.p.ptr(); pp.runqtail-pp.runqhead < raftStressYielding {
 			break
 		}
 		raftStressYield(gp, 1)
 	}
+	gp.raftStress.priority = priority
 	raftStressYielding--
 }
 

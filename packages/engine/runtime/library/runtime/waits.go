@@ -42,6 +42,7 @@ func raftStressLocking(lock unsafe.Pointer) uintptr {
 //go:linkname raftStressLocked
 func raftStressLocked(lock unsafe.Pointer, pc uintptr) {
 	getg().raftStress.isLocking = false
+	getg().raftStress.poll.locks++
 	row := raftStressRowOf(uintptr(lock))
 	for i := range row {
 		if row[i].lock == 0 {
@@ -66,6 +67,7 @@ func raftStressUnlocked(lock unsafe.Pointer) {
 	if found != nil {
 		found.lock = 0
 	}
+	getg().raftStress.poll.unlocked()
 	raftStressPointAfter()
 }
 

@@ -131,7 +131,7 @@ export class HostCalls {
     }
   }
 
-  result(): Pick<RunEnd, "switches" | "stacks" | "lastEvent" | "refusedDials"> {
+  result(): Pick<RunEnd, "switches" | "pollingLoops" | "stacks" | "lastEvent" | "refusedDials"> {
     const stacks = this.#stacks !== "" && { stacks: this.#stacks };
     const refusedDials = this.#dials.addresses;
     return { ...this.#switches.result(), ...stacks, lastEvent: this.events, refusedDials };

@@ -24,27 +24,27 @@ export const blocked = -(2 ** 31);
 export type Wake = () => void;
 
 /** The offsets of the fields of `raftStressState`, by their type. */
-export const timeFields = { nowNs: 32, shareAtNs: 40 } as const;
+export const timeFields = { nowNs: 48, shareAtNs: 56 } as const;
 export const numberFields = {
-  turns: 48,
-  number: 52,
-  handle: 56,
-  goroutine: 60,
-  result: 64,
+  turns: 64,
+  number: 68,
+  handle: 72,
+  goroutine: 76,
+  result: 80,
 } as const;
 export const flagFields = {
-  isViolated: 68,
-  isFree: 69,
-  hasPrograms: 70,
-  printsStacks: 71,
-  isPaused: 72,
-  mayChooseProcess: 73,
+  isViolated: 84,
+  isFree: 85,
+  hasPrograms: 86,
+  printsStacks: 87,
+  isPaused: 88,
+  mayChooseProcess: 89,
 } as const;
 type OffsetIn<Fields> = Fields[keyof Fields];
 
 /** The number of 32-bit words in the first fields, which all processes of a run share. */
 export const sharedWords = timeFields.nowNs / 4;
-const stateBytes = 80;
+const stateBytes = 96;
 
 /** Reads and writes `raftStressState` in the memory of a process. */
 export class ProcessState {
