@@ -181,12 +181,27 @@ export function selectedLevel(test: string, args: readonly string[]): number {
 
 /**
  * Returns the arguments for a run of one test. `args` are those of a GoSelection, whose -test.run
- * selects subtests.
+ * selects subtests. With `testOrder`, those tests run too, in that order if the binary is patched.
  */
-export function runArguments(test: string, args: readonly string[]): readonly string[] {
-  const alternatives = alternativesForTest(test, args);
-  const pattern = alternatives.map((levels) => levels.join("/")).join("|") || patternOf(test);
-  return ["-test.run", pattern, ...withoutFlag("run", args)];
+export function runArguments(
+  test: string,
+  args: readonly string[],
+  testOrder = test,
+): readonly string[] {
+  const given = alternativesOf("run", args);
+  const patternFor = (each: string) => {
+    const alternatives = given.filter(([top]) => top === patternOf(each));
+    return alternatives.map((levels) => levels.join("/")).join("|") || patternOf(each);
+  };
+  const tests = new Set([...(testOrder === test ? [] : testOrder.split(",")), test]);
+  // Only verbose output has the result of each test.
+  const several = tests.size > 1 ? ["-test.v", "-test.failfast"] : [];
+  return [
+    "-test.run",
+    [...tests].map(patternFor).join("|"),
+    ...several,
+    ...withoutFlag("run", args),
+  ];
 }
 
 const testName = /(?:Test|Fuzz|Example)[\p{L}\p{N}_]*/u.source;

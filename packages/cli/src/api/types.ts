@@ -41,6 +41,9 @@ export interface CommandOptions {
   startTime: string;
   checkState: boolean;
   checkFields: List;
+  shuffle: boolean;
+  testOrder: List;
+  vet: boolean;
   codeHooks: boolean;
   fastMachine: boolean;
   coverprofile: string;

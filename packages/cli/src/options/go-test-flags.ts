@@ -11,6 +11,8 @@ const renamed: Readonly<Record<string, string>> = {
   failfast: "--bail",
   cover: "--coverage",
   coverprofile: "--coverprofile",
+  shuffle: "--shuffle",
+  vet: "--vet",
 };
 
 /** Flags that are passed to the test binary. */
@@ -18,13 +20,9 @@ const forwarded = ["run", "skip", "short", "parallel", "cpu", "fullpath"];
 
 const withoutValue = ["race", "failfast", "cover", "short", "fullpath", "artifacts"];
 
-const separateProcesses = "each test runs in its own process";
-
 /** Flags that are common in CI commands, with the reason why each has no effect here. */
 const withoutEffect: Readonly<Record<string, string>> = {
-  shuffle: separateProcesses,
   artifacts: "the files of a failed run are kept beside its log",
-  vet: "go vet warnings are printed, but do not stop the tests",
   covermode: "a profile counts the runs that reach each block",
   coverpkg: "the tests of a package cover only that package",
 };
@@ -48,11 +46,14 @@ const refused: Readonly<Record<string, string>> = {
  * own options.
  */
 const ownOptions = ["timeout", "tags", "race", "coverprofile", "json", "exec"];
+/** As options of raft-stress, these have no value. */
+const ownToggles = ["shuffle", "vet"];
 
 /** Splits an argument that may be a `go test` flag into its name and value. */
 function parseFlag(word: string): { readonly name: string; readonly value: string | undefined } {
   const [, start, name = "", value] = /^(--?(?:test\.)?)(\w+)(?:=(.*))?$/s.exec(word) ?? [];
-  return { name: start === "--" && ownOptions.includes(name) ? "" : name, value };
+  const isOwn = ownOptions.includes(name) || (ownToggles.includes(name) && value === undefined);
+  return { name: start === "--" && isOwn ? "" : name, value };
 }
 
 function isFalse(value: string): boolean {
@@ -83,7 +84,10 @@ export function translateGoTestFlags(
     else if (name === "v") translated.push(...(isFalse(value ?? "true") ? [] : ["-v"]));
     else if (Object.hasOwn(renamed, name) || forwarded.includes(name)) {
       const text = value ?? (withoutValue.includes(name) ? "true" : nextValue(word, rest));
-      if (name === "parallel") warn(`-parallel applies only to subtests: ${separateProcesses}`);
+      if (name === "shuffle" && text !== "on" && text !== "off")
+        warn(`-shuffle=${text} is taken as -shuffle=on: here --seed chooses the orders`);
+      if (name === "vet" && text !== "off" && text !== "")
+        warn(`-vet=${text} has no effect: the default checks of go test are made`);
       if (forwarded.includes(name)) args.push(argumentOf(name, text));
       else translated.push(...optionOf(name, text));
     } else if (Object.hasOwn(withoutEffect, name)) {
@@ -110,6 +114,8 @@ function argumentOf(name: string, value: string): string {
 
 function optionOf(name: string, value: string): readonly string[] {
   if (withoutValue.includes(name)) return isFalse(value) ? [] : [renamed[name]!];
+  if (name === "shuffle") return value === "off" ? [] : ["--shuffle"];
+  if (name === "vet") return value === "off" ? ["--no-vet"] : [];
   if (name === "tags" && value === "") return [];
   // In `go test`, a timeout of 0 means no limit.
   const isNoLimit = name === "timeout" && /^(?:0|(?:[0.]+(?:[nuµm]?s|m|h))+)$/.test(value);
@@ -117,15 +123,21 @@ function optionOf(name: string, value: string): readonly string[] {
 }
 
 /**
- * Extracts the test binary's arguments from GOFLAGS, and returns a warning for each flag that
- * corresponds to a raft-stress option. The go tool reads the build flags itself.
+ * Extracts the test binary's arguments and some options from GOFLAGS, and returns a warning for
+ * each other flag that corresponds to an option. The go tool reads the build flags itself.
  */
 export function fromGoFlags(flags: ReadonlyMap<string, string>) {
   const all = [...flags].map(([name, value]) => [name.replace(/^test\./, ""), value] as const);
+  const given = new Map(all);
   return {
+    options: {
+      ...((given.get("shuffle") ?? "off") !== "off" && { shuffle: true }),
+      ...(given.get("vet") === "off" && { vet: false }),
+    },
     args: all.flatMap(([name, value]) => (forwarded.includes(name) ? argumentOf(name, value) : [])),
     warnings: all
-      .filter(([name]) => Object.hasOwn(renamed, name) && name !== "tags" && name !== "race")
+      .filter(([name]) => Object.hasOwn(renamed, name))
+      .filter(([name]) => !["tags", "race", ...ownToggles].includes(name))
       .map(([name]) => `-${name} in GOFLAGS does not apply: pass it on the command line`),
   };
 }

@@ -235,6 +235,22 @@ const go = {
     parse: (text) => (parseTimeOfDay(text) === undefined ? undefined : text),
     description: "The time of day in UTC at which each run starts.",
   }),
+  shuffle: toggle(
+    "Run the plain Go tests of a package in one process, in an order that the seed chooses, to " +
+      "find tests that affect each other. The same as -shuffle=on.",
+  ),
+  testOrder: option<string>({
+    argument: "LIST",
+    isList: true,
+    expected: "names of tests, such as TestGrow,TestQuorum",
+    parse: (text) => (/^[^,\s]+(?:,[^,\s]+)*$/.test(text) ? text : undefined),
+    description:
+      "Run each selected Go test in one process with these, in this order. It comes last if " +
+      "the list does not name it.",
+  }),
+  vet: toggle("Let a Go package pass although go vet has findings. The same as -vet=off.", {
+    default: true,
+  }),
   codeHooks: toggle(
     "Run plain Go tests and real servers with the hooks that record their code. Use it if `logs` " +
       "says that a failure was not found again with these hooks.",
@@ -509,6 +525,7 @@ export function namesCode(values: Partial<Record<OptionName, unknown>>): boolean
 /** Returns the options that affect which run a Go test's seed produces. */
 export function variationOf(given: Variation) {
   const { plan, workloads, schedules, slowLines, startTime, maxStall } = given;
-  const { codeHooks = false, fastMachine = false } = given;
-  return { plan, workloads, schedules, slowLines, startTime, maxStall, codeHooks, fastMachine };
+  const { testOrder, codeHooks = false, fastMachine = false } = given;
+  const texts = { plan, workloads, schedules, slowLines, startTime, maxStall, testOrder };
+  return { ...texts, codeHooks, fastMachine };
 }

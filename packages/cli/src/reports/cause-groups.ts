@@ -53,7 +53,7 @@ function importanceOfGroup({ root, symptoms }: CauseGroup): Importance {
   return {
     isNew: all.some(({ isNew }) => isNew),
     isKnownBug: all.every(({ isKnownBug }) => isKnownBug),
-    needsStalls: all.every(({ needsStalls }) => needsStalls),
+    needsDelay: all.every(({ needsDelay }) => needsDelay),
     count: all.reduce((sum, { count }) => sum + count, 0),
   };
 }

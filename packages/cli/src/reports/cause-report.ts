@@ -123,7 +123,9 @@ function commandsOf(cause: Cause, shown: ShownCause, ending: ClosingOptions): re
   // With --commit, only a command that names the log tests the same code.
   const isInCopy = commitCopy() !== undefined;
   const withLog = replayByLog(shown);
-  const replay = (isInCopy ? withLog : undefined) ?? proof?.command;
+  // The whole order of a shuffled run is too long for a command.
+  const hasLongOrder = shown.run.variation?.testOrder !== undefined && proof?.rate === undefined;
+  const replay = (isInCopy || hasLongOrder ? withLog : undefined) ?? proof?.command;
   const exact = !isInCopy && userShell() === "posix" ? external?.command : undefined;
   // An external run may have written files.
   const files = log?.replace(/\.log$/, ".artifacts");

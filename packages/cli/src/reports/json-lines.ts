@@ -23,7 +23,7 @@ import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import { stateSummary } from "../results/qualifications/state-checks.ts";
 import type { CaseResult, RunFinished } from "../results/run-result.ts";
-import { stalledRuns } from "../results/stalls.ts";
+import { neededDelayOf, stalledRuns } from "../results/stalls.ts";
 import {
   acceptedCauses,
   casesOf,
@@ -222,6 +222,7 @@ function causeFields(report: Report, tally: Tally): readonly JsonCause[] {
       reason: failure?.reason,
       failed: count,
       stalled: stalledRuns(cause) || undefined,
+      neededDelayMs: neededDelayOf(cause, failure),
       control: control && publicPart("control", control),
       comparison: comparison && publicPart("comparison", comparison),
       leads: leads?.map((lead) => publicPart("lead", lead)),

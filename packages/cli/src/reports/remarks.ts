@@ -27,6 +27,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...comparedFieldLines(tally),
     ...caseLines(tally),
     ...discardedLines(tally),
+    ...pollingLines(tally),
     ...busyLines(tally),
     ...longRunLines(tally),
     ...distinct(tally.facts.of("slowed")).map(({ line, source }) => `Slow line ${line}: ${source}`),
@@ -44,6 +45,13 @@ function discardedLines({ facts }: Tally): readonly string[] {
       `Passing runs changed tracked files, such as ${file}. The changes were discarded, because ` +
       "runs work in a copy: use go test to keep them",
   );
+}
+
+function pollingLines({ facts }: Tally): readonly string[] {
+  const lines = distinct(facts.of("pollingLoop")).map(({ line }) => line);
+  const advice = "Let such a loop block on a sync.Cond or a channel, or sleep in each round";
+  const text = `A busy loop polls at ${lines.slice(0, 3).join(", ")}, which occupies a processor under go test`;
+  return lines.length === 0 ? [] : [`${text}. ${advice}`];
 }
 
 function busyLines({ facts }: Tally): readonly string[] {

@@ -1,5 +1,5 @@
-// What a report says first: whether a failure may come from the simulation of a Go test.
-import { needsStalls } from "../results/stalls.ts";
+// What a report says first: what the simulation of a Go test has contributed to a failure.
+import { neededDelayOf } from "../results/stalls.ts";
 import type { Cause } from "../results/tally.ts";
 import type { ShownCause } from "./shown-cause.ts";
 
@@ -12,15 +12,12 @@ const controlTexts = {
 
 /** Returns a sentence, if there is one, and the command of the control run that it mentions. */
 export function simulationRemark(cause: Cause, { failure }: ShownCause) {
-  const { count, shortest } = cause;
-  const { control } = shortest;
-  if (control !== undefined) {
-    // The control group of an experiment has passed in the simulation.
-    if (failure.proof?.lines !== undefined) return undefined;
-    const sentence = controlTexts[control.outcome];
-    return sentence === undefined ? undefined : { sentence, command: control.command };
-  }
-  if (!needsStalls(cause, failure)) return undefined;
-  const runs = count === 1 ? "The failed run" : `All ${count} failed runs`;
-  return { sentence: `${runs} had injected stalls, as on a busy machine.`, command: undefined };
+  const { control } = cause.shortest;
+  // The control group of an experiment has passed in the simulation.
+  const sentence = control && !failure.proof?.lines && controlTexts[control.outcome];
+  if (sentence) return { sentence, command: control.command };
+  const ms = neededDelayOf(cause, failure);
+  if (ms === undefined) return undefined;
+  const amount = ms === 0 ? "no injected delay" : `about ${ms} ms of injected delay in total`;
+  return { sentence: `This failure needs ${amount}.`, command: undefined };
 }

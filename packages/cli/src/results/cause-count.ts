@@ -25,6 +25,8 @@ export interface CauseCount {
   underLoad: number;
   /** How many of them had the Go schedule `stalls`. */
   stalled?: number;
+  /** The least injected delay with which an experiment has seen this failure. */
+  neededDelayMs?: number | undefined;
   /** In how many of them another cause came first. */
   later?: number;
   /** How many of them had a chosen seed: see `RunResult`. */
@@ -171,6 +173,9 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
     ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
+    ...(second.neededDelayMs !== undefined && {
+      neededDelayMs: Math.min(second.neededDelayMs, first.neededDelayMs ?? Infinity),
+    }),
     ...(second.later && { later: (first.later ?? 0) + second.later }),
     ...(second.chosen && { chosen: (first.chosen ?? 0) + second.chosen }),
     ...(second.extraRuns && { extraRuns: sumOf(second.extraRuns, first.extraRuns) }),

@@ -1,5 +1,5 @@
 // The order of causes, in which they are explained and reported.
-import { needsStalls } from "./stalls.ts";
+import { needsDelay } from "./stalls.ts";
 import type { Cause } from "./tally.ts";
 
 export interface Importance {
@@ -7,7 +7,7 @@ export interface Importance {
   readonly isNew: boolean;
   /** Whether it is a known bug of a library, which must not bury those of the user. */
   readonly isKnownBug: boolean;
-  readonly needsStalls: boolean;
+  readonly needsDelay: boolean;
   /** The number of its runs. */
   readonly count: number;
 }
@@ -17,7 +17,7 @@ export function importanceOf(cause: Cause): Importance {
   return {
     isNew: cause.standing === "new",
     isKnownBug: failure?.knownBug !== undefined && failure.cause === cause.text,
-    needsStalls: needsStalls(cause, failure),
+    needsDelay: needsDelay(cause, failure),
     count: cause.count,
   };
 }
@@ -27,7 +27,7 @@ export function byImportance(a: Importance, b: Importance): number {
   return (
     Number(b.isNew) - Number(a.isNew) ||
     Number(a.isKnownBug) - Number(b.isKnownBug) ||
-    Number(a.needsStalls) - Number(b.needsStalls) ||
+    Number(a.needsDelay) - Number(b.needsDelay) ||
     b.count - a.count
   );
 }

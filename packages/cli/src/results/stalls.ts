@@ -5,8 +5,9 @@ import type { Cause } from "./tally.ts";
 export function stallText({ atMs, delayMs, phase, place, callers }: InjectedStall): string {
   const where =
     { start: "at the start of the goroutine of", timer: "in the timer of" }[phase] ?? phase;
+  const length = delayMs > 0 ? `for ${Number(delayMs.toFixed(2))} ms` : "until the others wait";
   const from = callers.length > 0 ? `, called from ${callers.join(", ")}` : "";
-  return `at ${(atMs / 1000).toFixed(3)} s for ${delayMs} ms, ${where} ${place}${from}`;
+  return `at ${(atMs / 1000).toFixed(3)} s ${length}, ${where} ${place}${from}`;
 }
 
 /** Reports whether experiments have shown that a failure does not need its run's stalls. */
@@ -21,7 +22,17 @@ export function stalledRuns({ tests }: Cause): number {
   return tests.reduce((sum, { found }) => sum + (found.stalled ?? 0), 0);
 }
 
-/** Reports whether all runs of a cause had stalls, and no experiment has ruled them out. */
-export function needsStalls(cause: Cause, shown: RunFailure | undefined): boolean {
+/** Returns the least injected delay with which experiments have seen a cause, if that is known. */
+export function neededDelayOf({ tests }: Cause, shown: RunFailure | undefined): number | undefined {
+  const measured = tests.flatMap(({ found }) => found.neededDelayMs ?? []);
+  if (measured.length === 0) return undefined;
+  if (shown && needsNoStalls(shown)) return 0;
+  return Number(Math.min(...measured, shown?.proof?.delayedMs ?? Infinity).toPrecision(2));
+}
+
+/** Until that is measured, a cause is taken to need delay if all its runs had stalls. */
+export function needsDelay(cause: Cause, shown: RunFailure | undefined): boolean {
+  const ms = neededDelayOf(cause, shown);
+  if (ms !== undefined) return ms > 0;
   return stalledRuns(cause) >= cause.count && !(shown && needsNoStalls(shown));
 }

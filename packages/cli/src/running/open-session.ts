@@ -96,6 +96,7 @@ export async function openSession(
     ...(isChosenClock ? ["real clock"] : []),
     ...(options.testArgs ? [options.testArgs] : []),
     ...Object.values(variationOf(options)).filter((text) => typeof text === "string"),
+    ...(options.shuffle ? ["shuffled"] : []),
     ...(options.skipInvariants ? [`without ${options.skipInvariants.join(" and ")}`] : []),
   ].join(", ");
   const { iterations } = goalOf(options);

@@ -4,10 +4,11 @@ import type { RunOrder } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { RunHashes, RunResult } from "../results/run-result.ts";
-import type { CauseCount } from "../results/tally.ts";
+import type { CauseCount, FailedRun } from "../results/tally.ts";
 import type { Hashes } from "../results/tested-files.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
 import type { BranchRuns } from "./branch-runs.ts";
+import type { Budget } from "./budget.ts";
 import type { Executor } from "./executor.ts";
 import type { Investigation, ReduceRequest, Reduction } from "./reduction.ts";
 import type { OpenRequest, Session } from "./request.ts";
@@ -56,6 +57,8 @@ export interface Backend {
   readonly executor: Executor;
   /** Shrinks a failure, and records the run to show. Absent if runs are not reproducible. */
   reduce?(request: ReduceRequest): Promise<Reduction>;
+  /** Returns how much injected delay the failure of a run needs; undefined if that is unknown. */
+  neededDelayMs?(run: FailedRun, cause: string, budget: Budget): Promise<number | undefined>;
   /** Repeats a run without the invariants. Returns undefined if it has no verdict. */
   verdictOfTest?(
     job: Job,

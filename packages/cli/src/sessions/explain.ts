@@ -18,6 +18,7 @@ import { hasEarlierControl, type Session } from "../running/request.ts";
 import { type CauseComparison, openComparison } from "./branches/comparison.ts";
 import { continueViolations } from "./continue-violations.ts";
 import { completeControls } from "./control/extra-runs.ts";
+import { measureNeededDelays } from "./needed-delays.ts";
 import { prepareRecording, recordPages } from "./record-causes.ts";
 
 /** The lines of a proof are tried for so many causes. */
@@ -36,13 +37,15 @@ export interface ExplainOptions {
 }
 
 /**
- * Does the most useful work first: what a lab's own tests say, the searches for each cause in turn,
- * the recordings for their leads, the controls for checking a fix, and the recordings for
+ * Does the most useful work first: the delay that each cause needs, what a lab's own tests say, the
+ * searches for each cause in turn, the recordings for their leads, the controls for checking a fix, and the recordings for
  * report.html. The shrunk runs replace those in the tally, so that `merge` can show them.
  */
 export async function explain(command: Command, options: ExplainOptions): Promise<void> {
   const { found, deadlines, isHurried, onExplained } = options;
   const { report } = command.session.options;
+  if (deadlines.budgetMs >= minBudgetMs)
+    await measureNeededDelays(command, deadlines.searches.part(1 / 3));
   const causes = causesOf(command.tally);
   if (!isHurried) announce(causes.slice(0, explainedCauses), command.session);
   const explainer = new Explainer(command, options);

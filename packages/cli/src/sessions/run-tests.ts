@@ -7,6 +7,7 @@ import { openReportFiles } from "../reports/report-files.ts";
 import { type PageWriter, type Reporting, startReporting } from "../reports/reporting.ts";
 import { dropUnrecordedRuns } from "../reports/resumed-json.ts";
 import { RunRecorder } from "../reports/run-recorder.ts";
+import { TimeSinks } from "../reports/time-sinks.ts";
 import { warningLines } from "../reports/warnings.ts";
 import { KnownCauses } from "../results/accepted/known-causes.ts";
 import { causesOfRun } from "../results/cause-count.ts";
@@ -201,6 +202,7 @@ async function executeRuns(
   if (backend.furtherRuns)
     for (const i of session.tests.keys()) order.extend(i, -order.expected(i));
   const sharesTime = options.for !== undefined && command.subject.checkout && !options.sequential;
+  const sinks = new TimeSinks();
   const runner = new Runner({
     ...session,
     ...goal,
@@ -229,6 +231,8 @@ async function executeRuns(
       if (decided.size > 0)
         for (const [i, { name }] of session.tests.entries()) if (decided.has(name)) order.drop(i);
       reporting.onRun(run);
+      const sink = options.go === undefined || options.quiet ? undefined : sinks.add(run.result);
+      if (sink !== undefined) output.notify(`raft-stress: ${sink}`);
     },
     onRound,
     extendOrder:

@@ -212,6 +212,7 @@ export const commonChanges: Changes = {
     "(c *common) Fail": { begin: "raftStressFail(c)" },
     "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
     "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressTimeOut()"),
+    "(m *M) Run": before("parseCpuList()", "raftStressSortTests(m.tests)"),
     "type common": { end: "raftStressHasSkipped bool" },
     "(t *T) report": { begin: "raftStressEnd(&t.common)" },
     "(f *F) report": { begin: "raftStressEnd(&f.common)" },

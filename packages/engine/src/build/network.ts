@@ -87,6 +87,7 @@ export const networkChanges: Changes = {
         ${returnOnError("raftStressFind(fd.raddr)")}`,
       ),
       { from: 'ua.Name != ""', to: "ua.Name != raftStressNoName" },
+      before("return wrapErr(syscall.EADDRINUSE)", "raftStressInUse(nil)"),
       after("wrapErr(syscall.EADDRINUSE) }", "raftStressPublish(fd.fakeAddr.address, true)"),
       after(
         "fa := fakeAddr(raddr)",

@@ -63,6 +63,14 @@ export const orderChanges: Changes = {
       { ...before("delay := now - t.when", "t.raftStressFire()"), since: 23 },
       { ...after("f(arg, seq, delay)", "raftStressFiring.pc = 0"), since: 23 },
     ],
+    // See raftStressBubbles in runtime/notes.go.
+    synctestRun: [
+      {
+        ...after("bubble.now = synctestBaseTime", "raftStressBubbles.nowNs = bubble.now"),
+        since: 25,
+      },
+      { ...before("bubble.now = next", "raftStressAdvanceBubble(bubble.now, next)"), since: 25 },
+    ],
     // See runtime/leak_checks.go.
     "Stack(buf, all)": { begin: "if all { raftStressAwaitDelays() }" },
     NumGoroutine: { begin: "raftStressBeforeCount()" },

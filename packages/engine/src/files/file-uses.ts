@@ -5,11 +5,18 @@ import { isBeyondModule, type RunLayout } from "./layout.ts";
 import { contains, namesBetween, realPath } from "./paths.ts";
 
 /**
- * What a run is about to do with a path: `read` it, change its `content` or attributes, create or
- * remove that `name`, or `move` it by a rename or a hard link. After an `unknown` use, such as a
+ * What a run is about to do with a path: `read` its attributes, `open` it for reading, change its
+ * `content` or attributes, create or remove that `name`, or `move` it by a rename or a hard link. After an `unknown` use, such as a
  * new symbolic link, any path may lead anywhere.
  */
-export type FileUse = "read" | "content" | "name" | "move" | "unknown";
+export type FileUse = "read" | "open" | "content" | "name" | "move" | "unknown";
+
+/** Paths relative to the run's directory, at which a run could have noticed that files are left out. */
+export interface Lookups {
+  readonly missing: readonly string[];
+  /** The directories that it has opened. */
+  readonly listed: readonly string[];
+}
 
 /** To hear of more paths takes longer than to examine a large copy. */
 const maxWrittenPaths = 500;
@@ -21,6 +28,8 @@ export class FileUses {
   hasLeftModule = false;
   readonly #runDirectory: string;
   readonly #layout: RunLayout;
+  readonly #missing = new Set<string>();
+  readonly #listed = new Set<string>();
   #written: Set<string> | undefined = new Set();
 
   /** `runDirectory` must be a real path. */
@@ -37,6 +46,10 @@ export class FileUses {
     return this.#written && [...this.#written];
   }
 
+  get lookups(): Lookups {
+    return { missing: [...this.#missing], listed: [...this.#listed] };
+  }
+
   /** Call this before the use. The path is absolute, but not normalised. */
   add(use: FileUse, path: string): void {
     const real = realPath(path);
@@ -47,12 +60,22 @@ export class FileUses {
 
     const inRun = use === "unknown" ? undefined : directPathIn(this.#runDirectory, path);
     this.hasLeftModule ||= inRun === undefined || isBeyondModule(this.#layout, inRun);
-    if (use === "read") return;
+    if (use === "read" || use === "open") {
+      if (isPrivate) this.addLookup(real, use === "open");
+      return;
+    }
     // Moving a directory or a link changes what other paths mean.
     const movesOthers = use === "move" && entryAt(path)?.isFile() === false;
     const isFull = this.#written?.size === maxWrittenPaths;
     if (inRun === undefined || movesOthers || isFull) this.#written = undefined;
     else this.#written?.add(inRun);
+  }
+
+  /** `real` is a real path in the run's directory. */
+  addLookup(real: string, isOpened: boolean): void {
+    const [entry, path] = [entryAt(real), namesBetween(this.#runDirectory, real).join("/")];
+    if (entry === undefined) this.#missing.add(path);
+    else if (isOpened && entry.isDirectory()) this.#listed.add(path);
   }
 }
 

@@ -24,6 +24,8 @@ export interface Parts {
   readonly kept: readonly Scan[];
   /** Sentences about the files that runs do not get. */
   readonly warnings: readonly string[];
+  /** The paths of the parts that do not fit. */
+  readonly leftOut: readonly string[];
 }
 
 interface Area {
@@ -38,10 +40,11 @@ interface Area {
 /** Throws TooLargeToCopy, but only for the module. */
 export function chooseParts(area: Area, limits: CopyLimits): Parts {
   const all = scanIfSmall(area, withinRoom(limits.whole, limits));
-  const { kept, warnings } = all ? { kept: all, warnings: [] } : chooseOfLarge(area, limits);
+  const parts = all ? { kept: all, warnings: [], leftOut: [] } : chooseOfLarge(area, limits);
+  const { kept, warnings } = parts;
   const uncopyable = kept.flatMap((part) => part.uncopyable);
   const why = "special files and invalid names are not copied";
-  return { kept, warnings: [...warnings, ...warningsAbout(uncopyable, area, why)] };
+  return { ...parts, warnings: [...warnings, ...warningsAbout(uncopyable, area, why)] };
 }
 
 function scanIfSmall(area: Area, limit: Size): readonly Scan[] | undefined {
@@ -88,7 +91,7 @@ function chooseOfLarge(area: Area, limits: CopyLimits): Parts {
     ...warningsAbout(pathsOf(unused), area, limitText(limits.whole, limits), remedy),
     ...warningsAbout(pathsOf(tooLarge), area, limitText(limits.needed, limits)),
   ];
-  return { kept, warnings };
+  return { kept, warnings, leftOut: pathsOf([...unused, ...tooLarge]) };
 }
 
 function partPaths({ scope, trees, isModule }: Area, ignored: ReadonlySet<string>): string[] {

@@ -1,8 +1,11 @@
 // Gives each run of a package its copy of the user's files, on both engines and in real time.
 
+import { posix } from "node:path";
 import { CopyPool } from "./copy-pool.ts";
 import { DiscardedChanges } from "./discarded.ts";
 import { type DirectoryEntry, directoryEntry, type TreeEntry } from "./entries.ts";
+import type { Lookups } from "./file-uses.ts";
+import { pathInRun } from "./layout.ts";
 import type { LeftFile } from "./left-files.ts";
 import { filesLeftIn } from "./left-files.ts";
 import type { FileSelection } from "./selection.ts";
@@ -72,6 +75,17 @@ export class RunCopy {
   /** Sentences about the files beyond the module that this run may have missed. */
   get warnings(): readonly string[] {
     return this.#usesProject ? this.#copies.files.project.warnings : [];
+  }
+
+  /** Returns the real path of a part that the copy lacks, and that the run has looked for. */
+  missedPart({ missing, listed }: Lookups): string | undefined {
+    const { files } = this.#copies;
+    const leftOut = [...files.module.leftOut, ...(this.#usesProject ? files.project.leftOut : [])];
+    return leftOut.find((real) => {
+      const part = pathInRun(files.layout, real);
+      const isInPart = (path: string) => `${path}/`.startsWith(`${part}/`);
+      return listed.includes(posix.dirname(part)) || missing.some(isInPart);
+    });
   }
 
   /** Adds the rest of the project. The run must wait meanwhile. */

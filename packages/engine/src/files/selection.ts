@@ -23,6 +23,8 @@ export interface SelectedFiles {
   readonly content: DirectoryEntry;
   /** Sentences about the files that runs do not get. */
   readonly warnings: readonly string[];
+  /** The real paths of what is too large for the copy. */
+  readonly leftOut: readonly string[];
 }
 
 /** The files for the runs of one package. */
@@ -41,19 +43,19 @@ export class FileSelection {
   constructor(needs: FileNeeds, layout: RunLayout, limits: CopyLimits) {
     const scope = new ScanScope(needs, layout);
     const area = { scope, trees: [scope.root], isModule: true, linkTargets: [] };
-    const { kept, warnings } = chooseParts(area, limits);
+    const { kept, warnings, leftOut } = chooseParts(area, limits);
     this.layout = layout;
     this.#scope = scope;
     this.#limits = limitsAfter(totalSize(kept), limits);
     this.#moduleParts = kept;
     this.#linkTargets = kept.flatMap((part) => part.linkTargets);
-    this.module = { content: contentOf(kept, scope), warnings };
+    this.module = { content: contentOf(kept, scope), warnings, leftOut };
     this.hasLinkBeyondModule = this.#linkTargets.some((target) =>
       isBeyondModule(layout, pathInRun(layout, target)),
     );
   }
 
-  /** Its content includes that of `module`, but its warnings do not. */
+  /** Its content includes that of `module`, but its other fields do not. */
   get project(): SelectedFiles {
     this.#project ??= this.#selectProject();
     return this.#project;
@@ -63,7 +65,7 @@ export class FileSelection {
     const scope = this.#scope;
     const { project, toolDirectories, hasGitLibrary } = scope.needs;
     const area = { scope, trees: project.trees, isModule: false, linkTargets: this.#linkTargets };
-    const { kept, warnings } = chooseParts(area, this.#limits);
+    const { kept, warnings, leftOut } = chooseParts(area, this.#limits);
     const parts = [...this.#moduleParts, ...kept];
     // runtime.Caller maps all paths below the top into the copy, also those of dependencies.
     const links = toolDirectories
@@ -80,7 +82,7 @@ export class FileSelection {
     const own = repositories.filter(({ workTree }) => scope.levels.has(workTree));
     for (const repository of new Set([...own, ...repositories]))
       content = withEntry(content, repository.place, git.entryOf(repository));
-    return { content, warnings };
+    return { content, warnings, leftOut };
   }
 }
 

@@ -41,6 +41,8 @@ export interface NativeTask {
   /** The user's environment variables, which the run can query. */
   readonly variables: EnvVariables;
   readonly layout: RunLayout;
+  /** Whether some files of the module are too large for the copy. */
+  readonly lacksFiles: boolean;
   /** The real path of the run's directory, which the main thread has prepared. */
   readonly path: string;
   readonly outputFile: string;
@@ -80,7 +82,13 @@ const notesQuery = "\x05";
 const verdictQuery = "\x04";
 /** The first byte of a query that precedes the use of a file; see uses_linux.go. */
 const pathQuery = "\x06";
-const pathAnswerBits = { hasWritten: 1, hasUnknownWrites: 2, hasSharedFile: 4, hasLeftModule: 8 };
+const pathAnswerBits = {
+  hasWritten: 1,
+  hasUnknownWrites: 2,
+  hasSharedFile: 4,
+  hasLeftModule: 8,
+  ignoresReads: 16,
+};
 /** The query for the next of a job's `chargedTurns`; see work_linux.go. */
 const chargeQuery = "\x07";
 /** The first bytes of the queries that only tell of a TCP address; see links_linux.go. */
@@ -278,6 +286,7 @@ class Program {
     if (written === undefined) bits |= pathAnswerBits.hasUnknownWrites;
     if (sharedFile !== undefined) bits |= pathAnswerBits.hasSharedFile;
     if (hasLeftModule) bits |= pathAnswerBits.hasLeftModule;
+    else if (!this.#task.lacksFiles) bits |= pathAnswerBits.ignoresReads;
     this.#answer(bits);
   }
 
@@ -427,6 +436,7 @@ class Program {
       }),
       ...this.#stream.switches.result(),
       ...(this.#stream.stacks.length > 0 && { stacks: `${Buffer.concat(this.#stream.stacks)}` }),
+      lookups: this.#uses.lookups,
       hottestLoop: this.#stream.hottestLoop(),
       chargedTurns: this.#stream.chargedTurns,
       reached: [...this.#reached],

@@ -49,6 +49,7 @@ export class NativeRunner extends BaseRunner {
       },
       variables,
       layout: this.layout,
+      lacksFiles: this.files.module.leftOut.length > 0,
       path: copy.path,
       outputFile: job.outputFile,
       outputLimitBytes: this.outputLimitBytes,

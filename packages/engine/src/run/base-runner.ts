@@ -97,7 +97,8 @@ export abstract class BaseRunner {
   run(job: EngineJob, setup: RunSetup): Promise<EngineRun> {
     const limit = `-test.timeout=${job.timeoutMs ?? this.timeoutMs}ms`;
     const { args = [] } = this.options;
-    return this.#launch(runArguments(job.test, ["-test.paniconexit0", limit, ...args]), job, setup);
+    const all = ["-test.paniconexit0", limit, ...args];
+    return this.#launch(runArguments(job.test, all, job.variation?.testOrder), job, setup);
   }
 
   async #launch(args: readonly string[], job: EngineJob, setup: RunSetup): Promise<EngineRun> {
@@ -133,9 +134,12 @@ export abstract class BaseRunner {
       const run = await this.start(launch, job, copy).finally(() => copy.settle());
       if (job.isTrial || run.stopped === "closed") return run;
       const hasPassed = run.findings?.verdict.outcome === "pass";
-      const fileWarnings = copy.warnings;
-      if (hasPassed) return { ...run, fileWarnings, discardedChange: copy.discardedChange() };
-      return { ...run, fileWarnings, written: copy.filesLeft() };
+      const files = {
+        fileWarnings: copy.warnings,
+        missedPart: run.lookups && copy.missedPart(run.lookups),
+      };
+      if (hasPassed) return { ...run, ...files, discardedChange: copy.discardedChange() };
+      return { ...run, ...files, written: copy.filesLeft() };
     } finally {
       copy.release();
     }

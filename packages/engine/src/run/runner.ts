@@ -1,5 +1,6 @@
 import type { Instrument } from "../build/instrumentation.ts";
 import type { TestBinary } from "../build/target.ts";
+import type { Lookups } from "../files/file-uses.ts";
 import type { LeftFile } from "../files/left-files.ts";
 import type { DialledAddress } from "./refused-dials.ts";
 import type { GoSchedule, ScheduleProfile } from "./schedule.ts";
@@ -184,6 +185,9 @@ export interface EngineRun {
   readonly sharedFile?: string | undefined;
   /** The entries of its directory that the run may have changed; undefined if any may have. */
   readonly writtenPaths?: readonly string[] | undefined;
+  readonly lookups?: Lookups;
+  /** The real path of something that the run has looked for, and that its copy lacks. */
+  readonly missedPart?: string | undefined;
   /** A tracked file that a passing run has changed in its copy. */
   readonly discardedChange?: string | undefined;
   /** Sentences about the files beyond the module that the run may have missed. */

@@ -36,8 +36,8 @@ export interface GoSchedule {
   readonly maxMs: number;
   /** The limit of all delays together; see budget.go. Undefined for none. */
   readonly budgetMs?: number | undefined;
-  /** The number of first stalls that only let others overtake, so that later ones get the budget. */
-  readonly untimed?: number;
+  /** Whether a stall is brief unless a timer is due within it. That saves the budget. */
+  readonly needsTimer?: boolean;
   /** Milliseconds since midnight UTC, possibly more than a day; undefined for the default start. */
   readonly startOfDayMs?: number | undefined;
   /** Default: "in turn", which is FIFO order. */
@@ -59,10 +59,11 @@ const points: GoSchedule = { name: "points", rate: 12, maxMs: 3 };
 const stalls: GoSchedule = { name: "stalls", rate: 1, maxMs: defaultMaxStallMs };
 /**
  * Some bugs need one stall and no other, some need several that add up to a timeout, and some need
- * goroutines to interleave at most of their operations.
+ * goroutines to interleave at most of their operations. The more there are, the shorter they are,
+ * so that the first few do not use up the budget.
  */
 const variedStalls: readonly GoSchedule[] = [
-  ...[1, 2, 4, 8].map((rate) => ({ ...stalls, rate })),
+  ...[1, 2, 4, 8].map((rate) => ({ ...stalls, rate, maxMs: Math.min(50, Math.ceil(100 / rate)) })),
   { ...stalls, rate: 20, maxMs: 3 },
 ];
 const slowLine: GoSchedule = { name: "slow line", rate: 1, maxMs: 0 };
@@ -194,18 +195,10 @@ export function scheduleOf(run: ScheduledRun, profile: ScheduleProfile): GoSched
     ...chosen,
     ...common,
     ...(chosen === slowLine && { rate: rank }),
-    ...(chosen.name === "stalls" && stallsWithin(budgetMs, chosen, random[16]! / 256)),
-  };
-}
-
-/** A run has about this many stalls for each unit of their density, and its budget pays for two. */
-const stallsPerRate = 6;
-
-/** `chance` is between 0 and 1. Short tests have few stalls, so early ones are timed more often. */
-function stallsWithin(budgetMs: number, { rate, maxMs }: GoSchedule, chance: number) {
-  return {
-    maxMs: Math.ceil((maxMs * budgetMs) / defaultMaxStallMs) || 1,
-    untimed: Math.floor(chance ** 2 * stallsPerRate * rate),
+    ...(chosen.name === "stalls" && {
+      maxMs: Math.ceil((chosen.maxMs * budgetMs) / defaultMaxStallMs) || 1,
+      needsTimer: profile.hasVariedStalls === true && random[17]! < 128,
+    }),
   };
 }
 
@@ -222,7 +215,7 @@ const unlimited = 999_999_999;
  */
 export function scheduleVariables(
   seed: string,
-  { name, rate, maxMs, budgetMs, untimed = 0, hasTicks, order = fifoOrder }: GoSchedule,
+  { name, rate, maxMs, budgetMs, needsTimer = false, hasTicks, order = fifoOrder }: GoSchedule,
   profile: ScheduleProfile,
   { slowLines, probe }: Variation = {},
 ): Readonly<Record<string, string>> {
@@ -233,7 +226,7 @@ export function scheduleVariables(
   const { unitNs, loopUnits, endMs } = profile.scale;
   const { only, choices, isListed = false, lastSwitch = unlimited, permille = 1000 } = probe ?? {};
   const delays = [
-    ...[delayNames.indexOf(name), rate, maxMs, unitNs, untimed, loopUnits, endMs],
+    ...[delayNames.indexOf(name), rate, maxMs, unitNs, loopUnits, endMs, needsTimer],
     ...[budgetMs === undefined ? unlimited : 1000 * budgetMs, permille],
   ];
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";

@@ -26,6 +26,8 @@ export interface Variation {
   readonly startTime?: string | undefined;
   /** The limit of all injected delay, such as `200ms`. */
   readonly maxStall?: string | undefined;
+  /** The plain tests that run in one process, in their order. */
+  readonly testOrder?: string | undefined;
   /** Whether a plain test or a real server runs with the hooks that record its code. */
   readonly codeHooks?: boolean;
   /** Whether the run uses the fast machine, unless its job names a machine. */

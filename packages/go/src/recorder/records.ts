@@ -306,7 +306,11 @@ export function recordParser(): (json: string, moment: Moment) => ExecutionRecor
       );
     return framesByAddress.get(key)!;
   };
-  return (json, moment) => {
+  return (line, moment) => {
+    // After the JSON come the microseconds that have passed only under testing/synctest.
+    const end = line.lastIndexOf("]") + 1;
+    const [json, bubbleUs] = [line.slice(0, end), Number(line.slice(end))];
+    if (bubbleUs > 0) moment = { ...moment, atMs: moment.atMs + bubbleUs / 1000 };
     const head = usualHead.exec(json);
     const known = head && sources[Number(head[2])]?.get(head[4]!);
     if (known) {

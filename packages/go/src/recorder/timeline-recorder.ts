@@ -65,6 +65,8 @@ export class TimelineRecorder {
   readonly #panics = new Map<number, Mark>();
   readonly #omittedVisits: Origin[] = [];
   readonly #parse = recordParser();
+  /** The time that has passed only under testing/synctest. */
+  #bubbleMs = 0;
   readonly #decoder = new StringDecoder();
   #line = "";
   #records = 0;
@@ -116,6 +118,7 @@ export class TimelineRecorder {
     if (part.at(-1) !== 10) return undefined;
     const record = this.#parse(this.#line, { position: this.#records++, event, atMs });
     this.#line = "";
+    this.#bubbleMs = record.atMs - atMs;
     return record;
   }
 
@@ -187,7 +190,7 @@ export class TimelineRecorder {
     const state = this.#state;
     const end =
       state.name === "recording"
-        ? { event: run.lastEvent ?? state.event, atMs: run.virtualMs ?? 0 }
+        ? { event: run.lastEvent ?? state.event, atMs: (run.virtualMs ?? 0) + this.#bubbleMs }
         : { event: state.event, atMs: state.atMs };
     this.#builder.addEnd(panic?.origin ?? end, failure?.reason);
   }

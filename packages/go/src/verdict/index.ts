@@ -12,6 +12,7 @@ export {
   type VerdictContext,
 } from "./outcome.ts";
 export { hasSkipped, judgeGoPass, passTailBytes, resultsOffset } from "./passed.ts";
+export { failedTestIn, secondsOfPassed } from "./several-tests.ts";
 export { mayBeIdle } from "./sites.ts";
 export { injectedStall } from "./stalls.ts";
 export {

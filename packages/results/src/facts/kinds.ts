@@ -116,6 +116,8 @@ export const factKinds = {
     { cost: text, line: text, cpuMs: number },
     { mergedBy: ["line"], highest: "cpuMs" },
   ),
+  /** The loop at `line` has kept checking without blocking. */
+  pollingLoop: kind({ line: text }),
   /** The longest run of a test, if it took seconds. */
   longRun: kind({ work: text, realMs: number }, { mergedBy: [], highest: "realMs" }),
   /** Names the functions that took the time of that run. */

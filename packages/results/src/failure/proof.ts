@@ -23,6 +23,8 @@ export interface Proof {
   readonly lines?: readonly ProvenLine[];
   /** How often those lines have delayed a goroutine in the displayed run. */
   readonly delays?: number | undefined;
+  /** For how long they have delayed something in that run before it failed. */
+  readonly delayedMs?: number | undefined;
   /** The place from which the function of the slow line is called. */
   readonly caller?: string | undefined;
   /**

@@ -60,6 +60,7 @@ export type JsonCause = {
   Record<"reason" | "log" | "next" | "fixed" | "symptomOf", string> & {
     standing: "new" | "known";
     stalled: number;
+    neededDelayMs: number;
     leads: readonly Part<"lead">[];
   } & { [Name in "id" | "control" | "comparison" | "state"]: Part<Name> }
 >;

@@ -44,7 +44,7 @@ const oneFailure = fields(json.failure.entries, {
   explanation: fields({ ...json.explanation.entries, steps }, { stalled }),
   state: fields({ ...json.state.entries, steps }, { stalled }),
   story: v.object({ ...json.story.entries, steps }),
-  proof: fields(json.proof.entries, { caller: text, delays: count }),
+  proof: fields(json.proof.entries, { caller: text, delays: count, delayedMs: number }),
   observed: fields(json.observed.entries, {
     calls: v.array(v.object({ client: text, atMs: number })),
     ...{ hasCode: flag, isPlainTest: flag, dependsOn: texts },

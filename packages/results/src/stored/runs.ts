@@ -48,7 +48,11 @@ const cause = fields(
   {
     ...{ id: json.id, idVersion: count, retired: formerIdentities, code: failingCode },
     ...{ stalled: count, later: count, seeds: texts, subtests: countsByName, isSecondary: flag },
-    ...{ chosen: count, extraRuns: v.object({ failed: count, total: count }) },
+    ...{
+      chosen: count,
+      neededDelayMs: number,
+      extraRuns: v.object({ failed: count, total: count }),
+    },
     continued: fields({ runs: count, failed: count }, { reason: text }),
     diagnoses: v.array(v.object({ ...json.knownBug.entries, name: text, runs: count })),
   },

@@ -187,9 +187,12 @@ async function seriesFor(
   const { record } = results;
   const { shortest, seeds = [] } = failed.found;
   const { job, variation, failure } = shortest;
-  // The log of an experiment has the experiment's options in place of those of the command.
+  // The log of an experiment has the experiment's options in place of those of the command. The
+  // check selects only this test, so the others that it needs must stay.
   const varied = variation
-    ? optionNames.filter((name) => name in { ...variationOf({}), ...variation })
+    ? optionNames.filter(
+        (name) => name !== "testOrder" && name in { ...variationOf({}), ...variation },
+      )
     : [];
   const options = {
     ...header.options,

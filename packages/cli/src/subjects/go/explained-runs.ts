@@ -11,6 +11,7 @@ import type { RunResult } from "../../results/run-result.ts";
 import type { FailedRun } from "../../results/tally.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
 import { mayHaveStateEvidence, withComparison, withStateEvidence } from "./state-evidence.ts";
+import { orderOf } from "./test-order/order-of.ts";
 import { eventStorm, verdictOfTest } from "./test-verdict.ts";
 import {
   discard,
@@ -213,7 +214,8 @@ export class ExplainedRuns {
       return this.#explain(first, first);
     // A run with a plan is described by that plan.
     const listsStalls = kind && result.schedule === "stalls" && result.plan === undefined;
-    const listing = listsStalls ? { variation: { probe: { isListed: true } } } : {};
+    const probe = listsStalls && { probe: { isListed: true } };
+    const listing = { variation: { ...orderOf(result), ...probe } };
     const beginning = await this.#explainBeginning(first, listing);
     const explainWith = async (other: JudgedRun, listed = other) =>
       withStalls(beginning?.result ?? (await this.#explain(first, other)), beginning ?? listed);

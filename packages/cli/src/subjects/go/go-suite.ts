@@ -11,6 +11,7 @@ import { isStateNameList } from "@raft-stress/go/names";
 import type { TestInfo } from "../../jobs/select.ts";
 import { noEffect } from "../../options/applicable.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
+import { pickOptions } from "../../options/scopes.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { OptionName } from "../../options/table.ts";
 import { type OpenRequest, reportNotice } from "../../running/request.ts";
@@ -132,11 +133,13 @@ function openSingle(opened: GoRequest, packages: readonly NamedPackage[], select
  * them.
  */
 function withGoFlags(opened: OpenRequest, settings: GoSettings): OpenRequest {
-  const { args, warnings } = fromGoFlags(settings.flags);
+  const { args, options, warnings } = fromGoFlags(settings.flags);
   for (const warning of warnings) opened.warn(warning);
+  const overriding = (opened.request.given ?? []).filter((name) => name in options);
   const given = splitFlags(opened.options.testArgs ?? "");
   const testArgs = joinFlags([...args.filter((each) => !given.includes(each)), ...given]);
-  return { ...opened, options: { ...opened.options, testArgs: testArgs || undefined } };
+  const all = { ...opened.options, ...options, testArgs: testArgs || undefined };
+  return { ...opened, options: { ...all, ...pickOptions(opened.options, overriding) } };
 }
 
 function withMovedLines(opened: OpenRequest, directories: readonly string[]): OpenRequest {
@@ -198,11 +201,11 @@ async function openPackage(
     if (!quiet) output.notify(`raft-stress: ${label}${line}`);
   };
   const printFindings = (findings: string) => {
-    if (findings === "") return;
+    if (findings === "" || !options.vet) return;
     opened.facts.add({ kind: "vetFindings", runs: 0 });
-    output.notify(
-      `${findings}\nraft-stress: go test fails on these findings of go vet; here the tests run`,
-    );
+    output.notify(findings);
+    const advice = "the tests run, but the command cannot pass without -vet=off";
+    notify(`go test fails on the findings of go vet; ${advice}`, "omission");
   };
   /** `why` is the reason if the whole package runs in real time, and not just single tests. */
   const openReal = async (print: typeof printFindings, why?: string, signal?: AbortSignal) => {
@@ -224,6 +227,8 @@ async function openPackage(
       error.message += `\n${ownDirectoryAdvice}`;
       throw error;
     });
+    if (why !== undefined && (options.shuffle || options.testOrder) && options.clock !== "real")
+      omit("each test runs alone, because only the simulation lets tests share a process");
     if (why !== undefined) skipClusterTests(directory, why, () => select(testsIn(directory)), omit);
     const target = goTarget({ ...build, go, testArgs, args, timeoutMs: runTimeoutMs(options) });
     const warnings = () => builtPrograms().map(rebuiltLine);

@@ -1,12 +1,18 @@
+import { maxStallMs } from "@raft-stress/engine/run/variation";
 import { isTrialPlan } from "@raft-stress/go/cluster";
 import { replayOfLog } from "../../options/invocation.ts";
-import { minBudgetMs, moreTimeOption } from "../../running/budget.ts";
+import type { Options } from "../../options/table.ts";
+import type { FailedRun } from "../../results/tally.ts";
+import { type Budget, minBudgetMs, moreTimeOption } from "../../running/budget.ts";
 import type { ReduceRequest, Reduction } from "../../running/reduction.ts";
 import type { Session } from "../../running/request.ts";
 import { isEndingAfterSignal } from "../../terminal/interrupt.ts";
 import { controlRun } from "./control.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
+import { neededDelayMs } from "./shrinking/needed-delay.ts";
 import { prove } from "./shrinking/prove.ts";
+import { Trials, withBase } from "./shrinking/trials.ts";
+import { orderOf } from "./test-order/order-of.ts";
 
 /** Reduces a failure according to the options, and displays the progress. */
 export async function reduceGo(
@@ -24,18 +30,41 @@ export async function reduceGo(
   const hasWrongStep = run.failure?.explanation?.steps.some(({ breaksRule }) => breaksRule);
   const needsNoLine = isBrief && (request.isFrequent || hasWrongStep) && !run.failure?.plan;
   const maySearch = !isShrunk && !needsNoLine && deadlines.budgetMs >= minBudgetMs;
-  const replay = run.log === undefined ? experiments.command(run.job, {}, 1) : replayOfLog(run.log);
+  const replay =
+    run.log === undefined ? experiments.command(run.job, orderOf(run), 1) : replayOfLog(run.log);
   // A replay needs no control run, and one in real time could not honour --start-time.
   const needsControl =
     maySearch && !triesOnlyProvenLines && !replayedLog && !startTime && !isEndingAfterSignal();
-  const controlling = needsControl ? controlRun(experiments, request) : undefined;
+  // In real time, a test always runs alone.
+  const testOrder = run.variation?.testOrder ?? options.testOrder;
+  const controlling = needsControl && !testOrder ? controlRun(experiments, request) : undefined;
   const proving = prove(experiments, request, {
     maySearch,
     isBrief,
+    testOrder,
     replayedLog,
     withMoreTime: `${replay} ${moreTimeOption(deadlines)}`,
     notify: (line) => output.notify(`raft-stress: ${line}`),
   });
   const [reduction, control] = await Promise.all([proving, controlling]);
   return control ? { ...reduction, control } : reduction;
+}
+
+/** See `Backend`. Other delays than stalls are part of what a lab or a plan must bear. */
+export async function measureDelay(
+  experiments: Experiments,
+  { slowLines, maxStall }: Options,
+  run: FailedRun,
+  cause: string,
+  budget: Budget,
+): Promise<number | undefined> {
+  const { job, failure, variation, outcome } = run;
+  const isRepeatable = outcome !== "nondeterministic" && failure?.kind !== "spinning";
+  const isOwnRun = !slowLines && !failure?.proof && !variation?.fastMachine;
+  if (!(failure?.observed?.isPlainTest || failure?.stalls) || !isRepeatable || !isOwnRun) return;
+  const trials = new Trials({
+    ...{ job, cause, budget, capacity: experiments.capacity, onProgress() {} },
+    runTrial: withBase(experiments.runTrial, orderOf(run)),
+  });
+  return neededDelayMs(trials, maxStallMs(maxStall));
 }

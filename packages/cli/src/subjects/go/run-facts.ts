@@ -7,6 +7,7 @@ import {
   uncheckedWith,
   weakenedBy,
 } from "@raft-stress/go";
+import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { Options } from "../../options/table.ts";
 import { discardedFacts } from "../../results/discarded-facts.ts";
@@ -49,7 +50,15 @@ export function factsOf(
     facts.push({ kind: "note", topic: "shared file", text });
   }
   for (const text of run.fileWarnings ?? []) facts.push({ kind: "warning", text });
+  if (run.missedPart !== undefined) {
+    const text =
+      `A test has looked for ${shownPath(run.missedPart)} or listed its directory, but it is too ` +
+      "large for the copy in which tests run; put its name into a string of the test, or use " +
+      "--clock real";
+    facts.push({ kind: "omission", topic: "left-out files", text });
+  }
   facts.push(...discardedFacts(run.discardedChange));
+  for (const line of run.pollingLoops ?? []) facts.push({ kind: "pollingLoop", line });
   if (isBusy(run))
     facts.push({ kind: "busy", cost: costText(run.cpuMs, run.virtualMs!), cpuMs: run.cpuMs });
   for (const given of parseSlowLines(slowLines) ?? []) {

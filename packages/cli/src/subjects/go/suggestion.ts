@@ -49,18 +49,26 @@ function suggestForLab(session: FinishedCommand): Suggestion | undefined {
   return { why: "long stalls, as on a busy machine", command, also: partX };
 }
 
-/** After plain tests, suggests the race detector, and then longer stalls. */
+/** After plain tests, suggests the race detector, then longer stalls, and besides them a shuffle. */
 function suggestForPlainTests(
-  { options, request }: FinishedCommand,
+  { options, request, tests }: FinishedCommand,
   { facts }: Tally,
 ): Suggestion | undefined {
   const command = (changes: Partial<Options>) =>
     runCommand(request.patterns, { ...options, ...changes });
+  const canShuffle = !options.shuffle && !options.testOrder && options.clock !== "real";
+  const isPlain = tests.every(({ title }) => title === "");
+  const hasCompany = new Set(tests.map(({ prefix }) => prefix)).size < tests.length;
+  const shuffle = {
+    why: "the tests together, in random orders",
+    command: command({ shuffle: true }),
+  };
+  const also = canShuffle && isPlain && hasCompany ? shuffle : undefined;
   if (!options.race && facts.of("raceDetectable").length > 0)
-    return { why: "the race detector", command: command({ race: true }) };
-  if ((options.schedules ?? options.maxStall) !== undefined) return undefined;
-  const why = "stalls longer than 50 ms, as on a busy machine";
-  return { why, command: command({ maxStall: "500ms" }) };
+    return { why: "the race detector", command: command({ race: true }), also };
+  if ((options.schedules ?? options.maxStall) !== undefined) return also;
+  const why = "delays of over 50 ms, as on a busy machine";
+  return { why, command: command({ maxStall: "500ms" }), also };
 }
 
 /** Suggests the runs that a Go command's options or their defaults have excluded. */

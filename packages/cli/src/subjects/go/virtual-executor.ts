@@ -26,6 +26,7 @@ import type { RealTimeTests } from "./real-time-tests.ts";
 import { busyLoopFacts } from "./run-facts.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
 import type { RunTrial, Trial } from "./shrinking/trials.ts";
+import { TestOrders, type TestOrdersOptions } from "./test-order/test-orders.ts";
 import { runPastTesterRace } from "./tester-races.ts";
 import type { TrialFailures } from "./trial-failures.ts";
 import {
@@ -46,6 +47,7 @@ export interface VirtualExecutorDependencies extends VirtualRunsDependencies {
   readonly realTime: RealTimeTests;
   readonly detectorRuns: DetectorRuns;
   readonly trialFailures: TrialFailures;
+  readonly orders: TestOrdersOptions;
   /** See `OpenRequest`. */
   readonly maxWorkers?: number | undefined;
 }
@@ -65,6 +67,7 @@ export class VirtualExecutor implements Executor {
   readonly maxCapacity: number | undefined;
   readonly batchSize = oneRun;
   readonly runs: VirtualRuns;
+  readonly orders: TestOrders;
   readonly #dependencies: VirtualExecutorDependencies;
   readonly #explained: ExplainedRuns;
   readonly #collisions: Collisions;
@@ -93,6 +96,7 @@ export class VirtualExecutor implements Executor {
       ...dependencies,
       onTrialFailure: (...trial) => dependencies.trialFailures.add(...trial),
     });
+    this.orders = new TestOrders(dependencies.orders, this.runs, dependencies.pending);
     this.#explained = new ExplainedRuns(this.runs, options);
     this.#collisions = new Collisions(options.checkDeterminism);
     if (options.for !== undefined)
@@ -140,24 +144,27 @@ export class VirtualExecutor implements Executor {
       this.#failed.delete(job);
       report(result);
     };
-    const run = (postponeSignal?: AbortSignal) =>
-      runPastTesterRace(job, (tried) =>
-        this.runs.runWithRetryIfOverloaded(
-          tried,
-          {},
-          {
-            postponeSignal,
-            onUndecided: (first) => setFailed(first && withUnexaminedSpeed(first)),
-          },
-        ),
+    const run = (chosen: Job, testOrder: string | undefined, postponeSignal?: AbortSignal) =>
+      runPastTesterRace(chosen, (tried) =>
+        this.runs.runWithRetryIfOverloaded(tried, testOrder ? { variation: { testOrder } } : {}, {
+          postponeSignal,
+          onUndecided: (first) => setFailed(first && withUnexaminedSpeed(first)),
+        }),
       );
     try {
-      judged = await run(signal);
+      const made = await this.orders.run(job, (...it) => run(...it, signal), this.#needsOwnRuns);
+      if (made === undefined || !("run" in made)) {
+        if (made !== undefined) onResult(made);
+        return done;
+      }
+      judged = made;
       if (this.#mayHaveCollided(judged, turn)) {
         setFailed(judged.result.failure && judged);
         await turn.becomeAlone();
+        const { variation, job: chosen } = judged.result;
+        const again = () => run(variation?.testOrder ? chosen : job, variation?.testOrder);
         if (!this.#isOver)
-          judged = this.#replace(judged, await this.#repeatAlone(judged, run), job);
+          judged = this.#replace(judged, await this.#repeatAlone(judged, again), job);
       }
       // `takeFailures` has reported it.
       if (!this.#active.has(job)) return done;
@@ -181,6 +188,13 @@ export class VirtualExecutor implements Executor {
       this.#active.delete(job);
       this.#ended.delete(job);
     }
+  }
+
+  /** Whether a passing run is repeated or saved, so that its result is not enough. */
+  get #needsOwnRuns(): boolean {
+    const { options, runner } = this.#dependencies;
+    const { checkDeterminism, archive, race } = options;
+    return checkDeterminism || archive || (race && !runner.hasRaceDetector);
   }
 
   #hasVerdict(judged: JudgedRun): boolean {
@@ -279,10 +293,13 @@ export class VirtualExecutor implements Executor {
   /** See `Backend`. */
   async runUncounted(job: Job, options: UncountedOptions): Promise<RunResult | undefined> {
     if (this.#dependencies.realTime.has(job.test)) return undefined;
+    const testOrder = this.orders.orderOf(job);
+    if (testOrder === undefined && this.orders.sharesProcess(job.test)) return undefined;
+    const ordered = { ...options, ...(testOrder && { variation: { testOrder } }) };
     // A run that continues past a violation is part of the time of --for.
     if (options.skippedInvariants === undefined) this.#cancelStop?.();
     const judged = await this.hangsOf(job.test).run(async (hangsAfterMs) => {
-      const each = await this.runs.runWithRetryIfOverloaded(job, { ...options, hangsAfterMs });
+      const each = await this.runs.runWithRetryIfOverloaded(job, { ...ordered, hangsAfterMs });
       discard(each);
       return hasNoVerdict(each) || each.run.stopped === "late" ? undefined : each;
     });

@@ -125,6 +125,7 @@ export class VirtualRuns {
       plan: this.planOf(job),
       ...options.variation,
     };
+    const { testOrder } = options.variation ?? {};
     // With --race, schedules have more and longer delays.
     const isHarsh = this.#options.race;
     const run = await this.#runner
@@ -143,6 +144,7 @@ export class VirtualRuns {
     const plainResult = {
       ...this.#resultOf(job, run, performance.now() - startMs),
       plan: variation.plan,
+      ...(testOrder !== undefined && { variation: { testOrder } }),
       // A plan of the user or of shrinking need not have the test's fault.
       ...(run.required &&
         variation.plan === this.#runner.planOf(job) && { required: run.required }),

@@ -25,6 +25,7 @@ import type { LogOrigin } from "../../results/log-file.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
 import { lineNamer } from "./anchors.ts";
 import { goBranchRuns } from "./branch-runs.ts";
 import { ClusterRuns } from "./cluster/cluster-runs.ts";
@@ -187,6 +188,10 @@ export async function openVirtual(
       const why = (clusterFileIn(directory) && whyNotNative) || listsNone;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
+    await checkTestOrder(options, declared, tests.isLab).catch(async (error) => {
+      await runner.close();
+      throw error;
+    });
     const planOf: GoRuns["planOf"] = async (job) => {
       if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
       return runner.planOf(job);
@@ -230,7 +235,12 @@ export async function openVirtual(
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
         const parts = { runner, realTime, scratch, pending, cluster, trialFailures, maxWorkers };
-        return backend(session, tested, goRuns, parts);
+        const selected = new Set(session.tests.map(({ name }) => name));
+        const plain = [...new Set([...names, ...selected])].filter(
+          (test) => selected.has(test) && !tests.isLab && !cluster?.has(test),
+        );
+        const orders = { session, tests: () => plain.filter((test) => !realTime!.has(test)) };
+        return backend(session, tested, goRuns, { ...parts, orders });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -245,12 +255,23 @@ export async function openVirtual(
   }
 }
 
-function scheduleWarnings({ schedules, slowLines, maxStall }: Options, isLab: boolean) {
+/** A test that has been renamed would silently be left out. */
+async function checkTestOrder({ testOrder }: Options, declared: readonly string[], isLab: boolean) {
+  if (testOrder === undefined) return;
+  if (isLab)
+    throw new UserError("--test-order is for plain tests: those of a lab always run alone");
+  const unknown = testOrder.split(",").find((test) => !declared.includes(test.split("/")[0]!));
+  if (unknown !== undefined)
+    throw new UserError(`--test-order: the package has no test '${unknown}'; correct the list`);
+}
+
+function scheduleWarnings({ schedules, slowLines, maxStall, shuffle }: Options, isLab: boolean) {
   const kinds = schedules ?? (slowLines && "in-turn");
   return [
     !isLab &&
       kinds?.includes("replies") &&
       "--schedules: no reply is delayed, as that needs labrpc",
+    isLab && shuffle && "-shuffle has no effect: the tests of a lab always run alone",
     maxStall && kinds === "in-turn" && "--max-stall: this schedule has no delays",
   ].filter((line) => typeof line === "string");
 }
@@ -296,7 +317,9 @@ function backend(
       // Omit `in-turn` with --slow-lines, where it is the default.
       const schedules = all.slowLines && all.schedules === "in-turn" ? undefined : all.schedules;
       const workloads = all.plan === undefined ? all.workloads : undefined;
-      return replayCommandFor({ ...all, schedules, workloads }, runs)(test, seed);
+      const testOrder = all.testOrder === test ? undefined : all.testOrder;
+      const changed = { schedules, workloads, testOrder, shuffle: false };
+      return replayCommandFor({ ...all, ...changed }, runs)(test, seed);
     },
   };
   return {
@@ -306,11 +329,21 @@ function backend(
     verdictOfTest: (job, signal) => verdictOfTest(executor.runs, job, { signal }),
     runUncounted: (...run) => executor.runUncounted(...run),
     explainBudgetMs: (test) => runner.kindOf(test).explainBudgetMs,
-    branchRuns: (test) => goBranchRuns(goRuns, test, options, executor.hangsOf(test)),
+    neededDelayMs: async (...failed) =>
+      (await import("./reduce-go.ts")).measureDelay(experiments, options, ...failed),
+    // The branches of the other tests would be in the comparison.
+    branchRuns: (test) =>
+      executor.orders.sharesProcess(test)
+        ? undefined
+        : goBranchRuns(goRuns, test, options, executor.hangsOf(test)),
     origin,
     ...(!tests.isLab && { prepareRecording: (...shown) => pages.prepare(...shown) }),
     recordTimeline: (...recorded) => pages.record(...recorded),
-    replayCommand: replayCommandFor(origin.options),
+    replayCommand(test, seed) {
+      const testOrder = executor.orders.orderOf({ test, seed });
+      const ordered = testOrder === undefined ? {} : { testOrder, shuffle: false };
+      return replayCommandFor({ ...origin.options, ...ordered })(test, seed);
+    },
     saved: (...saved) => realTime.saved(...saved),
   };
 }

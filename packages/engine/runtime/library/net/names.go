@@ -38,7 +38,12 @@ func raftStressBindName(address Addr) error {
 }
 
 // raftStressInUse is called if raftStressBindName has succeeded, but a socket has the address.
+//
+//go:norace
 func raftStressInUse(address Addr) error {
+	if syscall.RaftStressReusesPorts {
+		raftStressNeedRealTime("lets two sockets share a port with SO_REUSEPORT")
+	}
 	if raftStressPathOf(address) != "" {
 		raftStressNeedRealTime("has two open sockets that were bound to the same name")
 	}

@@ -2,7 +2,7 @@
 // steps. The settings are fields of raftStressSchedule:
 //
 //	delayRate, maxUnits  one in delayRate operations is delayed, by up to maxUnits of unitNs
-//	untimed              the number of first stalls that take no time, and so save the budget
+//	needsTimer           whether a stall in which no timer is due is brief, to save the budget
 //	budgetUs, permille   see budget.go. An experiment shortens it and all delays to this share
 //	loopUnits            the units that 20,000 rounds of loops take
 //	delaysEndMs          the virtual time after which there are no more delays; 0 for no limit
@@ -25,7 +25,11 @@ const (
 	raftStressOneLine
 )
 
-const raftStressNoDelay = -1
+const (
+	raftStressNoDelay = -1
+	// A stall that saves the budget is so many times shorter.
+	raftStressBriefFactor = 50
+)
 
 // Stalls get rarer in each group on its own, so that a busy group does not use up all of them.
 const (
@@ -38,8 +42,6 @@ const (
 )
 
 var raftStressDelays struct {
-	// The stalls that have been chosen.
-	stalls uint64
 	// For each group: the operations so far at which a stall was possible, and those of them with a
 	// stack that none before had.
 	operations, stacks [raftStressStallGroups]uint64
@@ -128,9 +130,6 @@ func (own *raftStressGoroutine) stallNs(
 	if raftStressSchedule.isListed != 0 {
 		raftStressTellStall(at)
 	}
-	if state.stalls++; state.stalls <= raftStressSchedule.untimed {
-		return 0
-	}
 	return int64(1+word>>32%raftStressSchedule.maxUnits) * 1e6
 }
 
@@ -182,8 +181,11 @@ func raftStressDelay(gp *g, wantedNs int64) {
 	}
 	s, ns := &raftStressSchedule, raftStressAffordable(wantedNs)
 	isStall := s.delayAt == raftStressStalls
-	onlyYields := ns == 0 && (wantedNs > 0 || isStall)
-	if onlyYields && !raftStressCanBeOvertaken(gp) || !raftStressAllows(gp, ns) {
+	if s.needsTimer != 0 && timeSleepUntil() > nanotime()+ns {
+		ns /= raftStressBriefFactor
+	}
+	onlyYields := ns == 0 && wantedNs > 0
+	if onlyYields && !raftStressCanBeOvertaken(gp, wantedNs) || !raftStressAllows(gp, ns) {
 		return
 	}
 	if isStall {
@@ -193,7 +195,7 @@ func raftStressDelay(gp *g, wantedNs int64) {
 		}
 	}
 	if onlyYields {
-		raftStressLetAllPass(gp, raftStressNow()+raftStressFairNs)
+		raftStressLetAllPass(gp, wantedNs, raftStressNow()+raftStressFairNs)
 		return
 	}
 	if ns > 0 && !raftStressIsInBubble(gp) {

@@ -219,7 +219,7 @@ func (v raftStressValue) putLeaf(shape raftStressShape) {
 			seconds = int64(wall<<1>>31) - 2682288000
 		}
 		raftStressPut(`{"#ms":`)
-		raftStressPutInt((seconds*1e6 + int64(wall&(1<<30-1))/1e3 - raftStressStartUs()) / 1e3)
+		raftStressPutInt(raftStressElapsedUsAt(seconds*1e6+int64(wall&(1<<30-1))/1e3) / 1e3)
 	case v.t.Kind() == abi.String && len(*(*string)(v.at)) > raftStressFieldText:
 		text := *(*string)(v.at)
 		raftStressPut(`{"#bytes":`)

@@ -273,8 +273,30 @@ func (note *raftStressNote) write() {
 	mp.locks--
 }
 
+// The time by which testing/synctest has advanced the clocks of its bubbles, and the latest such
+// clock. Notes include this time, so that they show what the test has seen.
+var raftStressBubbles struct{ passedNs, nowNs int64 }
+
+func raftStressAdvanceBubble(fromNs, toNs int64) {
+	raftStressBubbles.passedNs += toNs - fromNs
+	raftStressBubbles.nowNs = toNs
+}
+
+// raftStressElapsedUsAt converts a date to the time since the run began. Only a bubble's are in 2000.
+func raftStressElapsedUsAt(dateUs int64) int64 {
+	const firstUs, lastUs = 946684800e6, 978307200e6
+	if bubbles := &raftStressBubbles; bubbles.nowNs != 0 && firstUs <= dateUs && dateUs < lastUs {
+		return dateUs + (bubbles.passedNs-bubbles.nowNs)/1e3
+	}
+	return dateUs - raftStressStartUs()
+}
+
 func raftStressEndNote() {
-	raftStressPut("]\n")
+	raftStressPut("]")
+	if raftStressBubbles.passedNs > 0 {
+		raftStressPutInt(raftStressBubbles.passedNs / 1e3)
+	}
+	raftStressPut("\n")
 	raftStressSendOut()
 	raftStressCountNote()
 }

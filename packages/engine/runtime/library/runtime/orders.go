@@ -34,7 +34,8 @@ var raftStressSchedule struct {
 	// These are the numbers in RAFT_STRESS_SCHEDULE, in its order.
 	random, order, orderRate uint64
 	// The kind of delays and their settings; see delays.go.
-	delayAt, delayRate, maxUnits, unitNs, untimed, loopUnits, delaysEndMs, budgetUs, permille uint64
+	delayAt, delayRate, maxUnits, unitNs, loopUnits, delaysEndMs uint64
+	needsTimer, budgetUs, permille                               uint64
 	// What an experiment changes; see switches.go.
 	isWatched, isListed, isMasked, lastSwitch uint64
 	// Whether file operations are points.
@@ -59,6 +60,8 @@ type raftStressGoroutine struct {
 	isStarting bool
 
 	priority uint32
+	// Above 0 while it lets all others pass; see switches.go.
+	patience int64
 	// Whether it has yielded at a point. Its next turn then takes no virtual time.
 	hasYielded bool
 	// The object whose method it is in; see objects.go.
@@ -96,8 +99,8 @@ func init() {
 	s := &raftStressSchedule
 	fields := [...]*uint64{
 		&s.random, &s.order, &s.orderRate, &s.delayAt, &s.delayRate, &s.maxUnits, &s.unitNs,
-		&s.untimed, &s.loopUnits, &s.delaysEndMs, &s.budgetUs, &s.permille, &s.isWatched,
-		&s.isListed, &s.isMasked, &s.lastSwitch, &s.hasFilePoints,
+		&s.loopUnits, &s.delaysEndMs, &s.needsTimer, &s.budgetUs, &s.permille,
+		&s.isWatched, &s.isListed, &s.isMasked, &s.lastSwitch, &s.hasFilePoints,
 	}
 	at := 0
 	for _, c := range gogetenv("RAFT_STRESS_SCHEDULE") {

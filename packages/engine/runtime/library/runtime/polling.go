@@ -36,12 +36,17 @@ func RaftStressPoll(variables []any) bool {
 		each := efaceOf(&variables[i])
 		sum.add(each._type.Elem(), each.data, raftStressPollDepth)
 	}
-	isIdle := sum.hash == poll.hash && poll.hasChecked && !poll.hasActed
-	if isIdle {
+	// To draw random numbers is work, except for the timeouts of a lab.
+	if random := &raftStressRandom.chacha8; !raftStressIsLab() {
+		sum.hash = memhash(unsafe.Pointer(random), sum.hash, unsafe.Sizeof(*random))
+	}
+	if sum.hash == poll.hash && poll.hasChecked && !poll.hasActed {
+		poll.isPolling = true
 		poll.busyRounds = 0
 		raftStressPauseOrOwe(gp)
 	} else if poll.busyRounds++; poll.busyRounds > raftStressMaxBusyRounds {
-		poll.busyRounds, poll.pauseNs, poll.isProbing, poll.hasChecked = 0, 0, false, false
+		poll.busyRounds, poll.pauseNs = 0, 0
+		poll.isPolling, poll.isProbing, poll.hasChecked = false, false, false
 		return false
 	}
 	if poll.hasActed {
@@ -75,7 +80,7 @@ func raftStressPauseOrOwe(gp *g) {
 func RaftStressPauseLoop() {
 	s, gp := &raftStressSchedule, getg()
 	own := &gp.raftStress
-	own.poll.isPausing, own.poll.owesPause = true, false
+	own.poll.owesPause = false
 	if raftStressIsWorkReady(gp.m.p.ptr()) {
 		own.priority = 0
 		raftStressYield(gp, 1)
@@ -85,12 +90,12 @@ func RaftStressPauseLoop() {
 		// Loops wake together, which saves passes of the scheduler.
 		raftStressSleep(gp, ns-nanotime()%ns)
 	}
-	own.poll.isPausing = false
 }
 
 func raftStressIsWorkReady(pp *p) bool {
 	for i := pp.runqhead; i != pp.runqtail; i++ {
-		if !pp.runq[i%uint32(len(pp.runq))].ptr().raftStress.poll.isPausing {
+		poll := &pp.runq[i%uint32(len(pp.runq))].ptr().raftStress.poll
+		if !poll.isPolling || poll.hasActed {
 			return true
 		}
 	}

@@ -11,7 +11,7 @@ type raftStressPoll struct {
 	isProbing, hasChecked bool
 	// Whether it has blocked, used a file or woken another goroutine. Locks do not count.
 	hasActed             bool
-	isPausing, owesPause bool
+	isPolling, owesPause bool
 	// The locks that it has taken and not released: now, the fewest in this round, and at its pause.
 	locks, fewestLocks, locksAtPause int32
 	// The latest rounds that were not idle, and the pauses so far.

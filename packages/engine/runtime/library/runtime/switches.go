@@ -30,9 +30,6 @@ const (
 	raftStressSwitchBytes = 1024
 )
 
-// The goroutines that let all others go first at slow lines.
-var raftStressYielding uint32
-
 // raftStressAllows reports whether a switch takes place that makes a goroutine late at its line.
 //
 //go:nowritebarrierrec
@@ -97,13 +94,13 @@ func raftStressBeSlow(gp *g) {
 	if ns == raftStressNoDelay {
 		return
 	}
-	if ns != 0 || raftStressCanBeOvertaken(gp) {
+	if ns != 0 || raftStressCanBeOvertaken(gp, 1) {
 		raftStressNoteDelay(gp, ns)
 	}
 	if ns != 0 && !raftStressIsInBubble(gp) {
 		raftStressInjectDelay(gp, ns)
 	} else if line.hasDelay {
-		raftStressLetAllPass(gp, maxWhen)
+		raftStressLetAllPass(gp, 1, maxWhen)
 	} else {
 		raftStressYield(gp, [...]int{1, 1, 2, 16}[own.draw()>>62])
 	}
@@ -141,26 +138,31 @@ func raftStressTellStall(at raftStressPosition) {
 	}
 }
 
-// raftStressCanBeOvertaken is false if all other goroutines wait, or let all others pass.
-func raftStressCanBeOvertaken(gp *g) bool {
+// raftStressCanBeOvertaken reports whether a goroutine can run that has less patience.
+func raftStressCanBeOvertaken(gp *g, patience int64) bool {
 	pp := gp.m.p.ptr()
-	return pp.runqtail-pp.runqhead > raftStressYielding
+	for i := pp.runqhead; i != pp.runqtail; i++ {
+		if pp.runq[i%uint32(len(pp.runq))].ptr().raftStress.patience < patience {
+			return true
+		}
+	}
+	return false
 }
 
-// raftStressLetAllPass yields until all other goroutines wait or do the same, or until a time.
-func raftStressLetAllPass(gp *g, until int64) {
-	raftStressYielding++
+// raftStressLetAllPass yields until all other goroutines wait, or until a time. Of those that do the
+// same, the least patient continues first, as after the shortest of several delays.
+func raftStressLetAllPass(gp *g, patience, until int64) {
+	own := &gp.raftStress
 	// Otherwise the order by priority would choose it again at once.
-	priority := gp.raftStress.priority
-	gp.raftStress.priority = 0
+	priority := own.priority
+	own.patience, own.priority = patience, 0
 	for turns := 0; turns < raftStressMostYields && raftStressNow() < until; turns++ {
-		if pp := gp.m.p.ptr(); pp.runqtail-pp.runqhead < raftStressYielding {
+		if !raftStressCanBeOvertaken(gp, patience) {
 			break
 		}
 		raftStressYield(gp, 1)
 	}
-	gp.raftStress.priority = priority
-	raftStressYielding--
+	own.patience, own.priority = 0, priority
 }
 
 var raftStressSwitchBuffer [raftStressSwitchBytes]byte

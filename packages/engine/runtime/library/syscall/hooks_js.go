@@ -16,3 +16,6 @@ func RaftStressSetName(name string) {
 }
 
 func raftStressNeedRealTime(reason string) { runtime.RaftStressNeedRealTime(reason) }
+
+// WebAssembly has no socket options.
+const RaftStressReusesPorts = false

@@ -42,6 +42,12 @@ func RaftStressCloseSocket(fd int) {
 	Close(fd)
 }
 
+// RaftStressReusesPorts is set by SO_REUSEPORT, which matters only once two sockets share a port.
+var RaftStressReusesPorts bool
+
+//go:norace
+func raftStressReusePorts() { RaftStressReusesPorts = true }
+
 func (c *raftStressCall) onSocket() (uintptr, Errno) {
 	const reusePort, segmentUDP = 15, 103
 	socket, n, p := raftStressSocketAt(c.numbers[0]), &c.numbers, &c.pointers
@@ -72,7 +78,7 @@ func (c *raftStressCall) onSocket() (uintptr, Errno) {
 		}
 		isSet := c.trap == SYS_SETSOCKOPT && n[4] >= 4 && *(*int32)(p[3]) != 0
 		if isSet && n[1] == SOL_SOCKET && n[2] == reusePort {
-			raftStressNeedRealTime("sets SO_REUSEPORT")
+			raftStressReusePorts()
 		}
 	default:
 		if c.trap != SYS_IOCTL || n[1] == TIOCINQ {

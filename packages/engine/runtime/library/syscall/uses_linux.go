@@ -18,6 +18,8 @@ const (
 	raftStressHasUnknownWrites
 	raftStressHasSharedFile
 	raftStressHasLeftModule
+	// The copy lacks nothing that the run could look for so far.
+	raftStressIgnoresReads
 )
 
 // raftStressPathText is text with a zero after it, so that the kernel can read it as a path.
@@ -127,7 +129,7 @@ func raftStressUseOfOpen(flags uintptr) string {
 	if flags&(O_WRONLY|O_RDWR|O_CREAT|O_TRUNC) != 0 {
 		return "content"
 	}
-	return "read"
+	return "open"
 }
 
 // noteEntry is for a directory in the given argument, and a path in the next one.
@@ -159,7 +161,8 @@ func raftStressNoteUse(use string, at int, path string) {
 	paths := &raftStressPaths
 	mayLeave := paths.known&raftStressHasLeftModule == 0 &&
 		(use == "unknown" || raftStressMayLeaveModule(path))
-	if use == "read" && !mayLeave {
+	isRead := use == "read" || use == "open"
+	if isRead && !mayLeave && paths.known&raftStressIgnoresReads != 0 {
 		return
 	}
 	absolute := raftStressWriteQuestion(use, at, path)
@@ -168,10 +171,10 @@ func raftStressNoteUse(use string, at int, path string) {
 		return
 	}
 	// Such a path, as in /proc/self/cwd, means something else to the host.
-	if use != "read" && !isInRun && stringslite.HasPrefix(absolute, "/proc/") {
+	if !isRead && !isInRun && stringslite.HasPrefix(absolute, "/proc/") {
 		raftStressNoteUnknownCall()
 	}
-	isNews := isInRun && (mayLeave || paths.known&raftStressHasUnknownWrites == 0)
+	isNews := isInRun && (isRead || mayLeave || paths.known&raftStressHasUnknownWrites == 0)
 	mayBeShared := use == "content" && paths.known&raftStressHasSharedFile == 0 &&
 		(!isInRun || raftStressHasLink(at, path))
 	if isNews || mayBeShared {

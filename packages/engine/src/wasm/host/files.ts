@@ -121,7 +121,9 @@ export class WasmFiles {
 
   /** Sorts the names, because the order in a real directory could differ between runs. */
   readdir(path: string): readonly string[] {
-    return fs.readdirSync(this.#existing(path, true).real).sort();
+    const entry = this.#existing(path, true);
+    this.#tree.noteLookup(entry, true);
+    return fs.readdirSync(entry.real).sort();
   }
 
   stat(path: string) {

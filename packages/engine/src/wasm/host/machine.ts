@@ -164,6 +164,7 @@ export class WasmMachine implements ProcessHost {
       ...this.#calls.result(),
       hasExhaustedHostStack: this.#hasExhaustedHostStack,
       sharedFile: this.tree.uses.sharedFile,
+      lookups: this.tree.uses.lookups,
       writtenPaths: this.tree.uses.written,
       readVariables: [...this.readVariables],
       traceHash: this.#hash.finish(),

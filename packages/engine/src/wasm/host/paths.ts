@@ -90,6 +90,11 @@ export class FileTree {
     if (!scratchPath.test(path) && path !== "/dev/null") this.uses.add(use, this.realPath(path));
   }
 
+  noteLookup({ path, real }: ResolvedPath, isOpened: boolean): void {
+    if (!scratchPath.test(path) && contains(this.#runDirectory, real))
+      this.uses.addLookup(real, isOpened);
+  }
+
   inodeOf(stats: BigIntStats): Inode {
     return this.#inodes.get(keyOf(stats)) ?? this.addInode(stats, this.#timeBeforeRun(stats));
   }
@@ -128,6 +133,7 @@ export class FileTree {
       this.#provide(names, isLast);
       entry = this.#entryAt(names, isFollowed);
       const { stats } = entry;
+      if (stats === undefined) this.noteLookup(entry, false);
       if (stats === undefined && !isLast) throw systemError("ENOENT");
       const target = isFollowed ? this.targetOf(entry) : undefined;
       if (target === undefined) {

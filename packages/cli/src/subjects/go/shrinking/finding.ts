@@ -42,6 +42,8 @@ export type SlowLinesFinding = Arms & {
   readonly caller?: string | undefined;
   /** How often the lines delayed a goroutine in the run that is shown, and the total delay. */
   readonly delays?: { readonly count: number; readonly totalMs: number } | undefined;
+  /** See `Switches`. */
+  readonly delayedMs?: number | undefined;
   readonly withGoTest?: string | undefined;
   readonly size?: PlanSize;
   /** The selects that decide whether a run with these delays fails. */
@@ -56,6 +58,15 @@ export type ExperimentFinding =
    * runs, and `choices` has the two arms.
    */
   | (Arms & { readonly type: "choice"; readonly choices: ChoiceEvidence })
+  /** The failure occurs if other tests share the process. The control arm has `test` alone. */
+  | (Arms & {
+      readonly type: "testOrder";
+      readonly test: string;
+      readonly order: readonly string[];
+      readonly isUnfinished: boolean;
+    })
+  /** A test that has failed beside others also fails without them. */
+  | { readonly type: "alone"; readonly replay: Replay; readonly rate: Rate }
   /** The failure occurs if the test starts at certain times of day. */
   | (Arms & { readonly type: "timeOfDay"; readonly window: StartWindow })
   /**
@@ -112,6 +123,7 @@ export function proofOf(finding: ExperimentFinding, hungAfterMs?: number): Omit<
     ...("rate" in finding && "control" in finding && { control: counts(finding.control) }),
     ...(lines.length > 0 && { lines }),
     ...(finding.type === "slowLines" && { caller: finding.caller, delays: finding.delays?.count }),
+    ...(finding.type === "slowLines" && finding.delayedMs && { delayedMs: finding.delayedMs }),
     ...(needsNoDelay && { needsNoDelay }),
     ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
     ...(finding.type === "unproven" &&
@@ -146,6 +158,12 @@ function sentenceOf(finding: ExperimentFinding): string {
     }
     case "choice":
       return `the failure depends on ${choicesText(finding.choices)}`;
+    case "testOrder":
+      return comparisonText(finding, companyText(finding), "alone");
+    case "alone": {
+      const { failed, runs } = finding.rate;
+      return `no other test interferes: it also fails alone, in ${failed} of ${runs} new runs`;
+    }
     case "timeOfDay":
       return (
         comparisonText(finding, `the test starts ${windowText(finding.window)}`) +
@@ -183,6 +201,23 @@ function sentenceOf(finding: ExperimentFinding): string {
       );
   }
 }
+
+/** A later test matters only if both are parallel. */
+function companyText({ test, order }: ExperimentFinding & { type: "testOrder" }): string {
+  const position = order.indexOf(test);
+  const clause = (tests: readonly string[], verbs: readonly string[]) => {
+    const names = tests.length > maxNamedTests ? `${tests.length} other tests` : formatList(tests);
+    return tests.length === 0 ? [] : `${names} ${verbs[Math.min(tests.length - 1, 1)]}`;
+  };
+  return [
+    clause(order.slice(0, position), ["starts before it", "start before it"]),
+    clause(order.slice(position + 1), ["runs beside it", "run beside it"]),
+  ]
+    .flat()
+    .join(" and ");
+}
+
+const maxNamedTests = 5;
 
 function comparisonText(
   { rate, control }: Arms,

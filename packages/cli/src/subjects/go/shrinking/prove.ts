@@ -11,6 +11,7 @@ import {
   type Reduction,
   type Refine,
 } from "../../../running/reduction.ts";
+import { orderOf } from "../test-order/order-of.ts";
 import type { Experiments } from "./experiments.ts";
 import { type ExperimentFinding, proofOf } from "./finding.ts";
 import { type Searched, type SearchOptions, searchFailure } from "./search-failure.ts";
@@ -61,9 +62,10 @@ class Prover {
     const { search, triesOnlyProvenLines } = this.#request;
     return this.#stage(this.#options.maySearch ? search.ms : 0, async (record) => {
       // A run with a variation was shrunk by an earlier command (--resume), so it is only recorded.
-      if (variation !== undefined && triesOnlyProvenLines) return { type: "unrecorded" };
-      if (variation !== undefined)
-        return record({ seed, variation, violationAt, proof: failure!.proof });
+      const isShrunk =
+        variation && (!variation.testOrder || failure!.proof || variation.fastMachine);
+      if (isShrunk && triesOnlyProvenLines) return { type: "unrecorded" };
+      if (isShrunk) return record({ seed, variation, violationAt, proof: failure!.proof });
       const searched = await searchFailure(this.#experiments, this.#request, {
         ...this.#options,
         onProgress: (stage, runs) => this.#onProgress(stage, runs),
@@ -78,13 +80,13 @@ class Prover {
         finding = { type: "otherFault" };
       }
       if (triesOnlyProvenLines) return { type: "unrecorded" };
-      const proof = finding ? this.#proofFor(finding, seed, {}) : failure!.proof;
+      const proof = finding ? this.#proofFor(finding, seed, variation ?? {}) : failure!.proof;
       const stalls = searched?.own?.stalls;
       // Recording a run up to its time limit would take long and show little.
       const isShortHang = failure!.observed?.isPlainTest && length <= maxHangEvents;
       const isRecordable = isShortHang || failure!.hang !== undefined;
       if (outcome === "timeout" && !isRecordable) return { type: "unrecorded", proof, stalls };
-      return record({ seed, violationAt, proof, stalls });
+      return record({ seed, violationAt, proof, stalls, ...(variation && { variation }) });
     });
   }
 
@@ -112,7 +114,8 @@ class Prover {
   /** Records a failed run of a finding. Returns undefined if its runs have another cause. */
   async #show(finding: ExperimentFinding, record: RecordRun): Promise<Reduction | undefined> {
     if (!("replay" in finding)) return undefined;
-    const { seeds, variation } = finding.replay;
+    const { seeds } = finding.replay;
+    const variation = { ...orderOf(this.#request.run), ...finding.replay.variation };
     for (const seed of seeds.slice(0, maxShownRuns)) {
       const proof = this.#proofFor(finding, seed, variation);
       const reduction = await record({ seed, variation, proof, isNew: true });

@@ -2,20 +2,24 @@
 import type { FailedRun } from "../../../results/tally.ts";
 import type { ReduceRequest } from "../../../running/reduction.ts";
 import { isHang } from "../hangs.ts";
+import { orderOf } from "../test-order/order-of.ts";
 import type { Experiments } from "./experiments.ts";
 import { findCause } from "./find-cause.ts";
 import type { ExperimentFinding } from "./finding.ts";
 import { findLines, tryProvenLines } from "./lines/find-lines.ts";
 import { bisectOwnDelays, type OwnDelays } from "./own-delays.ts";
 import { type SearchResult, shrinkPlan } from "./shrink-plan.ts";
+import { findTestOrder } from "./test-order.ts";
 import { readTrials, saveTrials } from "./trial-store.ts";
-import { type Trial, Trials, type TrialsOptions } from "./trials.ts";
+import { type Trial, Trials, type TrialsOptions, withBase } from "./trials.ts";
 
 /** The stalls of a run with at most so many events are bisected even without a search. */
 const shortRunEvents = 20_000;
 
 export interface SearchOptions extends Pick<TrialsOptions, "onProgress" | "isBrief"> {
   readonly maySearch: boolean;
+  /** The tests that have shared the process of the failed run. */
+  readonly testOrder?: string | undefined;
   /** The log that `replay` was given. */
   readonly replayedLog: string | undefined;
   notify(line: string): void;
@@ -41,12 +45,14 @@ export async function searchFailure(
   const isCheapToBisect = failure?.stalls !== undefined && length <= shortRunEvents;
   if (!maySearch && (triesOnlyProvenLines || !isCheapToBisect)) return undefined;
 
-  const { capacity, runTrial } = experiments;
+  const { capacity } = experiments;
+  const { testOrder } = options;
+  const runTrial = withBase(experiments.runTrial, orderOf(run));
   const budget = maySearch ? search : deadlines.whole.part(1 / 2);
   // The duration of a run with one plan says nothing about that of another.
   const endsHangsEarly = isHang(failure) && experiments.planOf(job) === undefined;
-  const identity = JSON.stringify([experiments.identity, job.test, job.seed]);
-  const key = `${job.test} ${endsHangsEarly}`;
+  const identity = JSON.stringify([experiments.identity, job.test, job.seed, testOrder]);
+  const key = `${job.test} ${endsHangsEarly} ${testOrder}`;
   const stored = storedTrials(maySearch ? replayedLog : undefined, identity, options);
   const known = new Map([...stored, ...(experiments.knownTrials.get(key) ?? [])]);
   experiments.knownTrials.set(key, known);
@@ -55,7 +61,8 @@ export async function searchFailure(
   // This run usually passes, and so shows when the others may end.
   if (endsHangsEarly) await trials.run({ probe: { lastSwitch: 0 } }, job.seed);
 
-  const findOwn = () => (maySearch ? searchAll(trials, experiments, run) : searchOwn(trials, run));
+  const findOwn = () =>
+    maySearch ? searchAll(trials, experiments, run, testOrder) : searchOwn(trials, run);
   const find = triesOnlyProvenLines ? () => searchShared(trials, experiments) : findOwn;
   let found = await find();
   if (triesOnlyProvenLines && found.finding === undefined) return undefined;
@@ -96,10 +103,13 @@ async function searchAll(
   trials: Trials,
   experiments: Experiments,
   { job, failure }: FailedRun,
+  testOrder: string | undefined,
 ): Promise<Found> {
   const isRepeated = await trials.begin();
   if (!isRepeated && trials.isOver) return { finding: { type: "outOfTime", isUnfinished: true } };
   if (!isRepeated) return { finding: { type: "notRepeated" } };
+  const ofOrder = testOrder?.includes(",") ? await findTestOrder(trials, testOrder) : undefined;
+  if (ofOrder !== undefined) return { finding: ofOrder };
   const plan = experiments.planOf(job);
   if (plan !== undefined)
     return shrinkPlan(trials, plan, (failedRun) => findLines(trials, experiments, failedRun));

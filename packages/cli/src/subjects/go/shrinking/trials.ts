@@ -33,6 +33,11 @@ export type RunTrial = (
   options?: Pick<TrialsOptions, "endsHangsEarly">,
 ) => Promise<Trial | undefined>;
 
+/** Returns a function whose trials add their variation to `base`. */
+export function withBase(runTrial: RunTrial, base: Variation): RunTrial {
+  return (job, variation, ...rest) => runTrial(job, { ...base, ...variation }, ...rest);
+}
+
 export interface FailingRun {
   readonly seed: string;
   readonly variation: Variation;

@@ -160,6 +160,7 @@ async function proveLines(
   const listed = await trials.run({ ...slow.variation, probe: { isListed: true } }, rate.seeds[0]!);
   return {
     delays: listed?.switches?.delays,
+    delayedMs: listed?.switches?.delayedMs,
     type: "slowLines",
     rate,
     control: control.asControl,
