@@ -24,13 +24,14 @@ describe("--max-stall", () => {
     expect(namesWith({})).toEqual(new Set(["plain", "locks"]));
   });
 
-  it("gives about a third of the runs stalls of that length, and leaves the others alone", () => {
+  it("gives about a third of the runs stalls of that length, and only limits the others", () => {
     const usual = schedulesWith({});
     const changed = schedulesWith({ maxStall });
     const stalled = changed.filter(({ name }) => name === "stalls");
     expect(stalled.length / seeds.length).toBeCloseTo(1 / 3, 1);
     expect(new Set(stalled.map(({ maxMs }) => maxMs))).toEqual(new Set([700]));
-    expect(changed.map((each, i) => (each.name === "stalls" ? usual[i] : each))).toEqual(usual);
+    const limited = usual.map((each) => ({ ...each, budgetMs: 700 }));
+    expect(changed.map((each, i) => (each.name === "stalls" ? limited[i] : each))).toEqual(limited);
   });
 
   it("adds no stalls to the schedules that were asked for", () => {
@@ -44,12 +45,20 @@ describe("--max-stall", () => {
   });
 
   it.each([
-    [undefined, ["1 50", "2 50", "20 3", "4 50", "8 50"]],
-    ["10ms", ["1 10", "2 10", "20 3", "4 10", "8 10"]],
-    ["700ms", ["1 700"]],
+    [undefined, ["1 50", "2 50", "20 3", "4 25", "8 13"]],
+    ["10ms", ["1 10", "2 10", "20 1", "4 5", "8 3"]],
+    ["700ms", ["1 700", "2 700", "20 42", "4 350", "8 182"]],
   ])("of %s allows many stalls only if they are short", (maxStall, variants) => {
     const all = schedulesWith({ maxStall, schedules: "stalls" }, { hasVariedStalls: true });
     expect([...new Set(all.map(({ rate, maxMs }) => `${rate} ${maxMs}`))].sort()).toEqual(variants);
+  });
+
+  it("limits the other delays of a lab only if it is given", () => {
+    const budgets = (variation: Variation) =>
+      new Set(schedulesWith(variation, { hasUnlimitedDelays: true }).map((it) => it.budgetMs));
+    expect(budgets({})).toEqual(new Set([undefined]));
+    expect(budgets({ schedules: "stalls" })).toEqual(new Set([50]));
+    expect(budgets({ maxStall: "0ms" })).toEqual(new Set([0]));
   });
 
   it("does not stall a test that measures time", () => {

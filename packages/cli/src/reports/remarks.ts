@@ -27,8 +27,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...comparedFieldLines(tally),
     ...caseLines(tally),
     ...discardedLines(tally),
-    ...pollingLines(tally),
-    ...busyLines(tally),
+    ...new Set([...pollingLines(tally), ...busyLines(tally)]),
     ...longRunLines(tally),
     ...distinct(tally.facts.of("slowed")).map(({ line, source }) => `Slow line ${line}: ${source}`),
     ...tally.facts.of("fix").flatMap(({ text }) => text.split("\n")),
@@ -49,10 +48,13 @@ function discardedLines({ facts }: Tally): readonly string[] {
 
 function pollingLines({ facts }: Tally): readonly string[] {
   const lines = distinct(facts.of("pollingLoop")).map(({ line }) => line);
-  const advice = "Let such a loop block on a sync.Cond or a channel, or sleep in each round";
-  const text = `A busy loop polls at ${lines.slice(0, 3).join(", ")}, which occupies a processor under go test`;
-  return lines.length === 0 ? [] : [`${text}. ${advice}`];
+  if (lines.length === 0) return [];
+  const places = lines.toSorted().slice(0, 3).join(", ");
+  return [`A busy loop polls at ${places}, which occupies a processor under go test`, loopAdvice];
 }
+
+const loopAdvice =
+  "Let a loop that waits block on a sync.Cond or a channel, or call time.Sleep in each round";
 
 function busyLines({ facts }: Tally): readonly string[] {
   const loops = distinct(facts.of("busyLoop"));
@@ -61,7 +63,7 @@ function busyLines({ facts }: Tally): readonly string[] {
       ...loops
         .slice(0, 3)
         .map(({ line, cost }) => `A busy loop at ${line} makes runs slow: ${cost}`),
-      "Let a loop that waits block on a sync.Cond or a channel, or call time.Sleep in each round",
+      loopAdvice,
     ];
   const [slowest, ...others] = facts.of("busy");
   if (slowest === undefined) return [];

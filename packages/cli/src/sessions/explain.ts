@@ -38,8 +38,9 @@ export interface ExplainOptions {
 
 /**
  * Does the most useful work first: the delay that each cause needs, what a lab's own tests say, the
- * searches for each cause in turn, the recordings for their leads, the controls for checking a fix, and the recordings for
- * report.html. The shrunk runs replace those in the tally, so that `merge` can show them.
+ * searches for each cause in turn, the recordings for their leads, the controls for checking a fix,
+ * and the recordings for report.html. The shrunk runs replace those in the tally, so that `merge`
+ * can show them.
  */
 export async function explain(command: Command, options: ExplainOptions): Promise<void> {
   const { found, deadlines, isHurried, onExplained } = options;

@@ -14,6 +14,8 @@ it.each([
   ["--go . -test.v -v=true -v=false -timeout 0m", "--go . -v -v --timeout=365d"],
   ["--go . --run A --count=2 --timeout 0s", "--test-args=-test.run=A --go . --iter=2 --timeout 0s"],
   ["--go . -artifacts TestA --json -", "--go . TestA --json -"],
+  ["--go . -shuffle on -vet=off TestA", "--go . --shuffle --no-vet TestA"],
+  ["--go . -shuffle=off --shuffle TestA", "--go . --shuffle TestA"],
   ["2A -srn 5 -p4 -vv -t", "2A -srn 5 -p4 -vv -t"],
 ])("reads %s", (given, expected) => {
   expect(translated(given)).toBe(expected);
@@ -31,7 +33,7 @@ it.each([
 
 it("goes on after flags that change nothing, and says so", () => {
   const lines: string[] = [];
-  const words = ["-shuffle", "on", "-covermode=atomic", "2A"];
+  const words = ["-coverpkg", "x", "-covermode=atomic", "2A"];
   expect(translateGoTestFlags(words, (line) => lines.push(line))).toEqual(["2A"]);
-  expect(lines.join("\n")).toMatch(/^-shuffle has no effect: .*\n-covermode has no effect: /);
+  expect(lines.join("\n")).toMatch(/^-coverpkg has no effect: .*\n-covermode has no effect: /);
 });

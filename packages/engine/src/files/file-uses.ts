@@ -6,12 +6,14 @@ import { contains, namesBetween, realPath } from "./paths.ts";
 
 /**
  * What a run is about to do with a path: `read` its attributes, `open` it for reading, change its
- * `content` or attributes, create or remove that `name`, or `move` it by a rename or a hard link. After an `unknown` use, such as a
- * new symbolic link, any path may lead anywhere.
+ * `content` or attributes, create or remove that `name`, or `move` it by a rename or a hard link.
+ * After an `unknown` use, such as a new symbolic link, any path may lead anywhere.
  */
 export type FileUse = "read" | "open" | "content" | "name" | "move" | "unknown";
 
-/** Paths relative to the run's directory, at which a run could have noticed that files are left out. */
+/**
+ * Paths relative to the run's directory, at which a run could have noticed that files are left out.
+ */
 export interface Lookups {
   readonly missing: readonly string[];
   /** The directories that it has opened. */

@@ -49,7 +49,9 @@ function suggestForLab(session: FinishedCommand): Suggestion | undefined {
   return { why: "long stalls, as on a busy machine", command, also: partX };
 }
 
-/** After plain tests, suggests the race detector, then longer stalls, and besides them a shuffle. */
+/**
+ * After plain tests, suggests the race detector, then longer stalls, and besides them a shuffle.
+ */
 function suggestForPlainTests(
   { options, request, tests }: FinishedCommand,
   { facts }: Tally,

@@ -309,6 +309,7 @@ function backend(
     runTrial: executor.runTrial,
     record: (...shown) => executor.record(...shown),
     runInRealTime: (...control) => realTime.control(...control),
+    neededBy: (test) => executor.orders.neededBy(test),
     proven: [],
     knownTrials: new Map(),
     planOf: (job) => executor.runs.planOf(job),

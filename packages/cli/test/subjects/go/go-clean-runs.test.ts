@@ -90,9 +90,10 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
       // Some versions of Go print the name of the package first.
       expect(lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line))).toEqual([
         expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
-        "raft-stress: go test fails on these findings of go vet; here the tests run",
+        expect.stringMatching(/^raft-stress: go test fails on the findings of go vet; /),
       ]);
-      expect(result).toEqual({ kinds: [], exitCode: 0 });
+      expect(result.exitCode).toBe(74);
+      expect(await run(["--go", "./...", "-vet=off", ...mode], cwd)).toEqual(clean);
     },
   );
 });

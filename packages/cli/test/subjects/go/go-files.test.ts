@@ -109,6 +109,9 @@ func TestFail(t *testing.T) {
 	t.Fatal("in", directory)
 }
 
+func TestLists(t *testing.T) { os.ReadDir(".") }
+func TestOpens(t *testing.T) { os.ReadFile(string([]byte{'d'}) + "ebug.txt") }
+
 func TestEndless(t *testing.T) {
 	change(t)
 	os.WriteFile(os.Getenv("READY"), nil, 0600)
@@ -159,6 +162,14 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
     expect(squeezed(stderr)).toContain("without 'debug.txt', because the limit is 100 MB");
     expect(exitCode).toBe(0);
     expect(stateOf(cwd)).toEqual(before);
+  });
+
+  it.each(enginesOfTier)("does not pass a test that looks for that file, on %s", async (engine) => {
+    for (const test of ["TestLists", "TestOpens"]) {
+      const { stdout, stderr, exitCode } = await stress([test, "-n", "1", "--engine", engine]);
+      expect(squeezed(stdout + stderr)).toContain("A test has looked for debug.txt or listed");
+      expect(exitCode).toBe(74);
+    }
   });
 
   it("is used by one run at a time if the fixtures are too large to copy", async () => {

@@ -45,4 +45,37 @@ describe.runIf(has("go")).each(enginesOfTier)("a late timer on %s", (engine) => 
     const args = ["Rule", "-n", "20", "--schedules", "stalls", "--check-determinism"];
     expect(await outcomes(...args)).toEqual(Array(60).fill("pass"));
   });
+
+  it.each(["0", "1"])("fires before a later one, with asynctimerchan=%s", async (setting) => {
+    const args = ["--go", ".", "TestEarlierFiresFirst", "--engine", engine, "-n", "20"];
+    const env = { GODEBUG: `asynctimerchan=${setting}` };
+    const { stdout } = await execute([...args, "--schedules", "stalls"], { cwd, env });
+    expect(stdout).toContain("20 passed, 0 failed");
+  });
+
+  it("stays within --max-stall together with all other delays", async () => {
+    expect(await outcomes("TestMarginOf55ms", "-n", "40")).toEqual(Array(40).fill("pass"));
+    expect(await outcomes("TestMarginOf15ms", "-n", "20")).toContain("fail");
+    const lower = ["TestMarginOf15ms", "-n", "20", "--max-stall", "10ms"];
+    expect(await outcomes(...lower)).toEqual(Array(20).fill("pass"));
+  });
+
+  it("does not exist with --max-stall 0, which still finds races", async () => {
+    const none = ["-n", "20", "--max-stall", "0", "--schedules", "stalls"];
+    expect(await outcomes("TestSleep", ...none)).toEqual(Array(20).fill("pass"));
+    expect(await outcomes("TestWithoutMargin", ...none)).toContain("fail");
+  });
+
+  it("counts towards the delay that a cause needs, which orders the causes", async () => {
+    const tests = ["TestMarginOf15ms", "TestWithoutMargin"];
+    const { stdout } = await run(...tests, "-n", "20", "--explain-budget", "1h", "--json", "-");
+    const { causes } = JSON.parse(stdout.trim().split("\n").at(-1)!);
+    expect(causes[0]).toMatchObject({
+      headline: expect.stringMatching(/overtaken/),
+      neededDelayMs: 0,
+    });
+    expect(causes[0].report).toContain("This failure needs no injected delay.");
+    expect(causes[1].neededDelayMs).toBeGreaterThanOrEqual(10);
+    expect(causes[1].neededDelayMs).toBeLessThanOrEqual(25);
+  });
 });

@@ -195,7 +195,7 @@ describe.runIf(has("go", "ps"))("--go", () => {
     );
     const { stdout, stderr } = await go(["--go", "lab", "2A", "-n", "3"], { cwd });
     expect(stderr.match(/fmt\.Printf format %d/g)).toHaveLength(1);
-    expect(stderr).toContain("go test fails on these findings of go vet; here the tests run");
+    expect(stderr).toContain("go test fails on the findings of go vet; the tests run, but");
     expect(lastLine(stdout)).toBe("3 passed, 0 failed");
   });
 

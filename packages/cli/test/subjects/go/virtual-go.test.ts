@@ -271,9 +271,7 @@ func TestPolls(t *testing.T) {
     expect(lastLine(good.stdout)).toBe("1 passed, 0 failed");
     expect(lastLine(bad.stdout)).toBe("0 passed, 1 failed");
     for (const { stderr } of [good, bad])
-      expect(stderr).toMatch(
-        /parts_test\.go:10:\d+: .* %d .*\n.* fails on these findings of go vet/,
-      );
+      expect(stderr).toMatch(/parts_test\.go:10:\d+: .* %d .*\n.* fails on the findings of go vet/);
 
     const polls = await start(["--go", ".", "TestPolls", "-n", "1", "-T", "5s"], { cwd });
     expect(polls.stdout).toMatch(

@@ -1,5 +1,5 @@
-// --max-stall: within any period of raftStressPeriodFactor times the budget, something is delayed for
-// at most the budget. Delays that overlap count once, because no chain of events can have both.
+// --max-stall: within any period of raftStressPeriodFactor times the budget, something is delayed
+// for at most the budget. Delays that overlap count once, because no chain of events can have both.
 //
 // WebAssembly compiles this file, too, so it has only what Go 1.20 has.
 

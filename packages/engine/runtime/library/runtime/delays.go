@@ -173,8 +173,8 @@ func raftStressMayDelay() bool {
 	return endMs == 0 || raftStressElapsedNs() < int64(endMs*1e6)
 }
 
-// raftStressDelay sleeps for as much of a delay as the budget allows. If that is nothing, the others
-// can still overtake.
+// raftStressDelay sleeps for as much of a delay as the budget allows. If that is nothing, the
+// others can still overtake.
 func raftStressDelay(gp *g, wantedNs int64) {
 	if wantedNs == raftStressNoDelay || !raftStressMayDelay() {
 		return

@@ -1,6 +1,6 @@
-// On a busy machine, timers are late: sleeps, timers, tickers, deadlines and callbacks. Here a timer
-// always fires on time, so that Go's guarantees about order and deadlines hold, but the goroutine
-// that it wakes or starts is late. That is a switch at the line that has set the timer.
+// On a busy machine, timers are late: sleeps, timers, tickers, deadlines and callbacks. Here a
+// timer always fires on time, so that Go's guarantees about order and deadlines hold, but the
+// goroutine that it wakes or starts is late. That is a switch at the line that has set the timer.
 //
 // WebAssembly compiles this file, too, so it has only what Go 1.20 has.
 

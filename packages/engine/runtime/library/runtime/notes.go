@@ -282,7 +282,8 @@ func raftStressAdvanceBubble(fromNs, toNs int64) {
 	raftStressBubbles.nowNs = toNs
 }
 
-// raftStressElapsedUsAt converts a date to the time since the run began. Only a bubble's are in 2000.
+// raftStressElapsedUsAt converts a date to the time since the run began. Only a bubble's are in
+// 2000.
 func raftStressElapsedUsAt(dateUs int64) int64 {
 	const firstUs, lastUs = 946684800e6, 978307200e6
 	if bubbles := &raftStressBubbles; bubbles.nowNs != 0 && firstUs <= dateUs && dateUs < lastUs {

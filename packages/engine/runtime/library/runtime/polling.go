@@ -1,8 +1,8 @@
 //go:build go1.23
 
 // Lets virtual time pass quickly while a loop polls. go/hooks/schedule.go makes a loop without a
-// counter call RaftStressPoll after some hundred rounds. The loop polls if a round synchronizes, but
-// changes nothing that its variables lead to, and neither blocks nor wakes another goroutine.
+// counter call RaftStressPoll after some hundred rounds. The loop polls if a round synchronizes,
+// but changes nothing that its variables lead to, and neither blocks nor wakes another goroutine.
 
 package runtime
 
@@ -23,8 +23,8 @@ const (
 	raftStressPollBytes = 1 << 13
 )
 
-// RaftStressPoll gets the addresses of a loop's variables. It reports whether the loop is to call it
-// again in its next round.
+// RaftStressPoll gets the addresses of a loop's variables. It reports whether the loop is to call
+// it again in its next round.
 func RaftStressPoll(variables []any) bool {
 	gp := getg()
 	poll := &gp.raftStress.poll
@@ -73,8 +73,8 @@ func raftStressPauseOrOwe(gp *g) {
 	}
 }
 
-// RaftStressPauseLoop sleeps, unless a goroutine that does not poll can run. Then it only yields, so
-// that the loop still sees that one's steps. The host looks for this function in stacks.
+// RaftStressPauseLoop sleeps, unless a goroutine that does not poll can run. Then it only yields,
+// so that the loop still sees that one's steps. The host looks for this function in stacks.
 //
 //go:noinline
 func RaftStressPauseLoop() {

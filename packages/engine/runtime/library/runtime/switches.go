@@ -149,8 +149,8 @@ func raftStressCanBeOvertaken(gp *g, patience int64) bool {
 	return false
 }
 
-// raftStressLetAllPass yields until all other goroutines wait, or until a time. Of those that do the
-// same, the least patient continues first, as after the shortest of several delays.
+// raftStressLetAllPass yields until all other goroutines wait, or until a time. Of those that do
+// the same, the least patient continues first, as after the shortest of several delays.
 func raftStressLetAllPass(gp *g, patience, until int64) {
 	own := &gp.raftStress
 	// Otherwise the order by priority would choose it again at once.

@@ -29,6 +29,8 @@ export interface Experiments extends TestedPackage {
   readonly runTrial: RunTrial;
   /** Returns undefined for a test without plans. */
   planOf(job: Job): string | undefined;
+  /** See `TestOrders`. */
+  neededBy(test: string): Promise<readonly string[] | undefined>;
   /** See `RealTimeTests.control`. */
   runInRealTime(job: Job, signal: AbortSignal, limitMs?: number): Promise<ControlRun>;
   /** The trials of earlier searches, which tell of every cause. See `TrialsOptions.known`. */

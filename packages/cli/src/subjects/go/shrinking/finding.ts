@@ -66,7 +66,11 @@ export type ExperimentFinding =
       readonly isUnfinished: boolean;
     })
   /** A test that has failed beside others also fails without them. */
-  | { readonly type: "alone"; readonly replay: Replay; readonly rate: Rate }
+  | (Omit<Arms, "control"> & {
+      readonly type: "alone";
+      /** The tests after which it passes. */
+      readonly needed: readonly string[] | undefined;
+    })
   /** The failure occurs if the test starts at certain times of day. */
   | (Arms & { readonly type: "timeOfDay"; readonly window: StartWindow })
   /**
@@ -162,7 +166,10 @@ function sentenceOf(finding: ExperimentFinding): string {
       return comparisonText(finding, companyText(finding), "alone");
     case "alone": {
       const { failed, runs } = finding.rate;
-      return `no other test interferes: it also fails alone, in ${failed} of ${runs} new runs`;
+      const rate = `in ${failed} of ${runs} runs`;
+      return finding.needed
+        ? `fails ${rate} alone, and passes after ${formatList(finding.needed)}`
+        : `no other test interferes: it also fails ${rate} alone`;
     }
     case "timeOfDay":
       return (

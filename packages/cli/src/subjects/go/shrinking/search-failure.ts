@@ -108,7 +108,9 @@ async function searchAll(
   const isRepeated = await trials.begin();
   if (!isRepeated && trials.isOver) return { finding: { type: "outOfTime", isUnfinished: true } };
   if (!isRepeated) return { finding: { type: "notRepeated" } };
-  const ofOrder = testOrder?.includes(",") ? await findTestOrder(trials, testOrder) : undefined;
+  const ofOrder = testOrder?.includes(",")
+    ? await findTestOrder(trials, testOrder, experiments)
+    : undefined;
   if (ofOrder !== undefined) return { finding: ofOrder };
   const plan = experiments.planOf(job);
   if (plan !== undefined)

@@ -1,6 +1,7 @@
 // Finds the fewest tests that must share a process for one of them to fail.
 import { leaveOut } from "../../../running/leave-out.ts";
 import { Arm, failsMoreOften } from "./arms.ts";
+import type { Experiments } from "./experiments.ts";
 import type { ExperimentFinding } from "./finding.ts";
 import { proofRuns, type Trials } from "./trials.ts";
 
@@ -8,12 +9,13 @@ import { proofRuns, type Trials } from "./trials.ts";
 const tries = 3;
 
 /**
- * Returns undefined if the experiments show neither that other tests matter, nor that the test fails
- * without them.
+ * Returns undefined if the experiments show neither that other tests matter, nor that the test
+ * fails without them.
  */
 export async function findTestOrder(
   trials: Trials,
   testOrder: string,
+  { neededBy }: Pick<Experiments, "neededBy">,
 ): Promise<ExperimentFinding | undefined> {
   const { test } = trials.job;
   const all = testOrder.split(",");
@@ -46,5 +48,8 @@ export async function findTestOrder(
   await alone.extend(proofRuns);
   const seeds = [...alone.rate.seeds, ...(kept.length === 0 ? [seed] : [])];
   if (seeds.length === 0) return undefined;
-  return { type: "alone", rate: alone.rate, replay: { variation: alone.variation, seeds } };
+  const { rate, variation } = alone;
+  trials.stage = "looking for an earlier test that it needs";
+  const needed = rate.failed === rate.runs && !trials.isOver ? await neededBy(test) : undefined;
+  return { type: "alone", rate, needed, replay: { variation, seeds } };
 }

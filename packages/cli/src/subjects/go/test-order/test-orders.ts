@@ -43,9 +43,14 @@ export class TestOrders {
     return isShuffled || this.#earlier.neededBy(test) !== undefined;
   }
 
+  /** Returns the tests after which a test passes, if it always fails alone. */
+  neededBy(test: string): Promise<readonly string[] | undefined> {
+    return this.#earlier.find(test);
+  }
+
   /** Returns the value of --test-order that a run needs to be repeated. */
   orderOf({ test, seed }: Pick<Job, "test" | "seed">): string | undefined {
-    const needed = this.#earlier.neededBy(test);
+    const needed = this.#shuffled ? undefined : this.#earlier.neededBy(test);
     return needed ? [...needed, test].join() : this.#ofFailures.get(`${test} ${seed}`);
   }
 
@@ -88,7 +93,8 @@ export class TestOrders {
     const needed = await this.#earlier.find(test);
     if (needed === undefined) return judged;
     discard(judged);
-    const text = `${test} always fails alone, so it has run after ${formatList(needed)}, as under go test`;
+    const after = formatList(needed);
+    const text = `${test} always fails alone, so it has run after ${after}, as under go test`;
     this.#pending.push({ kind: "note", qualifies: "limits", test, text });
     return execute(job, this.orderOf(job));
   }

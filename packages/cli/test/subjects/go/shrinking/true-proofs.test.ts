@@ -96,7 +96,7 @@ describe.runIf(isNative())("a proof", () => {
 
   it("can have long stalls, and the summary says that they are short", async () => {
     const usual = await run("something", ["TestPatient", "-n", "30"]);
-    expect(usual.text).toMatch(/Try stalls longer than .* --max-stall 500ms/);
+    expect(usual.text).toMatch(/Try delays of over .* --max-stall 500ms/);
     const { text } = await run("something", ["TestPatient", ...first, "--max-stall", "500ms"]);
     expect(text).toMatch(/20 of 20 runs if the goroutine \S+ \S+ (is|starts) 100 ms late/);
   });
