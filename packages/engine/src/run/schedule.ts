@@ -23,6 +23,8 @@ const delayNames = [
   ...["plain", "locks", "replies", "held replies", "starts", "points", "stalls", "slow line"],
 ] as const;
 
+const longStallKinds = ["all", "with a timer", "with a new stack"] as const;
+
 /** A run's goroutine scheduling order, injected delays and start time. */
 export interface GoSchedule {
   readonly name: (typeof delayNames)[number];
@@ -36,8 +38,8 @@ export interface GoSchedule {
   readonly maxMs: number;
   /** The limit of all delays together; see budget.go. Undefined for none. */
   readonly budgetMs?: number | undefined;
-  /** Whether a stall is brief unless a timer is due within it. That saves the budget. */
-  readonly needsTimer?: boolean;
+  /** Which stalls have their full length. The others are brief, which saves the budget. */
+  readonly longStalls?: (typeof longStallKinds)[number];
   /** Milliseconds since midnight UTC, possibly more than a day; undefined for the default start. */
   readonly startOfDayMs?: number | undefined;
   /** Default: "in turn", which is FIFO order. */
@@ -197,7 +199,7 @@ export function scheduleOf(run: ScheduledRun, profile: ScheduleProfile): GoSched
     ...(chosen === slowLine && { rate: rank }),
     ...(chosen.name === "stalls" && {
       maxMs: Math.ceil((chosen.maxMs * budgetMs) / defaultMaxStallMs) || 1,
-      needsTimer: profile.hasVariedStalls === true && random[17]! < 128,
+      longStalls: longStallKinds[profile.hasVariedStalls ? 1 + (random[17]! >> 7) : 0]!,
     }),
   };
 }
@@ -215,7 +217,7 @@ const unlimited = 999_999_999;
  */
 export function scheduleVariables(
   seed: string,
-  { name, rate, maxMs, budgetMs, needsTimer = false, hasTicks, order = fifoOrder }: GoSchedule,
+  { name, rate, maxMs, budgetMs, longStalls = "all", hasTicks, order = fifoOrder }: GoSchedule,
   profile: ScheduleProfile,
   { slowLines, probe }: Variation = {},
 ): Readonly<Record<string, string>> {
@@ -226,7 +228,8 @@ export function scheduleVariables(
   const { unitNs, loopUnits, endMs } = profile.scale;
   const { only, choices, isListed = false, lastSwitch = unlimited, permille = 1000 } = probe ?? {};
   const delays = [
-    ...[delayNames.indexOf(name), rate, maxMs, unitNs, loopUnits, endMs, needsTimer],
+    ...[delayNames.indexOf(name), rate, maxMs, unitNs, loopUnits, endMs],
+    longStallKinds.indexOf(longStalls),
     ...[budgetMs === undefined ? unlimited : 1000 * budgetMs, permille],
   ];
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";

@@ -31,7 +31,8 @@ func inherit(entries int) {
 		panic("a rare bug")
 	}
 	if entries > 3 && has("heir-panics") { panic("a bad inheritance") }
-	for entries > 3 && has("heir-spins") { select { case <-closed: case <-never: } }
+	for spins := 0; entries > 3 && has("heir-spins"); spins++ { select { case <-closed: } }
+	for entries > 3 && has("heir-polls") { select { case <-closed: case <-never: } }
 }
 var closed, never = make(chan bool), make(chan bool)
 func init() { close(closed) }`,
@@ -105,6 +106,12 @@ describe.runIf(has("go"))("real servers", () => {
     await printed(command, /busy in the loop at inherit.go:8/);
     command.kill("SIGINT");
     await command;
+  });
+
+  it("end although one polls for ever, and name its loop", async () => {
+    const { stdout, stderr, exitCode } = await run("wait:1", { FAULT: "heir-polls" });
+    expect(stdout + stderr).toMatch(/busy loop (?:in|polls at) [^\n]*inherit.go:9/);
+    expect(exitCode, stdout + stderr).toBe(1);
   });
 
   // The advice compiles the standard library again.

@@ -2,7 +2,7 @@
 // steps. The settings are fields of raftStressSchedule:
 //
 //	delayRate, maxUnits  one in delayRate operations is delayed, by up to maxUnits of unitNs
-//	needsTimer           whether a stall in which no timer is due is brief, to save the budget
+//	longStalls           which stalls have their full length. The others save the budget
 //	budgetUs, permille   see budget.go. An experiment shortens it and all delays to this share
 //	loopUnits            the units that 20,000 rounds of loops take
 //	delaysEndMs          the virtual time after which there are no more delays; 0 for no limit
@@ -29,6 +29,14 @@ const (
 	raftStressNoDelay = -1
 	// A stall that saves the budget is so many times shorter.
 	raftStressBriefFactor = 50
+)
+
+// The values of longStalls.
+const (
+	raftStressAlways = iota
+	// Those within which a timer is due.
+	raftStressWithTimer
+	raftStressWithNewStack
 )
 
 // Stalls get rarer in each group on its own, so that a busy group does not use up all of them.
@@ -115,7 +123,8 @@ func (own *raftStressGoroutine) stallNs(
 	}
 	state.operations[group]++
 	rarity := 2 * (density - 1 + state.operations[group])
-	if raftStressIsNewStack(phase) {
+	isNewStack := raftStressIsNewStack(phase)
+	if isNewStack {
 		file, _ := raftStressSourceAt(pc)
 		if group == raftStressOfPoints && raftStressHasSuffix(file, "_test.go") {
 			group = raftStressOfTestFiles
@@ -130,7 +139,11 @@ func (own *raftStressGoroutine) stallNs(
 	if raftStressSchedule.isListed != 0 {
 		raftStressTellStall(at)
 	}
-	return int64(1+word>>32%raftStressSchedule.maxUnits) * 1e6
+	ns := int64(1+word>>32%raftStressSchedule.maxUnits) * 1e6
+	if raftStressSchedule.longStalls == raftStressWithNewStack && !isNewStack {
+		return ns / raftStressBriefFactor
+	}
+	return ns
 }
 
 func raftStressIsNewStack(phase raftStressPhase) bool {
@@ -181,11 +194,12 @@ func raftStressDelay(gp *g, wantedNs int64) {
 	}
 	s, ns := &raftStressSchedule, raftStressAffordable(wantedNs)
 	isStall := s.delayAt == raftStressStalls
-	if s.needsTimer != 0 && timeSleepUntil() > nanotime()+ns {
+	if s.longStalls == raftStressWithTimer && timeSleepUntil() > nanotime()+ns {
 		ns /= raftStressBriefFactor
 	}
-	onlyYields := ns == 0 && wantedNs > 0
-	if onlyYields && !raftStressCanBeOvertaken(gp, wantedNs) || !raftStressAllows(gp, ns) {
+	// Even the shortest sleep takes time, which a yield does not.
+	onlyYields := ns == 0 && s.budgetUs != raftStressNoBudget
+	if onlyYields && !raftStressCanBeOvertaken(gp, 1+wantedNs) || !raftStressAllows(gp, ns) {
 		return
 	}
 	if isStall {
@@ -195,10 +209,10 @@ func raftStressDelay(gp *g, wantedNs int64) {
 		}
 	}
 	if onlyYields {
-		raftStressLetAllPass(gp, wantedNs, raftStressNow()+raftStressFairNs)
+		raftStressLetAllPass(gp, 1+wantedNs, raftStressNow()+raftStressFairNs)
 		return
 	}
-	if ns > 0 && !raftStressIsInBubble(gp) {
+	if !raftStressIsInBubble(gp) {
 		raftStressCharge(ns)
 	}
 	raftStressInjectDelay(gp, ns)

@@ -35,7 +35,7 @@ var raftStressSchedule struct {
 	random, order, orderRate uint64
 	// The kind of delays and their settings; see delays.go.
 	delayAt, delayRate, maxUnits, unitNs, loopUnits, delaysEndMs uint64
-	needsTimer, budgetUs, permille                               uint64
+	longStalls, budgetUs, permille                               uint64
 	// What an experiment changes; see switches.go.
 	isWatched, isListed, isMasked, lastSwitch uint64
 	// Whether file operations are points.
@@ -99,7 +99,7 @@ func init() {
 	s := &raftStressSchedule
 	fields := [...]*uint64{
 		&s.random, &s.order, &s.orderRate, &s.delayAt, &s.delayRate, &s.maxUnits, &s.unitNs,
-		&s.loopUnits, &s.delaysEndMs, &s.needsTimer, &s.budgetUs, &s.permille,
+		&s.loopUnits, &s.delaysEndMs, &s.longStalls, &s.budgetUs, &s.permille,
 		&s.isWatched, &s.isListed, &s.isMasked, &s.lastSwitch, &s.hasFilePoints,
 	}
 	at := 0
