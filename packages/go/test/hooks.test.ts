@@ -241,7 +241,7 @@ describe.runIf(has("go"))("hooks", () => {
   it.each([
     ['for get() != "{" { // for {\n}', "loop:1", '"{" ; raftStressRound++ { raftStressLoop(); if'],
     ["for has([]int{1},\n2) {}", "loop:2", "2) ; raftStressRound++ { raftStressLoop(); if"],
-    ["a, b := 1, 2; for a < get() { c := b }", "loop:1", "raftStressPoll(&a, &b)"],
+    ["a, b := 1, 2; for a < get() { c := b; use(c) }", "loop:1", "raftStressPoll(&a, &b)"],
     ["for i := 0; i < get(); i++ {}", "loop:1", "i++ { raftStressLoop();}"],
     ["again: if busy() {\ngoto again }", "loop:2", "raftStressLoop(); goto again"],
     ["goto end; end: for range list {}", "", ""],

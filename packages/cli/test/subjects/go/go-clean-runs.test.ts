@@ -12,13 +12,13 @@ import { fileOf } from "../../support/rafts.ts";
 /** These lines depend on what is in the cache, and on the speed of the machine. */
 const progress = /^raft-stress: ((still )?compiling |this includes the standard library)/;
 
-async function run(args: readonly string[], cwd = project({})) {
+async function run(args: readonly string[], cwd = project({}), ending = "") {
   const { stdout, stderr, exitCode } = await start(
     [...args, "-n", "1", "--strict", "--json", "lines.json"],
     { cwd },
   );
   const summary = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n").at(-1)!;
-  expect(stdout, stderr).toMatch(/\n[1-9]\d* passed, 0 failed$/);
+  expect(stdout, stderr).toMatch(new RegExp(`\\n[1-9]\\d* passed, 0 failed${ending}$`));
   return {
     lines: stderr.split("\n").filter((line) => line !== "" && !progress.test(line)),
     kinds: JSON.parse(summary).qualifications.map(({ kind }: { kind: string }) => kind),
@@ -86,7 +86,8 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
           'package c\nimport "testing"\nfunc TestC(t *testing.T) { t.Logf("%d", "x") }\n',
         "untested/untested.go": "package untested\n",
       });
-      const { lines, ...result } = await run(["--go", "./...", ...mode], cwd);
+      const noPass = ", but no pass: status 74";
+      const { lines, ...result } = await run(["--go", "./...", ...mode], cwd, noPass);
       // Some versions of Go print the name of the package first.
       expect(lines.filter((line) => !/^# \[?example\.org\/c\b/.test(line))).toEqual([
         expect.stringMatching(/c_test\.go:3:\d+: .* wrong type string$/),
