@@ -20,7 +20,7 @@ it("suggests the race detector if there is one, then stalls, and then nothing", 
     const session = { options, tests, request: { patterns: ["TestA"], options, directory } };
     return suggestNextCommand(goSubject, session, tally)?.command.replace(/^.*? --go /, "");
   };
-  const stalls = "--max-stall 500ms";
+  const stalls = "--max-stall 1000ms";
   expect(next({}, true)).toBe("p TestA -r");
   expect(next({}, false)).toBe(`p TestA ${stalls}`);
   expect(next({ race: true }, false)).toBe(`p TestA -r ${stalls}`);

@@ -59,6 +59,10 @@ export const orderChanges: Changes = {
     },
     "newTimer(when, period, f, arg, c)": { ...before("t.modify(", setsTimer), since: 23 },
     "resetTimer(t, when, period)": { begin: setsTimer, since: 23 },
+    "(ts *timers) run": {
+      ...before("t.unlockAndRun(", "if t.raftStressWaits(now) { t.unlock(); return now }"),
+      since: 23,
+    },
     "(t *timer) unlockAndRun": [
       { ...before("delay := now - t.when", "t.raftStressFire()"), since: 23 },
       { ...after("f(arg, seq, delay)", "raftStressFiring.pc = 0"), since: 23 },

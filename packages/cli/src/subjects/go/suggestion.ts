@@ -70,7 +70,7 @@ function suggestForPlainTests(
     return { why: "the race detector", command: command({ race: true }), also };
   if ((options.schedules ?? options.maxStall) !== undefined) return also;
   const why = "delays of over 50 ms, as on a busy machine";
-  return { why, command: command({ maxStall: "500ms" }), also };
+  return { why, command: command({ maxStall: "1000ms" }), also };
 }
 
 /** Suggests the runs that a Go command's options or their defaults have excluded. */

@@ -165,6 +165,8 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
   });
 
   it.each(enginesOfTier)("does not pass a test that looks for that file, on %s", async (engine) => {
+    fs.writeFileSync(join(cwd, "debug.txt"), "");
+    fs.truncateSync(join(cwd, "debug.txt"), 2 ** 31);
     for (const test of ["TestLists", "TestOpens"]) {
       const { stdout, stderr, exitCode } = await stress([test, "-n", "1", "--engine", engine]);
       expect(squeezed(stdout + stderr)).toContain("A test has looked for debug.txt or listed");

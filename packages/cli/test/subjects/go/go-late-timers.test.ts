@@ -53,6 +53,15 @@ describe.runIf(has("go")).each(enginesOfTier)("a late timer on %s", (engine) => 
     expect(stdout).toContain("20 passed, 0 failed");
   });
 
+  it("can lose against a goroutine that is ready when it is due", async () => {
+    const source = readFileSync(join(cwd, "budget_test.go"), "utf8").split("\n");
+    const line = source.findIndex((text) => text.includes("time.After(")) + 1;
+    const once = ["TestCloseFinish", "-n", "1", "--schedules", "in-turn"];
+    expect(await outcomes(...once)).toEqual(["pass"]);
+    const late = `timer:budget_test.go:${line}=0`;
+    expect(await outcomes(...once, "--slow-lines", late)).toEqual(["fail"]);
+  });
+
   it("stays within --max-stall together with all other delays", async () => {
     expect(await outcomes("TestMarginOf55ms", "-n", "40")).toEqual(Array(40).fill("pass"));
     expect(await outcomes("TestMarginOf15ms", "-n", "20")).toContain("fail");

@@ -1,6 +1,7 @@
-// On a busy machine, timers are late: sleeps, timers, tickers, deadlines and callbacks. Here a
-// timer always fires on time, so that Go's guarantees about order and deadlines hold, but the
-// goroutine that it wakes or starts is late. That is a switch at the line that has set the timer.
+// On a busy machine, timers are late: sleeps, timers, tickers, deadlines and callbacks. Here a late
+// timer lets the goroutines that can run go first, and holds up all later timers meanwhile, so that
+// Go's order holds. The rest of its delay is that of the goroutine which it wakes or starts. Both
+// are switches at the line that has set the timer.
 //
 // WebAssembly compiles this file, too, so it has only what Go 1.20 has.
 
@@ -15,6 +16,8 @@ type raftStressLateness struct {
 	ns int64
 	// Whether it is the deadline of a socket. Its callback is on time, and wakes others late.
 	isDeadline bool
+	// Whether it lets the goroutines that can run go first.
+	waitsForOthers bool
 }
 
 // The lateness of the timer that is firing.
@@ -38,9 +41,13 @@ func raftStressLatenessOfTimer() raftStressLateness {
 	if late.pc != 0 && s.delayAt == raftStressStalls {
 		late.ns = own.stallNs(late.at, late.pc, raftStressAtTimer)
 	}
-	if late.ns == raftStressNoDelay && !raftStressLines.all[late.at.line].isSlow {
+	if late.ns == raftStressNoDelay && !raftStressLines.all[late.at.line].isSlowAt(late.at.visit) {
 		return raftStressLateness{}
 	}
+	earlier := own.at
+	own.at = late.at
+	late.waitsForOthers = !late.isDeadline && raftStressMayDelay() && raftStressAllows(gp, 0)
+	own.at = earlier
 	return late
 }
 

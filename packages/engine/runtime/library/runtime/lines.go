@@ -65,6 +65,10 @@ var raftStressGivenLines string
 // file does without unsafe.String, which may panic: the scheduler must not reach code that does.
 func (line *raftStressLine) file() string { return *(*string)(unsafe.Pointer(&line.path)) }
 
+func (line *raftStressLine) isSlowAt(visit uint32) bool {
+	return line.isSlow && (line.visit == 0 || line.visit == uint64(visit))
+}
+
 // raftStressLineOf returns the position in the table for a return address on the stack.
 func raftStressLineOf(pc uintptr, phase raftStressPhase) uint16 {
 	if pc == 0 {

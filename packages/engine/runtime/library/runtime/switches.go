@@ -65,8 +65,7 @@ func raftStressMayChooseProcess() bool {
 func raftStressSlowNs(gp *g) int64 {
 	own := &gp.raftStress
 	line := &raftStressLines.all[own.at.line]
-	if !line.isSlow || line.visit != 0 && line.visit != uint64(own.at.visit) ||
-		line.rarity > 1 && own.draw()%line.rarity != 0 {
+	if !line.isSlowAt(own.at.visit) || line.rarity > 1 && own.draw()%line.rarity != 0 {
 		return raftStressNoDelay
 	}
 	ns := line.delayNs

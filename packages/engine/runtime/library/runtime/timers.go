@@ -24,3 +24,8 @@ func raftStressIsUnheard(t *timer) bool {
 func (t *timer) raftStressFire() {
 	raftStressFiring, t.raftStressLate = t.raftStressLate, raftStressLateness{}
 }
+
+// raftStressWaits reports whether a timer that is due, and the first of all, is not to fire yet.
+func (t *timer) raftStressWaits(now int64) bool {
+	return t.raftStressLate.waitsForOthers && now-t.when < raftStressFairNs && !runqempty(allp[0])
+}

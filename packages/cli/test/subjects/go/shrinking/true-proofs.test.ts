@@ -96,8 +96,8 @@ describe.runIf(isNative())("a proof", () => {
 
   it("can have long stalls, and the summary says that they are short", async () => {
     const usual = await run("something", ["TestPatient", "-n", "30"]);
-    expect(usual.text).toMatch(/Try delays of over .* --max-stall 500ms/);
-    const { text } = await run("something", ["TestPatient", ...first, "--max-stall", "500ms"]);
+    expect(usual.text).toMatch(/Try delays of over .* --max-stall 1000ms/);
+    const { text } = await run("something", ["TestPatient", ...first, "--max-stall", "1000ms"]);
     expect(text).toMatch(/20 of 20 runs if the goroutine \S+ \S+ (is|starts) 100 ms late/);
   });
 
