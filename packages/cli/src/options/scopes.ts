@@ -112,7 +112,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   slowLines: scope("run", ["go"], general, refusedCheck),
   maxStall: scope("run", ["go"], general, refusedCheck),
   startTime: scope("run", ["go"], general, refusedCheck),
-  shuffle: scope("run", ["go"], general),
+  shuffle: scope("run", ["go"], general, refusedCheck),
   testOrder: scope("run", ["go"], general, refusedCheck),
   vet: scope("run", anyGo, general),
   codeHooks: scope("run", ["go"], general),

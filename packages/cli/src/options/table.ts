@@ -246,7 +246,7 @@ const go = {
     parse: (text) => (/^[^,\s]+(?:,[^,\s]+)*$/.test(text) ? text : undefined),
     description:
       "Run each selected Go test in one process with these, in this order. It comes last if " +
-      "the list does not name it.",
+      "the list does not name it. With --shuffle, the seed chooses their order.",
   }),
   vet: toggle("Let a Go package pass although go vet has findings. The same as -vet=off.", {
     default: true,

@@ -65,7 +65,8 @@ function goTestAdvice({ failure }: ShownCause): string | undefined {
 function otherTestTexts({ tests }: Cause, { run, failure }: ShownCause): readonly string[] {
   if (!failure.observed?.isPlainTest || failure.kind !== "failed" || tests.length < 2) return [];
   const others = tests.map(({ tally }) => tally.test.name).filter((name) => name !== run.job.test);
-  return [`in ${joinWithLimit(others, maxNamedTests)}; run a test alone to have it explained`];
+  const how = run.variation?.testOrder ? "replay the log of a test" : "run a test alone";
+  return [`in ${joinWithLimit(others, maxNamedTests)}; ${how} to have it explained`];
 }
 
 function subtestTexts({ subtests }: ShownCause): readonly string[] {

@@ -86,7 +86,14 @@ export function formatLogHeader(
   const { raft, kv, tests, clock, engine, skipInvariants, timeout, ...others } = origin.options;
   const isScript = !isExternal(origin.options);
   const race = isScript ? undefined : others.race;
-  const json = JSON.stringify({ ...others, race, timeoutMs: timeout, ...result.variation });
+  const fixedOrder = result.variation?.testOrder !== undefined && { shuffle: undefined };
+  const json = JSON.stringify({
+    ...others,
+    race,
+    timeoutMs: timeout,
+    ...result.variation,
+    ...fixedOrder,
+  });
   const commit = commitForLog(origin.options, directory);
   const fields: Readonly<Record<string, string | number | undefined>> = {
     test: job.test,

@@ -187,16 +187,14 @@ async function seriesFor(
   const { record } = results;
   const { shortest, seeds = [] } = failed.found;
   const { job, variation, failure } = shortest;
-  // The log of an experiment has the experiment's options in place of those of the command. The
-  // check selects only this test, so the others that it needs must stay.
+  // The log of an experiment has the experiment's options in place of those of the command.
   const varied = variation
-    ? optionNames.filter(
-        (name) => name !== "testOrder" && name in { ...variationOf({}), ...variation },
-      )
+    ? optionNames.filter((name) => name in { ...variationOf({}), ...variation })
     : [];
   const options = {
     ...header.options,
     ...pickOptions({ ...defaultOptions, ...record.options }, varied),
+    ...(variation?.testOrder && companyOf(stored)),
     // Where the simulation has no race detector, only a few of its runs are repeated with one.
     ...(failure?.kind === "race" && shortest.external && { clock: "real" as const }),
   };
@@ -227,6 +225,19 @@ async function seriesFor(
     original,
     ...(isForced(options) && !isRepeated ? [unforced] : []),
   ];
+}
+
+/**
+ * The check selects only the failed test, so the others that have shared its process must be named.
+ * A shuffle needs all of them, because a second test may interfere in the same way.
+ */
+function companyOf({ header, before, results }: Stored): Partial<Options> {
+  if (!results.record.options?.shuffle) return { testOrder: header.options.testOrder };
+  const { prefix = "" } = before.test;
+  const names = results.tally.tests
+    .filter(({ test }) => (test.prefix ?? "") === prefix)
+    .map(({ test }) => test.name.slice(prefix.length));
+  return { shuffle: true, testOrder: results.record.options.testOrder ?? names.join() };
 }
 
 const withoutFailures = { seeds: [], hasFailed: false, samples: [] };

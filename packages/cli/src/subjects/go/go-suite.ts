@@ -250,6 +250,7 @@ async function openPackage(
   const tested = {
     go,
     directory,
+    prefix,
     settings: opened.goSettings,
     scratch,
     sources: packageInfo.sources,

@@ -70,6 +70,10 @@ type SpeedFinding = "dueToSpeed" | "unrelated" | "stopped";
  * If computation took less virtual time than this, the machine's speed cannot have failed the test.
  */
 const minWorkMs = 1;
+/**
+ * So much work of one test may use up the margin of another, although their process mostly waits.
+ */
+const minSharedWorkMs = 50;
 
 /**
  * The sequence of simulated machines used to decide whether a failure is due to machine speed. An
@@ -185,7 +189,10 @@ export class VirtualRuns {
     if (this.#options.fastMachine || options.variation?.fastMachine) return first;
     // The command that wrote the log has counted this run.
     if (run.traceHash !== undefined && run.traceHash === this.#loggedHash) return first;
-    const wasCpuBound = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= minWorkMs;
+    const workMs = run.virtualMs! - run.idleMs!;
+    const isShared = (options.variation?.testOrder ?? this.#options.testOrder)?.includes(",");
+    const hadBusyCompany = isShared && run.stopped === undefined && workMs >= minSharedWorkMs;
+    const wasCpuBound = (wasOverloaded(run) && workMs >= minWorkMs) || hadBusyCompany;
     // A panic, a deadlock, a race or a violation is a bug on a machine of any speed.
     if (!wasCpuBound || (failure?.kind !== "failed" && failure?.kind !== "timeout")) return first;
     if (hasOtherFailure(run.verdict, outputOf(first))) return first;

@@ -49,6 +49,8 @@ interface VirtualPackage {
   /** The directory as the user gave it. */
   readonly go: string;
   readonly directory: string;
+  /** What precedes the names of its tests in the session. */
+  readonly prefix: string;
   readonly settings: GoSettings | undefined;
   readonly scratch: Scratch;
   /** The arguments for the test binary. */
@@ -188,7 +190,7 @@ export async function openVirtual(
       const why = (clusterFileIn(directory) && whyNotNative) || listsNone;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
-    await checkTestOrder(options, declared, tests.isLab).catch(async (error) => {
+    await checkTestOrder(options, names, tests.isLab).catch(async (error) => {
       await runner.close();
       throw error;
     });
@@ -235,7 +237,9 @@ export async function openVirtual(
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
         const parts = { runner, realTime, scratch, pending, cluster, trialFailures, maxWorkers };
-        const selected = new Set(session.tests.map(({ name }) => name));
+        const own = session.tests.filter(({ prefix = "" }) => prefix === tested.prefix);
+        const selected = new Set(own.map(({ name }) => name.slice(tested.prefix.length)));
+        for (const test of options.testOrder?.split(",") ?? []) selected.add(test);
         const plain = [...new Set([...names, ...selected])].filter(
           (test) => selected.has(test) && !tests.isLab && !cluster?.has(test),
         );

@@ -59,6 +59,19 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
       expect((await check()).stdout).toContain("Gone");
     });
 
+    it("does not call a failure gone while a second test causes it", async () => {
+      const [cwd, logs] = [newDirectory(), newDirectory()];
+      cpSync(fixture, cwd, { recursive: true });
+      const options = ["-shuffle=on", "-n", "10", "--explain-budget", "1h", "-o", logs];
+      const { stdout } = await run(["TestQuorum", "TestGrow", "TestShrink", ...options], cwd);
+      const named = /if (Test\w+) starts before it/.exec(stdout)![1];
+      const file = join(cwd, "order_test.go");
+      const body = new RegExp(`(?<=${named}\\(.*\\{ servers = )\\d`);
+      writeFileSync(file, readFileSync(file, "utf8").replace(body, "3"));
+      const checked = await execute(["replay", "--check-fix", logs], { cwd });
+      expect(checked.stdout).toContain("Still fails");
+    });
+
     it("names the earlier test that a failing one needs", async () => {
       const args = ["TestAdd", "TestFind", "-shuffle=on", "-n", "6", "--explain-budget", "1h"];
       expect(squeezed((await run(args)).stdout)).toContain("runs alone, and passes after TestAdd");
@@ -68,6 +81,21 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
       const { stdout } = await run(["TestQuorum", "TestGrow", "-n", "2"]);
       expect(stdout).toMatch(/Try the tests together.* --shuffle/);
     });
+  });
+
+  it("each of several packages has its own orders", async () => {
+    const cwd = newDirectory();
+    cpSync(fixture, cwd, { recursive: true });
+    cpSync(join(fixture, "order_test.go"), join(cwd, "other/order_test.go"));
+    const failedWith = async (...args: string[]) => {
+      const tests = ["-run", "Quorum|Add|Grow|Find", "-n", "6", "--json", "-"];
+      const runs = runLines((await run(["./other", ...tests, ...args], cwd)).stdout);
+      expect(runs).toHaveLength(48);
+      return new Set(runs.filter(({ outcome }) => outcome === "fail").map(({ test }) => test));
+    };
+    expect(await failedWith()).toEqual(new Set());
+    const failed = [...(await failedWith("-shuffle=on"))];
+    expect(failed.filter((test) => test.endsWith(".TestQuorum"))).toHaveLength(2);
   });
 
   it("--test-order runs tests in another order than that of the sources", async () => {

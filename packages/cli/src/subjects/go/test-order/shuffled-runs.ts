@@ -31,7 +31,8 @@ interface ShuffleOptions {
   readonly runs: VirtualRuns;
   /** Returns the tests that can share a process. */
   tests(): readonly string[];
-  readonly seed: string;
+  /** The seed of the command. Without it, each job has its own process with its own seed. */
+  readonly seed: string | undefined;
   readonly workers: number;
   readonly iterations: number;
 }
@@ -48,9 +49,11 @@ export class ShuffledRuns {
   }
 
   /** Returns undefined for a test that runs alone. */
-  async outcomeOf({ test, iteration }: Job): Promise<SharedOutcome | undefined> {
+  async outcomeOf({ test, iteration, seed }: Job): Promise<SharedOutcome | undefined> {
     const { workers, iterations, tests } = this.#options;
     if (tests().length < 2) return undefined;
+    if (this.#options.seed === undefined)
+      return (await this.#execute(seed, iteration, test)).get(test);
     const round = this.#round(iteration);
     // All workers wait for the same process, so the next ones are started beside it.
     for (let next = iteration + 1; next < Math.min(iteration + workers, iterations); next++)
@@ -60,17 +63,21 @@ export class ShuffledRuns {
   }
 
   #round(iteration: number) {
-    const round = this.#rounds.get(iteration) ?? this.#execute(iteration);
+    const seed = formatSeed(runSeed(parseSeed(this.#options.seed!)!, "shuffle", iteration));
+    const round = this.#rounds.get(iteration) ?? this.#execute(seed, iteration);
     this.#rounds.set(iteration, round);
     return round;
   }
 
   /** A failure ends the process, so the other tests run again without the one that has failed. */
-  async #execute(iteration: number): Promise<ReadonlyMap<string, SharedOutcome>> {
-    const seed = formatSeed(runSeed(parseSeed(this.#options.seed)!, "shuffle", iteration));
+  async #execute(
+    seed: string,
+    iteration: number,
+    only?: string,
+  ): Promise<ReadonlyMap<string, SharedOutcome>> {
     const outcomes = new Map<string, SharedOutcome>();
     let order = shuffled(this.#options.tests(), seed);
-    while (order.length > 0) {
+    while (order.length > 0 && !outcomes.has(only ?? "")) {
       const found = await this.#outcomesOf(order, { test: "", seed, iteration });
       for (const [test, outcome] of found) outcomes.set(test, outcome);
       order = order.filter((test) => !found.has(test));
@@ -97,7 +104,9 @@ export class ShuffledRuns {
       discard(judged);
       return this.#blameByBisection(order, job, judged);
     }
-    return new Map([[test ?? order[0]!, failureOf(judged, run)]]);
+    return new Map([
+      [test ?? order[0]!, failureOf(judged, run, withoutFailedExamples(order, test, output))],
+    ]);
   }
 
   /** Finds the test after which the process fails outside its tests, as in a check for leaks. */
@@ -138,13 +147,22 @@ function isCutShort({ run }: JudgedRun): boolean {
   return run.stopped === "late" && !run.failedBeforeStop;
 }
 
-function failureOf(judged: JudgedRun, run: OrderedRun): SharedOutcome {
+/** -test.failfast does not stop fuzz tests and examples, whose messages would hide the first. */
+function withoutFailedExamples(order: readonly string[], failed = "", output: string): string {
+  const isNoise = (test: string) =>
+    test !== failed && !test.startsWith("Test") && output.includes(`--- FAIL: ${test} (`);
+  return order.filter((test) => !isNoise(test)).join();
+}
+
+/** If `testOrder` is not that of the run, the run is repeated with it. */
+function failureOf(judged: JudgedRun, run: OrderedRun, testOrder: string): SharedOutcome {
   const { whyRealTime: why, failedBeforeStop } = judged.run;
   const needsRealTime = why !== undefined && !failedBeforeStop;
   // The verdict on a hang says where its test waits.
-  if (!needsRealTime && !isHang(judged.result.failure)) return { type: "failed", run, judged };
+  const isJudged = !isHang(judged.result.failure) && testOrder === run.testOrder;
+  if (!needsRealTime && isJudged) return { type: "failed", run, judged };
   discard(judged);
-  return needsRealTime ? { type: "alone", why } : { type: "failed", run };
+  return needsRealTime ? { type: "alone", why } : { type: "failed", run: { ...run, testOrder } };
 }
 
 function passesIn(whole: RunResult, output: string, run: OrderedRun) {

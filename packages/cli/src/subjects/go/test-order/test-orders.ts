@@ -33,8 +33,8 @@ export class TestOrders {
     this.#pending = pending;
     this.#earlier = new EarlierTests(runs, tests);
     const iterations = loop ? Infinity : goalOf(session.options).iterations;
-    if (shuffle && testOrder === undefined)
-      this.#shuffled = new ShuffledRuns({ runs, tests, seed: session.seed, workers, iterations });
+    const seed = testOrder === undefined ? session.seed : undefined;
+    if (shuffle) this.#shuffled = new ShuffledRuns({ runs, tests, seed, workers, iterations });
   }
 
   /** Reports whether the test's counted runs differ from those that only its name gives. */
@@ -70,7 +70,7 @@ export class TestOrders {
       const { test } = job;
       const text = `${test} has run alone, because a shuffled process with it ${shared.why}`;
       this.#pending.push({ kind: "note", qualifies: "fallbacks", test, topic: test, text });
-      return execute(job, undefined);
+      return execute(job, this.#options.session.options.testOrder && job.test);
     }
     if (shared.type === "passed" && !needsOwnRun) return shared.result;
     const { seed, testOrder } = shared.run;
