@@ -151,12 +151,12 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     expect(outcomes?.toSorted()).toEqual(['"outcome":"fail"', '"outcome":"pass"']);
   });
 
-  it("are told without a search that all their failed runs had stalls", {
+  it("are told which failure needs injected delay", {
     tags: "nightly",
   }, async () => {
     const tests = ["TestSimulatedStall", "TestFailsMissingFile"];
-    const { stdout } = await execute([...alone, ...tests, "-n", "400", "--explain-budget", "0"]);
-    expect(stdout.match(/.*\n.* had injected stalls/g)).toEqual([
+    const { stdout } = await execute([...alone, ...tests, "-n", "400", "--explain-budget", "1h"]);
+    expect(stdout.match(/.*\n.* ms of injected delay in total/g)).toEqual([
       expect.stringContaining("no answer"),
     ]);
   });
