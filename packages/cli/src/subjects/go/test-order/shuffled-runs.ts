@@ -22,7 +22,7 @@ export type SharedOutcome =
   /** The command is ending. */
   | { readonly type: "stopped" };
 
-export interface OrderedRun {
+interface OrderedRun {
   readonly seed: string;
   readonly testOrder: string;
 }
@@ -132,7 +132,7 @@ export class ShuffledRuns {
 }
 
 /** As in Go, fuzz tests and examples follow the tests. Removing a test moves no other. */
-export function shuffled(tests: readonly string[], seed: string): readonly string[] {
+function shuffled(tests: readonly string[], seed: string): readonly string[] {
   const keyed = tests.flatMap((test) =>
     test.startsWith("Test") ? { test, key: hexHash(`${seed} ${test}`, 16) } : [],
   );
