@@ -37,8 +37,8 @@ interface ShuffleOptions {
   readonly iterations: number;
 }
 
-/** A shard, or a test that has stopped at its first failure, never takes some outcomes. */
-const maxKeptRounds = 1000;
+/** With --sequential, a round that has been dropped is executed again for the next test. */
+const maxKeptOutcomes = 100_000;
 
 export class ShuffledRuns {
   readonly #options: ShuffleOptions;
@@ -58,7 +58,7 @@ export class ShuffledRuns {
     // All workers wait for the same process, so the next ones are started beside it.
     for (let next = iteration + 1; next < Math.min(iteration + workers, iterations); next++)
       this.#round(next).catch(() => {});
-    this.#rounds.delete(iteration - maxKeptRounds);
+    this.#rounds.delete(iteration - Math.ceil(maxKeptOutcomes / tests().length));
     return (await round).get(test);
   }
 
@@ -93,7 +93,9 @@ export class ShuffledRuns {
     const run = { seed: job.seed, testOrder: order.join() };
     if (whyRealTime === undefined && (hasNoVerdict(judged) || isCutShort(judged))) {
       discard(judged);
-      return new Map(order.map((test) => [test, { type: "stopped" }]));
+      // A job without a result is started again, so it must have its own run to say why.
+      const type = stopped === "unreadable" ? "failed" : "stopped";
+      return new Map(order.map((test) => [test, { type, run }]));
     }
     if (judged.result.outcome === "pass" && stopped === undefined) {
       discard(judged);
