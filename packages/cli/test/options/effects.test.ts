@@ -26,7 +26,7 @@ const goProbe = (marker: string) => `package probe
 import ("flag"; "fmt"; "os"; "strings"; "testing"; "time")
 var word, tag, racy = flag.String("word", "", ""), "", false
 func TestProbe(t *testing.T) {
-  done := make(chan bool)
+  done, start := make(chan bool), time.Now()
   go func() {
     done <- true
   }()
@@ -34,8 +34,9 @@ func TestProbe(t *testing.T) {
   if os.Getenv("PROBE") == "hang" { time.Sleep(time.Hour) }
   if os.Getenv("PROBE") == "pass" { return }
   at := time.Now().UTC().Format("Z07:00 15:04")
+  // Some runs have long stalls only while a timer is due.
+  defer time.AfterFunc(500*time.Millisecond, func() {}).Stop()
   for i := 0; i < 2000; i++ {
-    start := time.Now()
     go func() { done <- true }()
     <-done
     if time.Since(start) > time.Second { fmt.Println("stalled for seconds"); break }

@@ -196,7 +196,7 @@ describe.runIf(has("go", "ps"))("--go", () => {
     const { stdout, stderr } = await go(["--go", "lab", "2A", "-n", "3"], { cwd });
     expect(stderr.match(/fmt\.Printf format %d/g)).toHaveLength(1);
     expect(stderr).toContain("go test fails on the findings of go vet; the tests run, but");
-    expect(lastLine(stdout)).toBe("3 passed, 0 failed");
+    expect(lastLine(stdout)).toBe("3 passed, 0 failed, but no pass: status 74");
   });
 
   it("supports build tags", async () => {

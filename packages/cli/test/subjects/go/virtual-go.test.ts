@@ -268,7 +268,7 @@ func TestPolls(t *testing.T) {
     });
     const run = (name: string) => start(["--go", ".", name, "-n", "1"], { cwd });
     const [good, bad] = [await run("TestParts/Good_(+1)"), await run("TestParts/Bad")];
-    expect(lastLine(good.stdout)).toBe("1 passed, 0 failed");
+    expect(lastLine(good.stdout)).toBe("1 passed, 0 failed, but no pass: status 74");
     expect(lastLine(bad.stdout)).toBe("0 passed, 1 failed");
     for (const { stderr } of [good, bad])
       expect(stderr).toMatch(/parts_test\.go:10:\d+: .* %d .*\n.* fails on the findings of go vet/);
