@@ -92,7 +92,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   kv: scope("code", script, [...loading, "init"], refused),
   tests: scope("code", script, [...loading, "init"], refused),
   clock: scope("run", [...script, ...anyGo], [...executing, "step"], refused),
-  race: scope("run", ["script", ...anyGo], [...executing, "step"], refusedCheck),
+  race: scope("run", ["script", ...external], [...executing, "step"], refusedCheck),
   skipInvariants: scope("run", [...script, "go"], [...executing, "step"], { refusedBy: ["exec"] }),
   timeout: scope("run", any, executing),
 

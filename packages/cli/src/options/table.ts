@@ -102,7 +102,8 @@ const implementation = {
   ),
   race: toggle(
     "Use adversarial scheduling: reorder simultaneous events, and delay packets and timers. " +
-      "With --go: enable Go's race detector, and delay goroutines more often and for longer.",
+      "With --go: enable Go's race detector, and delay goroutines more often and for longer. " +
+      "With --exec: add -race to go test.",
     { letter: "r", oppositeLetter: "R" },
   ),
   skipInvariants: option<readonly string[]>({
@@ -269,7 +270,7 @@ const external = {
     "Run this command as the test; it passes with exit status 0, unless the summary of a test " +
       "runner disagrees. {test}, {seed}, {seed:int}, " +
       "{iter} and {worker} are replaced with their values. TEST... only names the runs. No shell " +
-      "is used without --shell. The tests of cargo, pytest and vitest get their own rows, as do " +
+      "is used without --shell. The tests of well-known runners get their own rows, as do " +
       "those of any runner that writes JUnit XML to the path {junit}.",
   ),
   shell: toggle("With --exec: run the command in /bin/sh."),

@@ -26,6 +26,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...stateCheckedLines(tally),
     ...comparedFieldLines(tally),
     ...caseLines(tally),
+    ...distinct(tally.facts.of("runnerAdvice")).map(({ text }) => text),
     ...discardedLines(tally),
     ...new Set([...pollingLines(tally), ...busyLines(tally)]),
     ...longRunLines(tally),

@@ -14,6 +14,8 @@ export interface CaseResult {
   readonly failure?: RunFailure | undefined;
   /** For a test that passed only on a retry, how its earlier attempts failed. */
   readonly retried?: RunFailure | undefined;
+  /** Its subtests that have passed, if its runner names them and they have no rows. */
+  readonly passedSubtests?: readonly string[];
 }
 
 /** What the test runner of --exec has reported about a run. */
@@ -92,8 +94,6 @@ export interface RunResult
   readonly outputHash?: string | undefined;
   /** Whether its seed was chosen, perhaps because it fails. It then belongs to no control. */
   readonly isChosen?: boolean;
-  /** Under --exec, the Go tests that have passed in this run, if its output names them. */
-  readonly passedTests?: readonly string[];
   /** The fault plan of a Go run, as --plan takes it. */
   readonly plan?: string | undefined;
   /** What an experiment has changed in this run of a Go test. */

@@ -117,7 +117,6 @@ const check = (...[, runs, stored, verdict]: Case) =>
   expect(judge([runs, stored])).toMatch(verdict);
 
 describe("the runs of a test", () => {
-  const named = { before: [{ ...bug, facts: [{ kind: "failedTest", name: "TestB" }] }] } as Stored;
   const twoSeeds = { row: { seeds: ["1", "2"] } };
   const trialRun = { job: { test: "TestA", iteration: -1, seed: "1" } };
   const newRun = { job: { test: "TestA", iteration: 5, seed: "5" } };
@@ -130,9 +129,6 @@ describe("the runs of a test", () => {
     ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, byCounts],
     ["a missing test", times(4, ran(1)), { before: [bug, ran(2)] }, /^unknown.*or lacked/],
     ["no summary", clean, { before: [bug, ran(2)] }, /^unknown.*printed no summary/],
-    ["the named test passes", times(4, { passedTests: ["TestB"] }), named, gone],
-    ["another one passes", times(4, { passedTests: ["TestC"] }), named, /that TestB passed$/],
-    ["none is named", clean, named, /^unknown.*that TestB passed, .* only with -v$/],
     [
       "another environment",
       clean,
@@ -360,7 +356,10 @@ describe("a test that a runner reports", () => {
   const b = (more = {}) => ({ name: "b", ...more });
   const failure = bug.failure!;
   const [ok, skips] = [reports(b(), a()), reports(a({ isSkipped: true }))];
-  const unnamed = { reported: { cases: [], hasUnnamed: true, explainsFailure: false } };
+  const uncounted = { reported: { cases: [], hasUnnamed: true, explainsFailure: false } };
+  const unnamed = { ...uncounted, ...ran(2) };
+  const inSubtest = { before: [reports(a({ failure: { ...failure, subtests: ["a/1"] } })), ok] };
+  const withSubtest = (name: string) => times(4, reports(a({ passedSubtests: [name] })));
   const had = (...runs: Run[]) => ({ before: [reports(a({ failure })), ok, ...runs] });
   const last = (run: Run) => endingIn(run, ok);
 
@@ -375,6 +374,9 @@ describe("a test that a runner reports", () => {
     ["is missing from the report", last(reports(b())), had(), /^unknown: .* did not report a\b/],
     ["has no report", last(pass), had(), /^unknown: .* did not report a\b/],
     ["is among the unnamed tests", last(unnamed), had(), byCounts],
+    ["is neither named nor counted", last(uncounted), had(), /did not report a\b/],
+    ["passes with its failed subtest", withSubtest("a/1"), inSubtest, gone],
+    ["passes without it", withSubtest("a/2"), inSubtest, /^unknown: .* did not pass a.1/],
     ["has a runner that is silent on success", last(pass), had(unnamed), /did not report a\b/],
   ])("%s", check);
 

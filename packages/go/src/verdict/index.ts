@@ -11,7 +11,7 @@ export {
   stillRunning,
   type VerdictContext,
 } from "./outcome.ts";
-export { hasSkipped, judgeGoPass, passTailBytes, resultsOffset } from "./passed.ts";
+export { judgeGoPass, passTailBytes, resultsOffset } from "./passed.ts";
 export { failedTestIn, secondsOfPassed } from "./several-tests.ts";
 export { mayBeIdle } from "./sites.ts";
 export { injectedStall } from "./stalls.ts";

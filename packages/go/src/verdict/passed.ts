@@ -29,11 +29,6 @@ function resultsIn(output: string): readonly Result[] {
   return [...byName.values()];
 }
 
-/** Reports whether a Go test has skipped itself. Go prints this only with `-test.v`. */
-export function hasSkipped(output: string, test: string): boolean {
-  return resultsIn(output).some(({ name, isSkipped }) => isSkipped && name === test);
-}
-
 /** Returns where the results of a top-level test and its subtests begin, or -1. */
 export function resultsOffset(output: string, test: string): number {
   return resultsIn(output).find(({ name }) => name === topLevelName(test))?.offset ?? -1;

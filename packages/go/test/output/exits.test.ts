@@ -4,7 +4,7 @@ import { anyCause } from "../../src/verdict/any-cause.ts";
 import { type FinishedRun, judge } from "../../src/verdict/checker.ts";
 import { checkRace, endCheckers } from "../../src/verdict/checkers.ts";
 import { goSeconds, judgeFailure } from "../../src/verdict/outcome.ts";
-import { hasSkipped, type SubtestSelection } from "../../src/verdict/passed.ts";
+import type { SubtestSelection } from "../../src/verdict/passed.ts";
 
 const context = { test: "TestA", limit: "1s", isGo: true, causeIn: anyCause };
 const ended = (run: object, output: string, more = {}) =>
@@ -105,8 +105,6 @@ it("tells a timeout in real time from a long wait for a lock", () => {
   expect(kinds).toEqual(["timeout", "deadlock"]);
 });
 
-it("reads a test's time, and whether it has skipped itself", () => {
+it("reads a test's time", () => {
   expect([goSeconds(top), goSeconds(end)]).toEqual([0.25, undefined]);
-  const output = top + skip("TestB");
-  expect([hasSkipped(output, "TestA"), hasSkipped(output, "TestB")]).toEqual([false, true]);
 });

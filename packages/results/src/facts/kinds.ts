@@ -81,8 +81,10 @@ export const factKinds = {
       },
     },
   ),
-  /** A command's output has named a Go test as failed. */
-  failedTest: kind({ name: text }),
+  /** A command has passed, but no runner has confirmed that. `why` may be empty. */
+  onlyExitStatus: kind({ why: text }),
+  /** A sentence for those whose command starts a certain runner. */
+  runnerAdvice: kind({ text }),
   /** The most tests that a command's runner is known to have run, or skipped, in one run. */
   runnerTests: kind({ tests: count }, { highest: "tests" }),
   runnerSkips: kind({ tests: count }, { highest: "tests" }),

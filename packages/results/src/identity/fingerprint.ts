@@ -78,7 +78,8 @@ export function differences(stored: Fingerprint, found: Occurrence): readonly Di
     message: !isSame,
     code: anchor !== undefined && !isAtAnchor(anchor, found.code),
     line: anchor === undefined && linesBefore !== "" && linesBefore !== linesNow,
-    exitStatus: exitStatus !== undefined && exitStatus !== found.exitStatus,
+    // The failure of a test has no exit status, although that of its command has one.
+    exitStatus: exitStatus !== undefined && exitStatus !== (found.exitStatus ?? exitStatus),
   };
   return (Object.keys(differs) as Difference[]).filter((part) => differs[part]);
 }

@@ -51,12 +51,9 @@ function namesTest(entry: AcceptedFailure, test: NamedTest): boolean {
   );
 }
 
-/**
- * Reports whether an entry applies to a test. One that names a command without an exit status
- * applies to all tests of that command.
- */
+/** Reports whether an entry applies to a test. One that names a command applies to its tests. */
 export function appliesToTest(entry: AcceptedFailure, test: NamedTest): boolean {
-  return namesTest(entry, test) || (entry.test === test.command && entry.exitStatus === undefined);
+  return namesTest(entry, test) || entry.test === test.command;
 }
 
 /** Returns why no entry, not even a pattern, can match these failures; undefined if one can. */

@@ -23,6 +23,7 @@ import {
   fastMachineLine,
   flakyTests,
   leakedProcesses,
+  onlyExitStatus,
   realTimeTests,
   skippedTests,
   stoppedRuns,
@@ -44,6 +45,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     ...gapLines(tally, skipped),
     ...serverChecksOff(tally),
     ...lostCheckLines(tally),
+    ...onlyExitStatus(tally, true),
   ],
   skippedInvariants: (_, skipped) => skippedInvariantLines(skipped),
   noEffect: testsWithoutFault,
@@ -55,7 +57,11 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     ...unsatisfiedAssertions(tally),
   ],
   notExercised: idleWorkloads,
-  limits: (tally) => [...unobservedRequirements(tally), ...stateLimits(tally)],
+  limits: (tally) => [
+    ...unobservedRequirements(tally),
+    ...stateLimits(tally),
+    ...onlyExitStatus(tally, false),
+  ],
   skippedTests: (tally) => [
     ...skippedTests(tally),
     ...testList("Skipped by test.skip", declaredSkips(tally)),

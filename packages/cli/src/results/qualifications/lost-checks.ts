@@ -21,7 +21,7 @@ export function lostCheckText(check: string): string {
 /** Explains why a check was not performed, for checks that have no warning of their own. */
 const reasons: Readonly<Record<string, string>> = {
   [laterTests]:
-    ". To run them all, tell the runner to keep going, as with cargo test --no-fail-fast",
+    ". To run them all, tell the runner to keep going, or run each on its own with {test}",
 };
 
 /** Returns how many runs lacked each check, in one test or in all; undefined if none did. */

@@ -35,6 +35,17 @@ export function skippedTests(tally: Tally): readonly QualificationText[] {
   ];
 }
 
+/** `isDoubtful` selects the commands in whose output a runner has left something out. */
+export function onlyExitStatus({ facts }: Tally, isDoubtful: boolean) {
+  const all = facts.of("onlyExitStatus").filter(({ why }) => (why !== "") === isDoubtful);
+  return distinct(all).flatMap(({ why }) =>
+    testList(
+      `Only the exit status was checked${why && `, because ${why}`}`,
+      all.filter((fact) => fact.why === why).map(({ test }) => test!),
+    ),
+  );
+}
+
 const maxFlakyLines = 20;
 
 /** Lists the tests that passed only on a retry, the most frequent first. */

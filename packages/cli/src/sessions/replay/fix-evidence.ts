@@ -34,6 +34,8 @@ const otherFailure = { type: "early", what: "failed in another way first" } as c
 const hasMessage = (failure: RunFailure, cause: string) =>
   storedCauses(failure).some((each) => isSameMessage(cause, each));
 
+const isCounted = ({ facts }: RunResult) => facts?.some(({ kind }) => kind === "runnerTests");
+
 const casesByRun = new WeakMap<RunResult, ReadonlyMap<string, CaseResult>>();
 
 /** Returns the first test with a name that a run has reported. Each cause asks for its own. */
@@ -172,8 +174,7 @@ export class FixEvidence {
     }
     const unseen = ending === undefined ? unseenPass(result, this.demand) : undefined;
     if (unseen !== undefined) return { type: "suspect", what: unseen };
-    const isCounted = result.facts?.some(({ kind }) => kind === "runnerTests");
-    if (isCounted && !result.passedTests && !result.reported) this.wasUnnamed = true;
+    if (isCounted(result) && !result.reported) this.wasUnnamed = true;
     if (result.excused !== undefined)
       return { type: "early", what: "had an excused liveness failure" };
     if (ending === undefined && result.evidence?.hasEnded === false)
@@ -187,11 +188,14 @@ export class FixEvidence {
     if (own?.isSkipped) return skip(`skipped ${name}`, this.demand.failed.tally.skipped > 0);
     if (own !== undefined) {
       const failures = withFurther(own.failure ?? own.retried);
-      return failures.length > 0 ? this.#endingWith(failures, result) : { type: "past" };
+      if (failures.length > 0) return this.#endingWith(failures, result);
+      const subtests = Object.keys(this.demand.failed.found.subtests ?? {});
+      const unseen = subtests.find((each) => own.passedSubtests?.includes(each) === false);
+      return unseen ? { type: "suspect", what: `did not pass ${unseen}` } : { type: "past" };
     }
     if (result.outcome !== "pass") return otherFailure;
-    const isCounted = result.reported?.hasUnnamed;
-    const unseen = isCounted ? unseenPass(result, this.demand) : `did not report ${name}`;
+    const mayBeUnnamed = result.reported?.hasUnnamed && isCounted(result);
+    const unseen = mayBeUnnamed ? unseenPass(result, this.demand) : `did not report ${name}`;
     if (unseen !== undefined) return { type: "suspect", what: unseen };
     this.wasUnnamed = true;
     return { type: "past" };

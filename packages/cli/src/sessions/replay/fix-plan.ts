@@ -300,7 +300,7 @@ function addToRows(
     prefix,
     request: {
       ...request,
-      namesTests: before.unnamedRuns > 0 || tally.facts.of("failedTest").length > 0,
+      namesTests: before.unnamedRuns > 0 || before.cases.size === 0,
     },
     overrides: [
       ...differingOptions(request.options, series.options, given),

@@ -4,18 +4,12 @@ import type { RunResult } from "../../results/run-result.ts";
 import type { Demand } from "./fix-plan.ts";
 
 /**
- * Returns why a passing run does not show that the failed tests have passed. That takes their
- * names, or else counts of the runner that leave room for no missing test.
+ * Returns why a passing run that does not name its tests does not show that the failed ones have
+ * passed. That takes counts of the runner that leave room for no missing test.
  */
 export function unseenPass(result: RunResult, { results, before }: Demand): string | undefined {
-  const { facts = [], passedTests = [] } = result;
+  const { facts = [] } = result;
   const isOwn = ({ test }: { readonly test?: string | undefined }) => test === before.test.name;
-  const named = results.tally.facts.of("failedTest").filter(isOwn);
-  if (named.length > 0) {
-    const unseen = named.find(({ name }) => !passedTests.includes(name));
-    const hint = passedTests.length === 0 ? ", which go test does only with -v" : "";
-    return unseen && `did not report that ${unseen.name} passed${hint}`;
-  }
   const old = [...results.tally.facts].filter(isOwn);
   const [tests, oldTests] = [countIn(facts, "runnerTests"), countIn(old, "runnerTests")];
   if (oldTests === undefined) return undefined;

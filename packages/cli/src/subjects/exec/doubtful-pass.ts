@@ -3,38 +3,47 @@ import { unspecificCause, verdict } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { flakyCases } from "../../results/cases.ts";
 import type { Judgement } from "../process/target.ts";
-import type { Summary } from "./summary/counts.ts";
+import type { Printed } from "./run-report.ts";
+import type { Summary } from "./runners/runner.ts";
 
 export function withFact(judged: Judgement, fact: CommandFact): Judgement {
   return { ...judged, facts: [...(judged.facts ?? []), fact] };
 }
 
-/** Judges a passing run by its summary. A JUnit report has already shown that tests have run. */
+/**
+ * Judges a passing run. What a runner reports always counts. What is missing counts only if nothing
+ * else can have been the test, and the output is whole.
+ */
 export function withSummary(
   judged: Judgement,
-  { passed, skipped, cached, unfinished }: Summary,
-  { junit, isCut }: { readonly junit?: unknown; readonly isCut?: boolean | undefined },
+  { summary, cacheAdvice, isAlone }: Printed,
+  run: { readonly junit?: unknown; readonly isCut?: boolean; readonly isFiltered: boolean },
 ): Judgement {
-  if (unfinished > 0) {
+  if (cacheAdvice.length > 0) {
+    const text = `Not counted: the runner took results from its cache. ${cacheAdvice[0]}`;
+    return { outcome: "pass", isSkipped: true, facts: [{ kind: "missing", text }] };
+  }
+  // A JUnit report has already shown that tests have run.
+  if (summary === undefined) return run.junit ? judged : withOnlyStatus(judged, "");
+  const isWhole = !run.isCut && !run.isFiltered;
+  if (summary.unfinished > 0) {
+    if (!isAlone || !isWhole) return withOnlyStatus(judged, "a test runner printed no summary");
     const cause = "exit status 0, but the test runner did not print its summary";
-    const reason = `${cause}: a test has ended the process, or the output is filtered`;
+    const reason = `${cause}: a test has ended the process`;
     return { ...judged, ...verdict("no-test", { id: { check: "early-exit" }, cause, reason }) };
   }
-  if (cached > 0) return { outcome: "pass", isSkipped: true, facts: [cachedResult] };
-  if (passed > 0 || junit || isCut) return judged;
-  if (skipped > 0) return { ...judged, isSkipped: true };
+  if (summary.passed > 0 || run.junit) return judged;
+  if (!isWhole) return withOnlyStatus(judged, "the output is incomplete");
+  if (summary.skipped > 0) return { ...judged, isSkipped: true };
+  if (!isAlone) return withOnlyStatus(judged, "a test runner found no test");
   return verdict("no-test", {
     id: { check: "no-test" },
     cause: "the command found no test to run",
   });
 }
 
-const cachedResult = {
-  kind: "missing",
-  text:
-    "Not counted: the runner took results from its cache. Give go test -count=1, or Gradle's " +
-    "test task --rerun",
-} as const;
+const withOnlyStatus = (judged: Judgement, why: string) =>
+  withFact(judged, { kind: "onlyExitStatus", why });
 
 /** With `failOnFlaky`, a flaky test gets the failure of its earlier attempts. */
 export function withRetries(

@@ -6,7 +6,6 @@ import { isDirectory, isExecutable } from "@raft-stress/system/files";
 import { pathsOnPath } from "@raft-stress/system/paths";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { shQuote } from "../../options/shell.ts";
-import type { Options } from "../../options/table.ts";
 import { failingCode } from "../../results/fingerprint/anchor.ts";
 import { Project } from "../../results/fingerprint/project.ts";
 import { reportName } from "../../results/relocate.ts";
@@ -14,7 +13,7 @@ import type { OpenRequest } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
-import { judgePass, judgeProcess, type ProcessExit } from "../process/outcome.ts";
+import { judgeProcess, type ProcessExit } from "../process/outcome.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { shellWords } from "../process/shell.ts";
 import {
@@ -24,15 +23,12 @@ import {
   type ProcessTarget,
 } from "../process/target.ts";
 import { fillIn, type Placeholders, splitWords } from "./command-line.ts";
+import { withFact } from "./doubtful-pass.ts";
+import { invocationOf, packageCommand, runnerOf, withRunners } from "./invocation.ts";
 import { judgeRun } from "./judge-run.ts";
-import { junitReader } from "./runners/junit-xml.ts";
-import {
-  namingVariables,
-  programOf,
-  pytestVariables,
-  withoutGoCache,
-  withRunnerArguments,
-} from "./runners/name-tests.ts";
+import { junitReader } from "./junit/xml.ts";
+import { runners } from "./runners/all.ts";
+import type { Runner, Variables } from "./runners/runner.ts";
 
 /** Prepares the command of `--exec`. Throws UserError if it cannot be started. */
 export async function openExec(opened: OpenRequest, command: string): Promise<Suite> {
@@ -49,10 +45,7 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   if (!shell && !/\{\w/.test(words[0]!) && !mayBeUnbuilt) check(words[0]!, request.directory);
   const project = new Project(request.directory);
   setCheckouts([project.root]);
-  const variables = request.namesTests
-    ? await namingVariables(request.directory)
-    : pytestVariables(command);
-  const target = await execTarget(command, words, project, options, variables);
+  const target = await execTarget(command, project, opened);
   // The patterns are the names of the rows in the table.
   const names = request.patterns.length > 0 ? request.patterns : [rowName(command, words[0])];
   const tests = [...new Set(names)].map((name) => namedTest("exec", name));
@@ -60,25 +53,53 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
     ...processSuite(opened, target, new Scratch(), async () => tests),
     // Failure locations from the test report are relative to the project root.
     codeOf: (test, location) =>
-      failingCode(location, (name) =>
-        project.find(test.command === undefined ? name : join(project.root, name)),
+      failingCode(
+        location,
+        (name) => (test.command && project.find(join(project.root, name))) || project.find(name),
       ),
   };
 }
 
-/** `words` is the command split into arguments; empty if it runs through /bin/sh. */
+/** Returns the command with the arguments and variables that its runners need. Throws UserError. */
+async function forRunners(given: string, directory: string, { options, request }: OpenRequest) {
+  const started = new Set<Runner>();
+  const named = withRunners(given, (text, runner) => {
+    started.add(runner);
+    return runner.withTestNames?.(text, directory) ?? text;
+  });
+  const command = options.race
+    ? withRunners(named, (text, { withRaceDetector }) => withRaceDetector?.(text) ?? text)
+    : named;
+  if (options.race && command === named)
+    throw new UserError(
+      `--race: '${given}' starts no test runner with a race detector itself, or hides its ` +
+        "output. Turn the detector on in the command, and leave out --race",
+    );
+  // Variables may also change other programs, so they are set only if needed.
+  const asked = runners.filter(
+    (runner) =>
+      request.namesTests ||
+      (started.has(runner) && !runner.withTestNames && !/\{junit/.test(given)),
+  );
+  const all = await Promise.all(asked.map(({ namingVariables }) => namingVariables?.(directory)));
+  const advice = [...started].flatMap(({ advice }) => advice ?? []);
+  return { command, variables: Object.assign({}, ...all) as Variables, advice };
+}
+
+const isRunner = (text: string) => runnerOf(text) !== undefined || packageCommand.test(text);
+
 async function execTarget(
-  command: string,
-  words: readonly string[],
+  given: string,
   project: Project,
-  options: Options,
-  variables: Readonly<Record<string, string>>,
+  opened: OpenRequest,
 ): Promise<ProcessTarget> {
-  const [timeoutMs, { failOnFlaky }] = [runTimeoutMs(options), options];
+  const { options } = opened;
+  const [timeoutMs, { failOnFlaky, shell }] = [runTimeoutMs(options), options];
   const { directory } = project;
-  const readJunit = command.includes("{junit}") ? await junitReader() : undefined;
-  const [program, allWords] = [programOf(words), withRunnerArguments(words, directory)];
-  const shell = words.length === 0;
+  const readJunit = given.includes("{junit}") ? await junitReader() : undefined;
+  const invocation = invocationOf(given, directory);
+  const { command, variables, advice } = await forRunners(given, directory, opened);
+  const notes = advice.map((text) => ({ kind: "runnerAdvice", text }) as const);
   const launch = (job: ExternalJob, keepDirectory?: string): ProcessSpec => {
     const { test, seed, iteration, worker, artifacts } = job;
     const values: Placeholders = {
@@ -91,25 +112,27 @@ async function execTarget(
       junit: join(keepDirectory ?? artifacts, reportName),
     };
     const [file, ...args] = shell
-      ? shellWords(fillIn(command, values, shQuote))
-      : allWords.map((word) => fillIn(word, values));
-    return { file: file!, args, directory, variables, unlistedVariables: withoutGoCache() };
+      ? shellWords(fillIn(command, values, shQuote), isRunner)
+      : splitWords(command).map((word) => fillIn(word, values));
+    const unlistedVariables = Object.assign({}, ...runners.map((each) => each.withoutCache?.()));
+    return { file: file!, args, directory, variables, unlistedVariables };
   };
   return {
-    subject: `--exec ${command}`,
+    subject: `--exec ${given}${options.race ? " with the race detector" : ""}`,
     timeoutMs,
     launch,
     judge({ test, artifacts }, ending, log, limits) {
       const judgeWhole = (exit: ProcessExit) =>
-        judgeProcess(exit, log, limits, { test, timeoutMs }, judgePass);
+        judgeProcess(exit, log, limits, { test, timeoutMs });
       const run = {
         ...ending,
-        ...{ command, program, failOnFlaky, output: log.whole(), isCut: log.isCut },
+        ...invocation,
+        ...{ failOnFlaky, output: log.whole(), isCut: log.isCut },
         whole: judgeWhole(ending),
         asFailed: () => judgeWhole({ ...ending, exitCode: 1 }),
         junit: readJunit?.(join(artifacts, reportName)),
       };
-      return judgeRun(run, project);
+      return notes.reduce(withFact, judgeRun(run, project));
     },
   };
 }

@@ -21,28 +21,26 @@ import { laterTests } from "../../results/qualifications/lost-checks.ts";
 import type { ProcessExit } from "../process/outcome.ts";
 import type { Judgement } from "../process/target.ts";
 import { withFact, withRetries, withSummary } from "./doubtful-pass.ts";
-import { printedReport, runnerText, writtenReport } from "./run-report.ts";
 import {
   failuresWithStacks,
   joinFailures,
   locatedFailures,
   narrowFailures,
-} from "./runners/failures.ts";
-import { goFailure, goTestExit, namedGoTests } from "./runners/go-output.ts";
-import type { TestCase } from "./runners/junit-xml.ts";
-import { withPythonStack } from "./runners/python-hang.ts";
+} from "./failures/failures.ts";
+import { withPythonStack } from "./failures/python-hang.ts";
+import { replacing, withContinuation, withWholeMessage } from "./failures/unknown-format.ts";
+import type { Invocation } from "./invocation.ts";
+import type { TestCase } from "./junit/xml.ts";
+import { type Printed, readOutput, writtenReport } from "./run-report.ts";
 import type { RunnerReport } from "./runners/report.ts";
-import { readRunnerNotes } from "./runners/runner-notes.ts";
-import { replacing, withContinuation, withWholeMessage } from "./runners/unknown-format.ts";
-import type { OutputSource, Summary } from "./summary/counts.ts";
-import { readSummary } from "./summary/summary.ts";
 
-interface EndedRun extends Pick<ProcessExit, "exitCode" | "timedOut">, OutputSource {
+interface EndedRun extends Pick<ProcessExit, "exitCode" | "timedOut">, Invocation {
   /** The verdict for the process as a whole. */
   readonly whole: Verdict;
   /** Returns the verdict that it would have with exit status 1. */
   readonly asFailed: () => Verdict;
   readonly output: string;
+  readonly isCut?: boolean;
   /** See `JunitReader`. Undefined if the command has no `{junit}`. */
   readonly junit?: readonly TestCase[] | string | undefined;
   /** Whether a test that passes only on a retry counts as failed. */
@@ -50,51 +48,54 @@ interface EndedRun extends Pick<ProcessExit, "exitCode" | "timedOut">, OutputSou
 }
 
 export function judgeRun(run: EndedRun, project: Project): Judgement {
-  const summary = readSummary(runnerText(run.output), run);
-  const judged = judgeResults(run, summary, project);
+  const printed = readOutput(run.output, run, project);
+  const { summary } = printed;
+  const judged = judgeResults(run, printed, project);
   const hasExited = run.exitCode !== undefined && !run.timedOut;
+  const isUnfinished = judged.outcome !== "pass" && summary?.unfinished;
   const hasEnded =
-    hasExited && !summary?.unfinished && !judged.isSkipped && judged.failure?.kind !== "no-test";
+    hasExited && !isUnfinished && !judged.isSkipped && judged.failure?.kind !== "no-test";
   // A failed test has run too. Some runners count other failures, so only one is certain.
-  const counts: readonly CommandFact[] = summary
-    ? [
-        { kind: "runnerTests", tests: summary.passed + Math.min(1, summary.failed) },
-        { kind: "runnerSkips", tests: summary.skipped },
-      ]
-    : [];
-  const { passed, failed } = namedGoTests(run.output);
-  const isFailed = judged.outcome !== "pass" && judged.reported === undefined;
-  const names = isFailed ? failed.map((name) => ({ kind: "failedTest", name }) as const) : [];
-  return {
-    ...[...counts, ...names].reduce(withFact, judged),
-    ...(passed.length > 0 && { passedTests: passed }),
-    evidence: { code: "user", hasEnded, checks: [] },
-  };
+  const counts: readonly CommandFact[] =
+    summary?.packages === 0
+      ? [
+          { kind: "runnerTests", tests: summary.passed + Math.min(1, summary.failed) },
+          { kind: "runnerSkips", tests: summary.skipped },
+        ]
+      : [];
+  return { ...counts.reduce(withFact, judged), evidence: { code: "user", hasEnded, checks: [] } };
 }
 
-function judgeResults(run: EndedRun, summary: Summary | undefined, project: Project): Judgement {
-  const { junit, output, exitCode } = run;
+function judgeResults(run: EndedRun, printed: Printed, project: Project): Judgement {
+  const { junit, exitCode } = run;
+  const { summary } = printed;
   if (typeof junit === "string") {
     const whole = withDetails(run, project);
-    const { crash } = readRunnerNotes(plainText(output));
+    const { crash } = writtenReport([], printed, false, project);
     return withoutReport(crash && whole.failure ? { ...whole, failure: crash } : whole, junit);
   }
-  const report = junit
-    ? writtenReport(junit, output, exitCode === 0, project)
-    : printedReport(output, project);
-  const isHidden = run.whole.outcome === "pass" && hasHiddenFailure(run, summary, report);
+  const report = junit ? writtenReport(junit, printed, exitCode === 0, project) : printed.report;
+  const isHidden = run.whole.outcome === "pass" && hasHiddenFailure(run, printed, report);
   const ended = isHidden ? { ...run, whole: run.asFailed() } : run;
   const whole = withDetails(ended, project);
   const found = report ? judgeReport(ended, whole, report) : withoutCases(ended, whole, project);
-  if (isHidden) return withFact(withRetries(found, run, summary), hiddenFailure);
-  const judged = withRetries(found, run, summary);
-  return judged.outcome === "pass" && summary ? withSummary(judged, summary, run) : judged;
+  const judged = withRetries(withoutExcluded(found, printed, run), run, summary);
+  if (isHidden) return withFact(judged, hiddenFailure);
+  return judged.outcome === "pass" ? withSummary(judged, printed, run) : judged;
 }
 
 /** Reports whether a runner has printed a failure that no JUnit report accounts for. */
-function hasHiddenFailure({ junit }: EndedRun, summary?: Summary, report?: RunnerReport): boolean {
+function hasHiddenFailure({ junit }: EndedRun, { summary }: Printed, report?: RunnerReport) {
   if (junit && report!.cases.some(({ failure, retried }) => failure ?? retried)) return false;
   return summary !== undefined && summary.failed + (report?.errors?.length ?? 0) > 0;
+}
+
+/** Leaves out the skipped tests if a filter makes a runner report excluded tests as skipped. */
+function withoutExcluded(judged: Judgement, { runners }: Printed, run: EndedRun): Judgement {
+  const { reported } = judged;
+  if (!reported || !runners.some(({ filter }) => filter?.test(run.command))) return judged;
+  const cases = reported.cases.filter(({ isSkipped }) => !isSkipped);
+  return { ...judged, reported: { ...reported, cases } };
 }
 
 const hiddenFailure = {
@@ -128,45 +129,29 @@ function judgeReport(run: EndedRun, whole: Judgement, report: RunnerReport): Jud
 
 const unknownRunner = { kind: "unknownRunner" } as const;
 
+/** Improves the guessed cause of a command whose runner does not report each test. */
 function withoutCases(run: EndedRun, whole: Judgement, project: Project): Judgement {
-  const judged = withBetterCause(run, whole, project);
-  const { failure } = judged;
-  if (failure?.exitStatus === undefined) return judged;
-  const [output, exitStatus] = [plainText(run.output), failure.exitStatus];
+  const exitStatus = whole.failure?.exitStatus;
+  if (exitStatus === undefined) return whole;
+  const output = plainText(run.output);
+  const [located] = whole.failure!.id?.location ? [] : locatedFailures(output, project);
+  const failure = located
+    ? narrowFailures(whole.failure!, [withStatus(located, exitStatus)])[0]!
+    : whole.failure!;
   if (output.split("\n").some((line) => isRunnerSummary(line.trim()))) {
-    const all = failuresWithStacks(output, project).map((each) =>
-      replacing(failure, withStatus(each, exitStatus)),
-    );
-    return { ...judged, failure: joinFailures(all) ?? failure, facts: [unknownRunner] };
+    // The status may be the number of failed tests, so it belongs to none of them.
+    const tests = failuresWithStacks(output, project).map((each) => replacing(failure, each));
+    const all = exitStatus < firstAbnormalStatus ? tests : [...tests, failure];
+    return { ...whole, failure: joinFailures(all) ?? failure, facts: [unknownRunner] };
   }
   const line = lastErrorLine(output);
   const isGuessed = !failure.id?.location && line && causeOf(line).cause === failure.id?.message;
   const longer = isGuessed ? withWholeMessage(failure, withContinuation(output, line)) : failure;
-  return longer.cause === failure.cause
-    ? judged
-    : { ...judged, failure: withStatus(longer, exitStatus) };
+  const isSame = longer.cause === failure.cause;
+  return { ...whole, failure: isSame ? failure : withStatus(longer, exitStatus) };
 }
 
-/**
- * For a command without per-test results, replaces the guessed cause if the output has a better
- * one.
- */
-function withBetterCause(run: EndedRun, whole: Judgement, project: Project): Judgement {
-  const { failure } = whole;
-  if (failure?.exitStatus === undefined) return whole;
-  const output = plainText(run.output);
-  const location = failure.id?.location;
-  const better = location
-    ? goFailure(output, project)
-    : (locatedFailures(output, project)[0] ?? goTestExit(output));
-  if (better === undefined) return whole;
-  const found = withStatus(better, failure.exitStatus);
-  if (location && better.id.location === location)
-    return { ...whole, failure: { ...failure, ...(found.further && { further: found.further }) } };
-  return { ...whole, failure: narrowFailures(failure, [found])[0]! };
-}
-
-/** The exit statuses after failed tests: of a pipe, of vitest and pytest, of make, and of Cargo. */
+/** The exit statuses with which pipes, runners and `make` end after failed tests. */
 const statusesOfFailedTests = [0, 1, 2, 101];
 /**
  * Exit statuses of 124 and above come from `timeout`, a shell or a signal, not from the test

@@ -1,25 +1,61 @@
-// Combines what a test runner has printed with the JUnit report that it has written.
-import { plainText, type RunFailure, unspecificCause } from "@raft-stress/results";
+// Combines what the test runners have printed with the JUnit report that they have written.
+import { plainText } from "@raft-stress/results";
 import type { Project } from "../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../results/run-result.ts";
-import { readCargo } from "./runners/cargo.ts";
-import { junitCases } from "./runners/junit-cases.ts";
-import type { TestCase } from "./runners/junit-xml.ts";
-import { readPytest } from "./runners/pytest.ts";
+import type { Invocation } from "./invocation.ts";
+import { joinedTests, junitReport } from "./junit/cases.ts";
+import type { TestCase } from "./junit/xml.ts";
+import { runners } from "./runners/all.ts";
 import { joinReports, type RunnerReport } from "./runners/report.ts";
-import { readRunnerNotes } from "./runners/runner-notes.ts";
-import { readVitest } from "./runners/vitest.ts";
+import { countNames, type Runner, type Summary } from "./runners/runner.ts";
 
-/** Rust test binaries emit a character set escape sequence whenever they reset the colour. */
-export const runnerText = (output: string) => plainText(output.replaceAll("\u001b(B", ""));
+/** What the runners have printed in one run. */
+export interface Printed {
+  /** The output as plain text. */
+  readonly text: string;
+  readonly runners: readonly Runner[];
+  /** Undefined if no known runner has printed anything. */
+  readonly summary: Summary | undefined;
+  /** The advice of those that have reported a cached result. */
+  readonly cacheAdvice: readonly string[];
+  /** Whether nothing but these runners can have been the test. */
+  readonly isAlone: boolean;
+  readonly report: RunnerReport | undefined;
+}
 
-/** Returns undefined if the output is not from a supported runner. */
-export function printedReport(output: string, project: Project): RunnerReport | undefined {
-  // Do a cheap check first, because most commands use none of these runners and their output may be
-  // long.
-  if (!/running \d+ test| RUN |test session starts| in \d+\.\d+s/.test(output)) return undefined;
-  const text = runnerText(output);
-  return joinReports([readCargo, readPytest, readVitest].map((read) => read(text, project)));
+export function readOutput(
+  output: string,
+  { command, runner: own, isCut }: Invocation & { readonly isCut?: boolean },
+  project: Project,
+): Printed {
+  // Some programs emit a character set escape sequence whenever they reset the colour.
+  const text = plainText(output.replaceAll("\u001b(B", ""));
+  const read = (among: readonly Runner[]) =>
+    among
+      .map((runner) => {
+        return {
+          runner,
+          counts: runner.readSummary(text, { command, isCut, isAlone: runner === own }),
+        };
+      })
+      .filter(({ counts }) => counts.length > 0);
+  // If the command is a runner, the output of any other one comes from its tests.
+  const ownOutput = read(own ? [own] : []);
+  const all = ownOutput.length > 0 ? ownOutput : read(runners);
+  const found = all.filter(({ runner }) => !all.some((other) => other.runner.repeats === runner));
+  const counts = found.flatMap((each) => each.counts);
+  const total = (name: keyof Summary) => counts.reduce((sum, each) => sum + (each[name] ?? 0), 0);
+  const summary = Object.fromEntries(countNames.map((name) => [name, total(name)])) as Summary;
+  return {
+    text,
+    runners: found.map(({ runner }) => runner),
+    summary: found.length > 0 ? summary : undefined,
+    cacheAdvice: found.flatMap(({ runner, counts }) =>
+      counts.some(({ cached }) => cached) ? runner.cacheAdvice! : [],
+    ),
+    isAlone: own !== undefined && (ownOutput.length > 0 || !own.isTaskRunner),
+    report: joinReports(found.map(({ runner }) => runner.readTests?.(text, project))),
+  };
 }
 
 /**
@@ -27,37 +63,25 @@ export function printedReport(output: string, project: Project): RunnerReport | 
  * unhandled errors.
  */
 export function writtenReport(
-  junit: readonly TestCase[],
-  output: string,
+  tests: readonly TestCase[],
+  { text, report: printed }: Printed,
   hasPassed: boolean,
   project: Project,
 ): RunnerReport {
-  const printed = printedReport(output, project);
-  const notes = readRunnerNotes(plainText(output));
-  const cases = withPrinted(junitCases(junit, { project, notes, hasPassed }), printed);
-  const unloaded = cases.filter(({ name }) => name.startsWith("Test suite failed to run")).length;
+  const mayOmitFailures = !runners.some(({ junitOutput }) => junitOutput?.test(text));
+  const report = runners.reduce(
+    (each, { amendJunit }) => amendJunit?.(each, text, project) ?? each,
+    junitReport(tests, { project, mayOmitFailures }),
+  );
   return {
-    cases,
-    isComplete: true,
-    mayOmitFailures: !notes.isKnownRunner,
-    hasStopped: printed?.hasStopped || notes.hasStopped,
-    errors: [...(printed?.errors ?? []), ...(unloaded < notes.unloadedFiles ? [notLoaded] : [])],
-    crash: notes.crash,
+    ...report,
+    cases: withPrinted(joinedTests(report, hasPassed), printed),
+    hasStopped: printed?.hasStopped || report.hasStopped || false,
+    errors: [...(printed?.errors ?? []), ...(report.errors ?? [])],
   };
 }
 
-const notLoaded: RunFailure = {
-  kind: "failed",
-  ...unspecificCause(
-    "a test file failed to run, and the report leaves it out: set " +
-      "JEST_JUNIT_REPORT_TEST_SUITE_ERRORS=true",
-  ),
-};
-
-/**
- * Corrects a JUnit report from the printed results. Vitest's report omits retries, and lists the
- * tests of a crashed worker as passed.
- */
+/** A report may omit retries, and list the tests of a crashed worker as passed. */
 function withPrinted(cases: readonly CaseResult[], printed: RunnerReport | undefined) {
   if (printed === undefined) return cases;
   const byName = new Map(printed.cases.map((each) => [each.name, each]));

@@ -167,11 +167,11 @@ export class ExternalExecutor implements Executor {
     const verdict = target.judge(job, ending, log, options);
     const hasPassed = verdict.outcome === "pass";
     const { seconds, ...lab } = (hasPassed && parseLabLine(log.tail())) || {};
-    const isFailedGoTest = !hasPassed && target.go !== undefined;
-    const ownSeconds = isFailedGoTest ? goSeconds(log.whole()) : seconds;
+    // Only a test of --go has a time of its own. A command may run any number of tests.
+    const testSeconds = () => (hasPassed ? seconds : goSeconds(log.whole()));
     return {
       ...verdict,
-      seconds: ownSeconds ?? ending.realMs / 1000,
+      seconds: (target.go === undefined ? undefined : testSeconds()) ?? ending.realMs / 1000,
       realMs: ending.realMs,
       ...lab,
       ...((!hasPassed || options.archive || flakyCases(verdict).length > 0) && {

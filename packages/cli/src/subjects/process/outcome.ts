@@ -1,6 +1,5 @@
 import {
   anyCause,
-  hasSkipped,
   type IsLog,
   judgeFailure,
   judgeSignal,
@@ -50,7 +49,7 @@ export function judgeProcess(
   log: RunOutput,
   { grace, timeoutSignal, keepHung }: TimeLimits,
   test: JudgedTest,
-  judgePass: (log: RunOutput, test: string) => Verdict,
+  judgePass = (_log: RunOutput, _test: string): Verdict => ({ outcome: "pass" }),
 ): Verdict {
   const { exitCode, signal } = ending;
   const judged = verdictContext(test);
@@ -77,9 +76,4 @@ export function judgeProcess(
       cause: "killed by SIGKILL while the machine was out of memory",
     });
   return judgeSignal(signal, log.whole(), judged);
-}
-
-/** Returns the verdict for exit status 0 of any command. */
-export function judgePass(log: RunOutput, test: string): Verdict {
-  return { outcome: "pass", ...(hasSkipped(log.tail(), test) && { isSkipped: true }) };
 }

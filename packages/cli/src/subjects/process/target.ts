@@ -17,7 +17,7 @@ export interface ExternalJob extends Job {
 }
 
 export type Judgement = Verdict &
-  Pick<RunResult, "failure" | "reported" | "lostChecks" | "facts" | "evidence" | "passedTests">;
+  Pick<RunResult, "failure" | "reported" | "lostChecks" | "facts" | "evidence">;
 
 /** A process to start. */
 export interface ProcessSpec {

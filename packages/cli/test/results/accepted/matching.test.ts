@@ -51,7 +51,7 @@ it.each<[object, object, boolean]>([
   [{ module: "a", target: "a" }, {}, true],
   [{}, { module: "a", target: "a", package: "a" }, true],
   [{ test: "make" }, { command: "make" }, true],
-  [{ test: "make", exitStatus: 1 }, { command: "make" }, false],
+  [{ test: "make", exitStatus: 1 }, { command: "make" }, true],
 ])("an entry with %j applies to a test with %j: %s", (ofEntry, ofTest, applies) => {
   expect(appliesToTest({ ...entry, ...ofEntry }, { name: "TestA", ...ofTest })).toBe(applies);
 });

@@ -75,9 +75,9 @@ it("takes a helper for a logger if it has logged before the first failing call",
 
 it("finds the later errors in the output of --exec", () => {
   const run = { exitCode: 2, timedOut: false, output: outputOf("slow", "lost") };
-  expect(judgeEnded(run, new Project(directory)).failure!.further).toMatchObject([
-    { cause: `${causeOf("lost")} (exit status 2)`, isSecondary: true },
-  ]);
+  expect(
+    judgeEnded(run, new Project(directory)).reported!.cases[0]!.failure!.further,
+  ).toMatchObject([{ cause: causeOf("lost"), isSecondary: true }]);
 });
 
 it.runIf(has("go"))(

@@ -1,20 +1,19 @@
 import type { Project } from "../../../src/results/fingerprint/project.ts";
+import { invocationOf } from "../../../src/subjects/exec/invocation.ts";
 import { judgeRun } from "../../../src/subjects/exec/judge-run.ts";
-import {
-  judgePass,
-  judgeProcess,
-  type ProcessExit,
-} from "../../../src/subjects/process/outcome.ts";
+import { judgeProcess, type ProcessExit } from "../../../src/subjects/process/outcome.ts";
 
-type Run = Omit<Parameters<typeof judgeRun>[0], "whole" | "asFailed"> & Partial<ProcessExit>;
+type Run = Partial<Parameters<typeof judgeRun>[0] & ProcessExit> & { output: string };
 
 const limits = { grace: 1000, timeoutSignal: "SIGQUIT", keepHung: false } as const;
 
-/** Judges a finished run as `--exec` does. */
+/** Judges a finished run as `--exec` does. By default, its command is a script. */
 export function judgeEnded(run: Run, project: Project, test = "run") {
   const log = { whole: () => run.output, tail: () => run.output };
   const judgeWhole = (ending: Run) =>
-    judgeProcess(ending as ProcessExit, log, limits, { test, timeoutMs: 1 }, judgePass);
+    judgeProcess(ending as ProcessExit, log, limits, { test, timeoutMs: 1 });
   const asFailed = () => judgeWhole({ ...run, exitCode: 1 });
-  return judgeRun({ ...run, whole: judgeWhole(run), asFailed }, project);
+  const invocation = invocationOf(run.command ?? "./test.sh", project.directory);
+  const ended = { exitCode: undefined, timedOut: false };
+  return judgeRun({ ...ended, ...invocation, ...run, whole: judgeWhole(run), asFailed }, project);
 }

@@ -7,7 +7,7 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { Project } from "../../../src/results/fingerprint/project.ts";
 import { skippedTests } from "../../../src/results/qualifications/tests.ts";
 import { count, emptyTally } from "../../../src/results/tally.ts";
-import { programOf, withRunnerArguments } from "../../../src/subjects/exec/runners/name-tests.ts";
+import { withRunners } from "../../../src/subjects/exec/invocation.ts";
 import { start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
@@ -30,8 +30,8 @@ const recordings: readonly Recording[] = readFileSync(
 const sources = new Project(project({}));
 
 function judge({ command, output }: Recording, isInScript: boolean, failOnFlaky = true) {
-  const program = isInScript || command.includes("|") ? "" : programOf(command.split(" "));
-  const run = { exitCode: 0, timedOut: false, output, command, program, failOnFlaky };
+  const given = isInScript ? `./prepare && ${command}` : command;
+  const run = { exitCode: 0, timedOut: false, output, command: given, failOnFlaky };
   return judgeEnded(run, sources);
 }
 
@@ -45,9 +45,13 @@ function verdictOf(recording: Recording, isInScript: boolean): string {
 
 it.each(recordings)("$command gives $expected", (recording) => {
   const { command, expected } = recording;
-  // A script may only build or list the tests with a runner, and then run them in its own way.
-  const isPreparation = /-DskipTests|--no-run|--list|--co | -c$/.test(command);
-  expect(verdictOf(recording, true)).toBe(isPreparation ? "pass" : expected);
+  // Something else in a script may be the test.
+  const isMissing = ["no-test", "early-exit"].includes(expected);
+  expect(verdictOf(recording, true)).toBe(isMissing ? "pass" : expected);
+  if (isMissing)
+    expect(judge(recording, true).facts).toContainEqual(
+      expect.objectContaining({ kind: "onlyExitStatus" }),
+    );
   // The command would have added -v.
   if (!/^go test (?!-v|-json)/.test(command)) expect(verdictOf(recording, false)).toBe(expected);
 });
@@ -63,8 +67,17 @@ it.each([
   ["go test -count=5 .", "go test -v -count=1 -count=5 ."],
   ["env A=b /bin/go test -C sub", "env A=b /bin/go test -C sub -v -count=1"],
   ["go run . test", "go run . test"],
+  [
+    "make && go test $(go list ./... | grep -v a)",
+    "make && go test -v -count=1 $(go list ./... | grep -v a)",
+  ],
+  ["go test 2>&1 | tee log", "go test -v -count=1 2>&1 | tee log"],
+  ["go test | wc -l; go test >log", "go test | wc -l; go test >log"],
+  ["echo 'a; go test'", "echo 'a; go test'"],
+  ["./run.sh vitest", "./run.sh vitest"],
 ])("starts %s as %s", (given, started) => {
-  expect(withRunnerArguments(given.split(" "), ".").join(" ")).toBe(started);
+  const named = withRunners(given, (text, runner) => runner.withTestNames?.(text, ".") ?? text);
+  expect(named).toBe(started);
 });
 
 it.runIf(has("go") && has("sh"))(
@@ -99,16 +112,17 @@ ${broken}`;
   await execute(["--exec", "go test", "-n", "1", "-o", "old", "--no-report"], { cwd });
   writeFileSync(join(cwd, "coin_test.go"), source(""));
   const { stdout, exitCode } = await execute(["replay", "--check-fix", "old"], { cwd });
-  expect(stdout).toMatch(/Not shown to be gone: .*lost.*\n.* did not report that TestBroken /);
+  expect(stdout).toMatch(/Not shown to be gone: .*lost.*\n.* did not report coin::TestBroken/);
   expect(exitCode).toBe(5);
 });
 
 it("reports the skipped tests of a runner whose tests have no rows", () => {
-  const output =
-    "=== RUN   TestA\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n--- SKIP: TestB (0.00s)\n";
-  const { facts = [] } = judge({ command: "go test", output, expected: "pass" }, false);
-  const tally = emptyTally([testInfo("go", "")]);
+  const output = "  1 passing (2ms)\n  1 pending\n";
+  const { facts = [] } = judge({ command: "mocha", output, expected: "pass" }, false);
+  const tally = emptyTally([testInfo("mocha", "")]);
   const run = finished({});
   count(tally, { ...run, result: { ...run.result, facts } });
-  expect(skippedTests(tally)).toMatchObject([{ text: "Passed, but the runner skipped tests: go" }]);
+  expect(skippedTests(tally)).toMatchObject([
+    { text: "Passed, but the runner skipped tests: mocha" },
+  ]);
 });

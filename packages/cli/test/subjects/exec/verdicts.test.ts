@@ -2,8 +2,7 @@
 import type { FactOf } from "@raft-stress/results/facts";
 import { expect, it } from "vitest";
 import { Project } from "../../../src/results/fingerprint/project.ts";
-import { junitReader } from "../../../src/subjects/exec/runners/junit-xml.ts";
-import type { OutputSource } from "../../../src/subjects/exec/summary/counts.ts";
+import { junitReader } from "../../../src/subjects/exec/junit/xml.ts";
 import type { ProcessExit } from "../../../src/subjects/process/outcome.ts";
 import { project } from "../../support/project.ts";
 import { judgeEnded } from "./judged.ts";
@@ -12,21 +11,27 @@ type Run = Partial<ProcessExit> & {
   xml?: string;
   output?: string;
   failOnFlaky?: boolean;
-} & OutputSource;
+  command?: string;
+  isCut?: boolean;
+};
 const readJunit = await junitReader();
-const sources = new Project(project({}));
+const scripts = { test: "jest", all: "jest && node e2e.js", checked: "jest", postchecked: "e2e" };
+const sources = new Project(project({ "package.json": JSON.stringify({ scripts }) }));
 const suite = (xml: string) => `<testsuite>${xml}</testsuite>`;
 
-/** A failure is that of "tests" if accepting those accepts the run, and else of the "command". */
+/**
+ * A failure is that of "tests" if accepting those accepts the run, and else of the "command". With
+ * "status", the run has passed, but only its exit status was checked.
+ */
 function verdictOf({ xml, output = "", ...given }: Run): string {
   const junit = xml && readJunit(project({ "a.xml": suite(xml) }));
   const run = { exitCode: 0, timedOut: false, ...given, output, junit };
   const { outcome, isSkipped, reported, facts } = judgeEnded(run, sources, "TestA");
   if (outcome === "timeout") return reported?.explainsFailure ? "tests" : outcome;
   if (outcome !== "pass") return reported?.explainsFailure ? "tests" : "command";
-  return isSkipped
-    ? "skipped"
-    : ((facts?.[0] as FactOf<"warning"> | undefined)?.qualifies ?? outcome);
+  if (isSkipped) return "skipped";
+  const flaky = (facts?.[0] as FactOf<"warning"> | undefined)?.qualifies;
+  return flaky ?? (facts?.some(({ kind }) => kind === "onlyExitStatus") ? "status" : outcome);
 }
 
 const test = (body: string, name = "a") => `<testcase name="${name}">${body}</testcase>`;
@@ -47,6 +52,10 @@ const pytest = "= short test summary info =\nFAILED a.py::test_a\n= 1 failed in 
 const session = "= test session starts =\n";
 const goPass = "=== RUN   TestB\n--- PASS: TestB (0.00s)\nPASS\n";
 const vitestPass = " RUN  v4.0.0\n Test Files  1 passed\n      Tests  1 passed\n";
+const idleMake = "make: 'test' is up to date.\n";
+const noJestTests = "No tests found related to files changed since last commit.\n";
+const surefire = "[INFO] --- surefire:3.2.5:test (default-test) @ a ---\n";
+const onlyFile = "✔ a.test.js (41.2ms)\nℹ tests 1\nℹ suites 0\nℹ pass 1\nℹ fail 0\n";
 const rerun = "= 1 passed, 1 rerun in 0.10s =\n";
 const vitest = " RUN  v4.0.0\n⎯ Failed Tests 1 ⎯\n FAIL  a.js > a\nError: lost\n";
 
@@ -97,28 +106,53 @@ it.each<[string, Run]>([
   ["command", { output: `${vitest}      Tests  2 failed`, exitCode: 1 }],
   ["command", { output: vitest, exitCode: 1 }],
   ["command", { output: `${vitestPass}⎯ Unhandled Rejection ⎯\nError: late` }],
-  ["command", { xml: passed, output: session }],
-  ["pass", { output: session, isCut: true }],
-  ["pass", { output: noTests, isCut: true }],
+  // What is missing counts only if nothing else can be the test, and the output is whole.
+  ["command", { xml: passed, output: session, command: "pytest" }],
+  ["command", { output: session, command: "cd a && . env/bin/activate; pytest 2>&1 | tee log" }],
+  ["status", { output: session, command: "pytest | head" }],
+  ["status", { output: session, command: "pytest >log; cat log" }],
+  ["status", { output: session }],
+  ["status", { output: session, isCut: true, command: "pytest" }],
+  ["status", { output: noTests, isCut: true, command: "cargo test" }],
+  ["status", { output: noTests, command: "cargo test | tail -n 3" }],
+  ["command", { output: idleMake, command: "make test" }],
+  ["status", { output: idleMake, command: "make && ./check" }],
+  ["status", { output: noTests, command: "make test" }],
+  ["command", { output: noJestTests, command: "npx jest -o" }],
+  ["command", { output: noJestTests, command: "npm test -- -o" }],
+  ["status", { output: noJestTests, command: "npm run all" }],
+  ["status", { output: noJestTests, command: "npm run checked" }],
+  ["status", { output: noJestTests, command: "jest --passWithNoTests && node e2e.js" }],
+  ["command", { output: surefire, command: "mvn test" }],
+  ["status", { output: `${surefire}[INFO] --- scalatest:2.2.0:test (a)\n`, command: "mvn test" }],
+  ["command", { output: onlyFile, command: "node --test --test-name-pattern=nope" }],
+  ["pass", { output: onlyFile, command: "node --test" }],
   [
-    "pass",
+    "status",
     { output: "3 requests failed, 2 errors in 0.50s\nrunning 3 tests\nnot ok 1\nFAIL\n..." },
   ],
+  // What a runner reports always counts.
   ["skipped", { output: "ok  \ta\t0.1s\nok  \tb\t(cached)\n" }],
   ["pass", { output: "ok  \ta\t0.1s\nok  \ta\t(cached)\n" }],
-  ["skipped", { output: "> Task :core:test UP-TO-DATE\n", program: "gradlew" }],
-  ["pass", { output: "> Task :core:test UP-TO-DATE\n", program: "make" }],
+  ["skipped", { output: "> Task :core:test UP-TO-DATE\n", command: "./gradlew test" }],
+  ["skipped", { output: "> Task :core:test UP-TO-DATE\n", command: "make test" }],
+  ["skipped", { output: " Tasks:    2 successful, 2 total\nCached:    1 cached, 2 total\n" }],
+  ["status", { output: " Tasks:    2 successful, 2 total\nCached:    0 cached, 2 total\n" }],
+  ["skipped", { output: "Nx read the output from the cache instead of running the command" }],
   // A test may start a runner, and expect it to fail.
   ["pass", { output: `${session}${session}${pytest}= 1 passed in 0.20s =\n` }],
   ["pass", { output: `${session}1 failed in 0.10s\n= 1 passed in 0.20s =\n` }],
-  ["pass", { output: `${session}${pytest}1 passed in 0.20s\n`, program: "pytest" }],
+  ["pass", { output: `${session}${pytest}1 passed in 0.20s\n`, command: "pytest" }],
   ["tests", { output: `${session}${pytest}${session}= 1 passed in 0.20s =\n` }],
-  ["pass", { output: `FAIL\tb\t0.1s\n${goPass}ok  \ta\t0.1s\n`, program: "go test" }],
-  ["pass", { output: cargo + vitestPass, program: "vitest" }],
-  ["command", { output: noTests }],
+  ["pass", { output: `FAIL\tb\t0.1s\n${goPass}ok  \ta\t0.1s\n`, command: "go test" }],
+  ["pass", { output: cargo + vitestPass, command: "vitest" }],
+  ["command", { output: noTests, command: "cargo test" }],
   ["pass", { output: noTests.replaceAll("0", "2") + noTests }],
-  ["command", { output: "testing: warning: no tests to run\nPASS\n" }],
-  ["skipped", { output: "--- SKIP: TestA (0.00s)\nPASS\n" }],
+  [
+    "command",
+    { output: "testing: warning: no tests to run\nPASS\n", command: "./a.test -test.run B" },
+  ],
+  ["skipped", { output: "=== RUN   TestA\n--- SKIP: TestA (0.00s)\nPASS\n" }],
 ])("the verdict is '%s' for %j", (expected, run) => {
   expect(verdictOf(run)).toBe(expected);
 });

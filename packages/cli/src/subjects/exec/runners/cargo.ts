@@ -2,8 +2,58 @@
 import { causeOf, prefixed, type RunFailure, unspecificCause } from "@raft-stress/results";
 import type { Project } from "../../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
-import { failuresIn, joinFailures } from "./failures.ts";
-import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
+import { failuresIn, joinFailures } from "../failures/failures.ts";
+import { joinReports, type RunnerReport, sections } from "./report.ts";
+import type { Runner } from "./runner.ts";
+import { before, eachMatch, sessions } from "./sessions.ts";
+
+const binarySessions = sessions({
+  start: /^running \d+ tests?$/,
+  summary: /^test result: (?:ok|FAILED)\. .*/,
+  keyOf: (mark) => before(mark, "test", "passed", "failed", "ignored", "measured"),
+  isSingle: true,
+  count: (text) => ({
+    passed: before(text, "passed", "measured"),
+    failed: before(text, "failed"),
+    skipped: before(text, "ignored"),
+  }),
+});
+
+/** The title of a test binary follows an unfinished line if the previous one has exited early. */
+const binaryTitle = /(?<= {3})(?=(?:Running|Doc-tests) .*\n\nrunning \d)/;
+const cargoError = /^error: (?:could not compile `.*test\)|(?:doc)?test failed, to rerun)/gm;
+
+export const cargo: Runner = {
+  command: /^cargo (?:[+-]\S+ )*t(?:est)?\b/,
+  readSummary(output, source) {
+    const { command, isAlone } = source;
+    if (isAlone && / --(?:no-run|list)\b/.test(command)) return [{}];
+    // Any program may say that it is `running 3 tests`.
+    const isRust = isAlone || /^test (?:result:|\S+ \.{3}) /m.test(output);
+    const binaries = (isRust || binaryTitle.test(output) ? output.split(binaryTitle) : []).flatMap(
+      (text) => binarySessions(text, { ...source, isAlone: text.startsWith("Running ") }),
+    );
+    return [...binaries, ...(isAlone ? [] : eachMatch(output, "failed", cargoError))];
+  },
+  readTests: readCargo,
+};
+
+export const nextest: Runner = {
+  command: /^cargo (?:[+-]\S+ )*nextest\b/,
+  repeats: cargo,
+  readSummary: sessions({
+    summary: /^ +Summary \[.*\] [\d/]+ tests? run: .*/,
+    count: (text) => ({
+      passed: before(text, "passed"),
+      failed: before(text, "failed", "exec failed", "timed out"),
+      skipped: before(text, "skipped"),
+      retried: before(text, "flaky"),
+    }),
+  }),
+  junitOutput: /^ +Summary \[.*\] .* run: /m,
+  amendJunit: (report, output) =>
+    /tests? w(?:as|ere) not run due to /.test(output) ? { ...report, hasStopped: true } : report,
+};
 
 /**
  * Matches the start of a test binary's output, including the line with its name that Cargo prints
@@ -43,7 +93,7 @@ function progressIn(text: string): string {
   return ownOutput.split(/^(?:failures|successes):$/m, 1)[0]!;
 }
 
-export function readCargo(output: string, project: Project): RunnerReport | undefined {
+function readCargo(output: string, project: Project): RunnerReport | undefined {
   let target: string | undefined;
   const binaries = binariesIn(output).map(({ title, body }) => {
     // Doc tests may run in two batches under one heading, so a batch without a heading keeps the
@@ -104,8 +154,8 @@ function readBinary(text: string, target: string | undefined, project: Project):
   const passed = others.filter(({ isSkipped }) => !isSkipped).length;
   return {
     cases: [...others, ...failures],
-    isComplete: summary !== undefined && countIn(summary, "failed") === failed.size,
-    hasUnnamed: passed < countIn(summary ?? "", "passed"),
+    isComplete: summary !== undefined && before(summary, "failed") === failed.size,
+    hasUnnamed: passed < before(summary ?? "", "passed"),
     crash: crashIn(text),
   };
 }

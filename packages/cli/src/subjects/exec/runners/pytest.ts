@@ -1,9 +1,75 @@
-// Reads the terminal output of pytest.
 import { causeOf, foundBy, type RunFailure } from "@raft-stress/results";
 import type { Project } from "../../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
-import { failuresIn, joinFailures, withoutMessage } from "./failures.ts";
-import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
+import { failuresIn, joinFailures, withoutMessage } from "../failures/failures.ts";
+import { amendTests } from "../junit/cases.ts";
+import { joinReports, type RunnerReport, sections } from "./report.ts";
+import type { Runner } from "./runner.ts";
+import { after, before, sessions } from "./sessions.ts";
+
+export const unittest: Runner = {
+  command: /^unittest\b/,
+  readSummary: sessions({
+    summary: /^(?:s+\n-+\n)?Ran \d+ tests? in [\d.]+s\n\n(?:OK|FAILED|NO TESTS RAN).*/,
+    // Its number of skipped tests includes classes and subtests, so only its progress tells.
+    count: (text) => {
+      const hasSkippedAll = /^s*/.exec(text)![0].length === after(text, "Ran");
+      const failed = Number(text.includes("FAILED"));
+      const passed = hasSkippedAll ? 0 : after(text, "Ran") - failed;
+      return { passed, failed, skipped: after(text, "skipped") };
+    },
+  }),
+};
+
+const firstCount = /[1-9]\d* (?:x?passed|x?failed|skipped|deselected|errors?)/.source;
+
+const pytestSessions = sessions({
+  start: /(?==)(?<=^|^\S+\.py\S* [.sxXFE]*)=+ test session starts =+$/,
+  // With -q, there is no start, and the summary has no frame.
+  summary: new RegExp(
+    String.raw`^(?:=+ (?:\d+|no tests)\b.*|(?:${firstCount}|no tests ran)(?:, \d+ [a-z ]+)*)` +
+      String.raw` in \d+\.\d\d(?:s| seconds)(?: \(.*\))?(?: =+)?$`,
+  ),
+  keyOf: (mark) => mark.startsWith("="),
+  isSingle: true,
+  count: (text) => ({
+    passed: before(text, "passed", "xpassed"),
+    failed: before(text, "failed", "error"),
+    skipped: before(text, "skipped", "xfailed"),
+    retried: before(text, "rerun"),
+  }),
+});
+
+/** Matches a line of progress without a line break. With -q, an early exit leaves nothing else. */
+const unfinishedLine = /^(?:[.sxXFERu,]+|\S+\.py::.+ )$/;
+
+export const pytest: Runner = {
+  command: /^py\.?test\b/,
+  // Unlike -v, this setting does not change assertion messages. It has no effect before pytest 8.1.
+  namingVariables: async () => ({
+    PYTEST_ADDOPTS: `-o verbosity_test_cases=1 ${process.env.PYTEST_ADDOPTS ?? ""}`.trim(),
+  }),
+  readSummary(output, source) {
+    const lastLine = output.slice(output.lastIndexOf("\n") + 1);
+    if (source.isAlone && unfinishedLine.test(lastLine)) return [{ unfinished: 1 }];
+    const hasOnlyCollected = source.isAlone && /^\d+ tests? collected in /m.test(output);
+    return hasOnlyCollected ? [{}] : pytestSessions(output, source);
+  },
+  readTests: readPytest,
+  junitOutput: /^(?:=+ )?\d+ (?:failed|passed|errors?)\b.* in [\d.]+s/m,
+  amendJunit: (report, _, project) =>
+    amendTests(report, ({ element: { attributes }, suites }) => {
+      if (suites[0] !== "pytest") return false;
+      // Give the test the name that it has in the output.
+      const parts = attributes.classname?.split(".") ?? [];
+      const paths = parts.map((_, i) =>
+        project.relativePath(`${parts.slice(0, i + 1).join("/")}.py`),
+      );
+      const last = paths.findLastIndex((path) => path !== undefined);
+      const name = [paths[last], ...parts.slice(last + 1), attributes.name].join("::");
+      return { isPhase: true, ...(last !== -1 && { name }) };
+    }),
+};
 
 const summaryLine =
   /^(?:=+ )?(\d+ (?:passed|failed|skipped|deselected|x\w+|errors?|warnings?)\b.*) in [\d.]+s.*$/m;
@@ -12,7 +78,7 @@ const summaryLine =
 const nodeId = String.raw`(?:[^\s:]+\.\w+|[^\s:][^\n:]*\.py)::[^\s[]+(?:\[.*?\](?= |$))?`;
 const results = "PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS|RERUN";
 
-export function readPytest(output: string, project: Project): RunnerReport | undefined {
+function readPytest(output: string, project: Project): RunnerReport | undefined {
   // After the split, each session's output is followed by its summary.
   const parts = output.split(summaryLine);
   return joinReports(
@@ -59,10 +125,9 @@ function readSession(text: string, summary: string | undefined, project: Project
   const passed = [...progress, ...listed].filter(({ result }) => result === "PASSED");
   return {
     cases,
-    isComplete:
-      summary !== undefined && failed === countIn(summary, "failed") + countIn(summary, "error"),
+    isComplete: summary !== undefined && failed === before(summary, "failed", "error"),
     errors: abortsIn(text),
-    hasUnnamed: passed.length < countIn(summary ?? "", "passed"),
+    hasUnnamed: passed.length < before(summary ?? "", "passed"),
     hasStopped: /^!+ .*(?:stopping after|Interrupted: )/m.test(text),
   };
 }
@@ -119,6 +184,11 @@ function parseShortSummary(text: string): readonly Line[] {
 function takeDetails(details: ReturnType<typeof sections>, id: string): string | undefined {
   const dotted = (name: string) => ` ${name.replaceAll("::", ".")} `;
   const testName = dotted(id.replace(/^.*?::/, ""));
-  const index = details.findIndex(({ title }) => dotted(title).includes(testName));
-  return index === -1 ? undefined : details.splice(index, 1)[0]!.body.split(/^-+ Captured /m, 1)[0];
+  // If a worker of pytest-xdist has crashed, the heading has only the file.
+  const crash = `crashed while running '${id}'`;
+  const index = details.findIndex(
+    (it) => dotted(it.title).includes(testName) || it.body.includes(crash),
+  );
+  const body = index === -1 ? undefined : details.splice(index, 1)[0]!.body;
+  return body?.includes(crash) ? "its worker has crashed" : body?.split(/^-+ Captured /m, 1)[0];
 }

@@ -43,8 +43,3 @@ export function sections(text: string, heading: RegExp) {
     body: text.slice(found.index + found[0].length, all[i + 1]?.index),
   }));
 }
-
-/** Returns the number before a word in a summary such as `3 failed, 2 passed`; 0 without it. */
-export function countIn(summary: string, word: string): number {
-  return Number(new RegExp(`(\\d+) ${word}`).exec(summary)?.[1] ?? 0);
-}

@@ -1,15 +1,43 @@
-// Reads the output of vitest's default and verbose reporters.
-
+import { join } from "node:path";
 import type { RunFailure } from "@raft-stress/results";
-import type { Project } from "../../../results/fingerprint/project.ts";
+import { readLines } from "@raft-stress/system/files";
+import { directoriesUpToRoot, type Project } from "../../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
-import { failuresIn, joinFailures, withoutMessage } from "./failures.ts";
-import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
+import { failuresIn, joinFailures, withoutMessage } from "../failures/failures.ts";
+import { joinReports, type RunnerReport, sections } from "./report.ts";
+import type { Runner } from "./runner.ts";
+import { before, sessions } from "./sessions.ts";
 
-export function readVitest(output: string, project: Project): RunnerReport | undefined {
-  const runs = sections(output, /^ RUN {2}v\d.*$/gm);
-  return joinReports(runs.map(({ body }) => readRun(body, project)));
-}
+export const vitest: Runner = {
+  command: /^vitest\b/,
+  // The reporters that the user has chosen stay.
+  withTestNames(command, directory) {
+    const configurations = directoriesUpToRoot(directory).flatMap((dir) =>
+      ["vitest", "vite"].flatMap((name) =>
+        ["ts", "mts", "cts", "js", "mjs", "cjs"].map((ext) => join(dir, `${name}.config.${ext}`)),
+      ),
+    );
+    const mayHaveReporters =
+      / (?:--reporter|--config|--root|(?:-c|-r|--)(?: |$))/.test(command) ||
+      configurations.flatMap(readLines).some((line) => line.includes("reporters"));
+    return mayHaveReporters ? command : command.replace(/\s*$/, " --reporter=verbose$&");
+  },
+  filter: / (?:-t|--testNamePattern)[ =]/,
+  readSummary: sessions({
+    start: /^ RUN {2}v\d.*/,
+    summary:
+      /^ Test Files {2}.*\n {6}Tests {2}.*|^No (?:test|bench\w*) files found|^ BENCH {2}Summary/,
+    isSingle: true,
+    count: (text) => {
+      const tests = text.slice(text.indexOf("\n") + 1);
+      const passed = before(tests, "passed", "expected fail") + Number(text.includes("BENCH"));
+      return { passed, failed: before(text, "failed"), skipped: before(tests, "skipped", "todo") };
+    },
+  }),
+  readTests: (output, project) =>
+    joinReports(sections(output, /^ RUN {2}v\d.*$/gm).map(({ body }) => readRun(body, project))),
+  junitOutput: /^ Test Files {2}/m,
+};
 
 /**
  * Matches `FILE > SUITE > TEST`, optionally preceded by a project name such as `|unit|` or a
@@ -58,8 +86,8 @@ function readRun(text: string, project: Project): RunnerReport {
   const suites = [...suiteFailures].map(([name, all]) => ({ name, failure: joinFailures(all) }));
   return {
     cases: [...others, ...failed, ...suites],
-    isComplete: summary !== undefined && countIn(summary, "failed") === failed.length,
-    hasUnnamed: others.filter((each) => !each.isSkipped).length < countIn(summary ?? "", "passed"),
+    isComplete: summary !== undefined && before(summary, "failed") === failed.length,
+    hasUnnamed: others.filter((each) => !each.isSkipped).length < before(summary ?? "", "passed"),
     errors: bodies(/^(?:Unhandled (?!Errors)|Uncaught )/).flatMap((body) =>
       failuresIn(body, project),
     ),

@@ -9,10 +9,10 @@ import { has } from "../../../../../../scripts/programs.mjs";
 import { caseName } from "../../../../src/results/cases.ts";
 import { Project } from "../../../../src/results/fingerprint/project.ts";
 import type { CaseResult } from "../../../../src/results/run-result.ts";
+import { failuresIn, failuresOfProcess } from "../../../../src/subjects/exec/failures/failures.ts";
 import { judgeRun } from "../../../../src/subjects/exec/judge-run.ts";
-import { failuresIn, failuresOfProcess } from "../../../../src/subjects/exec/runners/failures.ts";
-import { junitReader } from "../../../../src/subjects/exec/runners/junit-xml.ts";
-import { vitestArguments } from "../../../../src/subjects/exec/runners/name-tests.ts";
+import { junitReader } from "../../../../src/subjects/exec/junit/xml.ts";
+import { vitest as vitestRunner } from "../../../../src/subjects/exec/runners/vitest.ts";
 import { newDirectory, start } from "../../../support/command.ts";
 import { exitWith } from "../../../support/portable.ts";
 import { project } from "../../../support/project.ts";
@@ -29,9 +29,11 @@ const parsed = (xml: string) => readJunit(project({ "report.xml": xml }));
 
 const asFailed = () => verdict("failed", { id: {}, cause: "it failed" });
 
+const script = { command: "./test.sh", runner: undefined, isFiltered: false };
+
 function judged(output: string, exitCode = 1, junit?: ReturnType<typeof readJunit>) {
   const whole = exitCode === 0 ? ({ outcome: "pass" } as const) : asFailed();
-  return judgeRun({ whole, asFailed, output, exitCode, timedOut: false, junit }, ledger);
+  return judgeRun({ ...script, whole, asFailed, output, exitCode, timedOut: false, junit }, ledger);
 }
 
 /** Returns "passed", "skipped" or the causes of each test. */
@@ -142,7 +144,7 @@ describe("pytest", () => {
     ].join("\n");
     const whole = verdict("timeout", { id: { check: "timeout" }, cause: "still running" });
     const { failure } = judgeRun(
-      { whole, asFailed, output, exitCode: undefined, timedOut: true },
+      { ...script, whole, asFailed, output, exitCode: undefined, timedOut: true },
       ledger,
     );
     expect(failure!.cause).toBe(`still running in test_elects (${file}:11)`);
@@ -416,10 +418,10 @@ test.skip("snapshots", () => {});`;
 
   it("keeps the reporters that the user has chosen", () => {
     const configured = project({ "vitest.config.ts": 'reporters: ["dot"]' });
-    expect(vitestArguments(["npx", "vitest"], root)).toEqual(["--reporter=verbose"]);
-    expect(vitestArguments(["npx", "vitest"], configured)).toEqual([]);
-    expect(vitestArguments(["vitest", "--reporter=dot"], root)).toEqual([]);
-    expect(vitestArguments(["./run.sh", "vitest"], root)).toEqual([]);
+    const named = vitestRunner.withTestNames!;
+    expect(named("npx vitest ", root)).toBe("npx vitest --reporter=verbose ");
+    expect(named("npx vitest", configured)).toBe("npx vitest");
+    expect(named("vitest --reporter=dot", root)).toBe("vitest --reporter=dot");
   });
 });
 

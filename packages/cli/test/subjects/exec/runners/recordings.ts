@@ -10,7 +10,7 @@ import { KnownCauses } from "../../../../src/results/accepted/known-causes.ts";
 import { failingCode } from "../../../../src/results/fingerprint/anchor.ts";
 import { Project } from "../../../../src/results/fingerprint/project.ts";
 import { count, emptyTally, hasFailed, rowsOf } from "../../../../src/results/tally.ts";
-import { junitReader } from "../../../../src/subjects/exec/runners/junit-xml.ts";
+import { junitReader } from "../../../../src/subjects/exec/junit/xml.ts";
 import type { Judgement } from "../../../../src/subjects/process/target.ts";
 import { newDirectory } from "../../../support/command.ts";
 import { project as directoryWith } from "../../../support/project.ts";

@@ -7,7 +7,7 @@ import { qualificationsOf } from "../../../../src/results/qualifications/list.ts
 import {
   withContinuation,
   withWholeMessage,
-} from "../../../../src/subjects/exec/runners/unknown-format.ts";
+} from "../../../../src/subjects/exec/failures/unknown-format.ts";
 import { start } from "../../../support/command.ts";
 import { project } from "../../../support/project.ts";
 import { recipes } from "./recipes.mjs";

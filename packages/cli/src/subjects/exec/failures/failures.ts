@@ -11,7 +11,7 @@ import {
 import { readLines } from "@raft-stress/system/files";
 import { noMessage } from "../../../results/cause-count.ts";
 import type { Project } from "../../../results/fingerprint/project.ts";
-import { goExit, goFailure, knownFailure } from "./go-output.ts";
+import { goCause, goFailure, knownFailure } from "./go-output.ts";
 import {
   exceptionGroup,
   innerErrors,
@@ -55,7 +55,7 @@ export function failuresIn(
   });
   // A Go test that exits the process prints no `--- FAIL` line.
   if (/^(?:=== RUN |FAIL\t)/m.test(text))
-    return narrowFailures(outer[0]!, [isLocated ? found : (goExit(text) ?? withoutMessage)]);
+    return narrowFailures(outer[0]!, [goCause(text, project) ?? withoutMessage]);
   const inner = innerErrors(text, messages[0]!)?.map((each) => failureOf(each, project));
   if (inner) return narrowFailures(outer[0]!, inner);
   if (more === undefined || !messages[0]!.isFreeText) return outer;

@@ -1,7 +1,7 @@
 import { idAt, positionText, type RunFailure, withFormer } from "@raft-stress/results";
 import type { Project } from "../../../results/fingerprint/project.ts";
+import { sections } from "../runners/report.ts";
 import { siteOf } from "./failures.ts";
-import { sections } from "./report.ts";
 
 /**
  * Adds the Python stack location to the failure of a run that timed out, if the stacks were
