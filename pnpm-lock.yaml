@@ -38,6 +38,9 @@ importers:
       github-slugger:
         specifier: 2.0.0
         version: 2.0.0
+      hash-wasm:
+        specifier: 4.13.0
+        version: 4.13.0
       jsonc-parser:
         specifier: 3.3.1
         version: 3.3.1
@@ -1598,6 +1601,9 @@ packages:
     resolution: {integrity: sha512-EykJT/Q1KjTWctppgIAgfSO0tKVuZUjhgMr17kqTumMl6Afv3EISleU7qZUzoXDFTAHTDC4NOoG/ZxU3EvlMPQ==}
     engines: {node: '>=8'}
 
+  hash-wasm@4.13.0:
+    resolution: {integrity: sha512-GrWl7wsV46fKIXQZB5ebskLZLAmKL6d9RS0fspCxDeQyjoNu1AfTJTMLPOJyfzaQm0ldFiwFN21/w+sE/kgEFQ==}
+
   html-escaper@2.0.2:
     resolution: {integrity: sha512-H2iMtd0I4Mt5eYiapRdIDjp+XzelXQ0tFE4JS7YFwFevXXMmOp9myNrUvCg0D6ws8iqkRPBfKHgbwig1SmlLfg==}
 
@@ -3067,6 +3073,8 @@ snapshots:
       tslib: 2.9.1
 
   has-flag@4.0.0: {}
+
+  hash-wasm@4.13.0: {}
 
   html-escaper@2.0.2: {}
 

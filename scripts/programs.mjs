@@ -33,7 +33,8 @@ const programs = {
     files: ["sleep"],
     others: (
       "bash basename cat chmod cp cut date dirname echo env false find grep head kill ln ls " +
-      "mkdir mv nice printf rm rmdir sed seq setsid sort stty tail test touch tr true uname wc yes"
+      "mkdir mv nice printf rm rmdir sed seq setsid sort stty tail tee test touch tr true uname " +
+      "wc yes"
     ).split(" "),
     isForUnix: true,
     name: "Unix commands such as sleep",

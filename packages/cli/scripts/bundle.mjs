@@ -44,7 +44,15 @@ const shared = {
   sourcemap: true,
   metafile: true,
   plugins: [placesOfModules],
-  external: ["@rgrove/parse-xml", "bullmq", "esbuild", "ioredis", "jsonc-parser", "piscina"],
+  external: [
+    "@rgrove/parse-xml",
+    "bullmq",
+    "esbuild",
+    "hash-wasm",
+    "ioredis",
+    "jsonc-parser",
+    "piscina",
+  ],
   logLevel: "warning",
 };
 

@@ -1,6 +1,9 @@
 import { existsSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { pluralise } from "@raft-stress/results";
+import { attempt } from "@raft-stress/system/attempt";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { withFailuresOf, withKnownBug } from "../results/accepted/add-entries.ts";
@@ -16,8 +19,11 @@ import { testNameOf, whyUnacceptable } from "../results/accepted/matching.ts";
 import { readResults } from "../results/runs-record.ts";
 import { rowsOf, type TestTally } from "../results/tally.ts";
 import { entriesOfDeletedTests } from "../subjects/go/modules.ts";
+import { makeDirectory } from "../terminal/directory.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
+import { internalFile } from "../terminal/own-files.ts";
+import { takeLock } from "../terminal/process-lock.ts";
 
 interface Flags {
   readonly reason?: string;
@@ -45,6 +51,7 @@ export async function run(
     );
   const results = withoutCopies(directories.flatMap(read));
   const rows = results.flatMap(rowsOf);
+  if (!options.dryRun) await waitForLock(file);
   const before = existsSync(file) ? readAccepted(file) : [];
   // Collect the messages, and print them only after the file has been written.
   const changes: string[] = [];
@@ -61,15 +68,16 @@ export async function run(
     return withFailuresOf(before, rows, reason, note);
   };
   const after = edited();
-  if (!options.dryRun) writeAccepted(file, before, after);
-  for (const line of changes) print(line);
   const refusals = rows.flatMap(({ test, causes }) =>
     [...causes.values()].map(
       (found) => !found.diagnoses && whyUnacceptable(test, found) !== undefined,
     ),
   );
   const addsAll = !prune && knownBug === undefined;
-  if (addsAll && refusals.length > 0 && refusals.every(Boolean))
+  const isRefused = addsAll && refusals.length > 0 && refusals.every(Boolean);
+  if (!options.dryRun && !isRefused) writeAccepted(file, before, after);
+  for (const line of changes) print(line);
+  if (isRefused)
     throw new UserError("accept: none of the failures can be accepted, for the reasons above");
   const keyOf = ({ test }: TestTally) =>
     JSON.stringify([test.module, test.package, test.target, testNameOf(test)]);
@@ -88,6 +96,24 @@ export async function run(
   if (rare.length > 0)
     print(`${rare.length} of them occurred once, so more runs may find other causes: ${names}`);
   return exitCodes.passed;
+}
+
+const lockTries = 600;
+
+/** Waits until no other `accept` is editing the file. Throws UserError. */
+async function waitForLock(file: string): Promise<void> {
+  const lock = internalFile(dirname(file), `${basename(file)}.lock`);
+  for (let tries = 1; ; tries++) {
+    // If the lock cannot be written, the error for the file itself says why.
+    const holder = attempt(() => {
+      makeDirectory(dirname(file));
+      return takeLock(lock);
+    });
+    if (holder === undefined) return;
+    if (tries === lockTries)
+      throw new UserError(`accept: process ${holder} is editing '${file}': wait for it to end`);
+    await setTimeout(100);
+  }
 }
 
 /** `accept *` finds a shard both in its own directory and in that of `merge`. */

@@ -14,12 +14,7 @@ import { warningLines } from "../reports/warnings.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { type FoundShard, isFromMerge, readShards } from "../results/found-shards.ts";
 import { recordNightlyRun } from "../results/history/changes.ts";
-import {
-  isComparable,
-  type NightlyRun,
-  raceOf,
-  readFailingTests,
-} from "../results/history/file.ts";
+import { isComparable, type NightlyRun, raceOf, readHistory } from "../results/history/file.ts";
 import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
 import { replaySeed, replayTest } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
@@ -66,9 +61,7 @@ export async function run(
     const files = others.length > 0 ? `: ${fileList(others)}` : "";
     const text =
       `'${shard.directory}' and '${first!.directory}' tested ` + `different source code${files}`;
-    // A build may generate a source file with a timestamp, so this is an error only with --until or
-    // --require.
-    facts.add({ kind: evidence ? "missing" : "warning", text, runs: 0 });
+    facts.add({ kind: "missing", text, runs: 0 });
   }
   const unmet = unmetRequirements(tally, {
     ...demands,
@@ -130,7 +123,7 @@ export async function run(
 
 function failureRates(file: string | undefined, night: Omit<NightlyRun, "at">) {
   if (file === undefined) return undefined;
-  const [series] = ratesOf(readFailingTests(file).filter((entry) => isComparable(entry, night)));
+  const [series] = ratesOf(readHistory(file).filter((entry) => isComparable(entry, night)));
   return series?.tests.filter(hasEverFailed);
 }
 
@@ -194,6 +187,8 @@ function missingRuns(shards: readonly FoundShard[]): readonly string[] {
     const name = formatShard({ ...plan.shard, index });
     const found = shards.find((shard) => shard.plan.shard.index === index);
     if (!found) return [`shard ${name} is missing`];
+    if (found.tally.facts.of("superseded").length > 0)
+      return [`shard ${name} is old: a later command in '${found.directory}' has tested nothing`];
     if (found.plan.isEndedByFor) return [];
     const ranges = rangesOf({ ...plan.shard, index }, plan.tests.length, plan.iterations);
     const missing = found.before.reduce(

@@ -1,8 +1,11 @@
 import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
 import { parseSeed } from "@raft-stress/results";
-import { type ChosenOptions, forSubject, noEffect } from "../options/applicable.ts";
+import { isBelow } from "@raft-stress/system/paths";
+import { type ChosenOptions, forSubject, type Notice, noEffect } from "../options/applicable.ts";
 import type { DebugOptions } from "../options/break-at.ts";
 import { notDebuggable } from "../options/break-at.ts";
+import { scopes } from "../options/scopes.ts";
 import type { SessionRequest } from "../running/request.ts";
 import { commitAdvice, withAdvice } from "../sessions/replay/commit-advice.ts";
 import { compareWithLog, hasOtherCode } from "../sessions/replay/comparison.ts";
@@ -16,6 +19,7 @@ import {
 } from "../sessions/replay/log-request.ts";
 import { runTests } from "../sessions/run-tests.ts";
 import { subjectFor } from "../subjects/choose.ts";
+import { checkoutOf } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
@@ -129,5 +133,20 @@ async function requestOfLog(log: string, chosen: ChosenOptions) {
     const advice = commitAdvice(header, log, isEdited);
     return advice === undefined ? text : `${text}\n${advice}`;
   };
-  return { ...request, comment, replayedLog: log, replayOf: resultsOfLogs([log]) };
+  const notices = [...request.notices, ...otherCheckout(request, header.directory)];
+  return { ...request, notices, comment, replayedLog: log, replayOf: resultsOfLogs([log]) };
+}
+
+/** A pass of code outside this checkout says nothing about it, unless its log was written here. */
+function otherCheckout(
+  request: SessionRequest & ChosenOptions,
+  loggedIn: string,
+): readonly Notice[] {
+  const { options, directory, given } = request;
+  const checkout = checkoutOf(process.cwd());
+  const tested = resolve(options.go ?? options.raft ?? options.kv ?? directory);
+  if (checkout === undefined || isBelow(tested, checkout)) return [];
+  const isIntended = isBelow(loggedIn, checkout) || given.some((it) => scopes[it].role === "code");
+  const text = `this replay tests ${tested}; to test this checkout, copy the log into it`;
+  return [{ text, qualifies: isIntended ? "limits" : "missing" }];
 }

@@ -1,10 +1,12 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { entriesIn } from "@raft-stress/system/files";
 import { UserError } from "../terminal/exit-codes.ts";
 import { checkCodeEncoding, parseJson, readText } from "../terminal/text-file.ts";
 import type { OptionSource, RawOptions } from "./complete.ts";
 import { configDirectories, withPathsFrom } from "./config-paths.ts";
+import { kindOfCode } from "./configured-code.ts";
 import { nearestNames } from "./nearest.ts";
 import { longName, type OptionName, optionNames } from "./table.ts";
 
@@ -53,7 +55,11 @@ export async function configSources(
     );
   }
   if (file !== undefined || dirname(path) === resolve(directory)) return sources;
-  return sources.map((each) => withPathsFrom(each, dirname(path), directory));
+  const inherited = sources.map((each) => withPathsFrom(each, dirname(path), directory));
+  // The package in the current directory takes precedence over the code of a parent directory.
+  const isGoPackage = entriesIn(directory).some(({ name }) => name.endsWith("_test.go"));
+  const namesOtherCode = isGoPackage && kindOfCode(sources.at(-1)!.values) !== undefined;
+  return namesOtherCode ? inherited.toSpliced(-1, 0, source({ go: "." }, shown)) : inherited;
 }
 
 export function nearestConfig(directory: string): string | undefined {

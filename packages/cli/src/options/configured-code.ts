@@ -22,9 +22,10 @@ export function withOneSubject(sources: readonly OptionSource[]): readonly Optio
   if (kind === undefined) return sources;
   return sources.map((source, i) => {
     if ((kinds[i] ?? kind) === kind) return source;
-    // `before` builds the code that is not tested.
+    // `before` builds the code that is not tested. Few commands can be given a race detector.
+    const dropped = kind === "exec" ? ["before", "race"] : ["before"];
     const kept = Object.entries(source.values).filter(
-      ([name]) => name !== "before" && scopes[name as OptionName].subjects.includes(kind),
+      ([name]) => !dropped.includes(name) && scopes[name as OptionName].subjects.includes(kind),
     );
     return { ...source, values: Object.fromEntries(kept) };
   });

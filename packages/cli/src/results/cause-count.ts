@@ -51,6 +51,8 @@ export interface CauseCount {
    */
   acceptedFor?: string | undefined;
   nearMiss?: string | undefined;
+  /** The highest rate that the accepting entry allows, as a fraction. */
+  acceptedUpTo?: number | undefined;
   /** Whether an earlier nightly run of --history had it. Absent if there is no such run. */
   standing?: "new" | "known" | undefined;
   /** For a violation in a lab's own test, the runs that were repeated without the invariants. */

@@ -14,13 +14,15 @@ import {
   type StoredTest,
   type TestToStore,
 } from "@raft-stress/results/stored";
+import { attempt } from "@raft-stress/system/attempt";
 import type { RunsBefore } from "../jobs/order.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import { formatShard, type Shard } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { markUnwritten } from "../terminal/output.ts";
-import { checkReplaceable, replaceOwnFile } from "../terminal/own-files.ts";
+import { checkReplaceable, internalFile, replaceOwnFile } from "../terminal/own-files.ts";
+import { otherHolderOf } from "../terminal/process-lock.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
 import { caseInfo } from "./cases.ts";
 import { relocated } from "./relocate.ts";
@@ -258,6 +260,18 @@ export function writeRecord(directory: string, record: RunsToStore): unknown {
   } catch (error) {
     return error;
   }
+}
+
+/**
+ * Marks the shard in a directory as the result of an earlier command, because the present one may
+ * end before it has results, for example at a compile error.
+ */
+export function supersedeShard(directory: string): void {
+  if (otherHolderOf(internalFile(directory, "lock")) !== undefined) return;
+  const record = attempt(() => readRecord(directory));
+  if (record?.plan === undefined) return;
+  const others = (record.facts ?? []).filter(({ kind }) => kind !== "superseded");
+  writeRecord(directory, { ...record, facts: [...others, { kind: "superseded", runs: 0 }] });
 }
 
 /** Returns the subject's name as stored in runs.json, including the shard. */

@@ -7,8 +7,8 @@ export type Hashes = Readonly<Record<string, string>>;
 export interface TestedFiles {
   readonly files: Hashes;
   /**
-   * The programs that --exec runs. They are not compared between shards, because separate builds
-   * produce different binaries.
+   * The programs that --exec runs, and untracked code. They are not compared between shards,
+   * because separate builds produce different binaries.
    */
   readonly programs: Hashes;
   /**
@@ -24,7 +24,7 @@ export interface TestedFiles {
 export interface TestedCode {
   /** One hash of the source files of the Go module or the user's Raft. */
   readonly sources?: string | undefined;
-  /** Only with --resume or --shard, because listing the files requires running Go or Git. */
+  /** Only if `sources` may not be enough, because listing the files requires running Go or Git. */
   readonly tested?: TestedFiles | undefined;
 }
 

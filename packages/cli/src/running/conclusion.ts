@@ -4,6 +4,7 @@
 
 import { formatSlowLines, parseSlowLines } from "@raft-stress/engine/run/variation";
 import { distinct, qualificationKinds } from "@raft-stress/results/facts";
+import { neverPassing } from "../results/accepted/never-passing.ts";
 import { withSkippedFaultTests } from "../results/fault-tests.ts";
 import type { HistoryReport } from "../results/history/changes.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
@@ -50,6 +51,7 @@ export function unmetRequirements(
   return [
     ...testsWithoutEnd(tally, requirements),
     ...outdatedTests(tally),
+    ...acceptedWithoutPass(tally, requirements),
     ...checksNotMade(tally, requirements),
     ...claimNotShown(tally, requirements),
     ...distinct(tally.facts.of("missing")).map(({ text }) => ({ status: noEvidence, text })),
@@ -65,6 +67,16 @@ function outdatedTests({ tests, facts }: Tally): readonly UnmetRequirement[] {
     .map(({ test }) => test.name);
   const text = `No run since the code changed: ${names.join(", ")}; use a new --resume directory`;
   return names.length === 0 ? [] : [{ status: exitCodes.noEvidence, text }];
+}
+
+function acceptedWithoutPass(tally: Tally, { ranges }: Requirements): readonly UnmetRequirement[] {
+  // Another shard may have a pass.
+  return (ranges === undefined ? neverPassing(tally) : []).map(({ row, needed, runs }) => ({
+    status: exitCodes.noEvidence,
+    text:
+      `No run of ${row.test.name} passed, although it did when its failures were accepted` +
+      (runs > 0 ? `; -n ${needed} shows whether it is broken` : ""),
+  }));
 }
 
 function checksNotMade({ tests, facts }: Tally, { ranges }: Requirements) {

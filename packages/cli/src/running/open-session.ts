@@ -1,7 +1,6 @@
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/results";
 import { Facts } from "@raft-stress/results/facts";
-import { isBelow } from "@raft-stress/system/paths";
 import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
 import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
 import { runSettings } from "../options/settings.ts";
@@ -11,7 +10,6 @@ import { FailureAcceptance } from "../results/accepted/acceptance.ts";
 import { resetCommits } from "../results/log-commits.ts";
 import { checkWritable } from "../results/log-store.ts";
 import type { EarlierRuns } from "../results/runs-record.ts";
-import { checkoutOf } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { goalOf } from "./goal.ts";
@@ -29,6 +27,8 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
   const directory = options.output ?? options.resume;
   if (directory !== undefined) checkWritable(directory);
   checkDistinctFiles(options, directory && join(directory, "runs.json"));
+  if (directory !== undefined && options.shard && !options.dryRun)
+    (await import("../results/runs-record.ts")).supersedeShard(directory);
   if (options.history !== undefined)
     (await import("../results/history/file.ts")).checkHistory(options.history);
   // Worker threads and processes inherit the environment.
@@ -42,10 +42,6 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
     if (facts.add({ ...fact, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
   };
   for (const notice of request.notices ?? []) reportNotice({ warn, output }, notice);
-  const checkout = request.replayedLog && checkoutOf(process.cwd());
-  const tested = resolve(options.go ?? options.raft ?? options.kv ?? request.directory);
-  if (checkout && !isBelow(tested, checkout))
-    warn(`this replay tests ${tested}; to test this checkout, copy the log into it`, "limits");
   const acceptance = FailureAcceptance.of(options);
   const { plan, slowLines, startTime } = options;
   const [test = ".", ...others] = request.patterns;

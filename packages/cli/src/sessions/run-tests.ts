@@ -235,12 +235,7 @@ async function executeRuns(
       if (sink !== undefined) output.notify(`raft-stress: ${sink}`);
     },
     onRound,
-    extendOrder:
-      backend.furtherRuns &&
-      (async (signal) => {
-        const runs = await backend.furtherRuns!(signal);
-        for (const [i, { name }] of session.tests.entries()) order.extend(i, runs.get(name) ?? 0);
-      }),
+    extendOrder: (signal) => extendOrder(command, signal),
   });
   let located: Promise<readonly CurrentRun[]> | undefined;
   interruption.onSignal(() => {
@@ -273,6 +268,18 @@ async function executeRuns(
     session.warn(`${describeLoss(loss)}, and its runs were not all repeated`, "omission");
   printWarnings();
   return reason;
+}
+
+/** Adds the runs that a check of a fix asks for, or that show if an accepted test still passes. */
+async function extendOrder({ session, backend, order, tally }: Command, signal: AbortSignal) {
+  const further = await backend.furtherRuns?.(signal);
+  // The runs of a shard are fixed, and --for has its own order.
+  const mayAdd = session.ranges === undefined && session.options.for === undefined;
+  for (const [i, { name }] of session.tests.entries()) {
+    const isUndecided = mayAdd && session.acceptance?.isUndecided(tally.tests[i]!);
+    const runs = further?.get(name) ?? (isUndecided ? 1 : 0);
+    if (runs > 0) order.extend(i, runs);
+  }
 }
 
 /**
@@ -332,11 +339,9 @@ function pageWriter({ session, tally, logs }: Command): PageWriter {
 /** Reads the failure rates over commits from --history, for the tests that have failed. */
 async function failureRates({ options, testedAs }: Session) {
   if (options.history === undefined) return undefined;
-  const { isComparable, raceOf, readFailingTests } = await import("../results/history/file.ts");
+  const { isComparable, raceOf, readHistory } = await import("../results/history/file.ts");
   const { hasEverFailed, ratesOf } = await import("../results/history/rates.ts");
   const tested = { subject: testedAs, race: raceOf(options) };
-  const [series] = ratesOf(
-    readFailingTests(options.history).filter((it) => isComparable(it, tested)),
-  );
+  const [series] = ratesOf(readHistory(options.history).filter((it) => isComparable(it, tested)));
   return series?.tests.filter(hasEverFailed);
 }

@@ -1,6 +1,6 @@
 // `proper-lockfile` goes by the age of a lock: it refuses for 10 s after the holder was killed, and
 // gives away the lock of a holder that is suspended with Ctrl-Z. This one asks for the process.
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { lstatSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { attempt } from "@raft-stress/system/attempt";
 import { processStat, sendSignal } from "@raft-stress/system/processes";
 
@@ -29,13 +29,15 @@ export function takeLock(file: string): number | undefined {
     }
     const pid = otherHolderOf(file);
     if (pid !== undefined) return pid;
-    rmSync(file, { force: true });
+    // A lock that is gone, or that was created a moment ago, is not stale.
+    const ageMs = Date.now() - (lstatSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Date.now());
+    if (Math.abs(ageMs) > 200 && otherHolderOf(file) === undefined) rmSync(file, { force: true });
   }
 }
 
 /** Returns the pid of the process that holds a lock, unless it is this one. */
 export function otherHolderOf(file: string): number | undefined {
-  const owner = existsSync(file) ? readFileSync(file, "utf8") : "";
+  const owner = attempt(() => readFileSync(file, "utf8")) ?? "";
   const pid = Number.parseInt(owner, 10);
   return pid !== process.pid && identityOf(pid) === owner ? pid : undefined;
 }

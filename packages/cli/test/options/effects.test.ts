@@ -276,7 +276,9 @@ for (const subject of Object.keys(subjectArguments) as SubjectKind[])
     const { see, keep, run } = probes(subject);
     const settings = namesWithRole(settingRoles, subject);
     // The clock is already real, and a profile needs the virtual one.
-    const idle: readonly string[] = /real/.test(subject) ? ["clock", "coverprofile"] : [];
+    const idle: string[] = /real/.test(subject) ? ["clock", "coverprofile"] : [];
+    // It needs `go test` as the command: see subjects/exec/runners/go-test.test.ts.
+    if (subject === "exec") idle.push("race");
     const applying = observed.filter(
       ({ name }) => scopes[name].subjects.includes(subject) && !idle.includes(name),
     );

@@ -82,7 +82,6 @@ describe("options", () => {
     [{ exec: "" }, "--exec must be a command line, got ''"],
     [{ exec: "true", go: true }, "--exec and --go both select what to run"],
     [{ exec: "true", raft: "x.mjs" }, "--raft does not apply to --exec"],
-    [{ exec: "true", race: true }, "--race does not apply to --exec"],
     [{ exec: "true", clock: "virtual" }, "--clock virtual does not apply to --exec"],
     [
       { go: true, clock: "real", checkDeterminism: true },

@@ -56,7 +56,11 @@ function checkTimeout({ run, output, context }: FinishedRun): Verdict | undefine
   // A test that has already failed often hangs as a consequence.
   const found = judgeFailure(run.exitCode, before, context);
   if (found.failure!.kind === "race") return found;
-  return withNote(found, `the test then hangs: ${hang().failure!.reason.split("\n")[0]}`);
+  // It is reported only if the first failure is accepted, which must not hide it.
+  const notes = [`the first cause of this run is: ${found.failure!.reason.split("\n")[0]}`];
+  const later = { ...hang().failure!, isSecondary: true, notes };
+  const { failure } = withNote(found, `the test then hangs: ${later.reason.split("\n")[0]}`);
+  return { ...found, failure: { ...failure!, further: [...(failure!.further ?? []), later] } };
 }
 
 function withNote(found: Verdict, note: string): Verdict {

@@ -136,6 +136,8 @@ export const factKinds = {
   edited: kind({ file: text }),
   /** The runs are from before the latest change of the code. */
   outdated: kind({}),
+  /** A later command with the directory of this shard has begun, but has written no results. */
+  superseded: kind({}),
   /** A passing run changed a tracked file in its copy. */
   discarded: kind({ file: text }, { mergedBy: [] }),
   /** Runs left processes behind. `example` has the test and the seed of one. */

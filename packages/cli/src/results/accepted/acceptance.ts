@@ -18,6 +18,7 @@ import {
   type NamedTest,
 } from "./matching.ts";
 import { describeNearMiss, describeOtherTest } from "./near-miss.ts";
+import { neverPassing } from "./never-passing.ts";
 
 /**
  * Entries whose failure did not occur. `runs` is the number of runs of the entry's test, or
@@ -64,6 +65,12 @@ export class FailureAcceptance {
       for (const found of row.causes.values()) Object.assign(found, this.#classify(row, found));
   }
 
+  /** Reports whether a test needs another run to show if it still passes at all. */
+  isUndecided(test: TestTally): boolean {
+    const limitOf = (row: TestTally, found: CauseCount) => this.#classify(row, found).acceptedUpTo;
+    return neverPassing({ tests: [test] }, limitOf).some(({ runs }) => runs > 0);
+  }
+
   #classify(row: TestTally, found: CauseCount): Partial<CauseCount> {
     const entries = knownBugEntries(this.#list.forTest(row.test), row.test, found);
     if (entries === undefined) return this.#classifyByFingerprint(row, found);
@@ -92,7 +99,11 @@ export class FailureAcceptance {
       };
     const entry = mergeEntries(matching.filter((each) => !hasOtherSubtest(each, found)));
     if (entry && !isTooFrequent(entry, countsOf(entry, [row])))
-      return { acceptedFor: entry.reason, isAcceptedBroadly: isBroad(entry, test, found) };
+      return {
+        acceptedFor: entry.reason,
+        acceptedUpTo: rateOf(entry),
+        isAcceptedBroadly: isBroad(entry, test, found),
+      };
     const limit = entry ? `up to ${entry.maxRate} of the runs` : "other subtests";
     return { nearMiss: `it is accepted only in ${limit} of ${test.name}` };
   }

@@ -16,7 +16,7 @@ export type NamedTest = Pick<
 >;
 
 /** An entry's rate is exceeded if the p-value of the observed failures is below this level. */
-const significanceLevel = 0.001;
+export const significanceLevel = 0.001;
 
 const selectedName = ({ name, prefix }: NamedTest) => name.slice(prefix?.length);
 
@@ -62,6 +62,7 @@ function whyUnmatchable(test: NamedTest, { cause, id }: CauseCount): string | un
     id === undefined ? cause.startsWith(kind.cause) : id.check === kind.check;
   if (isKind(unusableReport)) return "without a report, any test may have failed";
   if (isKind(noMessage)) return "without a message, every failure of the test would match";
+  if (id?.check === "no-test") return "a run without a test shows nothing: correct the command";
   if (id?.check === testMistakeCheck) return "it is a mistake in the test: correct the test";
   const isMixed = cause === otherCauses || (test.command && test.name === otherCases);
   return isMixed ? "this cause stands for many different failures" : undefined;

@@ -11,7 +11,7 @@ import {
   historyEntries,
   isComparable,
   type NightlyRun,
-  readFailingTests,
+  readHistory,
   runsKey,
 } from "./file.ts";
 import { type ReturnedCause, returnedCauses, returnLine } from "./returns.ts";
@@ -191,7 +191,7 @@ export function recordNightlyRun(
   isOmitted: boolean,
 ): HistoryReport {
   const current = historyEntries({ at: new Date().toISOString(), ...nightlyRun }, tally);
-  const history = readFailingTests(file, current);
+  const history = readHistory(file, current);
   try {
     if (!isOmitted) appendHistory(file, current);
   } catch (error) {

@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, truncateSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import {
   formatHistoryEntry,
@@ -8,7 +8,7 @@ import {
 } from "@raft-stress/results/stored";
 import { attempt } from "@raft-stress/system/attempt";
 import { readPart, tailOf } from "@raft-stress/system/file-parts";
-import { isDirectory } from "@raft-stress/system/files";
+import { isDirectory, statOf } from "@raft-stress/system/files";
 import { execa } from "execa";
 import type { Options } from "../../options/table.ts";
 import { makeDirectory } from "../../terminal/directory.ts";
@@ -62,54 +62,76 @@ export function historyEntries(
 }
 
 /**
- * Reads the entries of a history file, oldest first. Returns none if there is no file. Of several
- * entries with the same code and seed, only the last counts, because they contain the same runs.
- * Throws UserError.
+ * Reads a history file, oldest first; none if there is no file. Of several entries with the same
+ * code and seed, only the last counts, because they contain the same runs. Throws UserError.
+ *
+ * Most tests never fail, so all entries are read only for those that have failed in the file or in
+ * `current`. The others get two each, and each nightly run at least one.
  */
-export function readHistory(file: string): readonly HistoryEntry[] {
-  const lines = linesOf(file);
-  return withoutRepeats(lines.flatMap((_, index) => entryAt(file, lines, index) ?? []));
-}
-
-/**
- * Like `readHistory`, with all entries only for the tests that have failed in the file or in
- * `current`. Most tests never fail. Two entries of each show whether there are other nightly runs.
- */
-export function readFailingTests(
+export function readHistory(
   file: string,
   current: readonly HistoryEntry[] = [],
 ): readonly HistoryEntry[] {
-  const lines = linesOf(file);
   const failing = new Set(current.filter(hasFailures).map(({ test }) => test));
-  const series = new Map<string, { test: string | undefined; keys: Set<string> }>();
-  const seriesOfLines = lines.map((line) => {
-    const stored = (attempt(() => parseJson(line)) ?? {}) as Partial<HistoryEntry>;
-    const { subject, race, test } = stored;
-    if (hasFailures(stored)) failing.add(test!);
-    const key = `${race} ${subject}\n${test}`;
-    return series.get(key) ?? series.set(key, { test, keys: new Set() }).get(key)!;
-  });
-  const entries = seriesOfLines.flatMap(({ test, keys }, index) => {
-    const isNeeded = test === undefined || failing.has(test);
-    const entry = isNeeded || keys.size < 2 ? entryAt(file, lines, index) : undefined;
-    if (entry !== undefined && !isNeeded) keys.add(runsKey(entry));
-    return entry ?? [];
-  });
+  for (const { text } of linesOf(file)) {
+    const stored = isPlainPass.test(text) ? {} : fieldsOf(text);
+    if (hasFailures(stored)) failing.add(stored.test!);
+  }
+  const [series, nights] = [new Map<string, Set<string>>(), new Set<string>()];
+  const entries: HistoryEntry[] = [];
+  for (const line of linesOf(file)) {
+    const { subject, race, test, at } = fieldsOf(line.text);
+    const [key, night] = [`${race} ${subject}\n${test}`, `${race} ${subject}\n${at}`];
+    const keys = series.get(key) ?? series.set(key, new Set()).get(key)!;
+    if (test !== undefined && !failing.has(test) && keys.size > 1 && nights.has(night)) continue;
+    const entry = entryAt(file, line);
+    if (entry === undefined) continue;
+    entries.push(entry);
+    nights.add(night);
+    if (keys.size < 2) keys.add(runsKey(entry));
+  }
   return withoutRepeats(entries);
 }
+
+const isPlainPass = /"failed":0,"total":\d+,"causes":\[\]\}$/;
+
+const fieldsOf = (line: string) => (attempt(() => parseJson(line)) ?? {}) as Partial<HistoryEntry>;
 
 const hasFailures = ({ failed, accepted, causes }: Partial<HistoryEntry>) =>
   Boolean(failed || accepted || causes?.length);
 
-const linesOf = (file: string) => (existsSync(file) ? readText(file).split("\n") : []);
+interface Line {
+  readonly text: string;
+  readonly number: number;
+  readonly isLast: boolean;
+}
+
+const partBytes = 16 * 1024 ** 2;
+
+/** Reads a large file in parts, because after years it is longer than any string may be. */
+function* linesOf(file: string): Generator<Line> {
+  const size = statOf(file)?.size;
+  if (size === undefined) return;
+  const isWhole = size <= partBytes || isUtf16(readPart(file, 3));
+  for (let [position, number, isLastPart] = [0, 0, false]; !isLastPart; ) {
+    const bytes = isWhole ? Buffer.alloc(0) : readPart(file, partBytes, position);
+    isLastPart = bytes.length < partBytes;
+    const end = (isLastPart ? 0 : bytes.lastIndexOf("\n") + 1) || bytes.length;
+    const texts = (isWhole ? readText(file) : decode(bytes.subarray(0, end))).split("\n");
+    if (!isLastPart && texts.length > 1) texts.pop();
+    position += end;
+    for (const [i, text] of texts.entries())
+      yield { text, number: ++number, isLast: isLastPart && i === texts.length - 1 };
+  }
+}
 
 /** Returns undefined for a line without an entry. Throws UserError. */
-function entryAt(file: string, lines: readonly string[], index: number): HistoryEntry | undefined {
-  const entry = parse(lines[index]!);
+function entryAt(file: string, { text, number, isLast }: Line): HistoryEntry | undefined {
+  const entry = parse(text);
   if (entry !== "invalid") return entry;
-  if (index === lines.length - 1 && isIncomplete(lines[index]!)) return undefined;
+  if (isLast && isIncomplete(text)) return undefined;
   throw new UserError(
-    `--history: line ${index + 1} of '${file}' is not a test result: remove the line, or ` +
+    `--history: line ${number} of '${file}' is not a test result: remove the line, or ` +
       "give another file",
   );
 }
@@ -163,7 +185,7 @@ function isIncomplete(line: string): boolean {
  * results are not lost.
  */
 export function checkHistory(file: string): void {
-  readFailingTests(file);
+  readHistory(file);
   try {
     appendHistory(file, []);
   } catch (error) {
@@ -177,14 +199,12 @@ export function checkHistory(file: string): void {
  */
 function endLastLine(file: string): void {
   if (!existsSync(file)) return;
-  if (tailOf(file, 1).bytes.toString() === "\n" && !isUtf16(readPart(file, 3))) return;
-  const bytes = readFileSync(file);
-  const text = decode(bytes);
-  const start = text.lastIndexOf("\n") + 1;
-  if (start === text.length && !isUtf16(bytes)) return;
-  const last = text.slice(start);
-  const isKept = last !== "" && !isIncomplete(last);
-  replaceNamedFile(file, isKept ? `${text}\n` : text.slice(0, start));
+  if (isUtf16(readPart(file, 3))) replaceNamedFile(file, readText(file));
+  const { bytes, start } = tailOf(file, partBytes);
+  const lineStart = bytes.lastIndexOf("\n") + 1;
+  if (lineStart === bytes.length) return;
+  if (isIncomplete(decode(bytes.subarray(lineStart)))) truncateSync(file, start + lineStart);
+  else appendFileSync(file, "\n");
 }
 
 /** Adds a line for each test. */

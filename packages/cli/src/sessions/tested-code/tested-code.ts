@@ -24,7 +24,9 @@ export async function watchCode(
 ): Promise<WatchedCode> {
   const { shard, output, resume } = session.options;
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
-  if (!(shard ?? resume) || checkout === undefined)
+  // Listing the files takes time, so -o does it only if nothing else identifies the code.
+  const needsFiles = shard ?? resume ?? (suite.sources === undefined ? output : undefined);
+  if (!needsFiles || checkout === undefined)
     return { atStart: { sources }, atEnd: () => ({ sources }) };
   const { watchFiles } = await import("./watched-files.ts");
   const { atStart, atEnd } = await watchFiles(session, checkout);
@@ -64,7 +66,8 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
   // code.
   const edited = tally.facts.of("edited").map(({ file }) => file);
   const changed = [...new Set([...changedFiles(before.tested, now.tested), ...edited])];
-  if (changed.length > 0 || differ(before.sources, now.sources) || isRecompiled) {
+  const isUnknown = lacksFileList && (before.sources === undefined || options.exec !== undefined);
+  if (changed.length > 0 || differ(before.sources, now.sources) || isRecompiled || isUnknown) {
     const known = new Facts([...tally.facts, ...before.factsOfOthers]);
     const selected = tally.tests.map(({ test: { name }, total }) => ({ name, total }));
     for (const { name, total } of [...selected, ...before.others]) {
@@ -78,8 +81,8 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
   if (tally.facts.of("outdated").length > 0) {
     const files = changed.length > 0 ? `: ${fileList(changed)}` : "";
     session.warn(
-      "--resume: the code has changed since the earlier runs, which stay in the table but do " +
-        `not count for --until or --require${files}`,
+      `--resume: the code ${isUnknown ? "may have" : "has"} changed since the earlier runs, ` +
+        `which stay in the table but do not count for --until or --require${files}`,
     );
   } else if (lacksFileList || (mayDiffer && before.sources === undefined)) {
     const text =

@@ -32,14 +32,12 @@ export async function watchFiles(session: Session, { describe, filesIn, programs
   ].flatMap((path) => (path ? `${withSlashes(relative(root, resolve(path)))}/` : []));
   const withoutOutputs = (hashes: Hashes) =>
     filterHashes(hashes, (name) => !outputPaths.some((each) => `${name}/`.startsWith(each)));
-  const programsNow = () => programsIn?.(root, options) ?? {};
+  const programsNow = () => withoutOutputs(programsIn?.(root, options) ?? {});
   const atStart: TestedFiles = {
     files: withoutOutputs({ ...subject.files, ...subject.tracked }),
     programs: programsNow(),
     written: before.tested?.written ?? {},
   };
-  if (!filesIn && before.tested && !subject.tracked)
-    session.warn("--resume: without a Git repository, only the command's own files are compared");
 
   const { files, programs } = atStart;
   const edits = watchEdits(root, { ...programs, ...files }, startMs);
@@ -61,7 +59,10 @@ function classifyChanges(
   seen: ReadonlySet<string>,
 ) {
   const changed = changedFiles({ ...start, written: {} }, end);
-  const edited = new Set([...seen, ...changed.filter((name) => isCode(resolve(root, name)))]);
+  // Tests may write code that Git does not ignore, such as the scripts of a coverage report.
+  const isNew = (name: string) => name in end.programs && !(name in start.programs);
+  const isEdit = (name: string) => isCode(resolve(root, name)) && !isNew(name);
+  const edited = new Set([...seen, ...changed.filter(isEdit)]);
   const outputs = changed.filter((name) => !edited.has(name));
   const isKnown = (name: string) => name in start.files || name in start.programs;
   for (const file of [...edited].filter(isKnown)) session.facts.add({ kind: "edited", file });

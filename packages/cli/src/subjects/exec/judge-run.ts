@@ -116,11 +116,9 @@ function judgeReport(run: EndedRun, whole: Judgement, report: RunnerReport): Jud
   const outside = failureOutsideTests(run, whole, report);
   const commandFailure =
     crash && outside && !run.timedOut ? narrowFailures(outside, [crash])[0] : (outside ?? crash);
-  // Without a location, the verdict contains only the runner's summary.
-  const isLocated = whole.failure?.id?.location !== undefined;
   return {
     outcome: whole.outcome === "pass" ? "fail" : whole.outcome,
-    failure: commandFailure ?? (isLocated ? run.whole.failure! : failed!.failure!),
+    failure: commandFailure ?? failed!.failure!,
     reported: { ...reported, explainsFailure: commandFailure === undefined },
     ...(report.mayOmitFailures && { facts: [unknownRunner] }),
     ...(report.hasStopped && { lostChecks: [laterTests] }),

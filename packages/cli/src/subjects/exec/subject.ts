@@ -2,11 +2,14 @@ import { statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { withSlashes } from "@raft-stress/system/paths";
 import type { Options } from "../../options/table.ts";
+import { Project } from "../../results/fingerprint/project.ts";
 import type { Hashes } from "../../results/tested-files.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Subject, TestSubject } from "../../running/subject.ts";
+import { askGit } from "../../terminal/git.ts";
 import {
   contentOf,
+  hasCodeName,
   hashesOf,
   isCode,
   ownEntriesOf,
@@ -34,7 +37,8 @@ function commandWords(command: string): readonly string[] {
 
 /**
  * Returns the scripts and programs that a command may start by path, including those in
- * `./{test}.sh` and `cd sub && ./run`. On the same machine, any change to them counts as an edit.
+ * `./{test}.sh` and `cd sub && ./run`, and untracked code. On the same machine, any change to them
+ * counts as an edit.
  */
 function programsIn(directory: string, { exec }: Options): Hashes {
   const tokens = commandWords(exec!);
@@ -56,7 +60,11 @@ function programsIn(directory: string, { exec }: Options): Hashes {
       const isProgram = content && (isCode(path) || statSync(path).mode & 0o111);
       return isProgram ? [[withSlashes(name), shortHash(content)]] : [];
     });
-  return Object.fromEntries(entries);
+  // Git does not know new code yet. Without Git, that is all code.
+  const listed = askGit(directory, "ls-files", "-z", "--others", "--exclude-standard", ":/");
+  const others = listed?.split("\0").map((name) => join(directory, name));
+  const untracked = (others ?? new Project(directory).files).filter(hasCodeName);
+  return { ...hashesOf(directory, untracked), ...Object.fromEntries(entries) };
 }
 
 /** Returns the scripts that a command names, and the files that Git tracks in its repository. */

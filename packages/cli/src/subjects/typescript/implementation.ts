@@ -104,7 +104,7 @@ export async function bundle(
     for (const warning of bundled.warnings) output.notify(`raft-stress: warning: ${warning}`);
   }
   const { whyBuildIsOld } = await import("./loading/built-files.ts");
-  const oldBuild = whyBuildIsOld(bundles.flatMap((each) => each?.files ?? []));
+  const oldBuild = await whyBuildIsOld(bundles.flatMap((each) => each?.files ?? []));
   if (oldBuild !== undefined && !isQuestion) throw new UserError(oldBuild, exitCodes.notLoaded);
   // A log of the old build can still be read, but the quoted lines may be others.
   if (oldBuild !== undefined) warn(oldBuild);

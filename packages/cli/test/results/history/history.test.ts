@@ -4,7 +4,7 @@ import type { HistoryEntry } from "@raft-stress/results/stored";
 import { describe, expect, it } from "vitest";
 import { repetition } from "../../../../../scripts/tiers.mjs";
 import { changeLine, changesOf } from "../../../src/results/history/changes.ts";
-import { appendHistory, readFailingTests, readHistory } from "../../../src/results/history/file.ts";
+import { appendHistory, readHistory } from "../../../src/results/history/file.ts";
 import { ratesOf } from "../../../src/results/history/rates.ts";
 import { returnLine } from "../../../src/results/history/returns.ts";
 import { fixtures, newDirectory, start } from "../../support/command.ts";
@@ -136,9 +136,7 @@ describe("the history file", () => {
     for (const day of [1, 2, 3, 4])
       appendHistory(file, [passing(day, "never"), passing(day, "now"), passing(day, "once")]);
     appendHistory(file, [night(5, { test: "once", failed: 1 })]);
-    const tests = readFailingTests(file, [night(6, { test: "now", failed: 1 })]).map(
-      ({ test }) => test,
-    );
+    const tests = readHistory(file, [night(6, { test: "now", failed: 1 })]).map(({ test }) => test);
     const countOf = (name: string) => tests.filter((test) => test === name).length;
     expect(["never", "now", "once"].map(countOf)).toEqual([2, 4, 5]);
   });

@@ -6,7 +6,7 @@ import { shellWords } from "../../../src/subjects/process/shell.ts";
 const isRunner = (text: string) => text.startsWith("sh ");
 const runner = "sh -c 'seq 99999; exit 3'";
 
-it.runIf(has("sh")).each([
+it.runIf(has("sh", "coreutils")).each([
   [`${runner} | grep 1 | wc -l`, true],
   [`${runner} | grep -v DEBUG | tee /dev/null || exit 1`, true],
   ["false | tee /dev/null && true", true],

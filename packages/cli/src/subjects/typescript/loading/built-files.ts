@@ -1,9 +1,12 @@
 // Finds the sources of JavaScript that a compiler has written, to tell if the build is out of date.
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isLibrary, shownPath } from "@raft-stress/results";
+import { attempt } from "@raft-stress/system/attempt";
+import { transform } from "esbuild";
 import { fileList } from "../../../results/tested-files.ts";
+import { isCompiledFrom } from "./build-records.ts";
 
 interface Original {
   readonly path: string;
@@ -46,30 +49,53 @@ function pathOf(url: string, directory: string): string {
   return resolve(directory, url.replace(/(%[0-9A-F]{2})+/g, decodeURIComponent));
 }
 
-/** Without a map, the source is the TypeScript file of that name beside it, or in `src`. */
+/**
+ * Without a map, a bundle names its sources in comments. Otherwise the source is the TypeScript
+ * file of that name beside it, or in the project, as `src/raft.ts` is for `dist/esm/raft.js`.
+ */
 function usualOriginals(file: string): readonly Original[] {
-  const beside = file.replace(/js$/, "ts");
-  const inSrc = beside.replace(/^(.*[\\/])(?:dist|build|out|lib)(?=[\\/])/, "$1src");
-  return [...new Set([beside, inSrc])].map((path) => ({ path }));
+  const [, root = dirname(file), below = basename(file)] =
+    /^(.*)[\\/](?:dist|build|out|lib)[\\/](.*)/.exec(file) ?? [];
+  const text = attempt(() => readFileSync(file, "utf8")) ?? "";
+  const bundled = text.match(/(?<=^\/\/(?:#region)? )\S+\.[cm]?tsx?$/gm) ?? [];
+  const named = bundled.map((name) => resolve(root, name)).filter((path) => existsSync(path));
+  if (named.length > 0) return named.map((path) => ({ path }));
+  const parts = below.split(/[\\/]/);
+  const inProject = parts.flatMap((_, i) =>
+    ["src", "."].map((it) => join(root, it, ...parts.slice(i))),
+  );
+  const path = [file, ...inProject]
+    .flatMap((each) => [each.replace(/js$/, "ts"), each.replace(/[cm]?js$/, "ts")])
+    .find((each) => existsSync(each));
+  return path === undefined ? [] : [{ path }];
 }
 
 /** A checkout or a copy writes both files at about the same time, in any order. */
 const sameTimeMs = 100;
 
-function hasChanged({ path, builtText }: Original, file: string): boolean {
+async function hasChanged({ path, builtText }: Original, file: string): Promise<boolean> {
   const plain = (text: string) => text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
   if (!statSync(path).isFile()) return false;
   if (typeof builtText === "string") return plain(readFileSync(path, "utf8")) !== plain(builtText);
-  return statSync(path).mtimeMs > statSync(file).mtimeMs + sameTimeMs;
+  const isRecorded = await isCompiledFrom(file, path);
+  if (isRecorded !== undefined) return !isRecorded;
+  const isNewer = statSync(path).mtimeMs > statSync(file).mtimeMs + sameTimeMs;
+  return isNewer && (await codeIn(path)) !== (await codeIn(file));
+}
+
+/** Returns the code of a file without types, comments, layout and the extensions of imports. */
+async function codeIn(path: string): Promise<string> {
+  const options = { loader: "ts", minifyWhitespace: true, legalComments: "none" } as const;
+  const { code } = await transform(readFileSync(path), options).catch(() => ({ code: path }));
+  return code.replaceAll(/(?<=from"[^"]*)\.[cm]?[jt]s"/g, '"');
 }
 
 /** Returns a sentence if the sources of any of these files have changed since they were built. */
-export function whyBuildIsOld(files: readonly string[]): string | undefined {
-  const outdated = files.flatMap((file) =>
-    originalsOf(file)
-      .filter((original) => hasChanged(original, file))
-      .map(({ path }) => ({ file, source: path })),
-  );
+export async function whyBuildIsOld(files: readonly string[]): Promise<string | undefined> {
+  const outdated: { readonly file: string; readonly source: string }[] = [];
+  for (const file of files)
+    for (const original of originalsOf(file))
+      if (await hasChanged(original, file)) outdated.push({ file, source: original.path });
   if (outdated.length === 0) return undefined;
   const list = (paths: readonly string[]) =>
     fileList([...new Set(paths)].map((it) => shownPath(it)));

@@ -1,11 +1,13 @@
 import { mkdirSync, realpathSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { build } from "esbuild";
+import { execaNode } from "execa";
 import { expect, it } from "vitest";
 import { defaultOptions } from "../../../../src/options/scopes.ts";
 import { whyBuildIsOld } from "../../../../src/subjects/typescript/loading/built-files.ts";
 import { watchedFiles } from "../../../../src/subjects/typescript/loading/watched-files.ts";
 import { newDirectory, start } from "../../../support/command.ts";
+import { fileOf } from "../../../support/rafts.ts";
 
 function projectWith(files: Readonly<Record<string, string>>): string {
   const root = realpathSync(newDirectory());
@@ -18,6 +20,11 @@ function projectWith(files: Readonly<Record<string, string>>): string {
 
 const source = 'export { makeRaft } from "raft-stress/raft";\n';
 const later = () => new Date(Date.now() + 60_000);
+
+function edit(path: string) {
+  writeFileSync(path, `${source}export const isFixed = true;\n`);
+  utimesSync(path, later(), later());
+}
 
 async function built(options: Parameters<typeof build>[0]) {
   const root = projectWith({ "src/raft.ts": source });
@@ -32,18 +39,55 @@ it.each([
   ["no map", {}],
 ] as const)("notices a source that is newer than its build with %s", async (_, options) => {
   const { original, file } = await built(options);
-  expect(whyBuildIsOld([file])).toBeUndefined();
+  expect(await whyBuildIsOld([file])).toBeUndefined();
   utimesSync(original, later(), later());
-  expect(whyBuildIsOld([file])).toMatch(/src.raft\.ts is newer than .*dist.raft\.js/);
+  expect(await whyBuildIsOld([file])).toBeUndefined();
+  edit(original);
+  expect(await whyBuildIsOld([file])).toMatch(/src.raft\.ts is newer than .*dist.raft\.js/);
+});
+
+it.each([
+  ["dist/src/raft.js", "", "src/raft.ts"],
+  ["dist/esm/raft.mjs", "", "src/raft.ts"],
+  ["build/cjs/core/raft.cjs", "", "src/core/raft.cts"],
+  ["out/raft.js", "", "raft.ts"],
+  ["dist/index.js", "// src/raft.ts\n", "src/raft.ts"],
+])("finds the source of %s without a map", async (name, comment, original) => {
+  const root = projectWith({ [original]: source, [name]: comment + source });
+  expect(await whyBuildIsOld([join(root, name)])).toBeUndefined();
+  edit(join(root, original));
+  expect(await whyBuildIsOld([join(root, name)])).toBeDefined();
+});
+
+it("believes the record of an incremental tsc, unless that has only checked", {
+  tags: "ci",
+}, async () => {
+  const compilerOptions = { module: "commonjs", rootDir: "src", outDir: "dist", incremental: true };
+  const config = JSON.stringify({
+    compilerOptions: { ...compilerOptions, noCheck: true, types: [] },
+  });
+  const cwd = projectWith({ "src/raft.ts": source, "tsconfig.json": config, "package.json": "{}" });
+  const [original, files] = [join(cwd, "src/raft.ts"), [join(cwd, "dist/raft.js")]];
+  const tsc = (...args: string[]) =>
+    execaNode(fileOf("node_modules/typescript/bin/tsc"), args, { cwd });
+  await tsc();
+  utimesSync(original, later(), later());
+  expect(await whyBuildIsOld(files)).toBeUndefined();
+  edit(original);
+  expect(await whyBuildIsOld(files)).toBeDefined();
+  await tsc("--noEmit");
+  expect(await whyBuildIsOld(files)).toBeDefined();
+  await tsc();
+  expect(await whyBuildIsOld(files)).toBeUndefined();
 });
 
 it("compares the text instead of the times if the map has it", async () => {
   const { original, file } = await built({ sourcemap: true });
   utimesSync(original, later(), later());
-  expect(whyBuildIsOld([file])).toBeUndefined();
+  expect(await whyBuildIsOld([file])).toBeUndefined();
   writeFileSync(original, `// fixed\n${source}`);
   utimesSync(original, 0, 0);
-  expect(whyBuildIsOld([file])).toBeDefined();
+  expect(await whyBuildIsOld([file])).toBeDefined();
 });
 
 it("refuses an old build that the Raft imports", async () => {
