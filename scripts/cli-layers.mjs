@@ -28,7 +28,7 @@ const sharedGoEntries = {
   "running/tests-without-end.ts": ["arguments"],
   // Any command may run `go test`, and all processes have the same log limit and variable hashes.
   "subjects/process/": ["diagnose", "log-limit", "variables"],
-  "subjects/exec/runners/go-output.ts": ["diagnose"],
+  "subjects/exec/failures/go-output.ts": ["diagnose"],
   "sessions/": ["variables"],
   // The copy of a commit gets the user's go.work, which an --exec command may need too.
   "sessions/bisect/work-tree.ts": ["project"],

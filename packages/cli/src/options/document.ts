@@ -59,9 +59,10 @@ in the rest of the project. It does not enter other checkouts.
 
 The configuration is read from the file given with \`--config\`, or else from the nearest
 \`raft-stress.config.json\`, \`.mjs\` or \`.js\`: in the current directory or a parent, up to the
-repository's root. The paths and commands in a parent's file start at that file's directory. Each
-value is a string, a number, a boolean or a list of these. A JSON configuration may contain comments
-and trailing commas, and is limited to 1 MB. For completion in an editor, save
+repository's root. The paths and commands in a parent's file start at that file's directory, but a
+Go package in the current directory replaces the code that it names. Each value is a string, a
+number, a boolean or a list of these. A JSON configuration may contain comments and trailing commas,
+and is limited to 1 MB. For completion in an editor, save
 \`raft-stress help schema\` to a file and name that in \`"$schema"\`.
 
 Configurations, logs, histories and \`runs.json\` can still be read after they have been saved as

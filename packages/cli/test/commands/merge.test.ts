@@ -68,7 +68,7 @@ describe("merge", () => {
     ]);
   });
 
-  it("says if a shard has tested other sources", async () => {
+  it("fails if a shard has tested other sources", async () => {
     const raft = join(cwd, "raft.cjs");
     cpSync(fileOf("examples/callbacks/raft.cjs"), raft);
     for (const index of ["1", "2"]) {
@@ -76,9 +76,9 @@ describe("merge", () => {
       const args = ["--raft", raft, "-n", "2", "--seed", "1", "--shard", `${index}/2`];
       await start(["TestReElection2A", ...args, "-o", `edit${index}`], { cwd });
     }
-    expect((await start(["merge", "edit1", "edit2"], { cwd })).stderr).toBe(
-      "raft-stress: 'edit2' and 'edit1' tested different source code",
-    );
+    const { stdout, exitCode } = await start(["merge", "edit1", "edit2"], { cwd });
+    expect(stdout).toContain("'edit2' and 'edit1' tested different source code");
+    expect(exitCode).toBe(5);
   });
 
   it("shows the strictest claim of any shard, and none for different scripts", async () => {

@@ -155,8 +155,10 @@ describe("a configuration in a parent directory", () => {
   });
 
   it("does not test its Raft from within a Go package", async () => {
-    const files = { "sub/a_test.go": test("TestGet") };
-    await expect(read({ raft: "r.ts" }, {}, files)).rejects.toThrow(/--go \.\n.*--raft \.\.\/r/);
+    const { options } = await read({ raft: "r.ts" }, {}, { "sub/a_test.go": test("TestGet") });
+    expect(options).toMatchObject({ go: ".", raft: undefined });
+    const below = { "sub/kv/a_test.go": test("TestGet") };
+    await expect(read({ raft: "r.ts" }, {}, below)).rejects.toThrow(/--go .*kv\n.*--raft \.\.\/r/);
   });
 });
 

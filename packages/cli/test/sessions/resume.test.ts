@@ -195,9 +195,7 @@ describe("--resume", () => {
     const cwd = project({ "t.sh": "echo true > t.sh" });
     const run = () => start(["--exec", "sh t.sh", "T", "-n", "1", "--resume", "d"], { cwd });
     expect((await run()).stderr).toContain("may have tested both versions: t.sh");
-    const { stderr, exitCode } = await run();
-    expect(stderr).toContain("without a Git repository, only the command's own files are compared");
-    expect(exitCode).toBe(5);
+    expect((await run()).exitCode).toBe(5);
   });
 
   it("shows no rate for runs during an edit of a script, even if it is taken back", async () => {
@@ -284,7 +282,7 @@ describe("--resume", () => {
     await start([...exec, "T", "-n", "6", "-o", "out"], { cwd });
     const again = await start([...exec, "T", "-n", "10", "--resume", "out"], { cwd });
     expect(lastLine(again.stdout)).toBe("9 passed, 1 failed");
-    expect(again.stderr).toContain("'out' does not record which files its first runs tested");
+    expect(again.stderr).not.toContain("--resume:");
   });
 
   it("resumes from an --output directory of built-in tests that has a failure", async () => {

@@ -49,7 +49,8 @@ export function uncertainAcceptance(tally: Tally): readonly QualificationText[] 
         "such as a coverage threshold. Read the logs of",
       namesWhere(
         tally,
-        (row) => row.cases.size > 0 && row.failed === row.total && unacceptedRuns(row) === 0,
+        (row) =>
+          row.cases.size > 0 && row.failed > 0 && row.failed === row.total && !unacceptedRuns(row),
       ).filter((name) => !unknown.includes(name)),
     ),
   ];

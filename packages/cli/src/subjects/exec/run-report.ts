@@ -29,7 +29,8 @@ export function readOutput(
   project: Project,
 ): Printed {
   // Some programs emit a character set escape sequence whenever they reset the colour.
-  const text = plainText(output.replaceAll("\u001b(B", ""));
+  const plain = plainText(output.replaceAll("\u001b(B", ""));
+  const text = runners.reduce((each, { unwrap }) => unwrap?.(each) ?? each, plain);
   const read = (among: readonly Runner[]) =>
     among
       .map((runner) => {

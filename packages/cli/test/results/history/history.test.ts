@@ -134,11 +134,24 @@ describe("the history file", () => {
     const file = join(newDirectory(), "history.jsonl");
     const passing = (day: number, test: string) => night(day, { test, failed: 0, causes: [] });
     for (const day of [1, 2, 3, 4])
-      appendHistory(file, [passing(day, "never"), passing(day, "now"), passing(day, "once")]);
+      appendHistory(file, [passing(day, "now"), passing(day, "never"), passing(day, "once")]);
     appendHistory(file, [night(5, { test: "once", failed: 1 })]);
     const tests = readHistory(file, [night(6, { test: "now", failed: 1 })]).map(({ test }) => test);
     const countOf = (name: string) => tests.filter((test) => test === name).length;
     expect(["never", "now", "once"].map(countOf)).toEqual([2, 4, 5]);
+  });
+
+  it("is read in parts if it is large", () => {
+    const file = join(newDirectory(), "history.jsonl");
+    const names = Array.from({ length: 1000 }, (_, i) => `${"Tést".repeat(1000)}${i}`);
+    for (const day of [1, 2, 3, 4, 5])
+      appendHistory(
+        file,
+        names.map((test, i) => night(day, { test, failed: Number(i === 999) })),
+      );
+    const entries = readHistory(file);
+    expect(entries.filter(({ failed }) => failed > 0)).toHaveLength(5);
+    expect(new Set(entries.map(({ test }) => test))).toEqual(new Set(names));
   });
 
   it("counts repeated runs once, and reports the number of an invalid line", () => {

@@ -138,6 +138,13 @@ it.each<[string, Run]>([
   ["skipped", { output: "> Task :core:test UP-TO-DATE\n", command: "make test" }],
   ["skipped", { output: " Tasks:    2 successful, 2 total\nCached:    1 cached, 2 total\n" }],
   ["status", { output: " Tasks:    2 successful, 2 total\nCached:    0 cached, 2 total\n" }],
+  [
+    "command",
+    {
+      output:
+        "a:test:   0 passing (1ms)\nb:test: x\na:test:   1 failing\n Tasks:    2 successful, ",
+    },
+  ],
   ["skipped", { output: "Nx read the output from the cache instead of running the command" }],
   // A test may start a runner, and expect it to fail.
   ["pass", { output: `${session}${session}${pytest}= 1 passed in 0.20s =\n` }],

@@ -27,7 +27,9 @@ it.runIf(has("sh", "coreutils")).each([
   ["false || cat /dev/null", false],
   ["false | sed 's/a| tee//'", false],
 ])("`%s` fails: %s", async (command, fails) => {
-  const [shell, ...args] = shellWords(command, isRunner);
+  // This file is loaded with a PATH that has no bash.
+  const args = shellWords(command, isRunner).slice(1);
+  const shell = args.includes("pipefail") ? "bash" : "sh";
   const { failed, stderr } = await execa(shell, args, { reject: false, stdout: "ignore" });
   expect([failed, /syntax/.test(stderr)]).toEqual([fails, false]);
 });

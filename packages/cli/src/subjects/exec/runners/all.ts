@@ -4,7 +4,7 @@ import { goTest } from "./go-test.ts";
 import { gotestsum } from "./gotestsum.ts";
 import { jest } from "./jest.ts";
 import { gradle, maven } from "./jvm.ts";
-import { mocha, nodeTest, tap } from "./node.ts";
+import { ava, mocha, nodeTest, tap } from "./node.ts";
 import { pytest, unittest } from "./pytest.ts";
 import type { Runner } from "./runner.ts";
 import { make, nx, turborepo } from "./task-runners.ts";
@@ -12,5 +12,5 @@ import { vitest } from "./vitest.ts";
 
 export const runners: readonly Runner[] = [
   ...[goTest, gotestsum, cargo, nextest, pytest, unittest, vitest, jest, mocha, nodeTest, tap],
-  ...[ctest, googleTest, maven, gradle, make, turborepo, nx],
+  ...[ava, ctest, googleTest, maven, gradle, make, turborepo, nx],
 ];

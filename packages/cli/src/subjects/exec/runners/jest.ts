@@ -1,4 +1,5 @@
 import { type RunFailure, unspecificCause } from "@raft-stress/results";
+import { groupBy } from "@raft-stress/system/groups";
 import { failuresIn, joinFailures, narrowFailures } from "../failures/failures.ts";
 import { amendTests } from "../junit/cases.ts";
 import { sections } from "./report.ts";
@@ -29,12 +30,30 @@ const json = sessions({
 /** Jest prints these only with `logErrorsBeforeRetry`. */
 const retryHeading = /^ LOGGING RETRY ERRORS {2}(.+)\n RETRY \d+ *$/gm;
 
+const withoutSource = (text: string) => text.replaceAll(/^ +(?:> )?\d* *\|.*\n/gm, "");
+
 export const jest: Runner = {
   command: /^jest\b/,
   filter: / (?:-t|--testNamePattern)[ =]/,
   readSummary(output, source) {
     const found = [...printed(output, source), ...eachMatch(output, "retried", retryHeading)];
     return found.length > 0 ? found : json(output, source);
+  },
+  readTests(output, project) {
+    const [text = ""] = output.split(/^(?:Summary of all failing tests$|Test Suites: )/m, 1);
+    const cases = sections(text, /^ ?(?:FAIL|PASS) +(.+?)(?: \([\d.]+ m?s.*\))?$/gm)
+      .filter(({ heading }) => heading.includes("FAIL"))
+      .flatMap(({ title: file, body }) =>
+        sections(body, /^ {2}● (.+)$/gm)
+          .filter(({ title }) => title !== "Console")
+          .map(({ title, body }) => ({ name: `${file} > ${title}`, body })),
+      );
+    const failed = [...groupBy(cases, ({ name }) => name)].map(([name, all]) => ({
+      name,
+      failure: joinFailures(all.flatMap(({ body }) => failuresIn(withoutSource(body), project))),
+    }));
+    const isComplete = failed.length >= before(/^Tests: .*/m.exec(output)?.[0] ?? "", "failed");
+    return { cases: failed, isComplete, hasUnnamed: true };
   },
   junitOutput: /^Test Suites: .* total$/m,
   amendJunit(report, output, project) {

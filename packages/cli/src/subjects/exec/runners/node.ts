@@ -21,6 +21,18 @@ export const mocha: Runner = {
   }),
 };
 
+export const ava: Runner = {
+  command: /^ava\b/,
+  readSummary: sessions({
+    summary: /^ {2}\d+ tests? (?:passed|failed|skipped|todo)(?:\n {2}\d+ [a-z ]+)*$/,
+    count: (text) => ({
+      passed: before(text, "tests? passed", "known failure"),
+      failed: before(text, "tests? failed", "uncaught", "unhandled"),
+      skipped: before(text, "tests? skipped", "tests? todo"),
+    }),
+  }),
+};
+
 const tapResults = sessions({
   summary: /^(?:not )?ok \d+\b.*/,
   count: (text) => ({

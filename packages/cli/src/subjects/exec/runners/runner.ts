@@ -26,6 +26,8 @@ export interface Runner {
   readonly advice?: string;
   /** Matches an option because of which it reports the excluded tests as skipped. */
   readonly filter?: RegExp;
+  /** Undoes its changes to the output of the runners that it starts. */
+  unwrap?(output: string): string;
   /** Returns the counts for each time that it has run; none if it has printed nothing. */
   readonly readSummary: SummaryReader;
   /** Returns the result of each test that it has printed. */

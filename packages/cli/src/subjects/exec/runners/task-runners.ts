@@ -1,4 +1,5 @@
 // Programs that start the tests, unless they believe that their result is up to date.
+import { groupBy } from "@raft-stress/system/groups";
 import type { Runner } from "./runner.ts";
 import { eachMatch } from "./sessions.ts";
 
@@ -15,6 +16,15 @@ export const make: Runner = {
 export const turborepo: Runner = {
   withoutCache: () => ({ TURBO_FORCE: "true" }),
   cacheAdvice: "Give turbo --force",
+  // It mixes the lines of its tasks, and begins each with `PACKAGE:TASK: `.
+  unwrap(output) {
+    if (!/^ Tasks: +\d+ successful, /m.test(output)) return output;
+    const tasks = groupBy(output.split("\n"), (line) => /^\S+:\S+: ?/.exec(line)?.[0].trim() ?? "");
+    const texts = [...tasks].map(([task, lines]) =>
+      lines.map((it) => it.slice(task ? task.length + 1 : 0)),
+    );
+    return texts.flat().join("\n");
+  },
   readSummary: (output) => eachMatch(output, "cached", /^ *Cached: +[1-9]\d* cached, /gm),
 };
 

@@ -11,11 +11,14 @@ interface BuildRecord {
   readonly fileNames?: readonly string[];
   readonly fileInfos?: readonly (string | { readonly version?: string })[];
   readonly options?: { readonly outDir?: string; readonly emitDeclarationOnly?: boolean };
-  /** Set if the compiler has only checked some files, as with --noEmit. */
+  /** These are set if the compiler has not written all files, as with --noEmit. */
+  readonly changeFileSet?: unknown;
   readonly affectedFilesPendingEmit?: unknown;
 }
 
-/** Reports whether `tsc` has written `file` from the present text of `source`, if it has a record. */
+/**
+ * Reports whether `tsc` has written `file` from the present text of `source`, if it has a record.
+ */
 export async function isCompiledFrom(file: string, source: string): Promise<boolean | undefined> {
   const recorded = directoriesUpToRoot(dirname(file)).flatMap((directory) =>
     entriesIn(directory)
@@ -35,7 +38,8 @@ function hashIn(path: string, file: string, source: string): string | undefined 
   const { fileNames = [], fileInfos = [], options = {} } = record;
   const pathOf = (name: string) => resolve(dirname(path), name);
   const isOutput = isBelow(file, pathOf(options.outDir ?? dirname(source)));
-  if (!isOutput || options.emitDeclarationOnly || record.affectedFilesPendingEmit) return undefined;
+  const isPending = record.changeFileSet ?? record.affectedFilesPendingEmit;
+  if (!isOutput || options.emitDeclarationOnly || isPending) return undefined;
   const info = fileInfos[fileNames.findIndex((name) => pathOf(name) === source)];
   return typeof info === "string" ? info : info?.version;
 }

@@ -319,6 +319,15 @@ it.each([
   });
 });
 
+it("has a row for each failed test of jest without a report", () => {
+  const jest = recordingsOf("jest");
+  const { reported } = judged(jest.outputOf("a"));
+  expect(Object.entries(outcomes(reported!.cases))).toEqual([
+    [expect.stringMatching(/^jest.test.cjs > .*replicates/), expect.stringContaining("entry lost")],
+  ]);
+  expect(reported!.explainsFailure).toBe(true);
+});
+
 it("does not count the tests of a child binary that prints to the same output", () => {
   const child =
     "\nrunning 1 test\ntest child ... FAILED\n\ntest result: FAILED. 0 passed; 1 failed\n";

@@ -1,0 +1,132 @@
+// Results of earlier or other code, and accepted failures, must not give broken code status 0.
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { execa } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { start } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
+import { project } from "../support/project.ts";
+
+const file = "raft-stress.accepted.json";
+/** Fails in the runs before this iteration. */
+const check = (firstPass: number) =>
+  `if (process.env.RAFT_STRESS_ITERATION < ${firstPass}) { console.log("lost"); process.exit(1); }`;
+const command = ["--exec", "node check.cjs", "--no-report"];
+
+describe("an accepted test without a pass", () => {
+  const failures = [{ test: "node", cause: "lost", maxRate: "10%", reason: "known" }];
+  const run = (firstPass: number, ...more: readonly string[]) => {
+    const accepted = JSON.stringify({ version: 1, failures });
+    const cwd = project({ "check.cjs": check(firstPass), [file]: accepted });
+    return execute([...command, "-n", "1", ...more], { cwd });
+  };
+
+  it("gets runs until one passes", async () => {
+    const { stdout, exitCode } = await run(1);
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining("1 passed, 1 failed")]);
+  });
+
+  it("fails once its rate is exceeded", async () => {
+    const { stdout, exitCode } = await run(99);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining("accepted only in up to 10%")]);
+  });
+
+  it("has status 5 if it cannot get more runs", async () => {
+    const { stdout, exitCode } = await run(99, "--for", "1h");
+    expect([exitCode, stdout]).toEqual([5, expect.stringMatching(/No run of node passed, alth/)]);
+  });
+});
+
+it.runIf(has("go"))("reports a hang after an accepted error", { tags: "ci" }, async () => {
+  const source = (rest: string) => `package a
+import "testing"
+func TestA(t *testing.T) {
+  t.Error("slow")
+  ${rest}
+}`;
+  const cwd = project({ "go.mod": "module a\n\ngo 1.22\n", "a_test.go": source("") });
+  const run = () => execute(["-n", "1", "-o", "night", "--explain-budget", "0"], { cwd });
+  await run();
+  await execute(["accept", "night"], { cwd });
+  expect((await run()).exitCode).toBe(0);
+  writeFileSync(join(cwd, "a_test.go"), source("<-make(chan int)"));
+  const { stdout, exitCode } = await run();
+  expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/chan receive.*a_test.go:5/s)]);
+});
+
+it("does not merge a shard whose directory a later command has used", async () => {
+  const cwd = project({ "check.cjs": "" });
+  const shard = [...command, "-n", "1", "--seed", "1", "--shard", "1/1"];
+  const merge = async () => (await execute(["merge", "s"], { cwd })).exitCode;
+  await execute([...shard, "-o", "s"], { cwd });
+  expect(await merge()).toBe(0);
+  const broken = await execute([...shard, "-o", "s", "--before", "exit 1"], { cwd });
+  expect([broken.exitCode, await merge()]).toEqual([3, 5]);
+  await execute([...shard, "--resume", "s"], { cwd });
+  expect(await merge()).toBe(0);
+});
+
+describe.runIf(has("git"))("in a repository", () => {
+  it("--resume notices an edit of untracked code after -o, but not code that runs write", async () => {
+    const script = 'fs = require("fs"); fs.writeFileSync("report.js", ""); require("./new.cjs");';
+    const cwd = project({ "check.cjs": script, "new.cjs": "" });
+    await execa("git", ["init"], { cwd });
+    const status = async (flag: string) =>
+      (await execute([...command, "-n", "1", flag, "night"], { cwd })).exitCode;
+    expect([await status("-o"), await status("--resume")]).toEqual([0, 0]);
+    writeFileSync(join(cwd, "new.cjs"), "process.exit(1)");
+    expect(await status("--resume")).toBe(5);
+  });
+
+  it("the replay of another checkout's log is no pass", async () => {
+    const [fixed, broken] = [
+      project({ "check.cjs": check(9) }),
+      project({ "check.cjs": check(9) }),
+    ];
+    for (const cwd of [fixed, broken]) await execa("git", ["init"], { cwd });
+    await execute([...command, "-n", "1", "-o", "night"], { cwd: fixed });
+    writeFileSync(join(fixed, "check.cjs"), "");
+    const replay = ["replay", join(fixed, "night/node_0.log"), "-n", "2"];
+    const statusIn = async (cwd: string) => (await execute(replay, { cwd })).exitCode;
+    expect([await statusIn(fixed), await statusIn(broken)]).toEqual([0, 5]);
+  });
+});
+
+it.runIf(has("go"))(
+  "tests the package here, not that of a parent's file",
+  { tags: "ci" },
+  async () => {
+    const test = (name: string) => `package a\nimport "testing"\nfunc ${name}(t *testing.T) {}\n`;
+    const root = project({
+      "go.mod": "module a\n\ngo 1.22\n",
+      "raft-stress.config.json": '{ "go": "raft" }',
+      "raft/a_test.go": test("TestRaft"),
+      "kv/a_test.go": test("TestKv"),
+    });
+    mkdirSync(join(root, "docs"));
+    const listIn = async (name: string) =>
+      (await execute(["list"], { cwd: join(root, name) })).stdout;
+    expect(await listIn("kv")).toContain("TestKv");
+    expect(await listIn("docs")).toContain("TestRaft");
+  },
+);
+
+describe("accept", () => {
+  it("keeps the entries of concurrent commands", { tags: "ci" }, async () => {
+    const names = ["a", "b", "c", "d"];
+    const cwd = project({ "check.cjs": check(9) });
+    for (const name of names) await execute([name, ...command, "-n", "1", "-o", name], { cwd });
+    await Promise.all(names.map((name) => start(["accept", name], { cwd })));
+    const { failures } = JSON.parse(readFileSync(join(cwd, file), "utf8"));
+    expect(failures.map(({ test }: { test: string }) => test)).toEqual(names);
+  });
+
+  it("refuses a run without a test, and then writes no file", async () => {
+    const cwd = project({ "mocha.js": 'console.log("  0 passing (1ms)")' });
+    await execute(["--exec", "node mocha.js", "-n", "1", "-o", "night"], { cwd });
+    const { stdout, exitCode } = await execute(["accept", "night"], { cwd });
+    expect(stdout).toContain("a run without a test shows nothing");
+    expect([exitCode, existsSync(join(cwd, file))]).toEqual([2, false]);
+  });
+});
