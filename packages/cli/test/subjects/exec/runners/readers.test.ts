@@ -321,7 +321,7 @@ it.each([
 
 it("has a row for each failed test of jest without a report", () => {
   const jest = recordingsOf("jest");
-  const { reported } = judged(jest.outputOf("a"));
+  const { reported } = judged(jest.outputOf("lost"));
   expect(Object.entries(outcomes(reported!.cases))).toEqual([
     [expect.stringMatching(/^jest.test.cjs > .*replicates/), expect.stringContaining("entry lost")],
   ]);
