@@ -46,7 +46,10 @@ export const jest: Runner = {
       .flatMap(({ title: file, body }) =>
         sections(body, /^ {2}● (.+)$/gm)
           .filter(({ title }) => title !== "Console")
-          .map(({ title, body }) => ({ name: `${file} > ${title}`, body })),
+          .map(({ title, body }) => ({
+            name: `${project.relativePath(file) ?? file} > ${title}`,
+            body,
+          })),
       );
     const failed = [...groupBy(cases, ({ name }) => name)].map(([name, all]) => ({
       name,

@@ -323,7 +323,7 @@ it("has a row for each failed test of jest without a report", () => {
   const jest = recordingsOf("jest");
   const { reported } = judged(jest.outputOf("lost"));
   expect(Object.entries(outcomes(reported!.cases))).toEqual([
-    [expect.stringMatching(/^jest.test.cjs > .*replicates/), expect.stringContaining("entry lost")],
+    ["./jest.test.cjs > ledger › replicates", "assert(received) in faults.cjs:19"],
   ]);
   expect(reported!.explainsFailure).toBe(true);
 });
