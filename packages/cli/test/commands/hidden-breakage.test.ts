@@ -68,7 +68,7 @@ it("does not merge a shard whose directory a later command has used", async () =
 });
 
 describe.runIf(has("git"))("in a repository", () => {
-  it("--resume notices an edit of untracked code after -o, but not code that runs write", async () => {
+  it("--resume notices an edit of untracked code after -o, but not written code", async () => {
     const script = 'fs = require("fs"); fs.writeFileSync("report.js", ""); require("./new.cjs");';
     const cwd = project({ "check.cjs": script, "new.cjs": "" });
     await execa("git", ["init"], { cwd });

@@ -54,7 +54,7 @@ export const countNames = [
 ];
 
 /** What is known about the origin of an output. */
-export interface OutputSource {
+interface OutputSource {
   /** The command of --exec. */
   readonly command: string;
   /** Whether the command does nothing but start this runner, and shows all that it prints. */

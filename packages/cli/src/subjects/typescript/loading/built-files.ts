@@ -51,7 +51,7 @@ function pathOf(url: string, directory: string): string {
 
 /**
  * Without a map, a bundle names its sources in comments. Otherwise the source is the TypeScript
- * file of that name beside it, or in the project, as `src/raft.ts` is for `dist/esm/raft.js`.
+ * file of that name beside it, or in the project or its `src`, without directories such as `esm`.
  */
 function usualOriginals(file: string): readonly Original[] {
   const [, root = dirname(file), below = basename(file)] =
