@@ -175,7 +175,7 @@ it("lost disk writes are mentioned only if they can explain the failure", () => 
   const staleRead = [
     ...[["write", 1, 0, "k", "v"]],
     ...[["return", 1, "done", ""]],
-    ...[["read", 2, 2, "k"]],
+    ...[["read", 2, 0, "k"]],
     ...[["return", 2, "done", ""]],
   ];
   expect(notesOf(...staleRead)).toBeUndefined();
@@ -384,6 +384,23 @@ it.each(["none", "write", "idle"])("the end '%s' hides no stale read", (kind) =>
   const calls = [write, ["return", 1, "done", ""], ["read", 2, 2, "k"], ["return", 2, "done", ""]];
   const { id } = failureOf([...calls, ["failure", kind, 1, []]]);
   expect(id!.check).toMatch(/^(?:linearizability|lost-write)$/);
+});
+
+it("names the follower that has answered a stale read, and the key of a foreign value", () => {
+  const write = [
+    ["write", 1, 0, "k", "v"],
+    ["return", 1, "done", ""],
+  ];
+  const read = (key: string, value: string) => [
+    ["read", 2, 2, key],
+    ["return", 2, "done", value],
+  ];
+  const notesWith = (...before: unknown[][]) =>
+    failureOf([...before, ...write, ...read("k", "")]).notes?.join();
+  expect(notesWith(["leads", 1])).toContain("answered by S2, a follower of S1");
+  expect(notesWith()).toContain("answered by S2, which may be a follower of S0");
+  expect(notesWith(["leads", 2]) ?? "").not.toContain("follower");
+  expect(failureOf([...write, ...read("other", "v")]).reason).toContain("was written to k");
 });
 
 it.each(["idle", "form", "progress", "stop", "start", "majority", "read", "lead", "change"])(

@@ -3,6 +3,7 @@ import {
   blamedPosition,
   evidenceLines,
   type Failure,
+  keptMessage,
   plainText,
   sourceAt,
   withoutMiddle,
@@ -34,7 +35,7 @@ export function describeFailure(
   simulation: Simulation,
   monitor: Monitor | undefined,
 ): Failure {
-  const { id, expected, seen, server, timeline, symptom, observed } = error.details;
+  const { id, expected, seen, server, timeline, symptom, observed, wholeMessage } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
   const place = stack ? blamedPosition(stack) : undefined;
   const isAtLine = id?.location !== undefined || error instanceof ImplementationError;
@@ -51,6 +52,7 @@ export function describeFailure(
     timeline,
     ...(symptom && { symptom }),
     ...(observed && { observed }),
+    ...(wholeMessage && keptMessage(plainText(wholeMessage))),
     stack,
     place,
     ...(place !== undefined && isAtLine && { excerpt: sourceAt(place) }),

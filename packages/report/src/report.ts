@@ -12,6 +12,9 @@ import type { QualificationKind } from "@raft-stress/results/facts";
  */
 export interface Report {
   readonly title: string;
+  readonly result: Result;
+  /** The rows of the table. Of very many tests, those that have passed share a row. */
+  readonly rows: readonly Row[];
   /** The main cause first. The symptoms of a cause follow it directly. */
   readonly causes: readonly CauseReport[];
   /** Says why the causes have more runs than have failed, if they do. */
@@ -32,11 +35,40 @@ export interface Report {
     readonly kind: QualificationKind;
     readonly title: string;
     readonly text: string;
+    /** The tests that it applies to; undefined if it applies to the whole command. */
+    readonly tests?: readonly string[] | undefined;
+    /** Set if the terminal has shown it as a warning. */
+    readonly warned?: string | undefined;
   }[];
   /** What the runs covered, and what made them slow. None of it qualifies the result. */
   readonly remarks: readonly string[];
   /** The comparison with earlier nightly runs. */
   readonly changes: readonly string[];
+}
+
+/** How a command has ended. */
+export interface Result {
+  readonly passed: number;
+  readonly failed: number;
+  readonly skipped: number;
+  /** The exit status. While experiments may still follow, the one that it would have now. */
+  readonly status: number;
+  /** What must follow the counts if they alone would suggest another status, or else empty. */
+  readonly suffix: string;
+  /** Why the runs have ended before all were made. */
+  readonly endedBy?: "an interruption" | "--for" | undefined;
+  /** What a pass would have needed, such as a missing shard. Each is one sentence. */
+  readonly shortfalls: readonly string[];
+}
+
+export interface Row {
+  readonly test: string;
+  /** With --exec, the command whose runner has reported the test. */
+  readonly command?: string | undefined;
+  readonly failed: number;
+  readonly total: number;
+  /** The failure rate with its confidence interval, or why there is none. */
+  readonly rate: string;
 }
 
 interface Detail {
@@ -106,6 +138,8 @@ export interface CauseReport {
   readonly doubt?: { readonly text: string; readonly command?: string | undefined } | undefined;
   /** The next lines of a long message. */
   readonly excerpt: readonly string[];
+  /** The message with its line breaks, if the headline and `excerpt` do not have all of it. */
+  readonly wholeMessage?: string | undefined;
   /** How many runs of which tests failed. */
   readonly frequency: string;
   /** What happened. */

@@ -187,7 +187,7 @@ describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () =>
       "S1,Candidate,123456,-1",
       "S2,Follower,123456,-1",
     ]);
-    expect(await page.locator(".diagram > svg").textContent()).not.toContain("term 7");
+    expect(await page.locator(".drawing > svg").textContent()).not.toContain("term 7");
   });
 
   it("says when the fields are those of the middle of an event", async () => {

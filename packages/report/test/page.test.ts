@@ -67,12 +67,26 @@ beforeAll(async () => {
       commands: [{ label: "replay", text: "raft-stress TestReElection2A --seed a1 -n 1" }],
       run,
     }),
-    causeWith("another", { output: "--- FAIL: TestQueue" }),
+    causeWith("another", {
+      output: "--- FAIL: TestQueue",
+      excerpt: ["second line"],
+      wholeMessage: "another\nsecond line\nlast line",
+      tests: ["TestQueue", "TestStack"].map((test, i) => ({
+        ...{ test, failed: 1, total: 50, headline: "another", outcome: "fail" as const },
+        commands: i === 0 ? [] : [{ label: "log", text: "stack.log" }],
+      })),
+      commands: [{ label: "log", text: "queue.log" }],
+    }),
   ];
   const data = {
     command: "raft-stress TestReElection2A -n 50",
     version: "raft-stress 0.0.0, Node 20",
     subject: "my-raft.ts",
+    result: {
+      ...{ passed: 49, failed: 1, skipped: 0, status: 1, suffix: "" },
+      ...{ endedBy: "an interruption" as const, shortfalls: ["shard 2/2 is missing"] },
+    },
+    rows: ["TestQueue", "TestStack"].map((test) => ({ test, failed: 1, total: 50, rate: "2%" })),
     qualifications: [checksOff],
     remarks: ["Not covered: snapshots"],
     history: [
@@ -122,6 +136,43 @@ describe.runIf(has("chromium"))("the report", () => {
     expect(await page.locator(".key-events li.cause").count()).toBe(1);
     expect(await page.locator('.key-events [data-on-path="true"]').count()).toBe(2);
     expect(await page.locator(".operation").getAttribute("points")).toMatch(/^\S+ \S+$/);
+  });
+
+  it("says what is missing, and has its own title", async () => {
+    const page = await open();
+    expect(await page.locator(".incomplete").textContent()).toBe(
+      "Incomplete: The runs were ended by an interruption; shard 2/2 is missing",
+    );
+    expect(await page.title()).toBe("1 of 50 runs failed · my-raft.ts · raft-stress");
+  });
+
+  it("has a log for each failed test, whose row leads to the whole message", async () => {
+    const page = await open();
+    expect(await page.locator(".tests code").allTextContents()).toEqual(["queue.log", "stack.log"]);
+    await page.locator(".tests a").last().click();
+    await expect
+      .poll(() => page.locator(".facts pre").allTextContents())
+      .toEqual(["another\nsecond line\nlast line"]);
+  });
+
+  it("keeps the selected event in view in a narrow window", async () => {
+    const page = await open("", { width: 960, height: 700 });
+    await page.locator(".key-events button").last().click();
+    const isInView = () =>
+      page.locator(".diagram").evaluate((pane) => {
+        const { x } = pane.querySelector(".drawing .cursor")!.getBoundingClientRect();
+        const { left, right } = pane.getBoundingClientRect();
+        return left < x && x < right;
+      });
+    await expect.poll(isInView).toBe(true);
+  });
+
+  it("enlarges the diagram with its pane", async () => {
+    const page = await open();
+    const height = async () => (await page.locator(".drawing > svg").boundingBox())!.height;
+    const before = await height();
+    await page.getByRole("separator", { name: "Height of the failure" }).press("Home");
+    await expect.poll(height).toBeGreaterThan(1.5 * before);
   });
 
   it("opens a run of real servers at its failure, with its leader and faults", async () => {
@@ -190,7 +241,9 @@ describe.runIf(has("chromium"))("the report", () => {
   it("shows the output instead of a diagram if there are no events", async () => {
     const page = await open();
     await page.locator("nav").getByText("another").click();
-    await expect.poll(() => page.locator("article pre").textContent()).toBe("--- FAIL: TestQueue");
+    await expect
+      .poll(() => page.locator("article .plan pre").textContent())
+      .toBe("--- FAIL: TestQueue");
     expect(await page.locator(".diagram").count()).toBe(0);
   });
 
@@ -378,7 +431,7 @@ describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
       "S1",
       "S2",
     ]);
-    expect(await page.locator(".diagram > svg .arrow").getAttribute("class")).toBe(
+    expect(await page.locator(".drawing > svg .arrow").getAttribute("class")).toBe(
       "arrow in-flight",
     );
     expect(await page.locator(".legend").textContent()).toContain("in flight");

@@ -1,6 +1,13 @@
 export { type Action, answers, handles, type StatePart, sends, sets } from "./failure/action.ts";
 export * from "./failure/branches.ts";
-export { causeOf, foundBy, lateLogCause, prefixed, unspecificCause } from "./failure/cause.ts";
+export {
+  causeOf,
+  foundBy,
+  keptMessage,
+  lateLogCause,
+  prefixed,
+  unspecificCause,
+} from "./failure/cause.ts";
 export * from "./failure/coverage-counters.ts";
 export { type Evidence, evidenceLines } from "./failure/evidence.ts";
 export type { Explanation, ShownEvent, Stalled } from "./failure/explanation.ts";

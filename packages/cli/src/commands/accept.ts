@@ -3,6 +3,7 @@ import { basename, dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { pluralise } from "@raft-stress/results";
+import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { attempt } from "@raft-stress/system/attempt";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
@@ -150,9 +151,16 @@ function pruneEntries(
     tests.map(({ test }) => test),
     ".",
   );
+  const skipping = results
+    .flatMap(({ facts }) => facts)
+    .flatMap((fact) => (fact.kind === "runnerSkips" && fact.tests > 0 ? fact.test! : []));
+  const mayBeSkipped = ({ test }: AcceptedFailure) => skipping.includes(test);
+  for (const name of new Set(entries.filter(mayBeSkipped).map(({ test }) => test)))
+    print(`entries for ${name} are kept, because its runner has skipped tests`);
   const unused = acceptance
     .unused({ tests }, deleted)
     .map(({ entry }) => entry)
+    .filter((entry) => !mayBeSkipped(entry))
     .filter((entry) => deleted.has(entry) || !(isPartial && entry.subtests));
   for (const entry of unused) print(`removed ${labelOf(entry)}`);
   const hasNew = rowsOf({ tests }).some(({ test, causes }) =>

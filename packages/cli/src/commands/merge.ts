@@ -55,6 +55,7 @@ export async function run(
   const { plan, seed, codeHash: code } = distinct[0]!;
   const { testedAs: subject, commit, demands } = plan;
   const evidence = options.require ?? options.until ?? strictestClaim(distinct);
+  let isMixed = false;
   for (const shard of distinct) {
     const others = differingFiles(distinct, distinct[0]!, shard);
     if (others.length === 0 && shard.plan.sources === plan.sources) continue;
@@ -62,6 +63,7 @@ export async function run(
     const text =
       `'${shard.directory}' and '${first!.directory}' tested ` + `different source code${files}`;
     facts.add({ kind: "missing", text, runs: 0 });
+    isMixed = true;
   }
   const unmet = unmetRequirements(tally, {
     ...demands,
@@ -73,7 +75,12 @@ export async function run(
   const historyReport =
     options.history === undefined
       ? undefined
-      : recordNightlyRun(options.history, night, tally, isIncomplete(unmet) || missing.length > 0);
+      : recordNightlyRun(
+          options.history,
+          night,
+          tally,
+          isIncomplete(tally, unmet) || isMixed || missing.length > 0,
+        );
   const status = exitStatus(tally, unmet, historyReport);
   for (const line of [...warningLines(tally, "atOnce"), ...warningLines(tally, "afterRuns")])
     output.notify(`raft-stress: ${line}`);

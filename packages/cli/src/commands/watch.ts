@@ -46,7 +46,8 @@ export async function watchTests(request: SessionRequest): Promise<number> {
     const missing = listed?.sources.filter((file) => !existsSync(file));
     const seed = options.seed ?? (last.failed.size > 0 ? last.seed : undefined);
     const only = action === "runFailed" ? last.failed : undefined;
-    const next = { ...request, first: last.failed, only, options: { ...options, seed } };
+    const { failed: first, logDirectory } = last;
+    const next = { ...request, first, only, logDirectory, options: { ...options, seed } };
     forgetReports();
     try {
       listed = await subject.watchedFiles!(request);

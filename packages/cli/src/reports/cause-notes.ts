@@ -90,7 +90,7 @@ function abbreviateLocations(lines: readonly string[]): readonly string[] {
     });
 }
 
-function joinWithLimit(items: readonly string[], max: number): string {
+export function joinWithLimit(items: readonly string[], max: number): string {
   const more = items.length > max ? [`${items.length - max} more`] : [];
   return [...items.slice(0, max), ...more].join(", ");
 }

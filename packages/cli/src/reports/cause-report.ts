@@ -44,6 +44,7 @@ export function causeReport(
     tests: failedTests(cause, shown, ending),
     doubt: remark && { text: remark.sentence, command: remark.command },
     excerpt,
+    wholeMessage: failure.wholeMessage,
     frequency: frequency(cause, ending.goal.maxFailures),
     sentences: shown.sentences,
     story: failure.story?.sentence,

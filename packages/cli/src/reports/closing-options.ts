@@ -8,6 +8,7 @@ import type { FixVerdict } from "../running/request.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import type { Suggestion } from "../running/subject.ts";
 import type { AcceptedReport } from "./accepted-lines.ts";
+import type { Screen } from "./last-screen.ts";
 
 /** Describes how a command ended. All report formats use it. */
 export interface ClosingOptions {
@@ -16,6 +17,8 @@ export interface ClosingOptions {
   readonly unmet?: readonly UnmetRequirement[] | undefined;
   /** Number of columns. Commands and paths are not wrapped, so that they can be copied. */
   readonly width: number;
+  /** The size of the terminal, if the output goes to one. */
+  readonly screen?: Screen | undefined;
   /** Returns the command line that repeats one run. `log`: the path of its log, if it was saved. */
   replayCommand(test: string, seed: string, log?: string): string;
   readonly explained?: Investigations | undefined;

@@ -1,8 +1,7 @@
-import type { Report } from "@raft-stress/report";
+import type { Report, Result } from "@raft-stress/report";
 import { pluralise, shownPath } from "@raft-stress/results";
 import type { RateClaim } from "../options/spec.ts";
 import { invariantUsage } from "../results/qualifications/invariants.ts";
-import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
 import { hasFailed, type Tally } from "../results/tally.ts";
@@ -15,8 +14,8 @@ import { formatNumber, wrap } from "../terminal/text.ts";
 import { maxBlockWidth } from "./cause-block.ts";
 import { causeLines } from "./cause-lines.ts";
 import { type ClosingOptions, isWhole } from "./closing-options.ts";
+import { recapLines } from "./last-screen.ts";
 import { remarks, summarySentence } from "./remarks.ts";
-import { resultSuffix, statusOf } from "./result.ts";
 import { statsLines } from "./stats-lines.ts";
 
 /**
@@ -42,8 +41,7 @@ export function closingLines(
   const claim = goal.evidence && !lacksRuns ? evidenceLine(tally, goal.evidence, options) : [];
   // Errors in the test selection go to stderr instead.
   const unmet = options.unmet?.filter(({ status }) => status !== exitCodes.noTest);
-  return [
-    ...(options.hasPrintedCauses ? accepted : blocks),
+  const summary = [
     ...(statistics.length > 0 ? ["", ...statistics] : []),
     ...(unreached.length > 0 ? ["", ...unreached] : []),
     ...(blocks.length + statistics.length + unreached.length > 0 ? [""] : []),
@@ -52,7 +50,7 @@ export function closingLines(
     ...claim.flatMap(wrapped),
     ...(report.chance === undefined ? [] : wrapped(report.chance)),
     ...remarks(tally, isWhole(options)).flatMap(wrapped),
-    ...qualificationsOf(tally, skippedInvariants).flatMap(({ text, warned }) =>
+    ...report.qualifications.flatMap(({ text, warned }) =>
       warned ? [] : text.split("\n").flatMap(wrapped),
     ),
     ...(unmet ?? []).flatMap((each) =>
@@ -64,8 +62,14 @@ export function closingLines(
       ? suggestionLines(options.forGap, width)
       : []),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
-    lastLine(tally, options, paint),
   ];
+  const last = lastLine(report.result, paint);
+  const { screen } = options;
+  // The first of the blocks' lines is empty.
+  const recap = screen
+    ? recapLines(report, [...blocks.slice(1), ...summary, last], screen, paint)
+    : [];
+  return [...(options.hasPrintedCauses ? accepted : blocks), ...summary, ...recap, last];
 }
 
 const maxSuggestions = 3;
@@ -83,11 +87,10 @@ function fixLines({ causes: [cause] }: Report, { fixVerdicts, width }: ClosingOp
 }
 
 /** Begins with `N passed, N failed`, and adds the result if these counts would suggest another. */
-function lastLine(tally: Tally, options: ClosingOptions, paint: Paints): string {
-  const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";
-  const counts = `${tally.passed} passed, ${tally.failed} failed${skipped}`;
-  const line = counts + resultSuffix(tally, options);
-  return statusOf(tally, options) === exitCodes.passed ? paint.green(line) : paint.red(line);
+function lastLine({ passed, failed, skipped, status, suffix }: Result, paint: Paints): string {
+  const counts = `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`;
+  const line = counts + suffix;
+  return status === exitCodes.passed ? paint.green(line) : paint.red(line);
 }
 
 function historySection(

@@ -90,7 +90,7 @@ function estimateOf({ causes, failed, total }: TestTally): Estimate {
  * The chance is the product of those of the tests. Its interval is that of Lindstrom and Madden:
  * the product is treated as one rate, measured in as many runs as the test with the fewest has.
  */
-function chanceText(tests: readonly TestTally[], command: string): string {
+function chanceText(tests: readonly TestTally[], command: string): string | undefined {
   const estimates = tests.map(estimateOf);
   const productOf = (end: "low" | "high") => estimates.reduce((all, each) => all * each[end], 1);
   const [low, high] = [productOf("low"), productOf("high")];
@@ -101,6 +101,7 @@ function chanceText(tests: readonly TestTally[], command: string): string {
     low: inPercent(wilsonInterval(low * runs, runs).low, Math.floor),
     high: inPercent(wilsonInterval(high * runs, runs).high, Math.ceil),
   };
+  if (interval.low === 0 && interval.high === 1) return undefined;
   const isInside = low === high && low >= 0.01 && low <= 0.99;
   const about = `about ${formatPercent(inPercent(low, Math.round))}`;
   const range = formatInterval(interval);

@@ -3,13 +3,11 @@ import { relative, resolve } from "node:path";
 import type { CauseReport, Report } from "@raft-stress/report";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import { withSlashes } from "@raft-stress/system/paths";
-import type { Tally } from "../results/tally.ts";
 import { askGit } from "../terminal/git.ts";
 import { causeBlock, fixedLines, rootsOf } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 import { markdownSummary } from "./markdown.ts";
 import { escapeMessage } from "./markup.ts";
-import { summarySentence } from "./remarks.ts";
 
 /** GitHub shows at most this number of errors for one step. */
 const maxAnnotations = 10;
@@ -92,7 +90,6 @@ function qualificationAnnotations({ qualifications: all }: Report): readonly str
 /** Prints the annotations, and adds the results to the job summary. */
 export function reportToGithub(
   report: Report,
-  tally: Tally,
   options: ClosingOptions,
   print: (line: string) => void,
   environment: Environment = process.env,
@@ -100,13 +97,13 @@ export function reportToGithub(
   const { GITHUB_STEP_SUMMARY: file, GITHUB_WORKSPACE: root = process.cwd() } = environment;
   for (const cause of rootsOf(report).slice(0, maxAnnotations))
     print(annotation(cause, report, root, options));
-  for (const requirement of options.unmet ?? [])
-    print(`::error title=raft-stress::${escapeMessage(summarySentence(requirement))}`);
+  for (const text of report.result.shortfalls)
+    print(`::error title=raft-stress::${escapeMessage(text)}`);
   for (const line of qualificationAnnotations(report)) print(line);
   if (!file) return;
   try {
     const usedBytes = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-    appendFileSync(file, markdownSummary(report, tally, options, maxSummaryBytes - usedBytes));
+    appendFileSync(file, markdownSummary(report, maxSummaryBytes - usedBytes));
   } catch (error) {
     print(
       `::warning ::the job summary cannot be written: ${escapeMessage((error as Error).message)}`,

@@ -19,7 +19,6 @@ import { changeLine, type HistoryReport } from "../results/history/changes.ts";
 import { returnLine } from "../results/history/returns.ts";
 import { assertionSummary } from "../results/qualifications/assertions.ts";
 import { coveredSummary } from "../results/qualifications/covered.ts";
-import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
 import { stateSummary } from "../results/qualifications/state-checks.ts";
 import type { CaseResult, RunFinished } from "../results/run-result.ts";
@@ -122,7 +121,7 @@ export function summaryLine(report: Report, tally: Tally, ending: ClosingOptions
     interrupted: reason === "interrupted",
     status,
     ...(unmet.length > 0 && { shortfalls: unmet.map(({ text }) => text) }),
-    qualifications: qualificationsOf(tally, skippedInvariants).map(({ kind, text, tests }) => ({
+    qualifications: report.qualifications.map(({ kind, text, tests }) => ({
       kind,
       text,
       ...(tests && { tests }),

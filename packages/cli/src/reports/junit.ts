@@ -1,9 +1,8 @@
 import type { CauseReport, FailedTest, Report } from "@raft-stress/report";
-import { type Qualification, qualificationKinds } from "@raft-stress/results/facts";
+import { qualificationKinds } from "@raft-stress/results/facts";
 import { fullName } from "../results/cases.ts";
 import { declaredSkips, unsupportedTests } from "../results/goals.ts";
 import { type HistoryReport, historyLines } from "../results/history/changes.ts";
-import { qualificationsOf } from "../results/qualifications/list.ts";
 import { lostCheckCounts, lostCheckText } from "../results/qualifications/lost-checks.ts";
 import {
   acceptedCauses,
@@ -30,7 +29,7 @@ export function junitReport(report: Report, tally: Tally, options: ClosingOption
   const failures = failuresByTest(report);
   const errors = errorsOf(tally, options);
   const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
-  const qualifications = qualificationsOf(tally, options.skippedInvariants);
+  const { qualifications } = report;
   // Each test case repeats what applies to it. The many tests of an --exec command leave the
   // general qualifications to the command's test case.
   const notesFor = ({ test, total }: TestTally) => [
@@ -107,7 +106,7 @@ function skippedCase(start: string, reason: string): TestCase {
  * Returns a skipped test case for each kind of qualification, because GitLab discards the output of
  * passing ones. Tests that did not run have their own.
  */
-function qualificationCases(tally: Tally, all: readonly Qualification[]): readonly TestCase[] {
+function qualificationCases(tally: Tally, all: Report["qualifications"]): readonly TestCase[] {
   const ran = new Set(rowsOf(tally).flatMap(({ test, total }) => (total > 0 ? test.name : [])));
   const shown = all.filter(({ tests }) => tests?.some((name) => ran.has(name)) ?? true);
   return Object.entries(qualificationKinds).flatMap(([kind, { title }]) => {

@@ -1,15 +1,9 @@
-import type { CauseReport, Report } from "@raft-stress/report";
+import type { CauseReport, Report, Row } from "@raft-stress/report";
 import { pluralise } from "@raft-stress/results";
 import { fullName } from "../results/cases.ts";
-import { formatRate } from "../results/statistics.ts";
-import type { Tally, TestTally } from "../results/tally.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { causeBlock, fixedLines, rootsOf } from "./cause-block.ts";
-import type { ClosingOptions } from "./closing-options.ts";
 import { codeBlock, escapeMarkdown } from "./markup.ts";
-import { summarySentence } from "./remarks.ts";
-import { resultSuffix, statusOf } from "./result.ts";
-import { shownRows } from "./shown-rows.ts";
 
 /** Bytes reserved for the sentence about omitted parts. */
 const noteBytes = 200;
@@ -19,19 +13,14 @@ const noteBytes = 200;
  * Parts that do not fit into `maxBytes` are left out, the last causes first, and a sentence says
  * so.
  */
-export function markdownSummary(
-  report: Report,
-  tally: Tally,
-  options: ClosingOptions,
-  maxBytes = Number.POSITIVE_INFINITY,
-): string {
-  const { title: result, qualifications } = report;
+export function markdownSummary(report: Report, maxBytes = Number.POSITIVE_INFINITY): string {
+  const { result, qualifications } = report;
   const qualified =
-    qualifications.length > 0 && statusOf(tally, options) === exitCodes.passed
+    qualifications.length > 0 && result.status === exitCodes.passed
       ? `, with ${pluralise(qualifications.length, "qualification")}`
       : "";
-  const ended = options.reason === "deadline" ? " (ended by --for)" : "";
-  const title = `## raft-stress: ${result}${resultSuffix(tally, options)}${qualified}${ended}`;
+  const ended = result.endedBy ? ` (ended by ${result.endedBy})` : "";
+  const title = `## raft-stress: ${report.title}${result.suffix}${qualified}${ended}`;
   const head = ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |"];
   let freeBytes = maxBytes - Buffer.byteLength([title, ...head].join("")) - noteBytes;
   const omitted: string[] = [];
@@ -47,13 +36,13 @@ export function markdownSummary(
   };
   const notes = takeFitting(
     [
-      ...(options.unmet ?? []).map(summarySentence).map(escapeMarkdown),
+      ...result.shortfalls.map(escapeMarkdown),
       ...qualifications.map(qualificationItem),
       ...[report.overlap ?? [], report.chance ?? [], report.remarks].flat().map(escapeMarkdown),
     ],
     "note",
   );
-  const rows = takeFitting(shownRows(tally).map(row), "test");
+  const rows = takeFitting(report.rows.map(row), "test");
   const history = takeFitting(
     report.changes.map((line) => `- ${escapeMarkdown(line)}`),
     "change",
@@ -99,10 +88,8 @@ function causeSection(cause: CauseReport): string {
 const textBlock = (lines: readonly string[]) =>
   codeBlock(lines.map((line) => line.slice(2)).join("\n"));
 
-function row({ test, failed, total, skipped }: TestTally): string {
-  const none = skipped > 0 ? "skipped" : "-";
-  const rate = total === 0 ? none : formatRate(failed, total);
+function row({ test, command, failed, total, rate }: Row): string {
   // A vertical bar would end the table cell, even inside a code span.
-  const name = escapeMarkdown(fullName(test)).replaceAll("|", "\\|");
+  const name = escapeMarkdown(fullName({ name: test, command })).replaceAll("|", "\\|");
   return `| ${failed > 0 ? `**${name}**` : name} | ${failed} | ${total} | ${rate} |`;
 }

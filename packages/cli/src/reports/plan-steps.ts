@@ -5,8 +5,8 @@ import type { RunFailure } from "@raft-stress/results";
 const maxPlanLines = { shrunk: 20, whole: 10 };
 
 /**
- * Abbreviates a long plan to its first line, and its last faults and steps before the first sign of
- * failure.
+ * Abbreviates a long plan to its first line, its last faults and steps before the first sign of
+ * failure, and the step that has failed.
  */
 export function abbreviatePlan(failure: RunFailure): readonly string[] {
   const { plan = [], proof, planFaults = [], planLinesBefore: end = plan.length } = failure;
@@ -21,6 +21,9 @@ export function abbreviatePlan(failure: RunFailure): readonly string[] {
     plan[0]!,
     ...(shown.length < end - 1 ? [`... (${gap}the log has all steps)`] : []),
     ...shown,
-    ...(end < plan.length ? ["... (the other steps follow the first sign of the failure)"] : []),
+    ...(end < plan.length - 1
+      ? ["... (the other steps follow the first sign of the failure)"]
+      : []),
+    ...(end < plan.length ? plan.slice(-1) : []),
   ];
 }

@@ -1,5 +1,6 @@
 import { pluralise } from "@raft-stress/results";
-import { distinct } from "@raft-stress/results/facts";
+import { distinct, runsOf } from "@raft-stress/results/facts";
+import { groupBy } from "@raft-stress/system/groups";
 import { assertionLines } from "../results/qualifications/assertions.ts";
 import { coveredLines } from "../results/qualifications/covered.ts";
 import { inherentGapLines, missedInvariantLines } from "../results/qualifications/invariants.ts";
@@ -7,6 +8,7 @@ import { comparedFieldLines, stateCheckedLines } from "../results/qualifications
 import type { Tally } from "../results/tally.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import { caseLines } from "./case-lines.ts";
+import { joinWithLimit } from "./cause-notes.ts";
 import { longRunLines } from "./long-runs.ts";
 
 /**
@@ -25,6 +27,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...assertionLines(tally),
     ...stateCheckedLines(tally),
     ...comparedFieldLines(tally),
+    ...testerWarnings(tally),
     ...caseLines(tally),
     ...distinct(tally.facts.of("runnerAdvice")).map(({ text }) => text),
     ...discardedLines(tally),
@@ -37,6 +40,17 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
 
 export function summarySentence({ text }: UnmetRequirement): string {
   return text.replace(/:?\n.*/s, "");
+}
+
+function testerWarnings({ facts }: Tally): readonly string[] {
+  const byText = groupBy(facts.of("testerWarning"), ({ text }) => text);
+  return [...byText].slice(0, 3).map(([text, all]) => {
+    const tests = joinWithLimit(
+      all.map(({ test }) => test!),
+      3,
+    );
+    return `${pluralise(runsOf(all), "passing run")} of ${tests} printed "${text}"`;
+  });
 }
 
 function discardedLines({ facts }: Tally): readonly string[] {

@@ -23,6 +23,7 @@ import type { ClosingOptions } from "./closing-options.ts";
 import { noteReports, setPartialReport, wantsGithub } from "./early-end.ts";
 import { summaryLine } from "./json-lines.ts";
 import { reportOf } from "./report.ts";
+import { resultOf } from "./result.ts";
 
 interface ReportFile {
   /** Writes a text and a line break. */
@@ -94,6 +95,11 @@ function withWriteErrors(ending: ClosingOptions): ClosingOptions {
   };
 }
 
+/** Returns a report with the result that it has after the errors of writing so far. */
+function withResult(report: Report, tally: Tally, ending: ClosingOptions): Report {
+  return { ...report, result: resultOf(tally, withWriteErrors(ending)) };
+}
+
 async function writeJunitAndSummary(
   report: Report,
   tally: Tally,
@@ -104,13 +110,12 @@ async function writeJunitAndSummary(
     file.undo?.();
     file.write(text);
   };
-  if (junit)
-    write(junit, (await import("./junit.ts")).junitReport(report, tally, withWriteErrors(ending)));
-  if (summary)
-    write(
-      summary,
-      (await import("./markdown.ts")).markdownSummary(report, tally, withWriteErrors(ending)),
-    );
+  const now = withWriteErrors(ending);
+  if (junit) write(junit, (await import("./junit.ts")).junitReport(report, tally, now));
+  if (summary) {
+    const { markdownSummary } = await import("./markdown.ts");
+    write(summary, markdownSummary(withResult(report, tally, ending)));
+  }
 }
 
 /** Makes the reports of an early end keep the runs that have finished by then. */
@@ -125,8 +130,8 @@ export async function keepRunsOnError(
   setPartialReport((kind, { status, text }) => {
     if (tally.passed + tally.failed === 0) return undefined;
     const ending = withWriteErrors(endingOf({ status: status as ExitCode, text }));
-    const format = kind === "junit" ? junitReport : markdownSummary;
-    return format(reportOf(tally, ending), tally, ending);
+    const report = reportOf(tally, ending);
+    return kind === "junit" ? junitReport(report, tally, ending) : markdownSummary(report);
   });
 }
 
@@ -161,9 +166,8 @@ export async function writeReports(
   json?.write(summaryLine(report, tally, withWriteErrors(ending)));
   if (wantsGithub(options))
     (await import("./github.ts")).reportToGithub(
-      report,
-      tally,
-      withWriteErrors(ending),
+      withResult(report, tally, ending),
+      ending,
       output.printCommand,
     );
   noteReports("written");

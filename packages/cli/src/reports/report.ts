@@ -1,10 +1,11 @@
 // Decides what a command reports. All outputs lay out this one value.
-import type { CauseReport, Report } from "@raft-stress/report";
+import type { CauseReport, Report, Row } from "@raft-stress/report";
 import { pluralise } from "@raft-stress/results";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import { historyLines } from "../results/history/changes.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
-import { causesOf, rowsOf, type Tally } from "../results/tally.ts";
+import { formatRate } from "../results/statistics.ts";
+import { causesOf, rowsOf, type Tally, type TestTally } from "../results/tally.ts";
 import { acceptedLists } from "./accepted-lines.ts";
 import { groupCauses } from "./cause-groups.ts";
 import { causeReport } from "./cause-report.ts";
@@ -12,6 +13,8 @@ import type { ClosingOptions } from "./closing-options.ts";
 import { courseOf } from "./course.ts";
 import { fixOf } from "./fix-command.ts";
 import { remarks } from "./remarks.ts";
+import { resultOf } from "./result.ts";
+import { shownRows } from "./shown-rows.ts";
 
 export function reportOf(tally: Tally, ending: ClosingOptions): Report {
   const causes = causesOf(tally);
@@ -26,20 +29,26 @@ export function reportOf(tally: Tally, ending: ClosingOptions): Report {
   const hasOverlap = runsOf(causes) + accepted > tally.failed;
   return {
     title: titleOf(tally, hasOverlap || causes.length === 0 ? 0 : accepted),
+    result: resultOf(tally, ending),
+    rows: shownRows(tally).map(rowOf),
     causes: reports,
     overlap:
       hasOverlap && hasSeveral ? "a run with several causes counts for each of them" : undefined,
     fixed: fixOf(tally, causes, ending),
     accepted: acceptedLists(tally, ending.accepted),
     chance: ending.isReplay ? undefined : course?.chanceText(ending.goal.maxFailures),
-    qualifications: qualificationsOf(tally, ending.skippedInvariants).map(({ kind, text }) => ({
-      kind,
-      title: qualificationKinds[kind].title,
-      text,
+    qualifications: qualificationsOf(tally, ending.skippedInvariants).map((each) => ({
+      ...each,
+      title: qualificationKinds[each.kind].title,
     })),
     remarks: remarks(tally),
     changes: ending.historyReport ? historyLines(ending.historyReport) : [],
   };
+}
+
+function rowOf({ test: { name, command }, failed, total, skipped }: TestTally): Row {
+  const rate = total > 0 ? formatRate(failed, total) : skipped > 0 ? "skipped" : "-";
+  return { test: name, command, failed, total, rate };
 }
 
 const runsOf = (causes: readonly { readonly count: number }[]) =>

@@ -22,6 +22,7 @@ import { NewCauses } from "./new-causes.ts";
 import { failureLine, progressKind, startProgress } from "./progress.ts";
 import { reportOf } from "./report.ts";
 import { keepRunsOnError, type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
+import { resultOf } from "./result.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { maxRows } from "./shown-rows.ts";
 import { totalExpected } from "./view.ts";
@@ -193,13 +194,18 @@ export async function printResults(
     if (!ending.hasPrintedCauses) await printTable(tally, ending, { options, output }, firstLine);
     const { closingLines } = await import("./closing.ts");
     const paint = createPaints(output.colour.print);
-    output.print(closingLines(report, tally, ending, paint).join("\n"));
+    // A report that could not be written has changed the status.
+    const final = { ...report, result: resultOf(tally, ending) };
+    output.print(closingLines(final, tally, ending, paint).join("\n"));
   });
 }
 
 function withLayout(results: Results, { options, output }: PrintContext): ClosingOptions {
   const { clock, stats } = options;
-  return { ...results, clock, stats, width: textWidth(output.columns) };
+  const { columns, rows } = output;
+  // A check of a fix ends with its verdicts.
+  const screen = columns && rows && !results.fixVerdicts ? { columns, rows } : undefined;
+  return { ...results, clock, stats, width: textWidth(columns), screen };
 }
 
 async function printTable(

@@ -254,7 +254,7 @@ export function failureOf(
     const { observed, stalls, proof } = failure;
     return { observed, ...(stalls && { stalls }), ...(proof && { proof }), ...other };
   }
-  const { headline: _, story: __, knownBug: ___, ...runFields } = failure;
+  const { headline: _, story: __, knownBug: ___, wholeMessage: ____, ...runFields } = failure;
   return { ...runFields, excerpt: [], sites: [], ...other };
 }
 

@@ -3,6 +3,7 @@ import Table from "cli-table3";
 import { isExternal, type Options } from "../options/table.ts";
 import { formatRate, type Moments } from "../results/statistics.ts";
 import {
+  hasFailed,
   type LabCount,
   labCounts,
   type Tally,
@@ -17,6 +18,7 @@ import { shownRows } from "./shown-rows.ts";
 export interface TableOptions
   extends Pick<Options, "clock" | "exec" | "go" | "maxFailures" | "stats" | "timing"> {
   readonly quiet?: boolean;
+  readonly bail?: boolean;
   /** Columns of the terminal; undefined for a file or a pipe. */
   readonly width?: number | undefined;
 }
@@ -73,8 +75,12 @@ export function renderTable(totals: Tally, options: TableOptions, paint: Paints)
 }
 
 /** -q leaves out the rows that passed, unless their times or statistics were asked for. */
-function rowsToShow(tally: Tally, { quiet, stats, timing }: TableOptions): readonly TestTally[] {
-  const rows = shownRows(tally, stats || timing);
+function rowsToShow(tally: Tally, options: TableOptions): readonly TestTally[] {
+  const { quiet, stats, timing, bail } = options;
+  const hasBailed = bail && hasFailed(tally);
+  const rows = shownRows(tally, stats || timing).filter(
+    (it) => !hasBailed || it.total + it.skipped > 0,
+  );
   if (!quiet || stats || timing) return rows;
   const hasPassed = ({ total, failed, flaky }: TestTally) => total > 0 && failed === 0 && !flaky;
   const others = rows.filter((row) => !hasPassed(row));

@@ -61,8 +61,12 @@ export class LogStore {
   /** The latest logs of this command, without their extension. */
   readonly #saved: string[] = [];
 
-  constructor(directory: string) {
+  readonly #isReused: boolean;
+
+  /** `isReused`: an earlier session of this command has created the directory. */
+  constructor(directory: string, isReused = false) {
     this.directory = directory;
+    this.#isReused = isReused;
   }
 
   /** Adds a number to the default name if a command of the same second has taken it. */
@@ -104,7 +108,7 @@ export class LogStore {
     let base = join(this.directory, name);
     try {
       if (this.isCreated) this.restore();
-      else this.#create(false);
+      else this.#create(this.#isReused);
       base = newLog(join(this.directory, name));
       fillLog(`${base}.log`, text, bodyFile);
     } catch (error) {

@@ -30,11 +30,12 @@ export function exitStatus(
 }
 
 /**
- * Reports whether tests or checks are missing, in which case the results cannot serve as a
- * baseline.
+ * Reports whether tests or checks are missing, or runs are of other code. The results then cannot
+ * serve as a baseline.
  */
-export function isIncomplete(unmet: readonly UnmetRequirement[]): boolean {
-  return unmet.some(({ status }) => status === exitCodes.incomplete);
+export function isIncomplete({ facts }: Tally, unmet: readonly UnmetRequirement[]): boolean {
+  const isMixed = facts.of("outdated").length > 0;
+  return isMixed || unmet.some(({ status }) => status === exitCodes.incomplete);
 }
 
 /**

@@ -16,6 +16,8 @@ export interface FinishedSession {
   /** The names of the tests that have failed. */
   readonly failed: ReadonlySet<string>;
   readonly seed: string;
+  /** The directory of its logs, or of those of an earlier session; undefined without any. */
+  readonly logDirectory?: string | undefined;
 }
 
 /** What `replay --check-fix` has found out about a cause. */
@@ -55,6 +57,8 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly loggedHash?: string | undefined;
   /** Whether runners must name the tests that pass, even if a script starts them. */
   readonly namesTests?: boolean;
+  /** A directory of an earlier session, which gets the logs in place of a new one. */
+  readonly logDirectory?: string | undefined;
   /** Whether real time is only that of a replayed log, whose run had a directory to itself. */
   readonly isIsolated?: boolean;
   /** Whether another command only counts these runs, and discards their output directory. */

@@ -9,6 +9,7 @@ export interface Requirements extends Stored {
    * lacks.
    */
   readonly ranges?: readonly Range[] | undefined;
+  readonly bail?: boolean;
   readonly skipInvariants?: readonly string[] | undefined;
 }
 

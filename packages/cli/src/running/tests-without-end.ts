@@ -1,13 +1,15 @@
 // Finds the selected tests of which no run has reached its end.
 import { selectsSubtests } from "@raft-stress/engine/arguments";
 import { declaredSkips, unsupportedTests } from "../results/goals.ts";
-import type { Tally } from "../results/tally.ts";
+import { hasFailed, type Tally } from "../results/tally.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { isSkipped } from "./goal.ts";
 import type { Requirements, UnmetRequirement } from "./requirements.ts";
 
 export function testsWithoutEnd(tally: Tally, given: Requirements): readonly UnmetRequirement[] {
-  const withoutRuns = [...unknownTests(tally), ...unfinishedTests(tally, given)];
+  // With --bail, a failure is meant to leave tests without a run.
+  const unfinished = given.bail && hasFailed(tally) ? [] : unfinishedTests(tally, given);
+  const withoutRuns = [...unknownTests(tally), ...unfinished];
   const skipped =
     withoutRuns.length > 0 ? [] : [...allSkipped(tally, given), ...namedSkips(tally, given)];
   return [...withoutRuns, ...skipped.slice(0, 1), ...endedEarly(tally, given), ...hungRuns(tally)];

@@ -109,6 +109,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     request.finished?.({
       failed: new Set(failed.map(({ name }) => name)),
       seed: session.seed,
+      logDirectory: command.logs.isCreated ? command.logs.directory : request.logDirectory,
     });
     return interruption.exitCode ?? status;
   } finally {
@@ -165,7 +166,8 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
     ranges: session.ranges,
   });
   const given = options.output ?? options.resume;
-  const logs = new LogStore(given ?? directoryNameFor(new Date()));
+  const reused = session.request.logDirectory;
+  const logs = new LogStore(given ?? reused ?? directoryNameFor(new Date()), reused !== undefined);
   const backend = await suite.start(session, order, logs.directory);
   if (given !== undefined || options.shard) logs.claim(given !== undefined);
   for (const { name } of tests) {
@@ -324,7 +326,7 @@ async function recordHistory(
   const { codeHash: code } = backend.origin;
   const { raceOf } = await import("../results/history/file.ts");
   const tested = { subject: testedAs, race: raceOf(options), commit, code, seed };
-  return history.recordNightlyRun(options.history, tested, tally, isIncomplete(unmet));
+  return history.recordNightlyRun(options.history, tested, tally, isIncomplete(tally, unmet));
 }
 
 function pageWriter({ session, tally, logs }: Command): PageWriter {

@@ -31,6 +31,7 @@ export function createOutput({ color }: { readonly color: ColorChoice }, reportO
     colour,
     /** Width of the terminal that `print` writes to; undefined for a file or a pipe. */
     columns: (printStream.isTTY && printStream.columns) || undefined,
+    rows: (printStream.isTTY && printStream.rows) || undefined,
   };
 }
 

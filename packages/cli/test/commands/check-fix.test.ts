@@ -322,7 +322,7 @@ it.runIf(has("linux", "go"))("a Go test behind a script must be seen passing", a
     writeFileSync(join(cwd, "m_test.go"), source(first));
     return (await execute(["replay"], { cwd })).stdout;
   };
-  expect(await verdictWith("t.Skip()")).toContain("did not report that TestEntry passed");
+  expect(await verdictWith("t.Skip()")).toContain("skipped m::TestEntry");
   expect(await verdictWith("return")).toContain("Gone: ");
 });
 

@@ -112,7 +112,50 @@ it.runIf(has("go"))(
   },
 );
 
+it("adds no night to the history whose resumed runs are of other code", async () => {
+  const cwd = project({ "check.cjs": "" });
+  const night = () => execute([...command, "-n", "1", "--resume", "d", "--history", "h"], { cwd });
+  await night();
+  const before = readFileSync(join(cwd, "h"), "utf8");
+  writeFileSync(join(cwd, "check.cjs"), check(9));
+  expect([(await night()).exitCode, readFileSync(join(cwd, "h"), "utf8")]).toEqual([5, before]);
+});
+
+it("fails the check of a fix if the cause is accepted, but still there", async () => {
+  const cwd = project({ "check.cjs": check(99) });
+  await execute([...command, "-n", "3", "-o", "night"], { cwd });
+  await execute(["accept", "night"], { cwd });
+  await execute([...command, "-n", "3", "-o", "again", "--accepted", "none"], { cwd });
+  const { stdout, exitCode } = await execute(["replay", "--check-fix", "again"], { cwd });
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining("Still fails")]);
+});
+
+it.runIf(has("go", "sh", "coreutils"))(
+  "calls no Go test gone that is skipped behind a pipe",
+  { tags: "ci" },
+  async () => {
+    const source = (body: string) =>
+      `package a\nimport "testing"\nfunc TestA(t *testing.T) {${body}}`;
+    const cwd = project({ "go.mod": "module a\n", "a_test.go": source('t.Fatal("lost")') });
+    const piped = ["--shell", "--exec", "go test ./... | tail -2", "-n", "3", "--no-report"];
+    const first = await start([...piped, "-o", "night"], { cwd });
+    expect(first.stdout).toContain("the output does not say why a has failed");
+    writeFileSync(join(cwd, "a_test.go"), source("t.Skip()"));
+    expect((await start(["replay", "--check-fix", "night"], { cwd })).exitCode).toBe(5);
+  },
+);
+
 describe("accept", () => {
+  it("prunes no entry of a command whose runner has skipped tests", async () => {
+    const cwd = project({ "check.cjs": check(9) });
+    await execute([...command, "-n", "1", "-o", "first"], { cwd });
+    await execute(["accept", "first"], { cwd });
+    writeFileSync(join(cwd, "check.cjs"), 'console.log("  1 passing (1ms)\\n  1 pending")');
+    await execute([...command, "-n", "1", "-o", "second"], { cwd });
+    const { stdout } = await execute(["accept", "--prune", "second"], { cwd });
+    expect(stdout).toMatch(/are kept, .*\n.* has 1 accepted failure/);
+  });
+
   it("keeps the entries of concurrent commands", { tags: "ci" }, async () => {
     const names = ["a", "b", "c", "d"];
     const cwd = project({ "check.cjs": check(9) });

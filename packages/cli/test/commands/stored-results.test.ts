@@ -90,7 +90,7 @@ describe("merge", () => {
     [{}, { require: claim(0.3) }, 0],
     [{ plan: { demands: { evidence: claim(0.3) } } }, { require: claim(0.1) }, 5],
     [{}, { until: claim(0.1) }, 5],
-    [{ plan: { sources: "edited" } }, {}, 0],
+    [{ plan: { sources: "edited" } }, {}, 5],
     [{ plan: { sources: "edited" } }, { require: claim(0.3) }, 5],
   ])("of a second shard %j with %j has status %i", async (second, options, status) => {
     expect(await merge([shard(1), shard(2, second)], chosen(options))).toBe(status);

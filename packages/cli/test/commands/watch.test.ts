@@ -1,5 +1,5 @@
 import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, it, vi } from "vitest";
 import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { newDirectory, signalAtPrompt, start } from "../support/command.ts";
@@ -35,6 +35,25 @@ it("--watch runs the tests again after each change, also if one does not compile
   expect(exitCode).toBe(130);
   expect(stdout.match(/^2 passed, 0 failed$/gm)).toHaveLength(2);
   expect(stderr).toContain("--raft: 'raft.cjs' cannot be loaded: raft.cjs:");
+});
+
+it("--watch keeps the logs of all failures in one directory", { tags: "ci" }, async () => {
+  const cwd = newDirectory();
+  const raft = readFileSync(fileOf("examples/callbacks/raft.cjs"), "utf8");
+  const broken = (text: string) =>
+    raft.replace(/^( *)getState\(\) \{/m, `$& throw new Error("${text}");`);
+  writeFileSync(join(cwd, "raft.cjs"), broken("first"));
+  const args = ["--raft", "raft.cjs", "TestInitialElection2A", "-n", "1", "--watch"];
+  const command = start([...args, "--explain-budget", "0"], { cwd });
+  let rounds = 0;
+  command.stderr!.on("data", (chunk: Buffer) => {
+    if (!chunk.includes("raft-stress: watching")) return;
+    if (++rounds === 1) void replace(join(cwd, "raft.cjs"), broken("second"));
+    else command.kill("SIGINT");
+  });
+  const { stdout } = await command;
+  const logs = new Set(stdout.match(/(?<=log: +)\S+/g));
+  expect([logs.size, new Set([...logs].map(dirname)).size]).toEqual([2, 1]);
 });
 
 it("--watch handles Ctrl-C as soon as it says that it waits", async () => {

@@ -49,6 +49,30 @@ it("a brief block has one finding and three events, names one log, and prefers o
   expect(firstBlock(tally, ending).filter((line) => /step \d|- [bc]/.test(line))).toHaveLength(14);
 });
 
+it("ends with the first headline, a line and a command if they have left the screen", () => {
+  const sites = [{ role: "at", place: "raft.go:7", source: "rf.commit()" }];
+  const tally = tallyOf(
+    ["lost", "lost", "stale"].map((cause) => ({ cause, reason: cause, sites })),
+  );
+  const endAt = (rows: number) =>
+    closingLines(tally, { ...ending, screen: { columns: 80, rows } }, createPaints(false)).slice(
+      -4,
+    );
+  expect(endAt(8)).toEqual([
+    "lost",
+    "  at:     raft.go:7  rf.commit()",
+    expect.stringMatching(/^ {2}(?:next|replay): /),
+    "0 passed, 3 failed",
+  ]);
+  expect(endAt(60)).not.toContain("lost");
+});
+
+it("a shortened plan keeps the step that has failed", () => {
+  const plan = Array.from({ length: 30 }, (_, i) => `step ${i}`);
+  const block = firstBlock(tallyOf([{ plan, planLinesBefore: 5 }]), ending, true).join("\n");
+  expect(block).toMatch(/step 4\n.*the other steps.*\n +step 29\n/);
+});
+
 it("a brief block keeps how a result became wrong, and both executions of a duplicate", () => {
   const steps = Array.from({ length: 12 }, (_, i) => ({
     ...{ event: i + 1, atMs: i, server: 0, text: `step ${i}` },

@@ -167,8 +167,10 @@ it("puts a change in the history before a failure", () => {
 });
 
 it("calls results incomplete only if something was left out", () => {
-  expect(isIncomplete(conclude("-").unmet)).toBe(false);
-  expect(isIncomplete(conclude("-", fact("omission")).unmet)).toBe(true);
+  const isIncompleteWith = ({ tally, unmet }: ReturnType<typeof conclude>) =>
+    isIncomplete(tally, unmet);
+  expect(isIncompleteWith(conclude("-"))).toBe(false);
+  expect(isIncompleteWith(conclude("-", fact("omission")))).toBe(true);
 });
 
 it.each([

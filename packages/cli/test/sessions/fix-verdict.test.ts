@@ -128,7 +128,7 @@ describe("the runs of a test", () => {
     ["a further skip", times(4, skips(2)), { before: [bug, skips(1)] }, /^unknown.*or lacked/],
     ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, byCounts],
     ["a missing test", times(4, ran(1)), { before: [bug, ran(2)] }, /^unknown.*or lacked/],
-    ["no summary", clean, { before: [bug, ran(2)] }, /^unknown.*printed no summary/],
+    ["no summary", clean, { before: [bug, ran(2)] }, /^unknown.*printed no whole summary/],
     [
       "another environment",
       clean,

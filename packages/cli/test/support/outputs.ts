@@ -22,8 +22,13 @@ function ofTally<Rest extends unknown[], Output>(
 
 export const closingLines = ofTally(closing.closingLines);
 export const junitReport = ofTally(junit.junitReport);
-export const markdownSummary = ofTally(markdown.markdownSummary);
-export const reportToGithub = ofTally(github.reportToGithub);
+export const markdownSummary = ofTally((report, _, __, maxBytes?: number) =>
+  markdown.markdownSummary(report, maxBytes),
+);
+export const reportToGithub = ofTally(
+  (report, _, ending, print: (line: string) => void, environment?: NodeJS.ProcessEnv) =>
+    github.reportToGithub(report, ending, print, environment),
+);
 export const summaryLine = ofTally(json.summaryLine);
 export const causeLines = ofTally((report, _, ending, paint: Paints) =>
   causes.causeLines(report, ending, paint),

@@ -88,6 +88,7 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
   const ofKey = calls.filter((call) => call.key === key);
   const words = new Set(example.sentence.match(/\w+/g));
   const notes = [
+    ...followerNotes(contradicting, record),
     ...repeatedWriteNotes(ofKey),
     ...sizeNotes(ofKey.filter(({ value }) => words.has(value ?? ""))),
     ...(isReadThere ? [`this was read in the final check, through S${promoted!.server}`] : []),
@@ -103,6 +104,25 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     suspectDisks: [{ sinceMs: Math.min(...writes.map(({ callMs }) => callMs)) }],
     timeline: drawHistory(example, 96).map((row) => row.replace(/^client (\d)/, "  via S$1")),
   };
+}
+
+/** Names the server of the last of these reads, with what is known of its role. */
+function followerNotes(
+  calls: readonly ClientCall[],
+  { leaders = [], faults }: ClusterRecord,
+): string[] {
+  const read = calls.findLast(({ value }) => value === undefined);
+  if (read === undefined) return [];
+  const before = leaders.findLast(({ atMs }) => atMs <= read.callMs);
+  const after = leaders.find(({ atMs }) => atMs >= read.end!.atMs) ?? before;
+  const start = `the last of these reads was answered by S${read.server}`;
+  if (before !== undefined && before.server === after!.server)
+    return before.server === read.server ? [] : [`${start}, a follower of S${before.server}`];
+  // Without faults, the server that takes the writes is probably the leader.
+  const write = calls.findLast(({ value }) => value !== undefined);
+  const hasFaults = faults.some(({ fromMs }) => fromMs < read.end!.atMs);
+  if (hasFaults || write === undefined || write.server === read.server) return [];
+  return [`${start}, which may be a follower of S${write.server}, which took the write`];
 }
 
 /** A long value is shown by its name. */
@@ -162,7 +182,7 @@ function findInvalidRead(calls: readonly ClientCall[]): ClusterFailure | undefin
       return {
         id: { check: "unwritten-value" },
         cause: unwrittenCause,
-        reason: readText,
+        reason: write ? `${readText}, but that value was written to ${write.key}` : readText,
         ...seen,
         rejectedCalls: [call],
         ...(damagedValuePattern.test(end.text) && { notes: [damagedValueNote] }),

@@ -2,7 +2,7 @@
 // 2025. The last location is in the test.
 import { causeOf, type NewFailure } from "@raft-stress/results";
 import { failingCall } from "./failing-call.ts";
-import { excerptOf, messageLines } from "./messages.ts";
+import { messageLines, restOfMessage } from "./messages.ts";
 import { stackSites } from "./sites.ts";
 
 const oneLine = /^(?<text>Fatal: .*)(?<locations>(?:\n[ \t]+\S+\.go:\d+)+)$/m;
@@ -32,7 +32,7 @@ function fatalOfSeveralLines(output: string): NewFailure | undefined {
   if (found === undefined) return undefined;
   const [headline = "", ...others] = messageLines(found.text!);
   const failure = locatedFatal(`Fatal: ${headline}`, found.locations!, output);
-  return { ...failure, ...(others.length > 0 && { excerpt: excerptOf(others) }) };
+  return { ...failure, ...restOfMessage(headline, others) };
 }
 
 function locatedFatal(text: string, locationLines: string, output: string): NewFailure {

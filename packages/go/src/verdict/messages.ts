@@ -2,6 +2,7 @@
 
 import {
   causeOf,
+  keptMessage,
   lastError,
   lastErrorLine,
   type NewFailure,
@@ -123,14 +124,14 @@ export function goTestFailure(output: string, isLog?: IsLog): NewFailure | undef
 /** The messages have one cause. */
 function failureOf(messages: readonly Message[]): NewFailure {
   const first = messages[0]!;
-  const { id, cause, reason, excerpt } = causeOfMessage(first);
+  const { id, cause, reason, rest } = causeOfMessage(first);
   const subtests = [...new Set(messages.flatMap(({ test }) => (test?.includes("/") ? test : [])))];
   const former = first.libraryPlace && causeOfMessage({ ...first, place: first.libraryPlace });
   const failure = {
     id,
     cause,
     reason: first.test?.includes("/") ? `${reason} in ${first.test}` : reason,
-    ...(excerpt.length > 0 && { excerpt }),
+    ...rest(),
     ...(subtests.length > 0 && { subtests }),
   };
   return former ? withFormer(failure, "assertionLibrary", former) : failure;
@@ -227,6 +228,16 @@ export function excerptOf(lines: readonly string[]): readonly string[] {
   return more > 0 ? [...excerpt, `... ${more} more in the log`] : excerpt;
 }
 
+/** Returns the fields of a failure for the lines that follow the headline of its message. */
+export function restOfMessage(headline: string, lines: readonly string[]) {
+  const excerpt = excerptOf(lines);
+  const isCut = excerpt.some((line, i) => line !== lines[i]);
+  return {
+    ...(excerpt.length > 0 && { excerpt }),
+    ...(isCut && keptMessage([headline, ...lines].join("\n"))),
+  };
+}
+
 /**
  * The cause omits the subtest's name, so that one assertion in a table-driven test has one cause.
  */
@@ -250,7 +261,7 @@ function causeOfMessage({ test = "", place, text, earlier, isPlaceholder }: Mess
     id: isPlaceholder ? { location: place } : { ...id, location: place },
     cause: `${place}: ${cause}`,
     reason: `${place}: ${causeOf(first).reason}`,
-    excerpt: excerptOf(others),
+    rest: () => restOfMessage(first, others),
   };
 }
 

@@ -168,8 +168,8 @@ export function classifyTestError(
   const detail = values
     ? `expected ${values.expected}, got ${values.seen}`
     : withoutMiddle(others, maxShownLength);
-  const isLong = Math.max(headline.length, others.length) > maxShownLength;
-  const details = { ...values, ...(isLong && { wholeMessage }) };
+  const isChanged = headline.length > maxShownLength || others !== "";
+  const details = { ...values, ...(isChanged && { wholeMessage }) };
   // Chai puts the values into its message. Leave them out of the id, so that it is the same in all
   // runs.
   const isChai = "showDiff" in thrown && /^expected /.test(summary);

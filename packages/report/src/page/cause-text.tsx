@@ -16,7 +16,9 @@ export function CauseText({ cause, report }: TextProps) {
     return <a href={formatRoute({ cause: position + 1, event: undefined })}>{text}</a>;
   };
   const root = report.causes.find(({ key }) => key === cause.root);
-  const drawn = [...cause.excerpt, ...cause.diagram];
+  const { excerpt, wholeMessage } = cause;
+  const isInMessage = wholeMessage?.includes(excerpt[0] ?? "");
+  const drawn = [wholeMessage ?? [], isInMessage ? [] : excerpt, cause.diagram].flat();
   return (
     <div class="facts" {...scrollable}>
       {cause.whyNoRun && <p class="partial">{cause.whyNoRun}</p>}

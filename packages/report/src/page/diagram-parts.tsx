@@ -15,7 +15,7 @@ interface LaneProps {
 }
 
 function lookOf({ isUp, isConnected, isPaused, shown }: LaneState): string {
-  return isUp ? `${shown?.role ?? "follower"}${isConnected && !isPaused ? "" : " cut"}` : "down";
+  return isUp ? `${shown?.role ?? "unknown"}${isConnected && !isPaused ? "" : " cut"}` : "down";
 }
 
 /** The line of a server, in the colours of its roles. */
@@ -160,7 +160,8 @@ export function Arrow(props: Pick<DiagramMessage, "fate"> & Record<"from" | "to"
 }
 
 /** Explains the marks that the run has. The filter's buttons show the colours of messages. */
-export function Legend({ model: { messages, spans } }: { readonly model: RunModel }) {
+export function Legend({ model: { messages, spans, lanes } }: { readonly model: RunModel }) {
+  const hasUnknown = lanes.some((lane) => lane.some(({ isUp, shown }) => isUp && !shown?.role));
   const item = (text: string, look: string, mark = <path class={look} d="M0 6H18" />) => (
     <span key={text}>
       <svg aria-hidden="true">{mark}</svg> {text}
@@ -169,6 +170,7 @@ export function Legend({ model: { messages, spans } }: { readonly model: RunMode
   return (
     <figcaption class="legend">
       {["leader", "candidate", "follower", "down"].map((role) => item(role, `lane ${role}`))}
+      {hasUnknown && item("role unknown", "lane unknown")}
       {item("cut off or paused", "lane cut")}
       {[...new Set(messages.map(({ fate }) => fate))].map((fate) =>
         item(fates[fate][0], "", <Arrow fate={fate} from={[0, 6]} to={[13, 6]} />),

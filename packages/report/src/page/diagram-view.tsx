@@ -21,6 +21,7 @@ interface DiagramProps {
 }
 
 const [nameWidth, minWidth] = [36, 600];
+const [axisHeight, maxRowHeight] = [28, 90];
 /** A narrower label has only the number of its event. The list of key events has the text. */
 const minTextWidth = 110;
 
@@ -60,7 +61,10 @@ export function DiagramView(props: DiagramProps) {
   const toggle = () => setFocus(focus === undefined ? event : undefined);
   useKeys({ h: () => move(-15), l: () => move(15), 0: toggle });
 
-  const rowHeight = Math.max(Math.min(120 / (servers + 1), 40), model.spans.length > 0 ? 24 : 20);
+  const leastRow = Math.max(Math.min(120 / (servers + 1), 40), model.spans.length > 0 ? 24 : 20);
+  const drawing = useRef<HTMLDivElement>(null);
+  const room = (useSize(drawing, "clientHeight") - axisHeight) / (servers + 1);
+  const rowHeight = Math.min(Math.max(leastRow, room), maxRowHeight);
   const height = (servers + 1) * rowHeight;
   const y = (server = -1) => ((server < 0 ? servers : Math.min(server, servers)) + 0.6) * rowHeight;
   const shown = new Set(axis.columns.map((column) => column.event));
@@ -69,6 +73,13 @@ export function DiagramView(props: DiagramProps) {
     .filter(({ keyEvent }) => keyEvent.isOnPath)
     .map(({ keyEvent, x }) => `${x},${y(keyEvent.server)}`);
   const cursor = keyColumns.find((it) => it.keyEvent === chosen)?.x ?? x(event);
+  // A narrow pane scrolls sideways.
+  useLayoutEffect(() => {
+    const pane = box.current!;
+    const offset = nameWidth + cursor - pane.scrollLeft;
+    if (offset < 0 || offset > pane.clientWidth - 20)
+      pane.scrollLeft += offset - pane.clientWidth / 2;
+  }, [cursor]);
 
   const arrow = ({ sent, to, arrival, kind, fate }: DiagramMessage) => {
     const ends = [sent.event, (arrival ?? sent).event];
@@ -109,38 +120,47 @@ export function DiagramView(props: DiagramProps) {
           </button>
         ))}
       </div>
-      <svg aria-hidden="true" width={width + nameWidth} height={height + 28}>
-        <g transform={`translate(${nameWidth})`}>
-          {keyColumns.map(({ keyEvent, x }, i) => (
-            <path key={i} class="key" opacity={0.3} d={`M${x} 0V${y(keyEvent.server)}`} />
-          ))}
-          <TimeAxis axis={axis} height={height} open={(event) => setFocus(event)} />
-          {messages.map(arrow)}
-          {[...model.lanes.keys(), -1].map((server) => (
-            <g key={server} transform={`translate(0 ${y(server)})`}>
-              <text class="name" x={6 - nameWidth} y={4}>
-                {nameOf({ hasGroups: false }, { server })}
-              </text>
-              <Lane {...{ model, server, width }} x={(at) => x(at.event)} hasLabels />
-            </g>
-          ))}
-          <text class="key name" x={x(failedAt) + 3} y={y() - 5} text-anchor="end">
-            {shown.has(failedAt) && "fails ▾"}
-          </text>
-          {path.length > 1 && (
-            <polyline class="operation" points={path.join(" ")}>
-              <title>the path of the operation</title>
-            </polyline>
-          )}
-          <path class="cursor" d={`M${cursor} 0V${height}`} />
-          {axis.columns.map(({ keyEvent, x, event, atMs, server, text }, i) => (
-            <g key={i} onPointerDown={() => select(keyEvent ?? event)}>
-              <title>{`#${event} at ${secondsText(atMs)}: ${text}`}</title>
-              <circle class={keyEvent && "key"} cx={x} cy={y(server)} r={keyEvent ? 5 : 2} />
-            </g>
-          ))}
-        </g>
-      </svg>
+      <div
+        class="drawing"
+        ref={drawing}
+        style={{
+          width: `${width + nameWidth}px`,
+          minHeight: `${(servers + 1) * leastRow + axisHeight}px`,
+        }}
+      >
+        <svg aria-hidden="true" width={width + nameWidth} height={height + axisHeight}>
+          <g transform={`translate(${nameWidth})`}>
+            {keyColumns.map(({ keyEvent, x }, i) => (
+              <path key={i} class="key" opacity={0.3} d={`M${x} 0V${y(keyEvent.server)}`} />
+            ))}
+            <TimeAxis axis={axis} height={height} open={(event) => setFocus(event)} />
+            {messages.map(arrow)}
+            {[...model.lanes.keys(), -1].map((server) => (
+              <g key={server} transform={`translate(0 ${y(server)})`}>
+                <text class="name" x={6 - nameWidth} y={4}>
+                  {nameOf({ hasGroups: false }, { server })}
+                </text>
+                <Lane {...{ model, server, width }} x={(at) => x(at.event)} hasLabels />
+              </g>
+            ))}
+            <text class="key name" x={x(failedAt) + 3} y={y() - 5} text-anchor="end">
+              {shown.has(failedAt) && "fails ▾"}
+            </text>
+            {path.length > 1 && (
+              <polyline class="operation" points={path.join(" ")}>
+                <title>the path of the operation</title>
+              </polyline>
+            )}
+            <path class="cursor" d={`M${cursor} 0V${height}`} />
+            {axis.columns.map(({ keyEvent, x, event, atMs, server, text }, i) => (
+              <g key={i} onPointerDown={() => select(keyEvent ?? event)}>
+                <title>{`#${event} at ${secondsText(atMs)}: ${text}`}</title>
+                <circle class={keyEvent && "key"} cx={x} cy={y(server)} r={keyEvent ? 5 : 2} />
+              </g>
+            ))}
+          </g>
+        </svg>
+      </div>
       <div class="overview">
         <Overview model={model} axis={axis} width={width - 225} select={select} />
         <button type="button" onClick={toggle}>

@@ -175,6 +175,11 @@ export function FieldTable({ model, states, position, choose, show }: FieldProps
           </tbody>
         ))}
       </table>
+      {fields.length === 0 && (
+        <p class="partial">
+          No fields are recorded at this event. The page has them only near the key events.
+        </p>
+      )}
       {unread.length > 0 && <p class="faint">Not read: {[...new Set(unread)].join(", ")}.</p>}
       {fieldsNote && <p class="faint">Note: {fieldsNote}.</p>}
     </div>

@@ -10,7 +10,7 @@ export function HistoryView({ tests }: { readonly tests: readonly TestHistory[] 
     );
   const widthOf = (rate: number) => ({ width: `${(100 * rate) / highest || 0}%` });
   return (
-    <section class="history">
+    <section class="history" id="history">
       <h2>Failure rates over commits</h2>
       {/* In one table, the bars of all tests have a column of the same width. */}
       <table>

@@ -1,15 +1,22 @@
 import { render } from "preact";
+import { useLayoutEffect } from "preact/hooks";
 import type { PageData } from "../data.ts";
 import { CauseView } from "./cause-view.tsx";
 import { HistoryView } from "./history-view.tsx";
 import { useRoute } from "./location.ts";
 import { readPage } from "./run-model.ts";
+import { TestTable } from "./test-table.tsx";
 
 const data = readPage();
+document.title = `${data.title} · ${data.subject} · raft-stress`;
 
 function App() {
   const [route, goTo] = useRoute();
   const cause = data.causes[route.cause - 1] ?? data.causes[0];
+  useLayoutEffect(() => {
+    const tab = document.querySelector('nav [aria-current="true"]');
+    tab?.scrollIntoView({ block: "nearest", inline: "nearest" });
+  }, [cause]);
   return (
     <>
       <div class="screen">
@@ -38,6 +45,7 @@ function App() {
           <CauseView key={route.cause} cause={cause} report={data} route={route} goTo={goTo} />
         )}
       </div>
+      {data.rows.length > 0 && <TestTable data={data} />}
       {data.history !== undefined && data.history.length > 0 && (
         <HistoryView tests={data.history} />
       )}
@@ -47,9 +55,19 @@ function App() {
 
 function Header({ data }: { data: PageData }) {
   const { command, version, subject, createdAtMs, qualifications, remarks } = data;
+  const { suffix, endedBy, shortfalls } = data.result;
+  const gaps = [...(endedBy ? [`The runs were ended by ${endedBy}`] : []), ...shortfalls];
   return (
     <header>
-      <h1>{data.title}</h1>
+      <h1>{data.title + suffix}</h1>
+      {gaps.length > 0 && (
+        <p class="incomplete">
+          <b>{endedBy === "--for" && shortfalls.length === 0 ? "" : "Incomplete: "}</b>
+          {gaps.join("; ")}
+        </p>
+      )}
+      {data.rows.length > 0 && <Jump to="tests" text="Table of tests" />}
+      {!!data.history?.length && <Jump to="history" text="Failure rates over commits" />}
       <p>
         <code>{command}</code>
       </p>
@@ -69,6 +87,19 @@ function Header({ data }: { data: PageData }) {
       />
       <Notes title="About these runs" texts={remarks} />
     </header>
+  );
+}
+
+/** It is no link, because the address holds the selection. */
+function Jump({ to, text }: { readonly to: string; readonly text: string }) {
+  return (
+    <button
+      type="button"
+      class="jump"
+      onClick={() => document.getElementById(to)!.scrollIntoView()}
+    >
+      {text} ↓
+    </button>
   );
 }
 

@@ -25,6 +25,12 @@ export function packetOf({ detail, content }: TimelineEntry): PacketDetail | und
   return { kind: stage, call, method, peer: peer?.server ?? -1, fields: {} };
 }
 
+/** Reports whether an entry is a message to or from a server that a text names. */
+export function hasNamedPeer(entry: TimelineEntry, text = ""): boolean {
+  const peer = packetOf(entry)?.peer;
+  return peer !== undefined && new RegExp(String.raw`\bS${peer}\b`).test(text);
+}
+
 /** Reports whether a scope has all messages between servers from one instant to another. */
 export function isRecorded({ windows, query }: Scope, from: Instant, to: Instant): boolean {
   return query !== undefined || to.event <= (windowAt({ windows }, from.event)?.[1] ?? -1);

@@ -111,7 +111,7 @@ function LoadedRun({ run, model, select, route, goTo, ...props }: LoadedProps) {
   const hasSource = Object.keys(run.sources ?? {}).length > 0;
   const source = (
     <>
-      <Selection entries={entries} position={position} field={field} />
+      <Selection entries={entries} position={position} field={field} about={keyEvent?.text} />
       {hasSource && (
         <SourceView
           key={event}

@@ -58,7 +58,8 @@ export function ServerTable({ model, position }: TableProps) {
         <tbody>
           {current.map((state, server) => {
             const shown = state?.shown;
-            const conditions = [roleText(shown), conditionOf(state), faultsAt(spans, server, atMs)];
+            const role = state?.isUp ? roleText(shown) : undefined;
+            const conditions = [role, conditionOf(state), faultsAt(spans, server, atMs)];
             return (
               <tr key={server} class={state?.isUp ? (shown?.role ?? "") : "down"}>
                 <th>S{server}</th>
@@ -112,8 +113,12 @@ function conditionOf(state: LaneState | undefined): string | undefined {
   return state.isConnected ? undefined : "cut off";
 }
 
-const roleText = ({ own, role }: ShownState = {}) =>
-  own ? own.role?.replace(/^"(.*)"$/, "$1") : role;
+/** Where only the number of a role is recorded, messages may show what it means. */
+function roleText({ own, role }: ShownState = {}): string | undefined {
+  const text = own?.role?.replace(/^"(.*)"$/, "$1");
+  if (text === undefined || !/^\d+$/.test(text)) return own ? text : role;
+  return role ?? `unknown (${text})`;
+}
 
 function voteText(shown: ShownState | undefined): string {
   if (shown?.own) return shown.own.vote ?? "";

@@ -1,6 +1,7 @@
 // Chooses the entry and the source lines that stand for an event.
 import { endOfEvent, pathEndsWith, placesOf, type TimelineEntry } from "@raft-stress/timeline";
 import type { PackedRun } from "../data.ts";
+import { hasNamedPeer, packetOf } from "./messages.ts";
 import { placeInFull } from "./places.ts";
 import type { KeyEvent, RunModel } from "./run-model.ts";
 
@@ -24,13 +25,18 @@ export function positionOf(model: RunModel, event: number, keyEvent: KeyEvent | 
   const { place, server } = keyEvent ?? {};
   const isOfServer = (it: TimelineEntry) => it.event === event && it.server === server;
   const isShared = entries.some(isOfServer) && entries.some(isOfOtherServer(event, server));
-  const isOwn = (it: TimelineEntry) => (isShared ? isOfServer(it) : it.event === event);
+  // A leader sends to all its peers in one event, and from the same line.
+  const named = entries.find((it) => it.event === event && hasNamedPeer(it, keyEvent?.text));
+  const isOtherMessage = (it: TimelineEntry) =>
+    named !== undefined && packetOf(it) !== undefined && !hasNamedPeer(it, keyEvent?.text);
+  const isOwn = (it: TimelineEntry) =>
+    (isShared ? isOfServer(it) : it.event === event) && !isOtherMessage(it);
   const isAtLine = (it: TimelineEntry) => isOwn(it) && isAt(placesOf(model, it)[0], place);
   const found = [
     entries.findIndex((it) => it.isAnchor && isAtLine(it)),
     entries.findLastIndex(isAtLine),
     entries.findIndex((it) => isOwn(it) && placesOf(model, it).some((each) => isAt(each, place))),
-    isShared ? entries.findLastIndex(isOwn) : -1,
+    isShared || named ? entries.findLastIndex(isOwn) : -1,
   ];
   return found.find((position) => position !== -1) ?? endOfEvent(model, event);
 }

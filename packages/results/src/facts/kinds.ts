@@ -108,6 +108,8 @@ export const factKinds = {
   vetFindings: kind({}),
   /** A race in the course's tester has ended a run, which is not counted. */
   testerRace: kind({}),
+  /** A passing run of a lab has printed a warning, as the course's tester does. */
+  testerWarning: kind({ text }, { mergedBy: [] }),
   /** A slow line, as --slow-lines names it, has delayed a goroutine. */
   slowed: kind({ source: text, line: text }, { mergedBy: ["line"] }),
 

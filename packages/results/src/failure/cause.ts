@@ -37,6 +37,11 @@ function formsOf(message: string) {
   return latest;
 }
 
+/** Returns a message for `RunFailure.wholeMessage`, without its middle if it is very long. */
+export const keptMessage = (message: string) => ({
+  wholeMessage: copyOf(withoutMiddle(message, 10_000)),
+});
+
 const copyOf = (slice: string): string => structuredClone(slice);
 
 /** Returns the start of Go's panic for a late `t.Log`, without the logged text; else undefined. */

@@ -215,6 +215,8 @@ export interface RunFailure {
   readonly stalls?: readonly InjectedStall[];
   /** The next few lines of a multi-line message. */
   readonly excerpt?: readonly string[];
+  /** Set if `reason` and `excerpt` have only a part of the message. See `keptMessage`. */
+  readonly wholeMessage?: string;
   /** The subtests that failed in this way, such as `TestSave/memory`. */
   readonly subtests?: readonly string[];
   /** For a run that timed out, the virtual time at which its test began to wait. */

@@ -66,7 +66,7 @@ export const failure = fields(
     delivery: v.object({ event: number, goroutine: number, file: text, line: number }),
     ...{ property: text, source: text, evidence: v.array(evidence), knownBug },
     ...{ expected: text, seen: text, excerpt: texts, timeline: texts, notes: texts },
-    ...{ explanation, story, state, proof },
+    ...{ wholeMessage: text, explanation, story, state, proof },
     ...{ plan: texts, planLinesBefore: number, planFaults: v.array(number) },
   },
 );

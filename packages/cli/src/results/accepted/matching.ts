@@ -144,7 +144,9 @@ function couldHaveOccurred(
   test: NamedTest,
   causes: TestTally["causes"],
 ): boolean {
-  if (!namesTest(entry, test) || causes.has(otherCauses)) return false;
+  const mayHideIt = ({ cause, id }: CauseCount) =>
+    cause === otherCauses || id?.check === noMessage.check;
+  if (!namesTest(entry, test) || [...causes.values()].some(mayHideIt)) return false;
   const selected = `${selectedName(test)}/`;
   return (entry.subtests ?? [entry.test]).every((name) => `${name}/`.startsWith(selected));
 }

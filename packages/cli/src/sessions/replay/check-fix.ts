@@ -67,7 +67,9 @@ function acceptUnchecked(tally: Tally, results: readonly StoredResults[]): void 
       for (const { found } of cause.tests) isChecked.add(found.cause, causes.includes(cause));
   for (const found of rowsOf(tally).flatMap(({ causes }) => [...causes.values()])) {
     const matches = isChecked.get(found.cause);
-    if (matches.length > 0 && !matches.includes(true))
+    // An accepted failure that is checked has not been fixed, whatever its rate in these few runs.
+    if (matches.includes(true)) found.acceptedFor = undefined;
+    else if (matches.length > 0)
       found.acceptedFor ??= "the old code had it too, and it is not the cause of the log";
   }
 }

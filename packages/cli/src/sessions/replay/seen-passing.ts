@@ -12,11 +12,13 @@ export function unseenPass(result: RunResult, { results, before }: Demand): stri
   const isOwn = ({ test }: { readonly test?: string | undefined }) => test === before.test.name;
   const old = [...results.tally.facts].filter(isOwn);
   const [tests, oldTests] = [countIn(facts, "runnerTests"), countIn(old, "runnerTests")];
-  if (oldTests === undefined) return undefined;
+  // A runner that has named only its failed tests may not have counted the others.
+  if (oldTests === undefined && before.unnamedRuns === 0) return undefined;
   if (tests === undefined)
-    return "printed no summary of their tests; let the runner write a report to {junit}";
-  const hasMoreSkips = countIn(facts, "runnerSkips")! > countIn(old, "runnerSkips")!;
-  return tests < oldTests || hasMoreSkips ? "skipped or lacked a test of the old code" : undefined;
+    return "printed no whole summary of their tests; show all output, or write a report to {junit}";
+  const hasMoreSkips = countIn(facts, "runnerSkips")! > (countIn(old, "runnerSkips") ?? 0);
+  const isSmaller = tests < (oldTests ?? 1) || hasMoreSkips;
+  return isSmaller ? "skipped or lacked a test of the old code" : undefined;
 }
 
 function countIn(facts: readonly CommandFact[], kind: "runnerTests" | "runnerSkips") {

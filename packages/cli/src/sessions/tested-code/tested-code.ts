@@ -22,10 +22,10 @@ export async function watchCode(
   { checkout }: Subject,
   suite: Suite,
 ): Promise<WatchedCode> {
-  const { shard, output, resume } = session.options;
+  const { shard, output, resume, exec } = session.options;
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
   // Listing the files takes time, so -o does it only if nothing else identifies the code.
-  const needsFiles = shard ?? resume ?? (suite.sources === undefined ? output : undefined);
+  const needsFiles = shard ?? resume ?? (exec && output);
   if (!needsFiles || checkout === undefined)
     return { atStart: { sources }, atEnd: () => ({ sources }) };
   const { watchFiles } = await import("./watched-files.ts");

@@ -57,6 +57,10 @@ export function factsOf(
       "--clock real";
     facts.push({ kind: "omission", topic: "left-out files", text });
   }
+  // Only a lab has `gaps`.
+  const isLabPass = run.gaps !== undefined && run.verdict.outcome === "pass";
+  const warning = isLabPass && /(?<=^|\.\.\.)warning: .{1,200}/m.exec(run.output.toString());
+  if (warning) facts.push({ kind: "testerWarning", text: warning[0] });
   facts.push(...discardedFacts(run.discardedChange));
   for (const line of run.pollingLoops ?? []) facts.push({ kind: "pollingLoop", line });
   if (isBusy(run))

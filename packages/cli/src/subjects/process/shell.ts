@@ -1,5 +1,6 @@
 // Chooses the shell for --shell and --before.
 
+import { existsSync } from "node:fs";
 import { isExecutable } from "@raft-stress/system/files";
 import { pathsOnPath } from "@raft-stress/system/paths";
 
@@ -37,7 +38,8 @@ export function shellWords(
   const hasPipefail =
     readers.some(({ text, isPiped }) => !isPiped && readsToEnd.test(text)) ||
     (pipesRunner && isRunner(all[0]!.text) && !readers.some(({ text }) => stopsReading.test(text)));
-  if (!hasPipefail) return ["/bin/sh", "-c", line];
+  const isSupported = bash !== undefined || !existsSync("/bin/dash");
+  if (!hasPipefail || !isSupported) return ["/bin/sh", "-c", line];
   // Status 141 is that of SIGPIPE, which ends `yes` in `yes | ./test | tee log`.
   const script = all.map(({ text, end, isPiped }, i) =>
     isPiped && !readsToEnd.test(all[i + 1]?.text ?? "") && !isCompound.test(text)

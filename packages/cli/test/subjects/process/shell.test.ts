@@ -1,8 +1,8 @@
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { shellWords } from "../../../src/subjects/process/shell.ts";
 
+const source = new URL("../../../src/subjects/process/shell.ts", import.meta.url).pathname;
 const isRunner = (text: string) => text.startsWith("sh ");
 const runner = "sh -c 'seq 99999; exit 3'";
 
@@ -27,9 +27,9 @@ it.runIf(has("sh", "coreutils")).each([
   ["false || cat /dev/null", false],
   ["false | sed 's/a| tee//'", false],
 ])("`%s` fails: %s", async (command, fails) => {
-  // This file is loaded with a PATH that has no bash.
-  const args = shellWords(command, isRunner).slice(1);
-  const shell = args.includes("pipefail") ? "bash" : "sh";
+  // Other tests may have loaded it with a PATH that has no bash.
+  const { shellWords } = await import(`${source}?withBash`);
+  const [shell, ...args] = shellWords(command, isRunner);
   const { failed, stderr } = await execa(shell, args, { reject: false, stdout: "ignore" });
   expect([failed, /syntax/.test(stderr)]).toEqual([fails, false]);
 });

@@ -2,6 +2,7 @@
 import {
   causeOf,
   foundBy,
+  keptMessage,
   lastError,
   type NewFailure,
   type RunFailure,
@@ -147,6 +148,7 @@ function failureOf({ text, stack }: RunnerMessage, project: Project): NewFailure
     cause,
     reason,
     ...(excerpt.length > 0 && { excerpt }),
+    ...(rest.length > maxExcerptLines && keptMessage(text)),
     ...(sites.length > 0 && { sites }),
   };
   return withFormer(failure, "callingLine", withoutCaller);

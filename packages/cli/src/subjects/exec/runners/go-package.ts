@@ -1,4 +1,5 @@
 // Splits the output of one Go package among its top-level tests.
+import { unspecificCause } from "@raft-stress/results";
 import type { Project } from "../../../results/fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
 import { goTestFailure } from "../failures/go-output.ts";
@@ -43,6 +44,10 @@ export function testsOfPackage(given: GoPackage, project: Project): RunnerReport
     const failure =
       result === "FAIL" && goTestFailure(isRaceElsewhere ? text : output, name, project);
     cases.push({ ...ended, passedSubtests, ...(failure && { failure }) });
+  }
+  if (hasFailed && text.trim() === "" && !line.includes("[")) {
+    const crash = unspecificCause(`the output does not say why ${target} has failed`);
+    return { cases, isComplete: false, hasUnnamed: true, crash };
   }
   const hasStopped = hasFailed && line !== "" && !/^(?:FAIL|PASS)$/m.test(text);
   const hasUnnamed = !isVerbose && !line.includes("[");

@@ -33,7 +33,7 @@ export const goTest: Runner = {
   },
   withRaceDetector: (command) => withFlags(command, "-race"),
   advice: "--go DIR runs Go tests in a simulation, which is faster and replays each failure",
-  readSummary(output, { command, isAlone, isCut }) {
+  readSummary(output, { command, isAlone, isCut, isFiltered }) {
     if (isAlone && / -c(?: |$)/.test(command) && output === "") return [{}];
     const isGo = isAlone && !command.includes(" -test.");
     const all = packagesIn(output);
@@ -42,7 +42,11 @@ export const goTest: Runner = {
       const started = matchCount(text, /=== RUN {3}[^\s/]+$/gm);
       const ended = (result: string) =>
         matchCount(text, new RegExp(`--- ${result}: [^\\s/]+ \\(`, "g"));
-      const [passed, skipped, packages] = [ended("PASS"), ended("SKIP"), Number(started === 0)];
+      const [passed, skipped, packages] = [
+        ended("PASS"),
+        ended("SKIP"),
+        Number(!started || isFiltered),
+      ];
       // If Go's own exit status is 0, a test has printed this line.
       if (isGo && line.startsWith("FAIL")) return { passed: started - skipped, skipped };
       // The package counts as one failure, so all other tests that it has run count as passed.
@@ -52,7 +56,7 @@ export const goTest: Runner = {
       if (isCached) return { cached: Number(!executed.has(name)) };
       if (/\[no test/.test(line)) return {};
       const isVerbose = line === "" || (isGo && !command.includes("-v=false"));
-      if (isCut || (started === 0 && (!isVerbose || /^Benchmark/m.test(text))))
+      if (isCut || isFiltered || (started === 0 && (!isVerbose || /^Benchmark/m.test(text))))
         return { passed: 1, packages: 1 };
       const hasEnded = /PASS$/m.test(text) || ended("[A-Z]+") >= started;
       return { passed, skipped, unfinished: Number(!hasEnded) };

@@ -57,10 +57,11 @@ export const countNames = [
 interface OutputSource {
   /** The command of --exec. */
   readonly command: string;
-  /** Whether the command does nothing but start this runner, and shows all that it prints. */
+  /** Whether the command does nothing but start this runner. */
   readonly isAlone: boolean;
   /** Whether the middle of the output is missing, because it is too long. */
   readonly isCut?: boolean | undefined;
+  readonly isFiltered: boolean;
 }
 
 /** `output` is plain text. */

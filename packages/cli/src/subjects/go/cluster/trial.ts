@@ -229,13 +229,15 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
       ...(end === "stalled" ? lastLines(run) : []),
     ].join("\n");
   const interventions = interventionLines(failure, run);
+  const ofFollower = failure.notes?.filter((note) => note.includes("a follower of")) ?? [];
   // Omit the servers' last log lines here, because they are from long after the wrong read.
   if (id?.check === "linearizability" || id?.check === "lost-write")
     return [
       `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
-      ...reason.split("\n").map((line) => `  ${line}`),
+      ...[...reason.split("\n"), ...ofFollower].map((line) => `  ${line}`),
       ...exitLines,
       ...interventions,
+      ...(ofFollower.length > 0 ? ["A follower may answer reads from a state that lags."] : []),
       ...(interventions.length > 0 ? ["A later leader may lack what an earlier one applied."] : []),
       "A server may have acknowledged a write before it was committed and applied. If that is " +
         "intended, make Write poll until the value is readable.",

@@ -8,10 +8,7 @@ import * as fs from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  pytestVariables,
-  vitestArguments,
-} from "../../../../dist/subjects/exec/runners/name-tests.js";
+import { withRunners } from "../../../../dist/subjects/exec/invocation.js";
 import { recipes, scenarios } from "./recipes.mjs";
 
 /** @typedef {import("./recipes.mjs").Recipe} Recipe */
@@ -98,15 +95,15 @@ function recordScenario(name, recipe, scenario, work) {
   const TMPDIR = fs.mkdtempSync(join(work, "tmp"));
   const junit = join(TMPDIR, "junit-report.xml");
   const own = recipe.command.replaceAll("{junit}", junit).replaceAll("{worker}", "0");
-  const command = [
+  const command = withRunners(
     retries ? own.replace(/(?= -- )|$/, ` ${recipe.retry}`) : own,
-    ...vitestArguments(recipe.command.split(" "), root),
-  ].join(" ");
+    (text, runner) => runner.withTestNames?.(text, root) ?? text,
+  );
   // Compiled tests fail to load by not compiling, or by not existing.
   const isBroken = fault === "load";
   if (isBroken && name === "ctest") fs.rmSync(join(root, "build", "ledger_test"));
   const { output, ...ending } = run(recipe.shell ? command : `exec ${command}`, root, {
-    ...pytestVariables(recipe.command),
+    ...(name === "pytest" && { PYTEST_ADDOPTS: "-o verbosity_test_cases=1" }),
     ...(isBroken && { BROKEN: "1" }),
     RETRIES: retries ? "1" : "0",
     FAULT: fault,
