@@ -5,6 +5,7 @@ import { assertionLines } from "../results/qualifications/assertions.ts";
 import { coveredLines } from "../results/qualifications/covered.ts";
 import { inherentGapLines, missedInvariantLines } from "../results/qualifications/invariants.ts";
 import { comparedFieldLines, stateCheckedLines } from "../results/qualifications/state-checks.ts";
+import { onlyExitStatus } from "../results/qualifications/tests.ts";
 import type { Tally } from "../results/tally.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import { caseLines } from "./case-lines.ts";
@@ -29,6 +30,7 @@ export function remarks(tally: Tally, isWhole = true): readonly string[] {
     ...comparedFieldLines(tally),
     ...testerWarnings(tally),
     ...caseLines(tally),
+    ...onlyExitStatus(tally, false).map(({ text }) => text),
     ...distinct(tally.facts.of("runnerAdvice")).map(({ text }) => text),
     ...discardedLines(tally),
     ...new Set([...pollingLines(tally), ...busyLines(tally)]),

@@ -66,8 +66,8 @@ describe.runIf(has("coreutils"))("kept logs of a TypeScript test and a command",
 
   it("fail --strict if a requested check does not apply to one of them", async () => {
     const { text, exitCode } = await run("replay kept -n 1 -r --strict --json all");
-    expect(text).toContain("command.LOG: --race has no effect: it does not apply to --exec");
-    expect(text).toContain("simulated.log: --race overrides the log, which has no --race");
+    expect(text).toContain("--race has no effect: '");
+    expect(text).toContain("--race overrides the log, which has no --race");
     expect(json("all")[0].race).toBeUndefined();
     expect(exitCode).toBe(5);
   });

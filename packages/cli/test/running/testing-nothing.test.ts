@@ -144,11 +144,14 @@ func TestBackup2B(t *testing.T) { t.Fatal("broken") }
 });
 
 describe.runIf(has("linux", "coreutils"))("under --exec", () => {
-  const idleMake = { make: "echo \"make: 'test' is up to date.\"" };
+  const idleMake = { "make.cjs": "console.log(\"make: 'test' is up to date.\")" };
 
   it.each([
     { ...way("a pipe hides a missing runner", "--shell", 1, /127/), command: "pytset | cat" },
-    { ...way("make has nothing to do", "", 1, /no test/, { files: idleMake }), command: "sh make" },
+    {
+      ...way("make has nothing to do", "", 1, /no test/, { files: idleMake }),
+      command: "node make.cjs",
+    },
   ])("$way: status $status", (given) => expectNoPass({}, ["--exec", given.command], given));
 
   it("a pipe hides a failed build: status 3", () =>

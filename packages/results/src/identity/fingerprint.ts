@@ -78,11 +78,14 @@ export function differences(stored: Fingerprint, found: Occurrence): readonly Di
     message: !isSame,
     code: anchor !== undefined && !isAtAnchor(anchor, found.code),
     line: anchor === undefined && linesBefore !== "" && linesBefore !== linesNow,
-    // The failure of a test has no exit status, although that of its command has one.
-    exitStatus: exitStatus !== undefined && exitStatus !== (found.exitStatus ?? exitStatus),
+    exitStatus: exitStatus !== undefined && exitStatus !== found.exitStatus && !isOfTest(found),
   };
   return (Object.keys(differs) as Difference[]).filter((part) => differs[part]);
 }
+
+/** The failure of a test has no exit status, so it matches an entry of its command with any. */
+const isOfTest = ({ exitStatus, id }: Occurrence) =>
+  exitStatus === undefined && !!id?.location && !/^(?:timeout|signal)/.test(id.check ?? "");
 
 function compareMessages(stored: Fingerprint, found: Occurrence) {
   const { id, pattern, cause, anchor } = stored;

@@ -57,11 +57,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     ...unsatisfiedAssertions(tally),
   ],
   notExercised: idleWorkloads,
-  limits: (tally) => [
-    ...unobservedRequirements(tally),
-    ...stateLimits(tally),
-    ...onlyExitStatus(tally, false),
-  ],
+  limits: (tally) => [...unobservedRequirements(tally), ...stateLimits(tally)],
   skippedTests: (tally) => [
     ...skippedTests(tally),
     ...testList("Skipped by test.skip", declaredSkips(tally)),

@@ -61,7 +61,8 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
 }
 
 /** Returns the command with the arguments and variables that its runners need. Throws UserError. */
-async function forRunners(given: string, directory: string, { options, request }: OpenRequest) {
+async function forRunners(given: string, directory: string, opened: OpenRequest) {
+  const { options, request, warn } = opened;
   const started = new Set<Runner>();
   const named = withRunners(given, (text, runner) => {
     started.add(runner);
@@ -70,11 +71,12 @@ async function forRunners(given: string, directory: string, { options, request }
   const command = options.race
     ? withRunners(named, (text, { withRaceDetector }) => withRaceDetector?.(text) ?? text)
     : named;
-  if (options.race && command === named)
-    throw new UserError(
-      `--race: '${given}' starts no test runner with a race detector itself, or hides its ` +
-        "output. Turn the detector on in the command, and leave out --race",
-    );
+  const lacksDetector = options.race && command === named;
+  const why = `'${given}' starts no test runner with a race detector itself, or hides its output`;
+  // The other logs of a replay may have one.
+  if (lacksDetector && request.loggedCommands) warn(`--race has no effect: ${why}`, "checksOff");
+  else if (lacksDetector)
+    throw new UserError(`--race: ${why}. Turn the detector on in the command, without --race`);
   // Variables may also change other programs, so they are set only if needed.
   const asked = runners.filter(
     (runner) =>
@@ -83,7 +85,12 @@ async function forRunners(given: string, directory: string, { options, request }
   );
   const all = await Promise.all(asked.map(({ namingVariables }) => namingVariables?.(directory)));
   const advice = [...started].flatMap(({ advice }) => advice ?? []);
-  return { command, variables: Object.assign({}, ...all) as Variables, advice };
+  return {
+    command,
+    variables: Object.assign({}, ...all) as Variables,
+    advice,
+    hasDetector: command !== named,
+  };
 }
 
 const isRunner = (text: string) => runnerOf(text) !== undefined || packageCommand.test(text);
@@ -98,7 +105,7 @@ async function execTarget(
   const { directory } = project;
   const readJunit = given.includes("{junit}") ? await junitReader() : undefined;
   const invocation = invocationOf(given, directory);
-  const { command, variables, advice } = await forRunners(given, directory, opened);
+  const { command, variables, advice, hasDetector } = await forRunners(given, directory, opened);
   const notes = advice.map((text) => ({ kind: "runnerAdvice", text }) as const);
   const launch = (job: ExternalJob, keepDirectory?: string): ProcessSpec => {
     const { test, seed, iteration, worker, artifacts } = job;
@@ -118,7 +125,7 @@ async function execTarget(
     return { file: file!, args, directory, variables, unlistedVariables };
   };
   return {
-    subject: `--exec ${given}${options.race ? " with the race detector" : ""}`,
+    subject: `--exec ${given}${hasDetector ? " with the race detector" : ""}`,
     timeoutMs,
     launch,
     judge({ test, artifacts }, ending, log, limits) {

@@ -187,6 +187,13 @@ describe("a stored failure", () => {
     expect(differences(stored, { ...found, id: {}, ...change })).toEqual([part]);
   });
 
+  it("with an exit status matches the failure of a test, but no timeout of its command", () => {
+    const stored = { ...fingerprintOf(found), pattern: "*" };
+    const withId = (more: object) => ({ ...found, exitStatus: undefined, id: { ...id, ...more } });
+    expect(differences(stored, withId({}))).toEqual([]);
+    expect(differences(stored, withId({ check: "timeout" }))).toEqual(["exitStatus"]);
+  });
+
   it("is tied to its line number only if its source is unknown", () => {
     const moved = { ...found, id: { ...id, location: "a.py:4" } };
     expect(differences(fingerprintOf(found), moved)).toEqual([]);
