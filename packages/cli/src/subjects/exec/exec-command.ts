@@ -46,11 +46,12 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   const project = new Project(request.directory);
   setCheckouts([project.root]);
   const target = await execTarget(command, project, opened);
+  const used = { ...opened, options: { ...options, race: target.checks !== undefined } };
   // The patterns are the names of the rows in the table.
   const names = request.patterns.length > 0 ? request.patterns : [rowName(command, words[0])];
   const tests = [...new Set(names)].map((name) => namedTest("exec", name));
   return {
-    ...processSuite(opened, target, new Scratch(), async () => tests),
+    ...processSuite(used, target, new Scratch(), async () => tests),
     // Failure locations from the test report are relative to the project root.
     codeOf: (test, location) =>
       failingCode(
@@ -126,6 +127,7 @@ async function execTarget(
   };
   return {
     subject: `--exec ${given}${hasDetector ? " with the race detector" : ""}`,
+    ...(hasDetector && { checks: ["raceDetector"] }),
     timeoutMs,
     launch,
     judge({ test, artifacts }, ending, log, limits) {
