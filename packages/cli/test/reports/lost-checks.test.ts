@@ -13,7 +13,7 @@ it("says how to get the tests that a runner has left out after a failure", () =>
   const tally = emptyTally(someTests);
   tally.facts.add({ kind: "lostCheck", check: laterTests, test: someTests[0]!.name, runs: 4 });
   expect(lostCheckLines(tally)).toEqual([
-    expect.stringMatching(/^4 runs stopped at a failed test, .* --no-fail-fast$/),
+    expect.stringMatching(/^4 runs stopped at a failed test, .* keep going, .*$/),
   ]);
 });
 

@@ -80,7 +80,9 @@ export function withFailuresOf(
     const updated = hasEarlierRuns ? existing : updateEntry(existing, test, found);
     let entry = JSON.stringify(updated) === JSON.stringify(existing) ? existing : updated;
     const counts = countsOf(entry);
-    if (hasOtherSubtest(entry, found) || isTooFrequent(entry, counts)) {
+    // A limit below 100% promises passes: see `neverPassing`.
+    const hasNoPass = counts.failed === counts.total && rateOf(entry) < 1;
+    if (hasOtherSubtest(entry, found) || isTooFrequent(entry, counts) || hasNoPass) {
       entry = widenEntry(entry, found, counts);
       print(`widened, up to ${entry.maxRate ?? "100%"}: ${labelOf(entry)}`);
     } else if (entry !== existing) print(`updated ${labelOf(entry)}`);

@@ -22,7 +22,9 @@ export async function watchCode(
   { checkout }: Subject,
   suite: Suite,
 ): Promise<WatchedCode> {
-  const { shard, output, resume, exec } = session.options;
+  const { shard, output, resume } = session.options;
+  // The request of a suite of logs names no code.
+  const { exec } = session.request.options;
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
   // Listing the files takes time, so -o does it only if nothing else identifies the code.
   const needsFiles = shard ?? resume ?? (exec && output);
