@@ -98,7 +98,7 @@ func assignmentNotes(f *File, statement ast.Stmt, raft typeSet) (hooks string) {
 		if owner := ownerOf(f, each.target, raft); owner != "" {
 			hooks += fmt.Sprintf(`; raftStressNote%s("set", %q, %q, %s)`,
 				wholeIfShort(f.pkg.info.TypeOf(each.target)), each.operation(), owner,
-				described(f, each.target, targetsOf(statement)))
+				described(f, each, targetsOf(statement)))
 		}
 	}
 	return hooks
@@ -118,7 +118,7 @@ func storeNote(f *File, store write, assigned []ast.Expr, raft typeSet) string {
 	}
 	text, indices := withoutIndices(store.target)
 	return fmt.Sprintf(`; raftStressNote("set", "set", %q, %q, %s)`,
-		owner, text, strings.Join(append([]string{known}, indices...), ", "))
+		owner, text+constantSuffix(f, store), strings.Join(append([]string{known}, indices...), ", "))
 }
 
 // noteDecode notes the field that a call decodes.
@@ -141,16 +141,6 @@ func isPlainStore(set write) bool {
 	name := lastName(set.call.Fun)
 	return name == "Store" && len(set.call.Args) == 1 ||
 		integerStore.MatchString(name) && len(set.call.Args) == 2
-}
-
-// storedBy returns the target of a plain store, and nil for any other call.
-func (p *Package) storedBy(call *ast.CallExpr) ast.Expr {
-	for _, each := range p.writesOf(call, anySetter) {
-		if isPlainStore(each) {
-			return each.target
-		}
-	}
-	return nil
 }
 
 // wholeIfShort returns "Whole" for a short array of numbers, such as the groups of the shards.
@@ -251,16 +241,25 @@ func rootOf(expression ast.Expr) (root *ast.Ident, isField bool) {
 
 // described returns the arguments of a note: the text of a target, its value or nil, and the values
 // of the indices that are empty in the text.
-func described(f *File, target ast.Expr, targets []ast.Expr) string {
+func described(f *File, assignment write, targets []ast.Expr) string {
+	target, suffix := assignment.target, constantSuffix(f, assignment)
 	if !canRepeat(f, target, targets) {
-		return fmt.Sprintf("%q, nil", types.ExprString(target))
+		return fmt.Sprintf("%q, nil", types.ExprString(target)+suffix)
 	}
 	value := "nil"
 	if isState(f.pkg.info.TypeOf(target)) {
 		value = types.ExprString(target)
 	}
 	text, indices := withoutIndices(target)
-	return strings.Join(append([]string{strconv.Quote(text), value}, indices...), ", ")
+	return strings.Join(append([]string{strconv.Quote(text + suffix), value}, indices...), ", ")
+}
+
+// constantSuffix returns " = leader" for rf.role = leader, and "" unless a constant is assigned.
+func constantSuffix(f *File, w write) string {
+	if constant := constantIn(f, w.value); constant != nil && (w.is(assigns) || w.call != nil) {
+		return " = " + constant.Name()
+	}
+	return ""
 }
 
 // withoutIndices returns a.b[].d and c for a.b[c].d.

@@ -22,7 +22,7 @@ func placeNotes(p *Package) {
 		// The network needs no hooks here, because ../runtime/network.go makes its notes.
 		return
 	}
-	raft, tables := raftTypes(p), tablesIn(p)
+	raft := raftTypes(p)
 	p.functions(func(f *File, function *ast.FuncDecl) {
 		if signature := p.signatureOf(function); signature != nil {
 			labelConstructor(f, function, signature)
@@ -33,7 +33,6 @@ func placeNotes(p *Package) {
 		ast.Inspect(declaration, func(node ast.Node) bool {
 			notePath(f, node)
 			noteStatements(f, node)
-			noteElements(f, node, tables)
 			noteSends(f, node, isApplied)
 			noteEncoded(f, node, known)
 			labelTimer(f, node)
@@ -65,7 +64,6 @@ func placeNotes(p *Package) {
 			noteHistory(f, statement)
 		}
 	})
-	noteCode(p, raft)
 }
 
 // Literals of log entries are not noted: loops make many, and the assignment of the log follows.

@@ -2,7 +2,12 @@
 
 package main
 
-import "go/ast"
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"sort"
+)
 
 // statementsIn returns the statements directly in a node. Others can be inserted between them.
 func statementsIn(node ast.Node) []ast.Stmt {
@@ -79,4 +84,43 @@ func inspectOwn(statement ast.Node, visit func(ast.Node)) {
 		}
 		return isOwn
 	})
+}
+
+// A keySet contains names.
+type keySet map[string]bool
+
+func (set keySet) addAll(others keySet) {
+	for key := range others {
+		set[key] = true
+	}
+}
+
+func (set keySet) sorted() []string {
+	list := []string{}
+	for key := range set {
+		list = append(list, key)
+	}
+	sort.Strings(list)
+	return list
+}
+
+func withoutAddress(expression ast.Expr) ast.Expr {
+	if address, ok := expression.(*ast.UnaryExpr); ok && address.Op == token.AND {
+		return address.X
+	}
+	return expression
+}
+
+// structName returns T if t is a struct type T with fields, or points to one, and otherwise "".
+func structName(t types.Type) string {
+	t = withoutPointer(t)
+	if alias, ok := t.(interface{ Rhs() types.Type }); ok {
+		t = alias.Rhs()
+	}
+	if declared, ok := t.(*types.Named); ok {
+		if fields, ok := t.Underlying().(*types.Struct); ok && fields.NumFields() > 0 {
+			return declared.Obj().Name()
+		}
+	}
+	return ""
 }

@@ -4,7 +4,6 @@ import { has } from "../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../../engine/src/build/go-tool.ts";
 import { type HookedPackage, placeHooks } from "../../engine/src/build/hooks.ts";
 import { hooksProgram } from "../src/hook-sources.ts";
-import type { CodeSite } from "../src/recorder/code.ts";
 import type { StepSite } from "../src/recorder/records.ts";
 
 function folder(name: string, text: string, helpers: readonly string[]): HookedPackage {
@@ -94,6 +93,7 @@ describe.runIf(has("go"))("hooks", () => {
     [...text.matchAll(/raftStressNote\("set", (.*?)\)[; ]/g)].map(([, each]) => each).join(" and ");
 
   it.each([
+    ["const one = 1; r.n = one", '"set", "raft", "r.n = one", r.n'],
     ["r.n++", '"set", "raft", "r.n", r.n'],
     ["r.next[r.n] = 1", '"set", "raft", "r.next[]", r.next[r.n], r.n'],
     ["r.log.base = 1", '"set", "raft", "r.log.base", r.log.base'],
@@ -129,59 +129,11 @@ describe.runIf(has("go"))("hooks", () => {
     expect(/"\+wrote"|raftStressWrote/.test(await noted(statement))).toBe(isCompared);
   });
 
-  /** Returns the sites of some statements, each as `TEXT: WRITES <- READS ! SKIPS`. */
-  async function sitesOf(statements: string, more = "") {
-    const text = await noted(statements, `func (r *R) GetState(); ${more};`);
-    const sites: CodeSite[] = JSON.parse(JSON.parse(/"code", (".*")\) \}/.exec(text)![1]!));
-    return sites.map(
-      ({ text = "", writes = [], reads, skips }) =>
-        `${text}: ${writes} <- ${reads}${skips ? ` ! ${skips.join(" / ")}` : ""}`,
-    );
-  }
-
-  it.each([
-    ["a := r.log.base; b := a + 1; r.n = b", "r.n: R.n <- L.base"],
-    ["c := 0; for _, x := range r.next { if x > 0 { c++ } }; r.n = c", "r.n: R.n <- R.next"],
-    ["r.n = r.last(m[0])", "r.n: R.n <- L.base,Start$1"],
-    ["var s interface{ base() int }; r.n = s.base()", "r.n: R.n <- L.base"],
-    ["c := make(chan int); go func() { c <- r.log.base }(); r.n = <-c", "r.n: R.n <- L.base"],
-    ["r.last(r.n)", ": last$0 <- R.n"],
-    ["r.log = nil", "r.log: L.*,R.log <- "],
-    ["var x int; D{}.Decode(&x); r.n = x", "r.n: R.n <- saved"],
-    ["r.write(e); r.n = w.Bytes()", "r.n: R.n <- L.base"],
-    ["_ = Reply{ok: r.n > 0}", ": ~Reply.ok <- R.n"],
-    ["if !reply.ok { return }; r.n++", "reply.ok:  <- ~Reply.ok ! R.n / "],
-    ["if r.n > 0 { r.cut() } else { r.next[0]++ }", "r.n > 0:  <- R.n ! L.base / R.next"],
-  ])("describe what %j reads and writes", async (statements, site) => {
-    const helpers =
-      "func (r *R) last(int) int { return r.log.base }; func (r *R) cut() { r.log.base = 0 }; " +
-      "func (r *R) base() int { return r.log.base }; func (*Reply) base(int) {}; " +
-      "func (r *R) write(e any) { e.Encode(r.log.base) }";
-    expect(await sitesOf(statements, helpers)).toContain(site);
-  });
-
-  it.each([
-    ["i := 1; r.n = r.next[i]", '"next", i'],
-    ["var v struct{ i int }; if r.next[v.i] > 0 {}", '"next", v.i'],
-    ["type XArgs struct{ i int }; var a *XArgs; r.n = r.next[a.i]", '"next", a.i'],
-    // These may panic, or have no value yet, before the statement.
-    ["type XArgs struct{ i int }; var a *XArgs; if a != nil && r.next[a.i] > 0 {}", '"next", nil'],
-    ["r.n = r.next[r.n]", '"next", nil'],
-    ["r.n = r.next[f()]", '"next", nil'],
-    ["if i := 1; r.next[i] > 0 {}", '"next", nil'],
-    // The note of the assignment has the index, and no element of votes is ever assigned.
-    ["i := 1; r.next[i] = r.votes[i]", undefined],
-  ])("note the element that %s reads", async (statement, values) => {
-    const text = await noted(`r.next[0] = 1; ${statement}`);
-    expect(/raftStressNote\("pick", (.*?)\) \}/.exec(text)?.[1]).toBe(values);
-  });
-
   it("note the short array of an element that a service appends", async () => {
     const types = "type C struct{ Shards [4]int }; type S struct{ all []C; last C; n int }";
     const body = "s.all = append(s.all, C{}); s.n = s.last.Shards[0]";
     const { text } = await placed(folder("kv", `${types}; func (s *S) f() { ${body} }`, ["notes"]));
     expect(text).toContain('"s.all[].Shards", s.all[len(s.all)-1].Shards, len(s.all)-1)');
-    expect(text).toContain(String.raw`\"text\":\"s.n\",\"reads\":[\"C.Shards\",\"S.last\"]`);
   });
 
   it("note the fields and the local maps of a service", async () => {

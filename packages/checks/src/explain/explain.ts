@@ -36,10 +36,12 @@ export function explain(failure: Failure, entries: readonly TraceEntry[]): Expla
     if (found === undefined) return undefined;
     // A lab's report adds the steps that lead to the end of the run, which are in the last round.
     const steps = found.lastRound ?? found.steps ?? [];
-    return wordStall({ ...found, steps }, history, [])?.explanation;
+    return wordStall({ ...found, steps }, history, found.decisions ?? [])?.explanation;
   }
   const found = explainViolation(failure, history);
-  return found && assemble(failure, history, [...found.suspects.slice(0, 1), ...found.facts]);
+  if (found === undefined) return undefined;
+  const { suspects, facts, decisions } = found;
+  return assemble(failure, history, [...suspects.slice(0, 1), ...facts], decisions);
 }
 
 /** Explains a violation like `explain`, but tests the suspects, and adds the deciding events. */

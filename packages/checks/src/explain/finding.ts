@@ -76,10 +76,7 @@ export interface Analysis {
   readonly suspects?: readonly EventFinding[];
   /** Shown unless a replay confirms a suspect. The most important comes first. */
   readonly facts?: readonly Finding[];
-  /**
-   * Events in which a server could have acted otherwise, so that `next:` shows their code. A Go lab
-   * finds these in its slice instead.
-   */
+  /** Events in which a server could have acted otherwise, so that `next:` shows their code. */
   readonly decisions?: readonly EventFinding[];
 }
 

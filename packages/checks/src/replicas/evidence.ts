@@ -47,16 +47,8 @@ function dependsOn(
   if (field === changedCommandField || failure.id?.check === "replica-divergence") return true;
   // A handler also reads local values, such as the last term, which do not explain its result.
   if (failure.story !== undefined && isSingleValue && isAfterLoad === false) return false;
-  const read = failure.observed?.dependsOn;
-  if (read !== undefined) return read.some((name) => isPartOf(field, name));
-  // Only a lab records what was read. Elsewhere, a wrong result comes from the service's tables.
+  // A wrong result comes from the service's tables.
   return isWrongResult(failure) && (!isSingleValue || compared.length === 1);
-}
-
-/** `KVServer.data.Version` includes both `KVServer.data` and `Entry.Version`. */
-function isPartOf(path: string, name: string): boolean {
-  const fieldName = name.slice(name.indexOf(".") + 1);
-  return path.split(".").slice(1).includes(fieldName);
 }
 
 function isWrongResult({ aspect, kind, id, observed }: RunFailure): boolean {

@@ -118,22 +118,16 @@ describe("a difference between replicas", () => {
     return /(\S+) differs/.exec(reportOf(compared))?.[1];
   };
 
-  it("is mentioned in a lab if the failed check depends on its field", () => {
-    expect(mentioned({ observed: { dependsOn: ["KV.data"] } })).toBe("KV.data.Value");
-    expect(mentioned({ observed: { dependsOn: ["KV.writes"] } })).toBe("KV.writes");
-    expect(mentioned({ observed: { dependsOn: ["KV.waiters"] } })).toBeUndefined();
-  });
-
   it("is not mentioned beside a story if it is a single value that was only read", () => {
     const finding = { ...findings[0]!, isAfterLoad: false };
     const story = { sentence: "it took effect twice", steps: [], event: 1 };
-    const observed = { dependsOn: ["KV.writes"] };
-    const failure: RunFailure = { cause: "", reason: "", story, observed };
-    const { state } = withReplicaEvidence(failure, { ...comparison, findings: [finding] }, false);
+    const failure: RunFailure = { cause: "", reason: "", story };
+    const alone = { ...comparison, findings: [finding], compared: ["KV.writes"] };
+    const { state } = withReplicaEvidence(failure, alone, false);
     expect(state?.isUnrelated).toBe(true);
   });
 
-  it("is mentioned elsewhere if a result is wrong and a table differs", () => {
+  it("is mentioned if a result is wrong and a table differs", () => {
     expect(mentioned({ aspect: "safety" })).toBe("KV.data.Value");
     expect(mentioned({ aspect: "progress" })).toBeUndefined();
     expect(mentioned({ id: { check: "liveness/write" } })).toBeUndefined();

@@ -14,15 +14,13 @@ export function withIndices(target: string, indices: readonly Value[]): string {
   return indices.length === 0 ? target : target.replaceAll("[]", withIndex);
 }
 
-export function writeOf({
-  operation,
-  target: text,
-  indices,
-  value,
-}: ExecutionRecord<"set">): Write {
-  const target = withIndices(text, indices);
+export function writeOf(record: ExecutionRecord<"set">): Write {
+  const { operation, constant, value } = record;
+  const target = withIndices(record.target, record.indices);
   const isKnown = operation === "set" && value !== null;
-  return { target, operation, value: isKnown ? shortValue(value) : undefined };
+  const write = { target, operation, value: isKnown ? shortValue(value) : undefined };
+  const isObvious = constant === undefined || typeof value === "boolean" || value === constant;
+  return isObvious ? write : { ...write, constant };
 }
 
 /** What a goroutine has begun, and a later record completes. */

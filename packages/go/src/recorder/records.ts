@@ -64,8 +64,6 @@ export interface ObjectName {
 
 /** The fields of each kind of record. */
 interface Fields {
-  /** What the statements of a file read and write, as JSON; see code.ts. */
-  code: { sites: string };
   /** A server's constructor is called. */
   boot: { persister: Struct | null };
   /**
@@ -101,6 +99,8 @@ interface Fields {
     operation: "set" | "delete" | "decode";
     owner: "raft" | "object" | "reply" | "local";
     target: string;
+    /** The name of the constant that is assigned. A line has it after the target and ` = `. */
+    constant?: string;
     value: Value;
     indices: readonly Value[];
   };
@@ -109,10 +109,6 @@ interface Fields {
    * `return`. `operands` are the values that it compared.
    */
   test: { isTrue: boolean; text: string; lastLine: number; operands: readonly Value[] };
-  /**
-   * The next statement reads an element, such as `nextIndex[2]`. `index` is null if it is unknown.
-   */
-  pick: { field: string; index: Value };
   /** A branch ends with return, break, continue or goto. */
   leave: unknown;
   /** The goroutine blocks, other than in `time.Sleep` or in an RPC. */
@@ -194,7 +190,6 @@ export type Kind = keyof Fields;
  * The field name for each value in a line, in order. A `...` prefix collects the remaining values.
  */
 const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
-  code: ["sites"],
   boot: ["persister"],
   call: ["call", "method", "message", "end"],
   handle: ["call", "message"],
@@ -210,7 +205,6 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   load: [],
   set: ["operation", "owner", "target", "value", "...indices"],
   test: ["text", "lastLine", "...operands"],
-  pick: ["field", "index"],
   leave: [],
   make: [],
   wait: [],
@@ -347,6 +341,8 @@ function recordOf(
   const { names, rest } = namesByKind.get(kind)!;
   for (let i = 0; i < names.length; i++) record[names[i]!] = values[i];
   if (rest !== undefined) record[rest] = values.slice(names.length);
+  const assigned = kind === "set" && /^(.*) = ([^ "]+)$/.exec(record.target as string);
+  if (assigned) [, record.target, record.constant] = assigned;
   return record as ExecutionRecord;
 }
 

@@ -74,8 +74,8 @@ it("shows where a clerk has accepted an error", () => {
       S0/h 0 handle -1, ${op("(one)")}
       S0/h 0 answer -1, T("Reply", {Err: "${error}"})
       clerk 1 return -1, true, T("Reply", {Err: "${error}"})
-      clerk 2 false "reply.Err == ErrWrongLeader", 4 | <- ~Reply.Err
-      clerk 5 true "ck.isVerbose", 7 | <- Clerk.isVerbose
+      clerk 2 false "reply.Err == ErrWrongLeader", 4
+      clerk 5 true "ck.isVerbose", 7
       clerk 0 end${get("S0", "")}`,
     );
   const accepted = 'a clerk got {Err:"ErrTimeout"} from Append at kv.go:1';
@@ -83,8 +83,8 @@ it("shows where a clerk has accepted an error", () => {
   expect(lines("OK").join()).not.toContain("a clerk got");
 });
 
-it("shows why another group has answered for a shard that it lacks", () => {
-  const owns = '2:S0/get 7 true "kv.owns(key)", 8 | <- KV.shards';
+it("says that another group has answered for a shard that it lacks", () => {
+  const owns = '2:S0/get 7 true "kv.owns(key)", 8';
   const read = get("2:S0", "").replace("2:S0/get 9", `${owns}\n$&`);
   const records = `1:S0/a 0 boot null
     2:S0/a 0 boot null
@@ -92,22 +92,20 @@ it("shows why another group has answered for a shard that it lacks", () => {
     ${attempt(1, op("(one)"), write("(one)")).replaceAll("S0/", "1:S0/")}
     clerk 0 end
     ${apply("2:S0/a", 2, '"config"')}
-    2:S0/a 30 set "kv.shards[]", true, 3 | KV.shards <-${read}`;
+    2:S0/a 30 set "kv.shards[]", true, 3${read}`;
   expect(wrongValue("(one)", "", "is missing", records)).toMatchInlineSnapshot(`
     [
       "a clerk's Append("k", "(one)") was acknowledged,",
       "but S0 of group 2 answered Get("k") without it,",
       "and it was committed in another group",
       "S0 of group 1 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
-      "S0 of group 2 set kv.shards[3] to true for index 2 at kv.go:30",
-      "S0 of group 2 found \`kv.owns(key)\` true at kv.go:7",
       "S0 of group 2 answered Get("k") with {Value:""} at kv.go:9",
     ]
   `);
 });
 
 it("follows a change that a later query does not show", () => {
-  const adds = 'S0/a 5 set "kv.configs", {"#length": 2} | KV.data <- KV.data';
+  const adds = 'S0/a 5 set "kv.configs", {"#length": 2}';
   const lines = (work: string) =>
     explained(
       "wanted 2 groups, got 1",
@@ -116,7 +114,7 @@ it("follows a change that a later query does not show", () => {
       clerk 0 begin "Join", 2${work}
       clerk 0 end${get("S0", "first").replace('"Get", "k"', '"Query", -1')}`,
     );
-  const skip = 'S0/a 4 true "op.Id <= kv.seen", 7, 7, 7 | <- KV.seen ! KV.data';
+  const skip = 'S0/a 4 true "op.Id <= kv.seen", 7, 7, 7';
   expect(lines(attempt(2, op("second"), skip))).toEqual([
     "a clerk's Join(2) was acknowledged, but had no effect",
     "S0 applied it as entry 2",
@@ -128,8 +126,8 @@ it("follows a change that a later query does not show", () => {
 });
 
 it("shows the condition that led to an unwanted snapshot", () => {
-  const records = `S0 8 true "kv.size() > kv.limit", 10, 9, -1 | <- KV.limit
-    S0 9 snapshot 3 | Snapshot$1 <- KV.data KV.seen`;
+  const records = `S0 8 true "kv.size() > kv.limit", 10, 9, -1
+    S0 9 snapshot 3`;
   const unwanted = "snapshot too large (900), should not be used when maxraftstate = -1";
   expect(explained(unwanted, records)).toMatchInlineSnapshot(`
     [
@@ -148,13 +146,4 @@ it("explains the result that the test has rejected, while another clerk waits", 
   expect(lines).toContain('S0 answered Get with {Value:"wrong"} at kv.go:9');
   expect(lines.join()).not.toContain("plum");
   expect(explained("no result", `${waits}${read}\n@5500 S0/a 3 true "x"`).join()).toContain("plum");
-});
-
-it("leaves the election out of the failure of a service", () => {
-  const records = (field: string) => `S0/a 0 boot null
-    S0/t 201 set "rf.${field}", 1 | Raft.${field} <-
-    ${get("S0", "wrong").replace("<- KV.data", `<- Raft.${field}`)}`;
-  const text = (field: string) => explained("Get has failed", records(field)).join();
-  expect(text("commitIndex")).toContain("set rf.commitIndex");
-  expect(text("role")).not.toContain("set rf.role");
 });

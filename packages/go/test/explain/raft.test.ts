@@ -44,8 +44,8 @@ describe("an entry that is acknowledged before it is saved", () => {
         [3, "arrival", entries],
         [9, "answer", { term: 1, success: true }],
       ],
-      `S1/v 201 set "rf.term", 1 | Raft.term <-
-      S1/v 202 save | Save$0 <- Raft.term Raft.log
+      `S1/v 201 set "rf.term", 1
+      S1/v 202 save
       S0 210 call 1, "Raft.AppendEntries", ${args}
       S1/h 0 handle 1, ${args}
       ${work}
@@ -53,8 +53,8 @@ describe("an entry that is acknowledged before it is saved", () => {
     );
 
   it("shows only the persistent fields that were assigned since the last save", () => {
-    const work = `S1/h 220 set "rf.log", {"#length": 2} | Raft.log <-
-      S1/h 221 set "rf.heard", 5 | Raft.heard <-`;
+    const work = `S1/h 220 set "rf.log", {"#length": 2}
+      S1/h 221 set "rf.heard", 5`;
     expect(acknowledged(work)).toMatchInlineSnapshot(`
       [
         "- S1 has not saved since it set rf.log",
@@ -65,7 +65,7 @@ describe("an entry that is acknowledged before it is saved", () => {
   });
 
   it("shows the append, and keeps the check's sentence, if the log is never saved", () => {
-    const work = 'S1/h 220 set "rf.entries", {"#length": 2} | Raft.entries <-\nS1/h 221 leave';
+    const work = 'S1/h 220 set "rf.entries", {"#length": 2}\nS1/h 221 leave';
     expect(acknowledged(work)).toMatchInlineSnapshot(`
       [
         "- S1 has not saved since it set rf.entries",
@@ -76,7 +76,7 @@ describe("an entry that is acknowledged before it is saved", () => {
   });
 
   it("claims nothing about the log if the handler has assigned none", () => {
-    const work = `S1/h 215 true "args.Prev < rf.base", 217, 0, 4 | <- Raft.base
+    const work = `S1/h 215 true "args.Prev < rf.base", 217, 0, 4
       S1/h 216 leave`;
     expect(acknowledged(work)).toMatchInlineSnapshot(`
       [
@@ -87,27 +87,21 @@ describe("an entry that is acknowledged before it is saved", () => {
   });
 });
 
-it("shows an assignment to the log between the making of a request and its sending", () => {
-  const lines = (list: string) =>
-    violated(
-      { kind: "logTerms" },
-      "AppendEntries",
-      [[4, "request", entries]],
-      `S0/h 201 set "rf.log", {"#length": 1} | Raft.log <-
-      S0 205 make | ~Args.* ~Args.Entries <- Raft.log
-      S0/h 208 set "rf.log", {"#length": 2} | Raft.log <-
-      S0 210 call 1, "Raft.AppendEntries", T("Args", {Entries: ${list}})`,
-    );
-  const write = "S0 set rf.log to <length 2> at raft.go:208";
-  expect(lines('{"#length": 1}')).toContain(write);
-  expect(lines('{"#length": 0}')).not.toContain(write);
+it("shows the last assignment to the log before a request with a wrong entry", () => {
+  const records = `S0/h 201 set "rf.log", {"#length": 1}
+    S0 205 make
+    S0/h 208 set "rf.log", {"#length": 2}
+    S0 210 call 1, "Raft.AppendEntries", T("Args", {Entries: {"#length": 1}})`;
+  expect(
+    violated({ kind: "logTerms" }, "AppendEntries", [[4, "request", entries]], records),
+  ).toEqual(["S0 set rf.log to <length 2> at raft.go:208", "S0 broke it at raft.go:210"]);
 });
 
 it("follows a leaderCommit to the assignment of commitIndex", () => {
-  const records = `S0 205 true "count >= 1", 207, 1, 1 | <- Raft.match
-    S0 206 set "rf.commitIndex", 1 | Raft.commitIndex <-
-    S0 207 set "rf.heard", 5 | Raft.heard <-
-    S0 209 set "args.LeaderCommit", 1 | ~Args.LeaderCommit <- Raft.commitIndex
+  const records = `S0 205 true "count >= 1", 207, 1, 1
+    S0 206 set "rf.commitIndex", 1
+    S0 207 set "rf.heard", 5
+    S0 209 set "args.LeaderCommit", 1
     S0 210 call 1, "Raft.AppendEntries", ${args}`;
   const request = [5, "request", { ...entries, leaderCommit: 1 }] as const;
   expect(
@@ -115,18 +109,18 @@ it("follows a leaderCommit to the assignment of commitIndex", () => {
   ).toMatchInlineSnapshot(`
     [
       "S0 set rf.commitIndex to 1 at raft.go:206",
-      "S0 broke it at raft.go:209",
+      "S0 broke it at raft.go:210",
     ]
   `);
 });
 
-it("shows the first vote that a second one overwrites", () => {
+it("shows the assignment of a second vote", () => {
   const request = { term: 1, lastLogIndex: 0, lastLogTerm: 0 };
-  const records = `S1/first 220 set "rf.votedFor", 2 | Raft.votedFor <-
+  const records = `S1/first 220 set "rf.votedFor", 2
     S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})
     S1/h 0 handle 1, T("Args", {Term: 1})
-    S1/h 221 set "rf.votedFor", 0 | Raft.votedFor <-
-    S1/h 222 set "rf.currentTerm", 1 | Raft.currentTerm <-
+    S1/h 221 set "rf.votedFor", 0
+    S1/h 222 set "rf.currentTerm", 1
     S1/h 0 answer 1, T("Reply", {VoteGranted: true})`;
   const packets = [
     [1, "request", request],
@@ -135,7 +129,6 @@ it("shows the first vote that a second one overwrites", () => {
   ] as const;
   expect(violated({ kind: "oneVote" }, "RequestVote", packets, records)).toMatchInlineSnapshot(`
     [
-      "S1 set rf.votedFor to 2 at raft.go:220",
       "S1 set rf.votedFor to 0 in RequestVote at raft.go:221",
       "S1 broke it at raft.go:222",
     ]
@@ -157,8 +150,8 @@ describe("the step at which a server lost its first vote", () => {
     const steps = explanation!.steps.filter(({ breaksRule }) => breaksRule);
     return steps.map(({ text, place }) => `${text} at ${place!.replace(/.*:/, "")}`);
   }
-  const term = (value: number) => `"rf.currentTerm", ${value} | Raft.currentTerm <-`;
-  const vote = (value: number) => `"rf.votedFor", ${value} | Raft.votedFor <-`;
+  const term = (value: number) => `"rf.currentTerm", ${value}`;
+  const vote = (value: number) => `"rf.votedFor", ${value}`;
 
   it("is marked if it erases the vote", () => {
     expect(marked([term(2), vote(-1), vote(1), term(2), vote(-1), vote(2)])).toEqual([
@@ -195,8 +188,8 @@ it("blames unsaved entries for an early commit only in a lab that persists its s
       "AppendEntries",
       [request],
       `S0 0 ${first}
-      S0/t 201 set "rf.currentTerm", 1 | Raft.currentTerm <-
-      S0/t 202 set "rf.log", 1 | Raft.log <-
+      S0/t 201 set "rf.currentTerm", 1
+      S0/t 202 set "rf.log", 1
       S0/t 209 call 1, "Raft.AppendEntries", ${args}`,
     ).join();
   expect(lines("boot null")).not.toContain("saved");
@@ -212,9 +205,9 @@ it("shows a restart between two votes", () => {
   }));
   const failure = { kind: "violation", server: 0, symptom: { kind: "oneVote" }, evidence } as never;
   const records = `S0 0 boot null
-    S0/a 220 set "rf.votedFor", 2 | Raft.votedFor <-
+    S0/a 220 set "rf.votedFor", 2
     S0/b 0 boot null
-    S0/t 221 set "rf.isVoting", true | Raft.isVoting <-
+    S0/t 221 set "rf.isVoting", true
     S0/t 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})`;
   const entries = traceOf("RequestVote", [[4, "request", { term: 1 }]]);
   expect(explained("broken", records, { failure, entries }).join()).toContain("S0 restarted");
@@ -226,10 +219,10 @@ it("shows an assignment that lowered the term, whichever invariant it led to", (
       { kind: "oneVote" },
       "RequestVote",
       [[5, "request", { term: 1 }]],
-      `S0/t 201 set "rf.currentTerm", 5 | Raft.currentTerm <-
+      `S0/t 201 set "rf.currentTerm", 5
       ${between}
-      S0/r 202 set "rf.currentTerm", 0 | Raft.currentTerm <-
-      S0/t 201 set "rf.currentTerm", 1 | Raft.currentTerm <-
+      S0/r 202 set "rf.currentTerm", 0
+      S0/t 201 set "rf.currentTerm", 1
       S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})`,
     );
   expect(lines("S0/b 0 leave").slice(0, 2)).toEqual([
@@ -315,16 +308,29 @@ describe("a cluster without progress", () => {
     });
   const request = { term: 2, lastLogIndex: 0, lastLogTerm: 0 };
 
-  it("shows the condition that keeps the stalled field as it is", () => {
+  it("shows the write that lowered the leader's index for a follower, and not its repeats", () => {
     const records = `S0 0 boot null
-      S0 205 set "rf.role", 1 | Raft.role <-
-      S0 206 false "rf.votes > 2", 208, 2, 2 | <- Raft.votes ! Raft.role
-      S0 209 false "rf.quiet", 211 | <- Raft.quiet ! Raft.timer`;
+      S0/a 205 set "rf.nextIndex[]", 2, 1
+      S0/a 205 set "rf.nextIndex[]", 5, 2
+      S0/b 206 set "rf.nextIndex[]", 1, 1
+      S0/c 207 set "rf.nextIndex[]", 1, 1
+      S0/c 208 set "rf.nextIndex[]", 4, 2`;
+    expect(stalled({ stalled: { server: 0, part: "nextIndex", peer: 1 } }, records)).toEqual([
+      "no leader",
+      "- rf.nextIndex[1] of S0 fell from 2 to 1",
+      "S0 set rf.nextIndex[1] to 1 at raft.go:206",
+    ]);
+  });
+
+  it("shows the last assignment to the stalled field", () => {
+    const records = `S0 0 boot null
+      S0 205 set "rf.role", 1
+      S0 206 false "rf.votes > 2", 208, 2, 2
+      S0 209 false "rf.quiet", 211`;
     expect(stalled({ stalled: { server: 0, part: "role" } }, records)).toMatchInlineSnapshot(`
       [
         "no leader",
         "S0 set rf.role to 1 at its start at raft.go:205",
-        "S0 found \`rf.votes > 2\` false (2) at raft.go:206",
       ]
     `);
   });
@@ -362,8 +368,8 @@ describe("a cluster without progress", () => {
   it("shows where a vote is refused, and not where the reply got its default", () => {
     const records = `S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 2})
       S1/h 0 handle 1, T("Args", {Term: 2})
-      S1/h 220 set "reply.Granted", false | ~Reply.Granted <-
-      S1/h 221 true "rf.vote != -1", 223, 2, -1 | <- Raft.vote
+      S1/h 220 set "reply.Granted", false
+      S1/h 221 true "rf.vote != -1", 223, 2, -1
       S1/h 222 leave
       S1/h 0 answer 1, T("Reply", {Granted: false})`;
     const steps = [{ event: 5, atMs: 9, server: 1, text: "S1 does not vote for S0" }];

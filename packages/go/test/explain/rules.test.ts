@@ -8,7 +8,7 @@ import { operationsIn } from "../../src/lab/explain/operations/feed.ts";
 import { explained, explainedFailure, recordedRunOf } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
-const tableWrite = 'S0/a 6 set "kv.seen[]", 1, 7 | KV.seen <- ~Op.Id';
+const tableWrite = 'S0/a 6 set "kv.seen[]", 1, 7';
 
 describe("a value that occurs twice", () => {
   const twice = (between: string, check: string) =>
@@ -25,7 +25,7 @@ describe("a value that occurs twice", () => {
       clerk 0 end
       ${get("S0", "(one)(one)")}`,
     );
-  const check = 'S0/a 4 true "op.Seq > kv.seen[op.Id]", 7, 1, 0 | <- KV.seen';
+  const check = 'S0/a 4 true "op.Seq > kv.seen[op.Id]", 7, 1, 0';
 
   it("belongs to one operation although its attempts differ", () => {
     expect(twice("", "")).toMatchInlineSnapshot(`
@@ -55,28 +55,21 @@ describe("a value that occurs twice", () => {
     );
   });
 
-  it("goes back through a restart to what the snapshot lacks", () => {
+  it("shows a restart between the two executions", () => {
     const restart = `
-      S0/a 8 snapshot 1 | Snapshot$1 <- KV.data
+      S0/a 8 snapshot 1
       S0/b 0 boot T("Persister", {snapshot: {"#length": 9}})
-      S0/b 3 set "kv.data", {"#length": 1} | KV.data <- saved`;
+      S0/b 3 set "kv.data", {"#length": 1}`;
     expect(twice(restart, check)).toMatchInlineSnapshot(`
       [
         "a clerk's Append("k", "(one)") took effect twice",
         "S0 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
         "S0 answered it with {Err:"OK"}; the reply was lost at kv.go:2",
         "S0 restarted",
-        "S0 set kv.data to <length 1> at its start at kv.go:3",
         "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
         "S0 applied it as entry 2, and set kv.data["k"] to "(one)(one)" at kv.go:5",
       ]
     `);
-  });
-
-  it("goes back to the field that a condition has read, and that differs between attempts", () => {
-    const lines = twice("", check.replace("<- KV.seen", "<- KV.seen ~Op.Attempt"));
-    expect(lines).toContain("a clerk sent Append {Attempt:2} to S0 at kv.go:1");
-    expect(twice("", check).join()).not.toContain("Attempt:");
   });
 
   it("states no absence and no count for a part of the run that was dropped", () => {
@@ -91,16 +84,14 @@ describe("a value that occurs twice", () => {
     expect(twice(`${boot}\nclerk 0 gap true`, check).join()).not.toMatch(/Append/);
   });
 
-  it("goes back to a snapshot from which the record was not restored", () => {
-    const snapshot = (index: number) =>
-      `S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: ${index}})`;
-    expect(twice(snapshot(2), check)).toContain("S0 received a snapshot up to index 2");
-    // It has index 1 already.
-    expect(twice(snapshot(1), check).join()).not.toContain("snapshot");
+  it("goes back to a snapshot that came between the two executions", () => {
+    const snapshot = 'S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 2})';
+    expect(twice(snapshot, check)).toContain("S0 received a snapshot up to index 2");
+    expect(twice("", check).join()).not.toContain("snapshot");
   });
 });
 
-it("follows a missing value through the request that has moved its shard", () => {
+it("follows a missing value to the assignment that has installed its shard", () => {
   const shard = 'T("Shard", {Data: {"#map": []}})';
   const lines = wrongValue(
     "(one)(two)",
@@ -114,12 +105,12 @@ it("follows a missing value through the request that has moved its shard", () =>
     clerk 0 end
     2:S0/p 20 call -5, "KV.Pull", T("PullArgs", {Num: 2})
     1:S0/q 0 handle -5, T("PullArgs", {Num: 2})
-    1:S0/q 21 set "reply.Data", {"#length": 0} | ~Shard.Data <- KV.old
+    1:S0/q 21 set "reply.Data", {"#length": 0}
     1:S0/q 0 answer -5, ${shard}
     2:S0/p 20 return -5, true, ${shard}
     2:S0/p 22 start ${shard}, 4, 1, true
     ${apply("2:S0/a", 4, shard)}
-    2:S0/a 23 set "kv.data", {"#length": 0} | KV.data <- ~Shard.Data
+    2:S0/a 23 set "kv.data", {"#length": 0}
     ${get("2:S0", "(two)")}`,
   );
   expect(lines).toMatchInlineSnapshot(`
@@ -128,7 +119,6 @@ it("follows a missing value through the request that has moved its shard", () =>
       "but S0 of group 2 answered Get("k") without it,",
       "and it was committed in another group",
       "S0 of group 1 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
-      "S0 of group 1 answered Pull with {Data:{}} at kv.go:21",
       "S0 of group 2 set kv.data to <length 0> for index 4 at kv.go:23",
       "S0 of group 2 answered Get("k") with {Value:"(two)"} at kv.go:9",
     ]
@@ -140,7 +130,7 @@ it("blames the Put that should have removed a value", () => {
     clerk 0 begin "Append", "k", "wxyz"${attempt(1, op("wxyz"), write("wxyz"))}
     clerk 0 end
     clerk 0 begin "Put", "k", "abcd"
-    ${attempt(2, op("abcd"), 'S0/a 4 false "op.Id > kv.seen", 7, 7, 7 | <- KV.seen ! KV.data')}
+    ${attempt(2, op("abcd"), 'S0/a 4 false "op.Id > kv.seen", 7, 7, 7')}
     clerk 0 end${get("S0", "wxyz")}`;
   const output = "get wrong value, key k, wanted:\nabcd\n, got\n        wxyz\n";
   expect(
@@ -202,21 +192,9 @@ it("shows a reply that was used again only if it has kept a field", () => {
   expect(read(false)).toBe('S0 answered Get with {Value:"a"}');
 });
 
-describe("a general finding", () => {
-  const join = (who: string, group: number, key: string) => `
-    ${apply(who, 1, '"join"')}
-    ${who} 30 set "kv.owner[]", ${group}, 3 | ${key} <-
-    ${apply(who, 2, '"query"')}`;
-  const lines = (key: string, output = "") =>
-    explained("wrong answer", `${join("S1", 100, key)}${join("S0", 101, key)}${get("S0", "a")}`, {
-      output,
-    });
-
-  it("of labgob is told only if the failed check has read that field", () => {
-    const error = (field: string) => `labgob error: lower-case field ${field} of KV in RPC`;
-    expect(lines("KV.owner", error("data"))).toContain(`- ${error("data")}`);
-    expect(lines("KV.owner", error("other")).join()).not.toContain("labgob");
-  });
+it("tells the errors that labgob has printed", () => {
+  const output = "labgob error: lower-case field data of KV in RPC";
+  expect(explained("wrong answer", get("S0", "a"), { output })).toContain(`- ${output}`);
 });
 
 it("finds an index that Start has returned twice in one term", () => {
@@ -255,21 +233,19 @@ describe("a request that does not end", () => {
     const pull = (i: number) => `
       @${200 * i} 2:S0 20 call -${i}, "KV.Pull", T("PullArgs", {Num: 2})
       1:S0/${i} 0 handle -${i}, T("PullArgs", {Num: 2})
-      1:S0/${i} 21 true "kv.num < args.Num", 23, 1, 2 | <- KV.num
+      1:S0/${i} 21 true "kv.num < args.Num", 23, 1, 2
       1:S0/${i} 22 leave
       1:S0/${i} 0 answer -${i}, T("Reply", {Err: ""})
       2:S0 20 return -${i}, true, T("Reply", {Err: ""})`;
     const records = `
       1:S0/a 0 boot null
       2:S0/a 0 boot null
-      @50 1:S0/a 30 set "kv.num", 1 | KV.num <-
-      1:S0/a 29 false "kv.pending == 0", 31, 3, 0 | <- KV.pending ! KV.num
+      @50 1:S0/a 30 set "kv.num", 1
+      1:S0/a 29 false "kv.pending == 0", 31, 3, 0
       ${[1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map(pull).join("")}`;
     expect(explained("still running", records, timeout)).toMatchInlineSnapshot(`
       [
         "S0 of group 2 has repeated Pull {Num:2} for 1.8 s: 10 times {Err:""}",
-        "S0 of group 1 set kv.num to 1 at kv.go:30",
-        "S0 of group 1 found \`kv.pending == 0\` false (3) at kv.go:29",
         "S0 of group 1 found \`kv.num < args.Num\` true (1 and 2) at kv.go:21",
         "S0 of group 1 answered it with {Err:""} at kv.go:22",
       ]
@@ -321,12 +297,11 @@ describe("a request that does not end", () => {
       clerk 1 call -1, "KV.Append", ${op("v")}
       S0/h 0 handle -1, ${op("v")}
       S0/h 2 start ${op("v")}, 8, 1, true
-      @5000 S0/r 40 false "rf.applied < rf.commit", 42, 7, 7 | <- Raft.commit ! apply()`;
+      @5000 S0/r 40 false "rf.applied < rf.commit", 42, 7, 7`;
     expect(explained("still running", records, timeout)).toMatchInlineSnapshot(`
       [
         "a clerk has waited for Append("k", "v") for 5.0 s",
         "S0 proposed it as entry 8, which no replica was seen to apply at kv.go:2",
-        "S0 found \`rf.applied < rf.commit\` false (7 and 7) at kv.go:40",
       ]
     `);
   });
@@ -334,7 +309,7 @@ describe("a request that does not end", () => {
 
 it("shows what keeps a log from being trimmed", () => {
   const records = (work: string) => `S0 0 boot null\n${apply("S0", 1, "1")}\n${work}`;
-  const never = 'S0 7 false "kv.size() > kv.limit", 9, 5, 8 | <- KV.limit ! Snapshot()';
+  const never = 'S0 7 false "kv.size() > kv.limit", 9, 5, 8';
   expect(explained("logs were not trimmed", records(never))).toMatchInlineSnapshot(`
     [
       "- S0 has saved no snapshot since it started at #0",
@@ -344,20 +319,20 @@ it("shows what keeps a log from being trimmed", () => {
   // Before 2021, the method has any name.
   const saved = records(`S0 201 save {"#length": 9}\n${never}`);
   expect(explained("logs were not trimmed", saved).join()).not.toContain("no snapshot");
-  const refused =
-    'S0 8 snapshot 1\nS0 50 true "index <= rf.base", 52, 1, 4 | <- Raft.base ! Save()';
+  const refused = 'S0 8 snapshot 1\nS0 50 true "index <= rf.base", 52, 1, 4';
   expect(explained("logs were not trimmed", records(refused))).toMatchInlineSnapshot(`
     [
       "- S0 has saved no snapshot since it called Snapshot at #2",
       "S0 made a snapshot up to index 1 at kv.go:8",
+      "S0 found \`index <= rf.base\` true (1 and 4) at kv.go:50",
     ]
   `);
 });
 
 it("shows the error of a reply beside the field that was asked for", () => {
   const reply = { "#type": "Reply", Err: "ErrNoKey", Value: "" };
-  expect(messageText(reply, ["~Reply.Value"])).toBe('{Err:"ErrNoKey" Value:""}');
-  expect(messageText({ ...reply, Err: "OK" }, ["~Reply.Value"])).toBe('{Value:""}');
+  expect(messageText(reply, ["Value"])).toBe('{Err:"ErrNoKey" Value:""}');
+  expect(messageText({ ...reply, Err: "OK" }, ["Value"])).toBe('{Value:""}');
 });
 
 it("counts the requests of Raft by the line that starts their goroutines", () => {
@@ -486,11 +461,11 @@ it("finds the refusal that goes on if the trace cannot read the messages", () =>
   const records = `
     S0/c 60 call 1, "Raft.Sync", T("Args", {PrevIndex: 6})
     S1 0 handle 1, T("Args", {PrevIndex: 6})
-    S1 70 true "args.PrevIndex > rf.last", 72, 6, 1 | <- Raft.last ~Args.PrevIndex
+    S1 70 true "args.PrevIndex > rf.last", 72, 6, 1
     S1 71 leave
     S1 0 answer 1, T("Reply", {Done: false})
     S0/c 60 return 1, true, T("Reply", {Done: false})
-    S0/c 62 false "reply.Done", 64 | <- ~Reply.Done ! Raft.nextIndex`;
+    S0/c 62 false "reply.Done", 64`;
   expect(explained("one(1) failed to reach agreement", records)).toMatchInlineSnapshot(`
     [
       "S0 sent Sync {PrevIndex:6} to S1 at kv.go:60",

@@ -42,7 +42,7 @@ it("shows a waiter that was registered after its command had been applied", () =
     S0/t 2 start ${index}, ${index}, 1, true
     ${between}
     S0/t 9 end "${result}"`;
-  const register = 'S0/t 4 set "kv.waiting[]", null, 1 | KV.waiting <-';
+  const register = 'S0/t 4 set "kv.waiting[]", null, 1';
   const failure = (between: string) =>
     explainedFailure(
       "expected 1 instead of 2",
@@ -198,7 +198,7 @@ it("does not take a store for the replica whose label it has got", () => {
 });
 
 it.each([
-  ["is seen", 'S0/h 5 set "s.texts[]", "one", "k" | Store.texts <- Store.texts'],
+  ["is seen", 'S0/h 5 set "s.texts[]", "one", "k"'],
   ["is out of sight", ""],
 ])("does not call a Put unapplied at a store without Raft, whose write %s", (_, write) => {
   const records = `S0/h 0 boot null

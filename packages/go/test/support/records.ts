@@ -1,21 +1,19 @@
 // Explains failures from short texts of records, without a compiler. Each line is
 //
-//     WHO LINE KIND VALUES | WRITES <- READS ! SKIPS
+//     WHO LINE KIND VALUES
 //
 // WHO is `S1`, `2:S1` in group 2, or `clerk`, and may end with a goroutine, as in `S1/b`. `@50`
 // before it is the time. VALUES are those that the runtime writes, in JavaScript; `T("Args", {})`
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
-// What follows the bar describes the statement, as hooks/code.go does.
 
 import { type RunFailure, withStorySteps } from "@raft-stress/results";
 import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
-import { RecordedRun } from "../../src/lab/explain/slice/recorded-run.ts";
+import { RecordedRun } from "../../src/lab/explain/run/recorded-run.ts";
 import { parseRecords } from "../../src/recorder/records.ts";
 
-const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\+?\w+) ?([^|]*?)(?: *\|(.*?)<-(.*?)(?:!(.*))?)?$/;
+const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\+?\w+) ?(.*)$/;
 const owners: Readonly<Record<string, string>> = { rf: "raft", kv: "object", reply: "reply" };
-const words = (text = "") => text.split(" ").filter((word) => word !== "");
 
 function valuesOf(kind: string, text: string): unknown[] {
   const values = new Function("T", `return [${text}]`)((type: string, fields: object) => ({
@@ -33,29 +31,20 @@ function frameAt(line: number) {
 /** Returns the text that the runtime would have written. The event of a record is its position. */
 function recordsOf(text: string): string {
   const goroutines: string[] = [];
-  const sites: object[] = [];
   let atMs = 0;
   const record = (kind: string, id: number, label: unknown, line: number, values: unknown[]) =>
     JSON.stringify([kind, 0, id, label, [[line, frameAt(line)]], ...values]);
   const lines = text.trim().split(/\n\s*/);
   const records = lines.map((each, event) => {
-    const [, time, who, number, kind, rest, writes, reads, skips] = parts.exec(each)! as string[];
+    const [, time, who, number, kind, rest] = parts.exec(each)! as string[];
     const [, group = 0, me] = /^(?:(\d+):)?S(\d)/.exec(who!) ?? [];
     const [line, values] = [Number(number), valuesOf(kind!, rest!)];
-    const text =
-      kind === "set" ? values[2] : kind === "true" || kind === "false" ? values[0] : undefined;
-    const skipped = kind === "true" ? [[], words(skips)] : [words(skips), []];
-    const site = { text, reads: words(reads), ...(writes?.trim() && { writes: words(writes) }) };
-    if (reads !== undefined) sites.push({ from: line, to: line, line, ...site, skips: skipped });
     if (!goroutines.includes(who!)) goroutines.push(who!);
     atMs = Number(time ?? atMs + 1);
     const label = me === undefined ? null : ["kv", Number(group), Number(me), false];
     return `${event} ${atMs} ${record(kind!, goroutines.indexOf(who!) + 1, label, line, values)}\n`;
   });
-  const code = [0, 200].map(
-    (line) => `0 0 ${record("code", 0, null, line, [JSON.stringify(sites)])}\n`,
-  );
-  return [...code, ...records].join("");
+  return records.join("");
 }
 
 export const recordedRunOf = (text: string) =>

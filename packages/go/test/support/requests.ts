@@ -21,7 +21,7 @@ export const get = (who: string, value: string) => `
   clerk 0 begin "Get", "k"
   clerk 1 call -99, "KV.Get", T("GetArgs", {Key: "k"})
   ${who}/get 0 handle -99, T("GetArgs", {Key: "k"})
-  ${who}/get 9 set "reply.Value", "${value}" | ~GetReply.Value <- KV.data
+  ${who}/get 9 set "reply.Value", "${value}"
   ${who}/get 0 answer -99, T("GetReply", {Value: "${value}"})
   clerk 1 return -99, true, T("GetReply", {Value: "${value}"})
   clerk 0 end "${value}"`;
@@ -31,5 +31,4 @@ export const wrongValue = (expected: string, received: string, what: string, rec
     output: `Get(k): expected:\n        ${expected}\n        received:\n        ${received}\n`,
   });
 
-export const write = (value: string) =>
-  `S0/a 5 set "kv.data[]", "${value}", "k" | KV.data <- KV.data`;
+export const write = (value: string) => `S0/a 5 set "kv.data[]", "${value}", "k"`;

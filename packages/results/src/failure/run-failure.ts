@@ -91,8 +91,6 @@ export interface Observation {
   readonly hasCode?: boolean | undefined;
   /** Whether it is a Go test outside a lab, whose report has no events. */
   readonly isPlainTest?: boolean | undefined;
-  /** In a lab, the fields on which the failed check depends, such as `KVServer.lastSeq`. */
-  readonly dependsOn?: readonly string[] | undefined;
 }
 
 /** What the state of a Go test's nodes or of a service's replicas shows about its failure. */

@@ -47,7 +47,7 @@ const oneFailure = fields(json.failure.entries, {
   proof: fields(json.proof.entries, { caller: text, delays: count, delayedMs: number }),
   observed: fields(json.observed.entries, {
     calls: v.array(v.object({ client: text, atMs: number })),
-    ...{ hasCode: flag, isPlainTest: flag, dependsOn: texts },
+    ...{ hasCode: flag, isPlainTest: flag },
   }),
   isStoppedByFor: flag,
   hang: v.object({ sinceMs: number, explained: checkpoint, recorded: checkpoint }),

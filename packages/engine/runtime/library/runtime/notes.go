@@ -165,12 +165,12 @@ func (note *raftStressNote) isOfClass(wanted int32) bool {
 		return wanted&raftStressMessageNotes != 0
 	case "+output", "+log":
 		return wanted&raftStressOutputNotes != 0
-	case "boot", "+kill", "panic", "code", "call", "handle", "begin", "end":
+	case "boot", "+kill", "panic", "call", "handle", "begin", "end":
 		// Later notes refer to these.
 		return true
 	case "+fail", "+delay", "+lateTimer":
 		return true
-	case "pick", "history":
+	case "history":
 		return false
 	}
 	return wanted&raftStressOtherNotes != 0
@@ -198,7 +198,7 @@ func raftStressProgressOf(gp *g) *uint32 {
 // isRepeated reports whether a note of a goroutine's path says what one has said lately, with no
 // other kind of note since. Loops that poll or search would write millions.
 func (note *raftStressNote) isRepeated() bool {
-	if note.kind != "true" && note.kind != "false" && note.kind != "leave" && note.kind != "pick" {
+	if note.kind != "true" && note.kind != "false" && note.kind != "leave" {
 		*raftStressProgressOf(getg().m.curg)++
 		return false
 	}
@@ -215,9 +215,6 @@ func (note *raftStressNote) pathHash() uint64 {
 	hash := (gp.goid<<32 | uint64(*raftStressProgressOf(gp))) * prime
 	halfSeconds := uint64(raftStressNow() / 5e8)
 	hash = (hash + halfSeconds<<8 + uint64(note.kind[0])) * prime
-	if note.kind == "pick" {
-		hash = (hash + uint64(nilinterhash(noescape(unsafe.Pointer(&note.values[1])), 0))) * prime
-	}
 	// Up to three frames are those of the hook.
 	var pcs [5]uintptr
 	for _, pc := range pcs[:raftStressCallersOfNote(note, pcs[:])] {

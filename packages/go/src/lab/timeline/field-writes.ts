@@ -1,19 +1,14 @@
 // Matches the changes of a lab's fields with the statements that made them.
 import type { Origin, Reading, TimelineBuilder, Value, Write } from "@raft-stress/timeline";
-import { Code } from "../../recorder/code.ts";
 import { writeOf } from "../../recorder/record-contents.ts";
 import type { ExecutionRecord } from "../../recorder/records.ts";
 import { patched } from "../../recorder/values.ts";
-import { ownFrames } from "../../verdict/frames.ts";
 
 const idOf = ({ group, server }: Origin) => `${group}/${server}`;
 const isSameServer = (a: Origin, b: Origin) => a.server === b.server && a.group === b.group;
 
 export class FieldWrites {
   readonly #builder: TimelineBuilder;
-  readonly #code = new Code([]);
-  /** By the stack of a statement and its target. */
-  readonly #constants = new Map<ExecutionRecord["callers"], Record<string, string>>();
   /** By server, its objects. */
   readonly #fields = new Map<string, Record<string, Value>>();
   /** The changes that the next record explains. */
@@ -42,14 +37,13 @@ export class FieldWrites {
       return;
     }
     const isDecode = record.kind === "set" && record.operation === "decode";
-    const write = record.kind === "set" ? this.#writeOf(record) : undefined;
+    const write = record.kind === "set" ? writeOf(record) : undefined;
     const isSameLine =
       open?.readings[0] && open.origin.stack === origin.stack && open.origin.event === origin.event;
     // The same target again means that a loop has repeated the statement.
     const isRepeated = open?.writes.some(({ target }) => target === write?.target);
     if (!write || isDecode || !isSameLine || isRepeated || this.#readings.length > 0) this.flush();
     this.#isDecoding = isDecode;
-    if (record.kind === "code") this.#code.add(record);
     if (record.kind === "boot") this.#fields.set(idOf(origin), {});
     if (write || record.kind === "+wrote") {
       this.#open ??= { origin, readings: [], writes: [] };
@@ -67,14 +61,5 @@ export class FieldWrites {
     const open = this.#open;
     this.#open = undefined;
     if (open) this.#builder.addWrites(open.origin, open.readings, ...open.writes);
-  }
-
-  #writeOf(record: ExecutionRecord<"set">): Write {
-    const { callers, target, value } = record;
-    const known = this.#constants.get(callers) ?? Object.create(null);
-    this.#constants.set(callers, known);
-    known[target] ??= this.#code.withText(ownFrames(callers)[0], target)?.constant ?? "";
-    const isObvious = known[target] === "" || typeof value === "boolean" || value === known[target];
-    return isObvious ? writeOf(record) : { ...writeOf(record), constant: known[target] };
   }
 }

@@ -3,15 +3,15 @@ import { formatDuration, formatList } from "@raft-stress/results";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
 import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
-import type { Finding } from "../slice/finding.ts";
-import { frameOf, framesOf, methodOf, type RecordedRun } from "../slice/recorded-run.ts";
+import type { Finding } from "../rules/finding.ts";
+import { frameOf, framesOf, methodOf, type RecordedRun } from "../run/recorded-run.ts";
 import { applyText, targetOf, valueText } from "./steps.ts";
 import { blockedText, heldLockText } from "./waits.ts";
 
 export function factsOf(run: RecordedRun, it: Finding): string | readonly string[] {
   const name = ({ server }: ExecutionRecord) => run.name(server);
   switch (it.kind) {
-    case "loweredTerm": {
+    case "lowered": {
       const { before, after } = it;
       return `${targetOf(after)} of ${name(after)} fell from ${before.value} to ${after.value}`;
     }

@@ -1,13 +1,11 @@
 // Describes records as the steps of an explanation. A step has one clause and a source position.
 import { type ShownEvent, shownPath } from "@raft-stress/results";
 import { formatValue, shorten } from "@raft-stress/timeline";
-import { isField, isTransient, type Key, partsOf } from "../../../recorder/code.ts";
 import { writeOf } from "../../../recorder/record-contents.ts";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import { shortValue } from "../../../recorder/values.ts";
 import type { GoFrame } from "../../../verdict/frames.ts";
-import { originOfTransient, siteFor } from "../slice/dependences.ts";
-import type { RecordedRun } from "../slice/recorded-run.ts";
+import type { RecordedRun } from "../run/recorded-run.ts";
 import {
   framesOf,
   isInGroup,
@@ -15,9 +13,7 @@ import {
   isRaftCall,
   methodOf,
   outermostOf,
-} from "../slice/recorded-run.ts";
-import type { AssignmentRecord } from "../slice/state.ts";
-import { unsavedBefore } from "../slice/state.ts";
+} from "../run/recorded-run.ts";
 import {
   contentOf,
   fieldsOf,
@@ -26,8 +22,8 @@ import {
   lastIndexOf,
   lengthOf,
   snapshotIndexOf,
-  structsIn,
-} from "../slice/values.ts";
+} from "../run/values.ts";
+import { type AssignmentRecord, fieldNamesOf } from "../run/writes.ts";
 
 /** Every step of every operation needs a place, and records share their frames. */
 const places = new WeakMap<object, string>();
@@ -41,11 +37,11 @@ export function placeOf(frame: Pick<GoFrame, "file" | "line">): string {
 export const valueText = (value: Value, maxLength = 32): string =>
   shorten(formatValue(shortValue(value)), maxLength);
 
-/** `keys` are the relevant fields. `text` replaces the default description. */
+/** `fields` are the relevant ones of its message. `text` replaces the default description. */
 export function stepOf(
   run: RecordedRun,
   record: ExecutionRecord,
-  keys: readonly Key[],
+  fields: readonly string[],
   text?: string,
 ): ShownEvent {
   const { atMs, server } = record;
@@ -55,11 +51,11 @@ export function stepOf(
       ? lastIndexOf(record) !== undefined
       : (record.kind === "call" || record.kind === "answer") && record.call > 0;
   const event = record.event + Number(isReported);
-  const [frame, caller] = linesOf(run, record, keys);
+  const [frame, caller] = linesOf(run, record, fields);
   return {
     event,
     atMs,
-    text: text ?? `${run.name(server)} ${describeAction(run, record, keys)}`,
+    text: text ?? `${run.name(server)} ${describeAction(run, record, fields)}`,
     ...(server && { server: server.me }),
     ...(server && run.hasGroups && { group: server.group }),
     ...(frame && { place: placeOf(frame) }),
@@ -67,38 +63,23 @@ export function stepOf(
   };
 }
 
-/**
- * Returns the stack frames to show for a step. For a message that is sent, they point to the last
- * assignment of a relevant field rather than to `Call`.
- */
+/** Returns the stack frames to show for a step. */
 function linesOf(
   run: RecordedRun,
   record: ExecutionRecord,
-  keys: readonly Key[],
+  fields: readonly string[],
 ): readonly GoFrame[] {
   // These records are written inside the callee, so use the caller's frame.
   if (record.kind === "snapshot" || record.kind === "start")
     return framesOf(record).slice(framesOf(record).length > 1 ? 1 : 0);
-  const isSent = ["call", "answer", "offer"].includes(record.kind);
-  const [{ key, origin } = {}] = (
-    isSent ? keys.filter((it) => isTransient(it) && !it.endsWith("*")) : []
-  )
-    .map((key) => ({ key, origin: originOfTransient(run, record, key) }))
-    // A field that was never set, such as Success, is attributed to the last statement.
-    .toSorted(
-      (a, b) => (b.origin?.position ?? record.position) - (a.origin?.position ?? record.position),
-    );
-  const last = record.kind === "answer" ? outermostOf(handlerPath(run, record)) : undefined;
+  if (record.kind !== "answer") return framesOf(record);
+  const path = handlerPath(run, record);
   // If a handler starts with `reply.Success = false`, the outcome is decided by where it returns.
-  const isDefault = last?.kind === "leave" && origin?.kind === "set" && origin.value === false;
-  if ((origin?.kind === "set" && !isDefault) || origin?.kind === "make") {
-    const [frame, ...callers] = framesOf(origin);
-    const line = siteFor(run, origin, key)?.line;
-    if (frame) return [{ ...frame, line: line ?? frame.line }, ...callers];
-  }
-  return record.kind === "answer"
-    ? framesOf(last ?? record).slice(0, last ? 1 : 0)
-    : framesOf(record);
+  const filled = path.find(
+    (it) => it.kind === "set" && it.value !== false && fields.includes(fieldNamesOf(it).at(-1)!),
+  );
+  const last = outermostOf(path);
+  return filled ? framesOf(filled) : last ? framesOf(last).slice(0, 1) : [];
 }
 
 /** What a service's handler has done within Raft does not decide its answer. */
@@ -108,24 +89,27 @@ function handlerPath(run: RecordedRun, answer: ExecutionRecord): readonly Execut
   return call && !isRaftCall(call) ? path.filter((record) => !isInRaftPackage(record)) : path;
 }
 
-function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonly Key[]): string {
+function describeAction(
+  run: RecordedRun,
+  record: ExecutionRecord,
+  fields: readonly string[],
+): string {
   const rpc = run.rpcOf(record);
-  const fields = keys.filter((key) => isField(key) && !isTransient(key));
   switch (record.kind) {
     case "set":
-      return `${assignmentText(run, record)}${triggerText(run, record)}`;
+      return `${assignmentText(record)}${triggerText(run, record)}`;
     case "test":
       return `found ${conditionText(record)}`;
     case "call": {
       const to = rpc?.handle?.server ?? null;
       const name = to && isInGroup(record, to) ? `S${to.me}` : run.name(to);
       const peer = rpc?.handle ? ` to ${name}` : "";
-      return `sent ${methodOf(rpc!)} ${messageText(record.message, keys)}${peer}`;
+      return `sent ${methodOf(rpc!)} ${messageText(record.message, fields)}${peer}`;
     }
     case "answer":
-      return `answered ${rpc ? `${methodOf(rpc)} with ` : ""}${messageText(record.message, keys)}`;
+      return `answered ${rpc ? `${methodOf(rpc)} with ` : ""}${messageText(record.message, fields)}`;
     case "return": {
-      const reply = record.hasReply ? messageText(record.message, keys) : "no reply";
+      const reply = record.hasReply ? messageText(record.message, fields) : "no reply";
       return `got ${reply} from ${rpc ? methodOf(rpc) : "a call"}`;
     }
     case "wait":
@@ -150,10 +134,8 @@ function describeAction(run: RecordedRun, record: ExecutionRecord, keys: readonl
       return `made a snapshot up to index ${record.index}`;
     case "save":
       return `saved its state${lengthOf(record.snapshot) === 0 ? " and an empty snapshot" : ""}`;
-    case "boot": {
-      const [unsaved] = fields.flatMap((key) => unsavedBefore(run, record, key) ?? []);
-      return `restarted${unsaved ? `, and had not saved since it set ${targetOf(unsaved)}` : ""}`;
-    }
+    case "boot":
+      return "restarted";
     default:
       return "reached this line";
   }
@@ -165,10 +147,10 @@ export const operationText = ({ method, args }: ExecutionRecord<"begin">): strin
 /** Formats an assignment's target with its indices, such as `rf.nextIndex[2]`. */
 export const targetOf = (record: AssignmentRecord): string => writeOf(record).target!;
 
-export function assignmentText(run: RecordedRun, record: AssignmentRecord): string {
+export function assignmentText(record: AssignmentRecord): string {
   const { operation, value } = record;
   if (operation !== "set") return `${operation}d ${targetOf(record)}`;
-  const to = run.siteOf(record)?.constant ?? (value !== null && valueText(value));
+  const to = record.constant ?? (value !== null && valueText(value));
   return `set ${targetOf(record)}${to ? ` to ${to}` : ""}`;
 }
 
@@ -199,14 +181,9 @@ export function applyText(record: ExecutionRecord<"apply" | "offer">): string {
   return indexOf(record) === undefined ? "an ApplyMsg" : `index ${indexOf(record)}`;
 }
 
-/** Formats the fields in `keys`, or all non-empty fields if none match. */
-export function messageText(message: Value, keys: readonly Key[]): string {
-  const wanted = keys.filter(isTransient).map(partsOf);
-  const fields = structsIn(message).flatMap((struct) =>
-    fieldsOf(struct).filter(([name]) =>
-      wanted.some(([type, field]) => type === struct["#type"] && field === name),
-    ),
-  );
+/** Formats the fields with these names, or all non-empty fields if none match. */
+export function messageText(message: Value, names: readonly string[]): string {
+  const fields = fieldsOf(message).filter(([name]) => names.includes(name));
   // An error changes the meaning of the other fields.
   const errors = fieldsOf(message).filter(
     ([name, value]) =>

@@ -5,7 +5,7 @@ import { lineOf, ownFrames } from "../../../verdict/frames.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import { siteOf } from "../../../verdict/sites.ts";
 import { holderOf, type WaitChain } from "../../../verdict/waits.ts";
-import type { RecordedRun } from "../slice/recorded-run.ts";
+import type { RecordedRun } from "../run/recorded-run.ts";
 import { placeOf } from "./steps.ts";
 
 const purposes: readonly (readonly [RegExp, string])[] = [

@@ -4,8 +4,8 @@ import { addTo } from "@raft-stress/system/groups";
 import type { Operation, Step } from "@raft-stress/timeline";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { messageText, operationText, valueText } from "../describe/steps.ts";
-import { frameOf, goroutineOf, methodOf, type RecordedRun } from "../slice/recorded-run.ts";
-import { contentOf, leavesOf } from "../slice/values.ts";
+import { frameOf, goroutineOf, methodOf, type RecordedRun } from "../run/recorded-run.ts";
+import { contentOf, leavesOf } from "../run/values.ts";
 import { replicaOf, stepAt } from "./steps.ts";
 
 /** A call of a clerk's method that has not returned. */

@@ -1,11 +1,10 @@
 // Finds the assignment with which a service has executed an operation.
 import { type Apply, appliesOf, isAt, type Operation, type Step } from "@raft-stress/timeline";
-import { isTransient } from "../../../recorder/code.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { assignmentText } from "../describe/steps.ts";
-import { countBefore, isInRaftPackage, type RecordedRun } from "../slice/recorded-run.ts";
-import { type AssignmentRecord, keysOf } from "../slice/state.ts";
-import { contentOf, lengthOf } from "../slice/values.ts";
+import { countBefore, isInRaftPackage, type RecordedRun } from "../run/recorded-run.ts";
+import { contentOf, lengthOf } from "../run/values.ts";
+import { type AssignmentRecord, fieldNamesOf } from "../run/writes.ts";
 import { recordAt, stepAt } from "./steps.ts";
 
 /** The length to which values.go cuts an assigned string. */
@@ -21,17 +20,15 @@ export function effectOf(
   const path = run.pathFrom(received);
   const write = path.find(
     (record): record is AssignmentRecord =>
-      record.kind === "set" &&
-      storesData(run, record, operation) &&
-      !isInSnapshotCode(record, received),
+      record.kind === "set" && storesData(record, operation) && !isInSnapshotCode(record, received),
   );
   if (write === undefined) return { isObserved: isFinished(run, received, path) };
-  return { change: { ...stepAt(run, write), text: assignmentText(run, write) }, isObserved: true };
+  return { change: { ...stepAt(run, write), text: assignmentText(write) }, isObserved: true };
 }
 
 /** Adds the executions of a write by its handlers, where the applier has executed it too. */
 export function addHandlerEffects(run: RecordedRun, operation: Operation): void {
-  const fieldOf = (change: Step) => keysOf(run, recordAt(run, change) as AssignmentRecord)[0];
+  const fieldOf = (change: Step) => fieldNamesOf(recordAt(run, change) as AssignmentRecord).at(-1);
   const applies = appliesOf(operation);
   for (const { arrival, entries } of operation.attempts) {
     const applied = applies.find((it) => it.change && isAt(it, arrival?.replica))?.change;
@@ -46,11 +43,7 @@ export function addHandlerEffects(run: RecordedRun, operation: Operation): void 
   }
 }
 
-function storesData(
-  run: RecordedRun,
-  write: AssignmentRecord,
-  { key, value = "" }: Operation,
-): boolean {
+function storesData(write: AssignmentRecord, { key, value = "" }: Operation): boolean {
   const { operation, owner, indices, target } = write;
   if (operation !== "set" || (owner !== "object" && owner !== "local")) return false;
   const isField = owner === "object" && indices.length === 0;
@@ -62,8 +55,7 @@ function storesData(
   // An index with a call, as in `kv.data[shardOf(op.Key)][op.Key]`, is not recorded.
   if (indices.at(-1) === key.slice(0, shortText) || /[.[]key\]$/i.test(target)) return true;
   // An entry that is changed through a pointer has no key.
-  const isLasting = owner === "object" && !keysOf(run, write).every(isTransient);
-  return isLasting && value !== "" && write.value === value.slice(0, shortText);
+  return owner === "object" && value !== "" && write.value === value.slice(0, shortText);
 }
 
 /** A service may copy its keys when it makes a snapshot. */

@@ -5,7 +5,7 @@ import type { Attempt, Operation, Progress, ServiceHistory } from "@raft-stress/
 import { type ExecutionRecord, parseRecords } from "../../../recorder/records.ts";
 import type { Endpoints } from "../../endpoints.ts";
 import { messageText } from "../describe/steps.ts";
-import { isStatus, keysIn } from "../slice/clues.ts";
+import { fieldNamesIn, isStatus } from "../rules/clues.ts";
 import {
   goroutineOf,
   groupOf,
@@ -15,8 +15,8 @@ import {
   RecordedRun,
   type Rpc,
   serverId,
-} from "../slice/recorded-run.ts";
-import { contentOf, indexOf, leavesOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
+} from "../run/recorded-run.ts";
+import { contentOf, indexOf, leavesOf, lengthOf, snapshotIndexOf } from "../run/values.ts";
 import { Callers } from "./callers.ts";
 import { addHandlerEffects, effectOf } from "./effects.ts";
 import { type Servers, serversOf } from "./servers.ts";
@@ -158,14 +158,17 @@ class OperationFeed {
     const owner = this.#owners.get(this.#run.rpcOf(answer));
     if (owner === undefined) return;
     const isRead = owner.operation.access === "read";
-    const data = keysIn(answer.message, (name, value) => !isStatus(name) && !!contentOf(value));
-    const status = keysIn(answer.message, isStatus);
-    const all = keysIn(answer.message, () => true);
+    const data = fieldNamesIn(
+      answer.message,
+      (name, value) => !isStatus(name) && !!contentOf(value),
+    );
+    const status = fieldNamesIn(answer.message, isStatus);
+    const all = fieldNamesIn(answer.message, () => true);
     // The answer is placed at the statement that filled in the fields that the clerk uses.
-    const keys = [isRead ? data : [], status].find(({ length }) => length > 0) ?? all;
+    const fields = [isRead ? data : [], status].find(({ length }) => length > 0) ?? all;
     // The reply to an append may repeat the whole value.
     const text = messageText(answer.message, owner.operation.access === "append" ? status : []);
-    const step = serverStepAt(this.#run, answer, keys);
+    const step = serverStepAt(this.#run, answer, fields);
     owner.attempt.answer = { ...step, replica: owner.attempt.target ?? step.replica, text };
     this.#unanswered.delete(owner);
   }

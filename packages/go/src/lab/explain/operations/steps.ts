@@ -1,6 +1,5 @@
 // Converts between a lab's records and the steps of its operations.
 import type { Replica, ServerStep, Step } from "@raft-stress/timeline";
-import type { Key } from "../../../recorder/code.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { ServerLabel } from "../../../verdict/frames.ts";
 import { packageOf } from "../../../verdict/frames.ts";
@@ -12,10 +11,14 @@ import {
   groupOf,
   isSameServer,
   type RecordedRun,
-} from "../slice/recorded-run.ts";
+} from "../run/recorded-run.ts";
 
-export function stepAt(run: RecordedRun, record: ExecutionRecord, keys: readonly Key[] = []): Step {
-  const { event, atMs, place, caller } = stepOf(run, record, keys, "");
+export function stepAt(
+  run: RecordedRun,
+  record: ExecutionRecord,
+  fields: readonly string[] = [],
+): Step {
+  const { event, atMs, place, caller } = stepOf(run, record, fields, "");
   return { order: record.position, event, atMs, place, caller };
 }
 

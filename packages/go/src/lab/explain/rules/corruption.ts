@@ -1,9 +1,9 @@
 // Detects state corruption, after which a service can fail in arbitrary ways. A correct lab has
 // none.
 import type { ExecutionRecord } from "../../../recorder/records.ts";
-import { type Clues, mergeClues, showAndSlice } from "../slice/clues.ts";
-import { type RecordedRun, serverId } from "../slice/recorded-run.ts";
-import { isEqual } from "../slice/values.ts";
+import { type RecordedRun, serverId } from "../run/recorded-run.ts";
+import { isEqual } from "../run/values.ts";
+import { type Clues, mergeClues, show } from "./clues.ts";
 
 /** Finds two calls of Start for which a server returned the same index in the same term. */
 export function duplicateIndex(run: RecordedRun): Clues {
@@ -14,7 +14,7 @@ export function duplicateIndex(run: RecordedRun): Clues {
     const { message, index, term, server } = record;
     const other = startsByIndex.get(`${serverId(server)} ${index} ${term}`);
     if (other && !isEqual(other.message, message))
-      return mergeClues({ kind: "duplicateIndex", start: record }, showAndSlice(record));
+      return mergeClues({ kind: "duplicateIndex", start: record }, show(record));
     startsByIndex.set(`${serverId(server)} ${index} ${term}`, record);
   }
   return {};

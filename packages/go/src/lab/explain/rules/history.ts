@@ -4,9 +4,9 @@ import * as checker from "@raft-stress/checks/linearizability";
 import { groupBy } from "@raft-stress/system/groups";
 import type { ServiceHistory } from "@raft-stress/timeline";
 import type { Struct, Value } from "../../../recorder/records.ts";
-import { type Clues, mergeClues } from "../slice/clues.ts";
-import type { RecordedRun } from "../slice/recorded-run.ts";
-import { isStruct } from "../slice/values.ts";
+import type { RecordedRun } from "../run/recorded-run.ts";
+import { isStruct } from "../run/values.ts";
+import { type Clues, mergeClues } from "./clues.ts";
 import { wrongResult } from "./operations.ts";
 
 type Strings = checker.StringStoreInput;

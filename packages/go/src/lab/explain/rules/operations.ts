@@ -1,4 +1,4 @@
-// Starts the slice at the steps of the guilty operation, so that it finds why they went wrong.
+// Tells the story of the guilty operation, and adds the condition at which it went wrong.
 import {
   type Anomaly,
   anomalyBehind,
@@ -17,19 +17,18 @@ import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { GoFrame } from "../../../verdict/frames.ts";
 import { isRepeated } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
+import { frameOf, isInRaftPackage, type RecordedRun } from "../run/recorded-run.ts";
+import { snapshotIndexOf } from "../run/values.ts";
+import { type AssignmentRecord, fieldNamesOf, isStateWrite, sinceBoot } from "../run/writes.ts";
 import {
   type Clues,
+  fieldNamesIn,
   isStatus,
-  keysIn,
   mergeClues,
   type RunEvidence,
-  showAndSlice,
-  sliceFrom,
-  sliceFromSkips,
-} from "../slice/clues.ts";
-import { frameOf, isInRaftPackage, type RecordedRun } from "../slice/recorded-run.ts";
-import { isStateWrite, keysOf, recentRecords, skipsAmong } from "../slice/state.ts";
-import { startDistance } from "../slice/weights.ts";
+  show,
+  showDeciding,
+} from "./clues.ts";
 import { acceptedRpc, replyClues } from "./replies.ts";
 
 /** `rejected` are the operations whose results the test has found wrong, the main one last. */
@@ -41,7 +40,7 @@ export function wrongResult(
   const anomaly = anomalyBehind(history, rejected);
   if (anomaly !== undefined) return storyClues(run, history, anomaly);
   const last = rejected.at(-1);
-  return last ? mergeClues(argumentsOf(run, last), replyClues(run, last)) : {};
+  return last ? replyClues(run, last) : {};
 }
 
 /** Finds the request that has still not succeeded at the end of a run. */
@@ -74,34 +73,26 @@ export function pendingRequest({ run, processes }: RunEvidence, history: Service
 const isInTest = (frames: readonly GoFrame[]) => frames.some(({ name }) => /\.Test\w+$/.test(name));
 
 function storyClues(run: RecordedRun, history: ServiceHistory, anomaly: Anomaly): Clues {
-  const told = tell(history, anomaly);
-  return mergeClues({ told }, argumentsOf(run, anomaly.operation), startsOf(run, history, anomaly));
+  return mergeClues({ told: tell(history, anomaly) }, decisionsOf(run, history, anomaly));
 }
 
-function argumentsOf(run: RecordedRun, { begin }: Operation): Clues {
-  const record = recordAt(run, begin);
-  return record.kind === "begin" ? { values: record.args } : {};
-}
-
-function startsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Clues {
+function decisionsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Clues {
   const { operation } = it;
   switch (it.kind) {
     case "refusedButRead":
-    case "refusedButApplied": {
-      const path = run.pathTo(recordAt(run, operation.reply!));
-      return sliceFrom(path.filter(({ kind }) => kind === "test").slice(0, 2));
-    }
+    case "refusedButApplied":
+      return showDeciding(run.conditionBefore(recordAt(run, operation.reply!)));
     case "appliedTwice":
-      return sliceFrom([recordAt(run, it.second.change!)]);
+      return repeatedWrite(run, it.first, it.second);
     case "noEffect":
-      return skippedWrite(run, history, it.apply) ?? replyClues(run, operation);
+      return showDeciding(skippingCondition(run, history, it.apply));
     case "lostWrite":
       return mergeClues(replyClues(run, it.read), tableAtAnswer(run, operation, it.read));
     case "unanswered":
       return missedWakeUp(run, it.attempt, it.apply);
     case "unreachable":
     case "serversDown":
-      return sliceFrom([recordAt(run, it.attempt.sent)]);
+      return {};
     case "waiting":
     case "retrying":
       return handlerClues(run, it.attempt);
@@ -110,31 +101,55 @@ function startsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Clues
   }
 }
 
-/** Returns the fields in which the first effective one of some operations has stored its data. */
-function dataKeys(run: RecordedRun, operations: readonly Operation[]) {
-  const { change } = operations.flatMap(appliesOf).find(({ change }) => change) ?? {};
-  return change ? keysOf(run, recordAt(run, change) as ExecutionRecord<"set">) : [];
-}
-
-const decidingClues = (record: ExecutionRecord): Clues =>
-  mergeClues({ shown: [{ record, isDeciding: true }] }, sliceFrom([record]));
-
-/** Finds the condition that has kept a service from executing a command. */
-function skippedWrite(run: RecordedRun, { operations }: ServiceHistory, apply: Apply) {
-  const keys = dataKeys(run, operations);
+/** Returns the conditions that a service has evaluated for a command. */
+function conditionsAfter(run: RecordedRun, apply: Apply): readonly ExecutionRecord[] {
   const path = run.pathFrom(recordAt(run, apply));
-  const skips = skipsAmong(run, path, (key) => keys.includes(key));
-  // The earlier ones only dispatch on the kind of the command.
-  const last = path.findLast((record) => record.kind === "test" && skips.includes(record));
-  return last && decidingClues(last);
+  return path.filter((record) => record.kind === "test" && !isInRaftPackage(record));
 }
 
-/** A reply such as ErrNoKey does not depend on the table, so the slice starts there too. */
+/** Returns the assignments with which some operations have taken effect. */
+function effectsOf(run: RecordedRun, operations: readonly Operation[]) {
+  const changes = operations.flatMap(appliesOf).flatMap(({ change }) => change ?? []);
+  return changes.map((change) => recordAt(run, change) as AssignmentRecord);
+}
+
+/** Shows the check for duplicates, and a start or a snapshot that may have reset its table. */
+function repeatedWrite(run: RecordedRun, first: Apply, second: Apply): Clues {
+  const write = recordAt(run, second.change!);
+  const isLoad = (it: ExecutionRecord) =>
+    it.kind === "boot" || (it.kind === "apply" && snapshotIndexOf(it) !== undefined);
+  const load = run
+    .ofServer(write.server)
+    .filter(({ position }) => first.order < position && position < write.position)
+    .find(isLoad);
+  return mergeClues(showDeciding(load), showDeciding(run.conditionBefore(write)));
+}
+
+/** Prefers a condition that had the other result when a command did take effect. */
+function skippingCondition(run: RecordedRun, { operations }: ServiceHistory, apply: Apply) {
+  const [effect] = effectsOf(run, operations);
+  const passed = effect ? run.pathTo(effect) : [];
+  const isOpposite = (a: ExecutionRecord, b: ExecutionRecord) =>
+    a.kind === "test" && b.kind === "test" && a.text === b.text && a.isTrue !== b.isTrue;
+  const conditions = conditionsAfter(run, apply);
+  return (
+    conditions.findLast((it) => passed.some((each) => isOpposite(it, each))) ?? conditions.at(-1)
+  );
+}
+
+/** Shows where the server that answered a read last replaced the table of a lost write. */
 function tableAtAnswer(run: RecordedRun, write: Operation, read: Operation): Clues {
-  const record = acceptedRpc(run, read)?.answer;
-  if (!record?.server) return {};
-  const distance = startDistance.close;
-  return { starts: dataKeys(run, [write]).map((key) => ({ record, key, distance })) };
+  const [effect] = effectsOf(run, [write]);
+  const answer = acceptedRpc(run, read)?.answer;
+  if (effect === undefined || !answer?.server) return {};
+  const replaces = (it: ExecutionRecord) =>
+    isStateWrite(it) &&
+    it.indices.length < effect.indices.length &&
+    fieldNamesOf(it)[0] === fieldNamesOf(effect)[0];
+  const replacement = sinceBoot(run, answer).findLast(replaces);
+  return showDeciding(
+    replacement && replacement.position > effect.position ? replacement : undefined,
+  );
 }
 
 /** Shows what a caller set up only after its command was applied, and what the applier found. */
@@ -142,29 +157,16 @@ function missedWakeUp(run: RecordedRun, { proposals }: Attempt, apply: Apply): C
   const caller = run.pathFrom(recordAt(run, proposals.at(-1)!));
   const registration = caller.find((it) => isStateWrite(it) && it.operation === "set");
   const isLate = registration !== undefined && registration.position > apply.order;
-  const decisions = run
-    .pathFrom(recordAt(run, apply))
-    .filter((record) => record.kind === "test" && !isInRaftPackage(record));
-  return mergeClues(
-    isLate && decidingClues(registration),
-    sliceFrom(decisions.reverse().slice(0, 3)),
-  );
+  return showDeciding(isLate ? registration : conditionsAfter(run, apply).at(-1));
 }
 
-/** Starts at a refusal, or where the handler or the applier has stopped. */
-function handlerClues(run: RecordedRun, { sent, proposals, entries }: Attempt): Clues {
+/** Shows a refusal with its condition, or where the handler has stopped. */
+function handlerClues(run: RecordedRun, { sent }: Attempt): Clues {
   const call = recordAt(run, sent);
-  const { handle, answer, return: returned } = run.rpcOf(call) ?? { handle: call };
-  if (handle === undefined) return sliceFrom([call]);
-  const end = answer
-    ? showAndSlice(answer, keysIn(answer.message, isStatus))
-    : showAndSlice(run.ofGoroutine(handle).findLast(frameOf));
-  if (proposals.length === 0 || entries.length > 0) {
-    const check = returned && run.pathFrom(returned).find(({ kind }) => kind === "test");
-    return mergeClues(end, check && sliceFrom([check], startDistance.remote));
-  }
-  const last = run.ofServer(recordAt(run, proposals[0]!).server).at(-1)!;
-  // A handler that is still blocked may not have noticed that its server lost leadership.
-  const handler = answer ? sliceFrom([answer], startDistance.remote) : end;
-  return mergeClues(handler, sliceFromSkips(run, recentRecords(run, last), ["apply()"]));
+  const { handle, answer } = run.rpcOf(call) ?? { handle: call };
+  if (answer === undefined) return show(handle && run.ofGoroutine(handle).findLast(frameOf));
+  return mergeClues(
+    showDeciding(run.conditionBefore(answer)),
+    show(answer, { fields: fieldNamesIn(answer.message, isStatus) }),
+  );
 }

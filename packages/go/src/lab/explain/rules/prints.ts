@@ -4,8 +4,8 @@ import type { Print } from "../../../recorder/prints.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
 import { stepOf } from "../describe/steps.ts";
-import type { Clues } from "../slice/clues.ts";
-import { goroutineOf, type RecordedRun } from "../slice/recorded-run.ts";
+import { goroutineOf, type RecordedRun } from "../run/recorded-run.ts";
+import type { Clues } from "./clues.ts";
 
 const maxLength = 100;
 /** A test checks a result with a few requests, which an unreliable network makes it repeat. */

@@ -1,17 +1,16 @@
 import { acceptedAttempt, type Operation } from "@raft-stress/timeline";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { recordAt } from "../operations/steps.ts";
-import { type Clues, isStatus, keysIn, mergeClues, showAndSlice } from "../slice/clues.ts";
-import type { RecordedRun, Rpc } from "../slice/recorded-run.ts";
-import { contentOf, fieldsOf, isEqual } from "../slice/values.ts";
-import { startDistance } from "../slice/weights.ts";
+import type { RecordedRun, Rpc } from "../run/recorded-run.ts";
+import { contentOf, fieldsOf, isEqual } from "../run/values.ts";
+import { type Clues, fieldNamesIn, isStatus, mergeClues, show } from "./clues.ts";
 
 export function acceptedRpc(run: RecordedRun, operation: Operation): Rpc | undefined {
   const attempt = acceptedAttempt(operation);
   return attempt && run.rpcOf(recordAt(run, attempt.sent));
 }
 
-/** Returns clues that start the backward slice at the reply that an operation returned. */
+/** Shows the reply that an operation returned, and what the clerk read if that differs. */
 export function replyClues(run: RecordedRun, operation: Operation): Clues {
   const end = operation.reply && recordAt(run, operation.reply);
   if (end?.kind !== "end") return {};
@@ -20,10 +19,10 @@ export function replyClues(run: RecordedRun, operation: Operation): Clues {
     // A clerk may delegate its requests to another clerk.
     const isWithin = ({ server, position }: ExecutionRecord) =>
       !server && position > operation.begin.order && position < end.position;
-    return run.all("return").some(isWithin) ? {} : showAndSlice(end);
+    return run.all("return").some(isWithin) ? {} : show(end);
   }
   const results = end.results.map(contentOf);
-  const keys = keysIn(answer.message, (name, value) =>
+  const fields = fieldNamesIn(answer.message, (name, value) =>
     results.length === 0 ? isStatus(name) : results.includes(contentOf(value)),
   );
   // When a reply struct is reused, gob keeps a field's old value if the new value is zero.
@@ -34,9 +33,6 @@ export function replyClues(run: RecordedRun, operation: Operation): Clues {
   const isError = !/^(?:OK|0|ErrNoKey|)$/.test(`${read.get("Err") ?? ""}`);
   const ofClerk =
     (isError || !isEqual(answer.message, returned.message)) &&
-    mergeClues(
-      names.length > 0 && { kind: "keptFields", names },
-      showAndSlice(returned, [], startDistance.background),
-    );
-  return mergeClues(ofClerk, showAndSlice(answer, keys));
+    mergeClues(names.length > 0 && { kind: "keptFields", names }, show(returned));
+  return mergeClues(ofClerk, show(answer, { fields, isDeciding: true }));
 }

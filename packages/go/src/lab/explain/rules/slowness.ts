@@ -1,7 +1,7 @@
 // Breaks the latency of a service's operations down into phases.
 import { type Attempt, isAt, type ServiceHistory } from "@raft-stress/timeline";
 import { recordAt } from "../operations/steps.ts";
-import type { Clues, RunEvidence } from "../slice/clues.ts";
+import type { Clues, RunEvidence } from "./clues.ts";
 
 const minOperations = 10;
 

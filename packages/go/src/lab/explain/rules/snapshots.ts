@@ -1,10 +1,10 @@
 // Detects bugs in how a server creates, persists and restores its snapshots.
 import type { ExecutionRecord } from "../../../recorder/records.ts";
-import { type Clues, mergeClues, type RunEvidence, sliceFromSkips } from "../slice/clues.ts";
-import { isInRaftPackage, isSameServer, type RecordedRun } from "../slice/recorded-run.ts";
-import { recentRecords } from "../slice/state.ts";
-import { absence } from "../slice/tally.ts";
-import { indexOf, lengthOf } from "../slice/values.ts";
+import { isInRaftPackage, isSameServer, type RecordedRun } from "../run/recorded-run.ts";
+import { absence } from "../run/tally.ts";
+import { indexOf, lengthOf } from "../run/values.ts";
+import { isStateWrite } from "../run/writes.ts";
+import { type Clues, mergeClues, type RunEvidence, show, showDeciding } from "./clues.ts";
 import { labelOf } from "./raft.ts";
 
 /** Returns the records of the server instance that begins with `boot`. */
@@ -19,11 +19,13 @@ function instanceRecords(
 
 /** Finds a service that resumed after its snapshot without reading it. */
 export function unreadSnapshot(run: RecordedRun): Clues {
-  // The service may get the snapshot from a method of its Raft.
+  // The service may get the snapshot from a method of its Raft. It then starts with a full table.
+  const isRestore = (record: ExecutionRecord) =>
+    isStateWrite(record) &&
+    (record.operation === "decode" ||
+      (!!lengthOf(record.value) && run.triggerOf(record)?.kind !== "apply"));
   const isRead = (record: ExecutionRecord) =>
-    !isInRaftPackage(record) &&
-    (record.kind === "load" ||
-      (record.kind === "set" && !!run.siteOf(record)?.reads.includes("saved")));
+    !isInRaftPackage(record) && (record.kind === "load" || isRestore(record));
   for (const boot of run.all("boot").toReversed().slice(0, 20)) {
     if (!lengthOf(boot.persister?.snapshot) || isInRaftPackage(boot)) continue;
     const instance = instanceRecords(run, boot);
@@ -69,7 +71,7 @@ export function erasedSnapshot(
   return {};
 }
 
-/** Shows when the server with the oldest snapshot created it, and what prevented the next one. */
+/** Shows when the server with the oldest snapshot created it, and where it decides on the next one. */
 export function lastCompaction(run: RecordedRun): Clues {
   const lastSnapshotOf = ({ server }: ExecutionRecord) => run.last(server, "snapshot");
   const [boot] = run
@@ -78,13 +80,11 @@ export function lastCompaction(run: RecordedRun): Clues {
     .toSorted((a, b) => (lastSnapshotOf(a)?.position ?? 0) - (lastSnapshotOf(b)?.position ?? 0));
   if (!boot?.server) return {};
   const snapshot = lastSnapshotOf(boot);
-  const recent = recentRecords(run, run.last(boot.server, "apply") ?? boot);
+  // A service decides on a snapshot when it has executed a command.
+  const applied = run.last(boot.server, "apply");
+  const decision = applied && run.pathFrom(applied).findLast(({ kind }) => kind === "test");
   const hasSnapshot = (it: ExecutionRecord<"save">) =>
     isSameServer(it.server, boot.server) && !!lengthOf(it.snapshot);
   const saves = absence(run, "save", { from: snapshot ?? boot }, hasSnapshot);
-  return mergeClues(
-    saves && { kind: "noSnapshot", saves },
-    snapshot && { shown: [{ record: snapshot }] },
-    sliceFromSkips(run, recent.concat(run.pathFrom(recent.at(-1) ?? boot)), ["Snapshot()"]),
-  );
+  return mergeClues(saves && { kind: "noSnapshot", saves }, show(snapshot), showDeciding(decision));
 }

@@ -1,12 +1,8 @@
 // Finds where a cluster stalls, or sends too many requests.
 import { addTo } from "@raft-stress/system/groups";
-import { isFieldOf } from "@raft-stress/timeline";
-import { type Key, partsOf } from "../../../recorder/code.ts";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
-import type { Clues, RunEvidence } from "../slice/clues.ts";
-import { isStatus, keysIn, mergeClues, showAndSlice, sliceFrom } from "../slice/clues.ts";
-import type { RecordedRun, Rpc } from "../slice/recorded-run.ts";
+import type { RecordedRun, Rpc } from "../run/recorded-run.ts";
 import {
   frameOf,
   framesOf,
@@ -14,48 +10,29 @@ import {
   isLeaderRequest,
   isRaftCall,
   isSameServer,
-} from "../slice/recorded-run.ts";
-import { isStateWrite, keysOf, recentRecords, skipsAmong } from "../slice/state.ts";
-import { absence, tally } from "../slice/tally.ts";
-import { fieldsOf } from "../slice/values.ts";
-import { startDistance } from "../slice/weights.ts";
-import { labelOf, logPositionFields } from "./raft.ts";
+} from "../run/recorded-run.ts";
+import { absence, tally } from "../run/tally.ts";
+import { fieldsOf } from "../run/values.ts";
+import { lastLowering, sinceBoot, writesTo } from "../run/writes.ts";
+import type { Clues, RunEvidence } from "./clues.ts";
+import { fieldNamesIn, isStatus, mergeClues, show, showDeciding } from "./clues.ts";
+import { labelOf } from "./raft.ts";
 
-/** Finds the conditions that keep a server's field from changing, and its last assignment. */
+/**
+ * Shows the last assignment to the field that has stalled. For the leader's index of a follower,
+ * that is the last one that lowered it, because later ones may only repeat its value.
+ */
 export function stalledField(evidence: RunEvidence): Clues {
   const { run, failure, layout } = evidence;
   const { server, part, peer } = failure.explanation?.stalled ?? {};
   const last = run.ofServer(labelOf(evidence, server) ?? null).at(-1);
   if (part === undefined || !last?.server) return {};
-  const isWanted = (key: Key) =>
-    isFieldOf(part, partsOf(key)[1] ?? "", layout) || (part === "lastApplied" && key === "apply()");
-  // A server must start an election on its own, so its message handling is irrelevant.
-  const isIdle = part === "currentTerm";
-  const isRelevant = (record: ExecutionRecord) => {
-    const trigger = run.triggerOf(record);
-    if (peer === undefined) return !(isIdle && trigger);
-    return run.rpcOf(trigger)?.answer?.server?.me === peer;
-  };
-  const tests = recentRecords(run, last).filter(
-    (record) => record.kind === "test" && isRelevant(record),
-  );
-  const [skip, ...others] = skipsAmong(run, tests, isWanted);
-  if (isIdle && skip) return showAndSlice(skip, [], startDistance.related);
-  const isWrite = (record: ExecutionRecord) =>
-    isStateWrite(record) &&
-    keysOf(run, record).some(isWanted) &&
-    (peer === undefined || record.indices[0] === peer);
-  const write = sliceFrom(
-    run.ofServer(last.server).filter(isWrite).slice(-1),
-    startDistance.close / 2,
-  );
-  const values = peer === undefined ? [] : [peer];
-  return mergeClues(
-    showAndSlice(skip),
-    sliceFrom(others.slice(0, 2), startDistance.related),
-    write,
-    { values },
-  );
+  const writes = sinceBoot(run, last)
+    .filter(writesTo(part, layout))
+    .filter(({ indices }) => peer === undefined || indices[0] === peer);
+  const lowering = part === "nextIndex" ? lastLowering(writes) : undefined;
+  if (lowering === undefined) return showDeciding(writes.at(-1));
+  return mergeClues({ kind: "lowered", ...lowering }, showDeciding(lowering.after));
 }
 
 /** A follower may start an election after this long without a heartbeat. */
@@ -77,10 +54,7 @@ export function missedHeartbeat(run: RecordedRun, steps: readonly ExecutionRecor
   const isOwn = (it: ExecutionRecord) =>
     isSameServer(it.server, last.server) && isLeaderRequest(it);
   const requests = absence(run, "call", { from: last, to: campaign }, isOwn);
-  return mergeClues(
-    requests && { kind: "silentLeader", wait, requests },
-    showAndSlice(wait, [], startDistance.background),
-  );
+  return mergeClues(requests && { kind: "silentLeader", wait, requests }, showDeciding(wait));
 }
 
 /** Counts Raft's requests by the line that sent them, and finds duplicate sender loops. */
@@ -102,9 +76,8 @@ export function busiestSender(run: RecordedRun): Clues {
     isSameServer(it.server, call.server) && it.atMs > call.atMs - 500;
   const starts = sent.flatMap(({ loop }) => (isRecent(loop) && run.goStatementOf(loop)) || []);
   const old = run.all("go").filter((it) => it.atMs < call.atMs - 1000 && starts.includes(it));
-  if (!old[0] || old.at(-1)!.atMs - old[0].atMs < 100) return mergeClues(count, showAndSlice(call));
-  const last = showAndSlice(old.at(-1), [], startDistance.background);
-  return mergeClues(count, { kind: "senderLoops", starts: old }, last);
+  if (!old[0] || old.at(-1)!.atMs - old[0].atMs < 100) return mergeClues(count, show(call));
+  return mergeClues(count, { kind: "senderLoops", starts: old }, show(old.at(-1)));
 }
 
 /**
@@ -116,8 +89,9 @@ export function stallFromRecords({ run, failure }: RunEvidence): Clues | undefin
   const last = run.rpcOf(run.all("answer").at(-1));
   if (failure.symptom?.kind === "eventStorm" && last?.answer && !isRaftCall(last.call))
     return mergeClues(
-      showAndSlice(last.call),
-      showAndSlice(last.answer, keysIn(last.answer.message, isStatus)),
+      show(last.call),
+      showDeciding(run.conditionBefore(last.answer)),
+      show(last.answer, { fields: fieldNamesIn(last.answer.message, isStatus) }),
     );
   const recent = run
     .all("answer")
@@ -130,11 +104,10 @@ export function stallFromRecords({ run, failure }: RunEvidence): Clues | undefin
   const rpc = leaderRpcs.length > 0 ? leaderRpcs.findLast(isRejected) : recent.at(-1);
   // A leader's requests that succeed say nothing about a stall.
   if (rpc === undefined) return recent.length > 0 ? {} : undefined;
-  const distance = isRejected(rpc) ? startDistance.close : startDistance.showOnly;
-  const logKeys = keysIn(rpc.call.message, (name) => logPositionFields.test(name));
   return mergeClues(
-    showAndSlice(rpc.call, logKeys, distance),
-    showAndSlice(rpc.answer, [], distance),
-    { shown: [{ record: rpc.return! }] },
+    show(rpc.call),
+    isRejected(rpc) && showDeciding(run.conditionBefore(rpc.answer!)),
+    show(rpc.answer),
+    show(rpc.return),
   );
 }

@@ -8,8 +8,8 @@ import { siteOf } from "../../../verdict/sites.ts";
 import { followWaits, holderOf } from "../../../verdict/waits.ts";
 import { placeOf } from "../describe/steps.ts";
 import { activityOf, waitText } from "../describe/waits.ts";
-import type { Clues, RunEvidence } from "../slice/clues.ts";
-import type { Finding } from "../slice/finding.ts";
+import type { Clues, RunEvidence } from "./clues.ts";
+import type { Finding } from "./finding.ts";
 
 const longWaitMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds even in passing runs. */

@@ -5,13 +5,14 @@ import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import type { WaitChain } from "../../../verdict/waits.ts";
 import type { WrongValue } from "../../../verdict/wrong-value.ts";
-import type { Absence, Tally } from "./tally.ts";
+import type { Absence, Tally } from "../run/tally.ts";
+import type { Lowering } from "../run/writes.ts";
 
 type Write = ExecutionRecord<"set">;
 type Apply = ExecutionRecord<"apply">;
 
 interface Fields {
-  loweredTerm: { before: Write; after: Write };
+  lowered: Lowering;
   unsaved: { writes: readonly Write[]; saves: Absence };
   duplicateIndex: { start: ExecutionRecord<"start"> };
   /** The interval lies between a leader's last request and an election. */

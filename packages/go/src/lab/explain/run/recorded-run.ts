@@ -1,7 +1,6 @@
 // The records of a failed run, indexed by kind, goroutine, server and RPC.
 
 import { addTo } from "@raft-stress/system/groups";
-import { Code, type CodeSite } from "../../../recorder/code.ts";
 import { OwnPrints, type Print } from "../../../recorder/prints.ts";
 import type { ExecutionRecord, Kind } from "../../../recorder/records.ts";
 import { type GoFrame, ownFrames, type ServerLabel } from "../../../verdict/frames.ts";
@@ -20,7 +19,6 @@ export class RecordedRun {
   readonly records: readonly ExecutionRecord[];
   /** What the lab's own code has printed. No output is among `records`. */
   readonly prints: readonly Print[];
-  readonly code: Code;
   /** Whether the early records were dropped, except for boots and some assignments. */
   readonly isTruncated: boolean;
   readonly hasGroups: boolean;
@@ -49,7 +47,7 @@ export class RecordedRun {
     this.detailsFrom = gap?.position ?? 0;
     // In a truncated run, early messages would appear to have had no consequences.
     const isKept = ({ kind, position }: ExecutionRecord) =>
-      !this.isTruncated || position >= this.detailsFrom || ["boot", "set", "code"].includes(kind);
+      !this.isTruncated || position >= this.detailsFrom || ["boot", "set"].includes(kind);
     const prints = new OwnPrints(true);
     for (const record of records) prints.take(record);
     this.prints = prints.all;
@@ -60,7 +58,6 @@ export class RecordedRun {
       if (record.kind === "go") this.#parents.set(`${record.process}.${record.child}`, record);
     }
     this.endMs = Math.max(endMs, this.records.at(-1)?.atMs ?? 0);
-    this.code = new Code(this.all("code"));
     const labels = this.all("boot").flatMap(({ server }) => (server ? [server] : []));
     this.hasGroups = new Set([...labels, ...others].map(groupOf)).size > 1;
     this.#joinRpcs();
@@ -169,8 +166,9 @@ export class RecordedRun {
     return last.kind === "handle" || record.atMs - last.atMs <= 10 ? last : undefined;
   }
 
-  siteOf(record: ExecutionRecord<"set" | "test">): CodeSite | undefined {
-    return this.code.withText(frameOf(record), record.kind === "set" ? record.target : record.text);
+  /** Returns the last condition on the way to a record that is not in a helper function. */
+  conditionBefore(record: ExecutionRecord): ExecutionRecord | undefined {
+    return outermostOf(this.pathTo(record).filter(({ kind }) => kind === "test"));
   }
 
   /** Returns a server's display name: `S1`, or `S1 of group 100` if the test has several groups. */
@@ -184,8 +182,7 @@ export class RecordedRun {
 export type Trigger = ExecutionRecord<"handle" | "return" | "apply" | "boot" | "begin">;
 
 const triggerKinds = new Set(["handle", "return", "apply", "boot", "begin"]);
-export const isTrigger = (record: ExecutionRecord): record is Trigger =>
-  triggerKinds.has(record.kind);
+const isTrigger = (record: ExecutionRecord): record is Trigger => triggerKinds.has(record.kind);
 
 export const goroutineOf = ({
   process,

@@ -1,16 +1,12 @@
 import type { ToldStory } from "@raft-stress/checks/operations";
 import type { RunFailure, ShownEvent } from "@raft-stress/results";
 import type { RaftLayout, TraceEntry } from "@raft-stress/timeline";
-import type { Key } from "../../../recorder/code.ts";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
 import type { Endpoints } from "../../endpoints.ts";
-import type { Dependence } from "./dependences.ts";
+import type { RecordedRun } from "../run/recorded-run.ts";
+import { fieldsOf } from "../run/values.ts";
 import type { Finding } from "./finding.ts";
-import type { RecordedRun } from "./recorded-run.ts";
-import { skipsAmong } from "./state.ts";
-import { fieldsOf, isStruct } from "./values.ts";
-import { startDistance } from "./weights.ts";
 
 /** Everything that is known about a failed run. */
 export interface RunEvidence {
@@ -28,19 +24,12 @@ export interface RunEvidence {
   readonly stacksAtMs?: number | undefined;
 }
 
-/** What the failed check observed. The backward slice starts there. */
+/** What a rule has chosen from the evidence. */
 export interface Clues {
   readonly findings?: readonly Finding[];
-  /** Records that are always shown as steps. */
   readonly shown?: readonly ShownRecord[];
   /** Steps that have no record. */
   readonly steps?: readonly ShownEvent[];
-  readonly starts?: readonly Dependence[];
-  /**
-   * The values that the failure concerns, such as a key or a peer. They select map and slice
-   * elements.
-   */
-  readonly values?: readonly Value[];
   /** The story of the guilty operation. Its steps are not repeated among the others. */
   readonly told?: ToldStory | undefined;
   /** Whether a goroutine or a request is blocked, so that Raft's messages explain nothing. */
@@ -49,7 +38,8 @@ export interface Clues {
 
 interface ShownRecord {
   readonly record: ExecutionRecord;
-  readonly keys?: readonly Key[];
+  /** The fields of its message that matter. */
+  readonly fields?: readonly string[];
   /** How the check or the trace has worded this event. */
   readonly text?: string;
   /** Whether `next:` begins with it, and a short report keeps it. */
@@ -66,51 +56,24 @@ export function mergeClues(...parts: readonly (Clues | Finding | false | undefin
     findings: all.flatMap((each) => each.findings ?? []),
     shown: all.flatMap((each) => each.shown ?? []),
     steps: all.flatMap((each) => each.steps ?? []),
-    starts: all.flatMap((each) => each.starts ?? []),
-    values: all.flatMap((each) => each.values ?? []),
   };
 }
 
-/**
- * Returns clues that show a record as a step and start the backward slice at its fields `keys`.
- * Without keys, the slice starts at the whole statement.
- */
-export function showAndSlice(
+/** Shows a record as a step, if there is one. */
+export function show(
   record: ExecutionRecord | undefined,
-  keys: readonly Key[] = [],
-  distance = 0,
-  text?: string,
+  details: Omit<ShownRecord, "record"> = {},
 ): Clues {
-  if (record === undefined) return {};
-  const starts = (keys.length > 0 ? keys : [undefined]).map((key) => ({ record, key, distance }));
-  return { shown: [{ record, keys, ...(text && { text }) }], starts };
+  return record ? { shown: [{ record, ...details }] } : {};
 }
 
-/** Starts the backward slice at `records`. They are shown only if they rank high enough. */
-export function sliceFrom(records: readonly ExecutionRecord[], distance = 0): Clues {
-  return {
-    starts: records.map((record, i) => ({ record, distance: distance + startDistance.close * i })),
-  };
-}
+/** Shows a step whose code `next:` should open. */
+export const showDeciding = (record: ExecutionRecord | undefined): Clues =>
+  show(record, { isDeciding: true });
 
-/** Starts the slice at the conditions in `records` that skipped a write or call named in `keys`. */
-export function sliceFromSkips(
-  run: RecordedRun,
-  records: readonly ExecutionRecord[],
-  keys: readonly Key[],
-  distance = 0,
-): Clues {
-  const skips = skipsAmong(run, records, (key) => keys.includes(key)).slice(0, 2);
-  return {
-    starts: sliceFrom(skips, distance).starts!.map((start) => ({ ...start, isSkip: true })),
-  };
-}
-
-/** Returns the keys of the message fields that satisfy `isWanted`. */
-export function keysIn(message: Value, isWanted: (name: string, value: Value) => boolean): Key[] {
-  if (!isStruct(message)) return [];
-  const wanted = fieldsOf(message).filter(([name, value]) => isWanted(name, value));
-  return wanted.map(([name]) => `~${message["#type"]}.${name}`);
+/** Returns the names of the fields of a message that satisfy `isWanted`. */
+export function fieldNamesIn(message: Value, isWanted: (name: string, value: Value) => boolean) {
+  return fieldsOf(message).flatMap(([name, value]) => (isWanted(name, value) ? name : []));
 }
 
 /** Reports whether a field of a reply indicates success or failure, judging by its name. */

@@ -29,10 +29,6 @@ export function contentOf(value: Value | undefined): string {
 export const isEqual = (a: Value | undefined, b: Value | undefined): boolean =>
   contentOf(a) === contentOf(b);
 
-/** Returns the structs in a value, the outermost first, without those in lists and maps. */
-export const structsIn = (value: Value | undefined): readonly Struct[] =>
-  isStruct(value) ? [value, ...fieldsOf(value).flatMap(([, each]) => structsIn(each))] : [];
-
 /**
  * Flattens nested structs into a list of their field values. Any other value is its own only leaf.
  */

@@ -1,4 +1,4 @@
-// For each category of failure, finds what the failed check observed. The slice starts there.
+// For each category of failure, chooses the records that explain it.
 
 import type { ToldStory } from "@raft-stress/checks/operations";
 import { appliesOf } from "@raft-stress/timeline";
@@ -8,24 +8,20 @@ import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import { triggerText } from "../describe/steps.ts";
 import { operationsIn } from "../operations/feed.ts";
 import { recordAt } from "../operations/steps.ts";
-import { type Clues, mergeClues, type RunEvidence, showAndSlice } from "../slice/clues.ts";
-import { isInGroup } from "../slice/recorded-run.ts";
-import { persistentNames } from "../slice/state.ts";
-import { indexOf, isEqual, snapshotIndexOf } from "../slice/values.ts";
-import { startDistance } from "../slice/weights.ts";
+import { isInGroup } from "../run/recorded-run.ts";
+import { indexOf, isEqual, snapshotIndexOf } from "../run/values.ts";
 import type { FailureCategory } from "./categories.ts";
+import { type Clues, mergeClues, type RunEvidence, show, showDeciding } from "./clues.ts";
 import { duplicateIndex } from "./corruption.ts";
 import { contradictionIn } from "./history.ts";
 import { pendingRequest, wrongResult } from "./operations.ts";
 import { lastPrint, unusualPrint } from "./prints.ts";
-import { deliveryClues, labelOf, loweredTerm, traceClues, unsavedState } from "./raft.ts";
+import { labelOf, loweredTerm, showDelivery, traceClues, unsavedState } from "./raft.ts";
 import { latencyBreakdown } from "./slowness.ts";
 import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { busiestSender, missedHeartbeat, stalledField, stallFromRecords } from "./stall.ts";
 import { stuckGoroutines } from "./stuck.ts";
 import { lostVote } from "./votes.ts";
-
-const logNames = /log|entries/i;
 
 /** A test that rejects a result fails within this time. */
 const maxCheckMs = 5;
@@ -72,7 +68,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       if (pending.isBlocked && category.kind === "noAnswer") return pending;
       const traced = traceClues(evidence);
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
-      if (waits.shown) return mergeClues(traceClues(evidence, true), waits, pending);
+      if (waits.shown) return mergeClues(waits, traced, pending);
       const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.told, isStall: true });
       const isKnown = evidence.failure.explanation || pending.told;
       const stall = category.kind === "noProgress" && !isKnown && stallFromRecords(evidence);
@@ -88,14 +84,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       }
       // Operations are still completing, so the test simply ran out of time.
       if (!isKnown) return latencyBreakdown(evidence, history);
-      const { part } = evidence.failure.explanation?.stalled ?? {};
-      // If only committing or applying stalls, the requests themselves are correct.
-      const isAfterReplication = part === "commitIndex" || part === "lastApplied";
-      return mergeClues(
-        isAfterReplication ? traceClues(evidence, true) : traced,
-        stalledField(evidence),
-        pending,
-      );
+      return mergeClues(stalledField(evidence), traced, pending);
     }
     case "tooManyRpcs":
     case "tooManyBytes":
@@ -107,8 +96,10 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       const stuck = stuckGoroutines(evidence);
       return stuck.steps?.length && !stuck.isIdle ? stuck : lastCompaction(run);
     }
-    case "largeSnapshot":
-      return showAndSlice(run.all("snapshot").at(-1));
+    case "largeSnapshot": {
+      const snapshot = run.all("snapshot").at(-1);
+      return mergeClues(showDeciding(snapshot && run.conditionBefore(snapshot)), show(snapshot));
+    }
     case "notLinearizable":
       return mergeClues(findCorruption(), contradictionIn(run, history, evidence.startMs));
     case "wrongCount": {
@@ -129,7 +120,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
     run
       .ofGoroutine({ process: crash[0], goroutine: crash[1].id })
       .findLast(({ kind }) => kind !== "panic");
-  if (received?.kind === "apply") return deliveryClues(run, received, /^(?:Command|Snapshot)$/, 0);
+  if (received?.kind === "apply") return showDelivery(run, received);
   // Testers word a lack of progress in many different ways, so check for it here too.
   const stuck = stuckGoroutines(evidence);
   if (stuck.steps?.length) return stuck;
@@ -146,7 +137,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   // Another clerk may be waiting meanwhile, for a partition to heal or for a lock.
   const isChecked = last.kind === "end" && last.atMs > run.endMs - maxCheckMs;
   if (pending.told && !isChecked) return pending;
-  if (last.kind === "start") return last.isLeader ? showAndSlice(last) : {};
+  if (last.kind === "start") return last.isLeader ? show(last) : {};
   const rejected = returned.filter(({ reply }) => reply!.order === last.position);
   const clues = wrongResult(run, history, rejected);
   // Otherwise the result may be wrong because of the last update, such as a Join.
@@ -178,15 +169,15 @@ function violationClues(evidence: RunEvidence): Clues {
   const me = symptom?.server ?? failed;
   switch (symptom?.kind) {
     case "writeAhead": {
-      const unsaved = unsavedState(evidence, me, persistentNames);
-      return mergeClues(unsaved, traceClues(evidence, !!unsaved.findings?.length));
+      const unsaved = unsavedState(evidence, me, ["currentTerm", "votedFor", "log"]);
+      return mergeClues(unsaved, traceClues(evidence));
     }
     case "durableQuorum": {
       // Disks are not checked in a lab that persists nothing yet.
       const server = labelOf(evidence, me);
       const persists = server !== undefined && evidence.run.last(server, "save") !== undefined;
       // A leader may have unsaved entries, so these need not be why it lacks a quorum.
-      return mergeClues(persists && unsavedState(evidence, me, logNames), traceClues(evidence));
+      return mergeClues(persists && unsavedState(evidence, me, ["log"]), traceClues(evidence));
     }
     case "oneVote":
       return mergeClues(traceClues(evidence), lostVote(evidence));
@@ -211,15 +202,12 @@ function commandClues(
         record.kind === "apply" && indexIn(record) === index,
     );
   if (applied === undefined) return {};
-  if (kind === "wrongSnapshot") return deliveryClues(run, applied, /^Snapshot(?:Index)?$/, 0);
+  if (kind === "wrongSnapshot") return showDelivery(run, applied);
   if (kind === "otherIndex") {
     const start = run
       .all("start")
       .findLast(({ isLeader, message }) => isLeader && isEqual(message, applied.message.Command));
-    return mergeClues(
-      showAndSlice(start, [], startDistance.earlier),
-      deliveryClues(run, applied, /^Command(?:Index)?$/, 0),
-    );
+    return mergeClues(show(start), showDelivery(run, applied));
   }
   const isOrder = kind === "outOfOrder";
   const isPrevious = (it: ExecutionRecord) =>
@@ -231,10 +219,9 @@ function commandClues(
   const other = isOrder
     ? run.ofServer(server).findLast(isPrevious)
     : run.all("apply").find(differs);
-  const wanted = isOrder ? /Index$/ : /^Command$/;
   return mergeClues(
-    other?.kind === "apply" && deliveryClues(run, other, wanted, startDistance.earlier),
-    deliveryClues(run, applied, wanted, 0),
+    other?.kind === "apply" && showDelivery(run, other),
+    showDelivery(run, applied),
   );
 }
 
@@ -252,16 +239,14 @@ function crashClues(
   const server = crashed.server ?? last?.server;
   if (end === undefined || !server) return {};
   const { position, event, atMs } = end;
-  const callers = ownFrames(crashed.frames);
-  const common = { position: position + 1, event, atMs, process, goroutine: crashed.id, server };
-  // A helper such as `term(index)` fails because of its arguments, so slice from its caller too.
-  const starts = callers.slice(0, 2).map((_, depth) => {
-    const record: ExecutionRecord = { ...common, kind: "leave", callers: callers.slice(depth) };
-    return { record, distance: startDistance.earlier * depth };
-  });
-  const when = last?.server?.isKilled
-    ? " after it was killed"
-    : triggerText(run, starts[0]!.record);
-  const text = `${run.name(server)} failed${when}`;
-  return { starts, shown: [{ record: starts[0]!.record, text }] };
+  const moment = { position: position + 1, event, atMs, process, goroutine: crashed.id, server };
+  const record: ExecutionRecord = { ...moment, kind: "leave", callers: ownFrames(crashed.frames) };
+  const when = last?.server?.isKilled ? " after it was killed" : triggerText(run, record);
+  const trigger = run.triggerOf(record);
+  const rpc = run.rpcOf(trigger);
+  return mergeClues(
+    show(record, { text: `${run.name(server)} failed${when}`, isDeciding: true }),
+    // The message that it was handling may have had the wrong value.
+    showDeciding(trigger?.kind === "handle" ? rpc?.call : rpc?.answer),
+  );
 }
