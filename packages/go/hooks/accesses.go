@@ -35,7 +35,7 @@ type accessFinder struct {
 	unread map[ast.Node]bool
 }
 
-// accessesOf returns nil in a lab, which has the tables of code.go instead.
+// accessesOf returns nil in a lab, whose reports need no slice.
 func (s stepper) accessesOf(statement ast.Node) *accesses {
 	if !s.hasObjects || statement == nil {
 		return nil

@@ -34,9 +34,9 @@ export function explain(failure: Failure, entries: readonly TraceEntry[]): Expla
   if (isStall(failure)) {
     const found = explainStall(history, failure.symptom?.kind);
     if (found === undefined) return undefined;
-    // A lab's report adds the steps that lead to the end of the run, which are in the last round.
+    // A long run of a lab keeps only its last records, which have the lines of the last round.
     const steps = found.lastRound ?? found.steps ?? [];
-    return wordStall({ ...found, steps }, history, found.decisions ?? [])?.explanation;
+    return wordStall({ ...found, steps }, history, [])?.explanation;
   }
   const found = explainViolation(failure, history);
   if (found === undefined) return undefined;

@@ -70,10 +70,11 @@ function questionFor({ outcome }: FailedRun, failure: RunFailure, leads: readonl
 
 /** Returns the first events of the leads. */
 function codeList(leads: readonly Lead[], { event: last, observed, proof }: RunFailure): string {
-  // A pinned line opens all calls around it, which leaves less room for the first lead. But an
-  // event of a plain test may run any amount of code.
+  // A pinned line opens all calls around it, which leaves less room for the first lead. But a
+  // helper would be folded, and an event of a plain test may run any amount of code.
+  const isInHelper = ({ basis, caller }: Lead) => basis === "dependence" && caller !== undefined;
   const isPinned = (lead: Lead) =>
-    lead === leads[0] || lead.basis === "correlation" || observed?.isPlainTest;
+    lead === leads[0] || lead.basis === "correlation" || isInHelper(lead) || observed?.isPlainTest;
   // Beside a proven line, the slice of a plain test mostly finds the code that made its input.
   const isProven = observed?.isPlainTest && leads[0]?.basis === "experiment" && proof?.lines;
   const words = leads

@@ -25,7 +25,8 @@ function sitesToShow(shown: ShownCause): readonly Site[] {
   const isCaller = first.role === "from" && place === undefined;
   if (!shown.isExplained) return isCaller ? [{ ...first, role: "caller" }, ...others] : unmentioned;
   // Events are more useful than the call stack of the test.
-  return isCaller ? [] : unmentioned.slice(0, isPanic ? 2 : 1);
+  const count = isCaller ? 0 : isPanic ? 2 : 1;
+  return unmentioned.filter(({ role }, i) => i < count || role === "waits" || role === "loop");
 }
 
 function isMentioned({ place }: Site, { headline, sentences, events, isExplained }: ShownCause) {

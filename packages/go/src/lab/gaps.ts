@@ -34,6 +34,8 @@ export function gapsInHooks(hooks: readonly string[], network = "labrpc"): reado
   return [{ inputs: goInputs, reason: `no function has the parameters of Make: ${parameters}` }];
 }
 
+const maxNames = 6;
+
 /** Returns a line that names the invariants affected by a gap, and its reason. */
 export function gapLine({ inputs, reason, advice, isOccasional }: Gap): string {
   if (inputs.length === 0) return reason;
@@ -41,6 +43,9 @@ export function gapLine({ inputs, reason, advice, isOccasional }: Gap): string {
   // Only count the invariants here, so that the advice does not get lost behind their names.
   if (advice && lost.length > 0)
     return `${reason}, so ${lost.length} invariants are off. ${advice}`;
+  // A lab that has only its elections so far lacks most of them.
+  if (lost.length > maxNames && !isOccasional && namesWith("all", inputs).length > 0)
+    return `${reason}, so ${lost.length} invariants are off`;
   const [none, part] = [lost.join(", "), weakened.join(", ")];
   if (namesWith("all", inputs).length === 0 && part === "")
     return `no invariant is checked: ${reason}`;

@@ -1,4 +1,4 @@
-// Tells the lines that the user's own code has printed from those of a library or a tester.
+// Tells the lines that the user's own code has printed from those of a library.
 import { StringDecoder } from "node:string_decoder";
 import { type GoFrame, ownFrames } from "../verdict/frames.ts";
 import { type ExecutionRecord, recordParser } from "./records.ts";
@@ -18,12 +18,12 @@ const loggingMethod = new RegExp(
  * A library may log through an adapter in the user's module, or below a call from that module. So
  * the caller of the outermost logging method decides.
  */
-function printingFrame({ callers }: ExecutionRecord, isLab: boolean): GoFrame | undefined {
+function printingFrame({ callers }: ExecutionRecord): GoFrame | undefined {
   const logger = callers.findLastIndex(({ name }) => loggingMethod.test(name));
   const write = callers.findIndex(({ name }) => name.startsWith("os.(*File).Write"));
   const outer = callers.slice((logger >= 0 ? logger : write) + 1);
   const caller = outer.find(({ file }) => !/logg(?:er|ing)\w*\.go$/.test(file));
-  return caller && ownFrames([caller], isLab)[0];
+  return caller && ownFrames([caller], false)[0];
 }
 
 /** A server that prints in a loop must not fill the memory. */
@@ -32,14 +32,9 @@ const maxPrints = 100_000;
 /** Collects the latest prints of the user's code, each without its line break. */
 export class OwnPrints {
   readonly #all: Print[] = [];
-  readonly #isLab: boolean;
   readonly #parse = recordParser();
   readonly #decoder = new StringDecoder();
   #line = "";
-
-  constructor(isLab: boolean) {
-    this.#isLab = isLab;
-  }
 
   /** Oldest first. */
   get all(): readonly Print[] {
@@ -55,12 +50,12 @@ export class OwnPrints {
     const start = this.#line.lastIndexOf('["+output",');
     const line = this.#line.slice(start).trimEnd();
     this.#line = "";
-    if (start >= 0) this.take(this.#parse(line, { position: 0, event, atMs }));
+    if (start >= 0) this.#take(this.#parse(line, { position: 0, event, atMs }));
   }
 
-  take(record: ExecutionRecord): void {
+  #take(record: ExecutionRecord): void {
     if (record.kind !== "+output") return;
-    const frame = printingFrame(record, this.#isLab);
+    const frame = printingFrame(record);
     if (frame === undefined) return;
     const last = this.#all.at(-1);
     // Go's println writes each argument separately.

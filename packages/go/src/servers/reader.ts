@@ -20,6 +20,7 @@ import { type ClusterRun, clusterCheckers, isTestFileError } from "./checkers.ts
 import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
 import { EventSequence } from "./event-sequence.ts";
 import type { FailureHints } from "./failure.ts";
+import { faultsInForce } from "./faults-in-force.ts";
 import { type Formation, formationOf, withFormationNotes } from "./formation.ts";
 import { withKnownBug } from "./libraries/known-bugs.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
@@ -132,7 +133,7 @@ export function serversReader(
   const isUpgrade = plan?.includes("oldVersion") === true;
   const timeline = scope && request.numbering && new ServerTimeline(scope, request.numbering);
   const machines = new ReplicaNotes(() => "the cluster");
-  const prints = new OwnPrints(false);
+  const prints = new OwnPrints();
   const reported: Required<Moment>[] = [];
   const recordingOf = (sequence: EventSequence, failure: RunFailure | undefined) => {
     const entries = sequence.finish(failure) ?? [];
@@ -321,7 +322,10 @@ function withInterventions(failure: RunFailure, record: ClusterRecord, run?: Pla
 
 /** Adds the steps that have led to a failure, and removes what only this package needs. */
 function withSteps(found: RunFailure & FailureHints, plan: string, planRun: PlanRun): RunFailure {
-  const { suspectDisks: _, beganMs, ...failure } = found;
+  const { suspectDisks: _, beganMs, ...rest } = found;
+  const isStall = rest.id?.check?.startsWith("liveness") === true;
+  const lasting = isStall ? faultsInForce(plan, executedUntil(rest.atMs, planRun)) : [];
+  const failure = lasting[0] ? { ...rest, notes: [...lasting, ...(rest.notes ?? [])] } : rest;
   const withPlanUntil = (atMs: number | undefined) =>
     withPlan(clusterLanguage, { outcome: "fail", failure }, plan, executedUntil(atMs, planRun))
       .failure!;

@@ -3,7 +3,7 @@ import { idAt, type NewFailure } from "@raft-stress/results";
 import { goPanicOffset } from "./failure.ts";
 import { innermost, innermostText } from "./frames.ts";
 import { hasFrame, parseGoroutines } from "./goroutines.ts";
-import { waitSites } from "./sites.ts";
+import { hangSites } from "./hang.ts";
 import { locateTest } from "./test-goroutine.ts";
 
 /** Returns where the goroutines wait. The panic itself has only the line of `synctest.Test`. */
@@ -21,7 +21,7 @@ export function bubbleDeadlock(output: string): NewFailure | undefined {
     const { where, position, sites } = locateTest(testRunner);
     const cause = `deadlock: all goroutines in the synctest bubble are blocked forever${where}`;
     const id = idAt("deadlock/bubble", position);
-    return { id, cause, reason: cause, sites: [...sites, ...waitSites(others)] };
+    return { id, cause, reason: cause, sites: [...sites, ...hangSites(testRunner, waiting, 0)] };
   }
   // The order of goroutines varies between runs.
   const [first] = others
@@ -31,5 +31,5 @@ export function bubbleDeadlock(output: string): NewFailure | undefined {
   const { text, frames, state } = first;
   const cause = `deadlock: when the test in the synctest bubble ends, a goroutine waits ${text}`;
   const id = { ...idAt("deadlock/bubble-ended", innermost(frames)), message: state };
-  return { id, cause, reason: cause, sites: waitSites(others) };
+  return { id, cause, reason: cause, sites: hangSites(undefined, others, 0) };
 }

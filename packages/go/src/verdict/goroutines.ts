@@ -14,6 +14,8 @@ export interface Goroutine {
   readonly frames: readonly StackCall[];
   /** The function that started it; empty for the main goroutine. */
   readonly creator: string;
+  /** The goroutine that started it. Go prints this since version 1.21. */
+  readonly parent?: number | undefined;
   /**
    * The lab server that it belongs to. This and the following fields are known only in native runs.
    */
@@ -51,6 +53,7 @@ export function parseGoroutines(text: string): readonly Goroutine[] {
       isInBubble: /, synctest (?:bubble|group) /.test(status!),
       frames: callsIn(stack),
       creator: /^created by (\S+)/m.exec(stack)?.[1] ?? "",
+      parent: Number(/^created by \S+ in goroutine (\d+)/m.exec(stack)?.[1]) || undefined,
       server: label === undefined ? undefined : decodeLabel(JSON.parse(label)),
       waitedMs: Number(/^waited: (\d+) ms$/m.exec(stack)?.[1] ?? 0),
       partner: Number(/^channel: last used by goroutine (\d+)$/m.exec(stack)?.[1]) || undefined,
@@ -60,12 +63,12 @@ export function parseGoroutines(text: string): readonly Goroutine[] {
   });
 }
 
-/** Reports whether a function of this name, such as `testing.tRunner`, is on the stack. */
 /** The simulation lets a busy loop sleep now and then, so that time passes. */
 export function isPausedInLoop({ frames }: Goroutine): boolean {
   return frames.some(({ name }) => /\.(?:[rR]aftStressLoop|RaftStressPauseLoop)$/.test(name));
 }
 
+/** Reports whether a function of this name, such as `testing.tRunner`, is on the stack. */
 export function hasFrame({ frames }: Goroutine, name: string): boolean {
   return frames.some((frame) => frame.name === name);
 }

@@ -2,6 +2,7 @@
 
 export { anyCause } from "./any-cause.ts";
 export { isUsersLine, qualifiedLineOf } from "./frames.ts";
+export { mayBeIdle } from "./hang.ts";
 export { logCallsAmong, logCallsIn } from "./log-calls.ts";
 export type { IsLog } from "./messages.ts";
 export {
@@ -13,7 +14,6 @@ export {
 } from "./outcome.ts";
 export { judgeGoPass, passTailBytes, resultsOffset } from "./passed.ts";
 export { failedTestIn, secondsOfPassed } from "./several-tests.ts";
-export { mayBeIdle } from "./sites.ts";
 export { injectedStall } from "./stalls.ts";
 export {
   describeProgress,

@@ -4,7 +4,6 @@ import { type Site, shownPath } from "@raft-stress/results";
 import { readLines } from "@raft-stress/system/files";
 import type { GoFrame } from "./frames.ts";
 import { moduleFrames } from "./frames.ts";
-import { type Goroutine, hasFrame } from "./goroutines.ts";
 
 export function siteOf(role: string, frame: Pick<GoFrame, "file" | "line">): Site {
   const source = readLines(frame.file)[frame.line - 1]?.trim().slice(0, 200);
@@ -33,47 +32,4 @@ export function stackSites(frames: readonly GoFrame[], role = "at"): readonly Si
   const further = others.filter((frame) => frame === check || frame === outer);
   const callers = [second, ...further].filter((frame) => frame !== undefined);
   return [siteOf(role, first), ...callers.map((frame) => siteOf("from", frame))];
-}
-
-const maxWaitSites = 4;
-
-/** Returns the distinct lines at which goroutines wait, newest goroutine first. */
-export function waitSites(all: readonly Goroutine[]): readonly Site[] {
-  const frames = all
-    .toSorted((a, b) => b.id - a.id)
-    .flatMap(({ frames }) => moduleFrames(frames).slice(0, 1));
-  const distinct = new Map(frames.map((frame) => [`${frame.file}:${frame.line}`, frame]));
-  return [...distinct.values()].slice(0, maxWaitSites).map((frame) => siteOf("waits", frame));
-}
-
-/** A goroutine without work waits in one of these ways, often since the program began. */
-export const mayBeIdle = (wait: string) => /^(?:chan receive|select|IO wait|sync\.Cond)/.test(wait);
-const isIdle = ({ state }: Goroutine) => mayBeIdle(state);
-
-/** A run in real time has only Go's whole minutes. */
-const blockedMs = ({ state, waitedMs, minutes }: Goroutine) =>
-  state.startsWith("sleep") ? 0 : waitedMs || minutes * 60_000;
-
-/**
- * Returns the lines at which goroutines other than tests have been blocked for over a tenth of a
- * run. The longest waits come first, but all that may be idle come last.
- */
-export function longWaitSites(all: readonly Goroutine[], runMs = 0): readonly Site[] {
-  const blocked = all
-    .filter((each) => blockedMs(each) > runMs / 10 && !hasFrame(each, "testing.tRunner"))
-    .toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)) || blockedMs(b) - blockedMs(a));
-  const byLine = new Map<string, { frame: GoFrame; longest: Goroutine; count: number }>();
-  for (const goroutine of blocked) {
-    const [frame] = moduleFrames(goroutine.frames);
-    if (frame === undefined) continue;
-    const key = `${frame.file}:${frame.line}`;
-    const group = byLine.get(key) ?? { frame, longest: goroutine, count: 0 };
-    group.count++;
-    byLine.set(key, group);
-  }
-  return [...byLine.values()].slice(0, maxWaitSites).map(({ frame, longest, count }) => {
-    const others = count > 1 ? `, the longest of ${count} goroutines` : "";
-    const wait = `${longest.state} for ${(blockedMs(longest) / 1000).toFixed(1)} s${others}`;
-    return { ...siteOf("waits", frame), wait };
-  });
 }

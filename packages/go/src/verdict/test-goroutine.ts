@@ -4,7 +4,8 @@ import { type CodePosition, positionText, type Site } from "@raft-stress/results
 import type { GoFrame } from "./frames.ts";
 import { innermost, isGoFrame } from "./frames.ts";
 import { type Goroutine, hasFrame, parseGoroutines } from "./goroutines.ts";
-import { longWaitSites, stackSites } from "./sites.ts";
+import { hangSites } from "./hang.ts";
+import { stackSites } from "./sites.ts";
 
 /** Returns the goroutines at the end of a run, without stacks that the test has printed itself. */
 export function lastGoroutines(output: string): readonly Goroutine[] {
@@ -52,10 +53,9 @@ export function locateTest(goroutine: Goroutine | undefined): TestLocation {
   return { where, position, sites: stackSites(frames) };
 }
 
-/** Like `locateTest` for a test that hangs. The sites also say where others are blocked. */
-export function locateHang(all: readonly Goroutine[], test: string, runMs?: number): TestLocation {
+/** Like `locateTest` for a test that hangs. The sites also say whom it waits for. */
+export function locateHang(all: readonly Goroutine[], test: string, runMs = 0): TestLocation {
   const own = testGoroutine(all, test);
   const location = locateTest(own);
-  const others = all.filter((each) => each !== own);
-  return { ...location, sites: [...location.sites, ...longWaitSites(others, runMs)] };
+  return { ...location, sites: [...location.sites, ...hangSites(own, all, 1 + runMs / 10)] };
 }

@@ -4,10 +4,10 @@ import { idAt, type NewFailure, type Verdict, verdict, withFormer } from "@raft-
 import { isAllBlocked } from "./blocked.ts";
 import type { FinishedRun } from "./checker.ts";
 import { guessedDeadlock } from "./deadlock.ts";
-import { type Goroutine, hasFrame } from "./goroutines.ts";
+import type { Goroutine } from "./goroutines.ts";
+import { hangSites } from "./hang.ts";
 import { withoutServerStacks } from "./processes.ts";
 import { stuckVerdict } from "./server-outcome.ts";
-import { waitSites } from "./sites.ts";
 import { lastGoroutines, locateHang, locateTest, testGoroutine } from "./test-goroutine.ts";
 import { deadlockOf, followLocks, lockDeadlock, lockVerdict } from "./waits.ts";
 
@@ -76,9 +76,8 @@ function oldestLockWait({ all }: Hang, minMs: number): NewFailure | undefined {
 
 function allBlocked({ main, all }: Hang): NewFailure {
   const { where, position, sites } = locateTest(main);
-  const others = all.filter((each) => each !== main && !hasFrame(each, "testing.tRunner"));
   const found = deadlockOf("all-blocked", `all goroutines are blocked forever${where}`, position);
-  return { ...found, sites: [...sites, ...waitSites(others)] };
+  return { ...found, sites: [...sites, ...hangSites(main, all, 0)] };
 }
 
 function timeout({ main, all, run, context }: Hang): NewFailure {

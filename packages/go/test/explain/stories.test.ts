@@ -96,16 +96,6 @@ it("takes the reply that came last for the one that a clerk has used", () => {
   expect(explained("wrong", records)).toEqual(['S1 answered Get with {Value:"1"}']);
 });
 
-it("shows where a clerk has given up, unless that line is routine", () => {
-  const gaveUp = `clerk 6 true "err != OK", 6\nclerk 7 +output "too slow\\n"`;
-  const query = 'clerk 0 begin "Query"\nclerk 0 end';
-  expect(explained("join failed", `${gaveUp}\n${query}`)).toEqual([
-    "a clerk found `err != OK` true at kv.go:6",
-    "your code printed: too slow at kv.go:7",
-  ]);
-  expect(explained("join failed", `${gaveUp}\n${gaveUp}\n${query}`).join()).not.toContain("slow");
-});
-
 it.each([
   ["chan send (nil chan)", "S1/a 4 leave", true],
   ["chan send", 'S1/a 4 offer T("ApplyMsg", {})', true],

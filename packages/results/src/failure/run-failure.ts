@@ -202,7 +202,7 @@ export interface RunFailure {
   readonly explanation?: Explanation;
   /** For a service, the operation that went wrong. */
   readonly story?: Story | undefined;
-  /** What the checker or the slice has found, unranked. */
+  /** What the explainer has found, unranked. */
   readonly leads?: readonly Lead[] | undefined;
   readonly state?: StateEvidence | undefined;
   /** If a message has shown a violation, the write with which the state had the same one. */

@@ -6,7 +6,7 @@ import { type Clause, eventAt, eventsAt, join, lastChange, stateOf } from "../fi
 import { logAfter } from "../implied-logs.ts";
 import { Interval, receiversOf } from "../interval.ts";
 import type { TracedCall } from "../packets.ts";
-import { endOf, isAcknowledged } from "../replication-calls.ts";
+import { endOf, isAcknowledged, replyBefore } from "../replication-calls.ts";
 import { restartedWith } from "../violations/restarts.ts";
 import { type Exchange, exchangesOf } from "./replication.ts";
 import { type Diagnosis, isSettled, type Stall } from "./stall.ts";
@@ -14,6 +14,9 @@ import { type Diagnosis, isSettled, type Stall } from "./stall.ts";
 export function explainCommit(leader: Tenure, stall: Stall): Diagnosis | undefined {
   return (
     explainLeaderCommit(leader, stall) ??
+    exchangesOf(leader, stall)
+      .map((it) => explainLoweredIndex(it, stall))
+      .find((found) => found) ??
     explainFollowerCommit(leader, stall) ??
     stall.available.map((server) => explainUnapplied(server, leader, stall)).find((found) => found)
   );
@@ -49,6 +52,33 @@ function explainLeaderCommit({ server, term }: Tenure, stall: Stall): Diagnosis 
     decisions: eventsAt([calls.at(-1)?.reply]),
     lostAt: majority[0],
     stalled: { server, part: "commitIndex" },
+  };
+}
+
+/**
+ * A follower commits only up to the end of a request. So it stays behind if the leader's requests
+ * end before an index that it has acknowledged, as after a late reply has lowered nextIndex.
+ */
+function explainLoweredIndex(exchange: Exchange, stall: Stall): Diagnosis | undefined {
+  const { leader, follower } = exchange;
+  const { history } = stall;
+  const calls = exchange.appends.filter((call) => isAcknowledged(call));
+  const last = calls.at(-1);
+  if (last === undefined) return undefined;
+  const end = endOf(history, last);
+  const higher = calls.findLast((call) => endOf(history, call) > end);
+  const interval = Interval.sinceBoot(history, follower);
+  const applied = interval?.entriesOf("apply", follower).at(-1)?.detail;
+  const isBehind = (history.indexIn(last, "leaderCommit") ?? 0) > end;
+  if (!isBehind || !isSettled(higher?.reply, stall)) return undefined;
+  if ((applied?.logIndex ?? applied?.index ?? 0) > end) return undefined;
+  const first = calls.find(({ sent }) => sent.event > higher!.reply!.event);
+  const request = eventAt(last.sent, "end", "leaderCommit");
+  return {
+    headline: { kind: "applied", server: follower, interval },
+    facts: [join(request, "after", eventAt(higher!.reply!, "end"))],
+    lostAt: eventsAt([first && replyBefore(history, first)?.reply], "end")[0] ?? request,
+    stalled: { server: leader, part: "nextIndex", peer: follower },
   };
 }
 

@@ -110,6 +110,7 @@ const steps: readonly Claim[] = [
       (is("SETS", `${verb} ${target}`)(it) || (verb === "decode" && writes(target)(it))) &&
       happened(when, it, c),
   ),
+  step(/filled in a request/, (it, c) => isAtPlace(it, c) && it.topic === "LINE"),
   step(/found `(.+)` (true|false)(?: \((.+)\))?/, (it, c, source, result, values) => {
     const start = `${source} is ${result}`;
     const operands = it.text.slice(start.length).split(" and ");
@@ -308,6 +309,10 @@ const state: readonly Claim[] = [
       Number(value) < Number(old) &&
       entriesOf(who, c).some(is("SETS", `${target} = ${value} (was ${old})`)),
   ),
+  claim(/(\w+) has evaluated `(.+)` with the same values for TIME/, (c, _, source) => {
+    const visits = c.entries.filter(is("COND", `${source} is `));
+    return visits.filter(({ text }) => text === visits.at(-1)!.text).length > 1;
+  }),
   claim(/WHO has not saved since it set (.+)/, (c, who, targets) =>
     itemsOf(targets).every((target) => isUnsaved(entriesOf(who, c), target)),
   ),
@@ -613,9 +618,6 @@ const stories: readonly Claim[] = [
   step(/started with a snapshot/, (it) => /snapshot:<length [1-9]/.test(it.text)),
   step(/started/, is("BOOT")),
   step(/went down(?: before its next entry)?/, is("KILL")),
-  step(/printed: (.+)/, (it, _, text) =>
-    text.split(" … ").every((part) => it.topic === "LOGS" && it.text.includes(part)),
-  ),
   claim(/it returned(.*)/, (c, result) =>
     c.own.some((it) => it.topic === "RETN" && isOfStory(it, c) && it.text.endsWith(result)),
   ),

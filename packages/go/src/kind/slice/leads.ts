@@ -10,7 +10,7 @@ import {
   textOf,
   windowsAround,
 } from "@raft-stress/timeline";
-import { frequencyPenalty, searchBackwards } from "../../recorder/backward-search.ts";
+import { frequencyPenalty, searchBackwards } from "./backward-search.ts";
 import { type Dependence, dependencesOf } from "./dependences.ts";
 import { type Step, Steps } from "./steps.ts";
 
@@ -99,7 +99,9 @@ function leadOf(timeline: Timeline, steps: Steps, dependence: Dependence): Lead 
       : `, and later ${user} used ${name} at ${usedAt}`;
   const [, caller] = placesOf(timeline, entry);
   const text = `g${entry.goroutine} ${actionOf(step, name)}${use}`;
-  const basis = mayBeOtherObject(steps, dependence) ? "guess" : "dependence";
+  // Channels are matched only by their type.
+  const isVague = key!.startsWith("chan ") || mayBeOtherObject(steps, dependence);
+  const basis = isVague ? "guess" : "dependence";
   return { ...leadOfEntry(basis, timeline, entry), place, caller, text };
 }
 

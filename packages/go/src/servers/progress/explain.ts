@@ -75,7 +75,7 @@ export function withLostProgress(
   const repeated = clues.repeated && repeatedStep(clues.repeated, failure, entries);
   const pattern = clues.repeated && patternOf(clues.repeated.first.text);
   const prints = run.prints.filter(({ text }) => patternOf(text) !== pattern);
-  const last = lastLineOf(loop?.server ?? stall?.server ?? run.record.end!.server, prints);
+  const last = lastLineOf(loop?.server ?? stall?.server ?? run.record.end!.server, prints, entries);
   if (stall === undefined) return withoutStall(failure, inLoop, last, repeated ?? waitSteps[0]);
 
   const isAtFault = (wait: Wait) => blocksOthers(wait) && wait.server === stall.server;
@@ -180,8 +180,16 @@ function linesNear({ lostAt, linesAround }: ServerStall, prints: readonly Printe
   return linesLoggedAt(lines, { ...(linesAround ?? lostAt), server: lostAt.server });
 }
 
-function lastLineOf(server: number | undefined, prints: readonly PrintedLine[]) {
-  const last = prints.findLast((it) => it.server === server);
+/** What a server prints in its first second is routine. */
+function lastLineOf(
+  server: number | undefined,
+  prints: readonly PrintedLine[],
+  entries: readonly TraceEntry[],
+) {
+  const start = entries.findLast(
+    ({ detail }) => detail?.kind === "start" && detail.servers.includes(server!),
+  );
+  const last = prints.findLast((it) => it.server === server && it.atMs > (start?.atMs ?? 0) + 1000);
   return last && loggedStep({ ...last, text: briefLine(last.text, maxLineLength) });
 }
 

@@ -1,6 +1,7 @@
 // Records the run that a report shows, for its leads and for report.html.
 
 import { leadOfEntry, sliceLeads } from "@raft-stress/go";
+import { mayBeIdle } from "@raft-stress/go/diagnose";
 import { type Lead, leadAt, type RunFailure, type ShownEvent } from "@raft-stress/results";
 import { endless, type Scope, type Timeline, textOf } from "@raft-stress/timeline";
 import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
@@ -144,10 +145,12 @@ function outlineOf({ failure, events = 0 }: RunResult): Scope {
   return { windows: [[Math.max(events - lastEvents, 0), endless]], waits: true };
 }
 
-/** Returns the endless waits that the report explains, or else the test's own. Others are idle. */
+/** Returns the endless waits that the report explains or lists, or else the test's own. */
 function lastWaitsOf({ waits = [] }: Timeline, failure: RunFailure): readonly ShownEvent[] {
   const explained = failure.explanation?.steps ?? [];
-  const named = explained.length > 0 ? explained : (failure.sites ?? []).slice(0, 1);
+  const { sites = [] } = failure;
+  const blocked = sites.filter(({ wait }) => wait !== undefined && !mayBeIdle(wait));
+  const named = [explained, blocked].find(({ length }) => length > 0) ?? sites.slice(0, 1);
   return waits
     .filter(({ until, sinceEvent }) => until === endless && sinceEvent !== undefined)
     .filter(({ place }) => named.some((each) => each.place === place))

@@ -1,7 +1,7 @@
 // Words the findings of the rules. A sentence says only what the records in its finding show.
 import { formatDuration, formatList } from "@raft-stress/results";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
-import { lineOf } from "../../../verdict/frames.ts";
+import { functionOf, lineOf } from "../../../verdict/frames.ts";
 import { occurrences, type WrongValue } from "../../../verdict/wrong-value.ts";
 import type { Finding } from "../rules/finding.ts";
 import { frameOf, framesOf, methodOf, type RecordedRun } from "../run/recorded-run.ts";
@@ -70,6 +70,11 @@ export function factsOf(run: RecordedRun, it: Finding): string | readonly string
       return latencyTexts(it.phasesMs);
     case "blocked":
       return blockedText(run, it.chains, it.isLab);
+    case "endlessLoop": {
+      const time = formatDuration(it.last.atMs - it.sinceMs);
+      const where = `${functionOf(frameOf(it.last)!)} has evaluated \`${it.last.text}\``;
+      return `${where} with the same values for ${time}`;
+    }
     case "heldLock":
       return heldLockText(run, it.waiter, it.holder);
   }

@@ -5,8 +5,10 @@ import { writeOf } from "../../../recorder/record-contents.ts";
 import type { ExecutionRecord, Value } from "../../../recorder/records.ts";
 import { shortValue } from "../../../recorder/values.ts";
 import type { GoFrame } from "../../../verdict/frames.ts";
+import { siteOf } from "../../../verdict/sites.ts";
 import type { RecordedRun } from "../run/recorded-run.ts";
 import {
+  frameOf,
   framesOf,
   isInGroup,
   isInRaftPackage,
@@ -72,6 +74,7 @@ function linesOf(
   // These records are written inside the callee, so use the caller's frame.
   if (record.kind === "snapshot" || record.kind === "start")
     return framesOf(record).slice(framesOf(record).length > 1 ? 1 : 0);
+  if (record.kind === "call") return framesOf(literalOf(run, record) ?? record);
   if (record.kind !== "answer") return framesOf(record);
   const path = handlerPath(run, record);
   // If a handler starts with `reply.Success = false`, the outcome is decided by where it returns.
@@ -80,6 +83,13 @@ function linesOf(
   );
   const last = outermostOf(path);
   return filled ? framesOf(filled) : last ? framesOf(last).slice(0, 1) : [];
+}
+
+/** Finds where a request was filled in, which says more than the helper that sends it. */
+export function literalOf(run: RecordedRun, call: ExecutionRecord<"call">) {
+  const start = isStruct(call.message) && `${call.message["#type"]}{`;
+  const hasType = (frame?: GoFrame) => start && frame && siteOf("", frame).source?.includes(start);
+  return run.pathTo(call).find((record) => record.kind === "make" && hasType(frameOf(record)));
 }
 
 /** What a service's handler has done within Raft does not decide its answer. */
@@ -114,6 +124,8 @@ function describeAction(
     }
     case "wait":
       return "began to wait";
+    case "make":
+      return "filled in a request";
     case "go":
       return "started a goroutine";
     case "end":

@@ -14,8 +14,8 @@ import type { FailureCategory } from "./categories.ts";
 import { type Clues, mergeClues, type RunEvidence, show, showDeciding } from "./clues.ts";
 import { duplicateIndex } from "./corruption.ts";
 import { contradictionIn } from "./history.ts";
+import { endlessLoop } from "./loops.ts";
 import { pendingRequest, wrongResult } from "./operations.ts";
-import { lastPrint, unusualPrint } from "./prints.ts";
 import { labelOf, loweredTerm, showDelivery, traceClues, unsavedState } from "./raft.ts";
 import { latencyBreakdown } from "./slowness.ts";
 import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
@@ -27,18 +27,6 @@ import { lostVote } from "./votes.ts";
 const maxCheckMs = 5;
 
 export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clues {
-  const clues = withOpenCalls(category, evidence);
-  if (category.kind !== "noProgress" && category.kind !== "noAnswer") return clues;
-  const { explanation } = evidence.failure;
-  const steps = [...(clues.told?.story.steps ?? []), ...(clues.steps ?? [])];
-  const step = steps.findLast(({ server }) => server !== undefined);
-  const me = step?.server ?? explanation?.stalled?.server ?? explanation?.steps.at(-1)?.server;
-  const isFollowed = ({ server }: ExecutionRecord) =>
-    me === undefined || (server?.me === me && (step?.group ?? server.group) === server.group);
-  return mergeClues(clues, lastPrint(evidence.run, isFollowed, clues.told?.story.event));
-}
-
-function withOpenCalls(category: FailureCategory, evidence: RunEvidence): Clues {
   const clues = mergeClues(loweredTerm(evidence), observedBy(category, evidence));
   // At a time limit, handlers wait for many reasons. A test's own deadline is about one call.
   if (category.kind !== "noAnswer" || evidence.failure.kind !== "failed") return clues;
@@ -82,9 +70,14 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
           { isBlocked: !stuck.isIdle },
         );
       }
+      const loop = isKnown ? {} : endlessLoop(evidence);
+      if (loop.shown?.length) return loop;
       // Operations are still completing, so the test simply ran out of time.
       if (!isKnown) return latencyBreakdown(evidence, history);
-      return mergeClues(stalledField(evidence), traced, pending);
+      const field = stalledField(evidence);
+      return field.findings
+        ? mergeClues(field, traced, pending)
+        : mergeClues(traced, field, pending);
     }
     case "tooManyRpcs":
     case "tooManyBytes":
@@ -144,8 +137,6 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
   const update = returned.findLast(({ access }) => access === "update");
   const applies = update && !clues.told ? appliesOf(update) : [];
   const step = applies[0]?.change ?? applies[0];
-  const printed = clues.told ? {} : unusualPrint(run, last);
-  if (printed.shown) return printed;
   return mergeClues(step && { shown: [{ record: recordAt(run, step) }] }, clues);
 }
 
@@ -246,6 +237,7 @@ function crashClues(
   const rpc = run.rpcOf(trigger);
   return mergeClues(
     show(record, { text: `${run.name(server)} failed${when}`, isDeciding: true }),
+    show(run.conditionBefore(record)),
     // The message that it was handling may have had the wrong value.
     showDeciding(trigger?.kind === "handle" ? rpc?.call : rpc?.answer),
   );

@@ -32,6 +32,8 @@ interface Fields {
   latency: { phasesMs: readonly number[] };
   /** The chains end at the same line. `isLab` is needed to tell which frames are the user's. */
   blocked: { chains: readonly WaitChain[]; isLab: boolean };
+  /** The conditions of a loop have had the same results and operands since this time. */
+  endlessLoop: { last: ExecutionRecord<"test">; sinceMs: number };
   heldLock: { waiter: Goroutine; holder: Goroutine };
 }
 

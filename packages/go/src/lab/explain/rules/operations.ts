@@ -83,7 +83,7 @@ function decisionsOf(run: RecordedRun, history: ServiceHistory, it: Anomaly): Cl
     case "refusedButApplied":
       return showDeciding(run.conditionBefore(recordAt(run, operation.reply!)));
     case "appliedTwice":
-      return repeatedWrite(run, it.first, it.second);
+      return repeatedWrite(run, it);
     case "noEffect":
       return showDeciding(skippingCondition(run, history, it.apply));
     case "lostWrite":
@@ -113,8 +113,14 @@ function effectsOf(run: RecordedRun, operations: readonly Operation[]) {
   return changes.map((change) => recordAt(run, change) as AssignmentRecord);
 }
 
-/** Shows the check for duplicates, and a start or a snapshot that may have reset its table. */
-function repeatedWrite(run: RecordedRun, first: Apply, second: Apply): Clues {
+/**
+ * Shows the check for duplicates, and what may have defeated it: a start or a snapshot that reset
+ * its table, or else a request that differs from the first.
+ */
+function repeatedWrite(
+  run: RecordedRun,
+  { operation, first, second }: Anomaly & { kind: "appliedTwice" },
+): Clues {
   const write = recordAt(run, second.change!);
   const isLoad = (it: ExecutionRecord) =>
     it.kind === "boot" || (it.kind === "apply" && snapshotIndexOf(it) !== undefined);
@@ -122,7 +128,11 @@ function repeatedWrite(run: RecordedRun, first: Apply, second: Apply): Clues {
     .ofServer(write.server)
     .filter(({ position }) => first.order < position && position < write.position)
     .find(isLoad);
-  return mergeClues(showDeciding(load), showDeciding(run.conditionBefore(write)));
+  const retry = operation.attempts.find(({ entries }) =>
+    entries.some(({ applies }) => applies.includes(second)),
+  );
+  const suspect = load ?? (retry && recordAt(run, retry.sent));
+  return mergeClues(showDeciding(suspect), showDeciding(run.conditionBefore(write)));
 }
 
 /** Prefers a condition that had the other result when a command did take effect. */

@@ -3,6 +3,7 @@ import type { ShownEvent, Symptom } from "@raft-stress/results";
 import type { LayoutPart } from "@raft-stress/timeline";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { ServerLabel } from "../../../verdict/frames.ts";
+import { literalOf } from "../describe/steps.ts";
 import { isSameServer, outermostOf, type RecordedRun } from "../run/recorded-run.ts";
 import { absence } from "../run/tally.ts";
 import { indexOf, isEqual } from "../run/values.ts";
@@ -68,9 +69,18 @@ export function traceClues(evidence: RunEvidence): Clues {
   const last = clues.shown?.at(-1)?.record;
   const part = symptom && revealedParts[symptom.kind];
   const write = last && part && sinceBoot(run, last).findLast(writesTo(part, layout));
-  const decided = clues.shown?.findLast(({ record }) => record.kind === "answer")?.record ?? last;
+  const lastOf = (kind: string) => clues.shown?.findLast((it) => it.record.kind === kind)?.record;
+  const [call, answer] = [lastOf("call"), lastOf("answer")];
+  // In a stall, either the request or its refusal is wrong.
+  const literal = !symptom && call?.kind === "call" ? literalOf(run, call) : undefined;
+  const decided = answer ?? (literal ? undefined : last);
   const decision = write ?? (decided && run.conditionBefore(decided));
-  return mergeClues(showDeciding(decision), symptom && restartAmong(evidence, all), clues);
+  return mergeClues(
+    showDeciding(decision),
+    showDeciding(literal),
+    symptom && restartAmong(evidence, all),
+    clues,
+  );
 }
 
 /** What a server lacks after a restart was either not saved or not loaded. */
@@ -143,7 +153,7 @@ export function unsavedState(
   const changes = parts
     .flatMap((part) => since.filter(writesTo(part, layout)))
     .filter((record) => run.triggerOf(record)?.kind !== "boot");
-  const writes = [...new Map(changes.map((it) => [fieldNamesOf(it).join(), it])).values()];
+  const writes = [...new Map(changes.map((it) => [fieldNamesOf(it).at(-1), it])).values()];
   const saves = absence(run, "save", { from }, (it) => isSameServer(it.server, server));
   if (writes.length === 0 || saves === undefined) return {};
   return mergeClues({ kind: "unsaved", writes, saves }, ...writes.map(showDeciding));

@@ -1,7 +1,6 @@
 // The records of a failed run, indexed by kind, goroutine, server and RPC.
 
 import { addTo } from "@raft-stress/system/groups";
-import { OwnPrints, type Print } from "../../../recorder/prints.ts";
 import type { ExecutionRecord, Kind } from "../../../recorder/records.ts";
 import { type GoFrame, ownFrames, type ServerLabel } from "../../../verdict/frames.ts";
 
@@ -17,8 +16,6 @@ const maxPathLength = 500;
 
 export class RecordedRun {
   readonly records: readonly ExecutionRecord[];
-  /** What the lab's own code has printed. No output is among `records`. */
-  readonly prints: readonly Print[];
   /** Whether the early records were dropped, except for boots and some assignments. */
   readonly isTruncated: boolean;
   readonly hasGroups: boolean;
@@ -48,9 +45,6 @@ export class RecordedRun {
     // In a truncated run, early messages would appear to have had no consequences.
     const isKept = ({ kind, position }: ExecutionRecord) =>
       !this.isTruncated || position >= this.detailsFrom || ["boot", "set"].includes(kind);
-    const prints = new OwnPrints(true);
-    for (const record of records) prints.take(record);
-    this.prints = prints.all;
     this.records = records.filter((record) => isKept(record) && record.kind !== "+output");
     for (const record of this.records) {
       for (const key of [record.kind, goroutineOf(record), serverId(record.server)])
@@ -166,9 +160,13 @@ export class RecordedRun {
     return last.kind === "handle" || record.atMs - last.atMs <= 10 ? last : undefined;
   }
 
-  /** Returns the last condition on the way to a record that is not in a helper function. */
+  /** Returns the last condition on the way to a record, except in calls that have returned. */
   conditionBefore(record: ExecutionRecord): ExecutionRecord | undefined {
-    return outermostOf(this.pathTo(record).filter(({ kind }) => kind === "test"));
+    const conditions = this.pathTo(record).filter(({ kind }) => kind === "test");
+    const open = framesOf(record).map(({ name }) => name);
+    return (
+      conditions.find((it) => open.includes(frameOf(it)?.name ?? "")) ?? outermostOf(conditions)
+    );
   }
 
   /** Returns a server's display name: `S1`, or `S1 of group 100` if the test has several groups. */

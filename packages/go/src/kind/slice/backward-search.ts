@@ -1,5 +1,4 @@
-// The search of a backward dynamic slice (Korel and Laski, 1988). Labs and plain tests record
-// different steps, so each says what a step depends on.
+// The search of a backward dynamic slice (Korel and Laski, 1988).
 
 interface Reached {
   /** From the failed check. The unit is one data dependence. */
