@@ -124,6 +124,9 @@ importers:
       '@raft-stress/kv':
         specifier: 2.0.0
         version: link:../kv
+      '@raft-stress/plans':
+        specifier: 2.0.0
+        version: link:../plans
       '@raft-stress/raft':
         specifier: 2.0.0
         version: link:../raft
@@ -160,6 +163,9 @@ importers:
       '@raft-stress/engine':
         specifier: 2.0.0
         version: link:../engine
+      '@raft-stress/plans':
+        specifier: 2.0.0
+        version: link:../plans
       '@raft-stress/raft':
         specifier: 2.0.0
         version: link:../raft
@@ -187,6 +193,9 @@ importers:
       '@raft-stress/kv':
         specifier: 2.0.0
         version: link:../kv
+      '@raft-stress/plans':
+        specifier: 2.0.0
+        version: link:../plans
       '@raft-stress/raft':
         specifier: 2.0.0
         version: link:../raft
@@ -205,6 +214,12 @@ importers:
       '@raft-stress/raft':
         specifier: 2.0.0
         version: link:../raft
+
+  packages/plans:
+    devDependencies:
+      '@raft-stress/results':
+        specifier: 2.0.0
+        version: link:../results
 
   packages/raft: {}
 

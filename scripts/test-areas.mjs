@@ -54,12 +54,13 @@ export const areas = [
   { code: ["packages/engine/"], tests: ["packages/engine/test/", go, ...goDebugging] },
   { code: ["packages/go/"], tests: ["packages/go/test/"] },
   {
-    code: ["packages/go/src/lab/", "packages/go/src/plans/", "packages/go/runtime/plan/"],
+    code: ["packages/go/src/lab/", "packages/plans/", "packages/go/runtime/plan/"],
     tests: [...labs, truth, "packages/cli/test/conformance/go-"],
   },
   {
     code: [
-      ...["servers", "raft", "plans", "replicas"].map((name) => `packages/go/src/${name}/`),
+      ...["servers", "raft", "replicas"].map((name) => `packages/go/src/${name}/`),
+      "packages/plans/",
       ...["cluster", "rafts"].map((name) => `packages/go/runtime/${name}/`),
       "examples/go-server/",
       "examples/hashicorp-raft/",

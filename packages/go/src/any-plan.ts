@@ -1,22 +1,11 @@
 // Parses and validates plans in either language (labs or real servers), for user input and
 // shrinking.
-import { labLanguage } from "./lab/plans/steps.ts";
-import type { Language, Step } from "./plans/language.ts";
-import { isValid } from "./plans/shrink.ts";
-import { BadPlan, parseSteps } from "./plans/text.ts";
+
+import type { Language, Step } from "@raft-stress/plans";
+import { BadPlan, isValid, labLanguage, parseSteps } from "@raft-stress/plans";
 import { clusterLanguage } from "./servers/steps.ts";
 
-export { labStepDefinitions } from "./lab/plans/steps.ts";
-export { type PlanSupport, planOf, planTestsIn, scenarioOf } from "./lab/plans/tests.ts";
-export { asExecuted, type ExecutedStep } from "./plans/executed.ts";
-export {
-  withFewerServers,
-  withMergedWaits,
-  withoutEarlyEpisodes,
-  withSimplerStep,
-} from "./plans/shrink.ts";
-export { formatPlan } from "./plans/text.ts";
-export { BadPlan, type Step };
+export { type PlanSupport, planOf, planTestsIn } from "./lab/plans/tests.ts";
 
 /**
  * Returns the plan language, for labs or for real servers, that the first step implies. Throws

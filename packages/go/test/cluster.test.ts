@@ -2,10 +2,10 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { planLines } from "@raft-stress/plans";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parsePlan } from "../src/any-plan.ts";
-import { planLines } from "../src/plans/describe.ts";
 import { clusterCheckers } from "../src/servers/checkers.ts";
 import { clusterPlanOf } from "../src/servers/generator.ts";
 import { type ClusterRecord, ClusterRecorder, type ClusterReport } from "../src/servers/record.ts";

@@ -1,19 +1,18 @@
-import fc from "fast-check";
-import { describe, expect, it } from "vitest";
 import {
   asExecuted,
   BadPlan,
   formatPlan,
+  labLanguage,
   labStepDefinitions,
-  parsePlan,
-  planOf,
+  planLines,
+  scenarios,
   withFewerServers,
   withSimplerStep,
-} from "../src/any-plan.ts";
-import { scenarios } from "../src/lab/plans/scenarios.ts";
-import { labLanguage } from "../src/lab/plans/steps.ts";
-import { planLines } from "../src/plans/describe.ts";
-import { PlanCollector } from "../src/plans/executed.ts";
+} from "@raft-stress/plans";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { parsePlan, planOf } from "../src/any-plan.ts";
+import { PlanCollector } from "../src/plan-reports.ts";
 
 const tests = Object.keys(scenarios).map((name) => `Test${name}2X`);
 const lacking = (...abilities: string[]) => ({

@@ -1,4 +1,5 @@
 import { InvariantViolation } from "@raft-stress/checks/invariants";
+import { faultLines, formatPlan, labLanguage, planLines } from "@raft-stress/plans";
 import {
   blamedPosition,
   evidenceLines,
@@ -42,7 +43,7 @@ export function describeFailure(
   return {
     ...identityOf(error),
     reason: withScriptPositions(error.message),
-    step: lab.currentStep,
+    ...(lab.plan ? describeSteps(lab.plan) : { step: lab.currentStep }),
     atMs: simulation.nowMs,
     event: simulation.events,
     aspect: aspectOf(error),
@@ -57,6 +58,14 @@ export function describeFailure(
     place,
     ...(place !== undefined && isAtLine && { excerpt: sourceAt(place) }),
     ...(error instanceof InvariantViolation ? describeViolation(error, monitor) : {}),
+  };
+}
+
+function describeSteps({ steps, executed }: NonNullable<Lab["plan"]>) {
+  const plan = formatPlan(steps);
+  return {
+    plan: planLines(labLanguage, plan, executed),
+    planFaults: faultLines(labLanguage, plan, executed),
   };
 }
 
@@ -81,6 +90,7 @@ function failureLines(failure: Failure): string[] {
     lines.push(...evidenceLines(seen).map((line) => `      ${line}`));
   lines.push(...(failure.timeline ?? []).map((line) => `      ${line}`));
   for (const note of failure.notes ?? []) lines.push(`      note:     ${note}`);
+  for (const line of failure.plan ?? []) lines.push(`      plan:     ${line}`);
   if (failure.step !== undefined) lines.push(`      during:   ${failure.step}`);
   lines.push(`      at:       ${failure.atMs.toFixed(3)} ms, event ${failure.event}`);
   if (failure.stack !== undefined)

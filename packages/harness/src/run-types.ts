@@ -15,6 +15,8 @@ export type ClockKind = "virtual" | "real";
 export interface RunSettings {
   readonly clock: ClockKind;
   readonly traceLevel: TraceLevel;
+  /** The plan for the tests of part 2X, in place of those that their seeds generate. */
+  readonly plan?: string | undefined;
   /** Return the log of a passing run too. */
   readonly archive: boolean;
   /** Run twice and compare the runs event by event (virtual clock only). */
@@ -88,6 +90,8 @@ export interface IterationResult {
   readonly coverage?: readonly number[];
   /** Present for the tests of a fault, unless the invariants are off or the seed is reduced. */
   readonly required?: readonly RequiredCount[];
+  /** The fault plan of the run, as --plan takes it. */
+  readonly plan?: string | undefined;
   /** Present only for users' tests. */
   readonly goals?: readonly Goal[];
   /** Examples of the messages that the invariants could not read. */

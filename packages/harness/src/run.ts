@@ -59,13 +59,15 @@ export async function runIteration(
 
 /** Like `runIteration`, for a test that need not be a built-in one. */
 export async function runTest(
-  test: LabTest,
+  given: LabTest,
   job: Job,
   makeRaft: MakeRaft,
   settings: RunSettings,
   kv: ServiceImplementation = {},
   repeatsLeft = 3,
 ): Promise<IterationResult> {
+  const plan = job.plan ?? settings.plan;
+  const test = given.withPlan?.(job.seed.slice(0, 16), plan) ?? given;
   const raftOf = ({ service }: LabTest) => (service && kv.makeRaft) ?? makeRaft;
   const seed = simulationSeed(job);
   const startMs = performance.now();
@@ -86,14 +88,14 @@ export async function runTest(
   const { outcome, failure: found, log } = await conclude(first, difference, settings, pass);
   // Repeat a run whose servers shared changes of built-in objects: the sandbox now isolates them.
   if (sharedChanges && repeatsLeft > 0)
-    return runTest(test, job, makeRaft, settings, kv, repeatsLeft - 1);
+    return runTest(given, job, makeRaft, settings, kv, repeatsLeft - 1);
   const { recordTimeline, confirmFailures = true } = settings;
   const hasStory = found && test.service && recordTimeline && confirmFailures;
   const failure = hasStory ? await withServiceStory(found, recordTimeline) : found;
   const { simulation, counts, monitor, excused, goals, unreadable } = first;
-  // A reduced seed leaves out faults on purpose.
-  const required =
-    simulation.seed.steps === undefined && test.requires && monitor?.requiredCounts(test.requires);
+  // A reduced seed leaves out faults on purpose, and another plan need not have them.
+  const isAsWritten = seed.steps === undefined && (plan === undefined || test.plan === undefined);
+  const required = isAsWritten && test.requires && monitor?.requiredCounts(test.requires);
   return {
     job,
     outcome,
@@ -110,6 +112,7 @@ export async function runTest(
       ? {}
       : { checkCounts: monitor.checkCounts(), coverage: monitor.coverage.values() }),
     ...(required && { required }),
+    ...(test.plan !== undefined && { plan: test.plan }),
     ...(goals === undefined ? {} : { goals }),
     ...(unreadable.length === 0 ? {} : { unreadable }),
     ...(failure === undefined ? {} : { failure }),

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Job } from "@raft-stress/results";
 import { pathsOnPath, withSlashes } from "@raft-stress/system/paths";
 import { packageRoot } from "../bundles.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
@@ -151,6 +152,10 @@ export function replayCommandFor(
           `--seed ${shellWord(seed)} -n ${runs}${end}${formatOptions({ timeout })}`,
         );
 }
+
+/** A shrunk run of TypeScript has another plan than its seed generates. */
+export const withPlanOf = ({ plan }: Job, command: string): string =>
+  command + formatOptions({ plan });
 
 export function replayOfLog(log: string): string {
   return commandForLog("replay", log);

@@ -103,7 +103,7 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   engine: scope("run", ["go"], [...general, "logs"], {
     refusedBy: ["realScript", "realGo", "exec"],
   }),
-  plan: scope("run", ["go"], general, refusedCheck),
+  plan: scope("run", [...script, "go"], [...general, "step"], refusedCheck),
   workloads: scope("run", ["go"], general, refusedCheck),
   checkState: scope("run", simulated, general, refusedCheck),
   checkFields: scope("run", simulated, general, refusedCheck),

@@ -26,6 +26,7 @@ export function runSettings(options: Options, raftLog: string | undefined): RunS
     traceLevel: traceLevel(raftLog, options.verbose),
     archive: options.archive,
     checkDeterminism: options.checkDeterminism,
+    ...(options.plan && { plan: options.plan }),
     measureCpu: options.timing,
     ...(options.skipInvariants && { skippedInvariants: options.skipInvariants }),
     ...(checkedFields && { checkedFields }),

@@ -126,7 +126,7 @@ function commandsOf(cause: Cause, shown: ShownCause, ending: ClosingOptions): re
   const withLog = replayByLog(shown);
   // The whole order of a shuffled run is too long for a command.
   const hasLongOrder = shown.run.variation?.testOrder !== undefined && proof?.rate === undefined;
-  const replay = (isInCopy || hasLongOrder ? withLog : undefined) ?? proof?.command;
+  const replay = (isInCopy || hasLongOrder || job.plan ? withLog : undefined) ?? proof?.command;
   const exact = !isInCopy && userShell() === "posix" ? external?.command : undefined;
   // An external run may have written files.
   const files = log?.replace(/\.log$/, ".artifacts");

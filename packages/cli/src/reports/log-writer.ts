@@ -1,3 +1,4 @@
+import { withPlanOf } from "../options/invocation.ts";
 import { settingsOf } from "../options/scopes.ts";
 import { formatLogHeader } from "../results/log-file.ts";
 import type { LogStore } from "../results/log-store.ts";
@@ -10,7 +11,8 @@ export function logWriter(session: Session, backend: Backend, logs: LogStore): S
   return (result, name) => {
     const { job, log, files } = result;
     if (log === undefined && files === undefined) return undefined;
-    const replay = result.failure?.proof?.command ?? backend.replayCommand(job.test, job.seed);
+    const replay =
+      result.failure?.proof?.command ?? withPlanOf(job, backend.replayCommand(job.test, job.seed));
     const part = backend.partOf?.(job.test) ?? { backend, test: job.test };
     const { settings, request } = part.session ?? session;
     // A run that was added for the race detector is replayed in real time, as it has run.

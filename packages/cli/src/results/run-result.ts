@@ -94,8 +94,6 @@ export interface RunResult
   readonly outputHash?: string | undefined;
   /** Whether its seed was chosen, perhaps because it fails. It then belongs to no control. */
   readonly isChosen?: boolean;
-  /** The fault plan of a Go run, as --plan takes it. */
-  readonly plan?: string | undefined;
   /** What an experiment has changed in this run of a Go test. */
   readonly variation?: Variation;
   /** Short hashes of the user's variables that a Go test has read, by name. */

@@ -1,7 +1,7 @@
 import type { RunFailure } from "@raft-stress/results";
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { withPlan } from "../../../go/src/plans/report.ts";
+import { withPlan } from "../../../go/src/plan-failure.ts";
 import { clusterLanguage } from "../../../go/src/servers/steps.ts";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
 import { causeBlock } from "../../src/reports/cause-block.ts";

@@ -1,7 +1,7 @@
 import { beyondTests, kvTests, paperTests } from "@raft-stress/harness";
+import { scenarios } from "@raft-stress/plans";
 import type { RequiredCount } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import { scenarios } from "../../../go/src/lab/plans/scenarios.ts";
 import type { EventCoverage } from "../../../go/src/servers/coverage.ts";
 import {
   eventsOfClusterTests,

@@ -7,7 +7,7 @@ import type { Variation } from "@raft-stress/engine/run/variation";
 import type { BranchTrace, Verdict } from "@raft-stress/results";
 import type { Scope, Timeline, TraceEntry } from "@raft-stress/timeline";
 import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
-import type { PlanRun } from "../plans/executed.ts";
+import type { PlanRun } from "../plan-reports.ts";
 import type { Gap } from "../raft/calls.ts";
 import type { StateCheck } from "../raft/observer/test-checks.ts";
 import type { FoundViolation } from "../raft/violation.ts";

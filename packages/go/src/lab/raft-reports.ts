@@ -1,7 +1,7 @@
 import { Digest, type RpcKind, rpcKinds } from "@raft-stress/checks/invariants";
 import { extentInGo, type GoInput, invariantKeys } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
-import { PlanCollector, type PlanReport } from "../plans/executed.ts";
+import { PlanCollector, type PlanReport } from "../plan-reports.ts";
 import { type Gap, methodNames, type ViolationReport } from "../raft/calls.ts";
 import type { VoteReplies } from "../raft/state-elections.ts";
 import { RepetitionDetector } from "../raft/storms.ts";

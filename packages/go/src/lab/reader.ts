@@ -1,13 +1,13 @@
 // Reads the reports of one run of a lab, and judges it.
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
+import { describePlan, labLanguage, scenarioOf } from "@raft-stress/plans";
 import type { Checkpoint, RequiredCount, Verdict } from "@raft-stress/results";
 import type { RaftLayout } from "@raft-stress/timeline";
 import { checkCountsWith, ObservedState } from "../kind/state.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
-import { describePlan } from "../plans/describe.ts";
-import type { PlanRun } from "../plans/executed.ts";
-import { withPlan } from "../plans/report.ts";
+import { withPlan } from "../plan-failure.ts";
+import type { PlanRun } from "../plan-reports.ts";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { isFrameNote, isStateNote } from "../raft/observer/test-reports.ts";
 import { raftLayoutOf } from "../raft/state-layout.ts";
@@ -23,8 +23,6 @@ import { categorize } from "./explain/rules/categories.ts";
 import { gapsInHooks } from "./gaps.ts";
 import type { LabFacts } from "./instrumentation.ts";
 import { PlanEvents } from "./plans/events.ts";
-import { labLanguage } from "./plans/steps.ts";
-import { scenarioOf } from "./plans/tests.ts";
 import { isOperationMark, Progress } from "./progress.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import type { ListedCall } from "./recognition/confirm.ts";

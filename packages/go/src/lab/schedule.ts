@@ -1,6 +1,6 @@
 import type { GoSchedule, ScheduleProfile } from "@raft-stress/engine/run/schedule";
+import { largeBytesOf } from "@raft-stress/plans";
 import { testerSuffixes } from "../verdict/tester-files.ts";
-import { largeBytesOf } from "./plans/steps.ts";
 
 /**
  * The labs' tests that count messages, measure speed, or allow only two seconds for many shard

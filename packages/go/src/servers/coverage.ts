@@ -1,5 +1,5 @@
 // What a run of real servers has exercised, so that a pass can state its coverage.
-import { parseSteps } from "../plans/text.ts";
+import { parseSteps } from "@raft-stress/plans";
 import type { RaftRun } from "./raft-run.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
 import { clusterLanguage, countedVerbs } from "./steps.ts";

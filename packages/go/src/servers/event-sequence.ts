@@ -1,11 +1,11 @@
 // Puts everything that happened in a run of real servers into one numbered sequence, and records it
 // as the trace from which its timeline is made.
 
+import type { ExecutedStep } from "@raft-stress/plans";
+import { describePlan } from "@raft-stress/plans";
 import { type Lead, leadAt, type RunFailure } from "@raft-stress/results";
 import { type TimelineEntry, type TraceEntry, textOf } from "@raft-stress/timeline";
 import { testerEntry } from "@raft-stress/timeline/trace";
-import { describePlan } from "../plans/describe.ts";
-import type { ExecutedStep } from "../plans/executed.ts";
 import type { RaftEvent } from "../raft/event.ts";
 import type { LibraryTraits } from "../raft/library-invariants.ts";
 import { Recording } from "../raft/recording.ts";

@@ -1,5 +1,5 @@
 // The steps that inject and end faults. runtime/cluster/faults.go executes them.
-import type { StepDefinition } from "../plans/language.ts";
+import type { StepDefinition } from "@raft-stress/plans";
 import { clockMsRange, messageTypes, msRange, oneSet, setAndCount, twoSets } from "./values.ts";
 
 export interface ClusterStepDefinition extends StepDefinition {

@@ -1,7 +1,6 @@
 // Finds the faults that a plan has injected and not ended when a run makes no progress.
-import { describePlan } from "../plans/describe.ts";
-import type { PlanRun } from "../plans/executed.ts";
-import { parseSteps } from "../plans/text.ts";
+import { describePlan, parseSteps } from "@raft-stress/plans";
+import type { PlanRun } from "../plan-reports.ts";
 import { clusterLanguage } from "./steps.ts";
 
 const ofLinks = ["heal", "mend"];

@@ -1,6 +1,6 @@
 // Generates the plan of a run. A plan has only some of its test's faults, actions, loads and
 // episodes, because one kind often hides the bugs of another (swarm testing, Groce et al. 2012).
-import { formatPlan } from "../plans/text.ts";
+import { formatPlan } from "@raft-stress/plans";
 import {
   type ClusterAction,
   membershipChanges,

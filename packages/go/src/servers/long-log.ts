@@ -1,5 +1,5 @@
 // Plans that make a server take large snapshots by itself. Times are in election timeouts.
-import { parseSteps } from "../plans/text.ts";
+import { parseSteps } from "@raft-stress/plans";
 import { isolation, minorityKill, pause } from "./faults.ts";
 import { forceSnapshots } from "./snapshot-plans.ts";
 import { clusterLanguage, isTrialPlan } from "./steps.ts";

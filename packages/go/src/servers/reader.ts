@@ -5,8 +5,8 @@ import { formatSeconds, type RunFailure, type Verdict } from "@raft-stress/resul
 import type { ServiceHistory } from "@raft-stress/timeline";
 import { withAssertions } from "../assertions/reports.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
-import { PlanCollector, type PlanRun } from "../plans/executed.ts";
-import { withPlan } from "../plans/report.ts";
+import { withPlan } from "../plan-failure.ts";
+import { PlanCollector, type PlanRun } from "../plan-reports.ts";
 import { uncheckedFor } from "../raft/library-invariants.ts";
 import type { FieldChoice } from "../raft/observer/candidates.ts";
 import type { StateReading } from "../raft/observer/confirmation.ts";

@@ -1,13 +1,13 @@
 // What the tests of real servers require: the effect of one of their own steps, and other events.
 
+import { parseSteps } from "@raft-stress/plans";
 import {
   type RequiredCount,
   type RequiredEvent,
   type RequiredEvents,
   requiredCounts,
 } from "@raft-stress/results";
-import type { PlanRun } from "../plans/executed.ts";
-import { parseSteps } from "../plans/text.ts";
+import type { PlanRun } from "../plan-reports.ts";
 import type { CoveredEvent, EventCoverage } from "./coverage.ts";
 import { clusterScenarios, primaryVerbsOf } from "./scenarios.ts";
 import { clusterLanguage } from "./steps.ts";

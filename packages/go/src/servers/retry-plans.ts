@@ -1,6 +1,6 @@
 // The parts of generated plans that expose a write which takes effect twice. Times are in election
 // timeouts.
-import type { Step } from "../plans/language.ts";
+import type { Step } from "@raft-stress/plans";
 import type { System } from "./record.ts";
 import { clusterScenarios } from "./scenarios.ts";
 import { ClusterWriter } from "./writer.ts";

@@ -1,5 +1,5 @@
 // The parts of generated plans that force snapshots. Times are in election timeouts.
-import type { Step } from "../plans/language.ts";
+import type { Step } from "@raft-stress/plans";
 import type { System } from "./record.ts";
 import { ClusterWriter } from "./writer.ts";
 

@@ -1,6 +1,6 @@
 // The steps of a plan for real servers: `cluster:3 load:20 pause:L successor resume:L`.
 // runtime/cluster executes them.
-import type { Language } from "../plans/language.ts";
+import type { Language } from "@raft-stress/plans";
 import { type ClusterStepDefinition, endingSteps, faultSteps } from "./fault-steps.ts";
 import { clusterRoles, msRange, oneSet, setAndCount, twoSets } from "./values.ts";
 

@@ -1,5 +1,5 @@
 // Adds the user's workloads to a generated plan, and finds those that a plan names.
-import type { Step } from "../plans/language.ts";
+import type { Step } from "@raft-stress/plans";
 import type { System } from "./record.ts";
 import { clusterLanguage } from "./steps.ts";
 import { ClusterWriter } from "./writer.ts";

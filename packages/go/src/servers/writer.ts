@@ -1,6 +1,6 @@
 // Writes the steps of a generated plan for real servers.
 
-import { StepWriter } from "../plans/writer.ts";
+import { StepWriter } from "@raft-stress/plans";
 import type { System } from "./record.ts";
 import { clusterRoles, maxServers, msRange } from "./values.ts";
 

@@ -128,6 +128,14 @@ export class SimCluster extends Connections implements ObservedCluster {
     return this.isAlive(server) ? this.machines[server]!.incarnation!.applier : undefined;
   }
 
+  /** Reports whether any server has saved something, or written to a file. */
+  hasPersisted(): boolean {
+    return this.machines.some(
+      ({ disk, files, incarnation }) =>
+        disk.stateSize() > 0 || (files ?? incarnation?.fileDisk?.files) !== undefined,
+    );
+  }
+
   /** Returns the server with the largest persisted Raft state. */
   largestState(): { readonly server: number; readonly bytes: number } {
     const sizes = this.machines.map(({ disk }) => (this.hasOwnSnapshots ? 0 : disk.stateSize()));

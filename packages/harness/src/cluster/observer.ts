@@ -22,6 +22,7 @@ export interface ObservedCluster {
 
 /** Events that are counted, to show that the tests reach them. */
 export type CountedEvent =
+  | "skippedCrashes"
   | "clientCrashes"
   | "crashesBeforeSave"
   | "crashesAfterSave"

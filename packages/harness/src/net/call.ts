@@ -58,6 +58,7 @@ export class Call implements EventAction, Packet {
   secondArrival: SecondArrival | undefined = undefined;
   readonly reliable: boolean;
   readonly longDelays: boolean;
+  readonly maxFailureMs: number | undefined;
   readonly longReordering: boolean;
   protected readonly network: Network;
   readonly end: ClientEnd;
@@ -98,6 +99,7 @@ export class Call implements EventAction, Packet {
     this.server = network.server(end.to);
     this.reliable = network.reliable;
     this.longDelays = network.longDelays;
+    this.maxFailureMs = network.maxFailureMs;
     this.longReordering = network.longReordering;
   }
 

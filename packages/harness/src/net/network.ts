@@ -46,6 +46,8 @@ interface Link {
 export class Network {
   reliable = true;
   longDelays = false;
+  /** A call without a reply fails within this time. By default `longDelays` decides. */
+  maxFailureMs: number | undefined = undefined;
   longReordering = false;
   /**
    * The open links, or undefined if all are open. A message needs an open link and an enabled

@@ -8,6 +8,8 @@ export interface Packet {
   // The network settings at the time the call was made. Later changes do not affect the call.
   readonly reliable: boolean;
   readonly longDelays: boolean;
+  /** Overrides `longDelays`. */
+  readonly maxFailureMs?: number | undefined;
   readonly longReordering: boolean;
   /**
    * Returns an integer in [0, bound) that depends only on the seed, this packet and the purpose.
@@ -50,7 +52,8 @@ const usPerMs = 1000;
  * ms.
  */
 export function failToReach(packet: Packet): Transit {
-  return lose(packet.draw(purposes.unreachable, packet.longDelays ? 7000 : 100) * usPerMs);
+  const { longDelays, maxFailureMs = longDelays ? 7000 : 100 } = packet;
+  return lose(packet.draw(purposes.unreachable, maxFailureMs) * usPerMs);
 }
 
 /** An unreliable network delays requests, but not replies, by 0 to 26 ms. */

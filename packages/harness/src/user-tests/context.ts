@@ -1,12 +1,12 @@
 import type { Cluster as TestCluster } from "@raft-stress/raft/test";
 import type { ServerList } from "@raft-stress/timeline";
 import type { SimCluster } from "../cluster/cluster.ts";
+import type { MessageRules } from "../net/message-rules.ts";
 import { livenessBoundMs } from "../scenarios/beyond/liveness.ts";
 import type { Lab } from "../scenarios/lab/lab.ts";
 import type { TestFailure } from "../sim/errors.ts";
 import { eventKinds, type SimEvent } from "../sim/sim-event.ts";
 import { checkServer } from "./arguments.ts";
-import type { MessageRules } from "./message-rules.ts";
 import type { ApiCall, Script } from "./script.ts";
 import type { ClusterView } from "./view.ts";
 

@@ -1,4 +1,5 @@
 import type { TestApi, TestFunction, TestOptions } from "@raft-stress/raft/test";
+import { MessageRules } from "../net/message-rules.ts";
 import type { Lab } from "../scenarios/lab/lab.ts";
 import type { LabTest, OptionalMethod } from "../scenarios/lab/lab-test.ts";
 import {
@@ -12,7 +13,6 @@ import { CallSite, UsageError } from "./errors.ts";
 import { facadeOf } from "./facade.ts";
 import { resetCluster } from "./faults.ts";
 import { methodOfFeature } from "./features.ts";
-import { MessageRules } from "./message-rules.ts";
 import { Script } from "./script.ts";
 import { ClusterView } from "./view.ts";
 
@@ -119,7 +119,7 @@ async function run(lab: Lab, file: TestFile, { name, options, site }: Declaratio
   const { cluster, simulation } = lab;
   const script = new Script(simulation, file.scriptName, site);
   const view = new ClusterView(cluster, options.voters);
-  const messages = new MessageRules(cluster);
+  const messages = MessageRules.of(cluster.network);
   const clocks = { clockRates: cluster.servers.map(() => 1), slowed: new Set<number>() };
   const context = {
     lab,

@@ -2,10 +2,10 @@
 // a clock can do, so whatever a Raft does wrong meanwhile is a real bug.
 import type { Message } from "@raft-stress/raft/test";
 import { serverNames } from "@raft-stress/timeline";
+import type { MessageRule } from "../net/message-rules.ts";
 import { checkHadTime, checkServer, timeoutOf } from "./arguments.ts";
 import { type ApiMethods, describeCluster, type TestContext, withinText } from "./context.ts";
 import { UsageError } from "./errors.ts";
-import type { MessageRule } from "./message-rules.ts";
 
 /** Slowing the rivals' clocks keeps them from timing out and raising their terms. */
 const slowRate = 0.001;
@@ -46,7 +46,7 @@ export function electionMethods(
     const rule: MessageRule = {
       name: `electing S${server}`,
       action: { type: "drop" },
-      matches: (message) => message.from !== server && obstructsElection(context, message),
+      matches: (read) => read().from !== server && obstructsElection(context, read()),
     };
     messages.rules.push(rule);
     // A leader with a slow clock would rely on its lease for too long.

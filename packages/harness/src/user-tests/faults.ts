@@ -1,7 +1,8 @@
+import { labFaults, mixedFaults } from "@raft-stress/plans";
 import { fullMesh, type Links, oneWayCut, partition } from "../net/links.ts";
 import { FaultPhase } from "../scenarios/beyond/fault-phase.ts";
 import { heal } from "../scenarios/beyond/liveness.ts";
-import { randomFaults } from "../scenarios/beyond/random-faults.ts";
+import { injectRounds } from "../scenarios/beyond/rounds.ts";
 import {
   checkArgument,
   checkDuration,
@@ -117,12 +118,17 @@ export function faultMethods(
       const phase = new FaultPhase(lab, { minMs: durationMs, maxMs: durationMs });
       script.faultsEndMs = phase.endMs;
       const tasks = new TaskGroup();
-      await randomFaults(phase, false);
+      const { random } = phase;
+      // Some bugs appear only if other faults are absent.
+      const faults = random
+        .shuffled([...mixedFaults, labFaults.clockRates])
+        .slice(0, random.between(2, 6));
+      if (random.chance(50)) cluster.snapshotInterval = Math.floor(random.logUniform(1, 50));
+      phase.background("random faults", () => injectRounds(phase, faults, { hasCommands: false }));
       void script.background(workload, site, tasks);
       await phase.sleep(durationMs);
       await phase.join();
       lab.step("after the random faults");
-      cluster.network.oldMessages.stopSampling();
       await heal(phase, cluster.servers);
       resetCluster(context);
       hasRandomFaults = false;

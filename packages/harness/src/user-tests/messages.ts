@@ -1,8 +1,8 @@
 import type { Hold, Message, MessageFilter, Rule } from "@raft-stress/raft/test";
+import type { HeldMessage, MessageRule, RuleAction } from "../net/message-rules.ts";
 import { checkDuration, checkFunction } from "./arguments.ts";
 import type { ApiMethods, TestContext } from "./context.ts";
 import { exposeMethods } from "./expose.ts";
-import type { HeldMessage, MessageRule, RuleAction } from "./message-rules.ts";
 import type { ApiCall } from "./script.ts";
 
 const nothingArrived = "delivered no message: each needs an open link and a running recipient";
@@ -10,7 +10,10 @@ const nothingArrived = "delivered no message: each needs an open link and a runn
 export function messageMethods(
   context: TestContext,
 ): ApiMethods<"drop" | "delay" | "duplicate" | "hold"> {
-  const toUs = (delayMs: number) => Math.round(checkDuration(delayMs) * 1000);
+  const toUs = (delayMs: number) => {
+    const delayUs = Math.round(checkDuration(delayMs) * 1000);
+    return () => delayUs;
+  };
   return {
     drop: (call, matches) => addRule(context, call, { type: "drop" }, matches),
     delay: (call, matches, ms) =>
@@ -35,7 +38,7 @@ function addRule(
   const rule: MessageRule = {
     name,
     action,
-    matches: (message) => script.holds(() => filter(message), call),
+    matches: (read) => script.holds(() => filter(read()), call),
     onMatch(held) {
       matched.push(held.message);
       script.goal(`${name} matched no message`, true);

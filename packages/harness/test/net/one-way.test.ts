@@ -1,7 +1,6 @@
 import type { RaftEnv } from "@raft-stress/raft/api";
 import { expect, it } from "vitest";
 import { SimCluster } from "../../src/cluster/cluster.ts";
-import { lateReplies } from "../../src/scenarios/beyond/messages.ts";
 import { runVirtual } from "../../src/sim/run-loop.ts";
 import { newSimulation } from "../support/world.ts";
 
@@ -48,7 +47,13 @@ async function exchange(addFault: (cluster: SimCluster) => void) {
 
 it("delays one-way replies as replies, and does not count them", async () => {
   const result = await exchange(({ network }) =>
-    network.oldMessages.setLateness(lateReplies(1000, 100, 200)),
+    network.oldMessages.setLateness({
+      duplicates: 0,
+      lateRequests: 0,
+      lateReplies: 1000,
+      minMs: 100,
+      maxMs: 200,
+    }),
   );
   expect(result).toEqual({ handled: ["0 snapshot", "0 heartbeat", "0 vote_response"], rpcs: 2 });
 });

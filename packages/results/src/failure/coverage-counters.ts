@@ -35,6 +35,7 @@ export const coverageCounters = {
   ignoredSnapshots: "in a run with snapshots, the Raft could not be asked to take any",
   opaqueStorage: "in a run with snapshots, the Raft kept them in files or in a format of its own",
   simulatedFiles: "in a run, a server wrote to a simulated file",
+  skippedCrashes: "in a run, no server crashed, because the Raft had persisted nothing",
 } as const;
 
 export type CoverageCounter = keyof typeof coverageCounters;

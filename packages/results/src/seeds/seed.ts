@@ -111,6 +111,8 @@ export interface Job {
   readonly iteration: number;
   /** Run seed: 16 lower-case hexadecimal digits. */
   readonly seed: string;
+  /** For a shrunk run of TypeScript, the plan that replaces the one that its seed generates. */
+  readonly plan?: string | undefined;
 }
 
 /**

@@ -27,6 +27,8 @@ export const gapTexts: Partial<Record<Counter, (count: number, example: string) 
   repliesAsRequests: () =>
     "Replies were sent with request(), so the faults that aim at replies and snapshots missed " +
     "them: use env.send() (raft-stress help typescript)",
+  skippedCrashes: () =>
+    "Part X left out all crashes and restarts, because the Raft persists nothing",
   ignoredSnapshots: () => "Snapshots were not tested, because the adapter has no compact()",
   opaqueStorage: () =>
     "Not covered, because the Raft stores its own snapshots: the limits on the size of its " +

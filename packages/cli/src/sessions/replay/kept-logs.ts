@@ -82,7 +82,7 @@ class KeptSuite extends LogSuite<KeptLog> {
     this.addNotices(file, request.notices);
     const open = (changes: Partial<Options>) => this.openTest(request, header.test, changes);
     const slowLines = await this.followSlowLines(file, request.options);
-    const canHavePlan = subjectKind(request.options) === "go";
+    const canHavePlan = ["go", "script"].includes(subjectKind(request.options));
     const plan = request.options.plan ?? (canHavePlan ? header.plan : undefined);
     const first = await open({ ...slowLines, plan });
     // A log may have only the seed of its generated plan.

@@ -1,3 +1,4 @@
+import { BadPlan, labLanguage, parseSteps } from "@raft-stress/plans";
 import { parseSeed } from "@raft-stress/results";
 import { readOrEmpty } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
@@ -48,6 +49,7 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
       const selected = named.filter(({ isSkipped }) => !isSkipped);
       if (selected.length === 0)
         throw new UserError("all selected tests are declared with test.skip", exitCodes.noTest);
+      if (options.plan !== undefined) checkPlan(options.plan, selected);
       for (const { name } of named.filter(({ isSkipped }) => isSkipped))
         opened.facts.add({ kind: "skipped", name, runs: 0 });
       if (pool === undefined || isBuiltIn) return selected;
@@ -78,6 +80,22 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
     codeOf: (_, location) => pool && codeAt(location, pool.setup),
     close: async () => pool?.executor.close(),
   };
+}
+
+/** Throws UserError. */
+function checkPlan(plan: string, tests: readonly TestInfo[]): void {
+  const other = tests.find(({ name, suite }) => suite === "user" || !name.endsWith("2X"));
+  if (other !== undefined)
+    throw new UserError(
+      `--plan is for the tests of part 2X, such as TestRandomWeather2X, and not for ${other.name}`,
+    );
+  try {
+    if (!plan.startsWith("servers:")) throw new BadPlan("it must begin with servers:N");
+    parseSteps(labLanguage, plan);
+  } catch (error) {
+    if (!(error instanceof BadPlan)) throw error;
+    throw new UserError(`--plan: ${error.message}; raft-stress help go#part-x lists the steps`);
+  }
 }
 
 /**

@@ -2,17 +2,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { declaredTests, goFilesIn } from "@raft-stress/engine/arguments";
-import { formatPlan } from "../../plans/text.ts";
-import { type Scenario, scenarios } from "./scenarios.ts";
-import type { Ability } from "./steps.ts";
-import { labStepDefinitions } from "./steps.ts";
-import { PlanWriter } from "./writer.ts";
-
-/** Returns the scenario of a test such as TestPartitions3X, or undefined. */
-export function scenarioOf(test: string): Scenario | undefined {
-  const name = /^Test(\w+)[23]X$/.exec(test)?.[1] ?? "";
-  return Object.hasOwn(scenarios, name) ? scenarios[name] : undefined;
-}
+import { type Ability, generatePlan, scenarioOf, scenarios } from "@raft-stress/plans";
 
 /**
  * Returns the names of the tests of part X if a directory looks like a lab's Raft; hooks/plan.go
@@ -40,7 +30,9 @@ function findPlanTests(directory: string): readonly string[] {
     return [];
   const declared = declaredTests(directory);
   const part = declared.some((name) => /3[A-D]$/.test(name)) ? "3X" : "2X";
-  const names = Object.keys(scenarios).map((name) => `Test${name}${part}`);
+  const names = Object.entries(scenarios).flatMap(([name, { needs }]) =>
+    needs.includes("clocks") ? [] : `Test${name}${part}`,
+  );
   return names.filter((name) => !declared.includes(name));
 }
 
@@ -58,20 +50,6 @@ export interface PlanSupport {
  * Returns the plan for a seed of 16 hexadecimal digits, or undefined if the test is not in part X.
  */
 export function planOf(test: string, seed: string, support: PlanSupport): string | undefined {
-  const scenario = scenarioOf(test);
-  if (scenario === undefined || !support.tests.includes(test)) return undefined;
-  // The 2X and 3X names of a test get the same plans.
-  const w = new PlanWriter(seed, test.slice(0, -2));
-  w.size = w.pick(scenario.servers);
-  w.add("servers", w.size).add(
-    "snapshots",
-    w.chance(scenario.snapshots ?? 50) ? w.logUniformInt(1, 12) : 0,
-  );
-  scenario.write(w);
-  return formatPlan(
-    w.steps.filter(([verb]) => {
-      const { needs } = labStepDefinitions[verb]!;
-      return needs === undefined || !(needs in support.lacks);
-    }),
-  );
+  if (scenarioOf(test) === undefined || !support.tests.includes(test)) return undefined;
+  return generatePlan(test, seed, ["clocks", ...(Object.keys(support.lacks) as Ability[])]);
 }

@@ -1,5 +1,5 @@
 // Checks Raft's invariants on the states that the servers of a run have reported.
-import { parseSteps } from "../../plans/text.ts";
+import { parseSteps } from "@raft-stress/plans";
 import { CheckPass, type PassSettings } from "../../raft/observer/check-pass.ts";
 import type { StateFailure } from "../../raft/observer/failure.ts";
 import type { StateReports } from "../../raft/observer/reports.ts";

@@ -40,7 +40,6 @@ export class FaultPhase {
    */
   readonly #changes: Promise<void>[] = [];
   readonly #crashPoints: ArmedCrash[] = [];
-  #recordsRequests = false;
   #commands = 0;
 
   constructor(lab: Lab, { minMs, maxMs }: DurationRange) {
@@ -98,7 +97,8 @@ export class FaultPhase {
    */
   async propose(server: number, count = 1, padding = 0): Promise<void> {
     await this.lab.cluster.visit([server], () => {
-      for (let i = 0; i < count; i++) {
+      // The server may crash at one of these saves.
+      for (let i = 0; i < count && this.lab.cluster.isAlive(server); i++) {
         const number = this.newCommand();
         const command = padding === 0 ? number : `${number} ${"x".repeat(padding)}`;
         this.lab.cluster.callStart(server, command);
@@ -198,14 +198,18 @@ export class FaultPhase {
     return change;
   }
 
-  /** Crashes a server when it reaches `point`, and boots it again after `downMs`. */
-  crashAt(server: number, point: CrashPoint, downMs: number): void {
+  /**
+   * Crashes a server when it reaches `point`, and boots it again after `downMs`. If it `repeats`,
+   * it does so each time until the crash points are cancelled.
+   */
+  crashAt(server: number, point: CrashPoint, downMs: number, repeats = false): void {
     const armed = this.lab.cluster.armCrash(server, point);
     this.#crashPoints.push(armed);
     const restart = async (): Promise<void> => {
       await armed.crashed;
       await this.sleep(downMs);
       if (this.isActive) await this.boot(server);
+      if (repeats && this.#crashPoints.includes(armed)) this.crashAt(server, point, downMs, true);
     };
     void this.lab.background(`restart of S${server}`, restart);
   }
@@ -247,20 +251,6 @@ export class FaultPhase {
    */
   recordRequests(methodFilter?: RegExp): void {
     this.lab.cluster.network.oldMessages.startSampling(maxRecordedRequests, methodFilter);
-    this.#recordsRequests = true;
-  }
-
-  /**
-   * Ends the recording. Returns an upper bound for the terms of the recorded requests: the highest
-   * term of any server, because a server persists its term before it sends a request in it.
-   * Undefined if nothing was recorded, or if a server is down or paused and its term is unknown.
-   */
-  async stopRecordingRequests(): Promise<number | undefined> {
-    if (!this.#recordsRequests) return undefined;
-    this.lab.cluster.network.oldMessages.stopSampling();
-    const states = await this.states();
-    const terms = this.lab.allServers().map((server) => states[server]?.term);
-    return terms.every((term) => term !== undefined) ? Math.max(...terms) : undefined;
   }
 
   /** Sets which links between servers are open. Undefined opens all. */

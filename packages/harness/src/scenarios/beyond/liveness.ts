@@ -49,7 +49,7 @@ export function withProgress(
 }
 
 /**
- * The final phase of every part 2X test. It picks a random majority and clears all its faults. The
+ * The final phase of a test of part 2P. It picks a random majority and clears all its faults. The
  * majority must elect a leader, agree on commands and keep its leader. It receives no message from
  * the other servers: without pre-vote, a server that sends but does not receive can prevent
  * progress for ever.
@@ -57,7 +57,6 @@ export function withProgress(
 export async function checkProgress(phase: FaultPhase): Promise<void> {
   const { lab } = phase;
   const majority = pickMajority(phase);
-  const oldTerm = await phase.stopRecordingRequests();
   lab.step(
     `${serverNames(majority)} of ${lab.servers} servers are healed: they must elect a leader and ` +
       "agree",
@@ -68,45 +67,6 @@ export async function checkProgress(phase: FaultPhase): Promise<void> {
   await checkLeaderStays(phase, majority);
   const lastIndex = await checkAgreement(phase, majority);
   checkNoIndexSkipped(lab, majority, lastIndex);
-  if (oldTerm !== undefined) await checkElectionDespiteOldRequests(phase, majority, oldTerm);
-}
-
-/** How often each server receives old requests, and how many. */
-const oldRequests = { intervalMs: 40, count: 3 };
-
-/**
- * Restarts the leader while requests of `oldTerm` and older terms keep arriving. Followers must
- * reject them and must not reset their election timers. Skipped unless all servers of the majority
- * are in a later term, because a request of the current term may come from the current leader.
- */
-async function checkElectionDespiteOldRequests(
-  phase: FaultPhase,
-  majority: ServerList,
-  oldTerm: number,
-): Promise<void> {
-  const { lab } = phase;
-  await phase.restartLeader(() => 0, majority);
-  await checkLeaderElected(phase, majority);
-  await checkAgreement(phase, majority);
-  const states = await phase.states(majority);
-  if (!majority.every((server) => states[server]!.term > oldTerm)) return;
-  lab.step(
-    `the leader of ${serverNames(majority)} restarts while requests of term ${oldTerm} and ` +
-      "before keep arriving",
-  );
-  const stop = { requested: false };
-  const replay = lab.background("requests of older terms", async () => {
-    while (!stop.requested) {
-      for (const server of majority)
-        lab.cluster.network.oldMessages.replay(oldRequests.count, server);
-      await lab.sleep(oldRequests.intervalMs);
-    }
-  });
-  await phase.restartLeader(() => 0, majority);
-  await checkLeaderElected(phase, majority);
-  await checkAgreement(phase, majority);
-  stop.requested = true;
-  await replay;
 }
 
 /** Draws a majority. In half of the runs it has the smallest possible size. */
@@ -152,8 +112,13 @@ export async function heal(phase: FaultPhase, healed: ServerList): Promise<void>
   }
 }
 
-async function checkLeaderElected(phase: FaultPhase, majority: ServerList): Promise<void> {
-  const hasLeader = async () => leaderOf(await phase.states(majority)) !== undefined;
+/** `leaders` are the servers that may lead the majority. */
+export async function checkLeaderElected(
+  phase: FaultPhase,
+  majority: ServerList,
+  leaders = majority,
+): Promise<void> {
+  const hasLeader = async () => leaderOf(await phase.states(leaders)) !== undefined;
   expect(await phase.lab.waitUntil(hasLeader, livenessBoundMs), () => ({
     cause: `a healed majority elected no leader ${livenessLimit}`,
     expected: `a leader among ${serverNames(majority)}`,
@@ -163,14 +128,18 @@ async function checkLeaderElected(phase: FaultPhase, majority: ServerList): Prom
 }
 
 /** Waits until the whole majority has applied a new command. Returns its index. */
-export async function checkAgreement(phase: FaultPhase, majority: ServerList): Promise<number> {
+export async function checkAgreement(
+  phase: FaultPhase,
+  majority: ServerList,
+  leaders = majority,
+): Promise<number> {
   const { lab } = phase;
   const { logs } = lab.cluster;
   const command = phase.newCommand();
   const deadlineMs = lab.simulation.nowMs + livenessBoundMs;
   const attempts: Acceptance[] = [];
   while (lab.simulation.nowMs < deadlineMs) {
-    const accepted = await propose(lab, majority, command);
+    const accepted = await propose(lab, leaders, command);
     if (accepted === undefined) {
       await lab.sleep(pollMs);
       continue;
@@ -194,18 +163,14 @@ export async function checkAgreement(phase: FaultPhase, majority: ServerList): P
   throw new TestFailure(`${cause}: ${seen}`, { cause, expected, seen, aspect: "progress" });
 }
 
-/** Proposes a command to each server of the majority. Returns the call that its leader accepted. */
-async function propose(
-  lab: Lab,
-  majority: ServerList,
-  command: number,
-): Promise<Acceptance | undefined> {
+/** Proposes a command to each of some servers. Returns the call that their leader accepted. */
+async function propose(lab: Lab, servers: ServerList, command: number) {
   let accepted: Acceptance | undefined;
-  for (const server of majority) {
-    const { index, term, isLeader } = await lab.propose(server, command);
+  await lab.cluster.visit(servers, (server) => {
+    const { index, term, isLeader } = lab.cluster.callStart(server, command);
     // A leader of an older term also accepts the command until it steps down.
     if (isLeader && term > (accepted?.term ?? -1)) accepted = { server, index, term };
-  }
+  });
   return accepted;
 }
 
@@ -231,7 +196,7 @@ export async function checkLeaderStays(phase: FaultPhase, majority: ServerList):
 /**
  * Fails unless the whole majority has applied the same commands at all indices up to `lastIndex`.
  */
-function checkNoIndexSkipped(lab: Lab, majority: ServerList, lastIndex: number): void {
+export function checkNoIndexSkipped(lab: Lab, majority: ServerList, lastIndex: number): void {
   const { logs } = lab.cluster;
   for (let index = 1; index <= lastIndex; index++) {
     lab.cluster.logs.committed(index);

@@ -71,6 +71,9 @@ export interface LabTest extends ClusterExtensions {
   readonly needs?: OptionalMethod | undefined;
   /** The service above Raft. Defaults to the tester's log of applied commands. */
   readonly service?: ServiceUnderTest;
+  /** In part 2X, returns the test of one run. By default the seed generates its plan. */
+  withPlan?(seed: string, plan?: string): LabTest;
+  readonly plan?: string;
   /**
    * Returns if the test passes, and throws if it fails. `kv` is the module that `service` needs.
    */
@@ -104,7 +107,8 @@ export function raftTest(
     async run(lab) {
       lab.begin();
       await script(lab);
-      lab.end();
+      // Each step of a plan has its own limit.
+      lab.end(part === "2X" ? Infinity : undefined);
     },
   };
 }

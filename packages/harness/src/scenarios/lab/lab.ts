@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { sameCommand } from "@raft-stress/checks/invariants";
+import type { ExecutedStep, Step } from "@raft-stress/plans";
 import type { StartResult } from "@raft-stress/raft/api";
 import type { RandomStream } from "@raft-stress/results";
 import type { ServerList } from "@raft-stress/timeline";
@@ -75,6 +76,10 @@ export class Lab {
         goals(): readonly Goal[];
         position(): string | undefined;
       }
+    | undefined = undefined;
+  /** Set by a test of part 2X. */
+  plan:
+    | { readonly steps: readonly Step[]; readonly executed: readonly ExecutedStep[] }
     | undefined = undefined;
   readonly #test: LabTest;
   #step = "set up the cluster";

@@ -1,10 +1,11 @@
+import { labFaults } from "@raft-stress/plans";
 import type { RequiredEvents } from "@raft-stress/results";
-import { dateJumps } from "../beyond/clocks.ts";
-import { crashesAtSaves } from "../beyond/crashes.ts";
 import { FaultPhase, type FaultScript } from "../beyond/fault-phase.ts";
 import { withProgress } from "../beyond/liveness.ts";
+import { injectRounds } from "../beyond/rounds.ts";
 import { type LabTest, raftTest } from "../lab/lab-test.ts";
 import { checkConcurrentReads } from "./concurrent-reads.ts";
+import { dateJumps } from "./date-jumps.ts";
 import * as members from "./members.ts";
 import { reads } from "./reads.ts";
 import { singleServer } from "./single-server.ts";
@@ -31,7 +32,7 @@ const membershipTest = (
   snapshots: script === members.underFaults,
 });
 
-/** Creates a three-server test that ends with the same progress checks as part 2X. */
+/** Creates a three-server test that ends with checks of progress. */
 const faultTest = (
   name: string,
   title: string,
@@ -93,7 +94,10 @@ export const paperTests: readonly PaperTest[] = [
     ...faultTest(
       "SlowWrites",
       "servers crash during writes that take time or fail",
-      crashesAtSaves,
+      (phase) => {
+        phase.startClient(phase.random.logUniform(10, 150));
+        return injectRounds(phase, [labFaults.crashAtSave]);
+      },
       ["slowWrites", "restarts"],
     ),
     snapshots: true,

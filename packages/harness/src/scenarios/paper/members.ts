@@ -1,10 +1,8 @@
+import { labFaults } from "@raft-stress/plans";
 import { cutOutbound } from "../../net/links.ts";
-import { crashesAtSaves } from "../beyond/crashes.ts";
 import type { FaultPhase, FaultScript } from "../beyond/fault-phase.ts";
-import { lostLeaders } from "../beyond/leaders.ts";
 import { checkAgreement, checkLeaderStays, heal } from "../beyond/liveness.ts";
-import { oldMessages } from "../beyond/messages.ts";
-import { completeShapes, partitions } from "../beyond/partitions.ts";
+import { injectRounds } from "../beyond/rounds.ts";
 import { changeMembers, tryChangeMembers } from "./operator.ts";
 import { startReads } from "./reads.ts";
 
@@ -90,14 +88,15 @@ export async function learners(phase: FaultPhase): Promise<void> {
 export async function underFaults(phase: FaultPhase): Promise<void> {
   const { lab, random } = phase;
   lab.cluster.snapshotInterval = random.between(3, 40);
+  const { completePartition, lostLeader, crashAtSave, heldMessages, unreliableNetwork } = labFaults;
   const faults = random.pick([
-    partitions(completeShapes),
-    lostLeaders,
-    crashesAtSaves,
-    oldMessages,
+    [completePartition],
+    [lostLeader],
+    [crashAtSave],
+    [heldMessages, unreliableNetwork, lostLeader],
   ]);
   lab.cluster.network.reliable = random.chance(50);
-  phase.background("faults", () => faults(phase));
+  phase.background("faults", () => injectRounds(phase, faults));
   while (phase.isActive) {
     const order = random.shuffled(lab.allServers());
     const voters = order.splice(0, random.between(1, lab.servers));

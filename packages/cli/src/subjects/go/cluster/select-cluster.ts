@@ -8,7 +8,8 @@ import {
   type System,
   workloadsIn,
 } from "@raft-stress/go/cluster";
-import { BadPlan, parsePlan } from "@raft-stress/go/plans";
+import { parsePlan } from "@raft-stress/go/plans";
+import { BadPlan } from "@raft-stress/plans";
 import { shownPath } from "@raft-stress/results";
 import type { TestInfo } from "../../../jobs/select.ts";
 import type { Options } from "../../../options/table.ts";

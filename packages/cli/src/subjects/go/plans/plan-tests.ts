@@ -1,4 +1,5 @@
-import { planTestsIn, scenarioOf } from "@raft-stress/go/plans";
+import { planTestsIn } from "@raft-stress/go/plans";
+import { scenarioOf } from "@raft-stress/plans";
 import type { TestInfo } from "../../../jobs/select.ts";
 import { namedTest } from "../../process/target.ts";
 import { clusterTests } from "../cluster/select-cluster.ts";

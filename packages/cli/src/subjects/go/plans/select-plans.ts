@@ -1,13 +1,7 @@
 // Selects the tests of part X that a lab supports, and says why the others are skipped.
 import type { CompiledTests } from "@raft-stress/go";
-import {
-  BadPlan,
-  labStepDefinitions,
-  type PlanSupport,
-  parsePlan,
-  planTestsIn,
-  scenarioOf,
-} from "@raft-stress/go/plans";
+import { type PlanSupport, parsePlan, planTestsIn } from "@raft-stress/go/plans";
+import { BadPlan, labStepDefinitions, scenarioOf } from "@raft-stress/plans";
 import type { QualificationKind } from "@raft-stress/results/facts";
 import type { TestInfo } from "../../../jobs/select.ts";
 import type { OpenRequest } from "../../../running/request.ts";
@@ -77,6 +71,7 @@ function checkPlan(plan: string, tests: readonly TestInfo[], { lacks }: PlanSupp
     if (steps[0]![0] !== "servers") throw new BadPlan("for a lab it must begin with servers:N");
     for (const [verb] of steps) {
       const { needs } = labStepDefinitions[verb]!;
+      if (needs === "clocks") throw new BadPlan(`the step ${verb} is only for TypeScript`);
       if (needs !== undefined && needs in lacks)
         throw new BadPlan(`the step ${verb} needs ${needs}, but ${lacks[needs]}`);
     }

@@ -1,5 +1,5 @@
 import type { ScheduleKind, Variation } from "@raft-stress/engine/run/variation";
-import { formatPlan, type Step } from "@raft-stress/go/plans";
+import { formatPlan, type Step } from "@raft-stress/plans";
 import type { Trials } from "./trials.ts";
 
 export type Steps = readonly Step[];

@@ -1,12 +1,7 @@
 // Shortens a long plan in few runs, regardless of its failure rate. A race may fail with only one
 // seed in ten even in its shortest plan, so a single failure is enough to accept a smaller plan.
-import {
-  asExecuted,
-  isValidPlan,
-  languageOf,
-  withMergedWaits,
-  withoutEarlyEpisodes,
-} from "@raft-stress/go/plans";
+import { isValidPlan, languageOf } from "@raft-stress/go/plans";
+import { asExecuted, withMergedWaits, withoutEarlyEpisodes } from "@raft-stress/plans";
 import { leaveOut } from "../../../running/leave-out.ts";
 import { seedLike } from "../branch-runs.ts";
 import { type PlanCandidate, readableSteps, type Steps, withEarlyStop } from "./candidate.ts";

@@ -2,16 +2,9 @@
 // whether a fix works.
 
 import type { ScheduleKind } from "@raft-stress/engine/run/variation";
-import {
-  asExecuted,
-  formatPlan,
-  isValidPlan,
-  languageOf,
-  parsePlan,
-  withFewerServers,
-  withSimplerStep,
-} from "@raft-stress/go/plans";
-import { leaveOut } from "../../../running/leave-out.ts";
+import { isValidPlan, languageOf, parsePlan } from "@raft-stress/go/plans";
+import { asExecuted, formatPlan } from "@raft-stress/plans";
+import { shrinkSteps } from "../../../running/shrink-steps.ts";
 import {
   type PlanCandidate,
   readableSteps,
@@ -222,7 +215,6 @@ function failsAsOften(trials: Trials, before: Pick<Rate, "failed" | "runs">): Ac
   };
 }
 
-/** Removes steps, then servers, then commands. */
 async function shrinkPass(
   trials: Trials,
   initial: PlanCandidate,
@@ -233,31 +225,14 @@ async function shrinkPass(
   let improvedAt = trials.counted;
   const { maxRunsWithoutProgress = Number.POSITIVE_INFINITY } = language;
   const isOver = () => trials.isSearchOver || trials.counted - improvedAt > maxRunsWithoutProgress;
-  const tryPlan = async (steps: Steps) => {
+  const stillFails = async (steps: Steps) => {
     trials.stage = `shrinking the plan, ${best.steps.length} steps remain`;
-    const seed = isOver() || !isValidPlan(steps) ? undefined : await accept({ ...best, steps });
+    const seed = await accept({ ...best, steps });
     if (seed === undefined) return false;
     best = { ...best, steps, seed };
     improvedAt = trials.counted;
     return true;
   };
-  const descend = async (smaller: (steps: Steps) => readonly Steps[]): Promise<void> => {
-    for (const steps of smaller(best.steps)) if (await tryPlan(steps)) return descend(smaller);
-  };
-  const removeSteps = () => {
-    const [servers, ...rest] = best.steps;
-    return leaveOut(rest, {
-      width: 1,
-      isOver,
-      isEnough: async ([fewer]) => [await tryPlan([servers!, ...fewer!])],
-    });
-  };
-  await removeSteps();
-  const before = best;
-  await descend((steps) => withFewerServers(language, steps));
-  // With fewer servers, some faults may no longer be needed.
-  if (best !== before) await removeSteps();
-  for (let index = best.steps.length - 1; index > 0; index--)
-    await descend((steps) => withSimplerStep(language, steps, index));
+  await shrinkSteps(language, best.steps, stillFails, isOver);
   return best;
 }

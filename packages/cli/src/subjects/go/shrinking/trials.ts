@@ -2,7 +2,7 @@
 // proves little. Each variation is therefore tried with several seeds, counting the runs that fail
 // with the same cause.
 import type { Switches, Variation } from "@raft-stress/go";
-import type { ExecutedStep } from "@raft-stress/go/plans";
+import type { ExecutedStep } from "@raft-stress/plans";
 import { formatSeed, type Job, parseSeed, runSeed } from "@raft-stress/results";
 import type { Budget } from "../../../running/budget.ts";
 

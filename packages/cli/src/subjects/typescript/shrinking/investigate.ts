@@ -1,7 +1,8 @@
-// `Backend.reduce` for the built-in tests. It repeats a failed run with changes: with different
-// random numbers after certain events, and with fewer RPCs, commands and faults.
+// `Backend.reduce` for the built-in tests. It repeats a failed run with changes: with a shorter
+// plan, with different random numbers after certain events, and with fewer RPCs and faults.
 import type { RunSettings } from "@raft-stress/harness";
-import { formatSeed, parseSeed, testMistakeCheck } from "@raft-stress/results";
+import { formatPlan, labLanguage, parseSteps } from "@raft-stress/plans";
+import { formatSeed, parseSeed, runSeed, testMistakeCheck } from "@raft-stress/results";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Budget } from "../../../running/budget.ts";
 import { leaveOut, type Reduced } from "../../../running/leave-out.ts";
@@ -11,6 +12,7 @@ import {
   type ReduceRequest,
   type Reduction,
 } from "../../../running/reduction.ts";
+import { shrinkSteps } from "../../../running/shrink-steps.ts";
 import { type RunExecutor, untilCancelled } from "../workers/until-cancelled.ts";
 import { describeSteps, type SeedStep, stepsOf, withSteps } from "./steps.ts";
 
@@ -28,6 +30,10 @@ const forksPerPoint = 6;
  */
 const forksShare = 0.4;
 const shortenShare = 0.25;
+
+/** A smaller plan gives other random numbers to its messages, so it gets several seeds. */
+const seedsPerPlan = 6;
+const planShare = 0.8;
 
 /** The search for a shorter run ends after this many consecutive batches without progress. */
 const maxBatchesWithoutProgress = 40;
@@ -115,10 +121,34 @@ class Search {
 
   /** Returns the steps that a safety failure needs. */
   async shrink(budget: Budget): Promise<Reduced<SeedStep> | undefined> {
-    const { isSafety } = this.failed;
+    const [first] = await this.run([this.failed.job], {});
+    if (first?.plan !== undefined) await this.shrinkPlan(first.plan, budget.part(planShare));
+    // To leave out single commands and crashes would make the steps of a plan untrue.
+    const isSafety = this.failed.isSafety && first?.plan === undefined;
     await this.forkThroughout(budget.part(forksShare));
     await this.shorten(budget.part(isSafety ? shortenShare : 1));
     return isSafety ? this.removeSteps(budget) : undefined;
+  }
+
+  private shrinkPlan(text: string, budget: Budget): Promise<void> {
+    const stillFails = async (steps: Parameters<typeof formatPlan>[0]) => {
+      const job = { ...this.shortest.job, plan: formatPlan(steps) };
+      const seed = parseSeed(job.seed)!;
+      const { capacity } = this.executor;
+      const jobs = Array.from({ length: seedsPerPlan }, (_, i) => ({
+        ...job,
+        seed: formatSeed(runSeed(seed, job.test, i)),
+      }));
+      for (let i = 0; i < jobs.length; i += capacity) {
+        const results = await this.run(jobs.slice(i, i + capacity), {}, budget);
+        const failed = results.find((result) => result && this.hasCause(result));
+        if (failed === undefined) continue;
+        this.shortest = { job: failed.job, events: failed.events! };
+        return true;
+      }
+      return false;
+    };
+    return shrinkSteps(labLanguage, parseSteps(labLanguage, text), stillFails, () => budget.isOver);
   }
 
   /**
@@ -191,6 +221,8 @@ class Search {
     await executor.run({ jobs: [this.shortest.job], settings: explaining }, (found) => {
       for (const [, result] of found) run = result;
     });
+    const { plan } = this.shortest.job;
+    if (run !== undefined && plan !== undefined) run = { ...run, variation: { plan } };
     return { run, isShrunk: this.shortest !== this.failed };
   }
 

@@ -1,6 +1,5 @@
-import { randomCrashPoint } from "../../beyond/crashes.ts";
-import { randomLateness } from "../../beyond/messages.ts";
 import type { KvTest } from "../kv-test.ts";
+import { randomCrashPoint, randomLateness } from "./random-faults.ts";
 import { type FaultContext, type ServiceTest, serviceTest } from "./service-test.ts";
 
 /**

@@ -1,10 +1,9 @@
-// The tests of part X. The tests with the same names in packages/harness inject the same kinds of
-// faults.
+// The tests of part X, for Go labs and for TypeScript.
 
 import type { RequiredEvents } from "@raft-stress/results";
 import * as faults from "./faults.ts";
 import type { Ability } from "./steps.ts";
-import { electionMs, type PlanWriter } from "./writer.ts";
+import { electionMs, type LabFault, type PlanWriter } from "./writer.ts";
 
 export interface Scenario {
   readonly title: string;
@@ -17,14 +16,14 @@ export interface Scenario {
   readonly requires: RequiredEvents;
   /** The percentage of plans in which the services take snapshots. Default: 50. */
   readonly snapshots?: number;
-  readonly write: faults.LabFault;
+  readonly write: LabFault;
 }
 
 /** The number of steps in most plans, which take 5 to 10 virtual seconds. */
 const defaultSteps = 60;
 
 /** Returns a scenario that repeats these faults, and then heals a majority in half of the plans. */
-function mix(...kinds: readonly faults.LabFault[]): faults.LabFault {
+function mix(...kinds: readonly LabFault[]): LabFault {
   return (w) => {
     if (w.chance(25)) w.add("lateFailures", w.pick([1000, 7000]));
     w.work().rounds(defaultSteps, () => w.pick(kinds)(w));
@@ -38,7 +37,7 @@ function mix(...kinds: readonly faults.LabFault[]): faults.LabFault {
  * All faults except repeated requests, which the course's network never produces and which have
  * their own test.
  */
-const mixedFaults = [
+export const mixedFaults = [
   ...[faults.completePartition, faults.partialPartition, faults.oneWayCut, faults.lostLeader],
   ...[faults.restart, faults.crashAtSave, faults.clusterCrash, faults.sharedVoters],
   ...[faults.conflict, faults.heldMessages, faults.unreliableNetwork, faults.snapshotRace],
@@ -99,7 +98,10 @@ function oldMessages(w: PlanWriter): void {
     w.pick([heldMessages, unreliableNetwork, lostLeader, restart, snapshotRace])(w);
     repeatedRequests(w);
   });
-  if (w.chance(30)) w.add("flood");
+  if (w.steps.some(([verb]) => verb === "snapshots"))
+    // Each server gets a snapshot, so that an old one can reach any of them.
+    for (const id of w.servers()) faults.repeatedSnapshot(w, id);
+  w.add("flood");
 }
 
 const defaults = { servers: [3, 5], needs: [] } as const;
@@ -158,7 +160,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     snapshots: 0,
     title: "voters restart during elections, and votes are late",
     requires: ["restarts", "leaderChanges"],
-    write: mix(faults.sharedVoters, faults.sharedVoters, faults.lateVotes),
+    write: (w) => {
+      mix(faults.sharedVoters, faults.sharedVoters, faults.lateVotes)(w);
+      if (w.size > 3) faults.repeatedVotes(w);
+    },
   },
   SingleConflicts: {
     ...commands,
@@ -179,7 +184,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     ...snapshots,
     title: "snapshots arrive together with late messages and conflicting entries",
     requires: ["snapshotsReceived"],
-    write: mix(faults.snapshotRace, faults.snapshotRace, faults.conflictingTail),
+    write: (w) => {
+      mix(faults.snapshotRace, faults.snapshotRace, faults.conflictingTail)(w);
+      w.rounds(20, () => faults.needlessSnapshot(w));
+    },
   },
   SnapshotCrashes: {
     ...snapshots,
@@ -192,6 +200,13 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     title: "followers restart while they receive a large snapshot",
     requires: ["snapshotsReceived", "restarts"],
     write: (w) => w.rounds(20, () => faults.snapshotTransfer(w)),
+  },
+  ClockRates: {
+    ...defaults,
+    needs: ["clocks"],
+    title: "fast and slow clocks",
+    requires: ["skewedClocks"],
+    write: mix(faults.clockRates),
   },
   PausedServers: {
     ...defaults,

@@ -1,25 +1,26 @@
 import { isRequest } from "@raft-stress/checks/invariants";
 import type { RaftMessage } from "@raft-stress/raft/api";
 import type { Message } from "@raft-stress/raft/test";
-import type { SimCluster } from "../cluster/cluster.ts";
-import type { Call, Interceptor } from "../net/call.ts";
-import type { Network } from "../net/network.ts";
-import { copyOverWire } from "../net/wire.ts";
+import type { Call, Interceptor } from "./call.ts";
+import type { Network } from "./network.ts";
+import { copyOverWire } from "./wire.ts";
 
 export type RuleAction =
   | { readonly type: "drop" | "hold" }
-  | { readonly type: "delay" | "duplicate"; readonly delayUs: number };
+  | { readonly type: "delay" | "duplicate"; readonly delayUs: (call: Call) => number };
 
 export interface HeldMessage {
   readonly message: Message;
   readonly call: Call;
 }
 
+/** A fault of messages, which a plan or a user's test adds and removes. */
 export interface MessageRule {
   /** The rule's name in logs and reports, e.g. `cluster.drop() at votes.ts:12`. */
   readonly name: string;
   readonly action: RuleAction;
-  matches(message: Message): boolean;
+  /** To `read` a message takes far longer than to look at its call. */
+  matches(read: () => Message, call: Call): boolean;
   /** Called with each message that the rule acts on. */
   onMatch?(held: HeldMessage): void;
   /** Called when a delayed message or a duplicate arrives. */
@@ -34,9 +35,13 @@ export class MessageRules implements Interceptor {
   /** The calls whose message has been rescheduled. No rule acts on a message twice. */
   readonly #resent = new Map<Call, (() => void) | undefined>();
 
-  constructor({ network }: SimCluster) {
+  private constructor(network: Network) {
     this.#network = network;
-    network.interceptor = this;
+  }
+
+  static of(network: Network): MessageRules {
+    network.interceptor ??= new MessageRules(network);
+    return network.interceptor as MessageRules;
   }
 
   remove(rule: MessageRule): void {
@@ -59,21 +64,22 @@ export class MessageRules implements Interceptor {
     const network = this.#network;
     const { from, to, isReply, isRecipientUp } = call.inTransit();
     if (!isRecipientUp || !network.isOpen(from, to)) return false;
-    const message = this.#read(call);
+    let message: Message | undefined;
+    const read = () => (message ??= this.#read(call));
     // A call returns only once, so its reply cannot be duplicated.
     const rule = this.rules.find(
-      (each) => !(isReply && each.action.type === "duplicate") && each.matches(message),
+      (each) => !(isReply && each.action.type === "duplicate") && each.matches(read, call),
     );
     if (rule === undefined) return false;
     const { action } = rule;
     const { trace } = network.simulation;
     if (trace.debugOn)
-      trace.test(`${action.type} ${message.type}(${call.number}) S${from} -> S${to}: ${rule.name}`);
-    rule.onMatch?.({ message, call });
+      trace.test(`${action.type} ${read().type}(${call.number}) S${from} -> S${to}: ${rule.name}`);
+    rule.onMatch?.({ message: read(), call });
     if (action.type === "drop") call.failAfterTimeout();
-    if (action.type === "delay") this.resend(call, action.delayUs, rule.onArrival);
+    if (action.type === "delay") this.resend(call, action.delayUs(call), rule.onArrival);
     if (action.type === "duplicate")
-      network.oldMessages.deliverAgain(call, action.delayUs, rule.onArrival);
+      network.oldMessages.deliverAgain(call, action.delayUs(call), rule.onArrival);
     return action.type !== "duplicate";
   }
 

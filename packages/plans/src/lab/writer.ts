@@ -1,10 +1,13 @@
-import { StepWriter } from "../../plans/writer.ts";
+import { StepWriter } from "../writer.ts";
 import type { Verb } from "./steps.ts";
 
 /** The course's tests allow election timeouts of about this length. */
 export const electionMs = 1000;
 
-/** Writes the plan of a lab. */
+/** Adds a round of faults to a plan. */
+export type LabFault = (w: PlanWriter) => void;
+
+/** Writes a plan of part X. */
 export class PlanWriter extends StepWriter<Verb> {
   size = 0;
 

@@ -1,8 +1,7 @@
+import type { Language } from "@raft-stress/plans";
+import { faultLines, parseSteps, planLines } from "@raft-stress/plans";
 import { formatSeconds, type Verdict } from "@raft-stress/results";
-import { faultLines, planLines } from "./describe.ts";
-import type { PlanRun } from "./executed.ts";
-import type { Language } from "./language.ts";
-import { parseSteps } from "./text.ts";
+import type { PlanRun } from "./plan-reports.ts";
 
 /** Adds the steps that a run executed to its failure. The outcome stays the same. */
 export function withPlan(

@@ -1,8 +1,6 @@
 // Rounds of faults, which the scenarios repeat and mix. After each, the cluster can still make
 // progress.
-import { electionMs, type PlanWriter } from "./writer.ts";
-
-export type LabFault = (w: PlanWriter) => void;
+import { electionMs, type LabFault, type PlanWriter } from "./writer.ts";
 
 /** Runs commands and elections during a network fault, and usually heals it afterwards. */
 function runUnderFault(w: PlanWriter): void {
@@ -108,6 +106,12 @@ export const lateVotes: LabFault = (w) => {
   w.add("release").submit().wait(20, 600).add("calm").add("heal").work();
 };
 
+/** A candidate without a majority asks a voter again, and gets both replies within its term. */
+export const repeatedVotes: LabFault = (w) => {
+  w.add("calm").split(w.servers().slice(0, 2)).add("lateReplies", w.between(150, 400));
+  w.wait(1500, 3000).add("calm").add("heal");
+};
+
 /** Figures 7 and 8: a majority elects a leader, which replicates entries to only some of them. */
 export const conflict: LabFault = (w) => {
   const group = w.majority();
@@ -168,6 +172,28 @@ function fallBehind(w: PlanWriter, id: number): void {
   else w.add("split", [id]);
   const others = w.servers().filter((other) => other !== id);
   w.add("elect", others).add("submit", w.logUniformInt(2, 16)).wait(30, 400);
+}
+
+/**
+ * A follower's replies are lost, so it gets a snapshot of entries that it has. Its slow service has
+ * not discarded them yet.
+ */
+export const needlessSnapshot: LabFault = (w) => {
+  w.add("heal").add("elect", "all").add("slowService", "F", w.between(100, 300));
+  w.add("cut", "F", "all");
+  for (let times = w.between(2, 6); times > 0; times--)
+    w.add("submit", w.between(1, 3)).wait(20, 120);
+  w.add("heal").wait(110, 300).add("calm");
+};
+
+/** A server catches up by a snapshot, and gets that again after further commands. */
+export function repeatedSnapshot(w: PlanWriter, id: number): void {
+  w.add("calm")
+    .add("split", [id])
+    .add("elect", "all")
+    .add("submit", w.between(12, 16))
+    .wait(110, 200);
+  w.add("heal").wait(150, 300).add("submit", w.between(1, 3)).wait(110, 200).add("repeat", 10);
 }
 
 /** Snapshots and entries arrive late and in any order, also around restarts. */
@@ -231,6 +257,14 @@ export const pause: LabFault = (w) => {
     .submit()
     .wait(2, 200);
   w.add("resume", "all").submit().wait(2, 200);
+};
+
+/** Most clocks are off by up to a quarter. Some run at 30% or 300%. */
+export const clockRates: LabFault = (w) => {
+  for (const id of w.servers().slice(w.below(w.size)))
+    w.add("clockRate", [id], w.chance(15) ? w.pick([30, 300]) : w.between(80, 125));
+  w.work().wait(200, 3000);
+  w.pick([restart, pause, lostLeader])(w);
 };
 
 export const slowService: LabFault = (w) => {

@@ -1,11 +1,11 @@
 // The steps of a plan, and their syntax: `servers:5 snapshots:4 elect:0 submit:4 restart:L`.
-// runtime/plan executes them.
+// go/runtime/plan and harness/src/scenarios/plans execute them.
 
-import type { Language, Step, StepDefinition } from "../../plans/language.ts";
-import { sizeOf } from "../../plans/text.ts";
+import type { Language, Step, StepDefinition } from "../language.ts";
+import { sizeOf } from "../text.ts";
 
-/** A feature that a lab's Raft must implement for a step or a test. */
-export type Ability = "commands" | "crashes" | "snapshots";
+/** A feature that a Raft must implement for a step or a test. Go has no `clocks` of servers. */
+export type Ability = "commands" | "crashes" | "snapshots" | "clocks";
 
 interface LabStepDefinition extends StepDefinition {
   readonly needs?: Ability;
@@ -141,6 +141,11 @@ const table = {
     describe: (set, time) => `from now on a save takes ${time} ms, on ${set}`,
     needs: "crashes",
     never: "have a slow disk",
+  },
+  clockRate: {
+    values: ["servers", [10, 1000]],
+    describe: (set, rate) => `from now on clocks run at ${rate}% of their speed, on ${set}`,
+    needs: "clocks",
   },
   calm: { values: [], describe: () => "end all losses, delays and planned crashes" },
   agree: {
