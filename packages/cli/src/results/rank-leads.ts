@@ -8,9 +8,9 @@ import type { Lead, LeadBasis } from "@raft-stress/results";
  */
 const ranks: Record<LeadBasis, { readonly first: number; readonly further: number }> = {
   violation: { first: 0, further: 30 },
-  // It is where the runs part, while a delay only provokes that, often at an innocent line.
-  correlation: { first: 10, further: 30 },
-  experiment: { first: 20, further: 30 },
+  experiment: { first: 10, further: 30 },
+  // A branch that only failing runs take may be a consequence of the failure.
+  correlation: { first: 20, further: 30 },
   progress: { first: 22, further: 30 },
   divergence: { first: 25, further: 30 },
   dependence: { first: 30, further: 15 },

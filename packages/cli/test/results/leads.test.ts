@@ -27,7 +27,7 @@ it("ranks the leads of all mechanisms, and has each step once", () => {
   const steps = [step(3, { isCause: true }), step(4), step(5), step(9)];
   const failure = { ...explained(steps, ["step 4"]), state: { steps: [step(1)] } };
   expect(ranked(failure, { passing: 0 })).toBe(
-    "violation 1, correlation 2, experiment 3, dependence 4, check 9, guess 5",
+    "violation 1, experiment 3, correlation 2, dependence 4, check 9, guess 5",
   );
 });
 
