@@ -34,7 +34,8 @@ export const ciFiles = [
   "cli/test/subjects/typescript/user-tests/command",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick
   // tier only compiles the one for the native engine.
-  "cli/test/subjects/go/shrinking/{choices,deciding-delay,lines,lines-elsewhere,true-proofs}",
+  "cli/test/subjects/go/shrinking/{choices,deciding-delay,lines,lines-elsewhere}",
+  "cli/test/subjects/go/shrinking/{shared-line,true-proofs}",
   "cli/test/reports/{ci-reports,go-blocks,truth/*}",
   "cli/test/subjects/go/{delve,go,go-!(short-plans),hashicorp-raft,virtual-go}",
   "go/test/{bugs,codec,driver,hooks,restructure,runner,shutdown}",

@@ -163,7 +163,11 @@ export interface CauseReport {
   readonly symptoms?:
     | {
         readonly sentence: string;
-        readonly causes: readonly { readonly key: string; readonly text: string }[];
+        readonly causes: readonly {
+          readonly key: string;
+          readonly text: string;
+          readonly counts: string;
+        }[];
       }
     | undefined;
   readonly remarks: readonly Labelled[];

@@ -8,6 +8,9 @@ import { siteLines } from "./site-lines.ts";
 /** The width of a block, even in a file or a pipe. Only commands and paths may be longer. */
 export const maxBlockWidth = 100;
 
+/** If the counts of a cause leave its text less room, its line is wrapped. */
+const minSymptomWidth = 45;
+
 interface Layout {
   readonly width?: number;
   /**
@@ -29,7 +32,10 @@ export function causeBlock(
   const underLabel = (label: string, texts: readonly string[]) =>
     texts.flatMap((text, i) => labelledLines(i === 0 ? label : "", text, width));
   const { symptoms, failedAt } = cause;
-  const symptomLines = symptoms?.causes.map(({ text }) => `- ${text}`) ?? [];
+  const symptomLines = (symptoms?.causes ?? []).map(({ text, counts }) => {
+    const room = width - labelWidth - `-  ${counts}`.length;
+    return `- ${isBrief ? withoutMiddle(text, room) : text} ${counts}`;
+  });
   return [
     isBrief ? briefHeadline(cause) : cause.headline,
     ...whatHappened(cause, width, isBrief),
@@ -43,6 +49,15 @@ export function causeBlock(
     ...shown(cause.remarks).flatMap(({ label, text }) => labelledLines(label, text, width)),
     ...shown(cause.commands).map((command) => commandLine(command, isBrief)),
   ];
+}
+
+/** Go's messages begin with their place and end with the innermost error, so both ends stay. */
+function withoutMiddle(text: string, room: number): string {
+  const width = Math.max(room, minSymptomWidth);
+  const start = wrap(text, width / 2)[0]!;
+  const endLength = Math.max(width - `${start} ... `.length, minSymptomWidth / 3);
+  if (text.length <= `${start} ... `.length + endLength) return text;
+  return `${start} ... ${text.slice(-endLength - 1).replace(/^\S* /, "")}`;
 }
 
 /** The no-break space keeps the count of runs on one line. */

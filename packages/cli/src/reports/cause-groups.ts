@@ -111,12 +111,24 @@ function groupOf(sharing: readonly GroupMember[], { kind, name }: Origin): Cause
     write: `the write at ${name} comes before ${more("failure")}:`,
     proof: `experiments point to ${name} for ${more("failure")}:`,
   }[kind];
-  const causes = symptoms.map(({ cause, shown }) => {
-    const text = (kind === "function" ? raceText(shown, name) : undefined) ?? shown.headline;
-    const words = [pluralise(cause.count, "run"), ...(cause.standing ? [cause.standing] : [])];
-    return { key: cause.key, text: `${text} [${words.join("; ")}]` };
-  });
+  const tests = new Set(sharing.flatMap(({ cause }) => cause.tests.map(({ tally }) => tally)));
+  const causes = symptoms.map(({ cause, shown }) => ({
+    key: cause.key,
+    text: (kind === "function" ? raceText(shown, name) : undefined) ?? withoutSubtest(shown),
+    counts: countsText(cause, tests.size > 1),
+  }));
   return { root, symptoms, link: { sentence, causes } };
+}
+
+function withoutSubtest({ headline, failure: { subtests } }: ShownCause): string {
+  return subtests ? headline.replace(` in ${subtests[0]}`, "") : headline;
+}
+
+function countsText({ count, tests, standing }: Cause, namesTests: boolean): string {
+  const runs = namesTests
+    ? tests.map(({ tally, found }) => `${pluralise(found.count, "run")} of ${tally.test.name}`)
+    : [pluralise(count, "run")];
+  return `[${runs.join(", ")}${standing ? `; ${standing}` : ""}]`;
 }
 
 /** Returns `a.go:7 with T.Get (a.go:20)`, where the first line is in the shared function. */

@@ -1,4 +1,6 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
+import type { SwitchedLine } from "@raft-stress/engine/run/switches";
+import type { SlowLine } from "@raft-stress/engine/run/variation";
 import { type Proof, type RunFailure, storedCauses } from "@raft-stress/results";
 import type { EventWindow, SourceRow, Timeline } from "@raft-stress/timeline";
 import type { ControlRun } from "../results/cause-count.ts";
@@ -17,14 +19,22 @@ export interface ReduceRequest {
   /** This cause's part of `deadlines.searches`. When it ends, the best result so far counts. */
   readonly search: Budget;
   readonly deadlines: Deadlines;
-  /** Whether to leave the failure as it is, unless the lines of an earlier proof provoke it. */
-  readonly triesOnlyProvenLines?: boolean;
+  /** If given, the failure is left as it is, unless these lines of another cause provoke it. */
+  readonly provenLines?: ProvenLines | undefined;
   /** Shows the progress of a search that may take up to `budgetMs` real milliseconds. */
   startProgress(
     budgetMs: number,
   ): Promise<{ update(stage: string, runs: number): void; stop(): void }>;
   /** Saves the log of the run that is shown instead of `run`, and returns its path. */
   saveLog(result: RunResult): string | undefined;
+}
+
+/** The slow lines of a proof, and its seeds. With those, the causes of a test share trials. */
+export interface ProvenLines {
+  readonly lines: readonly (SlowLine & { readonly found: SwitchedLine })[];
+  /** The seed of the failed run that was explained. */
+  readonly seed: string;
+  readonly seeds: readonly string[];
 }
 
 /** The run that the terminal output and report.html show for a cause. */
@@ -71,7 +81,11 @@ export type Investigations = ReadonlyMap<string, Investigation>;
  */
 export type Refine = (search: Budget) => Promise<Reduction | undefined>;
 
-export type Reduction = ReducedRun & { readonly control?: ControlRun };
+export type Reduction = ReducedRun & {
+  readonly control?: ControlRun;
+  /** The lines that are worth trying for other causes. */
+  readonly provenLines?: ProvenLines | undefined;
+};
 
 type ReducedRun =
   /** The failure of `run` carries the cause, and the proof if there is one. */

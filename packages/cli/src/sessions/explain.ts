@@ -13,16 +13,19 @@ import {
 } from "../results/tally.ts";
 import { type Budget, type Deadlines, minBudgetMs } from "../running/budget.ts";
 import type { Command } from "../running/command.ts";
-import type { Investigation, Investigations, Reduction, Refine } from "../running/reduction.ts";
+import type {
+  Investigation,
+  Investigations,
+  ProvenLines,
+  Reduction,
+  Refine,
+} from "../running/reduction.ts";
 import { hasEarlierControl, type Session } from "../running/request.ts";
 import { type CauseComparison, openComparison } from "./branches/comparison.ts";
 import { continueViolations } from "./continue-violations.ts";
 import { completeControls } from "./control/extra-runs.ts";
 import { measureNeededDelays } from "./needed-delays.ts";
 import { prepareRecording, recordPages } from "./record-causes.ts";
-
-/** The lines of a proof are tried for so many causes. */
-const maxTriedCauses = 20;
 
 export interface ExplainOptions {
   /** Receives the recorded runs, keyed by `Cause.key`. */
@@ -88,16 +91,17 @@ class Explainer {
     const shrinksAllPlans = this.#command.session.options.for !== undefined && !isHurried;
     const others = causes.slice(explainedCauses);
     const withPlans = shrinksAllPlans ? others.filter((it) => it.shortest.failure?.plan) : [];
-    const isOpen = (later: readonly Cause[]) => later.some(({ key }) => !this.followers.has(key));
+    const isOpen = (later: readonly Cause[]) => later.some(({ key }) => !this.#latest.has(key));
     for (const [i, cause] of shown.entries()) {
       if (deadlines.repetitions.aborted) return;
-      if (this.followers.has(cause.key)) continue;
+      // It has taken over the proof of another cause.
+      if (this.#latest.has(cause.key)) continue;
       const comparing = openComparison(this.#command, cause, deadlines);
       const share = () => (isOpen(shown.slice(i + 1)) || withPlans.length > 0 ? 1 / 2 : 1);
       const search = searches.part(comparing ? 1 / 2 : share());
       const { reduced, reduction } = await this.#reduce(cause, i, search);
       if (this.followers.has(cause.key)) continue;
-      await this.#shareProof(reduced, causes, i);
+      if (reduction.provenLines) await this.#shareProof(reduction.provenLines, causes);
       if (comparing === undefined || reduction.type === "notRepeated") continue;
       const comparison = await comparing.compare(reduced.shortest, share());
       this.#show(reduced, { ...reduced.shortest, comparison });
@@ -113,20 +117,23 @@ class Explainer {
     }
   }
 
-  /** Tries the slow lines of a cause for the later ones, which then need no search of their own. */
-  async #shareProof({ shortest }: Cause, causes: readonly Cause[], rank: number): Promise<void> {
-    if (shortest.failure?.proof?.type !== "slowLines") return;
-    const search = this.#options.deadlines.searches.part(1 / 2);
-    for (const [i, cause] of causes.slice(0, maxTriedCauses).entries()) {
-      const { job, failure } = cause.shortest;
-      // The runs of the proof have shown already which causes of its own test it provokes.
-      const isWorthTrying = i < explainedCauses || job.test === shortest.job.test;
-      const isOpen = i > rank && !this.followers.has(cause.key) && failure?.plan === undefined;
-      if (isOpen && isWorthTrying && !search.isOver) await this.#reduce(cause, i, search, true);
+  /**
+   * Tries the slow lines of a cause for all that have no proof, which then need no search of their
+   * own. Each success earns half of the remaining time again.
+   */
+  async #shareProof(lines: ProvenLines, causes: readonly Cause[]): Promise<void> {
+    const { searches } = this.#options.deadlines;
+    let search = searches.part(1 / 2);
+    for (const [rank, original] of causes.entries()) {
+      const cause = this.#latest.get(original.key) ?? original;
+      const { proof, plan } = cause.shortest.failure ?? {};
+      if (proof?.rate !== undefined || plan !== undefined || search.isOver) continue;
+      const { reduction } = await this.#reduce(cause, rank, search, lines);
+      if (reduction.type === "recorded") search = searches.part(1 / 2);
     }
   }
 
-  async #reduce(cause: Cause, rank: number, search: Budget, triesOnlyProvenLines = false) {
+  async #reduce(cause: Cause, rank: number, search: Budget, provenLines?: ProvenLines) {
     const { session, backend, saveLog } = this.#command;
     const { deadlines } = this.#options;
     const { job } = cause.shortest;
@@ -140,12 +147,14 @@ class Explainer {
       isFrequent: isFrequent(cause),
       search,
       deadlines,
-      triesOnlyProvenLines,
+      provenLines,
       startProgress: (ms) =>
         startSearchProgress(`shrinking ${job.test}`, ms, session.options, session.output),
       saveLog: (result) => saveLog(result, name),
     });
-    if (triesOnlyProvenLines && reduction.type !== "recorded") return { reduced: cause, reduction };
+    if (provenLines && reduction.type !== "recorded") return { reduced: cause, reduction };
+    // A cause that had its own search may come first in its group, and so get the report.
+    const wasSearched = this.#latest.has(cause.key);
     const reduced = this.#keep(cause, reduction);
     if (reduction.type === "recorded" && reduction.refine)
       this.#postponed.push([reduced, reduction.refine]);
@@ -154,7 +163,7 @@ class Explainer {
       .map(({ place }) => place)
       .sort()
       .join();
-    if (places && this.#provenPlaces.has(places)) this.followers.add(cause.key);
+    if (this.#provenPlaces.has(places) && !wasSearched) this.followers.add(cause.key);
     if (places) this.#provenPlaces.add(places);
     return { reduced, reduction };
   }

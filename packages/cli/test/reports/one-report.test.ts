@@ -236,4 +236,10 @@ describe("the order of causes", () => {
     expect(report).toMatch(/experiments point to a.go:1 for 1 more failure:\n +- c \[1 run\]/);
     expect(report.match(/fixed:/g)).toHaveLength(1);
   });
+
+  it("gives a joined cause one line, with both ends of its message", () => {
+    const long = `a_test.go:7: ${"could not join the cluster: ".repeat(5)}EOF`;
+    const report = reportOf(...runs(2, proven("b", "a.go:1")), proven(long, "a.go:1"));
+    expect(report).toMatch(/\n +- a_test.go:7: could not .* \.\.\. .* cluster: EOF \[1 run\]\n/);
+  });
 });

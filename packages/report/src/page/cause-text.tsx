@@ -45,8 +45,8 @@ export function CauseText({ cause, report }: TextProps) {
         <>
           <p>{symptoms.sentence}</p>
           <ul>
-            {symptoms.causes.map(({ key, text }) => (
-              <li key={key}>{linkTo(key, text)}</li>
+            {symptoms.causes.map(({ key, text, counts }) => (
+              <li key={key}>{linkTo(key, `${text} ${counts}`)}</li>
             ))}
           </ul>
         </>

@@ -21,7 +21,7 @@ export async function reduceGo(
   { options, output, request: { replayedLog } }: Session,
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines, startTime } = options;
-  const { run, deadlines, triesOnlyProvenLines } = request;
+  const { run, deadlines, provenLines } = request;
   if (run.failure?.isStoppedByFor) return { type: "unrecorded" };
   // --plan and --slow-lines replay a failure that is already shrunk.
   const isShrunk = slowLines || isTrialPlan(plan) || (plan && explainBudget === undefined);
@@ -34,7 +34,7 @@ export async function reduceGo(
     run.log === undefined ? experiments.command(run.job, orderOf(run), 1) : replayOfLog(run.log);
   // A replay needs no control run, and one in real time could not honour --start-time.
   const needsControl =
-    maySearch && !triesOnlyProvenLines && !replayedLog && !startTime && !isEndingAfterSignal();
+    maySearch && !provenLines && !replayedLog && !startTime && !isEndingAfterSignal();
   // In real time, a test always runs alone.
   const testOrder = run.variation?.testOrder ?? options.testOrder;
   const controlling = needsControl && !testOrder ? controlRun(experiments, request) : undefined;

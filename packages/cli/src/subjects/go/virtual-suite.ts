@@ -314,7 +314,6 @@ function backend(
     record: (...shown) => executor.record(...shown),
     runInRealTime: (...control) => realTime.control(...control),
     neededBy: (test) => executor.orders.neededBy(test),
-    proven: [],
     knownTrials: new Map(),
     planOf: (job) => executor.runs.planOf(job),
     command({ test, seed }, variation, runs) {

@@ -11,6 +11,7 @@ import type { Proof } from "@raft-stress/results";
 import { pluralise } from "@raft-stress/results";
 import { formatDuration } from "../../../options/durations.ts";
 import { formatPercent } from "../../../results/statistics.ts";
+import type { ProvenLines } from "../../../running/reduction.ts";
 import type { ChoiceEvidence } from "./choices/find-choices.ts";
 import { choiceRowOf, choicesText } from "./choices/wording.ts";
 import type { TunedLine } from "./lines/tuning.ts";
@@ -48,6 +49,8 @@ export type SlowLinesFinding = Arms & {
   readonly size?: PlanSize;
   /** The selects that decide whether a run with these delays fails. */
   readonly choices?: ChoiceEvidence | undefined;
+  /** Absent if the lines need a plan or a time of day, which other causes do not have. */
+  readonly provenLines?: ProvenLines;
 };
 
 export type ExperimentFinding =

@@ -59,12 +59,12 @@ class Prover {
   reduce(): Promise<Reduction> {
     const { job, failure, variation, violationAt, outcome, length } = this.#request.run;
     const { seed } = job;
-    const { search, triesOnlyProvenLines } = this.#request;
+    const { search, provenLines } = this.#request;
     return this.#stage(this.#options.maySearch ? search.ms : 0, async (record) => {
       // A run with a variation was shrunk by an earlier command (--resume), so it is only recorded.
       const isShrunk =
         variation && (!variation.testOrder || failure!.proof || variation.fastMachine);
-      if (isShrunk && triesOnlyProvenLines) return { type: "unrecorded" };
+      if (isShrunk && provenLines) return { type: "unrecorded" };
       if (isShrunk) return record({ seed, variation, violationAt, proof: failure!.proof });
       const searched = await searchFailure(this.#experiments, this.#request, {
         ...this.#options,
@@ -79,7 +79,7 @@ class Prover {
         // Trials are not explained, so they cannot tell apart different bugs with the same message.
         finding = { type: "otherFault" };
       }
-      if (triesOnlyProvenLines) return { type: "unrecorded" };
+      if (provenLines) return { type: "unrecorded" };
       const proof = finding ? this.#proofFor(finding, seed, variation ?? {}) : failure!.proof;
       const stalls = searched?.own?.stalls;
       // Recording a run up to its time limit would take long and show little.
@@ -115,11 +115,12 @@ class Prover {
   async #show(finding: ExperimentFinding, record: RecordRun): Promise<Reduction | undefined> {
     if (!("replay" in finding)) return undefined;
     const { seeds } = finding.replay;
+    const provenLines = finding.type === "slowLines" ? finding.provenLines : undefined;
     const variation = { ...orderOf(this.#request.run), ...finding.replay.variation };
     for (const seed of seeds.slice(0, maxShownRuns)) {
       const proof = this.#proofFor(finding, seed, variation);
       const reduction = await record({ seed, variation, proof, isNew: true });
-      if (reduction.type !== "notRepeated") return reduction;
+      if (reduction.type !== "notRepeated") return { ...reduction, provenLines };
     }
     return undefined;
   }

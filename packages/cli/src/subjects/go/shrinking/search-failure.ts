@@ -1,6 +1,6 @@
 // Chooses the experiments for one failure, and their order.
 import type { FailedRun } from "../../../results/tally.ts";
-import type { ReduceRequest } from "../../../running/reduction.ts";
+import type { ProvenLines, ReduceRequest } from "../../../running/reduction.ts";
 import { isHang } from "../hangs.ts";
 import { orderOf } from "../test-order/order-of.ts";
 import type { Experiments } from "./experiments.ts";
@@ -37,13 +37,13 @@ export interface Searched extends Found {
 /** Returns undefined if there are no experiments to make. */
 export async function searchFailure(
   experiments: Experiments,
-  { run, cause, search, deadlines, triesOnlyProvenLines }: ReduceRequest,
+  { run, cause, search, deadlines, provenLines }: ReduceRequest,
   options: SearchOptions,
 ): Promise<Searched | undefined> {
   const { job, log, failure, length } = run;
   const { onProgress, maySearch, isBrief = false, replayedLog = log } = options;
   const isCheapToBisect = failure?.stalls !== undefined && length <= shortRunEvents;
-  if (!maySearch && (triesOnlyProvenLines || !isCheapToBisect)) return undefined;
+  if (!maySearch && (provenLines || !isCheapToBisect)) return undefined;
 
   const { capacity } = experiments;
   const { testOrder } = options;
@@ -63,9 +63,9 @@ export async function searchFailure(
 
   const findOwn = () =>
     maySearch ? searchAll(trials, experiments, run, testOrder) : searchOwn(trials, run);
-  const find = triesOnlyProvenLines ? () => searchShared(trials, experiments) : findOwn;
+  const find = provenLines ? () => searchShared(trials, experiments, provenLines) : findOwn;
   let found = await find();
-  if (triesOnlyProvenLines && found.finding === undefined) return undefined;
+  if (provenLines && found.finding === undefined) return undefined;
   // The end of the search must not end this run, because the result would be lost.
   const holds = await holdsWithFullLimit(found, trials, deadlines.whole.signal);
   // Without a verdict the finding is kept, because its sentence says how hangs were counted.
@@ -94,8 +94,12 @@ async function searchOwn(trials: Trials, { failure }: FailedRun): Promise<Found>
   return isRepeated ? { own: await bisectOwnDelays(trials, failure?.stalls) } : {};
 }
 
-async function searchShared(trials: Trials, experiments: Experiments): Promise<Found> {
-  const finding = (await trials.begin()) && (await tryProvenLines(trials, experiments));
+async function searchShared(
+  trials: Trials,
+  experiments: Experiments,
+  proven: ProvenLines,
+): Promise<Found> {
+  const finding = (await trials.begin()) && (await tryProvenLines(trials, experiments, proven));
   return finding ? { finding } : {};
 }
 

@@ -81,7 +81,7 @@ it("a control that fails at the same line with other words has failed", async ()
 
 it("no slow line is sought if the test fails in another way without one", async () => {
   const trials = await trialsOf(1, (_, { slowLines }) => [slowLines ? cause : "a_test.go:8: gone"]);
-  const tested = { isLab: true, root: "/m", proven: [], nameOf: () => ({ file: "a.go" }) };
+  const tested = { isLab: true, root: "/m", nameOf: () => ({ file: "a.go" }) };
   const proof = proofOf(await findLines(trials, tested));
   expect(proof.sentence).toContain("20 of 20 new runs fail in another way");
   expect(proof.lines).toBeUndefined();
@@ -97,27 +97,43 @@ it("no line is named that does nothing without the user's schedules", async () =
     (_, { schedules, probe }) => (schedules || probe?.lastSwitch === 0 ? [] : [cause]),
     { switches },
   );
-  const tested = { isLab: false, root: "/m", proven: [], nameOf: () => ({ file: "a.go" }) };
+  const tested = { isLab: false, root: "/m", nameOf: () => ({ file: "a.go" }) };
   const finding = await findLines(trials, tested);
   expect(finding).toMatchObject({ type: "unproven", isUnfinished: false });
   expect(proofOf(finding).sentence).toMatch(/needs a goroutine to be preempted at \/m\/a\.go:1,/);
 });
 
+const found = { file: "/m/a.go", line: 1, phase: "before" };
+const provenLine = { ...found, file: "a.go", delayMs: 0, found };
+
+function tryLine(trials: Trials, line: object) {
+  const proven = { lines: [line as never], seed: trials.job.seed, seeds: trials.newProofSeeds() };
+  const tested = { isLab: false, root: "/m", nameOf: () => ({ file: "a.go" }) };
+  return tryProvenLines(trials, tested, proven);
+}
+
+it("the line of another cause costs few runs in a test that does not reach it", async () => {
+  const trials = await trialsOf(1, () => []);
+  expect(await tryLine(trials, provenLine)).toBeUndefined();
+  expect(trials.runs).toBe(5);
+});
+
 it.each([
-  { why: "at the same visit", visit: 7, isProven: true },
-  { why: "at another visit", visit: 9, isProven: true },
-  { why: "not at all", visit: undefined, isProven: false },
-])("the line of another cause provokes the failure $why", async ({ visit, isProven }) => {
-  const found = { file: "/m/a.go", line: 1, phase: "before" };
-  const line = { ...found, file: "a.go", delayMs: 0, visit: 7, found };
+  { why: "at the same visit", provenVisit: 7, visit: 7, isProven: true },
+  { why: "at another visit", provenVisit: 7, visit: 9, isProven: true },
+  { why: "only at one of its visits", provenVisit: undefined, visit: 9, isProven: true },
+  { why: "not at all", provenVisit: 7, visit: undefined, isProven: false },
+])("the line of another cause provokes the failure $why", async (row) => {
+  const { provenVisit, visit, isProven } = row;
+  const line = { ...provenLine, visit: provenVisit };
   const needed = visit && formatSlowLines([{ ...line, visit } as never]);
-  const trials = await trialsOf(1, (_, { slowLines }) =>
-    needed && slowLines === needed ? [cause] : [],
+  const trials = await trialsOf(
+    1,
+    (_, { slowLines }) => (needed && slowLines === needed ? [cause] : []),
+    { switches: { count: 0, lines: [], slowed: [line.found], callers: [] } },
   );
-  const proven = [{ lines: [line as never], job: trials.job, seeds: trials.newProofSeeds() }];
-  const tested = { isLab: false, root: "/m", proven, nameOf: () => ({ file: "a.go" }) };
   const proof = { lines: [{ line: 1, visit }], rate: { failed: 20 }, control: { failed: 0 } };
-  expect({ finding: await tryProvenLines(trials, tested) }).toMatchObject({
+  expect({ finding: await tryLine(trials, line) }).toMatchObject({
     finding: isProven ? proof : undefined,
   });
 });

@@ -7,8 +7,9 @@ import {
   type Variation,
 } from "@raft-stress/engine/run/variation";
 import { isTesterFile, type Switches } from "@raft-stress/go";
+import type { ProvenLines } from "../../../../running/reduction.ts";
 import { Arm, failsMoreOften, reallyPasses } from "../arms.ts";
-import type { ExperimentFinding } from "../finding.ts";
+import type { ExperimentFinding, SlowLinesFinding } from "../finding.ts";
 import { findTimeOfDay, startDependence } from "../time-of-day.ts";
 import { type FailingRun, proofRuns, type Trials } from "../trials.ts";
 import { withCallers } from "./caller.ts";
@@ -20,52 +21,43 @@ import { sleepAdvice } from "./wording.ts";
 export interface TestedPackage extends Pick<SearchContext, "isLab" | "nameOf"> {
   /** The root directory of its module. */
   readonly root: string;
-  /** The slow lines that have been proven for earlier causes. */
-  readonly proven: ProvenLines[];
 }
 
-/** The slow lines of a proof, and its seeds. With those, other causes can use the same trials. */
-interface ProvenLines {
-  readonly lines: LineCandidate["lines"];
-  readonly job: Trials["job"];
-  readonly seeds: readonly string[];
-}
-
-/** So many visits of a proven line are tried for the other causes of its test. */
+/** So many visits of a proven line are tried for another cause. */
 const maxVisits = 30;
 
 /** Returns a proof if the lines of an earlier one provoke this failure too. */
 export async function tryProvenLines(
   trials: Trials,
   tested: TestedPackage,
+  proven: ProvenLines,
 ): Promise<ExperimentFinding | undefined> {
   const base: Variation = { schedules: "in-turn", starts: "usual" };
   const context = searchContext(trials, tested, base, { seed: trials.job.seed, variation: {} });
-  for (const earlier of tested.proven) {
-    trials.stage = "delaying the lines that explain another cause";
-    const lines = await adapted(earlier, context);
-    const control = new Arm(trials, base, earlier.seeds);
-    const finding = lines && (await proveLines({ lines }, context, control));
-    if (finding !== undefined) return finding;
-  }
-  return undefined;
+  trials.stage = "delaying the lines that explain another cause";
+  const lines = await adapted(proven, context);
+  return lines && proveLines({ lines }, context, new Arm(trials, base, proven.seeds));
 }
 
 /**
- * Returns the lines if most runs with them have this failure. Subtests that share a bug reach its
- * line one after another, so each may need its own visit.
+ * Returns the lines if most runs with them have this failure. A test may reach a line many times,
+ * and fail at another check for each visit, so a single line is also tried one visit at a time.
  */
-async function adapted({ lines, job, seeds }: ProvenLines, context: SearchContext) {
-  const { trials, base, isLab } = context;
-  const variation = { ...base, slowLines: formatSlowLines(lines) };
-  if ((await trials.count(variation, seeds.slice(0, 3))).failed >= 2) return lines;
-  const [line, other] = lines;
-  if (isLab || other || line!.visit === undefined || job.test !== trials.job.test) return undefined;
+async function adapted({ seed, seeds, ...proven }: ProvenLines, context: SearchContext) {
+  const { trials, base, isLab, nameOf } = context;
+  // In another module, the same name may mean another file.
+  const lines: ProvenLines["lines"] = proven.lines.map((it) => ({ ...it, ...nameOf(it.found) }));
+  const variationOf = (slow: typeof lines) => ({ ...base, slowLines: formatSlowLines(slow) });
+  const mostlyFails = async (slow: typeof lines) =>
+    (await trials.count(variationOf(slow), seeds.slice(0, 3))).failed >= 2;
+  if (await mostlyFails(lines)) return lines;
+  if (isLab || lines.length > 1) return undefined;
   for (let visit = 1; visit <= maxVisits; visit++) {
-    const moved = [{ ...line!, visit }];
-    const trial = await trials.run({ ...base, slowLines: formatSlowLines(moved) }, job.seed);
-    if (!trials.hasCause(trial)) continue;
-    return (await score(moved, context, 3)).score >= goodScore ? moved : undefined;
+    const moved = [{ ...lines[0]!, visit, rarity: undefined }];
+    const trial = await trials.run(variationOf(moved), seed);
+    const isReached = Boolean(trial?.switches?.slowed.length);
+    if (!isReached) break;
+    if (trials.hasCause(trial) && (await mostlyFails(moved))) return moved;
   }
   return undefined;
 }
@@ -108,8 +100,10 @@ export async function findLines(
   const switches = await neededSwitches(trials, failedRun.variation, failedRun.seed);
   const best = switches?.count ? await searchLines(switches, context) : undefined;
   const proven = best && (await proveLines(best, context, control));
-  if (proven && plan === undefined && starts === "usual")
-    tested.proven.push({ lines: best.lines, job: trials.job, seeds: control.seeds });
+  if (proven && plan === undefined && starts === "usual") {
+    const provenLines = { lines: best.lines, seed: trials.job.seed, seeds: control.seeds };
+    return { ...proven, provenLines };
+  }
   if (proven) return proven;
   if (control.asControl.failed > 0 || switches?.count === 0) return noPreemption();
   const last = switches?.lines.find(({ lastSwitch }) => lastSwitch === switches.count);
@@ -150,7 +144,7 @@ async function proveLines(
   { lines }: Pick<LineCandidate, "lines">,
   context: SearchContext,
   control: Arm,
-): Promise<ExperimentFinding | undefined> {
+): Promise<SlowLinesFinding | undefined> {
   const { trials } = context;
   trials.stage = "confirming the result with new seeds";
   const slow = control.with({ slowLines: formatSlowLines(lines) });
