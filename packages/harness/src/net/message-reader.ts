@@ -3,7 +3,7 @@ import type { Raft, RaftMessage, RaftRequest } from "@raft-stress/raft/api";
 import { showValue } from "@raft-stress/timeline/trace-packet";
 import { ImplementationError } from "../sim/errors.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import { buildMessage } from "./raft-message.ts";
+import { buildMessage, wideInteger } from "./raft-message.ts";
 import { meaningOf, recognize, recognizeResult } from "./recognize.ts";
 
 /** One characteristic field of each RPC in the paper, in both capitalizations. */
@@ -69,6 +69,10 @@ export class MessageReader {
     if (handlesReplies) return false;
     const fields = Object(args) as Record<string, unknown>;
     if (typeof (fields.term ?? fields.Term) !== "number") return false;
+    // A schema may give 32 bits to terms and 64 to indexes.
+    const isWide = (name: string) =>
+      /index|commit/i.test(name) && wideInteger(fields[name]) !== undefined;
+    if (Object.keys(fields).some(isWide)) return false;
     // The first AppendEntries may be a heartbeat without a log position.
     const hasPosition = names.some((name) => typeof fields[name] === "number");
     return hasPosition || typeof recognize(args, method) !== "object";

@@ -10,10 +10,19 @@ interface FieldType {
 const integer: FieldType = {
   expected: "an integer",
   read(value) {
-    const number = typeof value === "bigint" ? Number(value) : value;
+    const number = typeof value === "number" ? value : wideInteger(value);
     return Number.isSafeInteger(number) ? number : undefined;
   },
 };
+
+/** Reads the forms in which gRPC delivers 64 bits: a bigint, a decimal string, or a `Long`. */
+export function wideInteger(value: unknown): number | undefined {
+  if (typeof value === "bigint") return Number(value);
+  if (typeof value === "string") return /^-?\d+$/.test(value) ? Number(value) : undefined;
+  const { low, high } = (value ?? {}) as { readonly low?: unknown; readonly high?: unknown };
+  if (typeof low !== "number" || typeof high !== "number") return undefined;
+  return high * 2 ** 32 + (low >>> 0);
+}
 
 const flag: FieldType = {
   expected: "true or false",

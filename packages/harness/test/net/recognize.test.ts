@@ -1,8 +1,10 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { showValue } from "../../../timeline/src/trace-packet.ts";
+import { MessageReader } from "../../src/net/message-reader.ts";
 import { recognize, recognizeResult } from "../../src/net/recognize.ts";
 import { copyOverWire } from "../../src/net/wire.ts";
+import { newSimulation } from "../support/world.ts";
 
 const ballot = { term: 3, lastLogIndex: 7, lastLogTerm: 2 };
 const vote = { type: "RequestVote", ...ballot } as const;
@@ -13,6 +15,13 @@ const etcd = { term: 3, index: 7, logTerm: 2, commit: 5, entries: [], reject: fa
 it.each<[string, unknown, object]>([
   ["the paper's names", vote, vote],
   ["snake case and bigints", { kind: "VOTE_REQUEST", term: 3n, last_idx: 7n, last_term: 2n }, vote],
+  ["decimal strings", { ...vote, term: "3", lastLogIndex: "7", lastLogTerm: "2" }, vote],
+  ["entries with decimal strings", { ...append, entries: [{ term: "3" }] }, append],
+  [
+    "Longs",
+    { ...vote, term: { low: -1, high: 0 }, lastLogIndex: { low: -1, high: -1 } },
+    { ...vote, term: 2 ** 32 - 1, lastLogIndex: -1 },
+  ],
   ["an envelope", { type: "raft", payload: { method: "Raft.requestVote", params: ballot } }, vote],
   ["a oneof", { from: "a", requestVote: ballot, appendEntries: null }, vote],
   ["JSON text", JSON.stringify(append), append],
@@ -59,6 +68,9 @@ it.each<[string, unknown]>([
   ["encoded entries", { ...append, entries: ["AQID"] }],
   ["a heartbeat that any server may send", { type: "heartbeat", term: 3 }],
   ["a reply with an unknown verdict", { type: "MsgVoteResp", term: 3, denied: true }],
+  ["an empty string as an integer", { ...vote, term: "" }],
+  ["a string that may be hexadecimal", { ...vote, term: "1e3" }],
+  ["an integer that a number cannot hold", { ...vote, term: "9007199254740993" }],
   ["bytes", Buffer.from([123, 0, 255])],
 ])("does not guess at %s", (_, value) => {
   expect(recognize(value, "Message")).not.toBeTypeOf("object");
@@ -71,6 +83,13 @@ it("takes the type from the method, and that of a result from its request", () =
     term: 3,
     voteGranted: true,
   });
+});
+
+it("translates the paper's RPC if only some of its integers are strings", () => {
+  const reader = new MessageReader(newSimulation());
+  const request = { ...position, entries: [], leaderCommit: 5 };
+  expect(reader.isPaperRpc("AppendEntries", request)).toBe(true);
+  expect(reader.isPaperRpc("AppendEntries", { ...request, leaderCommit: "5" })).toBe(false);
 });
 
 it("survives any value in any field", () => {
