@@ -1,6 +1,6 @@
-import type { MakeRaft, Raft } from "@raft-stress/raft/api";
+import type { MakeRaft } from "@raft-stress/raft/api";
 import { SimCluster } from "./cluster/cluster.ts";
-import { finishRecovery } from "./cluster/recovery.ts";
+import { recover } from "./cluster/recovery.ts";
 import { checkFirstState, ShapeError } from "./cluster/shape.ts";
 import type { ClockKind } from "./run-types.ts";
 import { isUsable, type OptionalMethod, optionalMethods } from "./scenarios/lab/lab-test.ts";
@@ -43,7 +43,9 @@ export async function probe(
   });
   let methods: readonly OptionalMethod[] = [];
   const makeChecked: MakeRaft = (env) => {
-    const raft = checkedRaft(makeRaft(env));
+    const raft = recover(simulation, () => makeRaft(env));
+    // The first call of every test is getState(), so it is checked too.
+    checkFirstState(raft);
     methods = optionalMethods.filter((name) => isUsable(raft, name));
     return raft;
   };
@@ -55,13 +57,6 @@ export async function probe(
   simulation.recent.release();
   sandbox.endRun?.(simulation);
   return probeEnd(simulation.error, methods);
-}
-
-/** The first call of every test is getState(), so it is checked too. */
-function checkedRaft(instance: unknown): Raft {
-  const raft = finishRecovery(instance);
-  checkFirstState(raft);
-  return raft;
 }
 
 function probeEnd(error: Error | undefined, methods: readonly OptionalMethod[]): ProbeEnd {

@@ -5,7 +5,7 @@
 
 /**
  * Builds one server: at first boot and again after every restart. Only `env.persister` and the
- * server's files survive a restart. It may be an async function that awaits those files.
+ * server's files survive a restart. It may be an async function that awaits files and timers.
  */
 export type MakeRaft = (env: RaftEnv) => Raft;
 

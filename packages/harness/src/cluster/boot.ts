@@ -12,7 +12,7 @@ import type { SimCluster } from "./cluster.ts";
 import { environmentOf } from "./environment.ts";
 import { FileDisk } from "./file-disk.ts";
 import type { Machine, ServerIncarnation } from "./machine.ts";
-import { finishRecovery } from "./recovery.ts";
+import { recover } from "./recovery.ts";
 import { startService } from "./service.ts";
 import { slowWrite } from "./slow-disks.ts";
 
@@ -39,7 +39,7 @@ export function bootServer(
     incarnation.applier = applier;
     const env = raftEnv(cluster, machine, incarnation, boot, applier);
     try {
-      incarnation.raft = finishRecovery(cluster.makeRaft(env));
+      incarnation.raft = recover(simulation, () => cluster.makeRaft(env));
     } catch (thrown) {
       throw ImplementationError.of(server, "MakeRaft", thrown);
     }

@@ -7,7 +7,7 @@ import { type EnvironmentParts, environmentOf } from "./environment.ts";
 import { type DiskContext, FileDisk } from "./file-disk.ts";
 import { type Machine, ServerIncarnation } from "./machine.ts";
 import type { MemoryPersister } from "./persister.ts";
-import { finishRecovery } from "./recovery.ts";
+import { recover } from "./recovery.ts";
 
 /**
  * Returns the state that a server would have after a restart. Only the implementation can decode
@@ -36,20 +36,25 @@ export function readDisk(
   );
   simulation.runAs(server);
   simulation.isReadingDisk = true;
+  const clock = simulation.clockOf(server);
+  const { bootUs } = clock;
   let raft: Raft | undefined;
   try {
     const random = simulation.random.stream(randomKeys.diskReader, server, 0);
     // Never resolves. A new promise each time: a shared one would retain all that await it.
     const apply = () => new Promise<void>(() => {});
     const parts = { simulation, network, machine, random, saved, apply };
-    raft = finishRecovery(makeRaft(environmentOf(incarnation, parts)));
-    const contents = contentsOf(raft);
+    raft = recover(simulation, () => makeRaft(environmentOf(incarnation, parts)));
+    // If an election timer has fired during the boot, the term and vote are no longer the disk's.
+    const mayHaveCampaigned = clock.bootUs > 0 && raft.inspect?.().role !== "follower";
+    const contents = mayHaveCampaigned ? undefined : contentsOf(raft);
     raft.kill();
     drain();
     return contents;
   } catch {
     return undefined;
   } finally {
+    clock.bootUs = bootUs;
     simulation.isReadingDisk = false;
     simulation.hosts[server] = host;
     simulation.runAs(running);

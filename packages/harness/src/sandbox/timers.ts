@@ -33,7 +33,7 @@ abstract class ScheduledCallback {
   constructor(label: string, delayUs: number, fire: () => void, repeats = false) {
     this.#delayUs = delayUs;
     const incarnation = currentHost()?.incarnation;
-    if (!incarnation?.alive) return;
+    if (incarnation === undefined || !(incarnation.alive || this.#simulation?.bootTimers)) return;
     this.#event = callbackEvent(eventKinds.serverTimer, incarnation, label, bindAsyncContext(fire));
     if (incarnation.server === TESTER) this.#register(this.#event, repeats);
     this.schedule();
@@ -51,14 +51,18 @@ abstract class ScheduledCallback {
   protected schedule(): void {
     const event = this.#event;
     const simulation = this.#simulation;
-    if (this.#closed || !event?.incarnation?.alive || simulation === undefined) return;
+    if (this.#closed || event === undefined || simulation === undefined) return;
+    simulation.bootTimers?.add(event, this.#delayUs);
+    if (!event.incarnation?.alive) return;
     simulation.queue.cancel(event);
     simulation.scheduleFromRealNow(event, simulation.clockOf(event.owner).toRunUs(this.#delayUs));
   }
 
   [dispose](): void {
     this.#closed = true;
-    if (this.#event !== undefined) this.#simulation?.queue.cancel(this.#event);
+    if (this.#event === undefined) return;
+    this.#simulation?.queue.cancel(this.#event);
+    this.#simulation?.bootTimers?.delete(this.#event);
   }
 
   /** On a server, `ref` and `unref` only change `hasRef`: a run ends with its test. */

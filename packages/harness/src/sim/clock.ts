@@ -17,6 +17,7 @@ export function serverClock(simulation: Simulation, incarnation: Incarnation): C
       bindAsyncContext(run),
     );
     if (incarnation.alive) simulation.schedule(event, clock.toRunUs(delayToUs(delayMs)));
+    simulation.bootTimers?.add(event, delayToUs(delayMs));
     return event;
   };
   return {
@@ -26,7 +27,9 @@ export function serverClock(simulation: Simulation, incarnation: Incarnation): C
     },
     setTimeout: set,
     clearTimeout(id) {
-      if (id instanceof SimEvent) simulation.queue.cancel(id);
+      if (!(id instanceof SimEvent)) return;
+      simulation.queue.cancel(id);
+      simulation.bootTimers?.delete(id);
     },
     sleep: (delayMs) => new Promise((resolve) => void set(resolve, delayMs)),
   };

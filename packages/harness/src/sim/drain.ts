@@ -1,6 +1,9 @@
 import process from "node:process";
 
-const { _tickCallback } = process as typeof process & { readonly _tickCallback: () => void };
+const { _tickCallback, _fatalException } = process as typeof process & {
+  readonly _tickCallback: () => void;
+  readonly _fatalException: (thrown: unknown, isFromPromise: boolean) => void;
+};
 
 /**
  * Runs all pending ticks and microtasks, and those that they queue, as Node does between two
@@ -8,4 +11,17 @@ const { _tickCallback } = process as typeof process & { readonly _tickCallback: 
  */
 export function drain(): void {
   _tickCallback.call(process);
+}
+
+/**
+ * Like `drain`, for a caller that catches errors. An error of one of Node's own ticks, such as a
+ * stream's unhandled `error`, must reach Node's handler, or Node aborts the process.
+ */
+export function drainWithoutThrowing(): void {
+  try {
+    drain();
+  } catch (thrown) {
+    _fatalException.call(process, thrown, false);
+    drainWithoutThrowing();
+  }
 }

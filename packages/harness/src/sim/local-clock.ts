@@ -7,6 +7,8 @@ import type { SimEvent } from "./sim-event.ts";
 export class LocalClock {
   /** The offset that `Date` adds to this clock's time, in milliseconds. */
   dateOffsetMs = 0;
+  /** How long the server's last boot waited for timers. That time has passed only on this clock. */
+  bootUs = 0;
   /** False until a rate is set. Most clocks match the run's clock, and need no conversion. */
   private isSkewed = false;
   #ratePerMille = 1000;
@@ -16,7 +18,7 @@ export class LocalClock {
 
   /** Sets the rate from now on; 1000 is the rate of the run's clock. */
   setRate(ratePerMille: number, nowUs: number): void {
-    this.#localSinceUs = this.readUs(nowUs);
+    this.#localSinceUs = this.readUs(nowUs) - this.bootUs;
     this.isSkewed = true;
     this.#sinceUs = nowUs;
     this.#ratePerMille = ratePerMille;
@@ -40,8 +42,9 @@ export class LocalClock {
 
   /** Converts a time of the run's clock to this clock. */
   readUs(nowUs: number): number {
-    if (!this.isSkewed) return nowUs;
-    return this.#localSinceUs + Math.floor(((nowUs - this.#sinceUs) * this.#ratePerMille) / 1000);
+    if (!this.isSkewed) return nowUs + this.bootUs;
+    const elapsedUs = Math.floor(((nowUs - this.#sinceUs) * this.#ratePerMille) / 1000);
+    return this.#localSinceUs + elapsedUs + this.bootUs;
   }
 
   /** Converts a delay on this clock to the run's clock, rounded up. */

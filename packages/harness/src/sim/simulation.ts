@@ -1,6 +1,7 @@
 import { mix32, type Seed } from "@raft-stress/results";
 import { TESTER } from "@raft-stress/timeline";
 import { Trace, type TraceLevel } from "@raft-stress/timeline/trace";
+import type { BootTimers } from "./boot-timers.ts";
 import { callbackEvent, Invocation } from "./callback.ts";
 import { drain } from "./drain.ts";
 import {
@@ -105,6 +106,8 @@ export class Simulation {
   afterEvent: ((owner: number) => void) | undefined = undefined;
   /** Set by a user's test, whose code can throw anything: returns the error that ends the run. */
   classifyError: ((thrown: unknown) => unknown) | undefined = undefined;
+  /** Set while MakeRaft runs. */
+  bootTimers: BootTimers | undefined = undefined;
   readonly waits = new Waits();
   /**
    * Whether a temporary server is running that only reads a disk (see cluster/disk-reader.ts). Its

@@ -523,10 +523,10 @@ describe("an implementation of the wrong shape", () => {
 
   it.each([
     [
-      "a promise that waits for a timer",
-      (env: RaftEnv) => env.clock.sleep(1).then(() => silent(env)),
-      "MakeRaft returned a promise that is still pending: it may await simulated files, but no " +
-        "timer, message or real I/O; start such work without awaiting it",
+      "a promise that waits for too long",
+      (env: RaftEnv) => env.clock.sleep(60_001).then(() => silent(env)),
+      "MakeRaft returned a promise that is still pending: it may await simulated files, and " +
+        "timers for 60 s, but no message or real I/O; start such work without awaiting it",
     ],
     ["nothing", () => undefined, "MakeRaft must return a Raft, got undefined"],
     ["null", () => null, "MakeRaft must return a Raft, got null"],
