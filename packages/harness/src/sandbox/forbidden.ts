@@ -1,5 +1,6 @@
 import process from "node:process";
 import { currentSimulation, refuse } from "../sim/current-run.ts";
+import { errorOfPackage, wholeStack } from "./package-calls.ts";
 
 function reasonToRefuse(name: string): string {
   if (/^(new )?fs\./.test(name))
@@ -30,19 +31,19 @@ export function allowingProbes<T>(load: () => T): T {
  * Reports whether a late `import()` or `require()` is loading a module of a bundle. esbuild does so
  * in helper functions, which only the stack reveals.
  */
-function isImporting(): boolean {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = Infinity;
-  const { stack } = new Error();
-  Error.stackTraceLimit = stackTraceLimit;
-  return /\b__(init|require)\d* \(raft-stress:/.test(String(stack));
+function isImporting(stack: string): boolean {
+  return /\b__(init|require)\d* \(raft-stress:/.test(stack);
 }
 
 /** Fails the run because of a forbidden call. `caller` is the replacement that was called. */
 function refuseCall(name: string, caller: (...args: never[]) => unknown): never {
   const [action, reason] = [`called ${name}()`, reasonToRefuse(name)];
-  if (!isLoading && !isImporting()) return refuse(action, reason, caller);
-  const error = new Error(`${action}: ${reason}`);
+  const stack = wholeStack();
+  const isProbe = isLoading || isImporting(stack);
+  const ofPackage = errorOfPackage(stack, `${action}: ${reason}`);
+  if (!isProbe && ofPackage === undefined) return refuse(action, reason, caller);
+  if (!isProbe) currentSimulation()?.fail(ofPackage);
+  const error = ofPackage ?? new Error(`${action}: ${reason}`);
   Error.captureStackTrace(error, caller);
   throw error;
 }
@@ -83,6 +84,8 @@ export function forbiddenNamespace(
       if (allowed(key) && !isObjectOfData(member)) return member;
       if (typeof member === "function") return forbiddenFunction(`${name}.${key}`);
       if (key === "default" || member === real) return copy;
+      // Caches such as `module._cache` have cycles, and show what this thread has loaded.
+      if (key.startsWith("_") && isObjectOfData(member)) return Object.freeze({});
       return isData(member)
         ? frozenCopy(member)
         : forbiddenNamespace(`${name}.${key}`, member as object);

@@ -83,7 +83,7 @@ export class ImplementationError extends Error {
 
 /** A bug in the harness or in how it was called. Never reported as a run's outcome. */
 export class HarnessFault extends Error {
-  override readonly name = "HarnessFault";
+  override readonly name: string = "HarnessFault";
 
   /** Converts a thrown value, keeping its message and stack. */
   static of(thrown: unknown): HarnessFault {
@@ -93,6 +93,18 @@ export class HarnessFault extends Error {
     );
     if (thrown instanceof Error && thrown.stack !== undefined) fault.stack = thrown.stack;
     return fault;
+  }
+}
+
+/**
+ * The simulation cannot run the user's code, which says nothing about the Raft. It ends the command
+ * instead of failing a run. The message continues a sentence that begins with the code's name.
+ */
+export class CannotSimulate extends HarnessFault {
+  override readonly name = "CannotSimulate";
+
+  constructor(why: string) {
+    super(`cannot be simulated: ${why}`);
   }
 }
 

@@ -126,11 +126,16 @@ export function formatCallSites(sites: readonly NodeJS.CallSite[]): string {
   return sites.map((site) => `    at ${site}`).join("\n");
 }
 
+/** Returns the frames of a stack in the user's code and packages, in the same form. */
+export function bundledPositions(stack: string): readonly string[] {
+  const frames = stack.split("\n").filter((line) => line.includes("raft-stress:/"));
+  const lines = withSourcePositions(frames.join("\n")).split("\n");
+  return lines.flatMap((line) => positionOfFrame(line) ?? []);
+}
+
 /** Returns the outermost frame of a stack in the user's own code, in the same form. */
 export function outermostUserPosition(stack: string): string | undefined {
-  const userFrames = stack.split("\n").filter((line) => line.includes("raft-stress:/"));
-  const positions = withSourcePositions(userFrames.join("\n")).split("\n").map(positionOfFrame);
-  return positions.findLast((found) => found !== undefined && !isLibrary(found));
+  return bundledPositions(stack).findLast((found) => !isLibrary(found));
 }
 
 /**
@@ -167,11 +172,14 @@ export function isLibrary(place: string): boolean {
   return /node_modules\/|packages\/raft\/(src|dist)\/adapter\//.test(place.replaceAll("\\", "/"));
 }
 
+/** Positions in Node, in the helpers that esbuild adds to a script, and in our own bundles. */
+const withoutSource = /^(node|raft-stress):|packages[\\/]cli[\\/]dist[\\/][\w-]+\.cjs:/;
+
 function positionOfFrame(line: string): string | undefined {
   const named = /^\s+at (.+) \((.+:\d+:\d+)\)$/.exec(line);
   const bare = named === null ? /^\s+at (?:async )?(.+:\d+:\d+)$/.exec(line) : null;
   const found = named?.[2] ?? bare?.[1];
-  if (found === undefined || found.startsWith("node:")) return undefined;
+  if (found === undefined || withoutSource.test(found)) return undefined;
   return named === null ? found : `${found} (${named[1]})`;
 }
 

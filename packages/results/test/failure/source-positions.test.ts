@@ -24,6 +24,14 @@ registerSourceMap("raft-stress:/a.ts", JSON.stringify(map));
 registerSourceMap("raft-stress:/broken.ts", "no JSON at all");
 
 describe("blamedPosition", () => {
+  it.each(["raft-stress:/a.ts:9:1", "/app/packages/cli/dist/engine.cjs:9:1"])(
+    "skips %s, which is in no source",
+    (position) => {
+      const stack = `Error\n    at load (${position})\n    at node_modules/a/index.js:1:2`;
+      expect(blamedPosition(stack)).toBe("node_modules/a/index.js:1:2");
+    },
+  );
+
   it.each([
     [
       "raft.ts:5:11 (Store.load)",

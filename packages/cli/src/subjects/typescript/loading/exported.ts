@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft } from "@raft-stress/raft/api";
-import { withScriptPositions } from "@raft-stress/results";
+import { bundledPositions, withScriptPositions } from "@raft-stress/results";
 import { addonProblem } from "./addons.ts";
 
 /**
@@ -83,7 +83,7 @@ export function evaluationError(thrown: unknown): NotLoaded {
     return new NotLoaded(`cannot be loaded: it threw ${inspect(thrown, { depth: 1 })}`);
   const problem =
     addonProblem(thrown.message) ?? `${thrown.name}: ${thrown.message}`.split("\n")[0];
-  const position = String(thrown.stack).match(/raft-stress:[^\s()]+:\d+:\d+/)?.[0];
+  const position = bundledPositions(String(thrown.stack))[0]?.replace(/(:\d+) \(.*/, "$1");
   return new NotLoaded(
     `cannot be loaded: ${problem}${position === undefined ? "" : ` (${position})`}`,
   );

@@ -157,5 +157,5 @@ export function checkService(tests: readonly string[], { missingFor }: LoadedSub
  * the engine bundle has its own copy of the class. `what` is set if the code is not the Raft.
  */
 export function isNotLoaded(error: unknown): error is Error & { readonly what?: string } {
-  return error instanceof Error && error.name === "NotLoaded";
+  return error instanceof Error && ["NotLoaded", "CannotSimulate"].includes(error.name);
 }

@@ -28,6 +28,47 @@ async function loadEndOf(files: Files) {
 
 const importBuiltIn = 'import { makeRaft as builtIn } from "@raft-stress/raft";';
 
+describe("a package that needs what the simulation lacks", () => {
+  const packages = {
+    "node_modules/logger/index.js": 'exports.open = () => require("@scope/threads").start();',
+    "node_modules/@scope/threads/index.js":
+      'exports.start = () => new (require("node:worker_threads").Worker)("unused.js");',
+  };
+  const why = new RegExp(
+    "^cannot be simulated: the package @scope/threads, which logger uses, called new " +
+      "worker_threads.Worker.* logger at .*raft.js:2:",
+  );
+
+  it.each([
+    ["while the Raft is loaded", "open(); export const makeRaft = builtIn;"],
+    [
+      "even if makeRaft catches the error",
+      "export const makeRaft = (env) => { try { open(); } catch {} return builtIn(env); };",
+    ],
+  ])("is named %s", async (_, code) => {
+    const text = `${importBuiltIn} import { open } from "logger";\n${code}`;
+    const end = await loadEndOf({ "raft.js": text, ...packages });
+    expect(end).toMatchObject({ type: "notLoaded", why: expect.stringMatching(why) });
+  });
+
+  it("ends the runs instead of failing one", async () => {
+    const text = `${importBuiltIn} import { open } from "logger";
+      export const makeRaft = (env) => (setTimeout(() => open(), 50), builtIn(env));`;
+    await expect(logsOf({ "raft.js": text, ...packages })).rejects.toThrow(
+      "the package @scope/threads",
+    );
+  });
+});
+
+it("fails the run for a stream's unhandled error in makeRaft, without our frames", async () => {
+  const [log] = await logsOf({
+    "raft.js": `${importBuiltIn} import fs from "node:fs";
+      export const makeRaft = (env) => (fs.createReadStream("missing"), builtIn(env));`,
+  });
+  expect(log).toMatch(/FAILED: S0 threw .*ENOENT/);
+  expect(log).not.toContain("node_modules");
+});
+
 describe("a Raft is loaded", () => {
   const asModule = `${importBuiltIn} export const makeRaft = (env) => builtIn(env);`;
   const oddDirectory = process.platform === "win32" ? "a # directory%" : "a * directory?";
@@ -155,8 +196,8 @@ describe("a Raft that cannot be used is reported before the first run", () => {
         "a method kill(), got number",
     ],
     [
-      "a promise that waits for a timer",
-      `export const makeRaft = (env) => env.clock.sleep(1).then(() => ({ ${raft} }));`,
+      "a promise that waits for a message",
+      `export const makeRaft = (env) => env.peers[1].call("Ping", 1).then(() => ({ ${raft} }));`,
       /^does not implement .*: MakeRaft returned a promise that is still pending/,
     ],
   ])("%s", async (_, text, why) => {
