@@ -5,6 +5,7 @@ import { builtinModule, forbiddenNamespace, frozenCopy, withMembers } from "./fo
 import { fileFunctions, filePromises } from "./fs-module.ts";
 import { heapResources, monitorEventLoopDelay, PerformanceObserver } from "./idle-machine.ts";
 import { simulatedOs } from "./os.ts";
+import { resolveInProject } from "./project-files.ts";
 import { randomFunctions, repeatableCrypto } from "./randomness.ts";
 import { StorageOfRun } from "./registrations.ts";
 import { repeatableSerialization } from "./serialization.ts";
@@ -37,6 +38,8 @@ const harmlessMembers: Readonly<Record<string, (member: string) => boolean>> = {
 function isThreadPoolFunction(member: string): boolean {
   return /^[a-zA-Z]/.test(member) && !/Sync$|^(crc32|codes|constants)$/.test(member);
 }
+
+const startupSnapshot = Object.freeze({ isBuildingSnapshot: () => false });
 
 export interface AmbientObjects {
   readonly process: object;
@@ -101,7 +104,12 @@ export class SimulatedBuiltins {
       case "perf_hooks":
         return { performance, monitorEventLoopDelay, PerformanceObserver };
       case "module":
-        return { createRequire: () => (specifier: string) => this.#requireAtRunTime(specifier) };
+        return {
+          createRequire: (from: string | URL) =>
+            Object.assign((specifier: string) => this.#requireAtRunTime(specifier), {
+              resolve: (specifier: string) => resolveInProject(specifier, from),
+            }),
+        };
       case "crypto":
         return { ...randomFunctions, webcrypto: crypto, subtle: Reflect.get(crypto, "subtle") };
       case "fs":
@@ -114,7 +122,7 @@ export class SimulatedBuiltins {
         keepAsyncContext();
         return { AsyncLocalStorage: StorageOfRun, AsyncResource };
       case "v8":
-        return { ...repeatableSerialization, ...heapResources };
+        return { ...repeatableSerialization, ...heapResources, startupSnapshot };
       case "tty":
         return { isatty: () => false };
       case "worker_threads":

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { shownPath } from "@raft-stress/results";
 import type { Volume } from "memfs";
 import type { Files, HostDisk } from "../sim/host-disk.ts";
+import { ProjectFiles } from "./project-files.ts";
 import { systemCall } from "./system-calls.ts";
 import { copyOfVolume, releaseRemovedFiles } from "./volume.ts";
 
@@ -36,6 +37,14 @@ const changes: Readonly<Record<string, (first: string, second: string) => string
   writev: (file) => `wrote to ${file}`,
 };
 
+/** The operations that only read the file of their first argument. */
+const reads = new Set(
+  "access copyFile cp exists link lstat readFile realpath stat symlink".split(" "),
+);
+
+/** The operations that create or replace the file of their second argument. */
+const hasTarget = new Set("copyFile cp link rename symlink".split(" "));
+
 /**
  * The sequence of system calls behind one `node:fs` function. Each `yield` performs a call and
  * receives its result.
@@ -51,14 +60,16 @@ export class ServerFiles implements Files {
   readonly #volume: Volume;
   /** The path of each open file, for the trace. */
   readonly #paths = new Map<unknown, unknown>();
+  readonly #project: ProjectFiles;
   #api: FileApi | undefined;
 
-  constructor(volume: Volume) {
+  constructor(volume: Volume, project = new ProjectFiles()) {
     this.#volume = volume;
+    this.#project = project;
   }
 
   copy(): ServerFiles {
-    return new ServerFiles(copyOfVolume(this.#volume));
+    return new ServerFiles(copyOfVolume(this.#volume), this.#project.copy());
   }
 
   /** `disk` must be the same at each call. */
@@ -104,6 +115,8 @@ export class ServerFiles implements Files {
           checkSignal(name, args.at(-1));
           result = this.#execute(disk, ...next.value);
         } catch (error) {
+          // As in Node, it has no frames. Those of memfs would be shown as the place of the error.
+          if (error instanceof Error) error.stack = String(error);
           callback(error);
           return;
         }
@@ -117,6 +130,7 @@ export class ServerFiles implements Files {
     const volume = this.#volume;
     const run = () => systemCall(volume, name, args);
     const [first, second] = args;
+    this.#consultProject(name, first, second);
     if (name === "rename" || name.startsWith("rm")) releaseRemovedFiles(volume);
     if (name !== "open") {
       const describe = changes[name];
@@ -129,6 +143,13 @@ export class ServerFiles implements Files {
     const descriptor = isNew || truncates(second) ? disk.change(run, describe) : run();
     this.#paths.set(descriptor, first);
     return descriptor;
+  }
+
+  #consultProject(name: string, first: unknown, second: unknown): void {
+    const project = this.#project;
+    if (name === "open" ? opensToRead(second) : reads.has(name)) project.read(this.#volume, first);
+    else if (name === "open" || name in changes) project.change(first);
+    if (hasTarget.has(name)) project.change(second);
   }
 
   #displayName(file: unknown): string {
@@ -155,6 +176,11 @@ function checkSignal(name: string, options: unknown): void {
 
 function creates(flags: unknown): boolean {
   return typeof flags === "number" ? (flags & constants.O_CREAT) !== 0 : /[wa]/.test(`${flags}`);
+}
+
+function opensToRead(flags: unknown): boolean {
+  const writing = constants.O_WRONLY | constants.O_RDWR | constants.O_CREAT;
+  return typeof flags === "number" ? (flags & writing) === 0 : !/[wa+]/.test(`${flags ?? "r"}`);
 }
 
 function truncates(flags: unknown): boolean {

@@ -13,6 +13,10 @@ export const umask = 0o022;
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_APPEND } = constants;
 
+const missingFileHint =
+  " (files are simulated: a server has its own, and the project's code and configuration, such " +
+  "as config/*)";
+
 export function systemCall(volume: Volume, name: string, args: readonly unknown[]): unknown {
   try {
     const corrected = corrections[name];
@@ -21,8 +25,7 @@ export function systemCall(volume: Volume, name: string, args: readonly unknown[
   } catch (thrown) {
     // Add a hint, because a real file of that name may exist and confuse the user.
     const error = thrown as NodeJS.ErrnoException;
-    if (error.code === "ENOENT")
-      error.message += " (files are simulated: a server has only those that it has created)";
+    if (error.code === "ENOENT") error.message += missingFileHint;
     throw error;
   }
 }
@@ -93,7 +96,7 @@ function systemError(
   return Object.assign(new Error(`${code}: ${text}, ${syscall}${quoted}`), fields);
 }
 
-function textOf(path: PathLike): string {
+export function textOf(path: PathLike): string {
   if (path instanceof URL) return fileURLToPath(path);
   return typeof path === "string" ? path : Buffer.from(path).toString();
 }

@@ -136,3 +136,13 @@ it("stops reading and writing when the signal is aborted", async () => {
   );
   expect(seen).toEqual(["AbortError", false]);
 });
+
+it("lets a library load node:module and ask about snapshots after files were used", async () => {
+  const { value, error } = await runServer(({ ambient: { requireBuiltin } }) => {
+    (requireBuiltin("fs") as Fs).mkdirSync("data");
+    const { _cache } = requireBuiltin("module") as { readonly _cache: object };
+    const { startupSnapshot } = requireBuiltin("v8") as typeof import("node:v8");
+    return { cached: Object.keys(_cache), isBuilding: startupSnapshot.isBuildingSnapshot() };
+  });
+  expect(error ?? value).toEqual({ cached: [], isBuilding: false });
+});

@@ -16,6 +16,10 @@ const rewordings: readonly (readonly [former: string, current: string])[] = [
   ["the version does not fit the number of puts", "the version does not match the number of puts"],
   ["leaders do not stay in a healed majority", "leadership is unstable in a healed majority"],
   ["(see docs/existing-raft.md)", "(see raft-stress help typescript-raft)"],
+  [
+    "a server has only those that it has created)",
+    "a server has its own, and the project's code and configuration, such as config/*)",
+  ],
   ...["fetch", "request"].map(
     (name) =>
       [

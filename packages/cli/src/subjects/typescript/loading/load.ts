@@ -2,6 +2,7 @@ import { isBuiltin } from "node:module";
 import { Script } from "node:vm";
 import {
   type Ambient,
+  addProjectOf,
   type ClockKind,
   installAmbient,
   installForRealClock,
@@ -113,6 +114,7 @@ export function loadModule<Exported>(
   provided?: (name: string) => object | undefined,
 ) {
   registerSourceMap(bundle.scriptName, bundle.map);
+  addProjectOf(bundle.files ?? []);
   ambient ??= clock === "virtual" ? installAmbient() : installForRealClock();
   const { evaluate, requireBuiltin } = ambient;
   const require = requireFrom(requireBuiltin);
