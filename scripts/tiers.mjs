@@ -46,6 +46,7 @@ export const ciFiles = [
 export const nightlyOnlyFiles = [
   "packages/cli/test/api/installed.test.ts",
   "packages/cli/test/conformance/key-value-page.test.ts",
+  "packages/cli/test/conformance/libraries.test.ts",
   "packages/cli/test/conformance/tutorial.test.ts",
 ];
 
