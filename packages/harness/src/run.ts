@@ -13,6 +13,7 @@ import {
   checkedFields,
   type Explanation,
   type Failure,
+  formatSeed,
   type Job,
   type Outcome,
 } from "@raft-stress/results";
@@ -66,10 +67,11 @@ export async function runTest(
   kv: ServiceImplementation = {},
   repeatsLeft = 3,
 ): Promise<IterationResult> {
-  const plan = job.plan ?? settings.plan;
-  const test = given.withPlan?.(job.seed.slice(0, 16), plan) ?? given;
-  const raftOf = ({ service }: LabTest) => (service && kv.makeRaft) ?? makeRaft;
   const seed = simulationSeed(job);
+  const plan = job.plan ?? settings.plan;
+  // Forks and omitted steps change a run, but not its plan.
+  const test = given.withPlan?.(formatSeed({ high: seed.high, low: seed.low }), plan) ?? given;
+  const raftOf = ({ service }: LabTest) => (service && kv.makeRaft) ?? makeRaft;
   const startMs = performance.now();
   const startCpu = settings.measureCpu ? process.cpuUsage() : undefined;
   const servers = clusterSize(test.servers, seed);

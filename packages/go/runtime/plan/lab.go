@@ -1,4 +1,4 @@
-// Package raftStressPlan runs a plan of part X on the Raft of a lab. src/lab/plans/steps.ts
+// Package raftStressPlan runs a plan of part X on the Raft of a lab. packages/plans/src/lab/steps.ts
 // defines the steps.
 //
 // The package knows no type of the lab. ../../hooks/plan.go writes a Lab for each edition, and puts

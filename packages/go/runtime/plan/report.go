@@ -1,4 +1,4 @@
-// Tells the host what becomes of a plan; ../../src/plans/executed.ts reads the reports. The lines
+// Tells the host what becomes of a plan; ../../src/plan-reports.ts reads the reports. The lines
 // in the log are only for people. This file needs no other one of its package.
 
 package raftStressPlan

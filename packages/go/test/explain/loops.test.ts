@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { explained } from "../support/records.ts";
 
-const stacks = `goroutine 1 [sleep]:\nlab/kv.f()\n\t/lab/kv.go:9\ntesting.tRunner()\n\t/go/t.go:1\n\n`;
+const stacks = "goroutine 1 [sleep]:\nlab/kv.f()\n\t/lab/kv.go:9\ntesting.tRunner()\n\t/t.go:1\n\n";
 
 function rounds(version: (round: number) => number) {
   const round = (_: unknown, i: number) =>

@@ -10,7 +10,8 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Goroutine N waits at line N, in the function fN. */
 function stack(id: number, state: string, more = "", file = "/m/m.go", waitedMs = 60_000) {
-  return `goroutine ${id} [${state}]:\nm.f${id}()\n\t${file}:${id}\n${more}\nwaited: ${waitedMs} ms\n\n`;
+  const call = `m.f${id}()\n\t${file}:${id}`;
+  return `goroutine ${id} [${state}]:\n${call}\n${more}\nwaited: ${waitedMs} ms\n\n`;
 }
 
 const startedBy = (id: number, name = `m.f${id}`) => `created by ${name} in goroutine ${id}`;

@@ -58,8 +58,8 @@ describe.runIf(has("go"))("part X", () => {
   it("passes a plan that executes every step for labs", async () => {
     const { stdout, log } = await run(everyStep, "", "--archive");
     expect(stdout).toMatch(/\n1 passed, 0 failed$/);
-    // These two are settings, which the log does not list as steps.
-    expect(verbsNotExecuted(everyStep, log())).toEqual(["servers", "snapshots"]);
+    // Two are settings, which the log does not list as steps. Go has one clock.
+    expect(verbsNotExecuted(everyStep, log())).toEqual(["servers", "snapshots", "clockRate"]);
   });
 
   describe("with other plans and selections", { tags: "ci" }, () => {

@@ -13,6 +13,7 @@ import { FaultPhase } from "./fault-phase.ts";
 import { PlanInterpreter } from "./interpreter.ts";
 import { checkLeaderStays, checkNoIndexSkipped } from "./liveness.ts";
 import { agree } from "./plan-checks.ts";
+import { reachedEvents } from "./reached-events.ts";
 
 /** A plan ends with its last step, and not at a time. */
 const endless = { minMs: 2 ** 30, maxMs: 2 ** 30 };
@@ -38,7 +39,11 @@ async function runPlan(lab: Lab, steps: readonly Step[]): Promise<void> {
 /** In the order of `raft-stress list`. */
 export const beyondTests: readonly LabTest[] = Object.entries(scenarios).map(
   ([name, { title, servers, requires }]) => {
-    const test = { ...raftTest("2X", name, servers, title, async () => {}), requires };
+    const test = {
+      ...raftTest("2X", name, servers, title, async () => {}),
+      requires,
+      reaches: reachedEvents[name] ?? [],
+    };
     return {
       ...test,
       withPlan(seed, text = generatePlan(test.name, seed)) {

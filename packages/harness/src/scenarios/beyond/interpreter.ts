@@ -163,7 +163,7 @@ export class PlanInterpreter {
     }
   }
 
-  /** Waits until a candidate leads a majority. A single one is helped, so it wins with most seeds. */
+  /** Waits until a candidate leads a majority. A single one is helped, so it mostly wins. */
   async elect(candidates: ServerList): Promise<void> {
     const { phase, lab } = this;
     const endMs = lab.simulation.nowMs + electionMs;

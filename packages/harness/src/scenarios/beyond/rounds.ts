@@ -4,7 +4,7 @@ import { formatSeed } from "@raft-stress/results";
 import type { FaultPhase } from "./fault-phase.ts";
 import { PlanInterpreter } from "./interpreter.ts";
 
-/** Repeats random ones of `faults` until the end of the phase. Only cuts, crashes and pauses last. */
+/** Repeats random `faults` until the end of the phase. Only cuts, crashes and pauses last. */
 export async function injectRounds(
   phase: FaultPhase,
   faults: readonly LabFault[],

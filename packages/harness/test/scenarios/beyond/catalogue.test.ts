@@ -20,7 +20,7 @@ describe("the tests of part 2X", () => {
     // No scenario can raise these: they depend on the Raft alone.
     const ofRaft = [
       ...["uncomparedIndices", "unreadableMessages", "ambiguousReplies", "repliesAsRequests"],
-      ...["ignoredSnapshots", "opaqueStorage", "simulatedFiles"],
+      ...["ignoredSnapshots", "opaqueStorage", "simulatedFiles", "skippedCrashes"],
     ];
     const reachable = coverageKeys.filter((key) => !ofRaft.includes(key));
     expect(new Set(beyondTests.flatMap(({ reaches }) => reaches))).toEqual(new Set(reachable));

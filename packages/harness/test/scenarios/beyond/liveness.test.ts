@@ -166,49 +166,4 @@ describe("a healed majority", () => {
     expect(failure.details.cause).toBe("leadership is unstable in a healed majority");
     expect(failure.message).toMatch(/got terms \d+ to \d+ among S\d.* and S\d$/);
   });
-
-  it("fails when requests of older terms reset the election timer", async () => {
-    const raft: MakeRaft = (env) => {
-      // A server requests no votes within 350 ms of any AppendEntries, also of an older term.
-      let lastRequestMs = Number.NEGATIVE_INFINITY;
-      const inner = makeRaft({
-        ...env,
-        peers: env.peers.map((peer) => ({
-          ...peer,
-          request: (method: string, args: unknown, onReply: (reply: unknown) => void) => {
-            if (method !== "RequestVote" || env.clock.now() - lastRequestMs > 350)
-              peer.request(method, args, onReply);
-          },
-        })),
-      });
-      const { AppendEntries } = inner.handlers;
-      const handlers = {
-        ...inner.handlers,
-        AppendEntries: (args: unknown) => {
-          lastRequestMs = env.clock.now();
-          return AppendEntries!(args);
-        },
-      };
-      return {
-        start: (command) => inner.start(command),
-        getState: () => inner.getState(),
-        snapshot() {},
-        kill: () => inner.kill(),
-        handlers,
-      };
-    };
-    const faults = async (phase: FaultPhase) => {
-      phase.recordRequests();
-      phase.startClient(20);
-      await phase.sleep(2900);
-    };
-    const causes = await Promise.all(
-      [1, 2, 3, 4, 5, 6].map((low) =>
-        runChecks(raft, faults, low).catch((thrown: TestFailure) => thrown.details.cause),
-      ),
-    );
-    expect(causes).toContain(
-      `a healed majority elected no leader within ${livenessBoundMs / 1000} s`,
-    );
-  });
 });

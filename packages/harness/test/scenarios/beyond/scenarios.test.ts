@@ -58,8 +58,8 @@ describe("a scenario", () => {
 
   it.each(names)("%s lets the cluster commit commands while there are faults", (name) => {
     const commands = results.get(name)!.map((result) => result.commands);
-    // The checks at the end of each test commit two.
-    expect(commands.filter((count) => count > 2).length).toBeGreaterThan(seeds.length / 2);
+    // The check at the end of each plan commits one.
+    expect(commands.filter((count) => count > 1).length).toBeGreaterThan(seeds.length / 2);
   });
 });
 
@@ -77,9 +77,7 @@ describe("a run", () => {
     const { log } = await run("TestRandomWeather2X", makeRaft, { seed: seeds[0]!, archive: true });
     expect(log).toMatch(/^Test \(2X\): a random mix of faults \.\.\.\n/);
     expect(log).toMatch(/^.*\n {2}\.\.\. Passed -- +[\d.]+ +\d +\d+ +\d+ +\d+\n/);
-    expect(log).toMatch(
-      / TEST #\d+ permanent faults: .*; temporary faults: \d, drawn from \d kinds\n/,
-    );
-    expect(log).toMatch(/ TEST #\d+ S\d.* are healed: they must elect a leader and agree\n/);
+    expect(log).toMatch(/ TEST #\d+ wait for a leader\n/);
+    expect(log).toMatch(/ TEST #\d+ heal all faults: all servers must agree\n/);
   });
 });

@@ -81,8 +81,8 @@ function receiveChunks(raft: Raft): (args: unknown) => unknown {
     if (index !== lastIncludedIndex) bytes = Buffer.alloc(0);
     index = lastIncludedIndex;
     if (offset === bytes.length) bytes = Buffer.concat([bytes, data]);
-    else return { term, received: bytes.length };
-    if (!done) return { term, received: bytes.length };
+    else return { term: raft.getState().term, received: bytes.length };
+    if (!done) return { term: raft.getState().term, received: bytes.length };
     const whole = new Uint8Array(bytes);
     index = 0;
     const reply = raft.handlers.InstallSnapshot!({ ...(args as Chunk), data: whole });

@@ -116,8 +116,10 @@ function describeAction(
       const peer = rpc?.handle ? ` to ${name}` : "";
       return `sent ${methodOf(rpc!)} ${messageText(record.message, fields)}${peer}`;
     }
-    case "answer":
-      return `answered ${rpc ? `${methodOf(rpc)} with ` : ""}${messageText(record.message, fields)}`;
+    case "answer": {
+      const request = rpc ? `${methodOf(rpc)} with ` : "";
+      return `answered ${request}${messageText(record.message, fields)}`;
+    }
     case "return": {
       const reply = record.hasReply ? messageText(record.message, fields) : "no reply";
       return `got ${reply} from ${rpc ? methodOf(rpc) : "a call"}`;

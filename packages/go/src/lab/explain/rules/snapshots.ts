@@ -71,7 +71,7 @@ export function erasedSnapshot(
   return {};
 }
 
-/** Shows when the server with the oldest snapshot created it, and where it decides on the next one. */
+/** Shows the oldest of the servers' last snapshots, and where its server decides on the next. */
 export function lastCompaction(run: RecordedRun): Clues {
   const lastSnapshotOf = ({ server }: ExecutionRecord) => run.last(server, "snapshot");
   const [boot] = run
