@@ -63,6 +63,11 @@ func (c *RaftStressCluster) Read(ctx context.Context, server int, key string) (s
 	return string(found.Kvs[0].Value), nil
 }
 
+func (c *RaftStressCluster) Delete(ctx context.Context, server int, key string) error {
+	_, err := c.clients[server].Delete(ctx, key)
+	return err
+}
+
 func (c *RaftStressCluster) Leads(ctx context.Context, server int) (bool, error) {
 	status, err := c.maintenance(server).Status(ctx, &pb.StatusRequest{})
 	return err == nil && status.Leader == status.Header.MemberId, err

@@ -2,12 +2,13 @@ import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { knownBugsWith } from "@raft-stress/go/cluster-verdict";
 import { pluralise } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { attempt } from "@raft-stress/system/attempt";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { FailureAcceptance } from "../results/accepted/acceptance.ts";
-import { withFailuresOf, withKnownBug } from "../results/accepted/add-entries.ts";
+import { withFailuresOf, withKnownBug, withKnownBugs } from "../results/accepted/add-entries.ts";
 import { type EditedEntries, writeAccepted } from "../results/accepted/edit-file.ts";
 import {
   defaultAcceptedFile,
@@ -36,7 +37,7 @@ type Results = ReturnType<typeof readResults>[number];
 
 /**
  * Adds the failures in some output directories to the file of --accepted, or with --known-bug only
- * that bug. With --prune, removes the entries that did not occur there. Throws UserError.
+ * that library's bugs. With --prune, removes the entries that did not occur there. Throws UserError.
  */
 export async function run(
   directories: readonly string[],
@@ -65,8 +66,13 @@ export async function run(
     );
   const edited = () => {
     if (prune) return pruneEntries(new FailureAcceptance(file, before), results, note);
-    if (knownBug !== undefined) return withKnownBug(before, rows, { name: knownBug, reason }, note);
-    return withFailuresOf(before, rows, reason, note);
+    const added =
+      knownBug === undefined
+        ? withFailuresOf(before, rows, reason, note)
+        : withKnownBug(before, rows, { name: knownBug, reason }, note);
+    // Whoever has met one bug of a library will meet the others on later nights.
+    const names = added.slice(before.length).flatMap((entry) => entry.knownBug ?? []);
+    return withKnownBugs(added, knownBugsWith(names), reason, note);
   };
   const after = edited();
   const refusals = rows.flatMap(({ test, causes }) =>

@@ -71,12 +71,20 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
       `'${directory}' is not a directory: pass the directory of a Go package, or an empty ` +
         "directory",
     );
-  const { packageForCluster } = await import("../subjects/go/cluster/new-file.ts");
-  const packageName = packageForCluster(directory);
+  const cluster = await import("../subjects/go/cluster/new-file.ts");
+  const packageName = cluster.packageForCluster(directory);
+  const [program = ".", ...others] = cluster.programsFor(directory);
   const text = await readFile(new URL("cluster_test.go.txt", templates), "utf8");
-  await writeNew(file, text.replace("PACKAGE", packageName));
+  const filled = text.replace("PACKAGE", packageName);
+  await writeNew(
+    file,
+    filled.replace("PROGRAM", () => JSON.stringify(program)),
+  );
   const output = createOutput(options);
-  output.print(`Wrote ${file}: fill in Command, Write and Read.`);
+  output.print(`Wrote ${file}: fill in Command, Write, Read and Delete.`);
+  if (others.length > 0)
+    output.print(`Command runs ${program}. The module's other programs: ${others.join(", ")}`);
+  cluster.acceptKnownBugs(directory, options, output.print);
   await recordInConfig("go", directory, options);
   output.print(`First test: ${testCommandFor("go", directory, "TestClusterKills")}`);
   return exitCodes.passed;

@@ -102,7 +102,7 @@ export const commands: readonly CommandSpec[] = [
     description: "Add the failures in these --output directories to the accepted-failures file.",
     flags: {
       "--reason <TEXT>": "Why the new entries are accepted, such as the link to an issue.",
-      "--known-bug <NAME>": "Accept only this known bug, in every test and with any symptom.",
+      "--known-bug <NAME>": "Accept only this and the other known bugs of its library.",
       "--prune":
         "Instead of adding entries, remove those that did not occur or whose Go test was deleted.",
     },

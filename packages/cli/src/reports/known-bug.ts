@@ -35,7 +35,7 @@ export function knownBugNotes(cause: Cause, shown: KnownBug | undefined): readon
 }
 
 /**
- * Returns a command for each known bug of a cause, which accepts nothing else. `acceptedFile` is
+ * Returns the command that accepts a cause's known bugs, and no bug of the user's. `acceptedFile` is
  * the file that the failed command has used, if any.
  */
 export function acceptCommands(cause: Cause, acceptedFile?: string): readonly string[] {
@@ -43,7 +43,9 @@ export function acceptCommands(cause: Cause, acceptedFile?: string): readonly st
   const directory = log === undefined ? "DIR" : shellWord(dirname(log));
   const isOtherFile = acceptedFile !== defaultAcceptedFile && acceptedFile !== "none";
   const file = isOtherFile ? formatOptions({ accepted: acceptedFile }) : "";
-  return diagnosesIn(cause).map(
-    ({ name }) => `${programCommand()} accept ${directory} --known-bug ${shellWord(name)}${file}`,
-  );
+  return diagnosesIn(cause)
+    .slice(0, 1)
+    .map(
+      ({ name }) => `${programCommand()} accept ${directory} --known-bug ${shellWord(name)}${file}`,
+    );
 }

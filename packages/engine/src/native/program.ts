@@ -244,7 +244,11 @@ class Program {
       this.#answer(0);
     } else if (query === verdictQuery) {
       // With the race detector the run continues, because a later data race takes precedence.
-      this.#answer(Number(!this.#task.isRace && this.#reader.isDecided?.() === true));
+      const reader = this.#task.isRace ? undefined : this.#reader;
+      this.#answer(
+        Number(reader?.isDecided?.() === true),
+        reader?.stalledServer?.(virtualMs) ?? -1,
+      );
     } else if (query === notesQuery) {
       const { classes = 0, until = 0 } = this.#reader.wantedNotes?.(this.#stream.event) ?? {};
       this.#answer(classes, until);

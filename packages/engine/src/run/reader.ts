@@ -11,6 +11,8 @@ export interface RunReader<Result extends ReaderFindings = ReaderFindings> {
   take(report: Report, virtualMs: number, event?: number): boolean;
   /** Whether the reports so far decide the verdict. A run that queries this may then end early. */
   isDecided?(): boolean;
+  /** Asked with `isDecided`: a server for which it is no use waiting any longer. */
+  stalledServer?(virtualMs: number): number | undefined;
   /**
    * For a run that is meant to be long: a number that grows while it does useful work. The limit on
    * its CPU time then counts from the latest change, and it may print any amount.

@@ -36,6 +36,8 @@ type load struct {
 	// written has the keys with an acknowledged write, and latest the key of the last one.
 	written []string
 	latest  string
+	// deleted counts the keys at the start of written for which a delete was sent.
+	deleted int
 	// overwrites counts the steps of that name by key.
 	overwrites map[string]int
 	// largestSize limits the mixed sizes, and longValues has the values with padding by name.
@@ -217,6 +219,30 @@ func (c *cluster) sendWrite(s *server, key string, limit time.Duration, size int
 	stopWatch()
 	c.returned(id, s, what, "", err, err != nil && c.isRefusal(err))
 	c.locked(func() { c.load.underWay-- })
+	return err
+}
+
+// deleteOldest deletes keys that every server has probably had for a while. It spares the latest
+// one, which the clients read to detect stale reads.
+func (c *cluster) deleteOldest(s *server, count int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for ; count > 0 && c.load.deleted < len(c.load.written)-1; count-- {
+		go c.delete(s, c.load.written[c.load.deleted])
+		c.load.deleted++
+	}
+}
+
+// delete is a write of the empty value for the host, because Read returns that for a missing key.
+func (c *cluster) delete(s *server, key string) error {
+	id := with(c, func() int { c.load.calls++; c.load.underWay++; return c.load.calls })
+	c.tell("write", id, s.id, key, "", 0)
+	err := c.do(c.patience(), func(ctx context.Context) error { return c.Delete(ctx, s.id, key) })
+	c.returned(id, s, "delete "+key, "", err, err != nil && c.isRefusal(err))
+	c.locked(func() { c.load.underWay-- })
+	if err == nil {
+		c.count("delete")
+	}
 	return err
 }
 

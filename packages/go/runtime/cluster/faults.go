@@ -64,6 +64,10 @@ var faults = []fault{
 	crashingAt("killAtWrite", writes, false),
 	crashingAt("killAtSync", syncs, false),
 	crashingAt("powerOffAt", writes|syncs, true),
+	crashingIn("killInInstall", syscall.RaftStressInInstall, false),
+	crashingIn("killInRestore", syscall.RaftStressInRestore, false),
+	crashingIn("powerOffInInstall", syscall.RaftStressInInstall, true),
+	crashingIn("powerOffInRestore", syscall.RaftStressInRestore, true),
 	lasting("pause", "resume", (*cluster).pause, nil),
 
 	failing("failWrites", writes, syscall.RaftStressFailedWrite),

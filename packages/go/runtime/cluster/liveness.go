@@ -8,6 +8,7 @@ import (
 	"math/bits"
 	"slices"
 	"syscall"
+	"time"
 )
 
 // demandProgress checks nothing without a healthy majority. Shrinking may drop any step of a plan,
@@ -66,4 +67,14 @@ func (c *cluster) canServe(s, peer *server) bool {
 	}
 	_, arePending := syscall.RaftStressErrors(machineOf(s.id))
 	return !s.isArmed && !arePending
+}
+
+// waitOutOutage lets a long time pass. A backoff that doubles may then last as long again, so that
+// time is added to the limit of each later check.
+func (c *cluster) waitOutOutage(st step) {
+	length := time.Duration(st.number(0)) * time.Second
+	time.Sleep(length)
+	c.recovery += length
+	c.tell("recoveryMs", c.recovery.Milliseconds())
+	c.count("outage")
 }

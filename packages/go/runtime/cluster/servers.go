@@ -25,8 +25,10 @@ type server struct {
 	starting         sync.Mutex
 	hasRun, isPaused bool
 	// isArmed is set while a crash of the step armedBy is to come.
-	isArmed             bool
-	armedBy             string
+	isArmed bool
+	armedBy string
+	// staysDown is set if no restart follows that crash.
+	staysDown           bool
 	isMember, isLearner bool
 	// isOld is set until the server is upgraded, and isRebooting from a reboot to the next start.
 	isOld, isRebooting bool
@@ -187,6 +189,7 @@ func (c *cluster) watch(s *server, p *process) {
 	s.process, s.isPaused, s.isArmed, s.claim = nil, false, s.isArmed && !hasCrashed, 0
 	if hasCrashed {
 		c.effects[s.armedBy]++
+		isKilled = isKilled || s.staysDown
 	}
 	c.mu.Unlock()
 	c.say("S%d has ended: %v", s.id, end)

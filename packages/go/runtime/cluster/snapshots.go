@@ -1,6 +1,7 @@
 //go:build go1.23
 
-// Asks the hooks in hashicorp/raft for snapshots; see ../rafts/hashicorp/snapshots.go.
+// Asks the hooks in a Raft library for snapshots, and for crashes while one is installed; see
+// ../rafts/hashicorp/snapshots.go.
 
 package raftStressCluster
 
@@ -44,4 +45,19 @@ func (c *cluster) requestSnapshots(st step) {
 	for slices.ContainsFunc(servers, isPending) && time.Now().Before(end) {
 		time.Sleep(c.election / 20)
 	}
+}
+
+// crashingIn waits for a crash during the installation of a snapshot, and leaves the server down.
+// If it restarted at once, its leader would send the snapshot again and so repair any damage.
+func crashingIn(verb string, moment syscall.RaftStressCalls, losesPower bool) fault {
+	return fault{steps: handlers{verb: onServers(func(c *cluster, s *server, st step) {
+		if !c.canAnswer(s) {
+			return
+		}
+		c.locked(func() { s.staysDown = true })
+		c.arm(s, verb, moment, st.number(1), losesPower)
+		c.within(time.Second+10*c.election, func() bool { return !c.canAnswer(s) })
+		c.arm(s, "", 0, 0, false)
+		c.locked(func() { s.staysDown = false })
+	})}}
 }

@@ -105,7 +105,8 @@ func (c *cluster) digitOf(letter rune) rune {
 
 // commonSteps are the steps that do not belong to a single fault.
 var commonSteps = handlers{
-	"wait": func(_ *cluster, st step) { time.Sleep(st.ms(0)) },
+	"wait":   func(_ *cluster, st step) { time.Sleep(st.ms(0)) },
+	"outage": (*cluster).waitOutOutage,
 	"leader": func(c *cluster, _ step) {
 		c.nameRoles()
 		c.report.winner(c.named[0])
@@ -146,6 +147,7 @@ var commonSteps = handlers{
 	"catchUp":       onServers(func(c *cluster, s *server, _ step) { c.awaitLongCatchUp(s) }),
 	"readAll":       onServers(func(c *cluster, s *server, _ step) { c.readBack(s) }),
 	"overwrite":     onServers(func(c *cluster, s *server, _ step) { go c.overwrite(s) }),
+	"delete":        onServers(func(c *cluster, s *server, st step) { c.deleteOldest(s, st.number(1)) }),
 	"read": onServers(func(c *cluster, s *server, _ step) {
 		go c.read(s, with(c, func() string { return c.load.latest }), c.patience())
 	}),
@@ -177,6 +179,8 @@ var commonSteps = handlers{
 	"promote":      onServers(func(c *cluster, s *server, _ step) { c.beginChange("promote", s) }),
 	"remove":       onServers(func(c *cluster, s *server, _ step) { c.beginChange("remove", s) }),
 	"finalRestart": func(c *cluster, _ step) { c.restartsAtEnd = true },
+	// The host acts on this step; see stopWhenDecided.
+	"endAtKnownStall": func(*cluster, step) {},
 	// Run has seen these steps before the first start.
 	"oldVersion": func(*cluster, step) {},
 	"buffers":    func(*cluster, step) {},

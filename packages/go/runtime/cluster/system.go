@@ -26,6 +26,7 @@ type system struct {
 
 	Setup           func(t testing.TB)
 	AfterFirstStart func(ctx context.Context, server int) error
+	Delete          func(ctx context.Context, server int, key string) error
 	Refused         func(err error) bool
 	Leads           func(ctx context.Context, server int) (bool, error)
 	State           func(ctx context.Context, server int) (position uint64, hash string, err error)

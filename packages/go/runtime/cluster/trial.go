@@ -19,6 +19,7 @@ func (c *cluster) try() {
 	c.demandRead("read", with(c, func() string { return c.load.latest }), c.members())
 	c.demandRead("unwritten", "never-written", c.members())
 	c.tryLargeValue()
+	c.tryDelete()
 	c.setPace(&c.load.pace, c.election/10)
 	for _, w := range c.active {
 		c.setPace(&w.pace, c.election/4)
@@ -118,4 +119,18 @@ func (c *cluster) tryLargeValue() {
 			"that size: %.200v", c.largeValueSize, withoutPadding(err.Error())))
 	}
 	c.demandRead("read", with(c, func() string { return c.load.latest }), c.members())
+}
+
+// tryDelete makes sure that Delete works at a server that accepts writes. The host checks the read.
+func (c *cluster) tryDelete() {
+	if c.Delete == nil {
+		return
+	}
+	s, key := c.demandWrite("write", c.members())
+	if err := c.delete(s, key); err != nil {
+		c.fail("mistake", -1, fmt.Sprintf("Delete fails where Write succeeds: %.200v. "+
+			"Remove the method if your servers cannot delete a key", err))
+	}
+	c.demandRead("read", key, c.members())
+	c.demandWrite("write", c.members())
 }

@@ -33,12 +33,16 @@ func (c *cluster) givesUpAfter(waited time.Duration) bool {
 //go:linkname askHost runtime.raftStressAsk
 func askHost(question string) [2]int32
 
-// The question and its answer; see engine/src/native/program.ts.
+// The question and the first number of its answer. The second is a server that a known bug has
+// stalled, or -1. See engine/src/native/program.ts.
 const aboutVerdict, isDecided = "\x04", 1
 
 // stopWhenDecided asks at fixed virtual times, so that a seed always stops at the same point.
 func (c *cluster) stopWhenDecided() {
-	for askHost(aboutVerdict)[0] != isDecided {
+	for answer := askHost(aboutVerdict); answer[0] != isDecided; answer = askHost(aboutVerdict) {
+		if stalled := int(answer[1]); stalled >= 0 {
+			c.fail("behind", stalled, "it keeps rejecting the entries of its leader")
+		}
 		time.Sleep(c.election)
 	}
 	c.say("an invariant is violated, which decides this run")

@@ -180,10 +180,8 @@ function stallWithClue(run: ClusterRun, ignored: Ignored): ClusterFailure {
     answer !== undefined && answer !== noAnswer ? patternOf(answer) : repeated?.pattern;
   const wait = message === undefined ? waits.find(({ isSelect }) => !isSelect) : undefined;
   const clue = message ?? wait?.place;
-  const limitMs =
-    kind === "stop"
-      ? Math.round((atMs - record.checkStartMs) / 100) * 100
-      : record.system!.recoveryMs;
+  const waitedMs = Math.round((atMs - record.checkStartMs) / 100) * 100;
+  const limitMs = kind === "stop" ? waitedMs : Math.min(waitedMs, record.system!.recoveryMs);
   const afterTimeout = `after ${limitMs / 1000} s`;
   const answers = details.flatMap((text, id) =>
     text === ""

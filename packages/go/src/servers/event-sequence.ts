@@ -139,7 +139,9 @@ function entriesOf({ record, steps, plan, endMs, service = [] }: DriverRun): Ent
     ...[...record.calls.values()].flatMap((call) =>
       call.value === undefined
         ? callEntries("read", [call.key], call, endMs, '""')
-        : callEntries("write", [call.key, call.value], call, endMs),
+        : call.value === ""
+          ? callEntries("delete", [call.key], call, endMs)
+          : callEntries("write", [call.key, call.value], call, endMs),
     ),
     ...[...record.invocations.values()].flatMap((call) =>
       callEntries(call.workload, [], call, endMs),

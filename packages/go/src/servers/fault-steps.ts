@@ -38,6 +38,8 @@ export const faultSteps = {
   kill: { values: oneSet, describe: (set) => `kill ${set}` },
   killAtWrite: stepBeforeCall("kill and restart", "write"),
   killAtSync: stepBeforeCall("kill and restart", "sync"),
+  killInInstall: stepInSnapshot("kill it", "receives a snapshot"),
+  killInRestore: stepInSnapshot("kill it", "calls Restore"),
   stop: { values: oneSet, describe: (set) => `send SIGTERM to ${set}` },
   restart: { values: oneSet, describe: (set) => `stop and restart ${set}, one at a time` },
   upgrade: {
@@ -47,6 +49,8 @@ export const faultSteps = {
   },
   powerOff: { values: oneSet, describe: (set) => `cut the power of ${set}` },
   powerOffAt: stepBeforeCall("power-cycle", "write or sync"),
+  powerOffInInstall: stepInSnapshot("cut its power", "receives a snapshot"),
+  powerOffInRestore: stepInSnapshot("cut its power", "calls Restore"),
   reboot: { values: oneSet, describe: (set) => `kill ${set} and reboot without a power loss` },
 
   stallDisk: { values: oneSet, describe: (set) => `block the disk of ${set}: no sync returns` },
@@ -107,6 +111,18 @@ function stepBeforeCall(action: string, calls: string): StepDefinition {
       count === "1"
         ? `${action} ${set} before its next ${calls}`
         : `${action} ${set} before ${calls} number ${count}, counted from now`,
+  };
+}
+
+/** A step that counts writes and syncs from a moment of a snapshot's installation to its end. */
+function stepInSnapshot(action: string, moment: string): ClusterStepDefinition {
+  return {
+    values: setAndCount,
+    needsHooks: true,
+    shrinksCount: true,
+    describe: (set, count) =>
+      `when ${set} ${moment}, ${action} before ` +
+      `${count === "1" ? "its next write or sync" : `write or sync number ${count}`}`,
   };
 }
 

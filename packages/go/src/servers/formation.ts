@@ -1,6 +1,8 @@
 // Explains a failure by the way in which the cluster has, or has not, formed.
 import { formatSeconds, type RunFailure } from "@raft-stress/results";
+import type { RaftEvent } from "../raft/event.ts";
 import { type LibraryReports, reportKinds } from "./libraries/reports.ts";
+import { libraryOf } from "./libraries/run-checks.ts";
 import { ReportTranslation } from "./libraries/translation.ts";
 import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord } from "./record.ts";
@@ -95,15 +97,51 @@ function merged(groups: readonly Group[]): readonly Group[] {
   return result.sort((a, b) => a[0]! - b[0]!);
 }
 
-/** Returns the voters that the servers' libraries had when the driver stopped waiting for them. */
-function configuredClusters(record: ClusterRecord, reports: LibraryReports): readonly Group[] {
+/** Returns the translated events before the cluster had formed; none if they are unreliable. */
+function earlyEvents(record: ClusterRecord, reports: LibraryReports): readonly RaftEvent[] {
   // With several groups in a process or with equal IDs, the names of the voters mean nothing.
   if (reports.all.some(({ kind }) => kind === reportKinds.unsupported)) return [];
   const early = reports.all.filter(({ atMs }) => atMs <= formationEndMs(record));
   const { events, whyIncomplete } = new ReportTranslation(early);
-  if (whyIncomplete !== undefined) return [];
+  return whyIncomplete === undefined ? events.map(({ event }) => event) : [];
+}
+
+/**
+ * Returns a failure if servers have bootstrapped different voters. Their logs then differ at an
+ * index and term that they agree on, so no leader ever repairs that.
+ */
+export function differentMembers(
+  record: ClusterRecord,
+  reports: LibraryReports,
+): RunFailure | undefined {
+  // etcd-io/raft applies the founding members one by one, like those that are added later.
+  if (libraryOf(reports)?.traits.membersChangeWhen !== "appended") return undefined;
+  const founders = new Map<number, string | undefined>();
+  for (const event of earlyEvents(record, reports)) {
+    const voters = event.type === "members" ? event.members.voterSets.flat() : [];
+    if (founders.has(event.server)) continue;
+    // What a server learns after its first request may come from a leader.
+    if (event.type === "requestArrived") founders.set(event.server, undefined);
+    else if (voters.length > 0) founders.set(event.server, listOf([voters.sort()]));
+  }
+  const lists = [...founders].filter(([, voters]) => voters !== undefined).sort();
+  if (new Set(lists.map(([, voters]) => voters)).size < 2) return undefined;
+  return {
+    kind: "failed",
+    id: { check: "initial-members" },
+    cause: "the servers begin with different members",
+    reason: lists.map(([id, voters]) => `S${id} bootstrapped the voters ${voters}`).join("\n"),
+    notes: [
+      "their logs differ at index 1, which no leader repairs; give BootstrapCluster the same " +
+        "servers everywhere, or call it on one server and add the others",
+    ],
+  };
+}
+
+/** Returns the voters that the servers' libraries had when the driver stopped waiting for them. */
+function configuredClusters(record: ClusterRecord, reports: LibraryReports): readonly Group[] {
   const votersByServer = new Map<number, Group>();
-  for (const { event } of events)
+  for (const event of earlyEvents(record, reports))
     if (event.type === "members") votersByServer.set(event.server, event.members.voterSets.flat());
   // A server that waits to be added has founded nothing.
   return merged(
@@ -114,7 +152,7 @@ function configuredClusters(record: ClusterRecord, reports: LibraryReports): rea
 /** Returns the groups of servers that show their own writes, but miss those of all others. */
 function observedClusters({ calls }: ClusterRecord): readonly Group[] {
   const all = [...calls.values()];
-  const writes = all.filter(({ value }) => value !== undefined);
+  const writes = all.filter(({ value }) => value);
   const writers = new Map(writes.map(({ value, server }) => [value, server]));
   const reads = all.filter(({ value, end }) => value === undefined && end?.outcome === "done");
   const sightings = reads.flatMap(({ server, end }) => {

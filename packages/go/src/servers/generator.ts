@@ -9,7 +9,7 @@ import {
   userAction,
   writes,
 } from "./actions.ts";
-import { type Swarm, underFaults } from "./episodes.ts";
+import { type Episode, type Swarm, underFaults } from "./episodes.ts";
 import type { Fault } from "./faults.ts";
 import type { System } from "./record.ts";
 import { retryOpening } from "./retry-plans.ts";
@@ -47,7 +47,8 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
     // Roles are not reassigned while a fault is active, because its end step refers to them.
     if (round > 0 && w.pendingEndSteps.length === 0) w.add("leader");
     const endSteps = backgroundFaults.length > 0 ? beginBackground(w, backgroundFaults) : [];
-    w.pick(episodes)(w, swarm);
+    const ending = round === rounds - 1 ? chooseEnding(w, scenario) : undefined;
+    (ending ?? w.pick(episodes))(w, swarm);
     if (w.pendingEndSteps.length > 0) w.pendingEndSteps.push(...endSteps);
     else for (const [verb, ...values] of endSteps) w.add(verb, ...values);
   }
@@ -57,7 +58,16 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
     steps.splice(mode === "oldVersion" ? 2 : 1, 0, ["buffers", w.pick(["64", "256"])]);
   // Otherwise most plans would never load the state that their faults have left on the disks.
   if (w.chance(50) && !system.failsRestart) steps.push(["finalRestart"]);
+  if (system.acceptsStall) steps.push(["endAtKnownStall"]);
   return formatPlan(steps);
+}
+
+/** The damage of such an episode shows only if no later one replaces the victim's state. */
+function chooseEnding(w: ClusterWriter, { ending }: ClusterScenario): Episode | undefined {
+  const { hasHooks, servers } = w.system;
+  return ending && hasHooks && servers >= 3 && w.chance(ending.percent)
+    ? ending.episode
+    : undefined;
 }
 
 /** Injects a background fault and runs the clients, so that delayed messages are in flight. */

@@ -16,6 +16,15 @@ import type { ClientCall, ClusterRecord } from "./record.ts";
 
 type KeyOperation = Operation<StringStoreInput, StringStoreOutput>;
 
+/** The driver reports a delete as a write of the empty value. */
+const store: typeof stringStore = {
+  ...stringStore,
+  describe: (input, ...rest) =>
+    input.type === "put" && input.value === ""
+      ? { call: `Delete(${JSON.stringify(input.key)})` }
+      : stringStore.describe!(input, ...rest),
+};
+
 /** Converts a call to at most one operation, with the server's number as the client id. */
 function operationOf(call: ClientCall, { system }: ClusterRecord): KeyOperation[] {
   const { server: client, key, value, callMs, end } = call;
@@ -34,6 +43,10 @@ function operationOf(call: ClientCall, { system }: ClusterRecord): KeyOperation[
 const lostWrite = {
   id: { check: "lost-write" },
   cause: "an acknowledged write is missing after the faults",
+};
+const lostDelete = {
+  id: { check: "lost-delete" },
+  cause: "a deleted key is back after the faults",
 };
 const notLinearizable = {
   id: { check: "linearizability" },
@@ -61,15 +74,15 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
   const { healedMs = Infinity } = record;
   const calls = [...record.calls.values()];
   const operations = calls.flatMap((call) => operationOf(call, record));
-  const [first, ...others] = findViolations(stringStore, operations);
+  const [first, ...others] = findViolations(store, operations);
   if (first === undefined) return undefined;
   const invalidRead = findInvalidRead(calls);
   if (invalidRead !== undefined) return invalidRead;
   const healed = [first, ...others]
     .map((part) => part.filter(({ input, callMs }) => input.type === "put" || callMs > healedMs))
-    .filter((part) => !isLinearizable(stringStore, part));
-  const lost = healed.find((part) => !isLinearizable(stringStore, withoutStaleReads(part)));
-  const example = explainViolation(stringStore, lost ?? first);
+    .filter((part) => !isLinearizable(store, part));
+  const lost = healed.find((part) => !isLinearizable(store, withoutStaleReads(part)));
+  const example = explainViolation(store, lost ?? first);
   const atMs = Math.max(...example.operations.map((it) => it.returnMs).filter(Number.isFinite));
   const writes = (lost ?? first).filter(({ input }) => input.type === "put");
   const { key } = (lost ?? first)[0]!.input;
@@ -93,8 +106,9 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     ...sizeNotes(ofKey.filter(({ value }) => words.has(value ?? ""))),
     ...(isReadThere ? [`this was read in the final check, through S${promoted!.server}`] : []),
   ];
+  const loss = contradicting.some(({ value }) => value === "") ? lostDelete : lostWrite;
   return {
-    ...(lost ? lostWrite : withFormer(notLinearizable, "staleRead", healed[0] && lostWrite)),
+    ...(lost ? loss : withFormer(notLinearizable, "staleRead", healed[0] && lostWrite)),
     reason: example.sentence,
     observed: { value: key },
     rejectedCalls: contradicting,
@@ -137,7 +151,7 @@ function repeatedWriteNotes(ofKey: readonly ClientCall[]): string[] {
   const done = ofKey.filter(({ end }) => end?.outcome === "done");
   for (const write of ofKey) {
     const reads = done.filter(({ value, end }) => value === undefined && end!.text === write.value);
-    if (reads.length < 2) continue;
+    if (reads.length < 2 || !write.value) continue;
     const pendingUntilMs = write.end?.outcome === "done" ? write.end.atMs : Infinity;
     const between = done.find(
       ({ value, callMs, end }) =>

@@ -25,7 +25,7 @@ const serversProfile: ScheduleProfile = {
 /** Stands in for the user's system before the trial run. Its plans have all kinds of steps. */
 const placeholderSystem = {
   ...{ servers: 5, electionMs: 1000, recoveryMs: 0, hasStaleReads: false },
-  methods: ["Transfer", "LargeValueSize", ...Object.keys(membershipChanges)],
+  methods: ["Transfer", "Delete", "LargeValueSize", ...Object.keys(membershipChanges)],
   actions: ["snapshot"],
   workloads: ["watch"],
   hasHooks: true,

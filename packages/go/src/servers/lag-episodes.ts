@@ -1,14 +1,40 @@
 // The episodes in which a follower falls behind and returns. Times are in election timeouts.
-import { recover, type Swarm } from "./episodes.ts";
+import { type Episode, recover, type Swarm } from "./episodes.ts";
 import { type Fault, isolation, minorityKill, pause } from "./faults.ts";
 import { forceSnapshots } from "./snapshot-plans.ts";
 import type { ClusterWriter } from "./writer.ts";
 
 /** A follower falls behind the leader's snapshot, and crashes while it installs that snapshot. */
 export function crashInSnapshot(w: ClusterWriter, swarm: Swarm): void {
+  const victim = fallBehindSnapshot(w);
+  w.setLoad(w.pick(swarm.gapsMs));
+  if (w.chance(50)) w.add("killAtWrite", victim, w.logUniformInt(2, 24));
+  else w.add("killAtSync", victim, w.logUniformInt(1, 8));
+  w.add("heal").wait(3, 6);
+}
+
+/**
+ * The same with a library, which shows when the installation begins. A second installation would
+ * replace whatever the first has left behind, so another leader mostly takes over and sends entries.
+ */
+export function crashInRestore(outage: "kill" | "powerOff"): Episode {
+  return (w) => {
+    w.endFaults();
+    const victim = fallBehindSnapshot(w);
+    w.add("heal");
+    // Storing the snapshot takes about a dozen calls, and most restores of a small state take fewer.
+    if (w.chance(35)) w.add(`${outage}InInstall`, victim, 1 + w.below(24));
+    else w.add(`${outage}InRestore`, victim, w.logUniformInt(1, w.pick([1, 4, 16])));
+    if (w.chance(85)) w.add("isolate", "L").add("start", victim).add("successor").wait(2, 3);
+    w.add("start", victim).add("heal").wait(2, 3);
+  };
+}
+
+/** Isolates a follower until it needs a snapshot, and returns its role. */
+function fallBehindSnapshot(w: ClusterWriter): string {
   const victim = w.follower();
   w.setLoad(0);
-  w.add("isolate", victim);
+  w.add("isolate", victim).outdateKeys();
   for (let round = w.logUniformInt(1, 3); round > 0; round--)
     w.add("write", "L", w.logUniformInt(24, 96)).wait(0.5, 1);
   w.growState();
@@ -16,10 +42,7 @@ export function crashInSnapshot(w: ClusterWriter, swarm: Swarm): void {
   forceSnapshots(w, victim);
   // Otherwise TCP would deliver the missed entries, and no snapshot would be needed.
   w.add("reset", victim, "all");
-  w.setLoad(w.pick(swarm.gapsMs));
-  if (w.chance(50)) w.add("killAtWrite", victim, w.logUniformInt(2, 24));
-  else w.add("killAtSync", victim, w.logUniformInt(1, 8));
-  w.add("heal").wait(3, 6);
+  return victim;
 }
 
 /**
@@ -35,6 +58,7 @@ export function catchUp(w: ClusterWriter, swarm: Swarm): void {
       w.wait(0.5, 2);
     }
   if (swarm.changes.length === 0 || w.chance(50)) {
+    w.outdateKeys();
     for (let count = w.logUniformInt(1, 3); count > 0; count--)
       w.add("write", "L", w.logUniformInt(24, 96)).wait(0.5, 1);
     w.growState();

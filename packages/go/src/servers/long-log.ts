@@ -39,7 +39,7 @@ function lagBehind(w: ClusterWriter, victim: string, writes: number): void {
   const earlyWrites = Math.round(share * writes);
   w.add("fill", earlyWrites);
   const endSteps = w.pick([isolation, pause, mayKill ? minorityKill : isolation]).inject(w, victim);
-  w.add("overwrite", "L");
+  w.outdateKeys();
   growAndFill(w, writes - earlyWrites);
   forceSnapshots(w, victim);
   // The leader must then send a snapshot that it has loaded from its disk.

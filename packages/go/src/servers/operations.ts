@@ -27,7 +27,7 @@ type Meaning = Pick<Operation, "call" | "access" | "key" | "value">;
 
 function meaningOf({ key, value }: ClientCall): Meaning {
   if (value === undefined) return { call: `Get(${key})`, access: "read", key };
-  return { call: `Put(${key}, ${value})`, access: "put", key, value };
+  return { call: value ? `Put(${key}, ${value})` : `Delete(${key})`, access: "put", key, value };
 }
 
 /** A hand-written Raft reports its role with every change of its state. */

@@ -9,6 +9,8 @@ import type { ServiceLog } from "./service-log.ts";
 export interface RaftRunChecks {
   /** Reports whether an invariant is violated so far. */
   isViolated(): boolean;
+  /** What a library's events have shown up to the latest call of `isViolated`. */
+  soFar?(): RaftRun | undefined;
   /** Returns undefined if no server has hooks. Advances `sequence` up to the first violation. */
   finish(sequence: EventSequence): RaftRun | undefined;
   /** Call it when the checks and the sequence of a recorded run are finished. */

@@ -21,8 +21,8 @@ import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
 import { EventSequence } from "./event-sequence.ts";
 import type { FailureHints } from "./failure.ts";
 import { faultsInForce } from "./faults-in-force.ts";
-import { type Formation, formationOf, withFormationNotes } from "./formation.ts";
-import { withKnownBug } from "./libraries/known-bugs.ts";
+import { differentMembers, type Formation, formationOf, withFormationNotes } from "./formation.ts";
+import { stalledServer, withKnownBug } from "./libraries/known-bugs.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { LibraryRunChecks } from "./libraries/run-checks.ts";
 import { serviceEventsOf } from "./libraries/service.ts";
@@ -151,6 +151,10 @@ export function serversReader(
   return {
     ...(isLongPlan(plan) && { progress: () => servedCalls }),
     isDecided: () => invariants.isViolated(),
+    ...(plan?.includes("endAtKnownStall") && {
+      stalledServer: (nowMs) =>
+        stalledServer({ record: recorder.record, reports }, () => invariants.soFar?.(), nowMs),
+    }),
     note: (part, virtualMs, event = 0) =>
       (machines.owns(part) ? machines : (timeline ?? prints)).add(part, virtualMs, event),
     noteHasSourcePaths: (part) => machines.owns(part),
@@ -197,7 +201,10 @@ export function serversReader(
           isTrial: true,
         };
         const setUp = judge(trialCheckers, trial);
-        const blackBox = checkRace(trial) ?? setUp;
+        // Like a data race, this is a bug that does not keep the tests from running.
+        const founding = setUp.failure ? undefined : differentMembers(record, reports);
+        const blackBox =
+          checkRace(trial) ?? (founding ? { outcome: "fail" as const, failure: founding } : setUp);
         const found = judge(checkers, {
           blackBox,
           raftRun: undefined,

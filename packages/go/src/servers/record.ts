@@ -9,6 +9,8 @@ export interface System {
   readonly longLogWrites?: number;
   /** Whether restarting all servers fails because they have stores in memory. */
   readonly failsRestart?: boolean;
+  /** Whether the user accepts the library's known bug that stalls a server in a busy loop. */
+  readonly acceptsStall?: boolean;
   readonly methods: readonly string[];
   readonly actions: readonly string[];
   readonly workloads?: readonly string[];
@@ -52,6 +54,7 @@ export type ClusterReport =
       value?: string,
       bytes?: number,
     ]
+  | readonly ["cluster", "recoveryMs", number]
   | readonly ["cluster", "tooLong", bytes: number, error: string]
   | readonly ["cluster", "workload" | "checkedOnce", name: string]
   | readonly ["cluster", "invoke", id: number, server: number, workload: string]
@@ -79,7 +82,10 @@ export interface DriverCall {
 
 export interface ClientCall extends DriverCall {
   readonly key: string;
-  /** The name of the value, such as `v12`, which a long value begins with. Undefined for a read. */
+  /**
+   * The name of the value, such as `v12`, which a long value begins with. Empty for a delete, and
+   * undefined for a read.
+   */
   readonly value: string | undefined;
   /** The size of the whole value. */
   readonly bytes?: number | undefined;
@@ -245,6 +251,9 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
   switch (report[1]) {
     case "system":
       record.system = report[2];
+      break;
+    case "recoveryMs":
+      record.system = { ...record.system!, recoveryMs: report[2] };
       break;
     case "replica":
       record.replicas = [...(record.replicas ?? []), report[2]];

@@ -35,7 +35,7 @@ function failStart(w: ClusterWriter, outage: Outage): void {
  */
 function failInstallation(w: ClusterWriter, outage: Outage): void {
   const victim = w.follower();
-  w.add("isolate", victim).add("overwrite", "L");
+  w.add("isolate", victim).outdateKeys();
   w.add("write", "L", w.logUniformInt(16, 64)).wait(0.5, 1);
   for (const action of w.subset(w.system.actions)) w.add("do", action, "L").wait(0.2, 0.5);
   if (w.system.snapshots === "forced") w.add("snapshot", "L", w.logUniformInt(2, 4)).wait(1, 1.5);

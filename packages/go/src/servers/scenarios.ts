@@ -11,13 +11,14 @@ import {
   damagedDisk,
   type Episode,
   faultyMinority,
+  longOutage,
   rolling,
   shutDown,
   thenMinorityDown,
   underFaults,
 } from "./episodes.ts";
 import * as faults from "./faults.ts";
-import { catchUp, crashInSnapshot, staleConfiguration } from "./lag-episodes.ts";
+import { catchUp, crashInRestore, crashInSnapshot, staleConfiguration } from "./lag-episodes.ts";
 import { writeLongLog } from "./long-log.ts";
 import { failedRestore } from "./restore-episodes.ts";
 import type { ClusterWriter } from "./writer.ts";
@@ -45,6 +46,8 @@ export interface ClusterScenario {
   readonly script?: (w: ClusterWriter) => void;
   /** Default: `underFaults`. */
   readonly episodes?: readonly Episode[];
+  /** Replaces the last episode in so many percent of the plans, if the servers have hooks. */
+  readonly ending?: { readonly episode: Episode; readonly percent: number };
   /** The number of episodes in a plan. Default: 3. */
   readonly rounds?: number;
   /** A step that changes the rules for the whole plan. */
@@ -70,6 +73,7 @@ const leaderChanges = [staleLeader, staleLeader, leaderChurn, readAtNewLeader];
 const powerLoss = {
   primary: [faults.powerOff, faults.powerOffAt],
   secondary: [isolation, stalledDisk],
+  ending: { episode: crashInRestore("powerOff"), percent: 35 },
 };
 const scriptedScenario = (episode: Episode) => ({
   episodes: [episode],
@@ -143,6 +147,13 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
     title: "kills at a write or sync",
     primary: crashPoints,
     secondary: [isolation, pause, kill],
+    ending: { episode: crashInRestore("kill"), percent: 35 },
+  },
+  TestClusterLongOutages: {
+    title: "servers that return after minutes",
+    verbs: ["outage"],
+    episodes: [longOutage],
+    rounds: 1,
   },
   TestClusterStalledDisks: { title: "blocked disks", primary: [stalledDisk] },
   TestClusterPowerLoss: { title: "power loss", ...powerLoss },
@@ -189,7 +200,8 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   TestClusterSnapshotCrashes: {
     title: "crashes while a snapshot is being installed",
     ...scriptedScenario(crashInSnapshot),
-    verbs: ["killAtWrite", "killAtSync"],
+    ending: { episode: crashInRestore("kill"), percent: 100 },
+    verbs: ["killAtWrite", "killAtSync", "killInInstall", "killInRestore"],
   },
   TestClusterOverlappingChanges: {
     title: "overlapping membership changes during leader churn",

@@ -26,8 +26,7 @@ export function snapshotOpening(test: string, seed: string, system: System): rea
     return w.steps;
   }
   const lagging = w.follower();
-  // Its Restore must both replace a value and add keys.
-  w.add("isolate", lagging).add("overwrite", "L");
+  w.add("isolate", lagging).outdateKeys();
   w.add("write", "L", w.logUniformInt(8, 16)).wait(0.5, 1);
   forceSnapshots(w, lagging);
   // Otherwise TCP would deliver the missed entries.

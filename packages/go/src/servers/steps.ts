@@ -38,6 +38,12 @@ const generalSteps = {
     describe: (size) => `start ${size} server${size === "1" ? "" : "s"}; call the leader L`,
   },
   wait: { isAdditive: true, values: [msRange], describe: (time) => `wait ${time} ms` },
+  outage: {
+    isAdditive: true,
+    shrinksCount: true,
+    values: [[1, 86_400]],
+    describe: (time) => `let ${time} s pass, and allow that much longer for recovery`,
+  },
   leader: { part: "episode", values: [], describe: () => "wait for a leader, and call it L" },
   successor: { values: [], describe: () => "wait until a server other than L is the leader" },
   load: {
@@ -104,6 +110,14 @@ const generalSteps = {
     values: oneSet,
     describe: (set) => `write to ${set} under the key of the latest acknowledged write`,
   },
+  delete: {
+    part: "request",
+    shrinksCount: true,
+    values: setAndCount,
+    describe: (set, count) =>
+      `delete ${count === "1" ? "the oldest key" : `the ${count} oldest keys`} through ${set}`,
+    method: "Delete",
+  },
   read: { part: "request", values: oneSet, describe: (set) => `send one read to ${set}` },
   workload: {
     part: "setting",
@@ -133,6 +147,11 @@ const generalSteps = {
     part: "setting",
     values: [],
     describe: () => "once the cluster has recovered, all servers will be killed and restarted",
+  },
+  endAtKnownStall: {
+    part: "setting",
+    values: [],
+    describe: () => "the final checks end early if a known bug of the library stalls a server",
   },
   heal: { values: [], describe: () => "heal all faults of links and messages" },
   start: { values: oneSet, describe: (set) => `start ${set}, if down` },
@@ -203,5 +222,5 @@ export const clusterLanguage: Language<ClusterStepDefinition> = {
 export const countedVerbs: readonly string[] = [
   ...Object.keys(faultSteps),
   ...["transfer", "add", "addLearner", "promote", "remove", "progress", "shutDown", "snapshot"],
-  ...["fill", "grow", "readAll"],
+  ...["fill", "grow", "readAll", "outage", "delete"],
 ];

@@ -10,6 +10,7 @@ export {
 } from "./coverage.ts";
 export { failsUnderOtherLeader } from "./history.ts";
 export type { BinaryFacts } from "./libraries/instrumentation.ts";
+export { knownBugsInModule, knownBugsWith, stallingBug } from "./libraries/known-bugs.ts";
 export { shownLine } from "./log-lines.ts";
 export {
   announcedInvariants,

@@ -72,6 +72,12 @@ export class ClusterWriter extends StepWriter<string> {
       this.add("writeLarge", "L", this.logUniformInt(4, 32)).wait(0.5, 1);
   }
 
+  /** Changes and deletes what a lagging server has, so that its Restore must replace its state. */
+  outdateKeys(): this {
+    this.add("overwrite", "L");
+    return this.has("Delete") ? this.add("delete", "L", 2) : this;
+  }
+
   /** Adds a step that begins to add a server. */
   addServer(verb: "add" | "addLearner"): void {
     this.add(verb);

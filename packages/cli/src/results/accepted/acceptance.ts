@@ -126,6 +126,8 @@ export class FailureAcceptance {
     const countsIn = counterOf(rowsOf(tally));
     return this.entries.flatMap((entry): UnusedEntries => {
       const { failed, total } = countsIn(entry);
+      // A library's bug is rare in each test, and its entry matches nothing else.
+      if (entry.knownBug !== undefined) return [];
       if (total > 0) return failed === 0 ? [{ entry, runs: total }] : [];
       return deleted?.has(entry) ? [{ entry, runs: undefined }] : [];
     });

@@ -23,6 +23,8 @@ import {
   whyUnacceptable,
 } from "./matching.ts";
 
+type NamedBug = Omit<Diagnosis, "runs">;
+
 /**
  * Returns the existing entries in their order, followed by new ones. Prints a line for each change.
  * A known bug gets one entry for all its symptoms, and a symptom only for its undiagnosed runs.
@@ -99,6 +101,18 @@ export function withFailuresOf(
 /** A known bug can fail any test. */
 const allTests = "Test*";
 
+/** Adds an entry for each of these bugs that has none for all tests. */
+export function withKnownBugs(
+  before: readonly AcceptedFailure[],
+  bugs: readonly NamedBug[],
+  reason: string | undefined,
+  print: (line: string) => void,
+): readonly AcceptedFailure[] {
+  const isNew = ({ name }: NamedBug) =>
+    !before.some(({ knownBug, test }) => knownBug === name && test === allTests);
+  return [...before, ...bugs.filter(isNew).map((bug) => knownBugEntry(bug, reason, print))];
+}
+
 /** Adds an entry for one known bug. Throws UserError unless a run was diagnosed as that bug. */
 export function withKnownBug(
   before: readonly AcceptedFailure[],
@@ -114,12 +128,11 @@ export function withKnownBug(
     const advice = names ? `choose among ${names}` : "they have none, so leave out --known-bug";
     throw new UserError(`accept: these results have no known bug '${name}'; ${advice}`);
   }
-  if (before.some(({ knownBug, test }) => knownBug === name && test === allTests)) return before;
-  return [...before, knownBugEntry(bug, reason, print)];
+  return withKnownBugs(before, [bug], reason, print);
 }
 
 function knownBugEntry(
-  { name, library, summary }: Diagnosis,
+  { name, library, summary }: NamedBug,
   reason: string | undefined,
   print: (line: string) => void,
 ): AcceptedFailure {

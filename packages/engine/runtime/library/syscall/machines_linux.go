@@ -232,6 +232,9 @@ const (
 	// All that change a file or a folder.
 	RaftStressWrites RaftStressCalls = 1 << iota
 	RaftStressSyncs
+	// These stand for both kinds, from the moment that a Raft library names in RaftStressReach.
+	RaftStressInInstall
+	RaftStressInRestore
 )
 
 // RaftStressCrashAt kills the processes of a machine just before the nth of their next calls of
@@ -254,6 +257,22 @@ func raftStressMayCrash(call RaftStressCalls) {
 		RaftStressPowerOff(raftStressOwnMachine)
 	} else if m.callsLeft == 0 {
 		RaftStressSignal(raftStressOwnMachine, SIGKILL)
+	}
+}
+
+// RaftStressReach starts counting calls, if this process is to crash after such a moment.
+func RaftStressReach(moments RaftStressCalls) {
+	if m := raftStressOwn(); m.crashCalls&moments != 0 {
+		m.crashCalls |= RaftStressWrites | RaftStressSyncs
+	}
+}
+
+// RaftStressEndRestore crashes a process that has made fewer calls than RaftStressReach counts.
+func RaftStressEndRestore() {
+	if m := raftStressOwn(); m.callsLeft > 0 && m.crashCalls >= RaftStressInInstall &&
+		m.crashCalls&RaftStressWrites != 0 {
+		m.callsLeft = 1
+		raftStressMayCrash(RaftStressWrites)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"syscall"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
@@ -151,6 +152,8 @@ func (l *raftLog) raftStressRestore(snapshot any) {
 		index, term := raftStressSnapshotEnd(snapshot)
 		raftStressReport(raftStressKindSnapshot, index, term)
 		raftStressEndLog(index)
+		// The application stores and restores the snapshot out of the library's sight.
+		syscall.RaftStressReach(syscall.RaftStressInInstall | syscall.RaftStressInRestore)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"io"
 	"reflect"
 	"runtime"
+	"syscall"
 )
 
 // The site of the method that gets the entries.
@@ -53,14 +54,18 @@ func (s raftStressRestorer) Restore(source io.ReadCloser) error {
 	})
 	raftStressReportAt(site, raftStressKindRestoring, s.index, uint64(s.size)&raftStressMaxNumber)
 	raftStressReadMachine(s.FSM, "restore", s.index, site)
+	syscall.RaftStressReach(syscall.RaftStressInRestore)
 	if err := s.FSM.Restore(source); err != nil {
 		raftStressReportAt(site, raftStressKindRestoreFailed, raftStressBytes(err.Error())...)
 		return err
 	}
 	raftStressReadMachine(s.FSM, "return", s.index, site)
 	raftStressReportAt(site, raftStressKindRestored)
+	syscall.RaftStressEndRestore()
 	return nil
 }
+
+func raftStressBeginInstall() { syscall.RaftStressReach(syscall.RaftStressInInstall) }
 
 func raftStressFindApply(fsm FSM) {
 	raftStressApplySite = raftStressMethodSite(fsm, func(typ reflect.Type) (reflect.Method, bool) {

@@ -25,6 +25,7 @@ const edits: Changes[string] = {
   "(r *Raft) setLatestConfiguration": { begin: "defer r.raftStressMembers()" },
   "(r *Raft) processRPC(rpc)": { begin: "r.raftStressHandle(rpc)" },
   "(r *Raft) processHeartbeat(rpc)": { begin: "r.raftStressHandle(rpc)" },
+  "(r *Raft) installSnapshot": { begin: "raftStressBeginInstall()" },
   "(r *RPC) Respond(resp, err)": { begin: "raftStressRespond(r, resp, err)" },
   "(r *Raft) pipelineDecode": { from: "ready.Response()", to: "raftStressPipelined(p, ready)" },
   "(r *Raft) ApplyLog(log, timeout)": { begin: "raftStressProposing(log.Data)" },

@@ -27,6 +27,9 @@ interface Signature extends Omit<KnownBug, "library"> {
   note?(run: FailedRun): string;
 }
 
+/** This bug keeps two servers busy until the time for recovery is over. */
+export const stallingBug = "hashicorp-raft-compacted-entry";
+
 const signatures: readonly Signature[] = [
   {
     name: "hashicorp-raft-torn-vote",
@@ -80,11 +83,47 @@ const signatures: readonly Signature[] = [
     matches: hasSkippedSnapshot,
   },
   {
-    name: "hashicorp-raft-compacted-entry",
+    name: stallingBug,
     summary: "a follower rejects entries that follow one which it has compacted",
-    matches: (run) => awaitedServers(run).some((server) => rejectsCompacted(server, run)),
+    matches: (run) =>
+      awaitedServers(run).some((server) =>
+        rejectsCompacted(server, run.raftRun!, middleOfLastCheck(run.record)),
+      ),
   },
 ];
+
+const knownBugs = signatures.map(({ name, summary }) => ({
+  name,
+  library: hashicorp.name,
+  summary,
+}));
+
+/** Returns all known bugs of the libraries that these bugs are in. */
+export function knownBugsWith(names: readonly string[]): typeof knownBugs {
+  return knownBugs.some(({ name }) => names.includes(name)) ? knownBugs : [];
+}
+
+/** Returns the known bugs of the libraries that the text of a go.mod file requires. */
+export function knownBugsInModule(goMod: string): typeof knownBugs {
+  const [, minor] = /github\.com\/hashicorp\/raft\s+v1\.(\d+)/.exec(goMod) ?? [];
+  return Number(minor) <= lastAffectedMinor ? knownBugs : [];
+}
+
+const lastAffectedMinor = 8;
+
+/** Returns a server that `stallingBug` has stalled for much of a final check that is under way. */
+export function stalledServer(
+  run: Pick<FailedRun, "record" | "reports">,
+  raftRunSoFar: () => RaftRun | undefined,
+  nowMs: number,
+): number | undefined {
+  const { healedMs, checkStartMs, system, processes } = run.record;
+  if (healedMs === undefined || nowMs - checkStartMs < 1000 + 10 * system!.electionMs) return;
+  const raftRun = raftRunSoFar();
+  if (raftRun?.library !== hashicorp || hasOtherSuspect({ ...run, raftRun })) return undefined;
+  const sinceMs = (checkStartMs + nowMs) / 2;
+  return [...processes.values()].find((server) => rejectsCompacted(server, raftRun, sinceMs));
+}
 
 export function withKnownBug(run: FailedRun): RunFailure {
   const { failure, raftRun } = run;
@@ -100,7 +139,8 @@ export function withKnownBug(run: FailedRun): RunFailure {
   return { ...failure, ...(explanation && { explanation }), ...(notes && { notes }), knownBug };
 }
 
-function hasOtherSuspect({ raftRun, record, reports }: FailedRun): boolean {
+function hasOtherSuspect(run: Pick<FailedRun, "raftRun" | "record" | "reports">): boolean {
+  const { raftRun, record, reports } = run;
   const hasSoundStores = raftRun!.serversWithLostState?.length === 0 && record.damages.length === 0;
   const hasFailedRestore = serviceEventsOf(reports).some(
     (event) => event.kind === "restore" && isOwnError(event.result?.error),
@@ -198,17 +238,17 @@ function awaitedServers({ failure, record }: FailedRun): readonly number[] {
 }
 
 /** Reports whether a server ends up accepting no entries, not even after one in its snapshot. */
-function rejectsCompacted(server: number, { record, raftRun }: FailedRun): boolean {
+function rejectsCompacted(server: number, { history }: RaftRun, sinceMs: number): boolean {
   let snapshotIndex = 0;
   let isRejecting = false;
   const requests = new Map<number, { term: number; prevLogIndex: number }>();
-  for (const { event, report } of raftRun!.history!) {
+  for (const { event, report } of history!) {
     if (event.type === "requestSent" && event.message.type === "AppendEntries")
       requests.set(event.call, event.message);
     if (event.server !== server) continue;
     if (event.type === "started") snapshotIndex = event.state!.snapshot.index;
     if (event.type === "snapshot") snapshotIndex = event.index;
-    if (event.type !== "replySent" || report.atMs < middleOfLastCheck(record)) continue;
+    if (event.type !== "replySent" || report.atMs < sinceMs) continue;
     const request = requests.get(event.call);
     if (request === undefined || request.term !== event.message.term) continue;
     if (event.message.success) return false;

@@ -14,6 +14,11 @@ import { serviceLogOf } from "./service-log.ts";
 import { statesOf } from "./states.ts";
 import { type ReportedEvent, ReportTranslation } from "./translation.ts";
 
+export function libraryOf({ all }: LibraryReports): Library | undefined {
+  const boot = all.find(({ kind }) => kind === reportKinds.boot);
+  return boot && libraries[boot.values[0]!];
+}
+
 /** One pass over the events, up to the first violation. */
 class CheckPass {
   readonly translation: ReportTranslation;
@@ -104,8 +109,12 @@ export class LibraryRunChecks implements RaftRunChecks {
     return this.#reports.isClosed;
   }
 
+  soFar(): RaftRun | undefined {
+    return this.#pass?.result(this.#reports.isFull);
+  }
+
   finish(sequence: EventSequence): RaftRun | undefined {
-    const library = this.#library();
+    const library = libraryOf(this.#reports);
     if (library === undefined) return undefined;
     if (!sequence.recording) this.#check();
     // Events that are shown need the numbers of the sequence, which exists only now.
@@ -125,13 +134,8 @@ export class LibraryRunChecks implements RaftRunChecks {
     return this.#pass.serviceLog(sequence, this.#reports.isFull);
   }
 
-  #library(): Library | undefined {
-    const boot = this.#reports.all.find(({ kind }) => kind === reportKinds.boot);
-    return boot && libraries[boot.values[0]!];
-  }
-
   #check(sequence?: EventSequence): void {
-    const library = this.#library();
+    const library = libraryOf(this.#reports);
     if (library === undefined || this.#internalError !== undefined) return;
     try {
       if (sequence || !this.#pass?.translation.extend(this.#reports.all))

@@ -9,6 +9,7 @@ import {
 import {
   announcedInvariants,
   readingLines,
+  stallingBug,
   unusedNameLines,
 } from "@raft-stress/go/cluster-verdict";
 import { invariantKeys } from "@raft-stress/results";
@@ -58,7 +59,8 @@ export class ClusterRuns {
       });
       if (options.workloads !== undefined) checkWorkloads(options.workloads, file, trial.system);
       const workloads = trial.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
-      const system = { ...trial.system, workloads: workloads ?? [] };
+      const acceptsStall = opened.acceptance?.entries.some((it) => it.knownBug === stallingBug);
+      const system = { ...trial.system, workloads: workloads ?? [], acceptsStall: !!acceptsStall };
       runner.learn({ ...trial, system });
       if (options.plan !== undefined) return trial;
       const warning = await restartWarning({ ...trials, test }, system.servers);

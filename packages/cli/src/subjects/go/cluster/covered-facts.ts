@@ -42,6 +42,7 @@ export function coveredFacts(
   }
   const lacks = (method: string) => cluster?.system?.methods.includes(method) === false;
   if (cluster?.system?.hasStaleReads) limits.push("linearizable reads, because of StaleReads");
+  if (lacks("Delete")) limits.push("deleted keys (define Delete)");
   if (lacks("State") && !replicas?.compared.length)
     checksOff.push("comparing replicas (define State)");
   else if (!lacks("State") && cluster?.hasHashes === false)

@@ -231,7 +231,7 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
   const interventions = interventionLines(failure, run);
   const ofFollower = failure.notes?.filter((note) => note.includes("a follower of")) ?? [];
   // Omit the servers' last log lines here, because they are from long after the wrong read.
-  if (id?.check === "linearizability" || id?.check === "lost-write")
+  if (["linearizability", "lost-write", "lost-delete"].includes(`${id?.check}`))
     return [
       `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
       ...[...reason.split("\n"), ...ofFollower].map((line) => `  ${line}`),
