@@ -120,6 +120,7 @@ export async function runPass(
       const hasExactTimers = /^2[A-D]$/.test(test.part) && schedule === undefined;
       notes = [...unansweredCalls(simulation), ...(hasExactTimers ? slowTimerNotes(cluster) : [])];
     }
+    if (error !== undefined) notes = [...cluster.network.addresses.notes(), ...notes];
     if (test.service !== undefined && isRunError(error))
       notes = [...layerNotes(error, cluster), ...notes];
     if (lab.userScript !== undefined && isRunError(error))

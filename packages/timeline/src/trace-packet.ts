@@ -51,8 +51,16 @@ export function tracePacket(
   });
 }
 
-/** Removes the envelope that `adapter.call()` adds to a request and its reply. */
+/** Returns the body of an HTTP message, after its path or a status other than 200. */
+function httpContent({ url, status, body }: Readonly<Record<string, unknown>>): object {
+  const isRecord = typeof body === "object" && !ArrayBuffer.isView(body);
+  const start = url === undefined ? status !== 200 && { status } : { url };
+  return { ...start, ...(isRecord ? body : body !== "" && { body }) };
+}
+
+/** Removes the envelope that `adapter.call()` or HTTP adds to a request and its reply. */
 export function unwrapped(method: string, value: unknown): unknown {
+  if (method === "HTTP" && "headers" in Object(value)) return httpContent(Object(value));
   const isWrapped = method === "Call" && Object.keys(value ?? {}).join() === "from,message";
   return isWrapped ? (value as { readonly message: unknown }).message : value;
 }

@@ -11,6 +11,7 @@ import { ApplyChannel, adaptedPosition } from "./apply-channel.ts";
 import type { SimCluster } from "./cluster.ts";
 import { environmentOf } from "./environment.ts";
 import { FileDisk } from "./file-disk.ts";
+import { HttpPorts } from "./http-ports.ts";
 import type { Machine, ServerIncarnation } from "./machine.ts";
 import { recover } from "./recovery.ts";
 import { startService } from "./service.ts";
@@ -34,6 +35,8 @@ export function bootServer(
     () => simulation.random.stream(randomKeys.ambient, server, boot),
     incarnation.fileDisk,
   );
+  const ports = new HttpPorts(cluster.network, incarnation, machine.ends);
+  simulation.hosts[server].network = ports;
   simulation.runAs(server);
   const startRaft = (applier: Applier) => {
     incarnation.applier = applier;
@@ -44,6 +47,7 @@ export function bootServer(
       throw ImplementationError.of(server, "MakeRaft", thrown);
     }
     cluster.hasOwnSnapshots = incarnation.raft.snapshotSupport === "own";
+    cluster.network.addresses.booted(incarnation.raft);
     cluster.network.reader.booted(incarnation.raft);
     if (incarnation.alive) cluster.monitor?.booted(server, incarnation.raft, applier.lastApplied);
   };
@@ -57,6 +61,7 @@ export function bootServer(
     incarnation.service?.handlers,
   );
   networkServer.isConnected = false;
+  networkServer.http = ports;
   cluster.network.addServer(server, networkServer);
 }
 

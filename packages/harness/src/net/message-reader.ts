@@ -1,10 +1,13 @@
 import { inspect } from "node:util";
+import { isReply } from "@raft-stress/checks/invariants";
 import type { Raft, RaftMessage, RaftRequest } from "@raft-stress/raft/api";
 import { showValue } from "@raft-stress/timeline/trace-packet";
 import { ImplementationError } from "../sim/errors.ts";
+import { type HttpRequest, type HttpResponse, httpMethod } from "../sim/host-network.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import { buildMessage, wideInteger } from "./raft-message.ts";
-import { meaningOf, recognize, recognizeResult } from "./recognize.ts";
+import { meaningOf, type Recognized, recognize, recognizeResult } from "./recognize.ts";
+import { recognizeHttpRequest, recognizeHttpResponse } from "./recognize-http.ts";
 
 /** One characteristic field of each RPC in the paper, in both capitalizations. */
 const paperFields: Readonly<Record<string, readonly [string, string]>> = {
@@ -27,6 +30,8 @@ export class MessageReader {
   private onlyMethod: string | undefined = undefined;
   /** Undefined until the first RequestVote, and false after the first entries. */
   private votesCountFromZero: boolean | undefined = undefined;
+  /** Whether a reply was sent as an HTTP request of its own. */
+  private hasSeparateReplies = false;
   private readonly waiting: (() => void)[] = [];
   /** The first message with each problem, so that a harmless one cannot hide a missing field. */
   readonly unreadable: UnreadableMessage[] = [];
@@ -89,16 +94,23 @@ export class MessageReader {
     request?: RaftRequest,
   ): RaftMessage | undefined {
     const translated = this.hasOwnTranslation ? this.translate(sender, value, method) : undefined;
-    const isOnlyMethod = method === this.onlyMethod;
-    const read =
-      translated ??
-      (request ? recognizeResult(value, request) : recognize(value, method, isOnlyMethod));
+    const read = translated ?? this.recognize(value, method, request);
     if (typeof read === "object") {
+      if (method === httpMethod && !request && isReply(read)) this.hasSeparateReplies = true;
       if (this.hasOwnTranslation) this.checkNumbering(sender, read, translated !== undefined);
       return read;
     }
     this.noteUnreadable(read ?? "", method, value);
     return undefined;
+  }
+
+  private recognize(value: unknown, method: string, request?: RaftRequest): Recognized {
+    if (method === httpMethod)
+      return request
+        ? recognizeHttpResponse(value as HttpResponse, request, this.hasSeparateReplies)
+        : recognizeHttpRequest(value as HttpRequest);
+    if (request) return recognizeResult(value, request);
+    return recognize(value, method, method === this.onlyMethod);
   }
 
   private noteUnreadable(problem: string, method: string, value: unknown): void {

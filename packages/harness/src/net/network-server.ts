@@ -1,4 +1,5 @@
 import { ImplementationError } from "../sim/errors.ts";
+import { type HttpListener, type HttpRequest, httpMethod } from "../sim/host-network.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
 import type { Method } from "./methods.ts";
 
@@ -15,6 +16,8 @@ export class NetworkServer {
   dispatched = 0;
   /** Whether the server is connected, so that late requests reach it. */
   isConnected = true;
+  /** Handles the requests of `fetch` and `node:http`. */
+  http: { readonly serve: HttpListener } | undefined = undefined;
 
   constructor(incarnation: Incarnation, handlers: Handlers, serviceHandlers: Handlers = {}) {
     this.incarnation = incarnation;
@@ -33,7 +36,10 @@ export class NetworkServer {
     // `handlers` may be an instance of a class, but toString and the like are not handlers.
     const handler =
       isInherited && !Object.hasOwn(handlers, handlerName) ? undefined : handlers[handlerName];
-    if (typeof handler !== "function") throw this.noSuchMethod(handlerName, handlers);
+    if (typeof handler !== "function") {
+      if (handlerName === httpMethod && this.http) return this.http.serve(args as HttpRequest);
+      throw this.noSuchMethod(handlerName, handlers);
+    }
     const result =
       from === undefined
         ? handler.call(handlers, args)

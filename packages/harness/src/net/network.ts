@@ -5,6 +5,7 @@ import { randomKeys } from "../sim/random.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import { Call, type Interceptor, ignoreReply, OneWayCall } from "./call.ts";
+import { HttpAddresses } from "./http-addresses.ts";
 import type { Links } from "./links.ts";
 import { MessageReader } from "./message-reader.ts";
 import { type Method, Methods } from "./methods.ts";
@@ -80,6 +81,7 @@ export class Network {
   readonly observer: MessageObserver | undefined;
   readonly reader: MessageReader;
   readonly starting: StartingServers;
+  readonly addresses = new HttpAddresses();
   private readonly servers: (NetworkServer | undefined)[] = [];
   private readonly linksByName = new Map<string, Link>();
   private readonly methods: Methods;

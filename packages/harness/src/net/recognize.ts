@@ -73,7 +73,7 @@ export const meaningOf = cached((name) => {
 });
 
 /** A message; what is wrong with one of its fields; or undefined if its type is not recognized. */
-type Recognized = RaftMessage | string | undefined;
+export type Recognized = RaftMessage | string | undefined;
 
 /** The methods of `env.send` and of the adapter, which carry every type of message. */
 const isGeneralMethod = (method: string) => method === "Message" || method === "Call";

@@ -3,6 +3,7 @@ import { isBuiltin } from "node:module";
 import { keepAsyncContext } from "../sim/async-context.ts";
 import { builtinModule, forbiddenNamespace, frozenCopy, withMembers } from "./forbidden.ts";
 import { fileFunctions, filePromises } from "./fs-module.ts";
+import { httpMembers, lookup } from "./http/modules.ts";
 import { heapResources, monitorEventLoopDelay, PerformanceObserver } from "./idle-machine.ts";
 import { simulatedOs } from "./os.ts";
 import { resolveInProject } from "./project-files.ts";
@@ -116,6 +117,11 @@ export class SimulatedBuiltins {
         return { ...fileFunctions(), promises: this.require("fs/promises") };
       case "fs/promises":
         return filePromises();
+      case "http":
+      case "https":
+        return httpMembers(name);
+      case "dns":
+        return { lookup };
       case "os":
         return simulatedOs;
       case "async_hooks":
@@ -143,7 +149,7 @@ export function simulatedWebCrypto(real: object): object {
 
 /** Globals that have effects outside of the run, or whose results are not repeatable. */
 export const forbiddenGlobals = [
-  "fetch", "WebSocket", "EventSource", "MessageChannel", "BroadcastChannel", "Worker",
+  "WebSocket", "EventSource", "MessageChannel", "BroadcastChannel", "Worker",
   "CompressionStream", "DecompressionStream", "File",
   "PerformanceMark", "localStorage", "sessionStorage", "gc",
 ]; // biome-ignore format: a list

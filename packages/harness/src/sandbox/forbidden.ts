@@ -5,8 +5,11 @@ import { errorOfPackage, wholeStack } from "./package-calls.ts";
 function reasonToRefuse(name: string): string {
   if (/^(new )?fs\./.test(name))
     return "the simulated files do not support it (see raft-stress help typescript-raft)";
-  if (/(?:fetch|request)$/.test(name))
-    return "there are no sockets (raft-stress help typescript-raft has stubs for HTTP)";
+  if (/^(new )?(WebSocket|EventSource|(net|tls|dgram|dns|http2|https?)\.)/.test(name))
+    return (
+      "only fetch and node:http are simulated; replace other transports, such as sockets and " +
+      "gRPC, with adapter.call() or adapter.send() (raft-stress help typescript-raft)"
+    );
   return "its result is not repeatable (only --clock real allows it)";
 }
 
@@ -36,7 +39,7 @@ function isImporting(stack: string): boolean {
 }
 
 /** Fails the run because of a forbidden call. `caller` is the replacement that was called. */
-function refuseCall(name: string, caller: (...args: never[]) => unknown): never {
+export function refuseCall(name: string, caller: (...args: never[]) => unknown): never {
   const [action, reason] = [`called ${name}()`, reasonToRefuse(name)];
   const stack = wholeStack();
   const isProbe = isLoading || isImporting(stack);

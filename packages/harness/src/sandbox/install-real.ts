@@ -8,6 +8,8 @@ import { sandbox } from "../sim/sandbox.ts";
 import { catchUncaughtErrorsPermanently } from "../sim/uncaught-errors.ts";
 import { simulatedConsole, traceStream } from "./console.ts";
 import { builtinModule, withMembers } from "./forbidden.ts";
+import { fetch } from "./http/fetch.ts";
+import { httpMembers } from "./http/modules.ts";
 import type { Ambient } from "./install.ts";
 import { emitterMethods, handlesError } from "./process.ts";
 import { registeringFunctions, removeRegistrations, StorageOfRun } from "./registrations.ts";
@@ -17,9 +19,9 @@ import { schedulerOf, signalAfter, timersPromises } from "./timers-promises.ts";
 
 /**
  * Prepares this thread for runs on the real clock. Servers use Node's real time, randomness and
- * I/O. Their console output is written to their run's trace, and their timers are cancelled when
- * they crash. Errors from code left over from an earlier run are caught, and changes to built-in
- * objects are undone after each run. Cannot be uninstalled.
+ * I/O, except for HTTP. Their console output is written to their run's trace, and their timers are
+ * cancelled when they crash. Errors from code left over from an earlier run are caught, and changes
+ * to built-in objects are undone after each run. Cannot be uninstalled.
  */
 export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluate"> {
   catchUncaughtErrorsPermanently();
@@ -27,7 +29,7 @@ export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluat
   const traceConsole = simulatedConsole(console);
   const promises = timersPromisesOfServers();
   const timers = timersOfServers(promises);
-  for (const [name, value] of Object.entries({ console: traceConsole, ...timers }))
+  for (const [name, value] of Object.entries({ console: traceConsole, fetch, ...timers }))
     define(globalThis, name, { value, writable: true });
   const realSignalAfter = AbortSignal.timeout.bind(AbortSignal);
   define(AbortSignal, "timeout", {
@@ -46,7 +48,11 @@ export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluat
     return shared.restore();
   };
   const requireBuiltin = (name: string): unknown => {
-    switch (name.replace(/^node:/, "")) {
+    const plainName = name.replace(/^node:/, "");
+    switch (plainName) {
+      case "http":
+      case "https":
+        return { ...(builtinModule(name) as object), ...httpMembers(plainName) };
       case "console":
         return traceConsole;
       case "timers":

@@ -13,6 +13,7 @@ import {
   forbiddenFunction,
   withMembers,
 } from "./forbidden.ts";
+import { fetch } from "./http/fetch.ts";
 import { eventLoopUtilization, PerformanceObserver } from "./idle-machine.ts";
 import { handlesError, simulatedProcess } from "./process.ts";
 import { random, resetRandomOutsideServers } from "./randomness.ts";
@@ -98,6 +99,7 @@ function globals(objects: AmbientObjects): Replacement[] {
   const replaced = {
     ...timers,
     queueMicrotask,
+    fetch,
     ...objects,
     ...weakReferences,
     PerformanceObserver,

@@ -1,6 +1,7 @@
 import type { RandomStream } from "@raft-stress/results";
 import { ImplementationError } from "./errors.ts";
 import type { HostDisk } from "./host-disk.ts";
+import type { HostNetwork } from "./host-network.ts";
 import type { Incarnation } from "./sim-event.ts";
 
 /** Sandbox hooks that are called around server code. Undefined if there is no sandbox. */
@@ -55,6 +56,8 @@ export class Host {
   readonly incarnation: Incarnation;
   /** Undefined for a client. */
   readonly disk: HostDisk | undefined;
+  /** Undefined for a client and for a test. */
+  network: HostNetwork | undefined = undefined;
   readonly #makeRandom: () => RandomStream;
   #random: RandomStream | undefined;
 

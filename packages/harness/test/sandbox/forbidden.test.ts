@@ -45,9 +45,12 @@ const moduleCalls: Record<string, [module: string, call: (it: Loose) => unknown]
   "fs.promises.watch() of fs/promises": ["fs/promises", (fs) => fs.watch(".")],
   "net.connect()": ["net", (net) => net.connect(1)],
   "new net.Socket()": ["net", (net) => new net.Socket()],
-  "http.globalAgent.destroy()": ["http", (http) => http.globalAgent.destroy()],
+  "http.request()": ["http", (http) => http.request("http://localhost")],
+  "http2.connect()": ["http2", (http2) => http2.connect("http://localhost")],
+  "tls.connect()": ["tls", (tls) => tls.connect(1)],
+  "dns.promises.lookup()": ["dns", (dns) => dns.promises.lookup("localhost")],
   "dgram.createSocket()": ["dgram", (dgram) => dgram.createSocket("udp4")],
-  "dns.lookup()": ["dns", (dns) => dns.lookup("localhost", () => {})],
+  "dns.lookup()": ["dns", (dns) => dns.lookup("s1", () => {})],
   "child_process.spawn()": ["child_process", (childProcess) => childProcess.spawn("true")],
   "new worker_threads.Worker()": ["worker_threads", (threads) => new threads.Worker("x")],
   "worker_threads.receiveMessageOnPort()": [
@@ -229,6 +232,10 @@ describe("modules", () => {
   test("have only data and repeatable functions of the real ones", async () => {
     const known: Record<string, string[]> = {
       async_hooks: ["AsyncResource"],
+      http: [
+        "IncomingMessage", "OutgoingMessage", "ServerResponse", "validateHeaderName",
+        "validateHeaderValue",
+      ], // biome-ignore format: a list
       module: ["isBuiltin"],
       net: ["isIP", "isIPv4", "isIPv6"],
       os: ["EOL", "arch", "devNull", "endianness", "platform", "type"],

@@ -91,11 +91,11 @@ describe("every global of Node", () => {
       "clearImmediate",
       "WeakRef",
       "FinalizationRegistry",
+      "fetch",
     ],
   ];
   const forbidden = [
     ...[
-      "fetch",
       "WebSocket",
       "EventSource",
       "MessageChannel",
