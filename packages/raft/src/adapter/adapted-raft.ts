@@ -16,15 +16,25 @@ export function adaptedRaft<Id, Message, Entry extends LogEntry>(
   applied: AppliedCommands,
   node: NodeHooks<Id, Message, Entry>,
 ): Raft {
-  for (const name of ["receive", "propose", "state"] as const) {
+  const requireHook = (name: "receive" | "propose" | "state") => {
     if (typeof node[name] !== "function")
       throw new TypeError(`adapter.raft() needs a function ${name}, got ${typeof node[name]}`);
-  }
+  };
+  requireHook("propose");
+  requireHook("state");
+  const receive = (message: Message, from: number) => {
+    requireHook("receive");
+    return node.receive!(message, ids[from]!);
+  };
+  const { hosts = ids } = node;
+  if (!Array.isArray(hosts) || hosts.length !== ids.length)
+    throw new TypeError(`adapter.raft() needs an array of ${ids.length} hosts, got ${hosts}`);
   const inspect = () => viewOf(node, ids, applied);
   return {
     ...optionalMethods(env, ids, node, inspect),
-    // The harness reads this key. A plain name could be a field of a Raft without an adapter.
+    // The harness reads these keys. A plain name could be a field of a Raft without an adapter.
     ...{ [Symbol.for("raft-stress.node")]: node.node },
+    ...{ [Symbol.for("raft-stress.hosts")]: hosts.map(String) },
     inspect,
     start: starter(env, inspect, (command) => node.propose(command)),
     getState() {
@@ -36,12 +46,12 @@ export function adaptedRaft<Id, Message, Entry extends LogEntry>(
     // A crash is not a shutdown: the simulation stops the node's timers and file operations.
     kill() {},
     handlers: {
-      Message: (message: Message, from?: number) => node.receive(message, ids[from!]!),
+      Message: (message: Message, from?: number) => receive(message, from!),
       Call: async ({
         message,
         from,
       }: Envelope<Message>): Promise<Envelope<unknown> | undefined> => {
-        const reply = await node.receive(message, ids[from]!);
+        const reply = await receive(message, from);
         return reply === undefined ? undefined : { from: env.me, message: reply };
       },
     },

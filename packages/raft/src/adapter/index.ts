@@ -1,6 +1,7 @@
 import type { Raft, RaftEnv } from "../api.ts";
 import { adaptedRaft, type Envelope } from "./adapted-raft.ts";
 import { AppliedCommands } from "./applied-commands.ts";
+import { post } from "./post.ts";
 import type { Integer, LogEntry, NodeHooks } from "./types.ts";
 
 export type { RaftEnv, RaftMessage } from "../api.ts";
@@ -19,6 +20,11 @@ export interface Adapter<Id> {
   send(to: Id, message: unknown): void;
   /** Sends a request and resolves to its reply. Rejects if either is lost. */
   call<Reply>(to: Id, message: unknown): Promise<Reply>;
+  /**
+   * Posts JSON to a URL of the node's own HTTP server, as a client does. Resolves to whether the
+   * response has a status of success, so `propose` can return it.
+   */
+  post(url: string, json: unknown): Promise<boolean>;
   /** Applies a committed command. `index` is that of its log entry. Leave no-op entries out. */
   apply(index: Integer, command: unknown): void;
   /** Returns a snapshot of the state machine, which has all commands applied so far. */
@@ -55,6 +61,7 @@ export function createAdapter<Id extends string | number | bigint = string>(
       if (reply === undefined) throw new Error(`no reply from ${to}`);
       return (reply as Envelope<Reply>).message;
     },
+    post,
     apply(index, command) {
       if (!(Number.isSafeInteger(Number(index)) && index >= 1))
         throw new RangeError(`apply(index, command) needs a log index from 1 on, got ${index}`);

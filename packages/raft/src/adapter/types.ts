@@ -33,8 +33,13 @@ export interface NodeMembers<Id> {
 
 /** How the tests reach one node of an existing Raft. */
 export interface NodeHooks<Id, Message, Entry> {
-  /** Handles a message. For one that was sent with `call`, returns the reply or a promise of it. */
-  receive(message: Message, from: Id): unknown;
+  /**
+   * Handles a message of `send` or `call`. For `call`, returns the reply or a promise of it. A node
+   * that uses HTTP does not need it.
+   */
+  receive?(message: Message, from: Id): unknown;
+  /** With HTTP: the host name of each node, in the order of `ids`. Default: the ids. */
+  readonly hosts?: readonly string[] | undefined;
   /**
    * Proposes a command; called only on a leader. It may return a promise, which nothing waits for,
    * or `false` to refuse the command.
@@ -60,6 +65,9 @@ export interface NodeHooks<Id, Message, Entry> {
   transferLeadership?(to: Id): unknown;
   /** What your own tests get from `cluster.node()` and `cluster.call()`. */
   readonly node?: unknown;
-  /** Needed only for messages that raft-stress does not recognize. */
+  /**
+   * Needed only for messages that raft-stress does not recognize. An HTTP request has `method`,
+   * `url`, `headers` and `body`, and a response has `status`, `headers` and `body`.
+   */
   toRaftMessage?(message: Message): RaftMessage | undefined;
 }
