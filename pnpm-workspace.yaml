@@ -25,7 +25,10 @@ publicHoistPattern:
   - "@biomejs/biome"
   - ajv
   - axe-core
+  - axios
+  - express
   - fast-check
+  - fastify
   - knip
   - monocart-coverage-reports
   - playwright-core

@@ -1,5 +1,5 @@
-// The stubs of examples/http and the adapter of docs/guides/typescript-raft.md, with the real axios
-// and Express.
+// Users of 2.0.0 have copied these stubs and this adapter from its manual, so they must keep
+// working with the real axios and Express.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
@@ -9,9 +9,6 @@ import { npmEnvironment } from "../support/npm.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
-
-const page = readFileSync(fileOf("docs/guides/typescript-raft.md"), "utf8");
-const recipe = (name: string) => new RegExp(`^// ${name}\n.*?(?=^\`{3})`, "ms").exec(page)![0];
 
 /** Routes, and requests for them that must end alike with the stubs and with sockets. */
 const probes = `
@@ -66,13 +63,30 @@ const hooks = `
     return { role, term, commitIndex, log, votedFor: adapter.ids[view.votedFor] };
   }`;
 
-describe("the recipes for HTTP", { tags: "ci" }, () => {
+const adapter = `
+  import axios from "axios";
+  import express from "express";
+  import { createAdapter } from "raft-stress/raft/adapter";
+  import { stubAxios, stubExpress, stubFetch } from "./stubs.js";
+
+  export async function makeRaft(env) {
+    const adapter = createAdapter(env, (n) => \`node\${n}\`);
+    stubFetch(adapter, (url) => url.hostname);
+    stubAxios(axios);
+    const receive = stubExpress(express);
+    process.env.NODE_ID = adapter.id;
+    process.env.PEERS = adapter.peers.map((id) => \`http://\${id}\`).join(",");
+    const { node } = await import("./server.js");
+    return adapter.raft({ receive, ${hooks} });
+  }`;
+
+describe("the copied stubs for HTTP", { tags: "ci" }, () => {
   let cwd: string;
   beforeAll(async () => {
     cwd = project({
       "package.json": '{ "type": "module" }',
-      "stubs.js": (await start(["help", "examples/http/stubs.js"])).stdout,
-      "adapter.js": recipe("adapter.js").replace(/\/\*.*\*\//, hooks),
+      "stubs.js": readFileSync(fileOf("packages/cli/test/fixtures/http/stubs.js"), "utf8"),
+      "adapter.js": adapter,
       "server.js": server,
       "probes.js": probes,
       "real.js": `import { app, probe } from "./probes.js";
