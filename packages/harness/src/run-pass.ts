@@ -120,7 +120,10 @@ export async function runPass(
       const hasExactTimers = /^2[A-D]$/.test(test.part) && schedule === undefined;
       notes = [...unansweredCalls(simulation), ...(hasExactTimers ? slowTimerNotes(cluster) : [])];
     }
-    if (error !== undefined) notes = [...cluster.network.addresses.notes(), ...notes];
+    // A wrong address explains the silence that the notes above would blame on timers.
+    const addressNotes = error === undefined ? [] : cluster.network.addresses.notes();
+    if (addressNotes.length > 0)
+      notes = cluster.network.lastCall === 0 ? addressNotes : [...addressNotes, ...notes];
     if (test.service !== undefined && isRunError(error))
       notes = [...layerNotes(error, cluster), ...notes];
     if (lab.userScript !== undefined && isRunError(error))

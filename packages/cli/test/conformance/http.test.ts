@@ -46,6 +46,7 @@ describe("a Raft that uses HTTP", { tags: "ci" }, () => {
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(
       /HTTP requests to raft-\d:8080, .* were refused; the servers listen on 0:8080, 1:8080/,
     );
+    expect(stdout).not.toContain("check the Raft's timers");
   });
 
   it("has the adapter that the guide shows", () => {

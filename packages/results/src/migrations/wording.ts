@@ -27,6 +27,15 @@ const rewordings: readonly (readonly [former: string, current: string])[] = [
         `${name}(): there are no sockets (raft-stress help typescript-raft has stubs for HTTP)`,
       ] as const,
   ),
+  ...["connect", "Connection", "Server", "Socket", "EventSource", "lookup"].map(
+    (ending) =>
+      [
+        `${ending}(): its result is not repeatable (only --clock real allows it)`,
+        `${ending}(): only fetch and node:http are simulated; replace other transports, such as ` +
+          "sockets and gRPC, with adapter.call() or adapter.send() " +
+          "(raft-stress help typescript-raft)",
+      ] as const,
+  ),
 ];
 
 export function inCurrentWords(text: string): string {
