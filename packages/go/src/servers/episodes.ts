@@ -157,23 +157,6 @@ export function damagedDisk(w: ClusterWriter, swarm: Swarm): void {
   underFaults(w, { ...swarm, primary: swarm.secondary });
 }
 
-/**
- * Servers return after minutes, and only then apply entries from before or from the start of the
- * outage. Running servers cost CPU time meanwhile, so most outages are of the whole cluster.
- */
-export function longOutage(w: ClusterWriter, swarm: Swarm): void {
-  w.setLoad(w.pick(swarm.gapsMs));
-  w.add("write", "L", w.burstSize()).wait(1, 2).setLoad(0);
-  if (w.roles.length < 3 || w.chance(75)) {
-    w.add("kill", "all").add("outage", w.logUniformInt(120, 1800));
-  } else {
-    const victim = w.pick(w.roles);
-    w.add(w.pick(["kill", "isolate"]), victim).add("write", "all", w.burstSize());
-    w.add("outage", w.logUniformInt(65, 130)).add("heal").wait(0.5, 2).add("kill", victim);
-  }
-  w.add("start", "all").add("leader").add("write", "L", w.burstSize()).wait(1, 2);
-}
-
 /** A server is asked to stop during other work, and must exit. */
 export function shutDown(w: ClusterWriter, swarm: Swarm): void {
   const victim = w.chance(50) ? "L" : w.follower();

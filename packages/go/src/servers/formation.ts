@@ -11,6 +11,8 @@ import type { ClusterRecord } from "./record.ts";
 export interface Formation {
   /** One for each server that has exited. */
   readonly exits: readonly string[];
+  /** One for each server that has bootstrapped, if they disagree about the members. */
+  readonly founders: readonly string[];
   /** Undefined unless there is evidence of more than one cluster. */
   readonly separateClusters: string | undefined;
 }
@@ -29,14 +31,15 @@ export function formationOf(
 ): Formation {
   const configured = configuredClusters(record, reports);
   const observed = isFaultFree && configured.length === 0 ? observedClusters(record) : [];
-  const exits = earlyExits(record);
+  const founders = differentMembers(record, reports)?.reason.split("\n") ?? [];
+  const early = { exits: earlyExits(record), founders };
   if (configured.length > 1) {
     const text = `the servers founded ${configured.length} separate clusters`;
-    return { exits, separateClusters: `${text}, with the voters ${listOf(configured)}` };
+    return { ...early, separateClusters: `${text}, with the voters ${listOf(configured)}` };
   }
-  if (observed.length < 2) return { exits, separateClusters: undefined };
+  if (observed.length < 2) return { ...early, separateClusters: undefined };
   const text = `the servers act as ${observed.length} separate clusters, ${listOf(observed)}`;
-  return { exits, separateClusters: `${text}: each accepts writes that no other shows` };
+  return { ...early, separateClusters: `${text}: each accepts writes that no other shows` };
 }
 
 /** The checks that end a run before its cluster has formed. */

@@ -27,7 +27,41 @@ export function crashInRestore(outage: "kill" | "powerOff"): Episode {
     else w.add(`${outage}InRestore`, victim, w.logUniformInt(1, w.pick([1, 4, 16])));
     if (w.chance(85)) w.add("isolate", "L").add("start", victim).add("successor").wait(2, 3);
     w.add("start", victim).add("heal").wait(2, 3);
+    readThrough(w, victim);
   };
+}
+
+/**
+ * A follower applies entries minutes after they were written, and every server replays its log that
+ * late. Running servers cost CPU time meanwhile, so most outages are of the whole cluster.
+ */
+export function longOutage(w: ClusterWriter, swarm: Swarm): void {
+  // A smaller cluster commits nothing while a server lags.
+  const victim = w.roles.length >= 3 ? w.follower() : undefined;
+  w.setLoad(w.pick(swarm.gapsMs));
+  w.add("write", "L", w.burstSize()).wait(0.5, 1).setLoad(0);
+  if (victim)
+    w.add(w.pick(["kill", "isolate"]), victim)
+      .add("write", "L", w.burstSize())
+      .wait(1, 2);
+  if (victim && w.chance(20)) {
+    w.add("outage", w.logUniformInt(65, 130)).add("heal").wait(0.5, 2).add("kill", victim);
+  } else w.add("kill", "all").add("outage", w.logUniformInt(120, 1800)).add("heal");
+  w.add("start", "all").add("fill", w.burstSize()).wait(2, 3);
+  if (victim) readThrough(w, victim);
+}
+
+/** Tries to make a server the leader first, because a follower may refuse or forward reads. */
+export function readThrough(w: ClusterWriter, victim: string): void {
+  const others = w.roles.filter((role) => role !== victim);
+  if (w.has("Transfer")) w.add("transfer", others.join(""), victim).wait(2, 3);
+  else {
+    // Of three servers, the one that misses a write cannot win the election.
+    const [absent, bystander] = others as [string, string];
+    w.add("isolate", bystander).add("fill", 2).add("reset", bystander, "all");
+    w.add("heal").add("isolate", absent).add("successor");
+  }
+  w.add("fill", 1).add("readAll", victim).add("heal");
 }
 
 /** Isolates a follower until it needs a snapshot, and returns its role. */

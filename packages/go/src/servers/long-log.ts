@@ -1,6 +1,7 @@
 // Plans that make a server take large snapshots by itself. Times are in election timeouts.
 import { parseSteps } from "@raft-stress/plans";
 import { isolation, minorityKill, pause } from "./faults.ts";
+import { readThrough } from "./lag-episodes.ts";
 import { forceSnapshots } from "./snapshot-plans.ts";
 import { clusterLanguage, isTrialPlan } from "./steps.ts";
 import type { ClusterWriter } from "./writer.ts";
@@ -54,19 +55,6 @@ function lagBehind(w: ClusterWriter, victim: string, writes: number): void {
 /** The state grows first, so that the snapshots of the following writes are large. */
 function growAndFill(w: ClusterWriter, writes: number): void {
   w.add("grow", w.logUniformInt(20, 32)).add("fillUpTo", writes);
-}
-
-/** Tries to make a server the leader first, because a follower may refuse or forward reads. */
-function readThrough(w: ClusterWriter, victim: string): void {
-  const others = w.roles.filter((role) => role !== victim);
-  if (w.has("Transfer")) w.add("transfer", others.join(""), victim).wait(2, 3);
-  else {
-    // Of three servers, the one that misses a write cannot win the election.
-    const [absent, bystander] = others as [string, string];
-    w.add("isolate", bystander).add("fill", 2).add("reset", bystander, "all");
-    w.add("heal").add("isolate", absent).add("successor");
-  }
-  w.add("fill", 1).add("readAll", victim).add("heal");
 }
 
 /** Generated plans other than the long log have a few hundred writes. */

@@ -202,7 +202,9 @@ export function serversReader(
         };
         const setUp = judge(trialCheckers, trial);
         // Like a data race, this is a bug that does not keep the tests from running.
-        const founding = setUp.failure ? undefined : differentMembers(record, reports);
+        const founding = isTestFileError(setUp.failure)
+          ? undefined
+          : differentMembers(record, reports);
         const blackBox =
           checkRace(trial) ?? (founding ? { outcome: "fail" as const, failure: founding } : setUp);
         const found = judge(checkers, {

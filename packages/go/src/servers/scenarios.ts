@@ -11,14 +11,19 @@ import {
   damagedDisk,
   type Episode,
   faultyMinority,
-  longOutage,
   rolling,
   shutDown,
   thenMinorityDown,
   underFaults,
 } from "./episodes.ts";
 import * as faults from "./faults.ts";
-import { catchUp, crashInRestore, crashInSnapshot, staleConfiguration } from "./lag-episodes.ts";
+import {
+  catchUp,
+  crashInRestore,
+  crashInSnapshot,
+  longOutage,
+  staleConfiguration,
+} from "./lag-episodes.ts";
 import { writeLongLog } from "./long-log.ts";
 import { failedRestore } from "./restore-episodes.ts";
 import type { ClusterWriter } from "./writer.ts";

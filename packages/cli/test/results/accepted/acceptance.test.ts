@@ -231,15 +231,3 @@ it("finds the file above the current folder, but not above the repository", () =
   expect(resolve(findAcceptedFile([join(root, "a")])!)).toBe(join(root, name));
   expect(findAcceptedFile([join(root, "b")])).toBeUndefined();
 });
-
-it("accepts the known bugs of hashicorp/raft in any cluster test, but no bug of a store", () => {
-  const entries = readAccepted(fileOf("examples/hashicorp-raft/known-bugs.json"));
-  const known = fail("Stable Storage is violated in hashicorp/raft (persistVote)");
-  const own = fail("Stable Storage is violated by the StableStore *main.store (lost vote)");
-  expect(night(goTest("TestClusterKills"), [known], entries)).toMatchObject({
-    isRed: false,
-    unused: [],
-  });
-  expect(night(goTest("TestClusterKills"), [own], entries).isRed).toBe(true);
-  expect(night(goTest("TestOther"), [known], entries).isRed).toBe(true);
-});

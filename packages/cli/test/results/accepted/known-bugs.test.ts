@@ -46,6 +46,11 @@ it("accepts a known bug with any symptom, but not that symptom without the diagn
   }
 });
 
+it("does not call the entry of a known bug unused", () => {
+  const passed = tallyOf([finished({}).result]);
+  expect(new FailureAcceptance("file", [entry("a")]).unused(passed)).toEqual([]);
+});
+
 it("accepts two known bugs with one symptom", () => {
   const runs = [fail("a stall", "a"), fail("a stall", "b")];
   expect(hasFailed(tallyOf(runs, [entry("a"), entry("b")]))).toBe(false);

@@ -32,6 +32,7 @@ const everyStep = [
   "overwrite:L wait:500 resetClock:all wait:500 shutDown:G start:G wait:500 progress overlap",
   "leader add wait:1000 addLearner wait:1000 isolate:4 heal promote:4 wait:1000",
   "remove:0 wait:1000 quiet truncateFile:1 flipBit:1 wipeDisk:1 buffers:64 finalRestart",
+  "endAtKnownStall",
 ].join(" ");
 
 describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
@@ -41,8 +42,11 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const { stdout, stderr } = await start([...example, ...args]);
     expect(stdout, stderr).toMatch(/\n1 passed, 0 failed$/);
     const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
-    // This example has no workloads; go-server-workloads.test.ts executes their steps.
-    expect(verbsNotExecuted(everyStep, log)).toEqual(["workload", "invoke"]);
+    // go-server-workloads.test.ts and go-server-disk-state.test.ts execute the other steps.
+    expect(verbsNotExecuted(everyStep, log).sort()).toEqual([
+      "delete", "invoke", "killInInstall", "killInRestore", "outage", "powerOffInInstall",
+      "powerOffInRestore", "workload",
+    ]); // biome-ignore format: a list
     for (const request of ["snapshot", "transfer to S\\d", "add S3", "promote S4", "remove S0"])
       expect(log).toMatch(new RegExp(`S\\d < ${request}: done`));
     expect(log).toMatch(/S3 \| .*entering follower state/);
@@ -104,6 +108,21 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(stdout).toMatch(/known bug of hashicorp.raft, its issue 697: /);
     expect(stdout).toMatch(/accept: .* --known-bug hashicorp-raft-conflict-after-snapshot/);
     expect(exitCode).toBe(1);
+  });
+
+  it("ends a run at a known stall only on request, with the same diagnosis", async () => {
+    const plan =
+      "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
+    const secondsOf = async (end: string) => {
+      const { stdout } = await execute([
+        ...[...example, "TestClusterWeather", "--plan", plan + end, "-n", "10", "-x", "-p", "1"],
+        ...["--seed", "1", "--explain-budget", "0", "-o", newDirectory()],
+      ]);
+      expect(stdout).toContain("--known-bug hashicorp-raft-compacted-entry");
+      return Number(/S\d after ([\d.]+) s: /.exec(stdout)![1]);
+    };
+    expect(await secondsOf("")).toBeGreaterThan(30);
+    expect(await secondsOf(" endAtKnownStall")).toBeLessThan(5);
   });
 
   it("waits for a snapshot from a silent leader until TCP's keepalive ends that", async () => {

@@ -209,8 +209,8 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
       `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
       ...lastLines(run),
     ].join("\n");
-  const { exits = [], separateClusters } = run.formation ?? {};
-  const exitLines = exits.map((line) => `  ${line}`);
+  const { exits = [], founders = [], separateClusters } = run.formation ?? {};
+  const exitLines = [...(separateClusters ? [] : founders), ...exits].map((line) => `  ${line}`);
   if (separateClusters !== undefined)
     return [
       `${shownPath(path)}: the cluster does not form, so no test was run.`,
