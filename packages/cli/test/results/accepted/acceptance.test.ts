@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import type { TestInfo } from "../../../src/jobs/select.ts";
 import { FailureAcceptance } from "../../../src/results/accepted/acceptance.ts";
 import { withFailuresOf } from "../../../src/results/accepted/add-entries.ts";
-import { findAcceptedFile, readAccepted } from "../../../src/results/accepted/file.ts";
+import { findAcceptedFile } from "../../../src/results/accepted/file.ts";
 import { KnownCauses } from "../../../src/results/accepted/known-causes.ts";
 import { changesOf } from "../../../src/results/history/changes.ts";
 import { historyEntries } from "../../../src/results/history/file.ts";
@@ -19,7 +19,6 @@ import {
 } from "../../../src/results/tally.ts";
 import { entriesOfDeletedTests } from "../../../src/subjects/go/modules.ts";
 import { project } from "../../support/project.ts";
-import { fileOf } from "../../support/rafts.ts";
 import { finished, testInfo } from "../../support/tests.ts";
 
 const script = testInfo("check", "", "exec");

@@ -43,7 +43,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(stdout, stderr).toMatch(/\n1 passed, 0 failed$/);
     const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
     // go-server-workloads.test.ts and go-server-disk-state.test.ts execute the other steps.
-    expect(verbsNotExecuted(everyStep, log).sort()).toEqual([
+    expect(verbsNotExecuted(everyStep, log).toSorted()).toEqual([
       "delete", "invoke", "killInInstall", "killInRestore", "outage", "powerOffInInstall",
       "powerOffInRestore", "workload",
     ]); // biome-ignore format: a list
