@@ -63,12 +63,16 @@ describe("the plan of a seed", () => {
     });
   });
 
-  it("has each kind of step with some seed", () => {
+  it("has each kind of step with some seed, but none for clocks, which a lab shares", () => {
     const used = new Set<string>();
     forRuns((test, seed) => {
       for (const verb of verbsOf(planOf(test, seed, finished)!)) used.add(verb);
     });
-    expect([...used].toSorted()).toEqual(Object.keys(labStepDefinitions).toSorted());
+    expect([...used].toSorted()).toEqual(
+      Object.keys(labStepDefinitions)
+        .filter((verb) => verb !== "clockRate")
+        .toSorted(),
+    );
   });
 
   it("is absent for other tests", () => {

@@ -97,7 +97,10 @@ export async function runTest(
   const { simulation, counts, monitor, excused, goals, unreadable } = first;
   // A reduced seed leaves out faults on purpose, and another plan need not have them.
   const isAsWritten = seed.steps === undefined && (plan === undefined || test.plan === undefined);
-  const required = isAsWritten && test.requires && monitor?.requiredCounts(test.requires);
+  const requires = isAsWritten
+    ? test.requires
+    : monitor?.hasSkippedCrashes && (["restarts"] as const);
+  const required = requires && monitor?.requiredCounts(requires);
   return {
     job,
     outcome,

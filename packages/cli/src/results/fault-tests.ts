@@ -1,4 +1,5 @@
 // A test of a fault has tested nothing if that fault has never happened.
+import { coverageKeys } from "@raft-stress/results";
 import { missedRequirements } from "./qualifications/required.ts";
 import { type Tally, tallyOf } from "./tally.ts";
 
@@ -15,7 +16,9 @@ export function withSkippedFaultTests(tally: Tally, isShard: boolean): Tally {
   if (missed.size === 0 || isShard) return tally;
   const tests = tally.tests.map((each) => {
     const { test, total, failed, skipped } = each;
-    const isSkipped = missed.has(test.name) && failed === 0 && total >= minRuns;
+    // No number of runs restarts a Raft that persists nothing.
+    const isCertain = total >= minRuns || !!each.coverage[coverageKeys.indexOf("skippedCrashes")];
+    const isSkipped = missed.has(test.name) && failed === 0 && isCertain;
     return isSkipped ? { ...each, total: 0, skipped: skipped + total } : each;
   });
   const { passed, skipped } = tallyOf(tests);

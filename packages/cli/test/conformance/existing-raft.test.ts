@@ -171,7 +171,7 @@ it("finds a file that is rewritten in place", async () => {
   const inPlace: Edit = ["store.ts", "await writeFile(", "return writeFile(file, text); ("];
   const [result] = await run([inPlace], "TestCrashesAtSaves2X");
   expect(result!.failure?.explanation?.facts.join()).toContain(
-    "created data/vote.json (its last write before its crash)",
+    "emptied data/vote.json (its last write before its crash)",
   );
 });
 

@@ -85,7 +85,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
   it("shows the value that a service has appended twice", async () => {
     const cwd = copyOf("packages/kv/src", "store.ts", "number <= (", "number < (");
     const { question, answer } = await next("--kv index.ts TestUnreliableOneKey3A -n 9", cwd);
-    expect(question).toMatch(/^--code \d+@store\.ts:\d+,\d+$/);
+    expect(question).toMatch(/^--code \d+@(store\.ts:\d+),\d+@\1$/);
     expect(answer).toMatch(/if \(number < .* no: (\d+) < \1$/m);
   });
 

@@ -106,11 +106,28 @@ describe("a Raft that takes no snapshots", () => {
     }
     const { exitCode, stdout } = await start(["merge", ...directories], { cwd });
     expect(stdout.match(/^.* passed without testing .*$/gm)).toEqual([
-      "TestSnapshotCrashes2X passed without testing its fault: no snapshot was saved, and no " +
-        "server restarted from a snapshot; try more runs",
-      "TestSnapshotTransfers2X passed without testing its fault: no snapshot was saved, and no " +
-        "follower installed a snapshot; try more runs",
+      "TestSnapshotCrashes2X passed without testing its fault: no server restarted from a " +
+        "snapshot; try more runs",
+      "TestSnapshotTransfers2X passed without testing its fault: no follower installed a " +
+        "snapshot; try more runs",
     ]);
     expect(exitCode).toBe(5);
   });
 });
+
+it.each([[[]], [["--plan", "servers:3 elect:0 restart:L"]]])(
+  "does not pass one run that needs restarts, if the Raft persists nothing: %j",
+  { tags: "ci" },
+  async (plan) => {
+    const cwd = project({
+      "raft.ts": `import { makeRaft as builtIn } from ${JSON.stringify(fileOf("packages/raft/src/index.ts"))};
+        const methods = { save: { value() {} }, saveValue: { value() {} } };
+        export const makeRaft = (env) =>
+          builtIn({ ...env, persister: Object.create(env.persister, methods) });`,
+    });
+    const args = ["--raft", "raft.ts", "TestClusterCrashes2X", "-n", "1", "--seed", "1", ...plan];
+    const { stdout, exitCode } = await start(args, { cwd });
+    expect(stdout).toContain("Skipped, because its fault never happened");
+    expect(exitCode).not.toBe(0);
+  },
+);

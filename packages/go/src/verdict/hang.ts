@@ -32,6 +32,7 @@ function directlyAwaited(waiter: Goroutine, all: readonly Goroutine[]): readonly
     return linked(`has held the lock since ${holder.line}`, ({ id }) => id === holder.id);
   }
   if (!/^(?:chan |select|sync\.(?:Cond|WaitGroup)|semacquire)/.test(waiter.state)) return [];
+  if (/no cases|nil chan/.test(waiter.state)) return [];
   const user = linked(
     "last used the awaited channel",
     (it) => it.id === waiter.partner && it !== waiter,

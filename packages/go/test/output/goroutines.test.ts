@@ -21,23 +21,30 @@ const call = fc.record({
   line: id,
 });
 
-const goroutine = fc.record({
-  id,
-  state: fc.constantFrom("running", "chan send (nil chan)", "sync.Mutex.Lock", "select (durable)"),
-  minutes: fc.nat(3),
-  isInBubble: fc.boolean(),
-  frames: fc.array(call, { maxLength: 4 }),
-  creator: fc.constantFrom("", "testing.(*T).Run", "lab/raft.Make"),
-  server: fc.option(
-    fc.tuple(fc.constant("raft"), fc.nat(9), fc.nat(4), fc.boolean()).map(decodeLabel),
-    {
-      nil: undefined,
-    },
-  ),
-  waitedMs: fc.nat(600_000),
-  partner: fc.option(id, { nil: undefined }),
-  holders: fc.array(fc.record({ id, line: fc.constant("raft.go:27") }), { maxLength: 2 }),
-});
+const goroutine = fc
+  .record({
+    id,
+    state: fc.constantFrom(
+      "running",
+      "chan send (nil chan)",
+      "sync.Mutex.Lock",
+      "select (durable)",
+    ),
+    minutes: fc.nat(3),
+    isInBubble: fc.boolean(),
+    frames: fc.array(call, { maxLength: 4 }),
+    creator: fc.constantFrom("", "testing.(*T).Run", "lab/raft.Make"),
+    server: fc.option(
+      fc.tuple(fc.constant("raft"), fc.nat(9), fc.nat(4), fc.boolean()).map(decodeLabel),
+      {
+        nil: undefined,
+      },
+    ),
+    waitedMs: fc.nat(600_000),
+    partner: fc.option(id, { nil: undefined }),
+    holders: fc.array(fc.record({ id, line: fc.constant("raft.go:27") }), { maxLength: 2 }),
+  })
+  .map((each) => ({ ...each, parent: each.creator ? 1 : undefined }));
 
 /** Prints a goroutine as Go does: with registers after a signal, and else with an offset. */
 function printed(each: Goroutine, isAfterSignal: boolean): string {

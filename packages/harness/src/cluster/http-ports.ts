@@ -61,6 +61,7 @@ export class HttpPorts implements HostNetwork {
     const to = addresses.find(server, host, port);
     const finish = (response: unknown) => done((response as HttpResponse) ?? "ECONNRESET");
     if (to !== undefined && to !== server) {
+      addresses.reached.add(to);
       this.#network.call(this.#ends[to]!, this.#incarnation, httpMethod, request, finish);
     } else if (to === server && this.#listeners.has(port)) {
       const reply = (response: unknown) => this.#after(localDelayUs, () => finish(response));

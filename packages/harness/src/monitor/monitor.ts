@@ -89,6 +89,10 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     return this.checks.checkCounts();
   }
 
+  get hasSkippedCrashes(): boolean {
+    return this.checks.coverage.of("skippedCrashes") > 0;
+  }
+
   requiredCounts(events: readonly RequiredEvent[]): readonly RequiredCount[] {
     return requiredCountsOf(this.checks, events);
   }

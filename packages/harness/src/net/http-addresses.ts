@@ -23,6 +23,9 @@ export class HttpAddresses {
   /** The first request to each address that was refused. */
   readonly #refused = new Map<string, Binding>();
 
+  /** The servers to which another one has sent a request. */
+  readonly reached = new Set<number>();
+
   booted(raft: Raft): void {
     this.#names = Reflect.get(raft, hostsKey) ?? this.#names;
   }
@@ -60,7 +63,9 @@ export class HttpAddresses {
     const unknown = [...this.#refused]
       .filter(([, { server, host, port }]) => this.find(server, host, port) === undefined)
       .map(([address]) => address);
-    if (unknown.length === 0) return [];
+    // If the servers find each other, the address is that of something outside the cluster.
+    const isConnected = this.#names.filter((_, server) => !this.reached.has(server)).length < 2;
+    if (unknown.length === 0 || (isConnected && this.reached.size > 0)) return [];
     const known = [...this.#bindings.values()].map(
       ({ server, port }) => `${this.#nameOf(server)}:${port}`,
     );

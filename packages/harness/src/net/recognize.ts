@@ -28,7 +28,7 @@ const spellings: Readonly<Record<string, readonly string[]>> = {
   lastIncludedIndex: words("lastincludedindex snapshotindex"),
   lastIncludedTerm: words("lastincludedterm snapshotterm"),
   done: words("done"),
-  voteGranted: words("votegranted granted success ok accepted"),
+  voteGranted: words("votegranted prevotegranted granted success ok accepted"),
   success: words("success ok accepted succeeded"),
   matchIndex: words("matchindex matchedindex matchidx match ackindex lastlogindex lastindex"),
 };

@@ -42,6 +42,15 @@ describe("the addresses of servers", () => {
     addresses.add(1, "::", 80);
     expect(addresses.notes()).toEqual([]);
   });
+
+  it("are not noted if the servers reach each other", () => {
+    const addresses = addressesOf([], ["a", "b", "c"]);
+    addresses.noteRefused(0, "gateway", 80);
+    addresses.reached.add(1);
+    expect(addresses.notes()).toHaveLength(1);
+    addresses.reached.add(2);
+    expect(addresses.notes()).toEqual([]);
+  });
 });
 
 describe("the reader of HTTP messages", () => {

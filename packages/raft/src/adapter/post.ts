@@ -11,6 +11,7 @@ export async function post(url: string, json: unknown): Promise<boolean> {
     const { code, message } = Object(error.cause ?? error);
     if (code !== "ECONNRESET") throw wrongUrl(message);
   });
-  if (response?.status === 404) throw wrongUrl("the status is 404");
+  if (response?.status === 404)
+    throw wrongUrl("a POST has the status 404; use fetch for other methods");
   return response?.ok ?? false;
 }

@@ -92,7 +92,7 @@ function explainIdleWinner(stall: Stall): Diagnosis | undefined {
           rival && stateOf(rival.server, "end", "log"),
         ),
       ],
-      steps: [],
+      steps: isBusy && received ? [received] : [],
       decisions: [role, received].filter((it) => it !== undefined),
       lostAt: isBusy ? received : (role ?? received),
       stalled: { server, part: "currentTerm" },

@@ -107,7 +107,9 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
 
   it("explains with lines as WebAssembly, too", async () => {
     const [failure] = await failures("no-back-up", "raft TestFailAgree2B -n 1 --engine wasm");
-    expect(textOf(failure!)).toMatch(/found `reply.ConflictTerm != 0` false \(replication.go:70\)/);
+    expect(textOf(failure!)).toMatch(
+      /`args.PrevLogIndex > rf.log.last\(\)` true .*\(replication.go:122\)/,
+    );
   });
 
   it("finds no fault in the service without one", async () => {

@@ -25,7 +25,7 @@ describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine)
     const stdout = await report("TestHangs", "-n", "1");
     expect(stdout.match(/(?<=waits: +)\S+|\(chan \w+ for .*/g)).toEqual([
       "node.go:22",
-      "(chan send for 599.0 s, the longest of 2 goroutines)",
+      "(chan send for 599.0 s, one of 2 goroutines)",
       "node_test.go:15",
       "(chan receive for 600.0 s)",
     ]);

@@ -63,8 +63,8 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
       expect(stdout).toMatch(
         /^Apply Order is violated: an old index .*\n.*\n +S\d delivered index 2 after index 4/m,
       );
-      expect(stdout).toMatch(/S\d delivered index 4 +raft\/raft.go:\d+/);
-      expect(stdout).toMatch(/S\d delivered index 2 +raft\/raft.go:\d+/);
+      expect(stdout).toMatch(/S\d delivered index 4 +raft\/faults.go:\d+/);
+      expect(stdout).toMatch(/S\d delivered index 2 +raft\/faults.go:\d+/);
       expect(stdout).toMatch(/next: .* --code \d+/);
     });
   });
@@ -79,7 +79,7 @@ describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
   it("violates Apply Order in a test that receives the commands and passes", async () => {
     const { stdout, exitCode } = await run("rsm TestReceives --stats", "repeats");
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/^Apply Order is violated.*delivered index 2 +raft\/raft.go:\d+/ms);
+    expect(stdout).toMatch(/^Apply Order is violated.*delivered index 2 +raft\/faults.go:\d+/ms);
   });
 
   it("keeps the failure of a test that receives the commands", async () => {

@@ -37,9 +37,11 @@ describe.runIf(has("go"))("part X", () => {
     const cwd = newDirectory();
     const args = ["--go", lab, "TestRandomWeather2X", "--plan", plan, "-n", "1", "--seed", "1"];
     const options = ["-p", "1", "-o", "logs", "--explain-budget", "1ms", ...more];
-    const ended = await execute([...args, ...options], { env: { BUG }, cwd });
+    const env = { BUG };
+    const ended = await execute([...args, ...options], { env, cwd });
     const log = () => readFileSync(join(cwd, "logs", "TestRandomWeather2X_0.log"), "utf8");
-    return { ...ended, log };
+    const next = () => execute(/next: +\S+ (.*)/.exec(ended.stdout)![1]!.split(" "), { env, cwd });
+    return { ...ended, log, next };
   };
 
   it("fails with its steps, its winner and its note, and passes after the fix", async () => {
@@ -83,15 +85,19 @@ describe.runIf(has("go"))("part X", () => {
     });
 
     it.each([
-      ["half-is-a-majority", "servers:4 split:01 wait:900", /found `\*votes == [^`]*` true/],
-      ["never-saves-its-term", "servers:3 elect:all crash:L", /had not saved since it set\s/],
+      ["half-is-a-majority", "servers:4 split:01 wait:900", /\*votes == .* yes: /],
+      [
+        "never-saves-its-term",
+        "servers:3 elect:all crash:L",
+        /set rf\.currentTerm to 1\b.*restarted/s,
+      ],
       [
         "stale-leader-resets-timer",
         "servers:3 elect:0 wait:300 crash:L wait:900 flood",
-        /of older terms.*set rf\.deadline in AppendEntries/s,
+        /of older terms.*AppendEntries\(args.*rf\.resetDeadline\(\)/s,
       ],
     ])("shows the faulty line of %s", async (fault, plan, line) => {
-      const { stdout } = await run(
+      const { stdout, next } = await run(
         plan,
         fault,
         "--skip-invariants",
@@ -100,7 +106,7 @@ describe.runIf(has("go"))("part X", () => {
         "9",
         "-x",
       );
-      expect(stdout).toMatch(line);
+      expect(stdout + (await next()).stdout).toMatch(line);
       expect(stdout).not.toMatch(/no write to|no service sees harm|election\.go:6[48]/);
     });
 

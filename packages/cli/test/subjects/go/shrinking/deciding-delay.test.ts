@@ -37,7 +37,7 @@ function testsOn(engine: string): void {
 
   it.each([
     ["TestPolledAlarm", /wrote a.armed = 0 \(was 2\) .* slice_test.go:12\n/],
-    ["TestTakenToken", /#\d+ .* slice_test.go:44\n.*--code "?\d+@slice_test.go:44/s],
+    ["TestTakenToken", /--code \S*\d+@slice_test.go:44/],
     ["TestCleanUp", /: always\n(?! +#)/],
     ["TestLaterGate", /: still open.*\n(?! +#)/],
     ["TestEarlyRead", /had already used count at +slice_test.go:54\n +slice_test.go:56/],

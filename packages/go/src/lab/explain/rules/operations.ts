@@ -128,9 +128,9 @@ function repeatedWrite(
     .ofServer(write.server)
     .filter(({ position }) => first.order < position && position < write.position)
     .find(isLoad);
-  const retry = operation.attempts.find(({ entries }) =>
-    entries.some(({ applies }) => applies.includes(second)),
-  );
+  const retry = operation.attempts
+    .slice(1)
+    .find(({ entries }) => entries.some(({ applies }) => applies.includes(second)));
   const suspect = load ?? (retry && recordAt(run, retry.sent));
   return mergeClues(showDeciding(suspect), showDeciding(run.conditionBefore(write)));
 }

@@ -73,7 +73,9 @@ export function traceClues(evidence: RunEvidence): Clues {
   const [call, answer] = [lastOf("call"), lastOf("answer")];
   // In a stall, either the request or its refusal is wrong.
   const literal = !symptom && call?.kind === "call" ? literalOf(run, call) : undefined;
-  const decided = answer ?? (literal ? undefined : last);
+  // No condition explains what is missing on a disk.
+  const isOfDisk = symptom?.kind === "writeAhead" || symptom?.kind === "stableStorage";
+  const decided = isOfDisk ? undefined : (answer ?? (literal ? undefined : last));
   const decision = write ?? (decided && run.conditionBefore(decided));
   return mergeClues(
     showDeciding(decision),
@@ -85,11 +87,14 @@ export function traceClues(evidence: RunEvidence): Clues {
 
 /** What a server lacks after a restart was either not saved or not loaded. */
 function restartAmong(evidence: RunEvidence, steps: readonly ShownEvent[]): Clues {
-  const { run } = evidence;
+  const { run, layout } = evidence;
   const server = labelOf(evidence, steps.at(-1)?.server);
   const boot = server && run.last(server, "boot");
   if (!boot || boot.event <= steps[0]!.event) return {};
-  return mergeClues(showDeciding(boot), showDeciding(run.all("save").findLast(isBefore(boot))));
+  const isSaveOrTerm = (it: ExecutionRecord) =>
+    it.kind === "save" || writesTo("currentTerm", layout)(it);
+  const last = run.records.findLast((it) => isBefore(boot)(it) && isSaveOrTerm(it));
+  return mergeClues(showDeciding(last), showDeciding(boot));
 }
 
 const isBefore = (later: ExecutionRecord) => (record: ExecutionRecord) =>
