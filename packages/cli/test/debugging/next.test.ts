@@ -149,7 +149,7 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     const cwd = copyOf("examples/go-lab", "raft/raft.go", "var saved persisted", slowPreset);
     const plan = "--plan 'servers:3 split:02/12 restartVoters:2 wait:1200'";
     const { answer } = await next(`--go raft TestElectionsUnderFire2X -n 20 ${plan}`, cwd);
-    expect(answer).toMatch(/SAVE .*VotedFor:0/);
+    expect(answer).toMatch(/rf\.votedFor = 0 \(was -1\).* SAVE /s);
     expect(answer).toContain(preset);
   });
 

@@ -94,7 +94,7 @@ describe.runIf(has("go"))("part X", () => {
       [
         "stale-leader-resets-timer",
         "servers:3 elect:0 wait:300 crash:L wait:900 flood",
-        /of older terms.*AppendEntries\(args.*rf\.resetDeadline\(\)/s,
+        /of older terms.*stale-leader-resets-timer.* yes; resetDeadline: /s,
       ],
     ])("shows the faulty line of %s", async (fault, plan, line) => {
       const { stdout, next } = await run(

@@ -161,8 +161,10 @@ function violationClues(evidence: RunEvidence): Clues {
   switch (symptom?.kind) {
     case "writeAhead": {
       const unsaved = unsavedState(evidence, me, ["currentTerm", "votedFor", "log"]);
-      return mergeClues(unsaved, traceClues(evidence));
+      return mergeClues(unsaved, traceClues(evidence, unsaved.findings !== undefined));
     }
+    case "stableStorage":
+      return traceClues(evidence, true);
     case "durableQuorum": {
       // Disks are not checked in a lab that persists nothing yet.
       const server = labelOf(evidence, me);

@@ -7,7 +7,7 @@ import { literalOf } from "../describe/steps.ts";
 import { isSameServer, outermostOf, type RecordedRun } from "../run/recorded-run.ts";
 import { absence } from "../run/tally.ts";
 import { indexOf, isEqual } from "../run/values.ts";
-import { fieldNamesOf, lastLowering, sinceBoot, writesTo } from "../run/writes.ts";
+import { fieldNamesOf, lastChange, lastLowering, sinceBoot, writesTo } from "../run/writes.ts";
 import {
   type Clues,
   fieldNamesIn,
@@ -52,8 +52,11 @@ export function labelOf(
 const stepsOf = ({ failure }: RunEvidence): readonly ShownEvent[] =>
   failure.explanation?.steps ?? failure.evidence ?? [];
 
-/** Shows the steps that came from the trace, and the decision behind the last one. */
-export function traceClues(evidence: RunEvidence): Clues {
+/**
+ * Shows the steps that came from the trace, and the decision behind the last one. No condition
+ * explains a value that `isUnsaved`.
+ */
+export function traceClues(evidence: RunEvidence, isUnsaved = false): Clues {
   const { run, failure, layout } = evidence;
   const { symptom } = failure;
   const all = stepsOf(evidence);
@@ -68,14 +71,12 @@ export function traceClues(evidence: RunEvidence): Clues {
   );
   const last = clues.shown?.at(-1)?.record;
   const part = symptom && revealedParts[symptom.kind];
-  const write = last && part && sinceBoot(run, last).findLast(writesTo(part, layout));
+  const write = last && part && lastChange(sinceBoot(run, last).filter(writesTo(part, layout)));
   const lastOf = (kind: string) => clues.shown?.findLast((it) => it.record.kind === kind)?.record;
   const [call, answer] = [lastOf("call"), lastOf("answer")];
   // In a stall, either the request or its refusal is wrong.
   const literal = !symptom && call?.kind === "call" ? literalOf(run, call) : undefined;
-  // No condition explains what is missing on a disk.
-  const isOfDisk = symptom?.kind === "writeAhead" || symptom?.kind === "stableStorage";
-  const decided = isOfDisk ? undefined : (answer ?? (literal ? undefined : last));
+  const decided = isUnsaved ? undefined : (answer ?? (literal ? undefined : last));
   const decision = write ?? (decided && run.conditionBefore(decided));
   return mergeClues(
     showDeciding(decision),

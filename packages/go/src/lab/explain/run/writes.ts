@@ -35,6 +35,13 @@ export function sinceBoot(run: RecordedRun, last: ExecutionRecord): readonly Exe
   );
 }
 
+/** Returns the last of some assignments to a field that did not just repeat a number. */
+export function lastChange(writes: readonly AssignmentRecord[]): AssignmentRecord | undefined {
+  return writes.findLast(
+    ({ value }, i) => typeof value !== "number" || value !== writes[i - 1]?.value,
+  );
+}
+
 export interface Lowering {
   readonly before: AssignmentRecord;
   readonly after: AssignmentRecord;
