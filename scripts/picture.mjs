@@ -8,7 +8,7 @@ import { chromium } from "playwright-core";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const logs = "logs-for-picture";
 const options = ["--explain-budget", "1h", "-o", logs];
-const tests = "TestFigure8Unreliable2C TestSlowDisks2X";
+const tests = "TestFigure8Unreliable2C TestElectionsUnderFire2X";
 const command = `--raft examples/lab-style-buggy/raft.ts ${tests} -n 20 --seed 1`;
 spawnSync(process.execPath, ["scripts/launch.mjs", ...command.split(" "), ...options], {
   cwd: root,
