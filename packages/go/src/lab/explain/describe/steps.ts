@@ -127,7 +127,7 @@ function describeAction(
     case "wait":
       return "began to wait";
     case "make":
-      return "filled in a request";
+      return "built the request";
     case "go":
       return "started a goroutine";
     case "end":

@@ -213,7 +213,7 @@ function commandClues(
     ? run.ofServer(server).findLast(isPrevious)
     : run.all("apply").find(differs);
   return mergeClues(
-    other?.kind === "apply" && showDelivery(run, other),
+    other?.kind === "apply" ? showDelivery(run, other) : showDeciding(other),
     showDelivery(run, applied),
   );
 }
