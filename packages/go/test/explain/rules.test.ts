@@ -33,6 +33,7 @@ describe("a value that occurs twice", () => {
         "a clerk's Append("k", "(one)") took effect twice",
         "S0 applied it as entry 1, and set kv.data["k"] to "(one)" at kv.go:5",
         "S0 answered it with {Err:"OK"}; the reply was lost at kv.go:2",
+        "a clerk sent Append {Key:"k" Value:"(one)" Id:7 Attempt:2} to S0 at kv.go:1",
         "S0 applied it as entry 2, and set kv.data["k"] to "(one)(one)" at kv.go:5",
       ]
     `);
