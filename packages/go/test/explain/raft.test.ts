@@ -258,7 +258,7 @@ it("shows what a server received before a command that is out of order, since it
     "S0 received a snapshot up to index 19",
     "S0 received index 11",
   ]);
-  expect(lines("S0 0 boot null")).toEqual(["S0 received index 11"]);
+  expect(lines("S0 0 boot null")).toEqual(["S0 restarted", "S0 received index 11"]);
 });
 
 describe("a restart", () => {

@@ -189,6 +189,7 @@ const steps: readonly Claim[] = [
   step(/started a goroutine/, (it, c) => isAtPlace(it, c) && it.text.includes("// starts g")),
   step(/returned from its operation/, is("RETN")),
   step(/reached this line/, isAtPlace),
+  step(/built the request/, (it, c) => isAtPlace(it, c) && /\w+\{/.test(it.text)),
   step(
     /began to wait/,
     (it, c) => isAtPlace(it, c) && /<-|select|range|Wait\(|Lock\(|Sleep\(/.test(it.text),
