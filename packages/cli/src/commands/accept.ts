@@ -2,7 +2,6 @@ import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { knownBugsWith } from "@raft-stress/go/cluster-verdict";
 import { pluralise } from "@raft-stress/results";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import { attempt } from "@raft-stress/system/attempt";
@@ -20,6 +19,7 @@ import { counterOf } from "../results/accepted/lookup.ts";
 import { testNameOf, whyUnacceptable } from "../results/accepted/matching.ts";
 import { readResults } from "../results/runs-record.ts";
 import { rowsOf, type TestTally } from "../results/tally.ts";
+import { knownBugsWith } from "../subjects/go/cluster/known-bugs.ts";
 import { entriesOfDeletedTests } from "../subjects/go/modules.ts";
 import { makeDirectory } from "../terminal/directory.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -37,7 +37,8 @@ type Results = ReturnType<typeof readResults>[number];
 
 /**
  * Adds the failures in some output directories to the file of --accepted, or with --known-bug only
- * that library's bugs. With --prune, removes the entries that did not occur there. Throws UserError.
+ * that library's bugs. With --prune, removes the entries that did not occur there. Throws
+ * UserError.
  */
 export async function run(
   directories: readonly string[],

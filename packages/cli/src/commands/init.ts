@@ -84,7 +84,8 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
   output.print(`Wrote ${file}: fill in Command, Write, Read and Delete.`);
   if (others.length > 0)
     output.print(`Command runs ${program}. The module's other programs: ${others.join(", ")}`);
-  cluster.acceptKnownBugs(directory, options, output.print);
+  const { acceptKnownBugs } = await import("../subjects/go/cluster/known-bugs.ts");
+  acceptKnownBugs(directory, options, output.print);
   await recordInConfig("go", directory, options);
   output.print(`First test: ${testCommandFor("go", directory, "TestClusterKills")}`);
   return exitCodes.passed;

@@ -35,8 +35,8 @@ export function knownBugNotes(cause: Cause, shown: KnownBug | undefined): readon
 }
 
 /**
- * Returns the command that accepts a cause's known bugs, and no bug of the user's. `acceptedFile` is
- * the file that the failed command has used, if any.
+ * Returns the command that accepts a cause's known bugs, and no bug of the user's. `acceptedFile`
+ * is the file that the failed command has used, if any.
  */
 export function acceptCommands(cause: Cause, acceptedFile?: string): readonly string[] {
   const { log } = cause.shortest;

@@ -119,8 +119,9 @@ it.each([[[]], [["--plan", "servers:3 elect:0 restart:L"]]])(
   "does not pass one run that needs restarts, if the Raft persists nothing: %j",
   { tags: "ci" },
   async (plan) => {
+    const builtIn = JSON.stringify(fileOf("packages/raft/src/index.ts"));
     const cwd = project({
-      "raft.ts": `import { makeRaft as builtIn } from ${JSON.stringify(fileOf("packages/raft/src/index.ts"))};
+      "raft.ts": `import { makeRaft as builtIn } from ${builtIn};
         const methods = { save: { value() {} }, saveValue: { value() {} } };
         export const makeRaft = (env) =>
           builtIn({ ...env, persister: Object.create(env.persister, methods) });`,

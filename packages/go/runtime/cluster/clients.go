@@ -224,10 +224,10 @@ func (c *cluster) sendWrite(s *server, key string, limit time.Duration, size int
 
 // deleteOldest deletes keys that every server has probably had for a while. It spares the latest
 // one, which the clients read to detect stale reads.
-func (c *cluster) deleteOldest(s *server, count int) {
+func (c *cluster) deleteOldest(s *server, st step) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for ; count > 0 && c.load.deleted < len(c.load.written)-1; count-- {
+	for count := st.number(1); count > 0 && c.load.deleted < len(c.load.written)-1; count-- {
 		go c.delete(s, c.load.written[c.load.deleted])
 		c.load.deleted++
 	}

@@ -147,7 +147,7 @@ var commonSteps = handlers{
 	"catchUp":       onServers(func(c *cluster, s *server, _ step) { c.awaitLongCatchUp(s) }),
 	"readAll":       onServers(func(c *cluster, s *server, _ step) { c.readBack(s) }),
 	"overwrite":     onServers(func(c *cluster, s *server, _ step) { go c.overwrite(s) }),
-	"delete":        onServers(func(c *cluster, s *server, st step) { c.deleteOldest(s, st.number(1)) }),
+	"delete":        onServers((*cluster).deleteOldest),
 	"read": onServers(func(c *cluster, s *server, _ step) {
 		go c.read(s, with(c, func() string { return c.load.latest }), c.patience())
 	}),

@@ -15,14 +15,14 @@ export function crashInSnapshot(w: ClusterWriter, swarm: Swarm): void {
 
 /**
  * The same with a library, which shows when the installation begins. A second installation would
- * replace whatever the first has left behind, so another leader mostly takes over and sends entries.
+ * replace whatever the first has left behind, so another leader mostly takes over.
  */
 export function crashInRestore(outage: "kill" | "powerOff"): Episode {
   return (w) => {
     w.endFaults();
     const victim = fallBehindSnapshot(w);
     w.add("heal");
-    // Storing the snapshot takes about a dozen calls, and most restores of a small state take fewer.
+    // Storing the snapshot takes about a dozen calls, and most restores take fewer.
     if (w.chance(35)) w.add(`${outage}InInstall`, victim, 1 + w.below(24));
     else w.add(`${outage}InRestore`, victim, w.logUniformInt(1, w.pick([1, 4, 16])));
     if (w.chance(85)) w.add("isolate", "L").add("start", victim).add("successor").wait(2, 3);

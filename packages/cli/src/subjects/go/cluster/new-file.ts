@@ -1,19 +1,8 @@
 // What `init --go` finds out about the user's module.
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { moduleFile } from "@raft-stress/engine/arguments";
 import { clusterFileIn, packageNameIn } from "@raft-stress/go/cluster";
-import { knownBugsInModule } from "@raft-stress/go/cluster-verdict";
-import { pluralise } from "@raft-stress/results";
 import { withSlashes } from "@raft-stress/system/paths";
-import type { Options } from "../../../options/table.ts";
-import { withKnownBugs } from "../../../results/accepted/add-entries.ts";
-import { writeAccepted } from "../../../results/accepted/edit-file.ts";
-import {
-  defaultAcceptedFile,
-  findAcceptedFile,
-  readAccepted,
-} from "../../../results/accepted/file.ts";
 import { UserError } from "../../../terminal/exit-codes.ts";
 import { moduleFiles } from "../sources.ts";
 
@@ -40,21 +29,4 @@ export function programsFor(directory: string): readonly string[] {
   const rank = (path: string) =>
     path === "." ? 0 : /cli|ctl|bench|example|test|tool/.test(path) ? 2 : 1;
   return programs.sort((a, b) => rank(a) - rank(b) || a.localeCompare(b, "en"));
-}
-
-/** Accepts the known bugs of the module's Raft library. Throws UserError. */
-export function acceptKnownBugs(
-  directory: string,
-  { accepted }: Options,
-  print: (line: string) => void,
-): void {
-  const bugs = knownBugsInModule(readFileSync(moduleFile(resolve(directory))!, "utf8"));
-  if (bugs.length === 0 || accepted === "none") return;
-  const file = accepted ?? findAcceptedFile([directory]) ?? join(directory, defaultAcceptedFile);
-  const before = existsSync(file) ? readAccepted(file) : [];
-  const after = withKnownBugs(before, bugs, undefined, () => {});
-  if (after.length === before.length) return;
-  writeAccepted(file, before, after);
-  const what = `${pluralise(after.length - before.length, "known bug")} of ${bugs[0]!.library}`;
-  print(`Accepted ${what} in ${file}; see raft-stress help bugs-found.`);
 }

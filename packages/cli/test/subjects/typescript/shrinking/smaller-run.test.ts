@@ -5,7 +5,8 @@ import { fileOf } from "../../../support/rafts.ts";
 it("removes all steps that a failure does not need", { tags: "nightly" }, async () => {
   const cwd = newDirectory();
   const raft = ["--raft", fileOf("examples/lab-style-buggy/raft.ts")];
-  const search = ["TestFigure8Unreliable2C", "-n", "200", "-x", "--seed", "1", "--explain-budget", "1h"];
+  const test = "TestFigure8Unreliable2C";
+  const search = [test, "-n", "200", "-x", "--seed", "1", "--explain-budget", "1h"];
   const { stdout } = await start([...search, ...raft, "--stats"], { cwd });
   const size = / {2}size: {3}\d+ events; (\d+) RPCs?.* \((it is|all are) needed for the failure/;
   const count = Number(size.exec(stdout)?.[1]);
@@ -14,7 +15,7 @@ it("removes all steps that a failure does not need", { tags: "nightly" }, async 
   const [, run, steps] = / {2}replay: .*--seed ([^ :]+):(\S+)/.exec(stdout)!;
   const replay = async (kept: readonly string[]) => {
     const seed = `${run}:${kept.join(",")}`;
-    const repeated = await start(["TestFigure8Unreliable2C", "--seed", seed, "-n", "1", ...raft], { cwd });
+    const repeated = await start([test, "--seed", seed, "-n", "1", ...raft], { cwd });
     return repeated.stdout.includes("Election Quorum is violated");
   };
   const ranges = steps!.split(",");
