@@ -219,11 +219,16 @@ async function withRecording(
   const { otherLog, note } = page;
   const own = shown.failure!;
   const { proof, notes = [] } = own;
-  const { state = own.state } = page.run.failure!;
+  const { state = own.state, sites } = page.run.failure!;
   const other = otherLog === undefined ? undefined : failedRun(page.run, otherLog);
   const run = {
     ...shown,
-    failure: { ...own, state, ...(note && { notes: [...notes, note] }) },
+    failure: {
+      ...own,
+      state,
+      ...(sites && !other && { sites }),
+      ...(note && { notes: [...notes, note] }),
+    },
     comparison: other && comparing ? await comparing.shownIn(other) : shown.comparison,
     recorded: otherLog === undefined ? undefined : { log: otherLog },
   };

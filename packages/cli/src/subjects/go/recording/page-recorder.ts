@@ -10,6 +10,7 @@ import { type GoRuns, repeater } from "../record-timeline.ts";
 import { mayHaveStateEvidence, withStateEvidence } from "../state-evidence.ts";
 import { findAgain, type LoggedCommand } from "./find-again.ts";
 import { delayLeads } from "./key-delays.ts";
+import { overdueSites } from "./overdue-waits.ts";
 import { RecordedRun } from "./recorded-run.ts";
 
 const shownWaits = 2;
@@ -120,7 +121,9 @@ export class PageRecorder {
       record,
     });
     const leads = [...delays, ...dependences, ...checks];
-    const failure = { ...run.failure!, leads };
+    const overdue = end && isSliced ? await overdueSites(end, record) : [];
+    const sites = [...(run.failure!.sites ?? []), ...overdue];
+    const failure = { ...run.failure!, leads, ...(overdue.length > 0 && { sites }) };
     const outlined = { ...run, failure, entries, servers };
     return servers > 1 ? this.#withState(outlined, signal) : outlined;
   }
