@@ -52,7 +52,7 @@ it("a plan has only steps that its system can take", () => {
 
 it("only the opt-in tests have faults that Raft does not promise to survive", () => {
   const methods = ["Transfer", "AddMember", "RemoveMember", "AddLearner", "PromoteLearner"];
-  const optIn = /\b(?:fail|fill|truncateFile|flipBit|wipeDisk|clock|reboot)/;
+  const optIn = /\b(?:fail|fillDisk|truncateFile|flipBit|wipeDisk|clock|reboot)/;
   for (const [test, { isOptIn }] of Object.entries(clusterScenarios))
     for (const digit of isOptIn ? "" : "0123456789") {
       const plan = clusterPlanOf(test, digit.repeat(16), { ...system, methods, hasHooks: true });
