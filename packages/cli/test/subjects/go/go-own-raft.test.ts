@@ -139,7 +139,7 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
       styleOf("atomics"),
       plan("add wait:2000 remove:L wait:2000"),
     );
-    expect(text).toMatch(/Not covered: Election Quorum, .* membership changes/);
+    expect(text).toMatch(/Not covered: .*Election Quorum, .* membership changes/);
     expect(exitCode, text).toBe(0);
   });
 
