@@ -57,7 +57,7 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
     ];
     const { stdout } = await start([...args, "--json", "-", "-o", newDirectory()], { env });
     const { log } = runLines(stdout).find(({ property }) => property)!;
-    const [, event, place] = /#(\d+) .* set rf.votedFor .*?(\w+\.go:\d+)/.exec(
+    const [, event, place] = /#(\d+) .* changed its vote .*?(\w+\.go:\d+)/.exec(
       readFileSync(log!, "utf8"),
     )!;
     const end = await debug([log!, "--break-at", event!], [], env);

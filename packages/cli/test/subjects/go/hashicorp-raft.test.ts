@@ -110,19 +110,23 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(exitCode).toBe(1);
   });
 
-  it("ends a run at a known stall only on request, with the same diagnosis", async () => {
+  it("ends a run at a known stall only on request, with the same diagnosis", {
+    tags: "nightly",
+  }, async () => {
     const plan =
       "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
     const secondsOf = async (end: string) => {
       const { stdout } = await execute([
         ...[...example, "TestClusterWeather", "--plan", plan + end, "-n", "10", "-x", "-p", "1"],
-        ...["--seed", "1", "--explain-budget", "0", "-o", newDirectory()],
+        ...["--seed", "1", "--explain-budget", "0", "--json", "-", "-o", newDirectory()],
       ]);
-      expect(stdout).toContain("--known-bug hashicorp-raft-compacted-entry");
-      return Number(/S\d after ([\d.]+) s: /.exec(stdout)![1]);
+      const { reason, seconds } = runLines(stdout).find(({ outcome }) => outcome === "fail")!;
+      expect(stdout).toContain('"name":"hashicorp-raft-compacted-entry"');
+      expect(Number(/after ([\d.]+) s: /.exec(reason!)![1])).toBeLessThan(seconds!);
+      return seconds;
     };
     expect(await secondsOf("")).toBeGreaterThan(30);
-    expect(await secondsOf(" endAtKnownStall")).toBeLessThan(5);
+    expect(await secondsOf(" endAtKnownStall")).toBeLessThan(10);
   });
 
   it("waits for a snapshot from a silent leader until TCP's keepalive ends that", async () => {
