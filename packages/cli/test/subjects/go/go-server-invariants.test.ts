@@ -58,6 +58,8 @@ async function expectFaultyDeliveries(folder: string, type: string) {
   expect((await deliveriesWith("reorder", 300)).overtaken).toBeGreaterThan(0);
 }
 
+const noDelete = "deleted keys (define Delete)";
+
 describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   let folder: string;
   beforeAll(() => {
@@ -93,7 +95,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(text).toMatch(
       /Never happened in the passing runs: .*disk writes lost to power failures \(run/,
     );
-    expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [] });
+    expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [noDelete] });
     expect(summary.covered.counts.snapshotsInstalled).toBeGreaterThan(0);
   });
 
@@ -124,7 +126,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   it("checks a node that a process starts again, but not two at once", async () => {
     const again = await run(folder, "kill:F", "starts-twice");
     expect(again.text).toMatch(/\d\d invariants checked(?!,)/);
-    expect(again.summary.covered.limits).toEqual([]);
+    expect(again.summary.covered.limits).toEqual([noDelete]);
     const { text } = await run(folder, "kill:F", "two-groups", "--strict");
     expect(text).toMatch(/Not checked: .*a process starts more than one Raft node/);
     expect(text).toContain("--strict does not allow: checks that were off");
