@@ -70,11 +70,11 @@ func (c *cluster) canServe(s, peer *server) bool {
 }
 
 // waitOutOutage lets a long time pass. A backoff that doubles may then last as long again, so that
-// time is added to the limit of each later check.
+// time is added to the limit of each later check. Few backoffs exceed gRPC's two minutes.
 func (c *cluster) waitOutOutage(st step) {
 	length := time.Duration(st.number(0)) * time.Second
 	time.Sleep(length)
-	c.recovery += length
+	c.recovery += min(length, 5*time.Minute)
 	c.tell("recoveryMs", c.recovery.Milliseconds())
 	c.count("outage")
 }

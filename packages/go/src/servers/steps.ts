@@ -42,7 +42,7 @@ const generalSteps = {
     isAdditive: true,
     shrinksCount: true,
     values: [[1, 86_400]],
-    describe: (time) => `let ${time} s pass, and allow that much longer for recovery`,
+    describe: (time) => `let ${time} s pass, and allow longer for recovery`,
   },
   leader: { part: "episode", values: [], describe: () => "wait for a leader, and call it L" },
   successor: { values: [], describe: () => "wait until a server other than L is the leader" },

@@ -32,7 +32,7 @@ it("accepts the known bugs of the library, and keeps the user's entries", async 
     "go.mod": "module kv\n\nrequire github.com/hashicorp/raft v1.7.3\n",
     "raft-stress.accepted.json": JSON.stringify({ version: 1, failures: [own] }),
   });
-  expect(stdout).toContain("Accepted 8 known bugs of hashicorp/raft");
+  expect(stdout).toContain("Accepted 9 known bugs of hashicorp/raft");
   expect(readAccepted(accepted)).toContainEqual(own);
   expect(readAccepted(accepted).map(({ knownBug }) => knownBug)).toContain(
     "hashicorp-raft-torn-vote",

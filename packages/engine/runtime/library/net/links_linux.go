@@ -8,6 +8,7 @@ package net
 import (
 	"context"
 	"internal/bytealg"
+	"internal/race"
 	"internal/stringslite"
 	"net/netip"
 	"os"
@@ -169,7 +170,12 @@ func raftStressSendOther(fd *netFD, to Addr, p []byte) bool {
 	return owner >= 0
 }
 
+// As in package syscall, the race detector orders each read after all earlier writes. So the answer
+// of another process follows its request, on which gRPC's pings rely.
+var raftStressIOSync int64
+
 func (link *raftStressLink) write(deadline *deadlineTimer, p []byte) (written int, err error) {
+	race.ReleaseMerge(unsafe.Pointer(&raftStressIOSync))
 	for {
 		select {
 		case <-deadline.expired:
@@ -218,6 +224,7 @@ func (ffd *fakeNetFD) raftStressConfirm(count int) {
 	if ffd.peer == nil || ffd.peer.queue.link == nil {
 		return
 	}
+	race.Acquire(unsafe.Pointer(&raftStressIOSync))
 	link := ffd.peer.queue.link
 	for link.read.Add(int64(count)); link.read.Load() >= raftStressStepBytes(); {
 		link.read.Add(-raftStressStepBytes())

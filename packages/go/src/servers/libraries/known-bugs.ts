@@ -83,6 +83,11 @@ const signatures: readonly Signature[] = [
     matches: hasSkippedSnapshot,
   },
   {
+    name: "hashicorp-raft-deleted-snapshot",
+    summary: "a follower deletes the leader's older snapshot before it has restored it",
+    matches: (run) => awaitedServers(run).some((server) => deletesOlderSnapshot(server, run)),
+  },
+  {
     name: stallingBug,
     summary: "a follower rejects entries that follow one which it has compacted",
     matches: (run) =>
@@ -255,4 +260,15 @@ function rejectsCompacted(server: number, { history }: RaftRun, sinceMs: number)
     isRejecting ||= snapshotIndex > 0 && request.prevLogIndex <= snapshotIndex;
   }
   return isRejecting;
+}
+
+/** Reports whether a server cannot open what it has just received, because it has newer ones. */
+function deletesOlderSnapshot(server: number, { record, raftRun }: FailedRun): boolean {
+  const events = raftRun!.history!.map(({ event }) => event);
+  const own = events.findLast((it) => it.type === "snapshot" && it.server === server);
+  return record.lines.some((line) => {
+    const [, index] = /failed to open snapshot \d+-(\d+)-.* no such file/.exec(line.text) ?? [];
+    const isLate = line.server === server && line.atMs > middleOfLastCheck(record);
+    return isLate && own?.type === "snapshot" && Number(index) <= own.index;
+  });
 }
