@@ -85,7 +85,8 @@ describe.runIf(has("linux", "go"))("processes", () => {
   });
 
   it.runIf(has("cc"))("report their data races", async () => {
-    const { stdout } = await run(["TestRace", "-r", "-n", "1"]);
+    const { stdout } = await run(["TestRace", "TestOrderedByEcho", "-r", "-n", "1"]);
+    expect(stdout).toMatch(/TestOrderedByEcho +│ +0 │ +1 │/);
     expect(stdout).toMatch(
       /\ndata race in .*\(roles_test\.go:\d+\) and\s.*\(roles_test\.go:\d+\)/s,
     );
