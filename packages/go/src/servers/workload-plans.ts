@@ -28,6 +28,11 @@ export function withWorkloads(
       // Some steps must come directly after the first.
       if (clusterLanguage.definitions[steps[index + 1]?.[0] ?? "wait"]!.position !== undefined)
         return [];
+      // Minutes of load would cost far more than the rest of the plan.
+      if (steps[index + 1]?.[0] === "outage") {
+        isRunning = false;
+        return [["quiet"] as const];
+      }
       if (!isRunning && (isFirst || isSteady || verb === "load")) {
         w.add("workload", name, gapMs);
         [isRunning, isFirst] = [true, false];
