@@ -43,14 +43,17 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
   w.steps.push(...retryOpening(test, seed, system));
   if (w.chance(50)) w.add("latency", w.ms(0.01, 0.2));
   w.steps.push(...snapshotOpening(test, seed, system));
+  // Only forced snapshots are sure to be sent again: etcd stops compacting after it has sent one.
+  const endingRound = system.snapshots === "forced" ? rounds - 1 : 0;
   for (let round = 0; round < rounds; round++) {
     // Roles are not reassigned while a fault is active, because its end step refers to them.
     if (round > 0 && w.pendingEndSteps.length === 0) w.add("leader");
     const endSteps = backgroundFaults.length > 0 ? beginBackground(w, backgroundFaults) : [];
-    const ending = round === rounds - 1 ? chooseEnding(w, scenario) : undefined;
+    const ending = round === endingRound ? chooseEnding(w, scenario) : undefined;
     (ending ?? w.pick(episodes))(w, swarm);
     if (w.pendingEndSteps.length > 0) w.pendingEndSteps.push(...endSteps);
     else for (const [verb, ...values] of endSteps) w.add(verb, ...values);
+    if (ending) break;
   }
   const steps = [...withWorkloads(w.steps, seed, system)];
   // Small buffers block a writer whose peer does not read.

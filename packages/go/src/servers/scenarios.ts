@@ -51,7 +51,7 @@ export interface ClusterScenario {
   readonly script?: (w: ClusterWriter) => void;
   /** Default: `underFaults`. */
   readonly episodes?: readonly Episode[];
-  /** Replaces the last episode in so many percent of the plans, if the servers have hooks. */
+  /** The last episode in so many percent of the plans, if the servers have hooks. */
   readonly ending?: { readonly episode: Episode; readonly percent: number };
   /** The number of episodes in a plan. Default: 3. */
   readonly rounds?: number;
