@@ -213,9 +213,14 @@ func (c *cluster) demandRecovery() {
 // because a restart could rescue a server that is stuck.
 func (c *cluster) restartAll() {
 	c.intervene("killed and restarted all servers")
+	c.restartAllAfter(func() {})
+}
+
+func (c *cluster) restartAllAfter(wait func()) {
 	for _, s := range c.members() {
 		c.stop(s, sigkill)
 	}
+	wait()
 	for _, s := range c.members() {
 		c.start(s)
 	}

@@ -69,12 +69,12 @@ func (c *cluster) canServe(s, peer *server) bool {
 	return !s.isArmed && !arePending
 }
 
-// waitOutOutage lets a long time pass. A backoff that doubles may then last as long again, so that
+// waitOut lets a long time pass. A backoff that doubles may then last as long again, so that
 // time is added to the limit of each later check. Few backoffs exceed gRPC's two minutes.
-func (c *cluster) waitOutOutage(st step) {
-	length := time.Duration(st.number(0)) * time.Second
+func (c *cluster) waitOut(verb string, seconds int) {
+	length := time.Duration(seconds) * time.Second
 	time.Sleep(length)
 	c.recovery += min(length, 5*time.Minute)
 	c.tell("recoveryMs", c.recovery.Milliseconds())
-	c.count("outage")
+	c.count(verb)
 }

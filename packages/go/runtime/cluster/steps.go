@@ -106,7 +106,10 @@ func (c *cluster) digitOf(letter rune) rune {
 // commonSteps are the steps that do not belong to a single fault.
 var commonSteps = handlers{
 	"wait":   func(_ *cluster, st step) { time.Sleep(st.ms(0)) },
-	"outage": (*cluster).waitOutOutage,
+	"outage": func(c *cluster, st step) { c.waitOut("outage", st.number(0)) },
+	"blackout": func(c *cluster, st step) {
+		c.restartAllAfter(func() { c.waitOut("blackout", st.number(0)) })
+	},
 	"leader": func(c *cluster, _ step) {
 		c.nameRoles()
 		c.report.winner(c.named[0])

@@ -46,7 +46,7 @@ export function longOutage(w: ClusterWriter, swarm: Swarm): void {
       .wait(1, 2);
   if (victim && w.chance(20)) {
     w.add("outage", w.logUniformInt(65, 130)).add("heal").wait(0.5, 2).add("kill", victim);
-  } else w.add("kill", "all").add("outage", w.logUniformInt(960, 1900)).add("heal");
+  } else w.add("blackout", w.logUniformInt(960, 1900)).add("heal");
   w.add("start", "all").add("fill", w.burstSize()).wait(2, 3);
   if (victim) readThrough(w, victim);
 }

@@ -156,7 +156,7 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   },
   TestClusterLongOutages: {
     title: "servers that return after minutes",
-    verbs: ["outage"],
+    verbs: ["blackout", "outage"],
     episodes: [longOutage],
     rounds: 1,
   },

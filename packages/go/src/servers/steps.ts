@@ -41,8 +41,14 @@ const generalSteps = {
   outage: {
     isAdditive: true,
     shrinksCount: true,
-    values: [[1, 86_400]],
+    values: [[1, 3600]],
     describe: (time) => `let ${time} s pass, and allow longer for recovery`,
+  },
+  // If shrinking could drop the kill alone, running servers would have to be simulated for long.
+  blackout: {
+    shrinksCount: true,
+    values: [[1, 86_400]],
+    describe: (time) => `kill all servers, and start them again after ${time} s`,
   },
   leader: { part: "episode", values: [], describe: () => "wait for a leader, and call it L" },
   successor: { values: [], describe: () => "wait until a server other than L is the leader" },
@@ -222,5 +228,5 @@ export const clusterLanguage: Language<ClusterStepDefinition> = {
 export const countedVerbs: readonly string[] = [
   ...Object.keys(faultSteps),
   ...["transfer", "add", "addLearner", "promote", "remove", "progress", "shutDown", "snapshot"],
-  ...["fill", "grow", "readAll", "outage", "delete"],
+  ...["fill", "grow", "readAll", "outage", "blackout", "delete"],
 ];

@@ -18,7 +18,7 @@ const lag =
 const readThroughF =
   "heal wait:1000 isolate:G fill:2 reset:G:all heal isolate:L successor readAll:F";
 const crash = (step: string) => `${lag} ${step} isolate:L start:F successor wait:600`;
-const outage = "kill:F write:L:4 wait:200 kill:all outage:600 start:all fill:1";
+const outage = "kill:F write:L:4 wait:200 outage:1 blackout:600 fill:1";
 
 describe.runIf(has("linux", "go"))("a state machine on disk", () => {
   let cwd: string;
@@ -53,7 +53,7 @@ describe.runIf(has("linux", "go"))("a state machine on disk", () => {
   it.each([
     [
       `${crash("killInRestore:F:1")} heal leader ${outage}`,
-      /delete 1,.* killInRestore 1, outage 1/,
+      /blackout 1, delete 1,.* killInRestore 1, outage 1/,
     ],
     [crash("powerOffInInstall:F:3"), /powerOffInInstall 1/],
     ...atNight<[string, RegExp]>(

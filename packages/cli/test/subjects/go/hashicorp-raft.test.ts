@@ -44,8 +44,8 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
     // go-server-workloads.test.ts and go-server-disk-state.test.ts execute the other steps.
     expect(verbsNotExecuted(everyStep, log).toSorted()).toEqual([
-      "delete", "invoke", "killInInstall", "killInRestore", "outage", "powerOffInInstall",
-      "powerOffInRestore", "workload",
+      "blackout", "delete", "invoke", "killInInstall", "killInRestore", "outage",
+      "powerOffInInstall", "powerOffInRestore", "workload",
     ]); // biome-ignore format: a list
     for (const request of ["snapshot", "transfer to S\\d", "add S3", "promote S4", "remove S0"])
       expect(log).toMatch(new RegExp(`S\\d < ${request}: done`));
