@@ -2,6 +2,7 @@
 import { type Call, statementsOf, stepOf } from "./calls.ts";
 import { changesBefore } from "./change-index.ts";
 import { filesIn, shortPlace } from "./file-names.ts";
+import { windowAt } from "./scope.ts";
 import { changesValue } from "./state.ts";
 import { placesOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 import {
@@ -62,13 +63,16 @@ function keepsPart({ path, old, value, length }: Change, read: Path): boolean {
  * longer known: at the server's start, at a gap in the recording, or at a change without a line.
  */
 function* writesBefore(timeline: Timeline, read: Read) {
-  const { entries } = timeline;
+  const { entries, scope } = timeline;
   const reader = entries[read.position]!;
+  const isBeforeGap = ({ event }: TimelineEntry) =>
+    scope !== undefined && windowAt(scope, event) !== windowAt(scope, reader.event);
   for (const position of changesBefore(timeline, read.path, read.position)) {
     const entry = entries[position]!;
     if (entry.changes === undefined || !changesValue(entry, reader, read.path)) continue;
     if (entry.topic === "SKIP" && hasAllWrites(timeline, read)) continue;
-    if (!isWrite(entry)) return;
+    // In a gap, the value may have changed and changed back.
+    if (!isWrite(entry) || (isBeforeGap(entry) && !hasAllWrites(timeline, read))) return;
     const changes = entry.changes
       .filter((change) => changesValue({ ...entry, changes: [change] }, reader, read.path))
       .filter((change) => !keepsPart(change, read.path));

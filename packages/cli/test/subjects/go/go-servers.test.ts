@@ -47,7 +47,7 @@ describe.runIf(has("go"))("a small server", () => {
   it("passes each test if it is correct, and each run repeats exactly", async () => {
     const few = ["TestClusterWeather", "TestClusterPowerLoss", "TestClusterMembers"];
     const { tests, runs } = includesTier("nightly")
-      ? { tests: [], runs: 22 }
+      ? { tests: [], runs: 23 }
       : { tests: few, runs: 2 };
     const args = ["--go", small, ...tests, "-n", "1", "--check-determinism", "--json", "-"];
     const { stdout, stderr, exitCode } = await run(args);

@@ -6,7 +6,7 @@ it("removes all steps that a failure does not need", { tags: "nightly" }, async 
   const cwd = newDirectory();
   const raft = ["--raft", fileOf("examples/lab-style-buggy/raft.ts")];
   const test = "TestFigure8Unreliable2C";
-  const search = [test, "-n", "200", "-x", "--seed", "1", "--explain-budget", "1h"];
+  const search = [test, "-n", "200", "-x", "--seed", "3", "--explain-budget", "1h"];
   const { stdout } = await start([...search, ...raft, "--stats"], { cwd });
   const size = / {2}size: {3}\d+ events; (\d+) RPCs?.* \((it is|all are) needed for the failure/;
   const count = Number(size.exec(stdout)?.[1]);

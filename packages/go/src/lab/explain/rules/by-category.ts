@@ -212,8 +212,9 @@ function commandClues(
   const other = isOrder
     ? run.ofServer(server).findLast(isPrevious)
     : run.all("apply").find(differs);
+  const isRestart = other !== run.ofServer(server).find(({ kind }) => kind === "boot");
   return mergeClues(
-    other?.kind === "apply" ? showDelivery(run, other) : showDeciding(other),
+    other?.kind === "apply" ? showDelivery(run, other) : isRestart && showDeciding(other),
     showDelivery(run, applied),
   );
 }

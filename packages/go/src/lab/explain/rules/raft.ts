@@ -117,7 +117,8 @@ function withRecord(evidence: RunEvidence, step: ShownEvent): Clues {
     const tests = run.pathFrom(rpc.return).filter(({ kind }) => kind === "test");
     const decision = outermostOf(tests.toReversed());
     // A goroutine that waits for a lock handles its reply in a later event.
-    return show(decision?.event === event ? decision : rpc.return, { text });
+    if (decision?.event === event) return show(decision, { text });
+    return mergeClues(show(rpc.return, { text }), showDeciding(decision));
   }
   const isApplied = (it: ExecutionRecord) => it.kind === "apply" && it.event < event;
   const isDelivery = label && detail?.kind === "apply" && !detail.isKilled;
