@@ -44,6 +44,8 @@ export function longOutage(w: ClusterWriter, swarm: Swarm): void {
     w.add(w.pick(["kill", "isolate"]), victim)
       .add("write", "L", w.burstSize())
       .wait(1, 2);
+  // This stops the workloads too.
+  w.add("quiet");
   if (victim && w.chance(20)) {
     w.add("outage", w.logUniformInt(65, 130)).add("heal").wait(0.5, 2).add("kill", victim);
   } else w.add("blackout", w.logUniformInt(960, 1900)).add("heal");

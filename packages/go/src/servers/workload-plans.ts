@@ -29,10 +29,7 @@ export function withWorkloads(
       if (clusterLanguage.definitions[steps[index + 1]?.[0] ?? "wait"]!.position !== undefined)
         return [];
       // Minutes of load would cost far more than the rest of the plan.
-      if (/^(?:outage|blackout)$/.test(steps[index + 1]?.[0] ?? "")) {
-        isRunning = false;
-        return [["quiet"] as const];
-      }
+      if (/^(?:outage|blackout)$/.test(steps[index + 1]?.[0] ?? "")) return [];
       if (!isRunning && (isFirst || isSteady || verb === "load")) {
         w.add("workload", name, gapMs);
         [isRunning, isFirst] = [true, false];

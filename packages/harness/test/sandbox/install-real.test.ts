@@ -172,14 +172,17 @@ describe("timers of a server on the real clock", () => {
 
 describe("the running server on the real clock", () => {
   it("is known in timers and promises, for console output and errors", async () => {
+    // On a busy machine, a longer timer can fire first, and the error ends the run.
+    let hasLogged = false;
     const [first, second] = await Promise.all([
       runServers(
         async () => {
           await sleep(10);
           console.log("of the first run");
+          hasLogged = true;
         },
         async () => {
-          await sleep(15);
+          while (!hasLogged) await sleep(15);
           throw new Error("boom");
         },
       ),
