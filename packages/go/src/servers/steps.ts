@@ -44,7 +44,7 @@ const generalSteps = {
     values: [[1, 3600]],
     describe: (time) => `let ${time} s pass, and allow longer for recovery`,
   },
-  // If shrinking could drop the kill alone, running servers would have to be simulated for long.
+  // One step, so that shrinking cannot remove the kill and leave a long, costly wait.
   blackout: {
     shrinksCount: true,
     values: [[1, 86_400]],

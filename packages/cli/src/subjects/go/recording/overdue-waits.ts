@@ -1,4 +1,4 @@
-// A test with a timeout of its own fails by a statement, but what it has noticed is a hang.
+// Lists the blocked goroutines of a test that has failed on its own timeout.
 import { mayBeIdle } from "@raft-stress/go/diagnose";
 import type { Site } from "@raft-stress/results";
 import type { GoroutineWait, Scope, Timeline, TimelineEntry } from "@raft-stress/timeline";
