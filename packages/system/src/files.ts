@@ -32,3 +32,9 @@ export const readOrEmpty = (path: string): string =>
 
 export const readLines = (path: string): readonly string[] =>
   attempt(() => readFileSync(path, "utf8").split("\n")) ?? [];
+
+/** Returns the code at a place such as `raft.go:12`, unless its file cannot be read. */
+export function codeAt(place: string): string | undefined {
+  const [, file = "", line] = /^(.*):(\d+)$/.exec(place) ?? [];
+  return readLines(file)[Number(line) - 1]?.trim().slice(0, 200);
+}

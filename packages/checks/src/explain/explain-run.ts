@@ -4,10 +4,12 @@ import {
   type Lead,
   leadAt,
   type Omission,
+  type Site,
 } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { type Experiment, explainByExperiments, explainLostProgress } from "./explain.ts";
 import { TraceHistory } from "./history.ts";
+import { awaitedPromises } from "./pending-promises.ts";
 import { type RecordRun, withSourceLines } from "./source-lines.ts";
 
 /** Replays the run without one of its steps. */
@@ -25,6 +27,7 @@ const maxEvents = 40_000;
 export interface ExplainedRun {
   readonly explanation: Explanation;
   readonly leads?: readonly Lead[];
+  readonly sites?: readonly Site[];
 }
 
 /** Explains a recorded failure, and finds the source lines. Repeats the run for both. */
@@ -39,9 +42,12 @@ export async function explainRun(
     progress?.explanation ??
     (await explainByExperiments(failure, entries, experimentFor(failure, repeat)));
   if (found === undefined) return undefined;
-  const explanation = record ? await withLines(found, entries, record) : found;
+  const lastEvent = progress && failure.event <= maxEvents ? failure.event : undefined;
+  const { explanation, pending } = await withLines(found, entries, record, lastEvent);
   const lostAt = progress?.lostAt && explanation.steps[found.steps.indexOf(progress.lostAt)];
-  return { explanation, ...(lostAt && { leads: [leadAt("progress", lostAt)] }) };
+  const { sites, leads: ofPromises } = awaitedPromises(pending, explanation, failure.atMs);
+  const leads = [...(lostAt ? [leadAt("progress", lostAt)] : []), ...ofPromises];
+  return { explanation, ...(leads.length > 0 && { leads }), ...(sites.length > 0 && { sites }) };
 }
 
 function experimentFor(failure: Failure, repeat: Repeat): Experiment {
@@ -59,14 +65,17 @@ function experimentFor(failure: Failure, repeat: Repeat): Experiment {
 async function withLines(
   explanation: Explanation,
   entries: readonly TraceEntry[],
-  record: RecordRun,
-): Promise<Explanation> {
+  record: RecordRun | undefined,
+  lastEvent: number | undefined,
+) {
+  if (record === undefined) return { explanation, pending: [] };
   try {
-    const steps = await withSourceLines(explanation.steps, new TraceHistory(entries), record);
-    return { ...explanation, steps };
+    const history = new TraceHistory(entries);
+    const { steps, pending } = await withSourceLines(explanation.steps, history, record, lastEvent);
+    return { explanation: { ...explanation, steps }, pending };
   } catch (error) {
     // The code may have syntax that only V8 can parse. The failure matters more than its lines.
     const note = `raft-stress could not find the source lines of these events: ${error}`;
-    return { ...explanation, facts: [...explanation.facts, note] };
+    return { explanation: { ...explanation, facts: [...explanation.facts, note] }, pending: [] };
   }
 }

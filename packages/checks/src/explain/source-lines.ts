@@ -10,12 +10,15 @@ import {
 import { EventLines, type SourceLine } from "./event-lines.ts";
 import type { TraceHistory } from "./history.ts";
 import { isPacket, type PacketEntry } from "./packets.ts";
+import type { PendingPromise } from "./pending-promises.ts";
 
 interface Recording {
   /** It includes conditions and returns. */
   readonly timeline: Timeline;
   /** The lines of its stacks, by their places. */
   readonly lines: ReadonlyMap<string, SourceLine>;
+  /** As they were before the last event of the scope. */
+  readonly pending?: readonly PendingPromise[];
 }
 
 /** Replays the run to the end of the scope. */
@@ -48,19 +51,21 @@ function transportOf(timeline: Timeline): ReadonlySet<string> {
   return shared;
 }
 
+/** The replay continues to `lastEvent`, if one is given, and returns the promises pending there. */
 export async function withSourceLines(
   steps: readonly ShownEvent[],
   history: TraceHistory,
   record: RecordRun,
-): Promise<readonly ShownEvent[]> {
-  const events = steps.flatMap(({ action, event }) => (action === undefined ? [] : event));
-  if (events.length === 0) return steps;
-  const samples = firstMessages(history, Math.max(...events)).map(({ event }) => event);
-  const { timeline, lines } = await record({
-    windows: windowsAround([...events, ...samples], 0, 0),
-  });
+  lastEvent?: number,
+): Promise<{ steps: readonly ShownEvent[]; pending: readonly PendingPromise[] }> {
+  const acts = steps.flatMap(({ action, event }) => (action === undefined ? [] : event));
+  const events = lastEvent === undefined ? acts : [...acts, lastEvent];
+  if (events.length === 0) return { steps, pending: [] };
+  const samples = firstMessages(history, Math.max(...acts)).map(({ event }) => event);
+  const recording = await record({ windows: windowsAround([...events, ...samples], 0, 0) });
+  const { timeline, lines, pending = [] } = recording;
   const transport = transportOf(timeline);
-  return steps.map((step) => {
+  const located = steps.map((step) => {
     const { event, atMs, server, action } = step;
     if (action === undefined || server === undefined) return step;
     // Compare the time too: if inspect() has side effects, the replay may differ.
@@ -73,4 +78,5 @@ export async function withSourceLines(
     const isOther = caller !== undefined && caller !== line;
     return { ...step, place: line.place, ...(isOther && { caller: caller.place }) };
   });
+  return { steps: located, pending: lastEvent === undefined ? [] : pending };
 }

@@ -1,12 +1,7 @@
 import type { Lead } from "@raft-stress/results";
-import { readLines } from "@raft-stress/system/files";
-
-export function sourceAt(place: string): string | undefined {
-  const [, file = "", line] = /^(.*):(\d+)$/.exec(place) ?? [];
-  return readLines(file)[Number(line) - 1]?.trim().slice(0, 200);
-}
+import { codeAt } from "@raft-stress/system/files";
 
 /** Only a command that has run the code knows that its files still have these lines. */
 export function withSource(lead: Lead): Lead {
-  return { ...lead, source: lead.source ?? (lead.place && sourceAt(lead.place)) };
+  return { ...lead, source: lead.source ?? (lead.place && codeAt(lead.place)) };
 }

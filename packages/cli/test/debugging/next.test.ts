@@ -15,7 +15,7 @@ const words = (text: string) => text.match(/'.*?'|\S+/g)!.map((it) => it.replace
 const usual = "-x -p 1 --seed 1 --no-report --explain-budget 0";
 
 async function failure(command: string, cwd: string, env = {}) {
-  const args = [...words(`${command} ${usual}`), "-o", newDirectory()];
+  const args = [...words(`${usual} ${command}`), "-o", newDirectory()];
   const { stdout, stderr, exitCode } = await execute(args, { cwd, env });
   expect(exitCode, stdout + stderr).toBe(1);
   return stdout;
@@ -42,6 +42,8 @@ function copyOf(directory: string, file: string, from: string, to: string) {
 }
 
 describe("the next command for TypeScript", { tags: "ci" }, () => {
+  const withSourceLines = "--raft raft.ts -n 1 --explain-budget 1h";
+
   it.each(["votedFor", "ballot"])("shows the votes in a field called %s", async (name) => {
     const cwd = copyOf("examples/lab-style", "raft.ts", "= this.votedFor ===", "= true || 0 ===");
     const code = readFileSync(join(cwd, "raft.ts"), "utf8");
@@ -49,6 +51,32 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     const { question, answer } = await next("--raft raft.ts TestManyElections2A -n 99", cwd);
     expect(question).toMatch(/^--code \S+$/);
     expect(answer).toMatch(new RegExp(`this.${name} = \\d \\(was \\d\\)`));
+  });
+
+  it("shows the handler that has not released a lock made of promises", async () => {
+    const locked = `AppendEntries: async (args: AppendEntriesArgs) => {
+      const previous = this.lock;
+      let release = () => {};
+      this.lock = new Promise((resolve) => { release = resolve; });
+      await previous;
+      const reply = this.appendEntries(args);
+      if (reply.success) release();
+      return reply;
+    },`;
+    const handler = "AppendEntries: (args: AppendEntriesArgs) => this.appendEntries(args),";
+    const cwd = copyOf("examples/lab-style", "raft.ts", handler, locked);
+    const { report, answer } = await next(`TestBackup2B ${withSourceLines}`, cwd);
+    expect(report).toMatch(/waits: .* this\.lock = new Promise.*\n.*still pending, the oldest of/);
+    expect(answer).toMatch(/if \(reply\.success\) release\(\); +no/);
+  });
+
+  it("names the wait of an applier only if its server has stopped applying", async () => {
+    const wakeUp = "this.commitIndex = index;\n    this.commitIndexChanged.notifyAll();";
+    const asleep = copyOf("examples/lab-style", "raft.ts", wakeUp, "this.commitIndex = index;");
+    const command = `TestBasicAgree2B ${withSourceLines}`;
+    expect(await failure(command, asleep)).toMatch(/waits: .* await this\.commitIndexChanged/);
+    const idle = copyOf("examples/lab-style", "raft.ts", "index > this.commitIndex &&", "false &&");
+    expect(await failure(command, idle)).not.toContain("waits:");
   });
 
   it("shows a refused vote if no leader is elected", async () => {

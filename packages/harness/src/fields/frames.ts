@@ -38,6 +38,7 @@ export interface StepSink {
   readonly isInspecting: boolean;
   addStep(step: CodeStep): void;
   addBranch(topic: "COND" | "LINE", content: Content, places: () => readonly string[]): void;
+  addPromise(promise: unknown, places: () => readonly string[]): void;
   /** Returns the path of a field, if it belongs to the running server. */
   pathOf(owner: unknown, key: unknown): Path | undefined;
   read(source: unknown): Value;
@@ -99,6 +100,7 @@ const idleFrame: Hooks = {
   field: (owner) => owner,
   element: (key) => key,
   returns: (_, result) => result,
+  creates: (promise) => promise,
   suspends: (awaited) => awaited,
   resumes: (result) => result,
   throws: (thrown) => thrown,
@@ -230,6 +232,11 @@ class Frame {
         sink.addBranch("LINE", { kind: "statement", source }, () => this.#places(line));
     }
     return result[0];
+  }
+
+  creates<T>(promise: T): T {
+    this.#stack.sink.addPromise(promise, () => this.#places(this.#line));
+    return promise;
   }
 
   suspends<T>(awaited?: T): T | undefined {

@@ -1,6 +1,7 @@
 // Records the timeline of a TypeScript run. loading/instrument.ts has inserted the calls
 // of the hooks into the user's code.
-import { types } from "node:util";
+import { inspect, types } from "node:util";
+import type { PendingPromise } from "@raft-stress/checks/explain";
 import type { RunFailure } from "@raft-stress/results";
 import {
   bareKey,
@@ -104,6 +105,8 @@ export class TimelineRecorder implements StepSink {
   /** The sites that have an entry with changes. */
   readonly #knownSites = new Set<number>();
   readonly #knownStacks = new Map<string, number | undefined>();
+  /** Those that the user's code has created, if the recording is for an explanation. */
+  readonly #promises: { promise: unknown; host: Host; created: PendingPromise }[] = [];
   #firstMirror: Mirror | undefined;
   #builder: TimelineBuilder;
   #logged = new LoggedLines();
@@ -279,6 +282,22 @@ export class TimelineRecorder implements StepSink {
     const entry = entryAt(this.#originOf(this.#current()!.host), topic, content);
     const { isForExplanation } = this.#setup;
     this.#add(entry, () => this.#builder.stackOf(isForExplanation ? this.#places() : places()));
+  }
+
+  addPromise(promise: unknown, places: () => readonly string[]): void {
+    const host = this.#setup.isForExplanation ? this.#current()?.host : undefined;
+    if (host === undefined) return;
+    const { event, atMs, server } = this.#originOf(host);
+    this.#promises.push({ promise, host, created: { event, atMs, server, places: places() } });
+  }
+
+  /** Only `inspect` reads the state of a promise without adding a callback, which would run. */
+  pendingPromises(): readonly PendingPromise[] {
+    const isPending = (promise: unknown) =>
+      /^Promise \{\s+<pending>/.test(inspect(promise, { depth: 0, customInspect: false }));
+    return this.#promises
+      .filter(({ host, promise }) => host.incarnation.alive && isPending(promise))
+      .map(({ created }) => created);
   }
 
   pathOf(owner: unknown, key: unknown): Path | undefined {

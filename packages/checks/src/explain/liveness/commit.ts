@@ -128,6 +128,7 @@ function explainUnapplied(server: number, leader: Tenure, stall: Stall): Diagnos
       facts: restartedWith(history, server, Infinity),
       decisions: lastChange(history, server, "lastApplied"),
       lostAt: lastChange(history, server, "commitIndex")[0],
+      stalled: { server, part: "lastApplied" },
     };
   }
   // The deliveries of some Go labs cannot be observed.

@@ -8,10 +8,10 @@ import {
   type SeparatingBranch,
   testMistakeCheck,
 } from "@raft-stress/results";
+import { codeAt } from "@raft-stress/system/files";
 import { splitPlace } from "@raft-stress/timeline";
 import { replayOfLog } from "../../options/invocation.ts";
 import { startSearchProgress } from "../../reports/search-progress.ts";
-import { sourceAt } from "../../results/source-line.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
 import type { BranchRuns, TracedRun } from "../../running/branch-runs.ts";
 import {
@@ -170,7 +170,7 @@ export class CauseComparison {
   #describe(difference: Difference, trace: BranchTrace | undefined): SeparatingBranch {
     const { branch, failing, passing } = difference;
     const { place, condition } = branch;
-    const code = { place, function: branch.function, condition, source: sourceAt(place) };
+    const code = { place, function: branch.function, condition, source: codeAt(place) };
     const described = { ...code, kind: "taken", failing, passing } as const;
     const visit = trace?.visits.find((each) => each.branch.id === branch.id);
     if (visit === undefined) return described;
@@ -187,5 +187,5 @@ function guardsCrash({ place }: Branch, { outcome, failure }: FailedRun): boolea
   const branch = splitPlace(place);
   const { file, line } = splitPlace(crash);
   const isJustBefore = branch.file === file && branch.line <= line && line <= branch.line + 2;
-  return isJustBefore && /panic|fatal|throw|assert/i.test(sourceAt(crash) ?? "");
+  return isJustBefore && /panic|fatal|throw|assert/i.test(codeAt(crash) ?? "");
 }

@@ -1,8 +1,8 @@
 // Finds the events of the delays that experiments have shown a plain test to need.
 import { isDelayedStart, leadOfEntry } from "@raft-stress/go";
 import type { InjectedStall, Lead, RunFailure } from "@raft-stress/results";
+import { codeAt } from "@raft-stress/system/files";
 import { type Scope, splitPlace, type Timeline, type TimelineEntry } from "@raft-stress/timeline";
-import { sourceAt } from "../../../results/source-line.ts";
 
 /** The numbers of events after its delay in which a goroutine's first step is sought, in turn. */
 const startWindows = [300, 10_000];
@@ -78,7 +78,7 @@ function firstDecisionOf(goroutine: number | undefined, { entries }: Timeline) {
     if (!firstSteps.has(content.step)) firstSteps.set(content.step, { entry, place });
     if (content.step !== "statement" || checked.has(place)) continue;
     checked.add(place);
-    if (/^case\b.*<-/.test(sourceAt(place) ?? "")) return { entry, place };
+    if (/^case\b.*<-/.test(codeAt(place) ?? "")) return { entry, place };
   }
   return firstSteps.get("condition") ?? firstSteps.get("statement");
 }

@@ -1,8 +1,8 @@
 // Lists the blocked goroutines of a test that has failed on its own timeout.
 import { mayBeIdle } from "@raft-stress/go/diagnose";
 import type { Site } from "@raft-stress/results";
+import { codeAt } from "@raft-stress/system/files";
 import type { GoroutineWait, Scope, Timeline, TimelineEntry } from "@raft-stress/timeline";
-import { sourceAt } from "../../../results/source-line.ts";
 
 /** A shorter wait is usually a pause between two checks. */
 const minTimeoutMs = 1000;
@@ -48,6 +48,6 @@ function siteOfWait({ place, reason, sinceMs, locks }: GoroutineWait, atMs: numb
     .map((lock) => `, holding the lock of ${lock}`)
     .join("");
   const wait = `blocked for ${((atMs - sinceMs) / 1000).toFixed(1)} s in ${reason}${held}`;
-  const source = sourceAt(place);
+  const source = codeAt(place);
   return { role: "waits", place, wait, ...(source && { source }) };
 }

@@ -170,6 +170,11 @@ export class StepHooks {
       this.#wrap(node, "resumes");
       if (node.argument) this.#wrap(node.argument, "suspends");
       else this.#edits.surround(node, "", ` ${frame}.suspends()`);
+    } else if (node.type === "NewExpression") {
+      // A promise with a timer is settled in time, so it cannot be the reason for a hang.
+      const isPromise = this.#edits.textOf(node.callee) === "Promise";
+      if (isPromise && !this.#edits.textOf(node).includes("setTimeout"))
+        this.#wrap(node, "creates");
     } else if (node.type === "MemberExpression") this.#hookRead(node, parent);
     else if (node.type === "AssignmentExpression") this.#hookAssignment(node, node.left, variables);
     // The update of a `for` loop needs no hook, because the next round shows its variable.
