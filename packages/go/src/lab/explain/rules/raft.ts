@@ -76,11 +76,13 @@ export function traceClues(evidence: RunEvidence, isUnsaved = false): Clues {
   const [call, answer] = [lastOf("call"), lastOf("answer")];
   // In a stall, either the request or its refusal is wrong.
   const literal = !symptom && call?.kind === "call" ? literalOf(run, call) : undefined;
+  // The code that handled a reply after a wait for the lock says more than the next request.
+  const hasLateDecision = clues.shown?.some(({ isDeciding }) => isDeciding);
   const decided = isUnsaved ? undefined : (answer ?? (literal ? undefined : last));
   const decision = write ?? (decided && run.conditionBefore(decided));
   return mergeClues(
     showDeciding(decision),
-    showDeciding(literal),
+    hasLateDecision ? show(literal) : showDeciding(literal),
     symptom && restartAmong(evidence, all),
     clues,
   );
