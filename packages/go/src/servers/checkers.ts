@@ -5,10 +5,12 @@ import {
   idAt,
   type NewFailure,
   type RunFailure,
+  type Site,
   withFormer,
 } from "@raft-stress/results";
 import type { Checker } from "../verdict/checker.ts";
-import { callsIn, innermostText, positionOf } from "../verdict/frames.ts";
+import { callsIn, innermostText, isDependencyFrame, positionOf } from "../verdict/frames.ts";
+import { awaitedSites } from "../verdict/hang.ts";
 import { siteOf, stackSites } from "../verdict/sites.ts";
 import { divergenceFailure } from "./divergence.ts";
 import { exitFailure, handlerPanic } from "./exits.ts";
@@ -18,7 +20,7 @@ import { briefLine, patternOf, repeatedLine, shownLine } from "./log-lines.ts";
 import { blockedLoops } from "./progress/loops.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
 import { expectedLineTest, isCutOff, pileUps, type Routine } from "./routine.ts";
-import { type Wait, waitsIn } from "./waits.ts";
+import { blocksOthers, type Wait, waitsIn } from "./waits.ts";
 import {
   hungWorkloadFailure,
   stalledWorkloadFailure,
@@ -142,8 +144,7 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
     piles.some((it) => it.isBlocked && it.server === server);
   // A trial has no healthy run to compare with, but a wait that has outlasted a write is idle.
   const servedMs = run.isTrial ? lastServedMs(record, false) : -Infinity;
-  const isIdle = ({ sinceMs, isSend, heldLock }: Wait) =>
-    sinceMs < servedMs && !isSend && !heldLock;
+  const isIdle = (wait: Wait) => wait.sinceMs < servedMs && !blocksOthers(wait);
   const isRoutine = (wait: Wait) => isIdle(wait) || (isInTrial(wait) && !mayBlockOthers(wait));
   const failure = stallWithClue(run, {
     line: expectedLineTest(record, routine),
@@ -154,7 +155,16 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
     ({ count, server, place }) => `${count} goroutines of S${server} have piled up in ${place}`,
   );
   const loops = blockedLoops(record, output).filter(({ server }) => !isCutOff(record, server));
-  const sites = [...failure.sites!, ...piles.map(({ frame }) => siteOf("waits", frame))];
+  const blocked = loops[0] ?? failure.clues!.waits.find(blocksOthers);
+  const path = blocked ? awaitedSites(blocked.waiter) : [];
+  const isOnPath = ({ place }: Site) => path.some((it) => it.place === place);
+  const ownPiles = piles.filter(({ frame }) => !isDependencyFrame(frame));
+  const sites = [
+    ...failure.sites!.filter((site) => !isOnPath(site)),
+    ...path,
+    // Goroutines that pile up behind a known path are its consequence.
+    ...(path.length > 0 ? [] : ownPiles.map(({ frame }) => siteOf("waits", frame))),
+  ];
   return {
     ...withFormer(failure, "routineWaits", former),
     reason: [failure.reason, ...sentences].join("\n"),

@@ -24,6 +24,7 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
         return {
           server: processes.get(process)!,
           frame,
+          waiter: { goroutine: holder ?? waiter, all },
           frames: (holder ?? waiter).frames,
           place: callText(frame),
           sinceMs: end!.atMs - Math.max(waiter.waitedMs, holder?.waitedMs ?? 0),
@@ -39,6 +40,9 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
 }
 
 export type Wait = ReturnType<typeof waitsIn>[number];
+
+/** An idle goroutine waits to receive, and holds no lock. */
+export const blocksOthers = ({ heldLock, isSend }: Wait) => heldLock !== undefined || isSend;
 
 /** The goroutines of one server that wait at one place. */
 export interface WaitGroup {

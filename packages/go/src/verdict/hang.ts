@@ -11,6 +11,8 @@ import { holderOf } from "./waits.ts";
 export interface Awaited {
   readonly goroutine: Goroutine;
   readonly link: string;
+  /** Whether it waits in turn for the goroutine at which the search began. */
+  readonly closesCycle?: boolean;
 }
 
 /** A goroutine without work waits in one of these ways, often since the program began. */
@@ -20,9 +22,14 @@ export const mayBeIdle = (wait: string) => /^(?:chan receive|select|IO wait|sync
 const blockedMs = ({ state, waitedMs, minutes }: Goroutine) =>
   state.startsWith("sleep") ? 0 : waitedMs || minutes * 60_000;
 
+export const isInHashicorp = ({ frames }: Goroutine, method: string) =>
+  frames.some(({ name }) => name.endsWith(`/raft.${method}`));
+
 /**
  * The runtime knows who holds a lock, and who last used a channel. A result, a future or a
  * WaitGroup is usually completed by a goroutine that one of the waiter's open calls has started.
+ * The futures of hashicorp/raft are completed by its own goroutines, which matter only while the
+ * user's code holds them up.
  */
 function directlyAwaited(waiter: Goroutine, all: readonly Goroutine[]): readonly Awaited[] {
   const linked = (link: string, matches: (other: Goroutine) => boolean) =>
@@ -33,6 +40,11 @@ function directlyAwaited(waiter: Goroutine, all: readonly Goroutine[]): readonly
   }
   if (!/^(?:chan |select|sync\.(?:Cond|WaitGroup)|semacquire)/.test(waiter.state)) return [];
   if (/no cases|nil chan/.test(waiter.state)) return [];
+  if (isInHashicorp(waiter, "(*deferError).Error"))
+    return linked(
+      "completes the futures of hashicorp/raft",
+      (it) => isInHashicorp(it, "(*Raft).runFSM") && moduleFrames(it.frames).length > 0,
+    );
   const user = linked(
     "last used the awaited channel",
     (it) => it.id === waiter.partner && it !== waiter,
@@ -51,7 +63,11 @@ export function awaitedBy(first: Goroutine, all: readonly Goroutine[]): readonly
   const visit = (waiter: Goroutine) => {
     for (const each of directlyAwaited(waiter, all)) {
       if (each.goroutine === first || found.has(each.goroutine)) continue;
-      found.set(each.goroutine, each);
+      // The last user of a channel need not be the only goroutine that could end a wait for it.
+      const closesCycle =
+        each.goroutine.partner !== first.id &&
+        directlyAwaited(each.goroutine, all).some((it) => it.goroutine === first);
+      found.set(each.goroutine, { ...each, closesCycle });
       visit(each.goroutine);
     }
   };
@@ -84,14 +100,37 @@ export function hangSites(
     .filter((each) => !hasEnd || !isIdle(each))
     .toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b)) || blockedMs(b) - blockedMs(a));
   const listed = [...path, ...others.map((goroutine) => ({ goroutine, link: "" }))];
+  return waitSites(listed, framesOf, isLong);
+}
+
+/** A goroutine of a real server that is blocked, with all goroutines of its process. */
+export interface Waiter {
+  readonly goroutine: Goroutine;
+  readonly all: readonly Goroutine[];
+}
+
+/** Returns the lines of the goroutines that a goroutine of a real server waits for. */
+export function awaitedSites({ goroutine, all }: Waiter): readonly Site[] {
+  const framesOf = ({ frames }: Goroutine) => moduleFrames(frames);
+  const path = awaitedBy(goroutine, all).filter((each) => framesOf(each.goroutine)[0]);
+  return waitSites(path, framesOf, (each) => blockedMs(each) >= 1000);
+}
+
+/** A goroutine that has not been blocked for long may be polling, so its loop is shown too. */
+function waitSites(
+  listed: readonly Awaited[],
+  framesOf: (goroutine: Goroutine) => readonly GoFrame[],
+  isLong: (goroutine: Goroutine) => boolean,
+): readonly Site[] {
   const byLine = groupBy(listed, ({ goroutine }) => siteOf("", framesOf(goroutine)[0]!).place);
   return [...byLine.values()].slice(0, maxLines).flatMap(([first, ...more]) => {
-    const { goroutine, link } = first!;
+    const { goroutine, link, closesCycle } = first!;
     const frames = framesOf(goroutine);
     const seconds = isLong(goroutine) ? blockedMs(goroutine) / 1000 : 0;
     const time = seconds > 0 ? ` for ${seconds.toFixed(1)} s` : "";
     const count = more.length > 0 ? `, one of ${more.length + 1} goroutines` : "";
-    const wait = `${link && `${link}; `}${goroutine.state}${time}${count}`;
+    const cycle = closesCycle && seconds > 0 ? "; this closes a cycle" : "";
+    const wait = `${link && `${link}; `}${goroutine.state}${time}${count}${cycle}`;
     const loops = isLong(goroutine) || link === "" ? [] : frames.flatMap(loopAround).slice(0, 2);
     return [{ ...siteOf("waits", frames[0]!), wait }, ...loops];
   });

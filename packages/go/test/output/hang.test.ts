@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { parseGoroutines } from "../../src/verdict/goroutines.ts";
-import { hangSites } from "../../src/verdict/hang.ts";
+import { awaitedSites, hangSites } from "../../src/verdict/hang.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "hang-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -36,6 +36,24 @@ it("follows a test through a child, a channel and a lock, and leaves out idle go
     "waits 2: started by a waiting goroutine; chan receive for 60.0 s",
     "waits 3: last used the awaited channel; sync.Mutex.Lock for 60.0 s",
     "waits 4: has held the lock since m.go:9; chan send for 60.0 s",
+  ]);
+});
+
+it("follows an applier through a channel and a future of hashicorp/raft back to itself", () => {
+  const library = (name: string) =>
+    `github.com/hashicorp/raft.${name}()\n\t/go/pkg/mod/raft@v1/a.go:1`;
+  const applier = stack(
+    1,
+    "chan send",
+    `${library("(*Raft).runFSM")}\nchannel: last used by goroutine 2`,
+  );
+  const waiter = stack(2, "select", "channel: last used by goroutine 3").replace(
+    "m.f2",
+    `${library("(*deferError).Error")}\nm.f2`,
+  );
+  const all = parseGoroutines(applier + waiter + stack(3, "select", startedBy(9)));
+  expect(awaitedSites({ goroutine: all[0]!, all }).map(({ wait }) => wait)).toEqual([
+    "last used the awaited channel; select for 60.0 s; this closes a cycle",
   ]);
 });
 

@@ -16,7 +16,7 @@ import type { EventSequence } from "../event-sequence.ts";
 import type { FailureHints, StallClues } from "../failure.ts";
 import { briefLine, patternOf } from "../log-lines.ts";
 import type { ClusterRecord, LogLine } from "../record.ts";
-import type { Wait } from "../waits.ts";
+import { blocksOthers, type Wait } from "../waits.ts";
 import { failingLeader } from "./failing-leader.ts";
 import type { BlockedLoop } from "./loops.ts";
 import { RaftStalls } from "./raft-stalls.ts";
@@ -99,7 +99,8 @@ export function withLostProgress(
     ...withLeads(failure, "progress", [first, inLoop]),
     ...(notes.length > 0 && { notes }),
     explanation: { sentence: stall.sentence, facts: [], steps: steps.sort(byTime) },
-    sites: (failure.sites ?? []).filter(({ place }) => !idlePlaces.includes(place)),
+    // A site with a `wait` is on the path from a blocked goroutine.
+    sites: (failure.sites ?? []).filter(({ place, wait }) => wait || !idlePlaces.includes(place)),
     observed: { ...failure.observed, hasCode },
   };
 }
@@ -199,9 +200,6 @@ function loopStep(loop: BlockedLoop, entries: readonly TraceEntry[]): ShownEvent
   const text = `the ${role} of S${server} has been blocked since then, in ${path}`;
   return { event: eventAt(entries, atMs), atMs, server, text, place: siteOf("", frames[0]!).place };
 }
-
-/** An idle goroutine waits to receive, and holds no lock. */
-const blocksOthers = ({ heldLock, isSend }: Wait) => heldLock !== undefined || isSend;
 
 const placeOf = ({ frame }: Wait) => siteOf("waits", frame).place;
 

@@ -4,6 +4,7 @@ import { readLines } from "@raft-stress/system/files";
 import { handWrittenFrames } from "../../recorder/generated-files.ts";
 import { type GoFrame, moduleFrames } from "../../verdict/frames.ts";
 import { type Goroutine, parseGoroutines } from "../../verdict/goroutines.ts";
+import { isInHashicorp, type Waiter } from "../../verdict/hang.ts";
 import { processStacks } from "../../verdict/processes.ts";
 import { siteOf } from "../../verdict/sites.ts";
 import type { ClusterRecord } from "../record.ts";
@@ -14,6 +15,7 @@ export interface BlockedLoop {
   /** Its calls in the user's code, the innermost first. */
   readonly frames: readonly GoFrame[];
   readonly sinceMs: number;
+  readonly waiter: Waiter;
 }
 
 /** Returns the longest wait first. */
@@ -21,11 +23,12 @@ export function blockedLoops({ processes, end }: ClusterRecord, output: string):
   const loops = processStacks(output).flatMap(({ kind, process, text }) => {
     const server = processes.get(process);
     if (kind !== "STACKS" || server === undefined) return [];
-    return parseGoroutines(text).flatMap((goroutine) => {
+    return parseGoroutines(text).flatMap((goroutine, _, all) => {
       const frames = handWrittenFrames(goroutine.frames);
       const role = frames.length > 0 && isBlocked(goroutine) ? roleOf(goroutine) : undefined;
       if (role === undefined) return [];
-      return { server, role, frames, sinceMs: end!.atMs - goroutine.waitedMs };
+      const sinceMs = end!.atMs - goroutine.waitedMs;
+      return { server, role, frames, sinceMs, waiter: { goroutine, all } };
     });
   });
   return loops.sort((a, b) => a.sinceMs - b.sinceMs);
@@ -39,10 +42,10 @@ function isBlocked({ state, frames }: Goroutine): boolean {
 }
 
 /** The goroutines of hashicorp/raft are in the user's code only while they have work. */
-function roleOf({ frames }: Goroutine): BlockedLoop["role"] | undefined {
-  const hasCall = (name: string) => frames.some((frame) => frame.name.endsWith(name));
-  if (hasCall("/raft.(*Raft).runFSM")) return "applier";
-  const isInLoop = hasCall("/raft.(*Raft).run") || moduleFrames(frames).some(followsReady);
+function roleOf(goroutine: Goroutine): BlockedLoop["role"] | undefined {
+  if (isInHashicorp(goroutine, "(*Raft).runFSM")) return "applier";
+  const isInLoop =
+    isInHashicorp(goroutine, "(*Raft).run") || moduleFrames(goroutine.frames).some(followsReady);
   return isInLoop ? "Raft loop" : undefined;
 }
 
