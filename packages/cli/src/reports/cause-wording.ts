@@ -10,7 +10,10 @@ const escapedDot = /%2e(?=\S* \(\S+\.go:\d+\))/g;
 /** What a bare `t.Fatal()` prints. */
 const onlyPosition = /^\S+\.go:\d+: ?$/;
 
+/** A pointer has 48 bits at most. Shorter and longer numbers are more often codes or hashes. */
+const address = /\b0x[\da-f]{10,12}\b/g;
+
 export function rewordCause(cause: string): string {
   if (onlyPosition.test(cause)) return `${cause.trimEnd()} the test failed without a message`;
-  return cause.replace(nodeWrapper, "$1").replace(escapedDot, ".");
+  return cause.replace(nodeWrapper, "$1").replace(escapedDot, ".").replace(address, "0x…");
 }
