@@ -3,18 +3,11 @@ import { Command, Option } from "commander";
 import { commandModules } from "./commands/modules.ts";
 import { type CommandSpec, commands, nameOf } from "./commands/table.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
-import { endOfHelp, shortHelp } from "./options/help.ts";
+import { longHelp, shortHelp } from "./options/help.ts";
 import { ownVersion } from "./options/invocation.ts";
 import { type CommandKind, judging, scopes } from "./options/scopes.ts";
-import { defaultText, type OptionSpec, summaryOf } from "./options/spec.ts";
-import {
-  flagsOf,
-  longName,
-  type OptionName,
-  optionGroups,
-  optionNames,
-  optionTable,
-} from "./options/table.ts";
+import { type OptionSpec, summaryOf } from "./options/spec.ts";
+import { flagsOf, longName, type OptionName, optionNames, optionTable } from "./options/table.ts";
 import { expectReports } from "./reports/early-end.ts";
 import { describeError } from "./terminal/error-text.ts";
 import { exitCodes } from "./terminal/exit-codes.ts";
@@ -24,29 +17,19 @@ type Perform = (command: Command, isHelp?: boolean) => Promise<void>;
 function buildProgram(perform: Perform, args: readonly string[]): Command {
   const program = new Command("raft-stress");
   program
-    .description(
-      "A test runner and stress harness for Raft. Runs tests many times in a deterministic " +
-        "simulation, and reports how often they fail and why.",
-    )
-    .usage("[TEST...] [options]")
-    .argument(
-      "[TEST...]",
-      "test names, lab parts (2A, 3A), globs, regular expressions, or Go packages such as ./... " +
-        "(default: all lab tests)",
-    )
+    .argument("[TEST...]")
     .version(ownVersion(), "-V, --version", "Print the version.")
     .helpOption("-h, --help", "Print the help.")
     .helpCommand(false)
     .exitOverride()
     .configureOutput({ outputError() {} });
-  for (const [group, options] of Object.entries(optionGroups))
-    for (const name of Object.keys(options) as OptionName[]) addOption(program, name, group);
+  for (const name of optionNames) addOption(program, name);
   program.action(() => perform(program));
   // Next to options, as in `--go . completion`, `help` and `completion` select tests instead.
   const hasOptions = args.some((word) => /^-(?!h$|-help$)/.test(word));
   for (const spec of commands) if (!(spec.isHelp && hasOptions)) addCommand(program, spec, perform);
-  if (args.includes("--help")) program.addHelpText("after", endOfHelp);
-  else program.helpInformation = () => shortHelp;
+  const summaries = () => commands.map((it) => [nameOf(it), summaryOf(it.description)] as const);
+  program.helpInformation = () => (args.includes("--help") ? longHelp(summaries()) : shortHelp);
   return program;
 }
 
@@ -75,31 +58,17 @@ function addCommand(program: Command, spec: CommandSpec, perform: Perform): void
   if (spec.guide) command.addHelpText("after", `\nThe guide: raft-stress help ${spec.guide}`);
 }
 
-function addOption(program: Command, name: OptionName, group: string): void {
+function addOption(program: Command, name: OptionName): void {
   const spec: OptionSpec<unknown, unknown> = optionTable[name];
-  const long = longName(name);
-  const shownDefault = defaultText(spec);
-  const description =
-    shownDefault === undefined
-      ? spec.description
-      : `${spec.description} (default: ${shownDefault})`;
-  const add = (flags: string, text: string) => {
-    const option = new Option(flags, text).helpGroup(`${group}:`);
-    program.addOption(option);
-    return option;
-  };
-  if (spec.default === true) {
-    // With `--no-NAME` alone, Commander would set the option to true when it is not given.
-    add(`--${long}`, "").hideHelp();
-    add(flagsOf(name), description);
-    return;
-  }
-  const option = add(flagsOf(name), description);
+  // With `--no-NAME` alone, Commander would set the option to true when it is not given.
+  if (spec.default === true) program.option(`--${longName(name)}`);
+  const option = new Option(flagsOf(name));
   if (spec.isList)
     option.argParser<string>((text, before) => (before === undefined ? text : `${before},${text}`));
   if (spec.isCounted) option.argParser<number>((_, count = 0) => count + 1);
+  program.addOption(option);
   if (spec.oppositeLetter !== undefined)
-    add(`-${spec.oppositeLetter}, --no-${long}`, `Turn --${long} off (default).`);
+    program.option(`-${spec.oppositeLetter}, --no-${longName(name)}`);
 }
 
 const warn = (line: string) => process.stderr.write(`raft-stress: ${line}\n`);

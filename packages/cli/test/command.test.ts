@@ -242,10 +242,13 @@ describe("other options and commands", { tags: "ci" }, () => {
       "-n, --iter",
       "--check-determinism",
       "-R, --no-race",
-      "list [PATTERN...]",
+      "list",
       "replay",
     ])
       expect(stdout).toContain(flag);
+    const lines = stdout.split("\n");
+    expect(lines.length).toBeLessThanOrEqual(150);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
   });
 
   it("-h fits on a screen, and names only what --help has", async () => {
@@ -255,7 +258,7 @@ describe("other options and commands", { tags: "ci" }, () => {
     expect(lines.filter((line) => line.length > 80)).toEqual([]);
     for (const [, flag] of short.stdout.matchAll(/^ {2}(-\S+)/gm))
       expect(long.stdout).toMatch(new RegExp(` ${flag}[ ,]`));
-    const names = [...long.stdout.split("Commands:")[1]!.matchAll(/^ {2}([a-z]+) /gm)];
+    const names = [...long.stdout.split(/Commands:|Examples:/)[1]!.matchAll(/^ {2}([a-z]+) /gm)];
     expect(/^Commands: (.*\n .*)/m.exec(short.stdout)![1]!.split(/\s+/).sort()).toEqual(
       names.map(([, name]) => name).sort(),
     );

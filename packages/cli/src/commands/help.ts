@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { subjectNames } from "../options/applicable.ts";
 import { nearestNames } from "../options/nearest.ts";
 import { scopes } from "../options/scopes.ts";
+import { defaultText } from "../options/spec.ts";
 import { flagsOf, optionNames, optionTable } from "../options/table.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { describeLink, findPage, manualPages } from "../terminal/manual.ts";
@@ -62,7 +63,12 @@ export function describeFlag(flag: string): number {
     const named = commands.map(nameOf).filter((each) => kinds.some((kind) => kind === each));
     const users = [...(kinds.includes("run") ? ["raft-stress TEST..."] : []), ...named];
     const tested = subjects.map((each) => subjectNames[each]);
-    const lines = [`Commands: ${users.join(", ")}`, `Applies to: ${tested.join(", ")}`];
+    const byDefault = defaultText(optionTable[name]);
+    const lines = [
+      ...(byDefault === undefined ? [] : [`Default: ${byDefault}`]),
+      `Commands: ${users.join(", ")}`,
+      `Applies to: ${tested.join(", ")}`,
+    ];
     return [flagsOf(name), optionTable[name].description, ...lines];
   });
   const own = commands.flatMap((command) =>

@@ -31,12 +31,15 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "replay [WORD...]",
     guide: "failure-reference#replays",
-    usage: "[LOG | SEED TEST | DIR | LOG LOG... | --check-fix DIR|LOG...]",
+    usage: "[LOG... | DIR | SEED TEST]",
     description:
-      "Replay a run from its log or its seed, or run several logs as a regression suite. " +
-      "Without an argument, check whether the latest failures are fixed.",
+      "Repeat a run, or check whether failures are fixed. Give a log or a seed to repeat its " +
+      "run, and several logs to run them as a regression suite. Without an argument, it " +
+      "checks the latest failures.",
     flags: {
-      "--check-fix": "Say whether each cause in the results in DIR is gone, or only that of LOG.",
+      "--check-fix":
+        "Say whether the failures in an output directory are fixed. Given a log, check only its " +
+        "cause.",
       "--break-at [EVENT]":
         "Stop in a debugger before this event. For Go, the default is to stop at the failure.",
       "--step": "Print a TypeScript run event by event, with what changed.",
@@ -56,18 +59,20 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "report [DIR]",
-    description: "Open the failure report in DIR, or the newest report if DIR is omitted.",
+    description: "Open report.html in a browser. Without DIR, it opens the newest one.",
   },
   {
     syntax: "logs <LOG>",
     guide: "debugging",
-    description: "Show what happened in the run of a log, replaying it if necessary.",
+    description: "Show what happened in the run of a log. The run is replayed if necessary.",
     flags: {
       "--code <EVENTS>": "Show the lines that ran in these events, such as 7,12@raft.go:80.",
       "--field <NAME>": "Show each write of this field, with its value, line and callers.",
       "--state <EVENT>": "Show the fields of all servers after this event.",
       "--grep <TEXT>": "Show all that mentions this text, or a line such as raft.go:120.",
-      "--operation <WHICH>": "Follow the client operations that have this event, or this text.",
+      "--operation <WHICH>":
+        "Follow the client operations with a step in this event, or with this text in their " +
+        "call or value.",
       "--around <EVENT>": "Show only the 20 events before and after this one.",
       "--servers <LIST>": "Show only these servers, such as 0,2.",
       "--topics <LIST>": "Show only these topics, such as VOTE,LEAD; all leaves nothing out.",
@@ -87,7 +92,7 @@ export const commands: readonly CommandSpec[] = [
       stats: "Add failure rates and percentiles to the table.",
       timing: "Add real, user and system time to the table.",
       require: "Exit with status 5 unless the failure rates are shown to be below P.",
-      strict: "Exit with status 5 if checks were off, goals were not reached, and the like.",
+      strict: "Exit with status 5 if anything went unchecked.",
       history:
         "Add the results to this file, and compare them with the last 14 nightly runs in it.",
       accepted: "The accepted-failures file.",
@@ -99,10 +104,12 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "accept DIR...",
     guide: "nightly-reference#accepted-failures",
-    description: "Add the failures in these --output directories to the accepted-failures file.",
+    description:
+      "Accept the failures in output directories as known. They are added to the " +
+      "accepted-failures file.",
     flags: {
       "--reason <TEXT>": "Why the new entries are accepted, such as the link to an issue.",
-      "--known-bug <NAME>": "Accept only this and the other known bugs of its library.",
+      "--known-bug <NAME>": "Accept all known bugs of this bug's library, and no other failure.",
       "--prune":
         "Instead of adding entries, remove those that did not occur or whose Go test was deleted.",
     },
@@ -148,15 +155,16 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "compare <A> <B> [TEST...]",
     guide: "debugging#compare-two-rafts-or-two-results",
-    description: "Compare the failure rates of two Rafts, or of two --output directories.",
+    description: "Compare the failure rates of two Rafts or two output directories.",
     options: { iter: "Number of runs of each test for each Raft." },
   },
   {
     syntax: "init [FILE]",
     description:
-      "Write a Raft skeleton with hints to FILE (default: my-raft.ts), and a configuration.",
+      "Write a skeleton of a Raft, a service or a test. By default it is a Raft with hints in " +
+      "my-raft.ts, with a configuration.",
     flags: {
-      "--container": "Write a dev container with Linux and Go into the directory FILE instead.",
+      "--container": "Write a dev container with Linux and Go instead. FILE names its directory.",
     },
     options: {
       kv: "Write a key/value service skeleton instead (default: my-kv.ts).",
@@ -166,8 +174,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "help [COMMAND|OPTION|PAGE|WORD]",
-    description:
-      "Show a command, option or page (default: the index), or search headings and options.",
+    description: "Show or search the manual, the commands and the options.",
     isHelp: true,
   },
   {

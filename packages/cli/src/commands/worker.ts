@@ -72,7 +72,7 @@ async function workerRequest(
   const { checkout } = await subjectFor(options);
   if (checkout === undefined && patterns.length > 0)
     throw new UserError(
-      "worker: built-in tests are selected by serve, not by the worker, got " +
+      "worker: TypeScript tests are selected by serve, not by the worker, got " +
         `'${patterns.join(" ")}'`,
     );
   const own = { ...options, redis: undefined, accepted: "none" };
@@ -140,7 +140,7 @@ async function findCommand(parts: WorkerParts): Promise<RemoteCommand | undefine
 function kindMismatch({ subject }: RemoteCommand, { go, exec }: Options): string | undefined {
   const own = go !== undefined ? "--go" : exec !== undefined ? "--exec" : undefined;
   const served = subject && (subject.traits["--go"] === undefined ? "--exec" : "--go");
-  const [workerKind, serveKind] = [own, served].map((kind) => kind ?? "the built-in tests");
+  const [workerKind, serveKind] = [own, served].map((kind) => kind ?? "TypeScript tests");
   return own === served
     ? undefined
     : `the worker was started for ${workerKind}, but serve runs ${serveKind}`;

@@ -18,7 +18,7 @@ export function parseBreakAt(breakAt: string | true): number {
 
 export function notDebuggable(): UserError {
   return new UserError(
-    "replay: --break-at and --step need a built-in test on the virtual clock; this run is of " +
+    "replay: --break-at and --step need a TypeScript test on the virtual clock; this run is of " +
       "another kind",
   );
 }

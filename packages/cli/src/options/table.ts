@@ -1,13 +1,6 @@
-import {
-  parseKinds,
-  parseSlowLines,
-  parseTimeOfDay,
-  scheduleKinds,
-  type Variation,
-} from "@raft-stress/engine/run/variation";
-import { isNameList, paperNames, stateNames } from "@raft-stress/go/names";
+import type { Variation } from "@raft-stress/engine/run/variation";
 import { parseSeed } from "@raft-stress/results";
-import { parseDuration } from "./durations.ts";
+import { goOptions } from "./go-options.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";
 import { parseShard, type Shard } from "./shard.ts";
 import {
@@ -28,9 +21,12 @@ import {
 
 const runs = {
   workers: wholeNumber(
-    "Number of parallel runs. Built-in tests use at most one thread for each processor. In a " +
-      "terminal, simulated runs use all processors by default.",
-    { letter: "p", default: 1 },
+    "Number of parallel runs. TypeScript tests use at most one thread for each processor.",
+    {
+      letter: "p",
+      default: 1,
+      defaultText: "all processors for simulated runs in a terminal, otherwise 1",
+    },
   ),
   iter: wholeNumber("Number of runs of each test.", { letter: "n", default: 10 }),
   sequential: toggle(
@@ -41,17 +37,14 @@ const runs = {
     "Repeat in rounds until interrupted. Totals and log numbers continue from round to round.",
     { letter: "l" },
   ),
-  watch: toggle(
-    "Rerun the tests when a source file of --raft, --kv, --tests or --go changes. Tests that " +
-      "failed run first.",
-  ),
+  watch: toggle("Rerun the tests when your code changes. Tests that failed run first."),
   growth: option<number, number>({
     letter: "g",
     argument: "X",
     default: 10,
     expected: "a number of at least 1",
     parse: (text) => (Number(text) >= 1 ? Number(text) : undefined),
-    description: "With --loop: the factor by which the number of runs grows from round to round.",
+    description: "Multiply the runs by X in each round of --loop.",
   }),
   shard: option<Shard>({
     argument: "M/N",
@@ -66,8 +59,8 @@ const runs = {
     expected: "a number above zero",
     parse: (text) => (Number(text) > 0 ? Number(text) : undefined),
     description:
-      "Do not start another parallel run while the load is N or more. The load is the number " +
-      "of runnable threads on Linux, and the load average elsewhere.",
+      "Start no parallel run while the load is N or more. The load is the number of runnable " +
+      "threads on Linux, and the load average elsewhere.",
   }),
 } as const;
 
@@ -78,7 +71,7 @@ const implementation = {
   raft: text(
     "FILE",
     "The Raft to test: a TypeScript or JavaScript file that exports makeRaft, or built-in.",
-    { defaultText: "your code here, or else built-in" },
+    { defaultText: "the one in your project, if any" },
   ),
   kv: text(
     "FILE",
@@ -97,13 +90,13 @@ const implementation = {
   }),
   clock: choice(
     ["virtual", "real"],
-    "virtual: simulated time; real: real timers. A Go package that cannot run on the virtual " +
-      "clock uses the real one.",
+    "Run in virtual (simulated) or in real time. A Go package that cannot run on the " +
+      "virtual clock uses the real one.",
   ),
   race: toggle(
-    "Use adversarial scheduling: reorder simultaneous events, and delay packets and timers. " +
-      "With --go: enable Go's race detector, and delay goroutines more often and for longer. " +
-      "With --exec: add -race to go test.",
+    "Use adversarial scheduling and Go's race detector. In TypeScript, it reorders " +
+      "simultaneous events, and delays packets and timers. With --go, it delays goroutines " +
+      "more often and for longer. With --exec, it adds -race to go test.",
     { letter: "r", oppositeLetter: "R" },
   ),
   skipInvariants: option<readonly string[]>({
@@ -114,175 +107,41 @@ const implementation = {
     hint: invariantsHint,
     format: (names) => (`${names}` === `${parseInvariants("all")}` ? "all" : `${names}`),
     description:
-      "Do not check these invariants, such as election-quorum,commit-rule, or `all`. A run " +
-      "then continues past a violation, which shows whether the test itself also fails.",
+      "Do not check these invariants. Give names such as election-quorum,commit-rule, or " +
+      "`all`. A run then continues past a violation, which shows whether the test itself also " +
+      "fails.",
   }),
   timeout: duration(
-    "Time limit for one run. A run that exceeds it is stopped and counts as failed. The limit " +
-      "is in virtual time for Go tests on the virtual clock, and in real time otherwise. For " +
-      "built-in tests on Linux, time spent waiting for a CPU does not count.",
+    "Time limit for one run. A run that exceeds it fails. The limit is in virtual time for " +
+      "simulated Go tests, and in real time otherwise. For TypeScript tests on Linux, time " +
+      "spent waiting for a CPU does not count.",
     {
       letter: "T",
       defaultText:
-        "60s for built-in tests, 3m for simulated Go labs, 1d for real servers, otherwise 10m",
+        "60s for TypeScript, 3m for simulated Go labs, 1d for real servers, otherwise 10m",
     },
-  ),
-} as const;
-
-const go = {
-  go: text(
-    "DIR",
-    "Run the tests of the Go package in or below DIR. DIR can also be one or more package " +
-      "patterns, such as ./..., and go test flags such as -short, -run and -args work too. " +
-      "In Go code, --go can be left out. " +
-      "If the package defines RaftStressCluster, fault injection tests for its servers are added.",
-    { bare: "." },
-  ),
-  tags: text("LIST", "Build tags, separated by commas."),
-  testArgs: text("ARGS", "Arguments for the test binary, such as '-test.short -nodes=5'."),
-  goNames: option<string>({
-    argument: "LIST",
-    expected: "pairs that map a name in the paper to one in your code, such as Term=Epoch",
-    isList: true,
-    parse: (text) => (isNameList(text) ? text : undefined),
-    hint: () =>
-      `a lab has exported names for ${paperNames.join(", ")}; ` +
-      `a Raft's state has fields for ${stateNames.join(", ")}`,
-    description:
-      "What your code calls the RPCs and fields of Figure 2, if they are not recognised, such as " +
-      "AppendEntries=Sync,PrevLogIndex=Prev.At,Success=Err:OK in a lab, or " +
-      "CurrentTerm=epoch,Role=mode:Primary:Electing for the state.",
-  }),
-  engine: choice(
-    ["auto", "native", "wasm"],
-    "How tests run on the virtual clock. auto: as native programs on Linux, elsewhere as " +
-      "WebAssembly. The same seed gives a different run on each engine.",
-  ),
-  plan: {
-    ...text(
-      "STEPS",
-      "Use this fault plan instead of generating one from the seed. Applies to part X and to " +
-        "real servers.",
-    ),
-    // White space becomes single spaces, because Go's drivers do not know all its other kinds.
-    parse: (given: string) => given.trim().replaceAll(/\s+/g, " ") || undefined,
-  },
-  workloads: option<string>({
-    argument: "LIST",
-    defaultText: "all",
-    expected: "names of workloads, such as watch,lease, or none",
-    isList: true,
-    parse: (text) => (/^\w+(?:,\w+)*$/.test(text) ? text : undefined),
-    description:
-      "The workloads of RaftStressCluster that generated plans use, or none. A plan that is " +
-      "given with --plan uses those that it names.",
-  }),
-  assertions: choice(
-    ["auto", "on", "off"],
-    "Whether a failed assertion of the Antithesis SDK fails a simulated Go test. auto: only in " +
-      "the tests of real servers.",
-  ),
-  checkState: toggle(
-    "Check Raft's invariants on the fields of the nodes in every run of a Go lab or a plain Go " +
-      "test, and fail a run that violates one. Also compare the replicas of a service, in Go " +
-      "or TypeScript, and warn if they differ.",
-  ),
-  checkFields: option<string>({
-    argument: "LIST",
-    expected: "names of fields, such as data,lastSeq or Store.data",
-    isList: true,
-    parse: (text) => (/^[\p{L}\w$#.:-]+(?:,[\p{L}\w$#.:-]+)*$/u.test(text) ? text : undefined),
-    description:
-      "Fail a run in which one of these fields of a service differs between two replicas that " +
-      "have applied the same entries.",
-  }),
-  schedules: option<string>({
-    argument: "LIST",
-    defaultText: "a mix",
-    expected: `a list of ${scheduleKinds.join(", ")}`,
-    isList: true,
-    parse: (text) => parseKinds(text)?.join(","),
-    description:
-      `The kinds of goroutine schedules to use: ${scheduleKinds.join(", ")}. plain varies the ` +
-      "order of goroutines, but adds no delays.",
-  }),
-  slowLines: option<string>({
-    argument: "LIST",
-    isList: true,
-    expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
-    hint: () => "a delay must be 0 or have the unit ms or s",
-    parse: (text) => parseSlowLines(text) && text,
-    description:
-      "Delay goroutines at these lines, such as raft.go:534=5ms, and use FIFO scheduling " +
-      "everywhere else.",
-  }),
-  maxStall: option<string>({
-    argument: "D",
-    defaultText: "50ms",
-    expected: "0, or a duration from 1ms to 1m, such as 500ms",
-    parse(text) {
-      if (/^0+(?:m?s)?$/.test(text)) return "0ms";
-      const ms = Math.round(parseDuration(text) ?? 0);
-      return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
-    },
-    description:
-      "The most time for which goroutines and timers are delayed, all together, within any " +
-      "period of 20 times D. 0 looks for races only. Labs get stalls and this limit only if it " +
-      "is set.",
-  }),
-  startTime: option<string>({
-    argument: "TIME",
-    expected: "a time of day such as 23:59 or 23:59:58.250",
-    parse: (text) => (parseTimeOfDay(text) === undefined ? undefined : text),
-    description: "The time of day in UTC at which each run starts.",
-  }),
-  shuffle: toggle(
-    "Run the plain Go tests of a package in one process, in an order that the seed chooses, to " +
-      "find tests that affect each other. The same as -shuffle=on.",
-  ),
-  testOrder: option<string>({
-    argument: "LIST",
-    isList: true,
-    expected: "names of tests, such as TestGrow,TestQuorum",
-    parse: (text) => (/^[^,\s]+(?:,[^,\s]+)*$/.test(text) ? text : undefined),
-    description:
-      "Run each selected Go test in one process with these, in this order. It comes last if " +
-      "the list does not name it. With --shuffle, the seed chooses their order.",
-  }),
-  vet: toggle("Let a Go package pass although go vet has findings. The same as -vet=off.", {
-    default: true,
-  }),
-  codeHooks: toggle(
-    "Run plain Go tests and real servers with the hooks that record their code. Use it if `logs` " +
-      "says that a failure was not found again with these hooks.",
-  ),
-  fastMachine: toggle("Simulate a machine that is ten times faster."),
-  coverprofile: text(
-    "FILE",
-    "Like --coverage, and also write a profile for `go tool cover`. Its counts are numbers of " +
-      "runs.",
   ),
 } as const;
 
 const external = {
   exec: text(
     "CMD",
-    "Run this command as the test; it passes with exit status 0, unless the summary of a test " +
-      "runner disagrees. {test}, {seed}, {seed:int}, " +
-      "{iter} and {worker} are replaced with their values. TEST... only names the runs. No shell " +
-      "is used without --shell. The tests of well-known runners get their own rows, as do " +
-      "those of any runner that writes JUnit XML to the path {junit}.",
+    "Run this command as the test. It passes with exit status 0, unless the summary of a " +
+      "test runner disagrees. {test}, {seed}, {seed:int}, {iter} and {worker} are replaced " +
+      "with their values, and any test names that you give are those of {test}. The tests of " +
+      "well-known runners get their own rows, as do those of any runner that writes JUnit XML " +
+      "to the path {junit}.",
   ),
-  shell: toggle("With --exec: run the command in /bin/sh."),
+  shell: toggle("Run the command of --exec in /bin/sh."),
   failOnFlaky: toggle(
-    "With --exec: let a test pass if its runner has retried it, and list it as flaky. By " +
-      "default, the failed attempt counts.",
+    "Let a test pass if its runner has retried it. It is listed as flaky. By default, the " +
+      "failed attempt counts.",
     { default: true },
   ),
   before: text(
     "CMD",
-    "Run this shell command once before the tests, for instance 'npm run build' to build the " +
-      "programs that they start. A replay of their logs runs it again.",
+    "Run this shell command once before the tests. For example: 'npm run build'. A replay " +
+      "of their logs runs it again.",
   ),
   timeoutSignal: option<NodeJS.Signals, "SIGQUIT">({
     argument: "SIGNAL",
@@ -290,15 +149,15 @@ const external = {
     expected: "the name of a signal, such as QUIT or USR1",
     parse: parseSignal,
     description:
-      "Signal sent to an external run that exceeds --timeout, so that it prints its stacks.",
+      "The signal for a run that exceeds --timeout. It should make the run print its stacks.",
   }),
   grace: duration("Time between --timeout-signal and SIGKILL.", {
     default: 2000,
     defaultText: "2s",
   }),
   keepHung: toggle(
-    "Do not stop an external run that exceeds --timeout: print its process id, so that you can " +
-      "attach a debugger. The run ends when the process exits.",
+    "Do not stop a run that exceeds --timeout. Its process id is printed, so that you can " +
+      "attach a debugger.",
   ),
   logLimit: option<number, number>({
     argument: "SIZE",
@@ -306,7 +165,7 @@ const external = {
     defaultText: "64MB",
     expected: "a size of at least 4KB with its unit, such as 500KB, 64MB or 1GB",
     parse: parseSize,
-    description: "Maximum size of an external run's log. The middle of a larger log is removed.",
+    description: "Maximum size of a log. The middle of a larger log is removed.",
   }),
 } as const;
 
@@ -317,10 +176,12 @@ const reproduce = {
     expected: "1 to 16 hexadecimal digits, or the seed from a replay command",
     parse: (text) => parseSeed(text) && text,
     description:
-      "The seed from which the seeds of all runs are derived. The first run of each test uses " +
-      "S itself, so `TEST --seed R -n 1` repeats the run with seed R.",
+      "The seed from which those of all runs are derived. The first run of each test uses S " +
+      "itself, so `TEST --seed S -n 1` repeats the run with seed S.",
   }),
-  checkDeterminism: toggle("Execute every run twice, and report the first event that differs."),
+  checkDeterminism: toggle(
+    "Execute every run twice, and compare the two. The first event that differs is reported.",
+  ),
 } as const;
 
 const stop = {
@@ -332,17 +193,16 @@ const stop = {
       "--exec, each test gets an equal share of the time.",
   ),
   until: rateClaim(
-    "Repeat each test until it fails, or until its runs show a failure rate below P with " +
-      "confidence C, such as 1%@95%.",
+    "Repeat until a failure, or a rate below P is shown. C is the confidence, as in 1%@95%.",
   ),
   require: rateClaim(
-    "Exit with status 5 unless the runs show a failure rate below P with confidence C for every " +
-      "test that does not skip itself.",
+    "Require that failure rates are shown to be below P. C is the confidence. Otherwise the " +
+      "exit status is 5. Tests that skip themselves do not count.",
   ),
   strict: toggle(
-    "Also exit with status 5 for what is normal in correct projects: a test was skipped, ran in " +
-      "real time or left processes behind, a check that you did not request was off, a goal was " +
-      "not reached, or an accepted failure may hide another.",
+    "Do not pass if anything went unchecked. The exit status is then 5 also if a test was " +
+      "skipped, ran in real time or left processes behind, an optional check was off, a test " +
+      "never reached the situation that it is for, or an accepted failure may hide another.",
   ),
 } as const;
 
@@ -354,8 +214,7 @@ const output = {
   ),
   resume: text(
     "DIR",
-    "Continue the command whose --output or --resume directory was DIR. Its finished runs " +
-      "count, and only the missing runs are executed.",
+    "Continue the command that saved its results in DIR. Only the missing runs are executed.",
   ),
   verbose: option<number, number>({
     isCounted: true,
@@ -364,52 +223,51 @@ const output = {
     expected: "a whole number from 0 to 99",
     parse: (text) => (/^\d{1,2}$/.test(text) ? Number(text) : { true: 1, false: 0 }[text]),
     description:
-      "Write more detail to the logs, such as packets, and set VERBOSE in the environment of the " +
-      "runs. RAFT_LOG=none|debug|trace selects the level by name.",
+      "Write more detail to the logs, such as packets. It also sets VERBOSE for the runs. " +
+      "RAFT_LOG=none|debug|trace selects the level by name.",
   }),
   archive: toggle("Also save the logs of passing runs.", { letter: "a" }),
   maxLogs: wholeNumber(
-    "Keep the logs and files of only the first N failures of a test with each cause. All runs " +
-      "are still counted. For an accepted failure, at most 10 are kept unless -a is given.",
+    "Keep only N logs for each test and cause. All runs are still counted. For an accepted " +
+      "failure, at most 10 are kept unless -a is given.",
   ),
   timing: toggle(
-    "Add real, user and system time to the table. For built-in tests, user and system time are " +
+    "Add real, user and system time to the table. For TypeScript tests, the last two are " +
       "exact only with -p 1.",
     { letter: "t" },
   ),
   stats: toggle(
-    "Add failure rates with 95% intervals and percentiles of time to the table. Below the " +
-      "table, print every cause of failures in full, how often each invariant was checked, and " +
-      "which events occurred.",
+    "Add failure rates and percentiles to the table. Also print every cause in full, how " +
+      "often each invariant was checked, and which events occurred.",
   ),
   coverage: toggle(
-    "List the code that no run executed. Needs --raft, --kv or --go. For --raft and --kv, also " +
-      "suggest an additional test that reaches this code.",
+    "List your code that no run executed. For TypeScript, also suggest a test that reaches " +
+      "it.",
   ),
   report: toggle("Do not write report.html next to the failure logs.", { default: true }),
   explainBudget: duration(
-    "Real time for everything after the runs, for all causes together: shrinking, experiments, " +
-      "comparisons with passing runs and the recordings for report.html. With 0, nothing is " +
-      "shrunk or compared.",
+    "Real time for explaining all failures. It covers shrinking, experiments, comparisons " +
+      "with passing runs and the recordings for report.html. With 0, nothing is shrunk or " +
+      "compared.",
     { defaultText: "6s; 30s or 1m with --go; 3m for real servers" },
     true,
   ),
   json: text(
     "FILE",
-    "Write one JSON object per line for the start, each run and the end. If FILE is -, they go " +
-      "to stdout, and all other output to stderr.",
+    "Write the runs and the summary as JSON lines. If FILE is -, they go to stdout, and all " +
+      "other output to stderr.",
   ),
-  junit: text("FILE", "Write JUnit XML for CI servers such as Jenkins and GitLab."),
-  summary: text("FILE", "Write the table and the causes of failures as Markdown."),
+  junit: text("FILE", "Write JUnit XML for a CI server."),
+  summary: text("FILE", "Write the table and the causes as Markdown."),
   history: text(
     "FILE",
-    "For nightly runs: add the results to this file, and compare them with the last 14 nightly " +
-      "runs in it. Exit with status 6 for a new cause or a higher failure rate.",
+    "Compare with earlier nights, and add this one. The last 14 nightly runs in FILE count. " +
+      "A new cause or a higher failure rate gives status 6.",
   ),
   accepted: text(
     "FILE",
-    "A file of known failures, written by `raft-stress accept DIR`. These failures are counted " +
-      "and listed, but do not fail the command. Pass none to ignore the file.",
+    "The file of known failures. `raft-stress accept DIR` writes it. These failures are " +
+      "counted and listed, but do not fail the command. Pass none to ignore the file.",
     { defaultText: "the nearest raft-stress.accepted.json" },
   ),
   reporter: option<readonly ReporterName[]>({
@@ -431,20 +289,22 @@ const output = {
     ["auto", "always", "never"],
     "When to use colours. auto follows NO_COLOR, FORCE_COLOR and TERM=dumb.",
   ),
-  quiet: toggle("Print only the results, and leave out the rows of tests that passed.", {
+  quiet: toggle("Print only the results, without passing tests.", {
     letter: "q",
   }),
-  slow: duration("Report a run that takes longer than D, and again after each further D."),
+  slow: duration(
+    "Report a run that takes longer than D. The report is repeated after each further D.",
+  ),
 } as const;
 
 const other = {
-  redis: text("URL", "Redis or Valkey server through which `serve` and `worker` exchange runs.", {
+  redis: text("URL", "The Redis or Valkey server of `serve` and `worker`.", {
     defaultText: "one on this machine, which `serve` starts",
   }),
-  config: text("FILE", "Configuration file with defaults for the options, and profiles.", {
+  config: text("FILE", "The file with default options and profiles.", {
     defaultText: "the nearest raft-stress.config.json, .js or .mjs",
   }),
-  profile: text("NAME", "Use the options of this profile in the configuration file."),
+  profile: text("NAME", "Use this profile of the configuration file."),
   dryRun: toggle("Print the tests that would run, and run nothing."),
 } as const;
 
@@ -456,7 +316,7 @@ const other = {
 export const optionTable = {
   ...runs,
   ...implementation,
-  ...go,
+  ...goOptions,
   ...external,
   ...reproduce,
   ...stop,
@@ -468,7 +328,7 @@ export const optionTable = {
 export const optionGroups = {
   Runs: runs,
   Implementation: implementation,
-  Go: go,
+  Go: goOptions,
   "External commands and real-time Go tests": external,
   Reproduce: reproduce,
   Stop: stop,

@@ -28,7 +28,7 @@ const needsNative =
  * Throws UserError.
  */
 export async function debugGo({ request, breakAt = true, step, replay }: Debugging) {
-  if (step) throw new UserError("replay: --step needs a built-in test; for Go, use --break-at");
+  if (step) throw new UserError("replay: --step needs a TypeScript test; for Go, use --break-at");
   const event = breakAt === true ? undefined : parseBreakAt(breakAt);
   const { clock, engine, go } = request.options;
   if (clock === "real" || engine === "wasm") throw new UserError(needsNative);

@@ -1,0 +1,145 @@
+// The options for Go tests, which are a part of the table in table.ts.
+import {
+  parseKinds,
+  parseSlowLines,
+  parseTimeOfDay,
+  scheduleKinds,
+} from "@raft-stress/engine/run/variation";
+import { isNameList, paperNames, stateNames } from "@raft-stress/go/names";
+import { parseDuration } from "./durations.ts";
+import { choice, option, text, toggle } from "./spec.ts";
+
+export const goOptions = {
+  go: text(
+    "DIR",
+    "Test the Go package in or below DIR. DIR can also be package patterns, such as ./..., " +
+      "and go test flags such as -short, -run and -args work too. In Go code, --go can be " +
+      "left out.",
+    { bare: "." },
+  ),
+  tags: text("LIST", "Build tags, separated by commas."),
+  testArgs: text("ARGS", "Arguments for the test binary. For example: '-test.short -nodes=5'."),
+  goNames: option<string>({
+    argument: "LIST",
+    expected: "pairs that map a name in the paper to one in your code, such as Term=Epoch",
+    isList: true,
+    parse: (text) => (isNameList(text) ? text : undefined),
+    hint: () =>
+      `a lab has exported names for ${paperNames.join(", ")}; ` +
+      `a Raft's state has fields for ${stateNames.join(", ")}`,
+    description:
+      "Your names for the RPCs and fields of Figure 2. Give those that are not recognised, " +
+      "such as AppendEntries=Sync in a lab, or CurrentTerm=epoch for the state.",
+  }),
+  engine: choice(
+    ["auto", "native", "wasm"],
+    "How Go tests are simulated. auto runs them as native programs on Linux, and as " +
+      "WebAssembly elsewhere. The same seed gives a different run on each engine.",
+  ),
+  plan: {
+    ...text(
+      "STEPS",
+      "Use this fault plan instead of generated ones. Applies to part X and to real servers.",
+    ),
+    // White space becomes single spaces, because Go's drivers do not know all its other kinds.
+    parse: (given: string) => given.trim().replaceAll(/\s+/g, " ") || undefined,
+  },
+  workloads: option<string>({
+    argument: "LIST",
+    defaultText: "all",
+    expected: "names of workloads, such as watch,lease, or none",
+    isList: true,
+    parse: (text) => (/^\w+(?:,\w+)*$/.test(text) ? text : undefined),
+    description:
+      "The workloads that generated plans use, or none. They are those of RaftStressCluster. " +
+      "A --plan uses the workloads that it names.",
+  }),
+  assertions: choice(
+    ["auto", "on", "off"],
+    "Whether Antithesis SDK assertions can fail a run. With auto, they can only in the " +
+      "tests of real servers.",
+  ),
+  checkState: toggle(
+    "Check the invariants on the nodes' own fields. This applies to every run of a Go lab " +
+      "or a plain Go test. It also compares the replicas of a service, in Go or TypeScript, " +
+      "and warns if they differ.",
+  ),
+  checkFields: option<string>({
+    argument: "LIST",
+    expected: "names of fields, such as data,lastSeq or Store.data",
+    isList: true,
+    parse: (text) => (/^[\p{L}\w$#.:-]+(?:,[\p{L}\w$#.:-]+)*$/u.test(text) ? text : undefined),
+    description:
+      "Fail a run if replicas differ in these fields. Only replicas of a service that have " +
+      "applied the same entries are compared.",
+  }),
+  schedules: option<string>({
+    argument: "LIST",
+    defaultText: "a mix",
+    expected: `a list of ${scheduleKinds.join(", ")}`,
+    isList: true,
+    parse: (text) => parseKinds(text)?.join(","),
+    description:
+      `The kinds of goroutine schedules to use: ${scheduleKinds.join(", ")}. plain varies the ` +
+      "order of goroutines, but adds no delays.",
+  }),
+  slowLines: option<string>({
+    argument: "LIST",
+    isList: true,
+    expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
+    hint: () => "a delay must be 0 or have the unit ms or s",
+    parse: (text) => parseSlowLines(text) && text,
+    description:
+      "Delay goroutines only at these lines. For example: raft.go:534=5ms. Elsewhere, " +
+      "goroutines run in the order in which they became ready.",
+  }),
+  maxStall: option<string>({
+    argument: "D",
+    defaultText: "50ms",
+    expected: "0, or a duration from 1ms to 1m, such as 500ms",
+    parse(text) {
+      if (/^0+(?:m?s)?$/.test(text)) return "0ms";
+      const ms = Math.round(parseDuration(text) ?? 0);
+      return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
+    },
+    description:
+      "The longest delay of goroutines and timers. Their delays add up to at most D in any " +
+      "period of 20 times D. 0 only reorders goroutines. Labs have this limit, and their " +
+      "longest delays, only if you give it.",
+  }),
+  startTime: option<string>({
+    argument: "TIME",
+    expected: "a time of day such as 23:59 or 23:59:58.250",
+    parse: (text) => (parseTimeOfDay(text) === undefined ? undefined : text),
+    description: "The time of day in UTC at which each run starts. For example: 23:59:58.",
+  }),
+  shuffle: toggle(
+    "Run the tests of a package in a random order. They share one process, so this finds " +
+      "plain Go tests that affect each other. The same as -shuffle=on.",
+  ),
+  testOrder: option<string>({
+    argument: "LIST",
+    isList: true,
+    expected: "names of tests, such as TestGrow,TestQuorum",
+    parse: (text) => (/^[^,\s]+(?:,[^,\s]+)*$/.test(text) ? text : undefined),
+    description:
+      "Run these tests first, in the same process. If the list names the selected test too, " +
+      "that runs at its place in the list. With --shuffle, the seed chooses the order.",
+  }),
+  vet: toggle("Let a package pass although go vet has findings. The same as -vet=off.", {
+    default: true,
+  }),
+  codeHooks: toggle(
+    "Compile in the hooks that record Go code. `logs` needs them for plain tests and real " +
+      "servers, but they can change a run. If `logs` cannot find a failure again, search with " +
+      "this option.",
+  ),
+  fastMachine: toggle(
+    "Simulate a processor that is ten times faster. Computing then takes less virtual time.",
+  ),
+  coverprofile: text(
+    "FILE",
+    "Write a coverage profile for `go tool cover`. It implies --coverage, and its counts " +
+      "are numbers of runs.",
+  ),
+} as const;
