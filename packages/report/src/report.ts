@@ -1,5 +1,5 @@
-// What a command reports. The command decides it once, and the terminal, the page, JUnit, Markdown,
-// the annotations and JSON only lay it out.
+// What a command reports. The command decides it once, so that the terminal, the page, JUnit,
+// Markdown, the annotations and JSON cannot disagree.
 import type { Outcome, ShownEvent } from "@raft-stress/results";
 import type { QualificationKind } from "@raft-stress/results/facts";
 

@@ -2,7 +2,7 @@ import type { CauseReport, FailedTest, Report } from "@raft-stress/report";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import { fullName } from "../results/cases.ts";
 import { declaredSkips, unsupportedTests } from "../results/goals.ts";
-import { type HistoryReport, historyLines } from "../results/history/changes.ts";
+import type { HistoryReport } from "../results/history/changes.ts";
 import { lostCheckCounts, lostCheckText } from "../results/qualifications/lost-checks.ts";
 import {
   acceptedCauses,
@@ -55,7 +55,7 @@ export function junitReport(report: Report, tally: Tally, options: ClosingOption
       skippedCase(caseStart("unsupported", name, 0), "Skipped, because the Raft lacks a feature"),
     ),
     ...qualificationCases(tally, qualifications),
-    ...(options.historyReport ? [historyCase(options.historyReport)] : []),
+    ...(options.historyReport ? [historyCase(options.historyReport, report.changes)] : []),
     ...errors
       .filter(({ tests }) => tests === undefined)
       .map((error) => errorCase(caseStart("raft-stress", summarySentence(error), 0), error)),
@@ -117,9 +117,8 @@ function qualificationCases(tally: Tally, all: Report["qualifications"]): readon
 }
 
 /** The name never changes, so that a CI server can show the verdicts of successive nights. */
-function historyCase(report: HistoryReport): TestCase {
+function historyCase(report: HistoryReport, lines: readonly string[]): TestCase {
   const start = caseStart("raft-stress.history", "No new cause and no higher failure rate", 0);
-  const lines = historyLines(report);
   if (report.changes.length > 0) {
     const attributes = `message="${escapeAttribute(lines[0]!)}" type="changed"`;
     const element = `<failure ${attributes}>${escapeText(lines.join("\n"))}</failure>`;
