@@ -89,64 +89,64 @@ importers:
   examples:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../packages/raft
 
   packages/checks:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../timeline
 
   packages/cli:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../checks
       '@raft-stress/engine':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../engine
       '@raft-stress/go':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../go
       '@raft-stress/harness':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../harness
       '@raft-stress/kv':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../kv
       '@raft-stress/plans':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../plans
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
       '@raft-stress/report':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../report
       '@raft-stress/results':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../timeline
 
   packages/engine:
     devDependencies:
       '@raft-stress/system':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../system
       execa:
         specifier: 9.6.1
@@ -158,25 +158,25 @@ importers:
   packages/go:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../checks
       '@raft-stress/engine':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../engine
       '@raft-stress/plans':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../plans
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../timeline
       execa:
         specifier: 9.6.1
@@ -188,37 +188,37 @@ importers:
   packages/harness:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../checks
       '@raft-stress/kv':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../kv
       '@raft-stress/plans':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../plans
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../results
       '@raft-stress/system':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../system
       '@raft-stress/timeline':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../timeline
 
   packages/kv:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
 
   packages/plans:
     devDependencies:
       '@raft-stress/results':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../results
 
   packages/raft: {}
@@ -226,16 +226,16 @@ importers:
   packages/report:
     devDependencies:
       '@raft-stress/checks':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../checks
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
       '@raft-stress/results':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../results
       '@raft-stress/timeline':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../timeline
       '@types/prismjs':
         specifier: 1.26.5
@@ -253,10 +253,10 @@ importers:
   packages/results:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
       '@raft-stress/system':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../system
       valibot:
         specifier: 1.6.0
@@ -267,10 +267,10 @@ importers:
   packages/timeline:
     devDependencies:
       '@raft-stress/raft':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../raft
       '@raft-stress/system':
-        specifier: 2.0.0
+        specifier: 2.1.0
         version: link:../system
 
   tools:
