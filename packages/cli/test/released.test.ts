@@ -28,6 +28,7 @@ const commits = [
   "a8cf285c",
   "cc4e2f63",
   "2aa542c6",
+  "70fd96d8",
 ];
 
 /** The earlier runs determine the seed. */
@@ -39,7 +40,7 @@ function copyOf(commit: string): string {
   return cwd;
 }
 
-/** The first two wrote the versions of runs.json, and the last is the previous release. */
+/** These wrote the versions 1, 2 and 3 of runs.json. */
 const commitsOfCi = [...commits.slice(0, 2), commits.at(-1)!];
 
 it.each(includesTier("nightly") ? commits : commitsOfCi)(
@@ -260,8 +261,8 @@ describe("fe9b20ff", () => {
 });
 
 describe.each([
-  ...atNight("2530cc26", "fc176a85", "6976404a", "7480ec1a", "a8cf285c", "cc4e2f63"),
-  "2aa542c6",
+  ...atNight("2530cc26", "fc176a85", "6976404a", "7480ec1a", "a8cf285c", "cc4e2f63", "2aa542c6"),
+  "70fd96d8",
 ])("%s", (commit) => {
   const options = { cwd: copyOf(commit), env };
   const run = (...args: string[]) => execute(args, options);
@@ -289,7 +290,8 @@ describe.each([
   it("has shards that can be merged, with accepted failures and its history", async () => {
     const merge = (...more: string[]) => run("merge", "shard1", "shard2", ...more);
     const { stdout } = await merge("--history", "history.jsonl");
-    expect(stdout).toMatch(/No new cause(.*\n)+9 passed, 3 failed$/);
+    const counts = commit === "70fd96d8" ? "10 passed, 2 failed" : "9 passed, 3 failed";
+    expect(stdout).toMatch(RegExp(`No new cause(.*\\n)+${counts}$`));
     expect((await merge("--accepted", "accepted.json")).exitCode).toBe(0);
   });
 
@@ -304,7 +306,7 @@ describe.each([
   });
 });
 
-describe.each([...atNight("cc4e2f63"), "2aa542c6"])("results of %s", (commit) => {
+describe.each([...atNight("cc4e2f63", "2aa542c6"), "70fd96d8"])("results of %s", (commit) => {
   it("can be accepted from the directory of a merge, without its shards", async () => {
     const cwd = copyOf(commit);
     for (const shard of ["shard1", "shard2"]) rmSync(join(cwd, shard), { recursive: true });
@@ -332,8 +334,13 @@ describe.each([...atNight("cc4e2f63"), "2aa542c6"])("results of %s", (commit) =>
   });
 });
 
-it("knows the failures of a command that 2aa542c6 has accepted, kept and recorded", async () => {
-  const options = { cwd: copyOf("2aa542c6"), env };
+it("says that a seed of part X of 70fd96d8 gives another run", async () => {
+  const { stdout } = await execute(["replay", "part-x.log"], { cwd: copyOf("70fd96d8") });
+  expect(stdout).toContain("Not the same run as in the log: the log is from raft-stress 2.0.0");
+});
+
+it.each(["2aa542c6", "70fd96d8"])("knows the failures of a command of %s", async (commit) => {
+  const options = { cwd: copyOf(commit), env };
   const run = (...args: string[]) =>
     execute(["--exec", "node errors.mjs {iter}", "-n", "2", ...args], options);
   expect((await run("--accepted", "accepted-exec.json")).exitCode).toBe(0);
