@@ -3,7 +3,7 @@ import type { ServerList } from "@raft-stress/timeline";
 /**
  * The open links between the servers of a cluster, one for each direction of each pair. A request
  * from S1 to S2 uses the link 1 -> 2, its reply the link 2 -> 1. Immutable. The functions below
- * return common topologies, such as a partition, a bridge or a ring.
+ * return common topologies.
  */
 export class Links {
   readonly size: number;
@@ -62,64 +62,12 @@ export function partition(size: number, ...groups: readonly ServerList[]): Links
   );
 }
 
-/** Returns two groups that have only the server `shared` in common. */
-export function bridge(size: number, left: ServerList, shared: number, right: ServerList): Links {
-  return partition(size, [...left, shared], [shared, ...right]);
-}
-
-/**
- * Each server reaches its `reach` neighbours on either side. With reach = size / 4, rounded, every
- * server sees a different majority.
- */
-export function ring(order: ServerList, reach = 1): Links {
-  const size = order.length;
-  const position = positionsOf(order);
-  return new Links(size, (from, to) => {
-    const distance = Math.abs(position[from]! - position[to]!);
-    return Math.min(distance, size - distance) <= reach;
-  });
-}
-
-/** Each server reaches the one before and the one after it. */
-export function chain(order: ServerList): Links {
-  const position = positionsOf(order);
-  return new Links(order.length, (from, to) => Math.abs(position[from]! - position[to]!) <= 1);
-}
-
-/** Every server reaches only the hub, and the hub reaches every server. */
-export function star(size: number, hub: number): Links {
-  return new Links(size, (from, to) => from === to || from === hub || to === hub);
-}
-
 /** Cuts the links from the servers `from` to the servers `to`, but not those in reverse. */
 export function oneWayCut(size: number, from: ServerList, to: ServerList): Links {
   return new Links(size, (a, b) => a === b || !(from.includes(a) && to.includes(b)));
 }
 
-/** Cuts all links to the server. Messages that it sends arrive. */
-export function cutInbound(size: number, server: number): Links {
-  return new Links(size, (from, to) => from === to || to !== server);
-}
-
 /** Cuts all links from the server. It receives requests, but its replies are lost. */
 export function cutOutbound(size: number, server: number): Links {
   return new Links(size, (from, to) => from === to || from !== server);
-}
-
-function positionsOf(order: ServerList): readonly number[] {
-  const size = order.length;
-  if (
-    new Set(order).size !== size ||
-    order.some((server) => !(Number.isInteger(server) && server >= 0 && server < size))
-  ) {
-    throw new RangeError(
-      `an order of ${size} servers must contain each of 0 to ${size - 1} once, got ` +
-        `${order.join(", ")}`,
-    );
-  }
-  const positions: number[] = [];
-  order.forEach((server, position) => {
-    positions[server] = position;
-  });
-  return positions;
 }

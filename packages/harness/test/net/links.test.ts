@@ -1,17 +1,7 @@
 import { describe, expect, it } from "vitest";
-import {
-  bridge,
-  chain,
-  cutInbound,
-  cutOutbound,
-  fullMesh,
-  type Links,
-  oneWayCut,
-  partition,
-  ring,
-  star,
-} from "../../src/net/links.ts";
+import { cutOutbound, fullMesh, type Links, oneWayCut, partition } from "../../src/net/links.ts";
 import { onNetwork } from "../support/net-world.ts";
+import { bridge, chain, cutInbound, ring, star } from "../support/topologies.ts";
 
 const four = [0, 1, 2, 3];
 

@@ -3,22 +3,12 @@ import { logUniform, type RandomStream } from "../../../results/src/seeds/random
 import { SimCluster } from "../../src/cluster/cluster.ts";
 import type { ArmedCrash, CrashMoment, CrashPoint } from "../../src/cluster/crash-points.ts";
 import { Monitor } from "../../src/monitor/monitor.ts";
-import {
-  bridge,
-  chain,
-  cutInbound,
-  cutOutbound,
-  fullMesh,
-  type Links,
-  oneWayCut,
-  partition,
-  ring,
-  star,
-} from "../../src/net/links.ts";
+import { cutOutbound, fullMesh, type Links, oneWayCut, partition } from "../../src/net/links.ts";
 import { TestFailure } from "../../src/sim/errors.ts";
 import type { EventQueue } from "../../src/sim/event-queue.ts";
 import { randomKeys } from "../../src/sim/random.ts";
 import type { Simulation } from "../../src/sim/simulation.ts";
+import { bridge, chain, cutInbound, ring, star } from "./topologies.ts";
 import { newSimulation, runScript, type WorldOptions } from "./world.ts";
 
 export interface ChaosOptions extends Pick<WorldOptions, "traceLevel" | "observer" | "adversary"> {

@@ -1,12 +1,13 @@
 import type { MakeRaft, RaftEnv } from "@raft-stress/raft/api";
 import { describe, expect, it } from "vitest";
 import { makeRaft } from "../../../../raft/src/index.ts";
-import { oneWayCut, star } from "../../../src/net/links.ts";
+import { oneWayCut } from "../../../src/net/links.ts";
 import { FaultPhase } from "../../../src/scenarios/beyond/fault-phase.ts";
 import { checkProgress, livenessBoundMs } from "../../../src/scenarios/beyond/liveness.ts";
 import type { Lab } from "../../../src/scenarios/lab/lab.ts";
 import { TestFailure } from "../../../src/sim/errors.ts";
 import { onLab } from "../../support/lab-world.ts";
+import { star } from "../../support/topologies.ts";
 
 const servers = 5;
 
