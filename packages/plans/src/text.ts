@@ -37,13 +37,7 @@ function validateStep(
   steps: readonly Step[],
 ): string | undefined {
   const size = sizeOf(steps);
-  if (!Object.hasOwn(definitions, verb)) {
-    const verbs = Object.keys(definitions);
-    const suggestion = verbs.find((each) => each.toLowerCase() === verb.toLowerCase());
-    return suggestion
-      ? `the step is spelled ${suggestion}`
-      : `the step must be one of ${verbs.join(", ")}`;
-  }
+  if (!Object.hasOwn(definitions, verb)) return unknownStep(verb, Object.keys(definitions));
   const { values: kinds, position = index, check } = definitions[verb]!;
   if (index !== position) return `the position is wrong: ${verb} must be step ${position + 1}`;
   const needed = `${kinds.length} value${kinds.length === 1 ? "" : "s"}`;
@@ -64,4 +58,13 @@ function validateStep(
       return `servers must be all, ${letters.join(", ")}, or digits from 0 to ${last}`;
   }
   return check?.(values, size);
+}
+
+function unknownStep(verb: string, verbs: readonly string[]): string {
+  const given = verb.toLowerCase();
+  const spelled = verbs.find((each) => each.toLowerCase() === given);
+  if (spelled !== undefined) return `the step is spelled ${spelled}`;
+  const similar = verbs.filter((each) => each.toLowerCase().startsWith(given.slice(0, 2)));
+  const advice = similar.length > 0 ? `similar: ${similar.join(", ")}; ` : "";
+  return `there is no such step; ${advice}raft-stress help plans leads to the list`;
 }
