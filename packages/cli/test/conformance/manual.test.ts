@@ -13,7 +13,7 @@ const readmes = [".", "examples", ...packages];
 const pages = [
   ...docs,
   ...tutorials,
-  ...["README", "leads", "public-code", "services"].map((name) => `bench/${name}.md`),
+  ...["README", "leads", "public-code", "credits"].map((name) => `bench/${name}.md`),
   ...readmes.map((folder) => `${folder}/README.md`),
   ...["ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md"],
 ];

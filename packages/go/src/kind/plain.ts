@@ -18,7 +18,8 @@ import { checkCountsWith, ObservedState } from "./state.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
 
 export const plainProfile: ScheduleProfile = {
-  // bench/README.md has the measurements behind this mix.
+  // Among public flaky tests, `locks` and `lateStarts` each find one that the others miss, and
+  // `plain` shows whether a failure needs a delay at all. `points` found nothing of its own.
   defaultMix: ({ plain, locks, lateStarts, variedStalls }) => [
     ...[plain, locks, lateStarts],
     ...variedStalls,

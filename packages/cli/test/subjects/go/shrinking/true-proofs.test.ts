@@ -150,7 +150,7 @@ describe.runIf(isNative())("a search", () => {
   });
 });
 
-// bench/README.md has the count of PROOF_SEEDS=3 PROOF_KINDS=all.
+// PROOF_SEEDS=3 PROOF_KINDS=all tries more cases.
 describe.runIf(isNative())("where there is nothing to prove", () => {
   const { PROOF_SEEDS = "1", PROOF_KINDS } = process.env;
   const mix = ["", "in-turn", "plain", "locks", "points", "starts", "stalls", "slow-line", "times"];
