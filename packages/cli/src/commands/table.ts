@@ -33,9 +33,9 @@ export const commands: readonly CommandSpec[] = [
     guide: "failure-reference#replays",
     usage: "[LOG... | DIR | SEED TEST]",
     description:
-      "Repeat a run, or check whether failures are fixed. Give a log or a seed to repeat its " +
-      "run, and several logs to run them as a regression suite. Without an argument, it " +
-      "checks the latest failures.",
+      "Repeat a run, or check whether failures are fixed. A log or a seed repeats one run. " +
+      "Several logs, or a directory of logs, run as a regression suite. Without an argument, " +
+      "it checks the latest failures.",
     flags: {
       "--check-fix":
         "Say whether the failures in an output directory are fixed. Given a log, check only its " +
@@ -66,7 +66,9 @@ export const commands: readonly CommandSpec[] = [
     guide: "debugging",
     description: "Show what happened in the run of a log. The run is replayed if necessary.",
     flags: {
-      "--code <EVENTS>": "Show the lines that ran in these events, such as 7,12@raft.go:80.",
+      "--code <EVENTS>":
+        "Show the lines that ran in these events, such as 7,12. 12@raft.go:80 includes that " +
+        "line.",
       "--field <NAME>": "Show each write of this field, with its value, line and callers.",
       "--state <EVENT>": "Show the fields of all servers after this event.",
       "--grep <TEXT>": "Show all that mentions this text, or a line such as raft.go:120.",
@@ -75,7 +77,7 @@ export const commands: readonly CommandSpec[] = [
         "call or value.",
       "--around <EVENT>": "Show only the 20 events before and after this one.",
       "--servers <LIST>": "Show only these servers, such as 0,2.",
-      "--topics <LIST>": "Show only these topics, such as VOTE,LEAD; all leaves nothing out.",
+      "--topics <LIST>": "Show only these topics, such as VOTE,LEAD, or `all`.",
       "--commit <COMMIT>": "Use the code of this Git commit, in a temporary copy.",
     },
     options: { json: "Write the answer as JSON lines. If FILE is -, they go to stdout." },
@@ -161,8 +163,8 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "init [FILE]",
     description:
-      "Write a skeleton of a Raft, a service or a test. By default it is a Raft with hints in " +
-      "my-raft.ts, with a configuration.",
+      "Write a skeleton of a Raft, a service or a test. The default is my-raft.ts; see also " +
+      "--kv, --tests and --go.",
     flags: {
       "--container": "Write a dev container with Linux and Go instead. FILE names its directory.",
     },

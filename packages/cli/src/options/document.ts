@@ -21,7 +21,7 @@ configuration file, and the defaults.
 | \`--no-report\` | \`RAFT_STRESS_REPORT=false\` | \`"report": false\` |
 
 \`raft-stress help --race\` says to which commands and tests an option applies. A command does not
-pass if you request a check or fault that its tests cannot have.
+pass if a check or fault that you request applies to none of its tests.
 
 Durations need a unit: \`500ms\`, \`90s\`, \`2m\`, \`8h\`, \`1h30m\`.
 `;
@@ -39,7 +39,7 @@ Logs are named \`OUTPUT/TEST_N.log\`, where N is the number of runs that finishe
 
 The output directory may hold your own files. raft-stress replaces only files that it wrote, never a
 log, and writes through no symbolic link there. Names that begin with \`.raft-stress-\` are
-reserved. Likewise, the file of \`--json\` or another report must be new, or an earlier report.
+reserved. \`--json\` and other reports overwrite only an earlier report.
 
 ## What is tested
 
@@ -49,7 +49,7 @@ project.
 
 | it finds | it tests |
 | --- | --- |
-| a Go package that has the selected tests | that package; the current directory's comes first |
+| a Go package that has the selected tests | that package, preferring the current directory |
 | a file that exports \`makeRaft\`, or a service | that file; \`--tests\` uses such a Raft too |
 | several of these | nothing: it prints a command for each, and exits with status 2 |
 | only other code, such as Rust, or Go without tests | nothing: it exits with status 2 |
@@ -59,8 +59,8 @@ project.
 
 The configuration is read from the file given with \`--config\`, or else from the nearest
 \`raft-stress.config.json\`, \`.mjs\` or \`.js\`: in the current directory or a parent, up to the
-repository's root. Paths and commands in a configuration are relative to its directory. If it is
-a parent's, a Go package in the current directory is tested instead of the configured code.
+repository's root. Paths and commands in a configuration are relative to its directory. Go tests in
+the current directory take precedence over the code that a parent's configuration names.
 A JSON configuration may contain comments, and is limited to 1 MB. For completion in an editor, save
 \`raft-stress help schema\` to a file and name that in \`"$schema"\`.
 
@@ -69,10 +69,10 @@ Configurations, logs, histories and \`runs.json\` may be in UTF-16 or have Windo
 - **A failure's message** is whole in its log. Reports and identities use its first and last 250
   characters. For an error thrown in TypeScript they use the first 300, or 2,000 if the Raft threw
   it.
-- **A log** is limited by \`--log-limit\`. In TypeScript it has the last 32 MB, and at most 10,000
-  logged lines of each event, of which \`logs\` and report.html show 1,000.
+- **A log** of Go or \`--exec\` is limited by \`--log-limit\`. In TypeScript it has the last 32 MB,
+  and at most 10,000 logged lines of each event, of which \`logs\` shows 1,000.
 - **A test** has at most 100 causes. The rest count as \`other causes\`.
-- **A pattern** that selects tests may take 2 s to match.
+- **A pattern** that selects tests is refused if matching takes over 2 s.
 - **\`~/.cache/raft-stress\`** keeps 1 GB of compiled Go tests, 200 MB of recordings and 100 MB of
   raft-stress's own code. Files in use are never removed.
 

@@ -51,8 +51,7 @@ export const goOptions = {
     isList: true,
     parse: (text) => (/^\w+(?:,\w+)*$/.test(text) ? text : undefined),
     description:
-      "The workloads that generated plans use, or none. They are those of RaftStressCluster. " +
-      "A --plan uses the workloads that it names.",
+      "The workloads that generated plans use, or `none`. A --plan uses those that it names.",
   }),
   assertions: choice(
     ["auto", "on", "off"],
@@ -60,9 +59,9 @@ export const goOptions = {
       "tests of real servers.",
   ),
   checkState: toggle(
-    "Check the invariants on the nodes' own fields. This applies to every run of a Go lab " +
-      "or a plain Go test. It also compares the replicas of a service, in Go or TypeScript, " +
-      "and warns if they differ.",
+    "Check the invariants on the nodes' fields too. A violation fails the run of a Go lab " +
+      "or a plain Go test. Replicas of a service that differ, in Go or TypeScript, give a " +
+      "warning.",
   ),
   checkFields: option<string>({
     argument: "LIST",
@@ -89,9 +88,7 @@ export const goOptions = {
     expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
     hint: () => "a delay must be 0 or have the unit ms or s",
     parse: (text) => parseSlowLines(text) && text,
-    description:
-      "Delay goroutines only at these lines. For example: raft.go:534=5ms. Elsewhere, " +
-      "goroutines run in the order in which they became ready.",
+    description: "Delay goroutines only at these lines. For example: raft.go:534=5ms.",
   }),
   maxStall: option<string>({
     argument: "D",
@@ -103,9 +100,9 @@ export const goOptions = {
       return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
     },
     description:
-      "The longest delay of goroutines and timers. Their delays add up to at most D in any " +
-      "period of 20 times D. 0 only reorders goroutines. Labs have this limit, and their " +
-      "longest delays, only if you give it.",
+      "The longest delay of goroutines and timers. Delays add up to at most D in any period " +
+      "of 20 times D, and 0 only reorders goroutines. In a lab, the option also adds stalls " +
+      "of up to D.",
   }),
   startTime: option<string>({
     argument: "TIME",
@@ -123,16 +120,15 @@ export const goOptions = {
     expected: "names of tests, such as TestGrow,TestQuorum",
     parse: (text) => (/^[^,\s]+(?:,[^,\s]+)*$/.test(text) ? text : undefined),
     description:
-      "Run these tests first, in the same process. If the list names the selected test too, " +
-      "that runs at its place in the list. With --shuffle, the seed chooses the order.",
+      "Run these tests first, in the same process. Each selected test follows them, unless " +
+      "the list gives it a place.",
   }),
   vet: toggle("Let a package pass although go vet has findings. The same as -vet=off.", {
     default: true,
   }),
   codeHooks: toggle(
-    "Compile in the hooks that record Go code. `logs` needs them for plain tests and real " +
-      "servers, but they can change a run. If `logs` cannot find a failure again, search with " +
-      "this option.",
+    "Make all runs with the hooks that record Go code. `logs` adds them by itself, which " +
+      "can change a run. If it then loses the failure, run the tests again with this option.",
   ),
   fastMachine: toggle(
     "Simulate a processor that is ten times faster. Computing then takes less virtual time.",

@@ -37,10 +37,10 @@ export const exitStatuses = [
   ["2", "usage error"],
   ["3", "the implementation or command cannot be loaded, compiled or started"],
   ["4", "no test matched"],
-  ["5", "no pass was shown: a test did not finish, or a check or --require is unmet"],
+  ["5", "inconclusive: an unfinished test, a check that was off, or too few runs"],
   ["6", "--history or compare: a new cause, or a higher failure rate"],
   ["70", "a bug in raft-stress"],
-  ["74", "some work was left out, runs were lost, or a file could not be written"],
+  ["74", "incomplete: tests or runs were left out, or a file could not be written"],
   ["130", "interrupted (143 after SIGTERM)"],
 ] as const;
 

@@ -70,7 +70,7 @@ export const builtIn = "built-in";
 const implementation = {
   raft: text(
     "FILE",
-    "The Raft to test: a TypeScript or JavaScript file that exports makeRaft, or built-in.",
+    "The Raft to test: a TypeScript or JavaScript file that exports makeRaft, or `built-in`.",
     { defaultText: "the one in your project, if any" },
   ),
   kv: text(
@@ -128,7 +128,7 @@ const external = {
     "CMD",
     "Run this command as the test. It passes with exit status 0, unless the summary of a " +
       "test runner disagrees. {test}, {seed}, {seed:int}, {iter} and {worker} are replaced " +
-      "with their values, and any test names that you give are those of {test}. The tests of " +
+      "with their values, and {test} is each test name that you give. The tests of " +
       "well-known runners get their own rows, as do those of any runner that writes JUnit XML " +
       "to the path {junit}.",
   ),
@@ -141,7 +141,7 @@ const external = {
   before: text(
     "CMD",
     "Run this shell command once before the tests. For example: 'npm run build'. A replay " +
-      "of their logs runs it again.",
+      "runs it again.",
   ),
   timeoutSignal: option<NodeJS.Signals, "SIGQUIT">({
     argument: "SIGNAL",
@@ -189,20 +189,20 @@ const stop = {
   bail: toggle("Stop all tests after the first failure."),
   maxFailures: wholeNumber("Stop a test after N failures."),
   for: duration(
-    "Stop starting runs after this time. For a nightly run, use -l --for 8h. With --go and " +
-      "--exec, each test gets an equal share of the time.",
+    "End the runs after this time. Runs in real time may finish first. With --go and " +
+      "--exec, the tests share the time equally.",
   ),
   until: rateClaim(
-    "Repeat until a failure, or a rate below P is shown. C is the confidence, as in 1%@95%.",
+    "Run until a test fails, or its rate is below P. C is the confidence, as in 1%@95%.",
   ),
   require: rateClaim(
-    "Require that failure rates are shown to be below P. C is the confidence. Otherwise the " +
-      "exit status is 5. Tests that skip themselves do not count.",
+    "Give status 5 unless failure rates are below P. C is the confidence. No runs are " +
+      "added, and tests that skip themselves do not count.",
   ),
   strict: toggle(
-    "Do not pass if anything went unchecked. The exit status is then 5 also if a test was " +
-      "skipped, ran in real time or left processes behind, an optional check was off, a test " +
-      "never reached the situation that it is for, or an accepted failure may hide another.",
+    "Do not pass if anything went unchecked. For example, a test that was skipped or ran in " +
+      "real time then gives status 5. `help failure-reference#qualified-results` lists all " +
+      "cases.",
   ),
 } as const;
 
@@ -249,7 +249,7 @@ const output = {
     "Real time for explaining all failures. It covers shrinking, experiments, comparisons " +
       "with passing runs and the recordings for report.html. With 0, nothing is shrunk or " +
       "compared.",
-    { defaultText: "6s; 30s or 1m with --go; 3m for real servers" },
+    { defaultText: "6s; 30s for Go labs, 1m for plain Go tests, 3m for real servers" },
     true,
   ),
   json: text(
@@ -292,9 +292,7 @@ const output = {
   quiet: toggle("Print only the results, without passing tests.", {
     letter: "q",
   }),
-  slow: duration(
-    "Report a run that takes longer than D. The report is repeated after each further D.",
-  ),
+  slow: duration("Say when a run takes longer than D in real time."),
 } as const;
 
 const other = {

@@ -116,6 +116,16 @@ type Case = [name: string, runs: readonly Run[], stored: Stored, verdict: RegExp
 const check = (...[, runs, stored, verdict]: Case) =>
   expect(judge([runs, stored])).toMatch(verdict);
 
+it("recalls the old diagnosis if a lack of progress remains, but not for another failure", () => {
+  const explanation = { sentence: sought, facts: ["S0 waits to send"], steps: [] };
+  const verdictAfter = (more: object) =>
+    judge([[bug], { before: [fails(sought, { explanation, ...more }), pass] }]);
+  expect(verdictAfter({ observed: { isStall: true } })).toMatch(
+    /^failing.*from: S0 waits to send$/s,
+  );
+  expect(verdictAfter({})).not.toContain("S0 waits to send");
+});
+
 describe("the runs of a test", () => {
   const twoSeeds = { row: { seeds: ["1", "2"] } };
   const trialRun = { job: { test: "TestA", iteration: -1, seed: "1" } };

@@ -1,6 +1,6 @@
 // Says whether a cause is gone, from the evidence of its rows.
 
-import { pluralise } from "@raft-stress/results";
+import { pluralise, type RunFailure } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { isRarer, longDurationText } from "../../results/control.ts";
 import { formatPercent, rateBoundAfterCleanRuns } from "../../results/statistics.ts";
@@ -90,7 +90,16 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
   const hasOtherValues =
     !found.shortest.failure?.property && newReason !== found.shortest.failure?.reason;
   const now = hasOtherValues ? `\n  now as: ${newReason.split("\n")[0]}` : "";
-  return `in ${counts.join(", ")} (${before})${now}`;
+  return `in ${counts.join(", ")} (${before})${now}${oldDiagnosis(found.shortest.failure)}`;
+}
+
+/** A test has one message for all bugs that stop progress, so a fix may have exposed the next. */
+function oldDiagnosis(failure: RunFailure | undefined): string {
+  if (!failure?.explanation || !(failure.observed?.isStall || failure.aspect === "progress"))
+    return "";
+  const { sentence, facts } = failure.explanation;
+  const said = [sentence, ...facts].find((text) => !failure.reason.includes(text));
+  return said ? `\n  another bug may cause it now, if the new report differs from: ${said}` : "";
 }
 
 function tooFewRuns(checked: CheckedCause, evidence: FixEvidence): Doubt | undefined {

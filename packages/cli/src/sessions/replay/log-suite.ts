@@ -94,7 +94,8 @@ export abstract class LogSuite<Source extends { readonly file: string }> impleme
   protected get testedCode(): string {
     const tested = this.rows.map(({ suite }) => {
       const { options, request } = suite.opened;
-      return options.go ?? (options.exec ? `a command in ${request.directory}` : suite.subject);
+      if (options.go !== undefined) return `--go ${options.go}`;
+      return options.exec ? `a command in ${request.directory}` : suite.subject;
     });
     return [...new Set(tested)].join(", ");
   }
