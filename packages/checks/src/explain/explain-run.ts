@@ -9,7 +9,7 @@ import {
 import type { TraceEntry } from "@raft-stress/timeline";
 import { type Experiment, explainByExperiments, explainLostProgress } from "./explain.ts";
 import { TraceHistory } from "./history.ts";
-import { awaitedPromises } from "./pending-promises.ts";
+import { awaitBehind } from "./open-awaits.ts";
 import { type RecordRun, withSourceLines } from "./source-lines.ts";
 
 /** Replays the run without one of its steps. */
@@ -43,11 +43,22 @@ export async function explainRun(
     (await explainByExperiments(failure, entries, experimentFor(failure, repeat)));
   if (found === undefined) return undefined;
   const lastEvent = progress && failure.event <= maxEvents ? failure.event : undefined;
-  const { explanation, pending } = await withLines(found, entries, record, lastEvent);
+  const history = new TraceHistory(entries);
+  const { explanation, awaits } = await withLines(found, history, record, lastEvent);
   const lostAt = progress?.lostAt && explanation.steps[found.steps.indexOf(progress.lostAt)];
-  const { sites, leads: ofPromises } = awaitedPromises(pending, explanation, failure.atMs);
-  const leads = [...(lostAt ? [leadAt("progress", lostAt)] : []), ...ofPromises];
-  return { explanation, ...(leads.length > 0 && { leads }), ...(sites.length > 0 && { sites }) };
+  const { stalled } = explanation;
+  const awaited = awaitBehind(awaits, {
+    calls: history.calls,
+    stalled,
+    lostAt,
+    endMs: failure.atMs,
+  });
+  const leads = [lostAt && leadAt("progress", lostAt), awaited?.lead].filter((it) => !!it);
+  return {
+    explanation,
+    ...(leads.length > 0 && { leads }),
+    ...(awaited && { sites: [awaited.site] }),
+  };
 }
 
 function experimentFor(failure: Failure, repeat: Repeat): Experiment {
@@ -64,18 +75,17 @@ function experimentFor(failure: Failure, repeat: Repeat): Experiment {
 
 async function withLines(
   explanation: Explanation,
-  entries: readonly TraceEntry[],
+  history: TraceHistory,
   record: RecordRun | undefined,
   lastEvent: number | undefined,
 ) {
-  if (record === undefined) return { explanation, pending: [] };
+  if (record === undefined) return { explanation, awaits: [] };
   try {
-    const history = new TraceHistory(entries);
-    const { steps, pending } = await withSourceLines(explanation.steps, history, record, lastEvent);
-    return { explanation: { ...explanation, steps }, pending };
+    const { steps, awaits } = await withSourceLines(explanation.steps, history, record, lastEvent);
+    return { explanation: { ...explanation, steps }, awaits };
   } catch (error) {
     // The code may have syntax that only V8 can parse. The failure matters more than its lines.
     const note = `raft-stress could not find the source lines of these events: ${error}`;
-    return { explanation: { ...explanation, facts: [...explanation.facts, note] }, pending: [] };
+    return { explanation: { ...explanation, facts: [...explanation.facts, note] }, awaits: [] };
   }
 }

@@ -9,8 +9,8 @@ import {
 } from "@raft-stress/timeline";
 import { EventLines, type SourceLine } from "./event-lines.ts";
 import type { TraceHistory } from "./history.ts";
+import type { OpenAwait } from "./open-awaits.ts";
 import { isPacket, type PacketEntry } from "./packets.ts";
-import type { PendingPromise } from "./pending-promises.ts";
 
 interface Recording {
   /** It includes conditions and returns. */
@@ -18,7 +18,7 @@ interface Recording {
   /** The lines of its stacks, by their places. */
   readonly lines: ReadonlyMap<string, SourceLine>;
   /** As they were before the last event of the scope. */
-  readonly pending?: readonly PendingPromise[];
+  readonly awaits?: readonly OpenAwait[];
 }
 
 /** Replays the run to the end of the scope. */
@@ -51,19 +51,19 @@ function transportOf(timeline: Timeline): ReadonlySet<string> {
   return shared;
 }
 
-/** The replay continues to `lastEvent`, if one is given, and returns the promises pending there. */
+/** The replay continues to `lastEvent`, if one is given, and returns the awaits open there. */
 export async function withSourceLines(
   steps: readonly ShownEvent[],
   history: TraceHistory,
   record: RecordRun,
   lastEvent?: number,
-): Promise<{ steps: readonly ShownEvent[]; pending: readonly PendingPromise[] }> {
+): Promise<{ steps: readonly ShownEvent[]; awaits: readonly OpenAwait[] }> {
   const acts = steps.flatMap(({ action, event }) => (action === undefined ? [] : event));
   const events = lastEvent === undefined ? acts : [...acts, lastEvent];
-  if (events.length === 0) return { steps, pending: [] };
+  if (events.length === 0) return { steps, awaits: [] };
   const samples = firstMessages(history, Math.max(...acts)).map(({ event }) => event);
   const recording = await record({ windows: windowsAround([...events, ...samples], 0, 0) });
-  const { timeline, lines, pending = [] } = recording;
+  const { timeline, lines, awaits = [] } = recording;
   const transport = transportOf(timeline);
   const located = steps.map((step) => {
     const { event, atMs, server, action } = step;
@@ -78,5 +78,5 @@ export async function withSourceLines(
     const isOther = caller !== undefined && caller !== line;
     return { ...step, place: line.place, ...(isOther && { caller: caller.place }) };
   });
-  return { steps: located, pending: lastEvent === undefined ? [] : pending };
+  return { steps: located, awaits: lastEvent === undefined ? [] : awaits };
 }

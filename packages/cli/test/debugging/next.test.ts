@@ -53,7 +53,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     expect(answer).toMatch(new RegExp(`this.${name} = \\d \\(was \\d\\)`));
   });
 
-  it("shows the handler that has not released a lock made of promises", async () => {
+  it("shows the line at which handlers pile up behind a lock made of promises", async () => {
     const locked = `AppendEntries: async (args: AppendEntriesArgs) => {
       const previous = this.lock;
       let release = () => {};
@@ -66,17 +66,20 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     const handler = "AppendEntries: (args: AppendEntriesArgs) => this.appendEntries(args),";
     const cwd = copyOf("examples/lab-style", "raft.ts", handler, locked);
     const { report, answer } = await next(`TestBackup2B ${withSourceLines}`, cwd);
-    expect(report).toMatch(/waits: .* this\.lock = new Promise.*\n.*still pending, the oldest of/);
-    expect(answer).toMatch(/if \(reply\.success\) release\(\); +no/);
+    expect(report).toMatch(/waits: .* await previous;\n +\(a handler of S\d .*; one of \d+/);
+    expect(answer).toContain("await previous;");
   });
 
-  it("names the wait of an applier only if its server has stopped applying", async () => {
+  it("names the wait of an applier only if a commit has not woken it", async () => {
     const wakeUp = "this.commitIndex = index;\n    this.commitIndexChanged.notifyAll();";
     const asleep = copyOf("examples/lab-style", "raft.ts", wakeUp, "this.commitIndex = index;");
     const command = `TestBasicAgree2B ${withSourceLines}`;
     expect(await failure(command, asleep)).toMatch(/waits: .* await this\.commitIndexChanged/);
     const idle = copyOf("examples/lab-style", "raft.ts", "index > this.commitIndex &&", "false &&");
     expect(await failure(command, idle)).not.toContain("waits:");
+    const bound = "this.lastApplied < this.commitIndex";
+    const woken = copyOf("examples/lab-style", "raft.ts", bound, `${bound} - 1`);
+    expect(await failure(command, woken)).not.toContain("waits:");
   });
 
   it("shows a refused vote if no leader is elected", async () => {

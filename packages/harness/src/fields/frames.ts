@@ -38,7 +38,7 @@ export interface StepSink {
   readonly isInspecting: boolean;
   addStep(step: CodeStep): void;
   addBranch(topic: "COND" | "LINE", content: Content, places: () => readonly string[]): void;
-  addPromise(promise: unknown, places: () => readonly string[]): void;
+  addAwait(promise: unknown, places: () => readonly string[]): void;
   /** Returns the path of a field, if it belongs to the running server. */
   pathOf(owner: unknown, key: unknown): Path | undefined;
   read(source: unknown): Value;
@@ -60,6 +60,8 @@ export class CallStack {
   calls = 0;
   /** Whether the latest write has got an entry of its own. */
   isWriteRecorded = false;
+  /** Those from `new Promise`. The promise of an async function waits for one of these. */
+  readonly ownPromises = new WeakSet<object>();
   /** By site, how often it has run in this event. */
   readonly #repeats = new Map<number, number>();
 
@@ -234,12 +236,14 @@ class Frame {
     return result[0];
   }
 
-  creates<T>(promise: T): T {
-    this.#stack.sink.addPromise(promise, () => this.#places(this.#line));
+  creates<T extends object>(promise: T): T {
+    this.#stack.ownPromises.add(promise);
     return promise;
   }
 
   suspends<T>(awaited?: T): T | undefined {
+    if (this.#stack.ownPromises.has(awaited as object))
+      this.#stack.sink.addAwait(awaited, () => this.#places(this.#line));
     if (this.#stack.current === this) this.#stack.current = this.#below;
     this.#isSuspended = true;
     // A limit on repeats holds for one event.

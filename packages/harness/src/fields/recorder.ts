@@ -1,7 +1,7 @@
 // Records the timeline of a TypeScript run. loading/instrument.ts has inserted the calls
 // of the hooks into the user's code.
 import { inspect, types } from "node:util";
-import type { PendingPromise } from "@raft-stress/checks/explain";
+import type { OpenAwait } from "@raft-stress/checks/explain";
 import type { RunFailure } from "@raft-stress/results";
 import {
   bareKey,
@@ -105,8 +105,8 @@ export class TimelineRecorder implements StepSink {
   /** The sites that have an entry with changes. */
   readonly #knownSites = new Set<number>();
   readonly #knownStacks = new Map<string, number | undefined>();
-  /** Those that the user's code has created, if the recording is for an explanation. */
-  readonly #promises: { promise: unknown; host: Host; created: PendingPromise }[] = [];
+  /** The awaits of the user's own promises, if the recording is for an explanation. */
+  readonly #awaits: { promise: unknown; host: Host; begun: OpenAwait }[] = [];
   #firstMirror: Mirror | undefined;
   #builder: TimelineBuilder;
   #logged = new LoggedLines();
@@ -284,20 +284,20 @@ export class TimelineRecorder implements StepSink {
     this.#add(entry, () => this.#builder.stackOf(isForExplanation ? this.#places() : places()));
   }
 
-  addPromise(promise: unknown, places: () => readonly string[]): void {
+  addAwait(promise: unknown, places: () => readonly string[]): void {
     const host = this.#setup.isForExplanation ? this.#current()?.host : undefined;
     if (host === undefined) return;
     const { event, atMs, server } = this.#originOf(host);
-    this.#promises.push({ promise, host, created: { event, atMs, server, places: places() } });
+    this.#awaits.push({ promise, host, begun: { event, atMs, server, places: places() } });
   }
 
   /** Only `inspect` reads the state of a promise without adding a callback, which would run. */
-  pendingPromises(): readonly PendingPromise[] {
+  openAwaits(): readonly OpenAwait[] {
     const isPending = (promise: unknown) =>
       /^Promise \{\s+<pending>/.test(inspect(promise, { depth: 0, customInspect: false }));
-    return this.#promises
+    return this.#awaits
       .filter(({ host, promise }) => host.incarnation.alive && isPending(promise))
-      .map(({ created }) => created);
+      .map(({ begun }) => begun);
   }
 
   pathOf(owner: unknown, key: unknown): Path | undefined {

@@ -1,7 +1,7 @@
 // Prepares the recording of a timeline. This is a bundle of its own, because it contains a parser
 // that passing runs do not need.
 import { runInThisContext } from "node:vm";
-import type { PendingPromise, SourceLine } from "@raft-stress/checks/explain";
+import type { OpenAwait, SourceLine } from "@raft-stress/checks/explain";
 import {
   type IterationResult,
   type RunSettings,
@@ -116,7 +116,7 @@ export async function recordWindows(request: RecordRequest) {
   const { instrumented, recorder, lines } = prepareRecording(setup, scope, true);
   const subject = await load(instrumented);
   let setLevel: (level: TraceLevel) => void;
-  let pending: readonly PendingPromise[] = [];
+  let awaits: readonly OpenAwait[] = [];
   const lastEvent = scope.windows.at(-1)![1];
   const { events, failure } = await subject.run(job, {
     ...settings,
@@ -133,10 +133,10 @@ export async function recordWindows(request: RecordRequest) {
     },
     beforeEvent(event, timeUs, owner) {
       setLevel(windowAt(scope, event) ? "trace" : "none");
-      if (event === lastEvent) pending = recorder.pendingPromises();
+      if (event === lastEvent) awaits = recorder.openAwaits();
       recorder.beforeEvent(event, timeUs, owner);
     },
   });
   if (events < lastEvent) throw new Error(`the replay ended early: ${failure?.reason}`);
-  return { timeline: recorder.finish(undefined), lines, pending };
+  return { timeline: recorder.finish(undefined), lines, awaits };
 }
