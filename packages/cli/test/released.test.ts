@@ -334,6 +334,14 @@ describe.each([...atNight("cc4e2f63", "2aa542c6"), "70fd96d8"])("results of %s",
   });
 });
 
+it("calls no failure gone that only the simulation of 70fd96d8 has shown", async () => {
+  const cwd = copyOf("70fd96d8");
+  writeFileSync(join(cwd, "raft.mjs"), 'export { makeRaft } from "raft-stress/raft";');
+  const { stdout, exitCode } = await execute(["replay", "--check-fix", "crashes"], { cwd, env });
+  expect(stdout).toMatch(/Not shown to be gone.*simulation\s+of\s+raft-stress\s+2\.0\.0/s);
+  expect(exitCode).toBe(5);
+});
+
 it("says that a seed of part X of 70fd96d8 gives another run", async () => {
   const { stdout } = await execute(["replay", "part-x.log"], { cwd: copyOf("70fd96d8") });
   expect(stdout).toContain("Not the same run as in the log: the log is from raft-stress 2.0.0");

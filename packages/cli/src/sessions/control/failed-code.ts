@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { environmentHashes } from "@raft-stress/engine/run/variables";
 import { groupBy } from "@raft-stress/system/groups";
 import { hexHash } from "@raft-stress/system/hash";
+import { ownVersion } from "../../options/invocation.ts";
 import { type Sample, sampleOf } from "../../results/control.ts";
 import { Project } from "../../results/fingerprint/project.ts";
 import { addCommand, type CommandSamples, readCommands, sampleKey } from "../../results/samples.ts";
@@ -79,7 +80,8 @@ export class FailedCode {
     const paths = [go, raft, kv, ...tests].map((path) => path && resolve(directory, path));
     const place = others.exec === undefined ? paths : resolve(directory);
     const workers = session.options.clock === "real" && options.workers;
-    return hexHash(JSON.stringify([test, place, others, workers, this.#environment]), 32);
+    const settings = [ownVersion(), test, place, others, workers];
+    return hexHash(JSON.stringify([...settings, this.#environment]), 32);
   }
 
   #identityOf(name: string): Pick<Sample, "id" | "code"> {

@@ -2,6 +2,7 @@
 
 import { MessageIndex } from "@raft-stress/results";
 import type { ChosenOptions } from "../../options/applicable.ts";
+import { ownVersion } from "../../options/invocation.ts";
 import {
   defaultOptions,
   differingOptions,
@@ -76,6 +77,8 @@ export interface Demand {
   readonly options: Partial<Options>;
   /** See `changedEnvironment`. The old code may pass with these too, so it has no samples then. */
   readonly changedVariables: readonly string[];
+  /** The release whose simulation made the ordinary runs, if it is not this one. */
+  readonly otherRelease?: string | undefined;
   readonly failed: FailedTest;
   /** The log of one of its failed runs. */
   readonly header: LogHeader;
@@ -149,14 +152,25 @@ export async function planFixCheck(
           const earlier = sought.demands.findLast(
             (each) => each.row === row && isSameCase(each.failed, failed),
           );
-          const own = changedVariables.length > 0 ? [] : series.samples;
+          const otherRelease = series.kind === "ordinary" ? otherReleaseOf(stored) : undefined;
+          const own = changedVariables.length > 0 || otherRelease ? [] : series.samples;
           const samples = [...(earlier?.samples ?? []), ...own];
-          sought.demands.push({ ...series, ...common, samples, row });
+          sought.demands.push({ ...series, ...common, samples, row, otherRelease });
         }
       }
     }
   }
   return { rows: [...rows.values()], causes };
+}
+
+/**
+ * Schedules and plans change between releases, so the old code may pass in this one. An experiment
+ * keeps its control, because it forces its slow lines or its plan.
+ */
+function otherReleaseOf({ header, failed }: Stored): string | undefined {
+  const isSimulated = header.options.clock !== "real" && !failed.found.shortest.external;
+  const { version = ownVersion() } = header;
+  return isSimulated && version !== ownVersion() ? version : undefined;
 }
 
 const caseOf = ({ tally: { test } }: FailedTest) => test.command && test.name;

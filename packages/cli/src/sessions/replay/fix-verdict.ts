@@ -130,7 +130,10 @@ function withoutControl(evidence: FixEvidence): Doubt {
   };
 }
 
-function whyNoControl({ demand: { changedVariables }, hasLostLoad }: FixEvidence): string {
+function whyNoControl({ demand, hasLostLoad }: FixEvidence): string {
+  const { changedVariables, otherRelease } = demand;
+  if (otherRelease !== undefined)
+    return `the old code failed in the simulation of raft-stress ${otherRelease}: run it again`;
   if (hasLostLoad) return "the old code failed only while the machine was overloaded";
   if (changedVariables.length === 0)
     return "the old code has too few failures to show that it was more frequent";
