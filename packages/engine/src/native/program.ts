@@ -4,6 +4,7 @@ import type { MessagePort } from "node:worker_threads";
 import { sendSignal } from "@raft-stress/system/processes";
 import { type FileUse, FileUses } from "../files/file-uses.ts";
 import { type RunLayout, sourcePrefix } from "../files/layout.ts";
+import { contains } from "../files/paths.ts";
 import type { LaunchOptions } from "../run/base-runner.ts";
 import {
   hashOfOutput,
@@ -273,7 +274,9 @@ class Program {
   #noteUse(question: string): void {
     const [use, given] = question.split("\0");
     const hadLeftModule = this.#uses.hasLeftModule;
-    const path = given?.replace(virtualRunDirectory, () => this.#task.path);
+    // /proc/self/fd/400 has the same beginning.
+    const isInRun = given !== undefined && contains(virtualRunDirectory, given);
+    const path = isInRun ? this.#task.path + given.slice(virtualRunDirectory.length) : given;
     if (path !== undefined) this.#uses.add(use as FileUse, path);
     if (this.#uses.hasLeftModule === hadLeftModule) {
       this.#answerAboutPaths();

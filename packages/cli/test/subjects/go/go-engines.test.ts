@@ -38,6 +38,43 @@ describe.runIf(has("go"))("the engines of --go", () => {
     },
   );
 
+  it("takes little virtual time for the scheduler's work on WebAssembly", async () => {
+    const cwd = project({
+      "go.mod": "module relay\n\ngo 1.21\n",
+      "relay_test.go": `package relay
+        import ("sync"; "testing"; "time")
+        func TestRelay(t *testing.T) {
+          defer time.AfterFunc(time.Second, func() { t.Error("too slow") }).Stop()
+          var group sync.WaitGroup
+          for i := 0; i < 2; i++ {
+            group.Add(1)
+            go func() {
+              defer group.Done()
+              var own sync.Mutex
+              for n := 0; n < 300000; n++ { own.Lock(); own.Unlock() }
+            }()
+          }
+          group.Wait()
+        }`,
+    });
+    const options = "--engine wasm --schedules plain --fast-machine -n 4 --seed 1 --json -";
+    const { stdout } = await start(["--go", ".", ...options.split(" ")], { cwd });
+    expect(Math.max(...runLines(stdout).map(({ seconds }) => seconds))).toBeLessThan(0.02);
+  });
+
+  it.runIf(has("linux"))("takes the descriptor 400 for no shared file", async () => {
+    const cwd = project({
+      "go.mod": "module reopen\n\ngo 1.21\n",
+      "reopen_test.go": `package reopen
+        import ("os"; "testing")
+        func TestReopen(t *testing.T) { t.Fatal(os.OpenFile("/proc/self/fd/400", os.O_RDWR, 0)) }`,
+    });
+    const args = ["--go", ".", "-n", "1", "--explain-budget", "0", "--no-report"];
+    const { stdout } = await start(args, { cwd });
+    expect(stdout).toContain("0 passed, 1 failed");
+    expect(stdout).not.toContain("A failed run wrote to");
+  });
+
   it("lets time pass during file operations on WebAssembly", async () => {
     const args = ["--go", outcomes, "--engine", "wasm", "-n", "1", "TestWritesUntilATimerEnds"];
     expect((await start(args, { cwd: newDirectory() })).stdout).toContain("1 passed, 0 failed");

@@ -64,11 +64,15 @@ const perClockReadNs = 5000;
  * this number.
  */
 const freeClockReads = 2000;
+/** The reads that a switch of goroutines may need. */
+const readsOfScheduler = 3;
 /**
  * Each time a process makes this many reads in one event, the cost of a read grows by
- * `perClockReadNs`.
+ * `perClockReadNs`, so that an endless loop soon reaches the time limit. Go's scheduler reads the
+ * clock too, so goroutines that hand work to each other get more reads, or their test would time
+ * out although it makes progress.
  */
-const readsPerCostIncrease = 50_000;
+const readsPerCostIncrease = (turns: number) => Math.min(50_000 + 10 * turns, 1_000_000);
 
 /** The process exceeded the time limit without ever blocking, so Go's timer could not stop it. */
 export class TimedOut extends Error {}
@@ -105,6 +109,7 @@ export class GoProcess {
   #hasStarted = false;
   /** Reads of the clock since it last waited. */
   #clockReads = 0;
+  readonly #lastRead = { hash: 0, turns: 0, sinceSwitch: 0 };
 
   constructor(host: ProcessHost, request: ProcessRequest) {
     this.#host = host;
@@ -234,14 +239,32 @@ export class GoProcess {
     this.#readyAtNs = hasWork ? this.#host.clock.nowNs : Infinity;
   }
 
+  /**
+   * Go's scheduler reads the clock at each preemption, which takes no time on the native engine.
+   * The first read of each turn still counts, so that time passes while goroutines take turns.
+   */
+  #isOfScheduler(): boolean {
+    const [hash, turns] = [
+      this.state.get(numberFields.switchHash),
+      this.state.get(numberFields.turns),
+    ];
+    const last = this.#lastRead;
+    const isNewTurn = turns !== last.turns;
+    last.sinceSwitch = hash === last.hash ? last.sinceSwitch + 1 : 1;
+    [last.hash, last.turns] = [hash, turns];
+    return !isNewTurn && last.sinceSwitch <= readsOfScheduler;
+  }
+
   #chargeClockRead(isCalendar: boolean): void {
     if (this.state.is(flagFields.isFree)) return;
+    if (!isCalendar && this.#isOfScheduler()) return;
     const { clock, limitMs } = this.#host;
     this.#clockReads++;
     const isBusy = this.#clockReads > freeClockReads;
     if (isBusy && clock.elapsedMs > limitMs + 1000) throw new TimedOut();
-    if (isCalendar || isBusy)
-      this.spend(perClockReadNs * Math.ceil(this.#clockReads / readsPerCostIncrease));
+    if (!isCalendar && !isBusy) return;
+    const reads = readsPerCostIncrease(this.state.get(numberFields.turns));
+    this.spend(perClockReadNs * Math.ceil(this.#clockReads / reads));
   }
 
   /** `func nanotime1() int64`. Arguments and results are on Go's stack, after a return address. */

@@ -26,6 +26,8 @@ export type Wake = () => void;
 /** The offsets of the fields of `raftStressState`, by their type. */
 export const timeFields = { nowNs: 48, shareAtNs: 56 } as const;
 export const numberFields = {
+  /** The lower half of the hash that changes whenever a goroutine continues. */
+  switchHash: 0,
   turns: 64,
   number: 68,
   handle: 72,
