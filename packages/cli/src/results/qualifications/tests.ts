@@ -20,7 +20,9 @@ export function skippedTests(tally: Tally): readonly QualificationText[] {
     ({ test, total, skipped }) => total === 0 && skipped > 0 && !withoutFault.has(test.name),
   );
   const partly = tally.facts.of("skippedSubtest").map(({ test }) => test!);
-  const withoutRows = tally.tests.filter(({ cases, total }) => cases.size === 0 && total > 0);
+  const withoutRows = tally.tests.filter(
+    ({ cases, total, failed }) => cases.size === 0 && total > failed,
+  );
   const unnamed = tally.facts
     .of("runnerSkips")
     .filter(({ test, tests }) => tests > 0 && withoutRows.some((row) => row.test.name === test))

@@ -10,10 +10,11 @@ import type { Runner } from "./runners/runner.ts";
 /** Matches the words before the program in `env A=b npx --yes vitest` and `uv run pytest`. */
 const launcher =
   /^(?:node|npx|pnpm|yarn|bunx|env|python[\d.]*|uv|poetry|coverage|exec|run|--yes|-[ym]|\w+=.*)$/;
+const timeLimit = /^\s*timeout +[\d.]+[smh]? /;
 
 /** Returns the runner that a command without operators starts. */
 export function runnerOf(text: string): Runner | undefined {
-  const plain = text.replaceAll(/\$\([^()]*\)|`[^`]*`|\$|\d?>&\d/g, "");
+  const plain = text.replace(timeLimit, "").replaceAll(/\$\([^()]*\)|`[^`]*`|\$|\d?>&\d/g, "");
   const names = (attempt(() => splitWords(plain)) ?? []).map((word) =>
     word.replace(/^[^=]*[\\/]/, "").replace(/(?:\.(?:[cm]?js|cmd|exe|bat)|@[\w.]+)$/, ""),
   );

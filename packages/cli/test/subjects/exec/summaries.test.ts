@@ -56,6 +56,15 @@ it.each(recordings)("$command gives $expected", (recording) => {
   if (!/^go test (?!-v|-json)/.test(command)) expect(verdictOf(recording, false)).toBe(expected);
 });
 
+it("finds the compiler's error among the events of go test -json", () => {
+  const output = [
+    { ImportPath: "m [m.test]", Action: "build-output", Output: "./a.go:3:9: undefined: b\n" },
+    { Time: "", Action: "output", Package: "m", Output: "FAIL\tm [build failed]\n" },
+  ].map((event) => `${JSON.stringify(event)}\n`);
+  const run = { exitCode: 1, timedOut: false, output: output.join(""), command: "go test -json" };
+  expect(judgeEnded(run, sources).failure!.reason).toContain("undefined: b");
+});
+
 it("counts the failed subtests of pytest in the row of their test", () => {
   const recording = recordings.find(({ output }) => output.includes("SUBFAILED"))!;
   const { cases, explainsFailure } = judge(recording, false).reported!;
@@ -66,6 +75,7 @@ it("counts the failed subtests of pytest in the row of their test", () => {
 it.each([
   ["go test -count=5 .", "go test -v -count=1 -count=5 ."],
   ["env A=b /bin/go test -C sub", "env A=b /bin/go test -C sub -v -count=1"],
+  ["timeout 5m go test", "timeout 5m go test -v -count=1"],
   ["go run . test", "go run . test"],
   [
     "make && go test $(go list ./... | grep -v a)",

@@ -88,9 +88,12 @@ function packagesIn(output: string) {
 
 /** Returns the text in the events of `go test -json`, which mixes those of several packages. */
 function withoutJson(output: string): string {
-  const lines = output.match(/^\{"Time":.*"Action":"output".*\}$/gm);
+  const lines = output.match(/^\{"(?:Time|ImportPath)":.*"Action":"(?:build-)?output".*\}$/gm);
   if (lines === null) return output;
   const events = lines.flatMap((line) => attempt(() => JSON.parse(line)) ?? []);
-  const byPackage = [...groupBy(events, (event) => event.Package).values()];
+  // The compiler's errors are for `PACKAGE [PACKAGE.test]`.
+  const byPackage = [
+    ...groupBy(events, (it) => it.Package ?? it.ImportPath.split(" ")[0]).values(),
+  ];
   return byPackage.map((all) => all.map((event) => event.Output).join("")).join("\n");
 }

@@ -43,6 +43,9 @@ const pytestSessions = sessions({
 /** Matches a line of progress without a line break. With -q, an early exit leaves nothing else. */
 const unfinishedLine = /^(?:[.sxXFERu,]+|\S+\.py::.+ )$/;
 
+/** pytest prints no summary with -qq, or if it cannot begin its session. */
+const failureWithoutSummary = /^=+ (?:FAILURES|ERRORS) =+$|^ImportError while loading conftest '/m;
+
 export const pytest: Runner = {
   command: /^py\.?test\b/,
   // Unlike -v, this setting does not change assertion messages. It has no effect before pytest 8.1.
@@ -53,7 +56,9 @@ export const pytest: Runner = {
     const lastLine = output.slice(output.lastIndexOf("\n") + 1);
     if (source.isAlone && unfinishedLine.test(lastLine)) return [{ unfinished: 1 }];
     const hasOnlyCollected = source.isAlone && /^\d+ tests? collected in /m.test(output);
-    return hasOnlyCollected ? [{}] : pytestSessions(output, source);
+    if (hasOnlyCollected) return [{}];
+    const counted = pytestSessions(output, source);
+    return counted.length === 0 && failureWithoutSummary.test(output) ? [{ failed: 1 }] : counted;
   },
   readTests: readPytest,
   junitOutput: /^(?:=+ )?\d+ (?:failed|passed|errors?)\b.* in [\d.]+s/m,
