@@ -64,8 +64,8 @@ describe.runIf(has("go", "git"))("in a workspace", () => {
   });
 
   it("a proof says how its delays add up", { tags: "nightly" }, async () => {
-    const args = ["--go", "a", "TestLease", "-n", "60", "--seed", "1", "--explain-budget", "9m"];
-    const { stdout } = await execute(args, { cwd, env });
+    const args = ["--go", "a", "TestLease", "-n", "400", "-x", "--explain-budget", "9m"];
+    const { stdout } = await execute([...args, "--seed", "1"], { cwd, env });
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/delayed 200 times, \d+ ms in total/);
   });
 
