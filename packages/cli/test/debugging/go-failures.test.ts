@@ -1,5 +1,6 @@
 // Tests what `logs` says about the failures of a Go lab, and that it agrees with their reports.
 import type { RunFailure, ShownEvent } from "@raft-stress/results";
+import { withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { enginesOfTier, repetition } from "../../../../scripts/tiers.mjs";
@@ -44,7 +45,10 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
   describe.each(enginesOfTier)("on the engine %s", (engine) => {
     it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
       const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
-      const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
+      const steps = withStorySteps(
+        failure.explanation?.steps ?? failure.evidence ?? [],
+        failure.story,
+      );
       expect(steps).not.toEqual([]);
       const all = await ask();
       for (const { event, atMs, text, place } of steps) {

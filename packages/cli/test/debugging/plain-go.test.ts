@@ -397,11 +397,14 @@ func TestRandom(t *testing.T) { t.Fatal("drew", early, rand.Int()) }`;
     },
   );
 
-  it.runIf(has("linux", "go", "cc"))("record a data race in a file with cgo", async () => {
-    const cwd = newDirectory();
-    const files = {
-      "go.mod": "module example.org/m\ngo 1.16\n",
-      "sum.go": `package m
+  it.runIf(has("linux", "go", "cc"))(
+    "record a data race in a file with cgo",
+    { tags: "nightly" },
+    async () => {
+      const cwd = newDirectory();
+      const files = {
+        "go.mod": "module example.org/m\ngo 1.16\n",
+        "sum.go": `package m
 // static int twice(int n) { return 2 * n; }
 import "C"
 type Sum struct{ total int }
@@ -410,7 +413,7 @@ func (s *Sum) Add(n int) {
 		s.total += int(doubled)
 	}
 }`,
-      "sum_test.go": `package m
+        "sum_test.go": `package m
 import ("testing"; "time")
 func TestSum(t *testing.T) {
 	s := &Sum{}
@@ -418,15 +421,16 @@ func TestSum(t *testing.T) {
 	time.Sleep(time.Second)
 	s.total++
 }`,
-    };
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
-    const report = await run(cwd, ...oneRun, "-r", "-o", "logs");
-    const [, write] = /write: +(\S+)/.exec(report.text)!;
-    const code = await run(cwd, "logs", "logs/TestSum_0.log", "--code", "end", "--grep", write!);
-    expect(code.text).toMatch(/s.total = [45] \(was/);
-    const { text } = await run(cwd, "logs", "logs/TestSum_0.log", "--field", "total");
-    expect(text).toContain("s.total = 4 (was 0) in Sum#1 at sum.go:7");
-  });
+      };
+      for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+      const report = await run(cwd, ...oneRun, "-r", "-o", "logs");
+      const [, write] = /write: +(\S+)/.exec(report.text)!;
+      const code = await run(cwd, "logs", "logs/TestSum_0.log", "--code", "end", "--grep", write!);
+      expect(code.text).toMatch(/s.total = [45] \(was/);
+      const { text } = await run(cwd, "logs", "logs/TestSum_0.log", "--field", "total");
+      expect(text).toContain("s.total = 4 (was 0) in Sum#1 at sum.go:7");
+    },
+  );
 
   it.runIf(has("linux", "go"))(
     "show who closed a channel, and when a folded call wrote",

@@ -139,7 +139,9 @@ describe.runIf(has("redis"))("serve and worker", () => {
     while ((await store.dbsize()) > 0) await sleep(100);
   });
 
-  it("leave a run that keeps losing its worker to --resume, and do not blame it", async () => {
+  it("leave a run that keeps losing its worker to --resume, and do not blame it", {
+    tags: "nightly",
+  }, async () => {
     const redis = await startRedis();
     const fragile = fileURLToPath(new URL("../../fixtures/fragile-worker.mjs", import.meta.url));
     let isOver = false;
@@ -167,7 +169,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     expect(serve.stderr).toMatch(/run 7 of .* its worker was lost 4 times/);
     const resumed = await start(night, { cwd });
     expect([resumed.exitCode, lastLine(resumed.stdout)]).toEqual([0, "20 passed, 0 failed"]);
-  }, 300_000);
+  });
 
   it("keep the log of every failure, up to --max-logs", async () => {
     const { url } = await startRedis();

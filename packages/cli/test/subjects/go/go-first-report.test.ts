@@ -19,7 +19,7 @@ describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine)
   }
   const report = (...args: readonly string[]) =>
     run("--go", ".", "--engine", engine, "--seed", "1", "--explain-budget", "0", ...args);
-  const stalls = ["--schedules", "stalls", "-n", "100", "--bail"];
+  const stalls = ["--schedules", "stalls", "-n", "1000", "--bail"];
 
   it("names blocked goroutines while a timer ticks, and idle ones last", async () => {
     const stdout = await report("TestHangs", "-n", "1");

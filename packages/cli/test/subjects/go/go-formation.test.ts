@@ -85,7 +85,7 @@ describe.runIf(has("go"))("real servers", () => {
     expect(generated.exitCode, generated.stdout + generated.stderr).toBe(0);
   });
 
-  it("share their trial runs among the logs of replay DIR", async () => {
+  it("share their trial runs among the logs of replay DIR", { tags: "nightly" }, async () => {
     const env = { FAULT: "heir-panics" };
     const logs: string[] = [];
     for (const plan of ["wait:1", "wait:2"]) {

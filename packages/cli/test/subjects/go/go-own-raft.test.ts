@@ -183,7 +183,9 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect((await ask("--field", "role")).stdout).toMatch(/role = Leader.*election\.go:\d+/);
   });
 
-  it("shows the code of a violation, other objects and waiting goroutines", async () => {
+  it("shows the code of a violation, other objects and waiting goroutines", {
+    tags: "nightly",
+  }, async () => {
     const env = { FAULT: "wins-alone" };
     const { text, cwd } = await run(faultyServer(), search, env);
     const [, log, events] = /next: \S+ logs (\S+) --code (\S+)/.exec(text)!;

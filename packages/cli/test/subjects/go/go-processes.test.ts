@@ -79,7 +79,9 @@ describe.runIf(has("linux", "go"))("processes", () => {
     expect(log).toMatch(/\nready\n[\s\S]*\n--- STACKS: process 1: .*\n\ngoroutine 1 \[sleep/);
   });
 
-  it("share the memory of a run, and need real time if that is not enough", async () => {
+  it("share the memory of a run, and need real time if that is not enough", {
+    tags: "nightly",
+  }, async () => {
     const { stderr } = await run(["TestMemory", "-n", "1", "-T", "5s"]);
     expect(stderr).toContain("in real time, because the test needs more than 2 GB of memory");
   });

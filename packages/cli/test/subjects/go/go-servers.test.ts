@@ -163,7 +163,9 @@ describe.runIf(has("go"))("a small server", () => {
     expect(flat(stdout)).toMatch(/panic: bad handler.* in main\.handle \(web\.go:3\)/);
   });
 
-  it("loses a rename with loose folders, as its log and its report show", async () => {
+  it("loses a rename with loose folders, as its log and its report show", {
+    tags: "nightly",
+  }, async () => {
     const [cwd, steps] = [newDirectory(), "write:L:1 wait:30 powerOff:all"];
     const args = [...withPlan(`looseFolders ${steps}`), "-o", "logs", "--report"];
     const { stdout } = await run(args, "no-folder-sync", cwd);
@@ -191,7 +193,7 @@ describe.runIf(has("go"))("a small server", () => {
     expect(stdout).toMatch(/data race in main\.\(\*Server\)\.Submit/);
   });
 
-  it("is checked without Leads, State and Transfer", async () => {
+  it("is checked without Leads, State and Transfer", { tags: "nightly" }, async () => {
     const folder = withFewest();
     const behind = await run(withPlan("kill:F write:L:1 wait:50 kill:L", folder), "no-back-up");
     expect(behind.stdout, behind.stderr).toMatch(

@@ -48,13 +48,17 @@ describe.runIf(has("go"))("processes on WebAssembly", () => {
     expect(readFileSync(join(cwd, log!), "utf8")).toContain("\n--- STACKS: process 1: bin/serverd");
   });
 
-  it.runIf(has("linux"))("use real time for more memory or a deeper stack", async () => {
-    const { runs, stderr } = await run(["TestMemory", "TestRecurse", "-n", "1"]);
-    expect(stderr).toContain("the test needs more than 1 GB of memory: TestMemory");
-    expect(stderr).toContain("the test needs a deeper stack than WebAssembly has: TestRecurse");
-    // This recursion has no end.
-    expect(runs.map(({ outcome }) => outcome === "pass")).toEqual([true, false]);
-  });
+  it.runIf(has("linux"))(
+    "use real time for more memory or a deeper stack",
+    { tags: "nightly" },
+    async () => {
+      const { runs, stderr } = await run(["TestMemory", "TestRecurse", "-n", "1"]);
+      expect(stderr).toContain("the test needs more than 1 GB of memory: TestMemory");
+      expect(stderr).toContain("the test needs a deeper stack than WebAssembly has: TestRecurse");
+      // This recursion has no end.
+      expect(runs.map(({ outcome }) => outcome === "pass")).toEqual([true, false]);
+    },
+  );
 
   it.runIf(has("linux"))("use real time for anything else, and say why", async () => {
     const { runs, stderr } = await run(["TestReal", "TestFailsBeforeRealTime", "-n", "1"]);

@@ -65,7 +65,9 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(runLines(stdout), stderr).toMatchObject([{ outcome: "pass" }]);
   });
 
-  it("starts a new member if no leader can be elected without its vote", async () => {
+  it("starts a new member if no leader can be elected without its vote", {
+    tags: "nightly",
+  }, async () => {
     // The first leader has removed the second from its configuration, and refuses to vote for it.
     const plan =
       "cluster:3 overlap latency:16 remove:F split:L write:L:7 successor leader add write:L:1 " +
@@ -129,7 +131,9 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(await secondsOf(" endAtKnownStall")).toBeLessThan(10);
   });
 
-  it("waits for a snapshot from a silent leader until TCP's keepalive ends that", async () => {
+  it("waits for a snapshot from a silent leader until TCP's keepalive ends that", {
+    tags: "nightly",
+  }, async () => {
     const plan =
       "cluster:3 kill:F writeLarge:L:32 wait:600 snapshot:LG:4 wait:400 throttle:L:F:20 " +
       "start:F wait:3000 isolate:L";

@@ -64,7 +64,9 @@ describe.runIf(has("linux", "go")).each(enginesOfTier)("on the engine %s", (engi
     expect(proof.lines.at(-1).place).toContain(placeOf("awaits"));
   });
 
-  it("no choice is blamed for a race, for bad luck or for a plain mistake", async () => {
+  it("no choice is blamed for a race, for bad luck or for a plain mistake", {
+    tags: "nightly",
+  }, async () => {
     const proofs = await proofsOf(["TestUnrelated*"]);
     expect(proofs).toHaveLength(3);
     expect(JSON.stringify(proofs)).not.toMatch(/order of map|ready case/);

@@ -80,7 +80,7 @@ export const misblamed: Readonly<Record<string, Fault>> = {
     ],
   },
   "snapshot() accepts an old index": {
-    test: "TestSnapshotRaces2X",
+    test: "TestSlowServices2X",
     edits: [
       [
         "if (index <= this.log.snapshotIndex) return;",
