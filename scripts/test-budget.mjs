@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 /** In units. The nightly tier has no budget. */
 const budgets = new Map([
   ["quick", 2700],
-  ["ci", 55_000],
+  ["ci", 49_500],
 ]);
 
 const slowFileMs = 60_000;

@@ -124,7 +124,9 @@ it("accept and merge judge all shards together", async () => {
 });
 
 describe.runIf(has("linux", "go"))("a Go log", () => {
-  it("with slow lines also gets ordinary runs, and follows its package", async () => {
+  it("with slow lines also gets ordinary runs, and follows its package", {
+    tags: "nightly",
+  }, async () => {
     const cwd = project({ ".git/HEAD": "" });
     const { run, keep } = commandIn(cwd);
     cpSync(flaky, join(cwd, "old"), { recursive: true });

@@ -152,7 +152,8 @@ describe.runIf(has("linux", "go")).each(cases)(
     beforeAll(async () => {
       cwd = newDirectory();
       writes = writeGeneratedModule(cwd, range(from, to), kind);
-      const command = `--go raft TestGenerated -n 1 -p 1 -a -o logs ${options}`;
+      // Random conditions can be redundant, which go vet reports.
+      const command = `--go raft TestGenerated -n 1 -p 1 -a -o logs -vet=off ${options}`;
       const run = await execute(command.split(" "), { cwd });
       expect(run.exitCode, run.stdout + run.stderr).toBe(0);
       const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);

@@ -148,7 +148,7 @@ describe("a TypeScript run", { tags: "ci" }, () => {
 });
 
 it("answers from another run with the same failure, if only raft-stress has changed", {
-  tags: "ci",
+  tags: "nightly",
 }, async () => {
   const { ask, log } = await run(
     `--raft ${fileOf("examples/lab-style-buggy/raft.ts")} TestFigure8Unreliable2C -n 3`,

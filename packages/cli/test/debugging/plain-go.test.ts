@@ -173,7 +173,9 @@ describe.runIf(has("linux", "go")).each(enginesOfTier)(
 
     if (engine === "wasm") return;
 
-    it("answers what needs no hooks if the failure is not found again", async () => {
+    it("answers what needs no hooks if the failure is not found again", {
+      tags: "nightly",
+    }, async () => {
       const { text, stderr } = await ask("TestPassesWithHooks", "--code end");
       expect(stderr).toContain("the failure was not found again");
       expect(text).toContain("LOGS no hooks at recorded_test.go:70");
@@ -295,6 +297,7 @@ describe("the hooks of a plain Go test", { tags: "ci" }, () => {
 
   it.runIf(has("linux", "go"))(
     "are left out with the real error if they do not compile",
+    { tags: "nightly" },
     async () => {
       const cwd = copyOfFixture();
       writeFileSync(join(cwd, "clash.go"), "package recorded\n\nvar raftStressNote int\n");

@@ -176,7 +176,9 @@ describe("a Raft of the user", { tags: "ci" }, () => {
     expect(await commitsOf(library)).toEqual(own);
   });
 
-  it("answers each question as a recording of the whole run does", async () => {
+  it("answers each question as a recording of the whole run does", {
+    tags: "nightly",
+  }, async () => {
     const all = await asked.json();
     const { event } = all[Math.floor(0.8 * all.length)]!;
     expect(event).toBeGreaterThan(450);

@@ -84,7 +84,7 @@ describe.runIf(canRun)("--go without the native engine", () => {
     expect(stdout).toMatch(/ virtual clock (.*\n)+2 passed, 0 failed$/);
   });
 
-  it("uses WebAssembly if the changed library crashes", async () => {
+  it("uses WebAssembly if the changed library crashes", { tags: "nightly" }, async () => {
     const crash = '//go:build faketime\n\npackage testing\n\nfunc init() { panic("new") }\n';
     const { stdout, stderr } = await run(small, await goWith("testing/new.go", () => crash));
     expect(stderr).toMatch(/run as WebAssembly, .* lists no tests/);

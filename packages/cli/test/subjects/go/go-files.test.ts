@@ -182,7 +182,9 @@ describe.runIf(has("go", "linux"))("the checkout", () => {
     expect(stdout).toContain("12 passed, 0 failed");
   });
 
-  it("is changed in real time only if the user asks for that clock", async () => {
+  it("is changed in real time only if the user asks for that clock", {
+    tags: "nightly",
+  }, async () => {
     const { cwd, output, stress } = writingProject({
       "b_test.go":
         'package a\nimport ("io"; "runtime/pprof")\n' +

@@ -160,6 +160,7 @@ func init() {
 
   it.each([[[]], [["TestCluster"]], [["-run", "TestCluster"]]])(
     "get no opt-in test with %j",
+    { tags: "nightly" },
     async (words) => {
       const { stdout } = await execute(
         ["--go", ".", ...words, "-skip", "Cluster[^IR]", "-n", "1"],

@@ -69,7 +69,7 @@ describe.runIf(has("linux", "go"))("a server that takes a snapshot after 1,000 e
     expect(long.exitCode).toBe(1);
   });
 
-  it("passes a long log of its own length, with the invariants", async () => {
+  it("passes a long log of its own length, with the invariants", { tags: "nightly" }, async () => {
     const { text, exitCode } = await run("", "TestClusterLongLog", "--stats");
     expect(text).toMatch(/13 invariants checked.* [23],\d\d\d acknowledged writes/);
     expect(text).toMatch(/values of up to 32,000 bytes, and states of up to [123]\d,\d{3},\d{3} /);

@@ -78,7 +78,9 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(stdout, stderr).toMatch(/S\d proposed it as entry \d+ +\S+\.go:\d+/);
   });
 
-  it("is checked although its names mislead and its log is behind a store", async () => {
+  it("is checked although its names mislead and its log is behind a store", {
+    tags: "nightly",
+  }, async () => {
     const directory = copyToEdit(example);
     hideState(directory);
     const correct = await run(directory, tests);

@@ -109,7 +109,9 @@ describe.runIf(has("linux", "go"))("real servers", () => {
     expect(text).toContain("no write succeeds after the faults");
   });
 
-  it("are restarted by some generated plans, unless they keep their state in memory", async () => {
+  it("are restarted by some generated plans, unless they keep their state in memory", {
+    tags: "nightly",
+  }, async () => {
     const args = ["TestClusterSlowLinks", "-n", "6", "--seed", "1"];
     expect((await run(args)).covered().counts.restarts).toBeGreaterThan(0);
     const { text, exitCode } = await run(args, "in-memory");

@@ -81,7 +81,9 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(texts.some((text) => text.includes("before AddMember succeeded"))).toBe(true);
   });
 
-  it("shows starts, crashes, commits and snapshots under their topics", async () => {
+  it("shows starts, crashes, commits and snapshots under their topics", {
+    tags: "nightly",
+  }, async () => {
     const plan = "cluster:3 kill:F write:L:60 wait:300 do:snapshot:L wait:100 start:F wait:1000";
     const [logs, test] = [newDirectory(), "TestClusterCatchUp"];
     await execute([...example, test, "--plan", plan, "-n", "1", "--archive", "-o", logs]);

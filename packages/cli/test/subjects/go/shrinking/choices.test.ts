@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { compileTests, GoRunner, type Variation } from "@raft-stress/go";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../../scripts/tiers.mjs";
+import { atNight, enginesOfTier } from "../../../../../../scripts/tiers.mjs";
 import { newDirectory } from "../../../support/command.ts";
 import { unhurried } from "../../../support/flaky.ts";
 import { execute } from "../../../support/in-process.ts";
@@ -44,7 +44,11 @@ describe.runIf(has("linux", "go")).each(enginesOfTier)("on the engine %s", (engi
 
   it.each([
     { test: "TestLargeMap", comments: ["lists"], text: "Go iterates over a map" },
-    { test: "TestTwoLoops", comments: ["lists again", "lists"], text: "Go iterates over a map" },
+    ...atNight({
+      test: "TestTwoLoops",
+      comments: ["lists again", "lists"],
+      text: "Go iterates over a map",
+    }),
     { test: "TestCancelled", comments: ["awaits"], text: "Go took `case <-ctx.Done()` at random" },
   ])("$test has a proof with only the lines that matter", async ({ test, comments, text }) => {
     const lines = comments.map((comment) => ({

@@ -70,7 +70,9 @@ describe.runIf(isNative())("a proof", () => {
     expect(stderr).toContain("-trimpath in GOFLAGS is ignored");
   });
 
-  it("is checked at its line after an edit has moved that, and not after its removal", async () => {
+  it("is checked at its line after an edit has moved that, and not after its removal", {
+    tags: "nightly",
+  }, async () => {
     const { text } = await run("something", ["TestSlowAndFrequent", ...first, "--stats"]);
     const [, slow] = /--slow-lines (\S+)/.exec(text)!;
     const cwd = newDirectory();
