@@ -75,7 +75,10 @@ describe("the runs.json of each release", () => {
     for (const record of records) {
       const read = readRuns(record);
       expect(countsOf(read)).toEqual(countsOf(record));
-      expect(read.facts!.length).toBeGreaterThanOrEqual(record.facts?.length ?? 0);
+      // Version 4 has no `keptCode`, which only named a copy of the sources on one machine.
+      const facts = (record.facts ?? []).filter((it: { kind: string }) => it.kind !== "keptCode");
+      expect(read.facts!.length).toBeGreaterThanOrEqual(facts.length);
+      if (record.v === 3) expect(read.facts).toEqual(facts);
       expect(readRuns(JSON.parse(formatRuns(read)))).toEqual(read);
     }
   });
