@@ -300,7 +300,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       [
         ["2A", "--raft", fixtures.prints],
         cwd,
-        /the worker was started for --exec, but serve runs the built/,
+        /the worker was started for --exec, but serve runs TypeScript tests/,
       ],
     ] as const;
     for (const [args, cwd, why] of refusals) {
