@@ -320,7 +320,9 @@ describe.each([...atNight("cc4e2f63", "2aa542c6"), "70fd96d8"])("results of %s",
 
   it.runIf(has("linux", "go"))("can check a fix", async () => {
     const cwd = copyOf(commit);
-    const check = () => execute(["replay", "--check-fix", "go"], { cwd, env });
+    // The stored runs are a control only in their own environment.
+    const check = () =>
+      execute(["replay", "--check-fix", "go"], { cwd, env: { ...env, GOFLAGS: "" } });
     const before = await check();
     expect(before.stdout).toContain("Still fails");
     expect(before.exitCode).toBe(1);

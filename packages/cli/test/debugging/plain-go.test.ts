@@ -200,6 +200,7 @@ describe.runIf(has("linux", "go")).each(enginesOfTier)(
       const page = await browser.newPage();
       page.setDefaultTimeout(waitLimitMs);
       await page.goto(pathToFileURL(join(cwd, "page/report.html")).href);
+      await page.getByRole("region", { name: "Source" }).waitFor();
       const text = await page.locator("article").textContent();
       expect(text).toContain('t.Fatal("two leaders")');
       expect(text).toMatch(/currentTerm\s*1\s*7/);
