@@ -1,7 +1,10 @@
 // The black-box failure reports of real servers, from made-up reports of their driver.
+
 import { resolve } from "node:path";
+import { findingOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import type { RunEnd } from "../../engine/src/run/runner.ts";
+import { byKind } from "../../results/test/findings.ts";
 import { serversReader } from "../src/servers/reader.ts";
 
 /** The reports are one second apart. */
@@ -266,15 +269,17 @@ describe("a recorded stall of servers without hooks", () => {
   };
 
   it("is lost at what a leader has logged, if it never serves a write", () => {
-    const { explanation, leads } = stalled([
-      ["leads", 1],
-      print("already running", "zap.Infof", "main.serve", "raft.runFSM"),
-      print("through an adapter", "zap.Infof", "main.emit", "main.Warningf", "raft.step"),
-      print("below a call", "hclog.Info", "raft.NewRaft", "main.serve"),
-      ["log", 0, "of another server"],
-      ["demand"],
-      ...write(1, "refused", "closed"),
-    ]);
+    const { explanation, leads } = byKind(
+      stalled([
+        ["leads", 1],
+        print("already running", "zap.Infof", "main.serve", "raft.runFSM"),
+        print("through an adapter", "zap.Infof", "main.emit", "main.Warningf", "raft.step"),
+        print("below a call", "hclog.Info", "raft.NewRaft", "main.serve"),
+        ["log", 0, "of another server"],
+        ["demand"],
+        ...write(1, "refused", "closed"),
+      ]),
+    );
     expect(explanation!.sentence).toBe("S1 leads, but refuses writes");
     expect(explanation!.steps.map(({ text }) => text)).toEqual([
       "S1 said that it leads",
@@ -286,7 +291,9 @@ describe("a recorded stall of servers without hooks", () => {
 
   it("is lost at the first failed write after the last one that was served", () => {
     const reports = [["leads", 1], ...write(1, "done"), ...write(2, "unknown", "closed")];
-    const { explanation, leads } = stalled([...reports, ["demand"], ...write(3, "refused", "no")]);
+    const { explanation, leads } = byKind(
+      stalled([...reports, ["demand"], ...write(3, "refused", "no")]),
+    );
     expect(explanation!.sentence).toBe("S1 leads, but its writes fail");
     expect(leads![0]).toMatchObject({ text: 'S1 failed a write: "closed"', server: 1 });
   });
@@ -301,7 +308,7 @@ main.notify()
 waited: 3500 ms
 `;
     const reports = [["leads", 1], ["demand"], ...write(1, "unknown", "no answer in time")];
-    const { explanation, leads } = stalled(reports, stacks);
+    const { explanation, leads } = byKind(stalled(reports, stacks));
     expect(explanation!.sentence).toBe("S1 leads, but answers no write in time");
     expect(leads![0]).toMatchObject({ basis: "progress", atMs: 2500 });
     expect(leads![0]!.text).toContain("in main.notify (main.go:67)");
@@ -322,14 +329,16 @@ github.com/hashicorp/raft.(*Raft).runFSM()
 waited: 3 ms
 `;
     const reports = [["leads", 1], ["demand"], ...write(1, "unknown", "no answer in time")];
-    expect(stalled(reports, stacks).leads![0]).toMatchObject({
+    expect(findingOf(stalled(reports, stacks), "leads")!.leads[0]).toMatchObject({
       text: "the applier of S1 has been blocked since then, in Apply > notify",
       place: expect.stringMatching(/main\.go:67$/),
     });
   });
 
   it("has no sentence about a leader that is unknown", () => {
-    expect(stalled([["demand"], ...write(1, "refused", "closed")]).explanation).toBeUndefined();
+    expect(
+      findingOf(stalled([["demand"], ...write(1, "refused", "closed")]), "explanation"),
+    ).toBeUndefined();
   });
 });
 
@@ -415,7 +424,7 @@ it("tells the story of a refused write that a read returns, even without hooks",
     ["read", 2, 1, "k1"],
     ["return", 2, "done", "v1"],
   ];
-  const { story, leads } = failureOf(calls, "", "cluster:3", true);
+  const { story, leads } = byKind(failureOf(calls, "", "cluster:3", true));
   expect(story?.sentence).toContain("returned not the leader, but Get(k1) returned its value");
   expect(leads!.map(({ text }) => text)).toContain("S1 answered it with not the leader");
 });

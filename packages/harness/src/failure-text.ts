@@ -1,4 +1,4 @@
-import { InvariantViolation } from "@raft-stress/checks/invariants";
+import { InvariantViolation, withViolationFinding } from "@raft-stress/checks/invariants";
 import { faultLines, formatPlan, labLanguage, planLines } from "@raft-stress/plans";
 import {
   blamedPosition,
@@ -7,6 +7,7 @@ import {
   keptMessage,
   plainText,
   sourceAt,
+  violationSteps,
   withoutMiddle,
   withScriptPositions,
   withSourcePositions,
@@ -72,13 +73,13 @@ function describeSteps({ steps, executed }: NonNullable<Lab["plan"]>) {
 function describeViolation(
   { details }: InvariantViolation,
   monitor: Monitor | undefined,
-): Pick<Failure, "property" | "source" | "evidence" | "statements"> {
+): Pick<Failure, "property" | "source" | "findings" | "statements"> {
   const { property, source, statements } = details;
   const evidence = details.evidence.map((seen) => {
     const disk = seen.disk ?? monitor?.diskAt(seen.event);
     return disk === undefined ? seen : { ...seen, disk };
   });
-  return { property, source, evidence, ...(statements && { statements }) };
+  return withViolationFinding({ property, source, evidence, ...(statements && { statements }) });
 }
 
 function failureLines(failure: Failure): string[] {
@@ -86,7 +87,7 @@ function failureLines(failure: Failure): string[] {
   if (failure.expected !== undefined) lines.push(`      expected: ${failure.expected}`);
   if (failure.seen !== undefined) lines.push(`      got:      ${failure.seen}`);
   if (failure.source !== undefined) lines.push(`      see:      ${failure.source}`);
-  for (const seen of failure.evidence ?? [])
+  for (const seen of violationSteps(failure))
     lines.push(...evidenceLines(seen).map((line) => `      ${line}`));
   lines.push(...(failure.timeline ?? []).map((line) => `      ${line}`));
   for (const note of failure.notes ?? []) lines.push(`      note:     ${note}`);

@@ -11,11 +11,14 @@ import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft } from "@raft-stress/raft/api";
 import {
   checkedFields,
-  type Explanation,
   type Failure,
+  type FailureFinding,
+  findingOf,
   formatSeed,
   type Job,
   type Outcome,
+  violationSteps,
+  withFindings,
 } from "@raft-stress/results";
 import type { TraceLevel } from "@raft-stress/timeline/trace";
 import { describeSchedule, drawSchedule } from "./adversary/schedule.ts";
@@ -195,8 +198,9 @@ async function conclude(
   if (settings.record) {
     const repeat: Repeat = (options) => pass("none", options);
     const { entries } = simulation.trace;
-    const found = await explainRun(failure, entries, repeat, settings.recordTimeline);
-    const explained = withExplanation({ ...failure, ...found }, simulation, found?.explanation);
+    const { findings = [], ...found } =
+      (await explainRun(failure, entries, repeat, settings.recordTimeline)) ?? {};
+    const explained = withLoggedFindings({ ...failure, ...found }, simulation, ...findings);
     return { outcome, failure: explained, log: logText(simulation.trace, settings.traceLevel) };
   }
   if (settings.clock === "real" || settings.stopAtEvent !== undefined)
@@ -204,14 +208,15 @@ async function conclude(
 
   const replay = await pass("trace", {
     isReplay: true,
-    diskAt: failure.evidence?.map(({ event }) => event) ?? [],
+    diskAt: violationSteps(failure).map(({ event }) => event),
   });
   const hash = simulation.hash.toString();
   const replayHash = replay.simulation.hash.toString();
   if (hash === replayHash) {
     const seen = replay.failure ?? failure;
     const explanation = explain(seen, replay.simulation.trace.entries);
-    const explained = withExplanation(seen, replay.simulation, explanation);
+    const finding = explanation && ({ kind: "explanation", ...explanation } as const);
+    const explained = withLoggedFindings(seen, replay.simulation, finding);
     const text = logText(replay.simulation.trace, settings.traceLevel);
     const log = `${text}replayed once: the same run, trace hash ${hash}\n`;
     return { outcome, failure: explained, log };
@@ -225,18 +230,20 @@ async function conclude(
   ]);
 }
 
-/** Adds the explanation to the failure and to the log. */
-function withExplanation(
-  failure: Failure,
+/** Adds the findings to the failure, and their explanation to the log. */
+function withLoggedFindings(
+  found: Failure,
   { trace }: Simulation,
-  explanation: Explanation | undefined,
+  ...findings: readonly (FailureFinding | undefined)[]
 ): Failure {
+  const failure = withFindings(found, ...findings);
+  const explanation = findingOf(failure, "explanation");
   if (explanation === undefined) return failure;
   trace.labLines.push(...explanationLines(explanation).map((line) => `      ${line}`));
   // With inspect(), a timeline has these fields whatever the Raft calls its own.
   const isInspected = trace.entries.some(({ detail }) => detail?.kind === "state");
   const field = isInspected && failure.symptom && checkedFields[failure.symptom.kind]?.name;
-  return { ...failure, explanation, ...(field && { observed: { field } }) };
+  return { ...failure, ...(field && { observed: { field } }) };
 }
 
 function nondeterministic(first: Pass, explanation: readonly string[]): Conclusion {

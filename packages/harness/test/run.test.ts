@@ -1,4 +1,5 @@
 import type { MakeRaft, Raft, RaftEnv } from "@raft-stress/raft/api";
+import { findingOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { runIteration } from "../src/run.ts";
 import { HarnessFault } from "../src/sim/errors.ts";
@@ -171,7 +172,7 @@ describe("a faulty Raft", () => {
     });
     const checked = await run("TestBasicAgree2B", deviating);
     expect(checked.failure?.property).toBe("State Machine Safety");
-    expect(checked.failure?.evidence).toHaveLength(2);
+    expect(findingOf(checked.failure, "violation")?.steps).toHaveLength(2);
     const { outcome, failure } = await run("TestBasicAgree2B", deviating, { checks: "off" });
     expect(outcome).toBe("fail");
     expect(failure?.cause).toBe("servers applied different commands at one index");

@@ -3,7 +3,8 @@ import type { SourceRow, Timeline } from "@raft-stress/timeline";
 import type { CauseReport, Report } from "./report.ts";
 
 /** A report with its recorded runs. It is written into the page as JSON. */
-export interface ReportData extends Report {
+export interface ReportData
+  extends Omit<Report, "tests" | "summary" | "statistics" | "briefRemarks" | "totals"> {
   /** The command line. */
   readonly command: string;
   /** The versions of raft-stress and Node. */

@@ -2,6 +2,7 @@
 // Markdown, the annotations and JSON cannot disagree.
 import type { Outcome, ShownEvent } from "@raft-stress/results";
 import type { QualificationKind } from "@raft-stress/results/facts";
+import type { JsonSummary, JsonTest } from "@raft-stress/results/json";
 
 /**
  * The report of a command, as plain data in its final words and order. No text has line breaks or
@@ -15,6 +16,8 @@ export interface Report {
   readonly result: Result;
   /** The rows of the table. Of very many tests, those that have passed share a row. */
   readonly rows: readonly Row[];
+  /** Every selected test, in the order of the command. */
+  readonly tests: readonly TestReport[];
   /** The main cause first. The symptoms of a cause follow it directly. */
   readonly causes: readonly CauseReport[];
   /** Says why the causes have more runs than have failed, if they do. */
@@ -40,17 +43,33 @@ export interface Report {
     /** Set if the terminal has shown it as a warning. */
     readonly warned?: string | undefined;
   }[];
+  /** How many runs there were, what they checked, and what that shows. */
+  readonly summary: readonly string[];
+  /** The lines of --stats. */
+  readonly statistics: readonly string[];
   /** What the runs covered, and what made them slow. None of it qualifies the result. */
   readonly remarks: readonly string[];
+  /** The same without what went as expected. */
+  readonly briefRemarks: readonly string[];
   /** The comparison with earlier nightly runs. */
   readonly changes: readonly string[];
+  readonly totals: Totals;
 }
+
+/** What programs get as data, and people only in sentences. See docs/reference/json.md. */
+export type Totals = Pick<
+  JsonSummary,
+  | ("before" | "checks" | "lostChecks" | "covered" | "assertions")
+  | ("unreached" | "skippedTests" | "unsupported" | "causes" | "proofs")
+>;
 
 /** How a command has ended. */
 export interface Result {
   readonly passed: number;
   readonly failed: number;
   readonly skipped: number;
+  /** Whether a run has failed with a cause that is not accepted. */
+  readonly hasFailed: boolean;
   /** The exit status. While experiments may still follow, the one that it would have now. */
   readonly status: number;
   /** What must follow the counts if they alone would suggest another status, or else empty. */
@@ -67,8 +86,39 @@ export interface Row {
   readonly command?: string | undefined;
   readonly failed: number;
   readonly total: number;
+  readonly skipped: number;
+  /** The failed runs that no entry accepts. */
+  readonly unaccepted: number;
+  /** The runs that passed only on a retry, and why one of their attempts failed. */
+  readonly flaky?: { readonly count: number; readonly reason: string } | undefined;
   /** The failure rate with its confidence interval, or why there is none. */
   readonly rate: string;
+  /** Undefined where no run has reported the metric. */
+  readonly figures: { readonly [Name in Metric]?: Figure | undefined };
+  /** Of the test's own time. */
+  readonly percentiles: { readonly [Name in "p50" | "p95"]?: number | undefined };
+}
+
+/** The test's own time, real time and CPU time in seconds, and the statistics of a lab's tester. */
+export type Metric =
+  | ("seconds" | "real" | "user" | "system")
+  | ("servers" | "rpcs" | "bytes" | "commands");
+
+export type Figure = Readonly<Record<"mean" | "deviation" | "max" | "sum", number>>;
+
+export interface TestReport extends Row, Pick<JsonTest, "lostChecks" | "stateChecks" | "reached"> {
+  /** `raft.2B` */
+  readonly suite: string;
+  readonly accepted: readonly {
+    readonly cause: string;
+    readonly headline: string;
+    readonly failed: number;
+    readonly reason: string;
+  }[];
+  /** If the test is a kept log, what its runs show. */
+  readonly keptLogs: readonly string[];
+  /** For a command of --exec, the tests that its runner has reported. */
+  readonly cases: readonly TestReport[];
 }
 
 interface Detail {

@@ -83,10 +83,13 @@ beforeAll(async () => {
     version: "raft-stress 0.0.0, Node 20",
     subject: "my-raft.ts",
     result: {
-      ...{ passed: 49, failed: 1, skipped: 0, status: 1, suffix: "" },
+      ...{ passed: 49, failed: 1, skipped: 0, hasFailed: true, status: 1, suffix: "" },
       ...{ endedBy: "an interruption" as const, shortfalls: ["shard 2/2 is missing"] },
     },
-    rows: ["TestQueue", "TestStack"].map((test) => ({ test, failed: 1, total: 50, rate: "2%" })),
+    rows: ["TestQueue", "TestStack"].map((test) => ({
+      ...{ test, failed: 1, unaccepted: 1, total: 50, skipped: 0, rate: "2%" },
+      ...{ figures: {}, percentiles: {} },
+    })),
     qualifications: [checksOff],
     remarks: ["Not covered: snapshots"],
     history: [

@@ -16,7 +16,15 @@ export function causeWith(headline: string, more: Partial<Cause> = {}): Cause {
 export function reportWith(causes: readonly Cause[], more: Partial<ReportData> = {}): ReportData {
   return {
     ...{ command: "", version: "", subject: "", createdAtMs: 0, title: "1 of 50 runs failed" },
-    result: { passed: 49, failed: 1, skipped: 0, status: 1, suffix: "", shortfalls: [] },
+    result: {
+      passed: 49,
+      failed: 1,
+      skipped: 0,
+      hasFailed: true,
+      status: 1,
+      suffix: "",
+      shortfalls: [],
+    },
     ...{ rows: [], causes, accepted: [], qualifications: [], remarks: [], changes: [] },
     ...more,
   };

@@ -10,7 +10,8 @@ export {
 } from "./failure/cause.ts";
 export * from "./failure/coverage-counters.ts";
 export { type Evidence, evidenceLines } from "./failure/evidence.ts";
-export type { Explanation, ShownEvent, Stalled } from "./failure/explanation.ts";
+export type { Explanation, ShownEvent, Stalled, StateEvidence } from "./failure/explanation.ts";
+export * from "./failure/finding.ts";
 export { idVersion, withFormer } from "./failure/former-identities.ts";
 export * from "./failure/id.ts";
 export * from "./failure/invariant-catalogue.ts";

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Facts } from "../src/facts/facts.ts";
 import { type CommandFact, factKinds } from "../src/facts/kinds.ts";
+import { leadsIn } from "../src/failure/finding.ts";
 import { differences } from "../src/identity/fingerprint.ts";
 import { publicFailure } from "../src/json/lines.ts";
 import { formatHistoryEntry, readHistoryEntry } from "../src/stored/history.ts";
@@ -32,7 +33,7 @@ it("keeps a new field of a failure out of runs.json, the history and the JSON ou
   const steps = [{ event: 1, atMs: 1, text: "S0 votes", ...secret }];
   const one = {
     ...{ cause: "lost", reason: "lost", id: { message: "lost", ...secret }, ...secret },
-    explanation: { sentence: "why", facts: [], steps, ...secret },
+    findings: [{ kind: "explanation" as const, sentence: "why", facts: [], steps, ...secret }],
     sites: [{ role: "at", place: "a.go:1", ...secret }],
   };
   const failure = { ...one, further: [one] };
@@ -67,6 +68,43 @@ describe("the runs.json of each release", () => {
   const records = readdirSync(released, { recursive: true, encoding: "utf8" })
     .filter((name) => /[\\/]runs\.json$/.test(name))
     .map((name) => JSON.parse(readFileSync(new URL(name, released), "utf8")));
+
+  it("has the same findings in the JSON output as it stored in fields", () => {
+    const failuresOf = ({ tests }: (typeof records)[number]) =>
+      tests.flatMap(({ causes }: (typeof tests)[number]) =>
+        causes.flatMap(({ shortest }: (typeof causes)[number]) => shortest.failure ?? []),
+      );
+    const ofVersion3 = records.filter(({ v }) => v === 3);
+    const stored = ofVersion3.flatMap(failuresOf);
+    expect(stored.filter(({ explanation }) => explanation).length).toBeGreaterThan(0);
+    for (const [i, failure] of ofVersion3.map(readRuns).flatMap(failuresOf).entries()) {
+      const { evidence, explanation, story, state } = publicFailure(failure);
+      const found = Object.entries({ evidence, explanation, story, state });
+      for (const [field, value] of found)
+        if (field in stored[i]) expect(stored[i][field]).toMatchObject(value!);
+      expect(leadsIn(failure)).toEqual(stored[i].leads ?? []);
+    }
+  });
+
+  it("upgrades each field of version 3 to a finding, also in further failures", () => {
+    const step = { event: 1, atMs: 1, text: "S0 votes" };
+    const said = { sentence: "why", facts: [], steps: [step] };
+    const one = {
+      ...{ cause: "lost", reason: "lost", evidence: [step], violatingWrite: step },
+      ...{ explanation: said, state: said, story: { event: 1, sentence: "it", steps: [] } },
+      leads: [{ basis: "guess", text: "here" }],
+    };
+    const { failure } = upgraded({ ...one, further: [one] }).shortest;
+    expect(failure!.findings).toEqual([
+      { kind: "violation", steps: [step] },
+      { kind: "write", steps: [step] },
+      { kind: "explanation", ...said },
+      { kind: "story", ...one.story },
+      { kind: "state", ...said },
+      { kind: "leads", leads: one.leads },
+    ]);
+    expect(failure!.further![0]!.findings).toEqual(failure!.findings);
+  });
 
   it("keeps its counts and its facts, and is stable once it is upgraded", () => {
     expect(records.length).toBeGreaterThanOrEqual(50);

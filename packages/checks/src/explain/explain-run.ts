@@ -1,7 +1,7 @@
 import {
   type Explanation,
   type Failure,
-  type Lead,
+  type FailureFinding,
   leadAt,
   type Omission,
   type Site,
@@ -25,8 +25,7 @@ export type Repeat = (options: {
 const maxEvents = 40_000;
 
 export interface ExplainedRun {
-  readonly explanation: Explanation;
-  readonly leads?: readonly Lead[];
+  readonly findings: readonly FailureFinding[];
   readonly sites?: readonly Site[];
 }
 
@@ -55,8 +54,10 @@ export async function explainRun(
   });
   const leads = [lostAt && leadAt("progress", lostAt), awaited?.lead].filter((it) => !!it);
   return {
-    explanation,
-    ...(leads.length > 0 && { leads }),
+    findings: [
+      { kind: "explanation", ...explanation },
+      { kind: "leads", leads },
+    ],
     ...(awaited && { sites: [awaited.site] }),
   };
 }

@@ -4,6 +4,7 @@ import {
   formatSeconds,
   type Omission,
   type ShownEvent,
+  violationSteps,
 } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { omissionOf } from "./experiments.ts";
@@ -157,7 +158,8 @@ function assemble(
   decisions: readonly EventFinding[] = [],
   omitted?: string,
 ): Explanation {
-  const { property, cause, reason, evidence = [], event, atMs, server } = failure;
+  const { property, cause, reason, event, atMs, server } = failure;
+  const evidence = violationSteps(failure);
   const [text = "", ...remarks] = failure.statements ?? [
     reason.replace(`${property ?? cause}: `, ""),
   ];

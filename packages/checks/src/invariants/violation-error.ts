@@ -1,4 +1,11 @@
-import type { Aspect, Evidence, FailureId, Observation, Symptom } from "@raft-stress/results";
+import type {
+  Aspect,
+  Evidence,
+  FailureFinding,
+  FailureId,
+  Observation,
+  Symptom,
+} from "@raft-stress/results";
 
 /** What an error that ends a run contributes to the failure of that run. */
 export interface ErrorDetails {
@@ -28,6 +35,15 @@ export interface ViolationDetails extends ErrorDetails {
   readonly evidence: readonly Evidence[];
   /** The individual statements of the message, the main one first. Absent if there is only one. */
   readonly statements?: readonly string[];
+}
+
+/** Returns the details as fields of a failure. */
+export function withViolationFinding<Details extends Pick<ViolationDetails, "evidence">>({
+  evidence,
+  ...details
+}: Details) {
+  const findings: readonly FailureFinding[] = [{ kind: "violation", steps: evidence }];
+  return { ...details, findings };
 }
 
 /** An invariant of Raft is violated. Thrown in the event that violates it. */

@@ -1,5 +1,12 @@
 // Chooses the rows that tell an anomaly, and those among them at which its bug may be.
-import { type Lead, leadAt, type RunFailure, type Story } from "@raft-stress/results";
+import {
+  type Lead,
+  leadAt,
+  type RunFailure,
+  type Story,
+  withFindings,
+  withLeads,
+} from "@raft-stress/results";
 import {
   type Apply,
   type Attempt,
@@ -59,7 +66,7 @@ export function withStory<Failure extends RunFailure>(
 ): Failure {
   if (anomaly === undefined) return failure;
   const { story, leads } = tell(history, anomaly);
-  return { ...failure, story, leads: [...leads, ...(failure.leads ?? [])] };
+  return withLeads(withFindings(failure, { kind: "story", ...story }), leads);
 }
 
 interface Rows {

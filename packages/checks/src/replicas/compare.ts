@@ -125,17 +125,16 @@ function whyNoField(replicas: Replicas): string {
 
 function failureOf(finding: StateEvidence, { suspect }: Difference): NewFailure {
   const { field, sentence, facts, steps } = finding;
-  const explanation = { sentence, facts, steps };
   const rule = suspect.load ? "restore" : "command";
   const cause = `${field} differs between replicas after a ${rule}`;
-  const { event, atMs } = explanation.steps.at(-1)!;
+  const { event, atMs } = steps.at(-1)!;
   return {
     id: { check: replicaCheck, rule, component: field },
     cause,
-    reason: explanation.sentence,
+    reason: sentence,
     event,
     atMs,
-    explanation,
+    findings: [{ kind: "explanation", sentence, facts, steps }],
     observed: { hasCode: true },
   };
 }

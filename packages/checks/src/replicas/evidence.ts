@@ -1,5 +1,5 @@
 // Adds a comparison to the failure of its run.
-import type { RunFailure, StateEvidence } from "@raft-stress/results";
+import { findingOf, type RunFailure, type StateEvidence, withFindings } from "@raft-stress/results";
 import { type ReplicaComparison, replicaCheck } from "./compare.ts";
 import { changedCommandField } from "./wording.ts";
 
@@ -19,7 +19,8 @@ export function withReplicaEvidence<Failure extends RunFailure>(
   { findings, compared }: ReplicaComparison,
   hasAsked: boolean,
 ): Failure {
-  if (findings.length === 0 || failure.state || failure.id?.check === replicaCheck) return failure;
+  const hasState = findingOf(failure, "state") || failure.id?.check === replicaCheck;
+  if (findings.length === 0 || hasState) return failure;
   const related = findings.find((finding) => dependsOn(failure, finding, compared));
   const shown = related ?? findings[0]!;
   if (isBelowService(failure) && shown.field !== changedCommandField) return failure;
@@ -29,13 +30,10 @@ export function withReplicaEvidence<Failure extends RunFailure>(
     ...shown.facts,
     ...(otherNames ? [`other fields that differ: ${otherNames}`] : []),
   ];
+  const state = { ...shown, kind: "state", facts } as const;
   if (related === undefined && !hasAsked)
-    return { ...failure, state: { ...shown, facts, isUnrelated: true } };
-  return {
-    ...failure,
-    state: { ...shown, facts },
-    observed: { ...failure.observed, hasCode: true },
-  };
+    return withFindings(failure, { ...state, isUnrelated: true });
+  return withFindings({ ...failure, observed: { ...failure.observed, hasCode: true } }, state);
 }
 
 function dependsOn(
@@ -46,7 +44,7 @@ function dependsOn(
   // The servers' own hashes have shown that their states differ.
   if (field === changedCommandField || failure.id?.check === "replica-divergence") return true;
   // A handler also reads local values, such as the last term, which do not explain its result.
-  if (failure.story !== undefined && isSingleValue && isAfterLoad === false) return false;
+  if (findingOf(failure, "story") && isSingleValue && isAfterLoad === false) return false;
   // A wrong result comes from the service's tables.
   return isWrongResult(failure) && (!isSingleValue || compared.length === 1);
 }

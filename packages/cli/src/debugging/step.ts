@@ -1,4 +1,5 @@
 import { createInterface } from "node:readline/promises";
+import { explainingSteps } from "@raft-stress/results";
 import type { SteppedRun } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
@@ -12,7 +13,9 @@ export async function printSteps(run: SteppedRun, first: number, output: Output)
   const { failure, events, timeline } = run;
   const paint = createPaints(output.colour.print);
   const causes = new Set(
-    failure?.explanation?.steps.filter(({ isCause }) => isCause).map(({ event }) => event),
+    explainingSteps(failure)
+      .filter(({ isCause }) => isCause)
+      .map(({ event }) => event),
   );
   const shown: EventText[] = [];
   // Conditions and returns would make an event several screens long; `logs --code` shows them.

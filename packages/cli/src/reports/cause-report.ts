@@ -7,7 +7,7 @@ import type {
   FailedTest,
   ReportedEvent,
 } from "@raft-stress/report";
-import { formatSeconds, locationsOf, sourceLocationsIn } from "@raft-stress/results";
+import { findingOf, formatSeconds, locationsOf, sourceLocationsIn } from "@raft-stress/results";
 import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
 import { runsToConfirm } from "../results/control.ts";
@@ -30,7 +30,8 @@ export function causeReport(
   ending: ClosingOptions,
 ): CauseReport {
   const { failure } = shown;
-  const { explanation, proof, plan = [], excerpt = [], timeline = [] } = failure;
+  const explanation = findingOf(failure, "explanation");
+  const { proof, plan = [], excerpt = [], timeline = [] } = failure;
   const standing = cause.standing ?? (failure.knownBug && "known");
   const tags = [cause.standing, failure.knownBug && "known bug", course?.verdictOn(cause)];
   const remark = simulationRemark(cause, shown);
@@ -47,7 +48,7 @@ export function causeReport(
     wholeMessage: failure.wholeMessage,
     frequency: frequency(cause, ending.goal.maxFailures),
     sentences: shown.sentences,
-    story: failure.story?.sentence,
+    story: findingOf(failure, "story")?.sentence,
     diagram: explanation ? [] : timeline,
     details: shown.details,
     // That a plan was shrunk says little beside the plan itself.

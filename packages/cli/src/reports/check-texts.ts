@@ -1,10 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
-import { type RunFailure, storedCauses } from "@raft-stress/results";
+import { findingOf, type RunFailure, storedCauses } from "@raft-stress/results";
 import { rewordCause } from "./cause-wording.ts";
 
 /** If the reason is just the cause with its values filled in, it becomes the headline. */
 export function checkTextsOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
-  const { property, explanation, subtests = [] } = failure;
+  const { property, subtests = [] } = failure;
+  const explanation = findingOf(failure, "explanation");
   const reason = property === undefined ? failure.reason : withoutPrefix(failure.reason, property);
   const [first = "", ...others] = reason.split("\n");
   const firstLine = hasSubtests ? first.replace(` in ${subtests[0]}`, "") : first;

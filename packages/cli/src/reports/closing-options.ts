@@ -42,6 +42,7 @@ export interface ClosingOptions {
   /** Whether the terminal has the table and the blocks already. */
   readonly hasPrintedCauses?: boolean;
   readonly stats?: boolean;
+  readonly timing?: boolean;
   /** The number of merged shards. Their throughput is unknown. */
   readonly shards?: number;
   /** The command to try after clean runs. */

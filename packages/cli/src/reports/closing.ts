@@ -1,22 +1,15 @@
 import type { Report, Result } from "@raft-stress/report";
 import { pluralise, shownPath } from "@raft-stress/results";
-import type { RateClaim } from "../options/spec.ts";
-import { invariantUsage } from "../results/qualifications/invariants.ts";
-import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
-import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
-import { hasFailed, type Tally } from "../results/tally.ts";
 import type { UnreachedCode } from "../results/unreached-code.ts";
-import { isClaimShown, isSkipped, runsOnCurrentCode } from "../running/goal.ts";
 import type { Suggestion } from "../running/subject.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
-import { formatNumber, wrap } from "../terminal/text.ts";
+import { wrap } from "../terminal/text.ts";
 import { maxBlockWidth } from "./cause-block.ts";
 import { causeLines } from "./cause-lines.ts";
 import { type ClosingOptions, isWhole } from "./closing-options.ts";
 import { recapLines } from "./last-screen.ts";
-import { remarks, summarySentence } from "./remarks.ts";
-import { statsLines } from "./stats-lines.ts";
+import { summarySentence } from "./remarks.ts";
 
 /**
  * Returns the lines below the table: a block for each cause of failures, the statistics of --stats,
@@ -24,21 +17,18 @@ import { statsLines } from "./stats-lines.ts";
  */
 export function closingLines(
   report: Report,
-  tally: Tally,
   options: ClosingOptions,
   paint: Paints,
 ): readonly string[] {
-  const { goal, width, stats, skippedInvariants } = options;
+  const { width } = options;
   const wrapped = (line: string) => wrap(line, width);
   const accepted = report.accepted.flatMap(({ heading, items }) => [
     "",
     ...[heading, ...items.map((item) => `  ${item}`)].flatMap(wrapped),
   ]);
   const blocks = [...causeLines(report, options, paint), ...accepted];
-  const statistics = stats ? statsLines(tally, skippedInvariants).flatMap(wrapped) : [];
+  const statistics = report.statistics.flatMap(wrapped);
   const unreached = unreachedLines(options.unreachedCode, width);
-  const lacksRuns = options.unmet?.some(({ status }) => status === exitCodes.noEvidence);
-  const claim = goal.evidence && !lacksRuns ? evidenceLine(tally, goal.evidence, options) : [];
   // Errors in the test selection go to stderr instead.
   const unmet = options.unmet?.filter(({ status }) => status !== exitCodes.noTest);
   const summary = [
@@ -46,10 +36,9 @@ export function closingLines(
     ...(unreached.length > 0 ? ["", ...unreached] : []),
     ...(blocks.length + statistics.length + unreached.length > 0 ? [""] : []),
     ...(options.page === undefined ? [] : [`Report: ${options.page}`]),
-    ...wrapped(summaryLine(tally, options)),
-    ...claim.flatMap(wrapped),
+    ...report.summary.flatMap(wrapped),
     ...(report.chance === undefined ? [] : wrapped(report.chance)),
-    ...remarks(tally, isWhole(options)).flatMap(wrapped),
+    ...(isWhole(options) ? report.remarks : report.briefRemarks).flatMap(wrapped),
     ...report.qualifications.flatMap(({ text, warned }) =>
       warned ? [] : text.split("\n").flatMap(wrapped),
     ),
@@ -58,10 +47,10 @@ export function closingLines(
     ),
     ...fixLines(report, options),
     ...historySection(report, options, paint),
-    ...(options.forGap && !options.isReplay && !hasFailed(tally)
+    ...(options.forGap && !options.isReplay && !report.result.hasFailed
       ? suggestionLines(options.forGap, width)
       : []),
-    ...(options.isReplay ? [] : adviceLines(tally, options)),
+    ...(options.isReplay ? [] : adviceLines(report.result, options)),
   ];
   const last = lastLine(report.result, paint);
   const { screen } = options;
@@ -103,91 +92,10 @@ function historySection(
   return historyReport.changes.length > 0 ? lines.map(paint.red) : lines;
 }
 
-/** Rates are labelled as simulated, because a real machine has other schedules and frequencies. */
-const isSimulated = (tally: Tally, { clock }: ClosingOptions) =>
-  clock === "virtual" &&
-  !tally.tests.some(({ test }) => test.isRealTime) &&
-  !lostCheckCounts(tally)?.["the virtual clock"];
-
-/** A bound on the failure rate above this is too weak to be worth printing. */
-const maxRateBound = 0.3;
-
-/** Returns an upper bound on the failure rate of each test, if no run has failed. */
-function rateBoundText(tally: Tally, options: ClosingOptions): readonly string[] {
-  const tests = tally.tests.filter(({ total }) => total > 0);
-  if (options.unmet?.length || options.goal.evidence) return [];
-  if (tests.some(({ failed, flaky }) => failed > 0 || flaky)) return [];
-  const minRuns = Math.min(...tests.map((test) => runsOnCurrentCode(tally, test)));
-  // Pool the runs of part X: each has a different plan, and a bug rarely affects only one of these
-  // tests.
-  const isPartX = tests.every(({ test }) => test.suite === "go" && test.isBeyond);
-  const bound = rateBoundAfterCleanRuns(isPartX ? minRuns * tests.length : minRuns);
-  if (tests.length === 0 || minRuns <= 1 || bound > maxRateBound) return [];
-  const rate = `${isSimulated(tally, options) ? "simulated " : ""}failure rate`;
-  const subject = tests.length === 1 ? rate : isPartX ? `combined ${rate}` : `each ${rate}`;
-  return [`${subject} below ${formatPercent(bound)} (${confidence * 100}% confidence)`];
-}
-
-/**
- * Returns a line stating that the claim of --until or --require holds. Otherwise the claim is
- * reported as an unmet requirement.
- */
-function evidenceLine(
-  tally: Tally,
-  evidence: RateClaim,
-  options: ClosingOptions,
-): readonly string[] {
-  if (!isClaimShown(tally, evidence)) return [];
-  const scope = isSimulated(tally, options) ? " on simulated schedules" : "";
-  const [rate, confidence] = evidence.text.split("@");
-  const subjectText = tally.tests.some(isSkipped) ? "every test that ran" : "every test";
-  return [
-    `Shown: the failure rate of ${subjectText} is below ${rate} (${confidence} confidence)${scope}`,
-  ];
-}
-
-/** Says how many runs there were, what was checked in them, and what that shows. */
-function summaryLine(tally: Tally, options: ClosingOptions): string {
-  const invariants = invariantsTexts(tally, options.skippedInvariants);
-  return [speedLine(tally, options), ...invariants, ...rateBoundText(tally, options)].join("; ");
-}
-
-function invariantsTexts(tally: Tally, skipped?: readonly string[]): readonly string[] {
-  const checked = invariantUsage(tally, skipped)?.checked ?? [];
-  if (checked.length === 0) return [];
-  const unchecked = new Set(tally.facts.of("unchecked").map(({ invariant }) => invariant));
-  const partly = checked.filter(({ invariant }) => unchecked.has(invariant.name)).length;
-  return [
-    `${pluralise(checked.length - partly, "invariant")} checked` +
-      (partly === 0 ? "" : `, ${partly} more only in some runs`),
-  ];
-}
-
-function speedLine(tally: Tally, options: ClosingOptions): string {
-  const { clock, wallSeconds, reason, shards, stats } = options;
-  const runs = tally.passed + tally.failed + tally.skipped - tally.before;
-  const ended =
-    reason === "interrupted" ? " (interrupted)" : reason === "deadline" ? " (ended by --for)" : "";
-  if (shards !== undefined)
-    return `${pluralise(runs, "run")} in ${pluralise(shards, "shard")}${ended}`;
-  const seconds =
-    tally.tests.reduce((sum, test) => sum + test.seconds.sum, 0) - tally.secondsBefore;
-  const earlier = tally.before > 0 ? ` after ${tally.before} earlier ones` : "";
-  const speed = wallSeconds > 0 ? seconds / wallSeconds : 0;
-  const speedText =
-    clock === "real"
-      ? `, ${speed.toFixed(1)} at a time`
-      : speed < 1
-        ? ""
-        : `, ${formatNumber(speed)} times as fast as real time`;
-  const time = `${pluralise(runs, "run")} in ${wallSeconds.toFixed(2)} s${earlier}${ended}`;
-  return stats ? time + speedText : time;
-}
-
 /** After clean runs, suggests the next command. */
-function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
+function adviceLines({ passed, failed }: Result, options: ClosingOptions): readonly string[] {
   const { next, width, unmet = [] } = options;
-  if (tally.failed > 0 || tally.passed === 0 || unmet.length > 0) return [];
+  if (failed > 0 || passed === 0 || unmet.length > 0) return [];
   return [next, next?.also].flatMap((each) => (each ? suggestionLines(each, width) : []));
 }
 

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { CauseReport, PageData, Recording, Report, ReportData } from "@raft-stress/report";
-import type { Lead, ShownEvent } from "@raft-stress/results";
+import { findingOf, type Lead, type ShownEvent } from "@raft-stress/results";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { TestRates } from "../results/history/rates.ts";
@@ -63,7 +63,8 @@ function isReport(path: string): boolean {
 }
 
 export function reportData(parts: ReportParts): ReportData {
-  const { session, report, ending } = parts;
+  const { session, ending } = parts;
+  const { tests, summary, statistics, briefRemarks, totals, ...report } = parts.report;
   const counted = new Map(causesOf(parts.tally).map((cause) => [cause.key, cause]));
   return {
     ...report,
@@ -98,7 +99,7 @@ function withRoles(
   return events.map((event) => ({
     ...event,
     ...(event === mark?.step && { breaksRule: true }),
-    ...(failure.story?.steps.includes(event) && { isOnPath: true }),
+    ...(findingOf(failure, "story")?.steps.includes(event) && { isOnPath: true }),
   }));
 }
 

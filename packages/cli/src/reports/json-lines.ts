@@ -1,41 +1,19 @@
-import type { Report } from "@raft-stress/report";
-import { coverageKeys, invariantKeys, invariants } from "@raft-stress/results";
+import type { Report, Row, TestReport } from "@raft-stress/report";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import {
   formatJsonLine,
-  type JsonCause,
-  type JsonProof,
   type JsonSummary,
   type JsonTest,
   type JsonTestName,
   publicFailure,
-  publicPart,
 } from "@raft-stress/results/json";
 import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
-import { isFixable } from "../results/control.ts";
-import { declaredSkips, unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import { changeLine, type HistoryReport } from "../results/history/changes.ts";
 import { returnLine } from "../results/history/returns.ts";
-import { assertionSummary } from "../results/qualifications/assertions.ts";
-import { coveredSummary } from "../results/qualifications/covered.ts";
-import { lostCheckCounts } from "../results/qualifications/lost-checks.ts";
-import { stateSummary } from "../results/qualifications/state-checks.ts";
 import type { CaseResult, RunFinished } from "../results/run-result.ts";
-import { neededDelayOf, stalledRuns } from "../results/stalls.ts";
-import {
-  acceptedCauses,
-  casesOf,
-  causesOf,
-  checkCountsOf,
-  countsByName,
-  rowsOf,
-  type Tally,
-  type TestTally,
-} from "../results/tally.ts";
 import type { CommandGoal } from "../running/goal.ts";
 import type { Session } from "../running/request.ts";
-import { causeBlock, fixedLines } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 
 type Started = Pick<Session, "options" | "settings" | "tests" | "seed" | "subject">;
@@ -110,14 +88,14 @@ function casesWith(cases: readonly CaseResult[], field: "failure" | "retried") {
 }
 
 /** Returns the line for the end of a command. */
-export function summaryLine(report: Report, tally: Tally, ending: ClosingOptions): string {
+export function summaryLine(report: Report, ending: ClosingOptions): string {
   const { reason, wallSeconds, skippedInvariants, status, unmet = [] } = ending;
-  const checks = checkCountsOf(tally);
+  const { result, tests } = report;
   return formatJsonLine({
     type: "summary",
-    passed: tally.passed,
-    failed: tally.failed,
-    ...(tally.skipped > 0 && { skipped: tally.skipped }),
+    passed: result.passed,
+    failed: result.failed,
+    skipped: result.skipped || undefined,
     interrupted: reason === "interrupted",
     status,
     ...(unmet.length > 0 && { shortfalls: unmet.map(({ text }) => text) }),
@@ -128,38 +106,28 @@ export function summaryLine(report: Report, tally: Tally, ending: ClosingOptions
       strict: qualificationKinds[kind].strict !== "never",
     })),
     history: ending.historyReport && historyFields(ending.historyReport),
-    causes: nonEmpty(causeFields(report, tally)),
     chance: report.chance,
     fixes: ending.fixVerdicts,
-    ...(tally.before > 0 && { before: tally.before }),
     wallSeconds: round(wallSeconds, 3),
     virtualSeconds: round(
-      tally.tests.reduce((sum, { seconds }) => sum + seconds.sum, 0),
+      tests.reduce((sum, { figures }) => sum + (figures.seconds?.sum ?? 0), 0),
       3,
     ),
-    checks: nonEmpty(checks) && checkFields(checks, skippedInvariants),
     skippedInvariants,
-    lostChecks: lostCheckCounts(tally),
-    covered: coveredSummary(tally),
-    unreached: nonEmpty(unreachedGoals(tally)),
-    skippedTests: nonEmpty(declaredSkips(tally)),
-    unsupported: nonEmpty(unsupportedTests(tally)),
-    assertions: assertionSummary(tally),
-    proofs: nonEmpty(proofsOf(tally)),
-    ...(ending.accepted && { accepted: acceptedFailures(tally) }),
-    tests: tally.tests.map((test) => ({
+    ...report.totals,
+    ...(ending.accepted && { accepted: tests.flatMap(acceptedFailures) }),
+    tests: tests.map((test) => ({
       ...countFields(test),
-      mean: round(test.seconds.mean, 4),
-      sd: round(test.seconds.deviation, 4),
-      lostChecks: lostCheckCounts(tally, test.test.name),
-      stateChecks: stateSummary(tally, test.test.name),
-      cases: nonEmpty(casesOf(test).map(countFields)),
-      reached: nonEmpty(test.coverage) && countsByName(coverageKeys, test.coverage),
+      ...(timeFields(test) ?? { mean: 0, sd: 0 }),
+      lostChecks: test.lostChecks,
+      stateChecks: test.stateChecks,
+      cases: nonEmpty(test.cases.map((each) => ({ ...countFields(each), ...timeFields(each) }))),
+      reached: test.reached,
     })),
   });
 }
 
-const nonEmpty = <T>(items: readonly T[]) => (items.length > 0 ? items : undefined);
+export const nonEmpty = <T>(items: readonly T[]) => (items.length > 0 ? items : undefined);
 
 function historyFields(report: HistoryReport): object {
   const { isFirst, isRepeat, isOmitted, changes, returned = [] } = report;
@@ -192,83 +160,26 @@ function historyFields(report: HistoryReport): object {
   };
 }
 
-function countFields({ test, failed, total, skipped, flaky, seconds }: TestTally): JsonTest {
-  return {
-    test: test.name,
+function countFields({ test, failed, total, skipped, flaky }: Row): JsonTest {
+  return { test, failed, total, skipped: skipped || undefined, flaky: flaky?.count };
+}
+
+function timeFields({ figures: { seconds } }: Row) {
+  return seconds && { mean: round(seconds.mean, 4), sd: round(seconds.deviation, 4) };
+}
+
+export function testFields({ test, command }: Pick<Row, "test" | "command">): JsonTestName {
+  return command === undefined ? { test } : { test: command, case: test };
+}
+
+function acceptedFailures(test: TestReport): NonNullable<JsonSummary["accepted"]> {
+  const own = test.accepted.map(({ cause, failed, reason }) => ({
+    ...testFields(test),
+    cause,
     failed,
-    total,
-    ...(skipped > 0 && { skipped }),
-    flaky: flaky?.count,
-    ...(seconds.count > 0 && { mean: round(seconds.mean, 4), sd: round(seconds.deviation, 4) }),
-  };
-}
-
-/** `merge` writes no lines for runs, so the summary must say why they failed. */
-function causeFields(report: Report, tally: Tally): readonly JsonCause[] {
-  const counted = new Map(causesOf(tally).map((cause) => [cause.key, cause]));
-  return report.causes.map((shown) => {
-    const cause = counted.get(shown.key)!;
-    const { text, count, tests, shortest } = cause;
-    const { job, failure, log, control, comparison, leads } = shortest;
-    const command = (name: string) => shown.commands.find(({ label }) => label === name)?.text;
-    const fixed = isFixable(cause) ? report.fixed : undefined;
-    return {
-      cause: text,
-      headline: shown.headline,
-      standing: shown.standing,
-      symptomOf: shown.root && counted.get(shown.root)!.text,
-      id: failure?.id && publicPart("id", failure.id),
-      reason: failure?.reason,
-      failed: count,
-      stalled: stalledRuns(cause) || undefined,
-      neededDelayMs: neededDelayOf(cause, failure),
-      control: control && publicPart("control", control),
-      comparison: comparison && publicPart("comparison", comparison),
-      leads: leads?.map((lead) => publicPart("lead", lead)),
-      state: failure?.state && publicPart("state", failure.state),
-      tests: tests.map(({ tally: { test }, found }) => ({
-        ...testFields(test),
-        failed: found.count,
-      })),
-      seed: job.seed,
-      log,
-      replay: command("replay")!,
-      next: command("next"),
-      fixed: fixed?.command,
-      report: [...causeBlock(shown), ...fixedLines({ fixed })].join("\n"),
-    };
-  });
-}
-
-function testFields({ name, command }: TestTally["test"]): JsonTestName {
-  return command === undefined ? { test: name } : { test: command, case: name };
-}
-
-function acceptedFailures(totals: Tally): JsonSummary["accepted"] {
-  return rowsOf(totals).flatMap((tally) =>
-    acceptedCauses(tally).map(({ cause, count, acceptedFor }) => ({
-      ...testFields(tally.test),
-      cause,
-      failed: count,
-      reason: acceptedFor!,
-    })),
-  );
-}
-
-/** Proofs go into the summary, because the experiments start after the run lines are written. */
-function proofsOf(tally: Tally): readonly JsonProof[] {
-  return causesOf(tally).flatMap(({ text, shortest: { job, failure, log } }) => {
-    const { test, seed } = job;
-    const { proof, plan } = failure ?? {};
-    return proof ? { cause: text, test, seed, log, ...publicPart("proof", proof), plan } : [];
-  });
-}
-
-function checkFields(counts: readonly number[], skipped: readonly string[] = []) {
-  const names = invariantKeys.map((key) => invariants[key].name);
-  const checks = countsByName(names, counts);
-  for (const name of skipped) checks[name] = 0;
-  return checks;
+    reason,
+  }));
+  return [...own, ...test.cases.flatMap(acceptedFailures)];
 }
 
 function round(value: number, decimals: number): number {

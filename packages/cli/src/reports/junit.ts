@@ -1,60 +1,50 @@
-import type { CauseReport, FailedTest, Report } from "@raft-stress/report";
+import type { CauseReport, FailedTest, Report, Result, Row, TestReport } from "@raft-stress/report";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import { fullName } from "../results/cases.ts";
-import { declaredSkips, unsupportedTests } from "../results/goals.ts";
 import type { HistoryReport } from "../results/history/changes.ts";
-import { lostCheckCounts, lostCheckText } from "../results/qualifications/lost-checks.ts";
-import {
-  acceptedCauses,
-  hasFailed,
-  rowsOf,
-  type Tally,
-  type TestTally,
-  unacceptedRuns,
-} from "../results/tally.ts";
+import { lostCheckText } from "../results/qualifications/lost-checks.ts";
 import type { UnmetRequirement } from "../running/requirements.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { causeBlock, commandLine, fixedLines } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 import { escapeAttribute, escapeText } from "./markup.ts";
 import { summarySentence } from "./remarks.ts";
-import { headlineOf } from "./shown-cause.ts";
 
 /**
  * Formats the results as JUnit XML, in the subset that both Jenkins and GitLab read. Each test is a
  * test case, and a failed test has one failure that lists all causes. An unmet requirement is an
  * error in the tests that it affects, or else in a test case of its own.
  */
-export function junitReport(report: Report, tally: Tally, options: ClosingOptions): string {
+export function junitReport(report: Report, options: ClosingOptions): string {
   const failures = failuresByTest(report);
-  const errors = errorsOf(tally, options);
-  const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
+  const errors = errorsOf(report.result, options);
+  const errorOf = ({ test }: Row) => errors.find(({ tests }) => tests?.includes(test));
   const { qualifications } = report;
+  const { skippedTests = [], unsupported = [] } = report.totals;
   // Each test case repeats what applies to it. The many tests of an --exec command leave the
   // general qualifications to the command's test case.
-  const notesFor = ({ test, total }: TestTally) => [
+  const notesFor = ({ test, command, total, keptLogs, lostChecks = {} }: TestReport) => [
     ...qualifications
-      .filter(({ tests }) => tests?.includes(test.name) ?? test.command === undefined)
+      .filter(({ tests }) => tests?.includes(test) ?? command === undefined)
       .map(({ text }) => text),
-    ...tally.facts.of("keptLog").flatMap((fact) => (fact.test === test.name ? fact.text : [])),
-    ...Object.entries(lostCheckCounts(tally, test.name) ?? {}).map(
+    ...keptLogs,
+    ...Object.entries(lostChecks).map(
       ([check, runs]) => `${runs} of ${total} runs ${lostCheckText(check)}`,
     ),
   ];
+  const rows = report.tests.flatMap(withCases);
   const cases = [
-    ...rowsOf(tally).map((each) => {
-      const own = rowsOf({ tests: [each] }).flatMap(
-        ({ test }) => failures.get(fullName(test)) ?? [],
+    ...rows.map((each) => {
+      const own = withCases(each).flatMap(
+        ({ test, command }) => failures.get(fullName({ name: test, command })) ?? [],
       );
       return testCase(each, errorOf(each), notesFor(each), failureTexts(own, report));
     }),
-    ...declaredSkips(tally).map((name) =>
-      skippedCase(caseStart("user", name, 0), "Skipped by test.skip"),
-    ),
-    ...unsupportedTests(tally).map((name) =>
+    ...skippedTests.map((name) => skippedCase(caseStart("user", name, 0), "Skipped by test.skip")),
+    ...unsupported.map((name) =>
       skippedCase(caseStart("unsupported", name, 0), "Skipped, because the Raft lacks a feature"),
     ),
-    ...qualificationCases(tally, qualifications),
+    ...qualificationCases(rows, qualifications),
     ...(options.historyReport ? [historyCase(options.historyReport, report.changes)] : []),
     ...errors
       .filter(({ tests }) => tests === undefined)
@@ -63,7 +53,8 @@ export function junitReport(report: Report, tally: Tally, options: ClosingOption
   const count = (kind: TestCase["kind"]) => cases.filter((each) => each.kind === kind).length;
   const output = qualifications.map(({ text }) => text).join("\n");
   // Merged shards have no common wall time, so the times of their runs are added up.
-  const seconds = options.wallSeconds || tally.tests.reduce((sum, { real }) => sum + real.sum, 0);
+  const seconds =
+    options.wallSeconds || report.tests.reduce((sum, test) => sum + realSeconds(test), 0);
   const totals =
     `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
     `time="${seconds.toFixed(3)}"`;
@@ -78,15 +69,18 @@ export function junitReport(report: Report, tally: Tally, options: ClosingOption
   ].join("\n");
 }
 
+const withCases = (test: TestReport) => [test, ...test.cases];
+const realSeconds = ({ figures }: Row) => figures.real?.sum ?? 0;
+
 interface TestCase {
   readonly kind: "pass" | "skipped" | "failure" | "error";
   readonly xml: string;
 }
 
-function errorsOf(tally: Tally, { unmet = [], reason }: ClosingOptions) {
+function errorsOf({ hasFailed }: Result, { unmet = [], reason }: ClosingOptions) {
   // If a run failed, missing runs or evidence are expected (as with --bail), and are not a separate
   // error.
-  if (hasFailed(tally)) return unmet.filter(({ status }) => status !== exitCodes.noEvidence);
+  if (hasFailed) return unmet.filter(({ status }) => status !== exitCodes.noEvidence);
   const interrupted: UnmetRequirement = { status: exitCodes.interrupted, text: "interrupted" };
   return unmet.length === 0 && reason === "interrupted" ? [interrupted] : unmet;
 }
@@ -106,8 +100,11 @@ function skippedCase(start: string, reason: string): TestCase {
  * Returns a skipped test case for each kind of qualification, because GitLab discards the output of
  * passing ones. Tests that did not run have their own.
  */
-function qualificationCases(tally: Tally, all: Report["qualifications"]): readonly TestCase[] {
-  const ran = new Set(rowsOf(tally).flatMap(({ test, total }) => (total > 0 ? test.name : [])));
+function qualificationCases(
+  rows: readonly Row[],
+  all: Report["qualifications"],
+): readonly TestCase[] {
+  const ran = new Set(rows.flatMap(({ test, total }) => (total > 0 ? test : [])));
   const shown = all.filter(({ tests }) => tests?.some((name) => ran.has(name)) ?? true);
   return Object.entries(qualificationKinds).flatMap(([kind, { title }]) => {
     const texts = shown.filter((each) => each.kind === kind).map(({ text }) => text);
@@ -167,34 +164,29 @@ function failureTexts(failures: readonly Failure[], report: Report) {
 }
 
 function testCase(
-  tally: TestTally,
+  row: TestReport,
   error: UnmetRequirement | undefined,
   remarks: readonly string[],
   failure: ReturnType<typeof failureTexts>,
 ): TestCase {
-  const { test, total, real } = tally;
-  const failed = unacceptedRuns(tally);
-  const part = test.command ?? test.part;
-  const suite = part === "" ? test.suite : `${test.suite}.${part}`;
-  const start = caseStart(suite, test.name, real.sum);
+  const { test, suite, total, unaccepted: failed } = row;
+  const start = caseStart(suite, test, realSeconds(row));
   if (error !== undefined) return errorCase(start, error);
   if (total === 0)
     return skippedCase(
       start,
-      tally.skipped > 0 ? "Skipped in every run" : "No finished run when the command ended",
+      row.skipped > 0 ? "Skipped in every run" : "No finished run when the command ended",
     );
   const notes =
     remarks.length > 0 ? [`      <system-out>${escapeText(remarks.join("\n"))}</system-out>`] : [];
-  if (tally.failed === 0 && !tally.flaky && notes.length === 0)
+  if (row.failed === 0 && !row.flaky && notes.length === 0)
     return { kind: "pass", xml: `${start}/>` };
   // Surefire and nextest use this element for a test that eventually passes.
-  const accepted = acceptedCauses(tally).map((found) => {
-    const { count, acceptedFor } = found;
-    const cause = headlineOf(found);
-    const message = escapeAttribute(`${count} of ${total} runs failed: ${cause} (${acceptedFor})`);
+  const accepted = row.accepted.map(({ failed, headline, reason }) => {
+    const message = escapeAttribute(`${failed} of ${total} runs failed: ${headline} (${reason})`);
     return `      <flakyFailure message="${message}" type="accepted"/>`;
   });
-  const end = [...accepted, ...retriedElement(tally), ...notes, "    </testcase>"];
+  const end = [...accepted, ...retriedElement(row), ...notes, "    </testcase>"];
   if (failed === 0) return { kind: "pass", xml: [`${start}>`, ...end].join("\n") };
   const message = `${failed} of ${total} runs failed: ${failure.headlines}`;
   const lines = [
@@ -206,7 +198,7 @@ function testCase(
   return { kind: "failure", xml: lines.join("\n") };
 }
 
-function retriedElement({ flaky, total }: TestTally): readonly string[] {
+function retriedElement({ flaky, total }: Row): readonly string[] {
   if (flaky === undefined) return [];
   const message = `${flaky.count} of ${total} runs passed only on a retry: ${flaky.reason}`;
   return [`      <flakyFailure message="${escapeAttribute(message)}" type="retried"/>`];

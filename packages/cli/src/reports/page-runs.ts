@@ -1,7 +1,7 @@
 // The recorded runs that report.html holds.
 import { existsSync, readFileSync } from "node:fs";
 import type { RunData } from "@raft-stress/report";
-import type { RunFailure, ShownEvent } from "@raft-stress/results";
+import { explainingSteps, findingOf, type RunFailure, type ShownEvent } from "@raft-stress/results";
 import {
   affordableMargin,
   codeWindows,
@@ -40,8 +40,8 @@ const maxCodeLines = 200;
 const tooManySteps = "the run has too many steps";
 
 const stepsOf = ({ run: { failure, entries = [] }, leads = [] }: Investigation) => [
-  ...(failure?.explanation?.steps ?? failure?.evidence ?? []),
-  ...(failure?.story?.steps ?? rejectedAnswers(entries, failure?.observed)),
+  ...explainingSteps(failure),
+  ...(findingOf(failure, "story")?.steps ?? rejectedAnswers(entries, failure?.observed)),
   ...leads,
 ];
 

@@ -111,7 +111,7 @@ async function writeJunitAndSummary(
     file.write(text);
   };
   const now = withWriteErrors(ending);
-  if (junit) write(junit, (await import("./junit.ts")).junitReport(report, tally, now));
+  if (junit) write(junit, (await import("./junit.ts")).junitReport(report, now));
   if (summary) {
     const { markdownSummary } = await import("./markdown.ts");
     write(summary, markdownSummary(withResult(report, tally, ending)));
@@ -131,7 +131,7 @@ export async function keepRunsOnError(
     if (tally.passed + tally.failed === 0) return undefined;
     const ending = withWriteErrors(endingOf({ status: status as ExitCode, text }));
     const report = reportOf(tally, ending);
-    return kind === "junit" ? junitReport(report, tally, ending) : markdownSummary(report);
+    return kind === "junit" ? junitReport(report, ending) : markdownSummary(report);
   });
 }
 
@@ -163,7 +163,7 @@ export async function writeReports(
   const { json } = files;
   const wasComplete = unwrittenSentences().length === 0;
   await writeJunitAndSummary(report, tally, ending, files);
-  json?.write(summaryLine(report, tally, withWriteErrors(ending)));
+  json?.write(summaryLine(report, withWriteErrors(ending)));
   if (wantsGithub(options))
     (await import("./github.ts")).reportToGithub(
       withResult(report, tally, ending),
@@ -176,7 +176,7 @@ export async function writeReports(
     await writeDrafts(report, tally, ending, files);
     if (json?.undo) {
       json.undo();
-      json.write(summaryLine(report, tally, withWriteErrors(ending)));
+      json.write(summaryLine(report, withWriteErrors(ending)));
     }
   }
   for (const file of Object.values(files)) file.close();

@@ -1,11 +1,10 @@
 // Decides what a command reports. All outputs lay out this one value.
-import type { CauseReport, Report, Row } from "@raft-stress/report";
+import type { CauseReport, Report } from "@raft-stress/report";
 import { pluralise } from "@raft-stress/results";
 import { qualificationKinds } from "@raft-stress/results/facts";
 import { historyLines } from "../results/history/changes.ts";
 import { qualificationsOf } from "../results/qualifications/list.ts";
-import { formatRate } from "../results/statistics.ts";
-import { causesOf, rowsOf, type Tally, type TestTally } from "../results/tally.ts";
+import { causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import { acceptedLists } from "./accepted-lines.ts";
 import { groupCauses } from "./cause-groups.ts";
 import { causeReport } from "./cause-report.ts";
@@ -14,7 +13,10 @@ import { courseOf } from "./course.ts";
 import { fixOf } from "./fix-command.ts";
 import { remarks } from "./remarks.ts";
 import { resultOf } from "./result.ts";
-import { shownRows } from "./shown-rows.ts";
+import { statsLines } from "./stats-lines.ts";
+import { summaryOf } from "./summary.ts";
+import { tableRows, testReports } from "./test-reports.ts";
+import { totalsOf } from "./totals.ts";
 
 export function reportOf(tally: Tally, ending: ClosingOptions): Report {
   const causes = causesOf(tally);
@@ -27,28 +29,29 @@ export function reportOf(tally: Tally, ending: ClosingOptions): Report {
   const accepted = runsOf(counts.filter(({ acceptedFor }) => acceptedFor !== undefined));
   const hasSeveral = causes.length > (accepted > 0 ? 0 : 1);
   const hasOverlap = runsOf(causes) + accepted > tally.failed;
+  const fixed = fixOf(tally, causes, ending);
   return {
     title: titleOf(tally, hasOverlap || causes.length === 0 ? 0 : accepted),
     result: resultOf(tally, ending),
-    rows: shownRows(tally).map(rowOf),
+    rows: tableRows(tally, ending),
+    tests: testReports(tally, ending),
     causes: reports,
     overlap:
       hasOverlap && hasSeveral ? "a run with several causes counts for each of them" : undefined,
-    fixed: fixOf(tally, causes, ending),
+    fixed,
     accepted: acceptedLists(tally, ending.accepted),
     chance: ending.isReplay ? undefined : course?.chanceText(ending.goal.maxFailures),
     qualifications: qualificationsOf(tally, ending.skippedInvariants).map((each) => ({
       ...each,
       title: qualificationKinds[each.kind].title,
     })),
+    summary: summaryOf(tally, ending),
+    statistics: ending.stats ? statsLines(tally, ending.skippedInvariants) : [],
     remarks: remarks(tally),
+    briefRemarks: remarks(tally, false),
     changes: ending.historyReport ? historyLines(ending.historyReport) : [],
+    totals: totalsOf(tally, causes, { causes: reports, fixed }, ending.skippedInvariants),
   };
-}
-
-function rowOf({ test: { name, command }, failed, total, skipped }: TestTally): Row {
-  const rate = total > 0 ? formatRate(failed, total) : skipped > 0 ? "skipped" : "-";
-  return { test: name, command, failed, total, rate };
 }
 
 const runsOf = (causes: readonly { readonly count: number }[]) =>

@@ -1,4 +1,4 @@
-import type { Report } from "@raft-stress/report";
+import type { Report, Row } from "@raft-stress/report";
 import { runsOfEach } from "../jobs/select.ts";
 import { formatDuration } from "../options/durations.ts";
 import { formatShard } from "../options/shard.ts";
@@ -25,6 +25,7 @@ import { keepRunsOnError, type ReportFiles, writeDrafts, writeReports } from "./
 import { resultOf } from "./result.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { maxRows } from "./shown-rows.ts";
+import { tableRows } from "./test-reports.ts";
 import { totalExpected } from "./view.ts";
 import { withRunInWarnings } from "./warnings.ts";
 
@@ -138,7 +139,7 @@ export function startReporting(
       if (keepsCausesVisible && !newCauses.isEmpty) return;
       if (performance.now() - tableMs < roundTableEveryMs) return;
       tableMs = performance.now();
-      void printRows(tally, goal, session);
+      void printRows(tableRows(tally, { ...options, goal }), session);
     },
     stopProgress() {
       // The time for explaining failures does not count.
@@ -159,9 +160,10 @@ export function startReporting(
       hasPrintedCauses = true;
       const ending = withLayout(endingOf(reason, outcome), session);
       const shown = withSkippedFaultTests(tally, options.shard !== undefined);
-      await printTable(shown, ending, session, comment);
+      const report = reportOf(shown, ending);
+      await printTable(report, ending, session, comment);
       const { causeLines } = await import("./cause-lines.ts");
-      output.print(causeLines(reportOf(shown, ending), ending, paint).join("\n"));
+      output.print(causeLines(report, ending, paint).join("\n"));
     },
     /** Prints the table and the lines below it. */
     async finish(reason: EndReason, outcome: Ending, writePage: PageWriter) {
@@ -191,25 +193,25 @@ export async function printResults(
   const report = reportOf(tally, laidOut);
   const ending = { ...laidOut, page: await writePage(report, laidOut) };
   await writeReports(report, tally, ending, { options, output }, files, async () => {
-    if (!ending.hasPrintedCauses) await printTable(tally, ending, { options, output }, firstLine);
+    if (!ending.hasPrintedCauses) await printTable(report, ending, { options, output }, firstLine);
     const { closingLines } = await import("./closing.ts");
     const paint = createPaints(output.colour.print);
     // A report that could not be written has changed the status.
     const final = { ...report, result: resultOf(tally, ending) };
-    output.print(closingLines(final, tally, ending, paint).join("\n"));
+    output.print(closingLines(final, ending, paint).join("\n"));
   });
 }
 
 function withLayout(results: Results, { options, output }: PrintContext): ClosingOptions {
-  const { clock, stats } = options;
+  const { clock, stats, timing } = options;
   const { columns, rows } = output;
   // A check of a fix ends with its verdicts.
   const screen = columns && rows && !results.fixVerdicts ? { columns, rows } : undefined;
-  return { ...results, clock, stats, width: textWidth(columns), screen };
+  return { ...results, clock, stats, timing, width: textWidth(columns), screen };
 }
 
 async function printTable(
-  tally: Tally,
+  { rows }: Report,
   ending: ClosingOptions,
   { options, output }: PrintContext,
   firstLine: string | undefined,
@@ -217,7 +219,7 @@ async function printTable(
   if (firstLine !== undefined) output.print(wrapFirstLine(firstLine, ending.width));
   for (const { status, text } of ending.unmet ?? [])
     if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
-  await printRows(tally, ending.goal, { options, output });
+  await printRows(rows, { options, output });
 }
 
 /** Wraps only the first line, because the others have paths and commands that must stay whole. */
@@ -226,14 +228,10 @@ function wrapFirstLine(text: string, width: number): string {
   return [...wrap(first!, width), ...rest].join("\n");
 }
 
-async function printRows(
-  tally: Tally,
-  { maxFailures }: CommandGoal,
-  { options, output }: PrintContext,
-): Promise<void> {
+async function printRows(rows: readonly Row[], { options, output }: PrintContext): Promise<void> {
   const { renderTable } = await import("./table.ts");
-  const tableOptions = { ...options, maxFailures, width: output.columns };
-  const table = renderTable(tally, tableOptions, createPaints(output.colour.print));
+  const tableOptions = { ...options, width: output.columns };
+  const table = renderTable(rows, tableOptions, createPaints(output.colour.print));
   if (table !== "") output.print(table);
 }
 

@@ -17,6 +17,7 @@ export function resultOf(tally: Tally, ending: ClosingOptions): Result {
   const noPass = status === exitCodes.passed ? "" : `, but no pass: status ${status}`;
   return {
     ...{ passed, failed, skipped, status },
+    hasFailed: hasFailed(tally),
     suffix: hasFailed(tally) ? "" : accepted + noPass,
     endedBy: isInterrupted ? "an interruption" : reason === "deadline" ? "--for" : undefined,
     shortfalls: unmet.map(summarySentence),

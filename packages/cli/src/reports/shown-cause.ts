@@ -7,12 +7,15 @@ import { replicaCheck } from "@raft-stress/checks/replicas";
 import { mayBeIdle } from "@raft-stress/go/diagnose";
 import type { ClockKind } from "@raft-stress/harness";
 import {
+  explainingSteps,
+  findingOf,
   type Lead,
   type RunComparison,
   type RunFailure,
   type ShownEvent,
   type Site,
   shownPath,
+  withFindings,
 } from "@raft-stress/results";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { collectLeads } from "../results/collect-leads.ts";
@@ -84,9 +87,10 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
   // The first sentence of a stall may be about an event, but the run does not fail in that.
   const inReason = check.all.filter((text) => failure.reason.includes(text));
   const events = eventsOf(failure, leads, inReason);
-  const isExplained =
-    (failure.explanation ?? failure.evidence ?? failure.story) !== undefined && events.length > 0;
-  const findings = findingsOf(failure, check.all, events);
+  const story = findingOf(failure, "story");
+  const account = findingOf(failure, "explanation") ?? findingOf(failure, "violation") ?? story;
+  const isExplained = account !== undefined && events.length > 0;
+  const facts = factsOf(failure, check.all, events);
   const listedLeads = listedLeadsOf(failure, leads);
   const known = [...(failure.sites ?? []), ...events, ...(failure.proof?.lines ?? [])];
   const withFullPath = (text: string) => withPath(text, known, context.packageDirectory);
@@ -98,12 +102,8 @@ export function shownCause(cause: Cause, context: Context): ShownCause {
     run,
     failure,
     headline: failure.source === undefined ? headline : `${headline} (${failure.source})`,
-    sentences: [
-      ...check.sentences,
-      ...(failure.story ? [failure.story.sentence] : []),
-      ...findings.slice(0, 1),
-    ],
-    details: findings.slice(1),
+    sentences: [...check.sentences, ...(story ? [story.sentence] : []), ...facts.slice(0, 1)],
+    details: facts.slice(1),
     experiments: experimentsOf(failure, hasPointer),
     listedLeads,
     events,
@@ -139,12 +139,12 @@ function subtestsOf({ tests }: Cause): ShownCause["subtests"] {
 }
 
 /** What the state shows comes first, because it happened before the failure that it led to. */
-function findingsOf(
+function factsOf(
   failure: RunFailure,
   checkTexts: readonly string[],
   events: readonly ShownEvent[],
 ): readonly string[] {
-  const { explanation } = failure;
+  const explanation = findingOf(failure, "explanation");
   const state = relatedState(failure);
   const all = [...(state ? [state.sentence, ...state.facts] : []), ...(explanation?.facts ?? [])];
   const told = [...checkTexts, explanation?.experiment, ...events.map(({ text }) => text)];
@@ -152,8 +152,10 @@ function findingsOf(
 }
 
 /** `hasPointer` says whether the report points somewhere without the experiments. */
-function experimentsOf({ proof, explanation }: RunFailure, hasPointer: boolean): readonly string[] {
-  const ofReplay = explanation?.experiment === undefined ? [] : [explanation.experiment];
+function experimentsOf(failure: RunFailure, hasPointer: boolean): readonly string[] {
+  const { proof } = failure;
+  const { experiment } = findingOf(failure, "explanation") ?? {};
+  const ofReplay = experiment === undefined ? [] : [experiment];
   if (proof === undefined) return ofReplay;
   const hasResult = proof.lines !== undefined || proof.rate !== undefined;
   const isOnlyHint = !hasPointer && proof.type !== "unproven" && proof.type !== "outOfTime";
@@ -171,10 +173,10 @@ function listedLeadsOf(failure: RunFailure, leads: readonly Lead[]): readonly Li
     .map((lead) => ({ ...lead, isInExperiment: isInExperiment(lead, failure) }));
 }
 
-function isInExperiment(lead: Lead, { proof, explanation }: RunFailure): boolean {
+function isInExperiment(lead: Lead, failure: RunFailure): boolean {
   if (lead.basis !== "experiment") return false;
-  if (proof?.lines?.some(({ place }) => place === lead.place)) return true;
-  return explanation?.steps.some((step) => step.isCause && isStepOf(lead, step)) ?? false;
+  if (failure.proof?.lines?.some(({ place }) => place === lead.place)) return true;
+  return explainingSteps(failure).some((step) => step.isCause && isStepOf(lead, step));
 }
 
 function markOf(leads: readonly Lead[], events: readonly ShownEvent[]): ShownCause["mark"] {
@@ -209,7 +211,7 @@ function resumeCommand(cause: Cause, failure: RunFailure): string | undefined {
   const { comparison } = cause.shortest;
   const hasBranch = comparison !== undefined && comparison.branches.length > 0;
   const search = !hasBranch && needsSearch(cause, failure) ? failure.proof?.goOn : undefined;
-  return search ?? (failure.explanation ? undefined : comparison?.resume);
+  return search ?? (findingOf(failure, "explanation") ? undefined : comparison?.resume);
 }
 
 /** Ranks the leads of a run for one of its causes. */
@@ -226,7 +228,9 @@ export function leadsOf(run: FailedRun, cause: string): readonly Lead[] {
  * Slow lines make a rare failure frequent. They are not needed if most runs fail anyway, or if the
  * failure has an explanation, unless experiments have shown that it depends on a preemption.
  */
-function needsSearch({ tests }: Cause, { proof, explanation, plan }: RunFailure): boolean {
+function needsSearch({ tests }: Cause, failure: RunFailure): boolean {
+  const { proof, plan } = failure;
+  const explanation = findingOf(failure, "explanation");
   if (plan !== undefined || (proof?.type !== "unproven" && proof?.type !== "outOfTime"))
     return true;
   return !isFrequent({ tests }) && (proof.needsPreemption === true || !explanation?.steps.length);
@@ -254,8 +258,10 @@ export function failureOf(
     const { observed, stalls, proof } = failure;
     return { observed, ...(stalls && { stalls }), ...(proof && { proof }), ...other };
   }
-  const { headline: _, story: __, knownBug: ___, wholeMessage: ____, ...runFields } = failure;
-  return { ...runFields, excerpt: [], sites: [], ...other };
+  const { headline: _, knownBug: __, wholeMessage: ___, ...runFields } = failure;
+  const findings = failure.findings?.filter(({ kind }) => kind !== "story");
+  const own = other.findings ?? [];
+  return withFindings({ ...runFields, excerpt: [], sites: [], ...other, findings }, ...own);
 }
 
 /**

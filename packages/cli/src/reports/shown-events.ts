@@ -1,9 +1,12 @@
-// Merges what a failure's explanation, story and state say into one list of events.
+// Merges the steps of a failure's findings into one list of events.
 import {
+  explainingSteps,
+  findingOf,
   type Lead,
   type RunFailure,
   type ShownEvent,
   type StateEvidence,
+  violationSteps,
   withStorySteps,
 } from "@raft-stress/results";
 
@@ -11,7 +14,8 @@ import {
 const maxBriefEvents = { usual: 3, besideStory: 2 };
 
 /** Returns what the state shows, unless it is a difference that nothing links to the failure. */
-export function relatedState({ state }: RunFailure): StateEvidence | undefined {
+export function relatedState(failure: RunFailure): StateEvidence | undefined {
+  const state = findingOf(failure, "state");
   return state?.isUnrelated ? undefined : state;
 }
 
@@ -27,7 +31,8 @@ export function eventsOf(
   leads: readonly Lead[],
   checkTexts: readonly string[],
 ): readonly ShownEvent[] {
-  const explaining: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
+  const explaining = explainingSteps(failure);
+  const story = findingOf(failure, "story");
   const state = relatedState(failure);
   const ofState = state?.steps ?? [];
   const violating = state?.property === undefined ? [] : ofState.slice(-1);
@@ -35,7 +40,7 @@ export function eventsOf(
   const all = [
     ...violating,
     ...explaining.filter(({ breaksRule }) => breaksRule),
-    ...(failure.story?.steps ?? []),
+    ...(story?.steps ?? []),
     ...withoutRepeats(explaining, checkTexts, leads[0]),
     ...ofState,
   ];
@@ -48,7 +53,7 @@ export function eventsOf(
       !steps.some((other, j) => covers(other, step, j < i) && !areVisits(other, step)),
   );
   // Only the sources know the order of the steps within one event.
-  const inOrder = [...withStorySteps(explaining, failure.story), ...ofState, ...sliced];
+  const inOrder = [...withStorySteps(explaining, story), ...ofState, ...sliced];
   const positionOf = (step: ShownEvent) =>
     explaining.includes(step) && inOrder.includes(step)
       ? inOrder.indexOf(step)
@@ -106,7 +111,7 @@ export function briefEvents(
   failure: RunFailure,
   leads: readonly Lead[],
 ): readonly ShownEvent[] {
-  const ofStory = events.filter((step) => failure.story?.steps.includes(step));
+  const ofStory = events.filter((step) => findingOf(failure, "story")?.steps.includes(step));
   const uncut = [...ofStory, ...events.filter(({ isLogged }) => isLogged)];
   const others = byImportance(events, failure, leads).filter((step) => !uncut.includes(step));
   const room = Math.max(maxBriefEvents.besideStory, maxBriefEvents.usual - ofStory.length);
@@ -122,7 +127,7 @@ function byImportance(
   const state = relatedState(failure);
   const ofState = events.filter((step) => state?.steps.includes(step)).toReversed();
   // These contradict each other in a violation.
-  const ofCheck = (failure.evidence ?? [])
+  const ofCheck = violationSteps(failure)
     .toReversed()
     .flatMap(({ event }) => events.findLast((step) => step.event === event) ?? []);
   // After the state has violated an invariant, it matters less how the run went on to fail.

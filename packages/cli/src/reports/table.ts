@@ -1,22 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
+import type { Figure, Row } from "@raft-stress/report";
 import Table from "cli-table3";
 import { isExternal, type Options } from "../options/table.ts";
-import { formatRate, type Moments } from "../results/statistics.ts";
-import {
-  hasFailed,
-  type LabCount,
-  labCounts,
-  type Tally,
-  type TestTally,
-  unacceptedRuns,
-} from "../results/tally.ts";
-import { isSkipped, stoppedByFailures } from "../running/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { wrap } from "../terminal/text.ts";
-import { shownRows } from "./shown-rows.ts";
 
-export interface TableOptions
-  extends Pick<Options, "clock" | "exec" | "go" | "maxFailures" | "stats" | "timing"> {
+export interface TableOptions extends Pick<Options, "clock" | "exec" | "go" | "stats" | "timing"> {
   readonly quiet?: boolean;
   readonly bail?: boolean;
   /** Columns of the terminal; undefined for a file or a pipe. */
@@ -25,7 +14,7 @@ export interface TableOptions
 
 interface Column {
   readonly heading: string;
-  cell(test: TestTally): string;
+  cell(row: Row): string;
 }
 
 /** The same borders as in dstest.py: heavy lines around the header, light ones below. */
@@ -53,44 +42,42 @@ const emptyCell = "-";
  * Formats a table with a row for each test. If the terminal is too narrow, each group of columns
  * becomes a separate table, or plain lines if even that is too wide. Empty if there is no row.
  */
-export function renderTable(totals: Tally, options: TableOptions, paint: Paints): string {
+export function renderTable(all: readonly Row[], options: TableOptions, paint: Paints): string {
   const { width = Number.POSITIVE_INFINITY } = options;
-  const tally = { ...totals, tests: rowsToShow(totals, options) };
-  if (tally.tests.length === 0) return "";
-  const name: Column = { heading: "Test", cell: (test) => paintName(test, width, paint) };
+  const rows = rowsToShow(all, options);
+  if (rows.length === 0) return "";
+  const name: Column = { heading: "Test", cell: (row) => paintName(row, width, paint) };
   const fits = (text: string) => stripVTControlCharacters(text.split("\n")[0]!).length <= width;
   const groups = [
-    totals.tests.some(({ flaky }) => flaky) ? [...countColumns, flakyColumn] : countColumns,
+    all.some(({ flaky }) => flaky) ? [...countColumns, flakyColumn] : countColumns,
     ...(options.timing ? [timingColumns(options)] : []),
-    ...(options.stats ? [statsColumns(options.maxFailures)] : []),
-    ...(options.stats && isExternal(options) ? [labColumns(tally)] : []),
+    ...(options.stats ? [statsColumns] : []),
+    ...(options.stats && isExternal(options) ? [labColumns(rows)] : []),
   ];
-  const whole = drawTable(tally, [name, ...groups.flat()], paint);
+  const whole = drawTable(rows, [name, ...groups.flat()], paint);
   if (fits(whole)) return whole;
   const parts = groups.map((group) => {
-    const table = drawTable(tally, [name, ...group], paint);
-    return fits(table) ? table : plainLines(tally, group, width);
+    const table = drawTable(rows, [name, ...group], paint);
+    return fits(table) ? table : plainLines(rows, group, width);
   });
   return parts.join("\n");
 }
 
 /** -q leaves out the rows that passed, unless their times or statistics were asked for. */
-function rowsToShow(tally: Tally, options: TableOptions): readonly TestTally[] {
+function rowsToShow(all: readonly Row[], options: TableOptions): readonly Row[] {
   const { quiet, stats, timing, bail } = options;
-  const hasBailed = bail && hasFailed(tally);
-  const rows = shownRows(tally, stats || timing).filter(
-    (it) => !hasBailed || it.total + it.skipped > 0,
-  );
+  const hasBailed = bail && all.some(({ unaccepted }) => unaccepted > 0);
+  const rows = all.filter((it) => !hasBailed || it.total + it.skipped > 0);
   if (!quiet || stats || timing) return rows;
-  const hasPassed = ({ total, failed, flaky }: TestTally) => total > 0 && failed === 0 && !flaky;
+  const hasPassed = ({ total, failed, flaky }: Row) => total > 0 && failed === 0 && !flaky;
   const others = rows.filter((row) => !hasPassed(row));
   // A test that a runner has reported is indented below its command.
-  const commands = new Set(others.map(({ test }) => test.command));
-  const isNeeded = ({ test }: TestTally) => test.command === undefined && commands.has(test.name);
+  const commands = new Set(others.map(({ command }) => command));
+  const isNeeded = ({ test, command }: Row) => command === undefined && commands.has(test);
   return rows.filter((row) => !hasPassed(row) || isNeeded(row));
 }
 
-function drawTable({ tests }: Tally, columns: readonly Column[], paint: Paints): string {
+function drawTable(rows: readonly Row[], columns: readonly Column[], paint: Paints): string {
   const table = new Table({
     chars: box,
     // cli-table3 also accepts objects as head cells, but its types do not allow them.
@@ -103,15 +90,15 @@ function drawTable({ tests }: Tally, columns: readonly Column[], paint: Paints):
     // cli-table3 would also write to files.
     style: { compact: true, head: [], border: [] },
   });
-  for (const test of tests) table.push(columns.map((column) => column.cell(test)));
+  for (const row of rows) table.push(columns.map((column) => column.cell(row)));
   return table.toString();
 }
 
 /** Formats columns as text: `TestBackup2B: p50 13.95, p95 15.10`. */
-function plainLines({ tests }: Tally, columns: readonly Column[], width: number): string {
-  const lines = tests.flatMap((tally) => {
-    const cells = columns.map(({ heading, cell }) => `${heading} ${cell(tally)}`);
-    return wrap(`${tally.test.name}: ${cells.join(", ")}`, width);
+function plainLines(rows: readonly Row[], columns: readonly Column[], width: number): string {
+  const lines = rows.flatMap((row) => {
+    const cells = columns.map(({ heading, cell }) => `${heading} ${cell(row)}`);
+    return wrap(`${row.test}: ${cells.join(", ")}`, width);
   });
   return lines.join("\n");
 }
@@ -121,50 +108,46 @@ const countColumns: readonly Column[] = [
   { heading: "Total", cell: ({ total }) => String(total) },
   {
     heading: "Time",
-    cell: (row) =>
-      row.test.command && isSkipped(row) ? "skipped" : meanAndDeviation(row.seconds, 2),
+    cell: ({ command, total, skipped, figures }) =>
+      command && total === 0 && skipped > 0 ? "skipped" : meanAndDeviation(figures.seconds, 2),
   },
 ];
 
 /** This column comes last, so that the others stay where scripts expect them. */
 const flakyColumn: Column = { heading: "Flaky", cell: ({ flaky }) => String(flaky?.count ?? 0) };
 
-const labHeadings: Readonly<Record<LabCount, string>> = {
-  servers: "Servers",
-  rpcs: "RPCs",
-  bytes: "Bytes",
-  commands: "Commands",
-};
+const labHeadings = { servers: "Servers", rpcs: "RPCs", bytes: "Bytes", commands: "Commands" };
 
 /** Returns columns for the statistics that the lab's tester prints, which vary by course year. */
-function labColumns({ tests }: Tally): readonly Column[] {
-  const printed = labCounts.filter((name) => tests.some((test) => test[name].count > 0));
+function labColumns(rows: readonly Row[]): readonly Column[] {
+  const names = Object.keys(labHeadings) as (keyof typeof labHeadings)[];
+  const printed = names.filter((name) => rows.some(({ figures }) => figures[name]));
   return printed.map((name) => ({
     heading: labHeadings[name],
-    cell: (test) =>
-      name === "servers" ? formatMean(test.servers) : meanAndDeviation(test[name], 0),
+    cell: ({ figures }) =>
+      name === "servers" ? formatMean(figures.servers) : meanAndDeviation(figures[name], 0),
   }));
 }
 
-function formatMean({ count, mean }: Moments): string {
-  return count === 0 ? emptyCell : String(Number(mean.toFixed(1)));
+function formatMean(figure: Figure | undefined): string {
+  return figure ? String(Number(figure.mean.toFixed(1))) : emptyCell;
 }
 
 /** The terminal width that the count and time columns need. */
 const countsWidth = 40;
 
 /** Indents a reported test below its command, and shortens a name that would break the table. */
-function shownName({ test: { name, command } }: TestTally, width: number): string {
+function shownName({ test: name, command }: Row, width: number): string {
   if (command === undefined) return name;
   const space = Math.max(30, Math.min(width - countsWidth, 120));
   return `  ${name.length <= space ? name : `...${name.slice(3 - space)}`}`;
 }
 
-function paintName(tally: TestTally, width: number, paint: Paints): string {
-  const { failed, total } = tally;
-  const name = shownName(tally, width);
+function paintName(row: Row, width: number, paint: Paints): string {
+  const { failed, total, flaky, unaccepted } = row;
+  const name = shownName(row, width);
   if (total === 0) return name;
-  if ((failed > 0 || tally.flaky) && unacceptedRuns(tally) === 0) return paint.yellow(name);
+  if ((failed > 0 || flaky) && unaccepted === 0) return paint.yellow(name);
   return failed > 0 ? paint.red(name) : paint.green(name);
 }
 
@@ -172,34 +155,23 @@ function timingColumns(options: TableOptions): readonly Column[] {
   // Runs on the virtual clock take about a millisecond, so they need more decimals.
   const decimals = options.clock === "virtual" ? 4 : isExternal(options) ? 3 : 2;
   return [
-    { heading: "Real Time", cell: ({ real }) => meanAndDeviation(real, decimals) },
-    { heading: "User Time", cell: ({ user }) => meanAndDeviation(user, decimals) },
-    { heading: "System Time", cell: ({ system }) => meanAndDeviation(system, decimals) },
+    { heading: "Real Time", cell: ({ figures }) => meanAndDeviation(figures.real, decimals) },
+    { heading: "User Time", cell: ({ figures }) => meanAndDeviation(figures.user, decimals) },
+    { heading: "System Time", cell: ({ figures }) => meanAndDeviation(figures.system, decimals) },
   ];
 }
 
-function statsColumns(maxFailures: number | undefined): readonly Column[] {
-  const percentile = (fraction: number) => (test: TestTally) =>
-    test.histogram.percentile(fraction)?.toFixed(2) ?? emptyCell;
-  return [
-    {
-      heading: "Rate (95%)",
-      cell: (test) =>
-        test.total === 0 || stoppedByFailures(test, maxFailures)
-          ? emptyCell
-          : formatRate(test.failed, test.total),
-    },
-    { heading: "p50", cell: percentile(0.5) },
-    { heading: "p95", cell: percentile(0.95) },
-    {
-      heading: "max",
-      cell: ({ seconds }) => (seconds.count === 0 ? emptyCell : seconds.max.toFixed(2)),
-    },
-  ];
-}
+const formatTime = (seconds: number | undefined) => seconds?.toFixed(2) ?? emptyCell;
 
-function meanAndDeviation(moments: Moments, decimals: number): string {
-  return moments.count === 0
-    ? emptyCell
-    : `${moments.mean.toFixed(decimals)} ± ${moments.deviation.toFixed(decimals)}`;
+const statsColumns: readonly Column[] = [
+  { heading: "Rate (95%)", cell: ({ rate }) => rate },
+  { heading: "p50", cell: ({ percentiles }) => formatTime(percentiles.p50) },
+  { heading: "p95", cell: ({ percentiles }) => formatTime(percentiles.p95) },
+  { heading: "max", cell: ({ figures }) => formatTime(figures.seconds?.max) },
+];
+
+function meanAndDeviation(figure: Figure | undefined, decimals: number): string {
+  return figure
+    ? `${figure.mean.toFixed(decimals)} ± ${figure.deviation.toFixed(decimals)}`
+    : emptyCell;
 }

@@ -1,15 +1,17 @@
-// Collects the leads of all mechanisms. Those whose results have a JSON format of their own are
-// read from that, so stored results without leads get them too.
+// Collects the leads of a failure: those that it lists, and those that follow from its other
+// findings and from experiments.
 
 import { replicaCheck } from "@raft-stress/checks/replicas";
 import {
+  explainingSteps,
+  findingOf,
   type Lead,
   type LeadBasis,
   leadAt,
+  leadsIn,
   type RunComparison,
   type RunFailure,
   type SeparatingBranch,
-  type ShownEvent,
 } from "@raft-stress/results";
 import { needsNoStalls, stallText } from "./stalls.ts";
 
@@ -24,7 +26,7 @@ export function collectLeads(failure: RunFailure, comparison?: RunComparison): r
     ...stateLeads(failure),
     ...delayLeads(failure),
     ...suspectLeads(failure),
-    ...(failure.leads ?? []),
+    ...leadsIn(failure),
     ...stepLeads(failure),
     // A branch has no event if the run that is shown fails without it.
     ...withEventsFirst(comparison?.branches.map((branch) => branchLead(branch, comparison)) ?? []),
@@ -37,18 +39,19 @@ function withEventsFirst<Each extends Pick<Lead, "event">>(all: readonly Each[])
 
 /** The last write breaks the invariant, and the earlier ones are what it contradicts. */
 function stateLeads(failure: RunFailure): readonly Lead[] {
-  const { state, id, explanation } = failure;
-  const isNamedField = id?.check === replicaCheck;
-  const writes = (isNamedField ? explanation : state)?.steps.toReversed() ?? [];
+  const isNamedField = failure.id?.check === replicaCheck;
+  const writes =
+    findingOf(failure, isNamedField ? "explanation" : "state")?.steps.toReversed() ?? [];
   const basis = isNamedField ? "divergence" : basisOfState(failure);
   return writes.map((write, i) => leadAt(i === 0 ? basis : "guess", write));
 }
 
-function basisOfState({ state, story }: RunFailure): LeadBasis {
+function basisOfState(failure: RunFailure): LeadBasis {
+  const state = findingOf(failure, "state");
   if (state?.field === undefined) return "violation";
   if (state.isUnrelated) return "guess";
   // If replicas differ after a command, only the story knows which of them went wrong.
-  return state.isAfterLoad === false && story !== undefined ? "guess" : "divergence";
+  return state.isAfterLoad === false && findingOf(failure, "story") ? "guess" : "divergence";
 }
 
 function delayLeads(failure: RunFailure): readonly Lead[] {
@@ -79,8 +82,8 @@ function delayLeads(failure: RunFailure): readonly Lead[] {
 }
 
 /** An explanation makes a fact of each step that a correct Raft would not take. */
-function suspectLeads({ explanation }: RunFailure): readonly Lead[] {
-  const { facts = [], steps = [] } = explanation ?? {};
+function suspectLeads(failure: RunFailure): readonly Lead[] {
+  const { facts = [], steps = [] } = findingOf(failure, "explanation") ?? {};
   const marked = steps.filter(({ breaksRule }) => breaksRule);
   const proven = steps.filter(({ isCause }) => isCause);
   const suspects = facts.flatMap((fact) => steps.find(({ text }) => text === fact) ?? []);
@@ -91,8 +94,9 @@ function suspectLeads({ explanation }: RunFailure): readonly Lead[] {
   ];
 }
 
-function stepLeads({ explanation, evidence = [], property }: RunFailure): readonly Lead[] {
-  const steps: readonly ShownEvent[] = explanation?.steps ?? evidence;
+function stepLeads(failure: RunFailure): readonly Lead[] {
+  const { property } = failure;
+  const steps = explainingSteps(failure);
   const [last, ...earlier] = steps.filter(({ isLogged }) => !isLogged).toReversed();
   if (last === undefined) return [];
   // A save is a step only if a restart has lost something.

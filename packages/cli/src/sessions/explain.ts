@@ -1,4 +1,4 @@
-import type { Proof } from "@raft-stress/results";
+import { findingOf, type Proof, withFindings } from "@raft-stress/results";
 import { startSearchProgress } from "../reports/search-progress.ts";
 import { failureOf, leadsOf } from "../reports/shown-cause.ts";
 import { isFrequent } from "../results/importance.ts";
@@ -179,7 +179,7 @@ class Explainer {
       // A run may have several causes, and each has its own leads.
       const ofCause = { ...investigation.run, failure: failureOf(investigation.run, cause.text) };
       const shown = { ...investigation, run: ofCause, leads };
-      const hasResume = comparison?.resume !== undefined && !failure?.explanation;
+      const hasResume = comparison?.resume !== undefined && !findingOf(failure, "explanation");
       const page = await prepareRecording(this.#command, shown, deadlines, hasResume);
       if (page === undefined) continue;
       const { run, withEvents } = await withRecording(
@@ -219,13 +219,12 @@ async function withRecording(
   const { otherLog, note } = page;
   const own = shown.failure!;
   const { proof, notes = [] } = own;
-  const { state = own.state, sites } = page.run.failure!;
+  const { sites } = page.run.failure!;
   const other = otherLog === undefined ? undefined : failedRun(page.run, otherLog);
   const run = {
     ...shown,
     failure: {
-      ...own,
-      state,
+      ...withFindings(own, findingOf(page.run.failure, "state")),
       ...(sites && !other && { sites }),
       ...(note && { notes: [...notes, note] }),
     },

@@ -1,6 +1,5 @@
 // Tests what `logs` says about the failures of a Go lab, and that it agrees with their reports.
-import type { RunFailure, ShownEvent } from "@raft-stress/results";
-import { withStorySteps } from "@raft-stress/results";
+import { findingOf, type RunFailure, type ShownEvent, withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { enginesOfTier, repetition } from "../../../../scripts/tiers.mjs";
@@ -46,8 +45,8 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
     it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
       const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
       const steps = withStorySteps(
-        failure.explanation?.steps ?? failure.evidence ?? [],
-        failure.story,
+        findingOf(failure, "explanation")?.steps ?? findingOf(failure, "violation")?.steps ?? [],
+        findingOf(failure, "story"),
       );
       expect(steps).not.toEqual([]);
       const all = await ask();
@@ -72,7 +71,8 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
       const { failure, ask } = await fail("blocked-voter", command);
       const waits = (await ask("--state", "end")).flatMap(({ waiting }) => waiting);
       // The report has its waits from the stacks that Go prints.
-      const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
+      const steps: readonly ShownEvent[] =
+        findingOf(failure, "explanation")?.steps ?? findingOf(failure, "violation")?.steps ?? [];
       const reported = steps.filter(({ text }) => text.includes("began to wait"));
       expect(reported).not.toEqual([]);
       for (const { place, atMs } of reported) {

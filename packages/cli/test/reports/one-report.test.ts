@@ -1,9 +1,17 @@
 // What a report points to, what it leaves out, and which causes share one report.
 
 import { type ReplicaComparison, withReplicaEvidence } from "@raft-stress/checks/replicas";
-import type { RunFailure, ShownEvent, StateEvidence } from "@raft-stress/results";
+import {
+  type FailureFinding,
+  type RunFailure,
+  type ShownEvent,
+  type StateEvidence,
+  withFindings,
+  withLeads,
+} from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
+import { byKind, having } from "../../../results/test/findings.ts";
 import { reportOf as decide } from "../../src/reports/report.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { createPaints } from "../../src/terminal/output.ts";
@@ -32,12 +40,13 @@ const step = (event: number, text: string, more: Partial<ShownEvent> = {}): Show
 });
 
 const explained = (...steps: ShownEvent[]) => ({
-  explanation: { sentence: "the check failed.", facts: [], steps },
+  ...having({ explanation: { sentence: "the check failed.", facts: [], steps } }),
   observed: { hasCode: true },
 });
 
 const truncation = step(5, "S0 deleted entry 3", { action: { kind: "set", part: "log" } });
-const violation: StateEvidence = {
+const violation: FailureFinding = {
+  kind: "state",
   sentence: "The state first violates Log Truncation",
   property: "Log Truncation",
   facts: [],
@@ -51,7 +60,7 @@ describe("the list of events", () => {
       step(2, "S0 was elected"),
       step(9, "S0 applied"),
     );
-    const report = reportOf({ ...failure, state: violation });
+    const report = reportOf(withFindings(failure, violation));
     expect(report).toMatch(/^ {2}> #5 0.005 s {2}S0 deleted entry 3 +raft.go:5\n {4}#9 /m);
     expect(report).not.toContain("rf.log");
     expect(report).toMatch(/next: .* --code .?5@raft.go:5/);
@@ -60,7 +69,7 @@ describe("the list of events", () => {
   it("marks no step that is only suspected, and lists no lead without evidence", () => {
     const suspect = step(2, "S0 set rf.votedFor");
     const leads = [{ ...suspect, basis: "dependence" }] as const;
-    const tally = tallyOf({ ...explained(suspect, step(9, "S0 voted")), leads });
+    const tally = tallyOf(withLeads(explained(suspect, step(9, "S0 voted")), leads));
     const report = causeLines(tally, ending, createPaints(false)).join("\n");
     expect(report).toContain("S0 set rf.votedFor");
     expect(report).not.toMatch(/lead|^ {2}>/m);
@@ -74,7 +83,7 @@ describe("the list of events", () => {
 
   it("of a plain test has what its slice found, unless a line is proven", () => {
     const leads = [{ ...step(4, "g8 wrote n = 1"), basis: "dependence" }] as const;
-    const failure = { observed: { isPlainTest: true }, leads };
+    const failure = { observed: { isPlainTest: true }, ...having({ leads }) };
     expect(reportOf(failure)).toMatch(/#4 0.004 s {2}g8 wrote n = 1/);
     const proof = { sentence: "it is late", lines: [{ place: "a.go:1", text: "" }], command: "" };
     expect(reportOf({ ...failure, proof })).toMatch(/it is late\n {2}lead 1: a.go:1\n {2}log:/);
@@ -121,9 +130,9 @@ describe("a difference between replicas", () => {
   it("is not mentioned beside a story if it is a single value that was only read", () => {
     const finding = { ...findings[0]!, isAfterLoad: false };
     const story = { sentence: "it took effect twice", steps: [], event: 1 };
-    const failure: RunFailure = { cause: "", reason: "", story };
+    const failure: RunFailure = { cause: "", reason: "", ...having({ story }) };
     const alone = { ...comparison, findings: [finding], compared: ["KV.writes"] };
-    const { state } = withReplicaEvidence(failure, alone, false);
+    const { state } = byKind(withReplicaEvidence(failure, alone, false));
     expect(state?.isUnrelated).toBe(true);
   });
 
@@ -169,7 +178,10 @@ describe("one report", () => {
   });
 
   it("has all causes that begin with one write, and the violation itself first", () => {
-    const symptom = (cause: string) => ({ cause, ...explained(step(9, cause)), state: violation });
+    const symptom = (cause: string) => ({
+      cause,
+      ...withFindings(explained(step(9, cause)), violation),
+    });
     const root = { cause: "truncated", property: "Log Truncation", ...explained(truncation) };
     const report = reportOf(
       { cause: "other" },
@@ -186,8 +198,8 @@ describe("one report", () => {
 
   it("has a violation that a message has shown, if the state had it at the same write", () => {
     const sent = { cause: "sent", property: "Log Truncation", ...explained(step(9, "S0 sent")) };
-    const symptom = { cause: "lost", ...explained(step(9, "lost")), state: violation };
-    const report = reportOf(symptom, { ...sent, violatingWrite: truncation });
+    const symptom = { cause: "lost", ...withFindings(explained(step(9, "lost")), violation) };
+    const report = reportOf(symptom, withFindings(sent, { kind: "write", steps: [truncation] }));
     expect(report.match(/^\S.*/gm)).toEqual(["sent"]);
     expect(reportOf(symptom, sent)).not.toContain("also:");
   });

@@ -8,12 +8,11 @@ import { NewCauses } from "../../src/reports/new-causes.ts";
 import { testLines, totalLine } from "../../src/reports/panel-lines.ts";
 import { failureLine, heartbeatLine } from "../../src/reports/progress.ts";
 import { shownRows } from "../../src/reports/shown-rows.ts";
-import { renderTable } from "../../src/reports/table.ts";
 import { causesOfRun } from "../../src/results/cause-count.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { goalOf } from "../../src/running/goal.ts";
 import { createPaints } from "../../src/terminal/output.ts";
-import { summaryLine } from "../support/outputs.ts";
+import { renderTable, summaryLine } from "../support/outputs.ts";
 import { fileOf } from "../support/rafts.ts";
 import { ending, type FakeRun, finished, someTests, testInfo } from "../support/tests.ts";
 

@@ -1,14 +1,20 @@
 import { fileURLToPath } from "node:url";
 import { coverageKeys, invariantKeys } from "@raft-stress/results";
 import { expect, it } from "vitest";
+import { having } from "../../../results/test/findings.ts";
 import { completeOptions } from "../../src/options/complete.ts";
 import type { ClosingOptions } from "../../src/reports/closing-options.ts";
 import { statsLines } from "../../src/reports/stats-lines.ts";
-import { renderTable, type TableOptions } from "../../src/reports/table.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { unmetRequirements } from "../../src/running/conclusion.ts";
 import { createPaints } from "../../src/terminal/output.ts";
-import { closingLines, junitReport, markdownSummary } from "../support/outputs.ts";
+import {
+  closingLines,
+  junitReport,
+  markdownSummary,
+  renderTable,
+  type TableOptions,
+} from "../support/outputs.ts";
 import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
 
 // The expected texts are in the files of ./texts. To write them again:
@@ -155,7 +161,7 @@ it("causes of failures", async () => {
   ];
   const exchange: FakeRun = {
     outcome: "fail",
-    failure: { explanation: { sentence: "S4 voted twice.", facts: [], steps: messages } },
+    failure: having({ explanation: { sentence: "S4 voted twice.", facts: [], steps: messages } }),
   };
   await compare("causes.txt", {
     "the most frequent cause is first": lines([
@@ -179,12 +185,14 @@ it("causes of failures", async () => {
           reason: "Election Quorum: S2 leads term 29 with one vote",
           property: "Election Quorum",
           source: "§5.2",
-          evidence: [{ event: 17, atMs: 1234, text: "S2 leads term 29", disk: "term 29" }],
+          ...having({
+            evidence: [{ event: 17, atMs: 1234, text: "S2 leads term 29", disk: "term 29" }],
+          }),
         },
       },
     ]),
     "an explanation in place of reason and evidence": lines([
-      { outcome: "fail", failure: { explanation } },
+      { outcome: "fail", failure: having({ explanation }) },
     ]),
     "a replay has a diagram of servers and messages": lines([exchange], {
       width: 70,

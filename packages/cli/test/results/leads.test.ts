@@ -12,7 +12,9 @@ const step = (event: number, more = {}) => ({
   place: `a.go:${event}`,
   ...more,
 });
-const explained = (steps: object[], facts: string[] = []) => ({ explanation: { facts, steps } });
+const explained = (steps: object[], facts: string[] = [], ...others: object[]) => ({
+  findings: [{ kind: "explanation", facts, steps }, ...others],
+});
 const dependences = (...events: number[]) => events.map((it) => step(it, { basis: "dependence" }));
 
 function ranked(failure: object, branch?: object): string {
@@ -25,14 +27,14 @@ function ranked(failure: object, branch?: object): string {
 
 it("ranks the leads of all mechanisms, and has each step once", () => {
   const steps = [step(3, { isCause: true }), step(4), step(5), step(9)];
-  const failure = { ...explained(steps, ["step 4"]), state: { steps: [step(1)] } };
+  const failure = explained(steps, ["step 4"], { kind: "state", steps: [step(1)] });
   expect(ranked(failure, { passing: 0 })).toBe(
     "violation 1, experiment 3, correlation 2, dependence 4, check 9, guess 5",
   );
 });
 
 it("keeps the failed check among the first three if only one mechanism has leads", () => {
-  expect(ranked({ ...explained([step(9)]), leads: dependences(7, 5, 3) })).toBe(
+  expect(ranked(explained([step(9)], [], { kind: "leads", leads: dependences(7, 5, 3) }))).toBe(
     "dependence 7, dependence 5, check 9, dependence 3",
   );
 });
@@ -51,7 +53,8 @@ it.each([{ passing: 30 }, { passing: 0, kind: "skipped" }])(
 
 it("gives a slow line the event of its delay", () => {
   const proof = { lines: [{ place: "a.go:6", text: "overtaken" }] };
-  expect(ranked({ proof, leads: [step(6, { basis: "experiment" })] })).toBe("experiment 6");
+  const findings = [{ kind: "leads", leads: [step(6, { basis: "experiment" })] }];
+  expect(ranked({ proof, findings })).toBe("experiment 6");
 });
 
 it("has a stall only if an experiment has shown that it is needed", () => {
@@ -77,7 +80,7 @@ it("shows the write that allowed a commit, although it is in the same event", ()
   const [match, commit] = ["a.go:1", "a.go:2"].map((place) => step(5, { place, text: place }));
   const steps = [step(3), match!, commit!, step(9)];
   const leads = [commit, match].map((each) => ({ ...each, basis: "dependence" }));
-  const failure = { ...explained(steps), leads } as unknown as RunFailure;
+  const failure = explained(steps, [], { kind: "leads", leads }) as unknown as RunFailure;
   expect(briefEvents(steps, failure, rankLeads(collectLeads(failure)))).toEqual(steps.slice(1));
 });
 

@@ -1,9 +1,11 @@
 // Whether `replay --check-fix` calls a cause gone. The control of most cases has failed so often
 // that three runs suffice. fix-rates.test.ts tests the number of runs.
+
 import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
 import { coverageKeys, invariantKeys, invariants, type RunFailure } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { describe, expect, it } from "vitest";
+import { having } from "../../../results/test/findings.ts";
 import { otherCases } from "../../src/results/cases.ts";
 import type { CaseResult, RunResult } from "../../src/results/run-result.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
@@ -119,7 +121,7 @@ const check = (...[, runs, stored, verdict]: Case) =>
 it("recalls the old diagnosis if a lack of progress remains, but not for another failure", () => {
   const explanation = { sentence: sought, facts: ["S0 waits to send"], steps: [] };
   const verdictAfter = (more: object) =>
-    judge([[bug], { before: [fails(sought, { explanation, ...more }), pass] }]);
+    judge([[bug], { before: [fails(sought, { ...having({ explanation }), ...more }), pass] }]);
   expect(verdictAfter({ observed: { isStall: true } })).toMatch(
     /^failing.*from: S0 waits to send$/s,
   );

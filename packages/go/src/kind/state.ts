@@ -1,5 +1,11 @@
 // Applies the observer of state to a run of a lab or a plain test.
-import type { RunFailure, StateEvidence, Verdict } from "@raft-stress/results";
+import {
+  type FailureFinding,
+  findingOf,
+  type RunFailure,
+  type Verdict,
+  withFindings,
+} from "@raft-stress/results";
 import type { OwnRaftFacts } from "../raft/observer/instrumentation.ts";
 import { whyNoNode, whyUnrecognisedLog } from "../raft/observer/missing-fields.ts";
 import { checkCluster, type StateCheck } from "../raft/observer/test-checks.ts";
@@ -52,7 +58,8 @@ export class ObservedState {
 
 function withViolation(verdict: Verdict, check: StateCheck, use: StateUse): Verdict {
   const violation = check.type === "checked" ? check.violation : undefined;
-  if (violation?.explanation === undefined) return verdict;
+  const explanation = findingOf(violation, "explanation");
+  if (violation === undefined || explanation === undefined) return verdict;
   const { failure } = verdict;
   const failures = failure === undefined ? [] : [failure, ...(failure.further ?? [])];
   // A race may be what has corrupted the state.
@@ -60,12 +67,13 @@ function withViolation(verdict: Verdict, check: StateCheck, use: StateUse): Verd
   if (use === "verdict" && failure?.kind !== "violation")
     return { outcome: "fail", failure: withOwnFailures(violation, failures) };
   if (failure === undefined) return verdict;
-  const { property, source, explanation } = violation;
-  if (failure.property === property)
-    return { ...verdict, failure: { ...failure, violatingWrite: explanation.steps.at(-1) } };
+  const { property, source } = violation;
   const sentence = `The state first violates ${property} (${source}): ${explanation.sentence}`;
-  const state: StateEvidence = { ...explanation, sentence, property };
-  return { ...verdict, failure: { ...failure, state } };
+  const finding: FailureFinding =
+    failure.property === property
+      ? { kind: "write", steps: explanation.steps.slice(-1) }
+      : { ...explanation, kind: "state", sentence, property };
+  return { ...verdict, failure: withFindings(failure, finding) };
 }
 
 /** The test's own failures stay causes, so that accepting the violation does not hide them. */

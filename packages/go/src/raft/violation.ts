@@ -1,5 +1,9 @@
 import { basename } from "node:path";
-import type { InvariantViolation, ViolationDetails } from "@raft-stress/checks/invariants";
+import {
+  type InvariantViolation,
+  type ViolationDetails,
+  withViolationFinding,
+} from "@raft-stress/checks/invariants";
 import { type Verdict, withRule } from "@raft-stress/results";
 import type { FinishedRun } from "../verdict/checker.ts";
 import { callsIn, lineOf, ownFrames } from "../verdict/frames.ts";
@@ -43,7 +47,7 @@ export function checkViolation({
   return {
     outcome: "fail",
     failure: {
-      ...details,
+      ...withViolationFinding(details),
       ...(details.symptom && withRule(details, details.symptom)),
       kind: "violation",
       reason: sentence,

@@ -5,7 +5,7 @@ import {
   type ReplicaComparison,
   withFieldFailures,
 } from "@raft-stress/checks/replicas";
-import type { Explanation, Verdict } from "@raft-stress/results";
+import { type Explanation, findingOf, type Verdict } from "@raft-stress/results";
 import type { ReplicaNotes } from "./notes.ts";
 
 export interface ReplicaRequest {
@@ -51,7 +51,7 @@ export function compareNoted(
     ...each,
     kind: "violation" as const,
     event: eventOf(each.event!),
-    explanation: renumbered(each.explanation!),
+    findings: [renumbered(findingOf(each, "explanation")!)],
   }));
   const replicas = { ...found, findings: found.findings.map(renumbered), failures };
   const failure = withFieldFailures(verdict.failure, failures);

@@ -1,7 +1,14 @@
 // Reads the reports of one run of real servers, and judges it.
 
 import type { RunReader } from "@raft-stress/engine/run/reader";
-import { formatSeconds, type RunFailure, type Verdict } from "@raft-stress/results";
+import {
+  findingOf,
+  formatSeconds,
+  leadsIn,
+  type RunFailure,
+  type Verdict,
+  withLeads,
+} from "@raft-stress/results";
 import type { ServiceHistory } from "@raft-stress/timeline";
 import { withAssertions } from "../assertions/reports.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
@@ -222,7 +229,7 @@ export function serversReader(
         const story = found.failure && withOperationStory(found.failure, operations, record);
         const printed = printedLines(prints, recorded.numbering, () => false);
         const stalled = { record, sequence, states: ofLibrary, prints: printed, isTrial: true };
-        const told = story && withLostProgress(withLeads(story, sequence), stalled);
+        const told = story && withLostProgress(withLeadsAtEndings(story, sequence), stalled);
         const formation = told && formationOf(record, reports, true);
         const noted = told && withInterventions(told, record);
         const failure = noted && withFormationNotes(noted, record, formation!);
@@ -259,7 +266,7 @@ export function serversReader(
         const isRoutine = (text: string) => routine?.lines.has(patternOf(text)) === true;
         const printed = printedLines(prints, recorded.numbering, isRoutine);
         const stalled = { record, sequence, states: raftRun?.states, prints: printed };
-        const explained = withLostProgress(withLeads(hinted, sequence), stalled);
+        const explained = withLostProgress(withLeadsAtEndings(hinted, sequence), stalled);
         const observed = withStateNotes(explained, raftRun);
         const withDisks = withDamageNotes(withLossNotes(observed, record, raftRun), record);
         const formation = formationOf(record, reports, false);
@@ -299,11 +306,11 @@ function withSnapshotAdvice(raftRun: RaftRun, test: string): RaftRun {
   return { ...raftRun, snapshotAdvice: withLongLogAdvice(raftRun.snapshotAdvice, test) };
 }
 
-function withLeads(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
-  const { endings = [], ...failure } = found;
-  const leads = [...sequence.leadsAt(endings), ...(failure.leads ?? [])];
-  if (leads.length === 0) return failure;
-  return { ...failure, leads, observed: { ...failure.observed, hasCode: true } };
+function withLeadsAtEndings(found: RunFailure & FailureHints, sequence: EventSequence): RunFailure {
+  const { endings = [], ...others } = found;
+  const failure = withLeads(others, sequence.leadsAt(endings));
+  if (leadsIn(failure).length === 0) return failure;
+  return { ...failure, observed: { ...failure.observed, hasCode: true } };
 }
 
 /** Adds what was odd about the states of a hand-written Raft. */
@@ -322,7 +329,7 @@ function withInterventions(failure: RunFailure, record: ClusterRecord, run?: Pla
   const actions = before
     .filter(({ text }, i) => before.findLastIndex((other) => other.text === text) === i)
     // An isolation changes nothing in the state of the server that a story follows.
-    .filter(({ text }) => failure.story === undefined || !text.startsWith("isolated "))
+    .filter(({ text }) => !findingOf(failure, "story") || !text.startsWith("isolated "))
     .map(({ text, atMs }) => `${text} (${formatSeconds(atMs)})`);
   if (actions.length === 0) return failure;
   const note = `raft-stress also ${actions.join(", ")}`;

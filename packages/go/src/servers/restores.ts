@@ -1,5 +1,5 @@
 // Points at a snapshot that was not restored. Its symptoms appear later, and in other code.
-import { formatSeconds, leadAt, type RunFailure } from "@raft-stress/results";
+import { formatSeconds, leadAt, type RunFailure, withLeads } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import type { FailureHints } from "./failure.ts";
 import { unreceivedSnapshot } from "./progress/snapshots.ts";
@@ -44,8 +44,8 @@ export function withUnreceivedSnapshot(
   const { sent } = unreceivedSnapshot(entries, end.server) ?? {};
   const startMs = starts.findLast(({ server }) => server === end.server)!.atMs;
   if (sent === undefined || sent.atMs < startMs) return failure;
-  const leads = [leadAt("dependence", sent), ...(failure.leads ?? [])];
-  return { ...failure, leads, observed: { ...failure.observed, hasCode: true } };
+  const observed = { ...failure.observed, hasCode: true };
+  return withLeads({ ...failure, observed }, [leadAt("dependence", sent)]);
 }
 
 /** A Restore that fails halfway may leave a state to which the library then applies entries. */

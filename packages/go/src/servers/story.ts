@@ -1,7 +1,7 @@
 // Adds the story of the guilty operation to a failure of real servers.
 
 import { type Anomaly, anomalyBehind, minWaitMs, withStory } from "@raft-stress/checks/operations";
-import { type Lead, leadAt, type RunFailure } from "@raft-stress/results";
+import { type Lead, leadAt, leadsIn, type RunFailure, withFindings } from "@raft-stress/results";
 import {
   appliesOf,
   isAt,
@@ -27,12 +27,13 @@ export function withOperationStory(
   const anomaly = anomalyOf(failure, history, rejected, record);
   const told = withStory(failure, history, anomaly);
   const leads = [
-    ...(told.leads ?? []),
+    ...leadsIn(told),
     ...(anomaly ? [] : [...restoreLeads(history, rejected), ...replyLeads(rejected)]),
     ...(failure.id?.check === "replica-divergence" ? outlierLeads(history, failure) : []),
   ];
   if (leads.length === 0) return failure;
-  return { ...told, leads, observed: { ...told.observed, hasCode: true } };
+  const observed = { ...told.observed, hasCode: true };
+  return withFindings({ ...told, observed }, { kind: "leads", leads });
 }
 
 function anomalyOf(

@@ -1,7 +1,8 @@
-import type { RunFailure, Verdict } from "@raft-stress/results";
+import { findingOf, type RunFailure, type Verdict } from "@raft-stress/results";
 import { Trace } from "@raft-stress/timeline/trace";
 import { tracePacket } from "@raft-stress/timeline/trace-packet";
 import { expect, it } from "vitest";
+import { byKind } from "../../../results/test/findings.ts";
 import { categorize } from "../../src/lab/explain/rules/categories.ts";
 import { explainMessages } from "../../src/lab/explain/rules/messages.ts";
 
@@ -32,7 +33,7 @@ function explanationFor(
 ) {
   const job = { test: "TestBasicAgree2B", iteration: 0, seed: "0000000000000001" };
   const result = { job, outcome, seconds, realMs: 10, failure };
-  return explainMessages(result, recorded(), isComplete).failure?.explanation;
+  return findingOf(explainMessages(result, recorded(), isComplete).failure, "explanation");
 }
 
 const sentenceFor = (...given: Parameters<typeof explanationFor>) =>
@@ -95,7 +96,7 @@ it("explains a command that a killed server delivered after its successor had st
     const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
     return explainMessages(result, trace.entries, true).failure!;
   };
-  const { cause, explanation } = explained("server 1 apply out of order: index 50 after 0");
+  const { cause, explanation } = byKind(explained("server 1 apply out of order: index 50 after 0"));
   expect(cause).toMatch(/ \(from the killed instance of the server\)$/);
   expect(explanation?.steps.map(({ text }) => text)).toEqual([
     "crash S1",
@@ -103,8 +104,10 @@ it("explains a command that a killed server delivered after its successor had st
     "the killed instance of S1 delivered index 50",
   ]);
   // The numbers of other messages are no server and no index.
-  expect(explained("1 of the clerks waited for 50 s").explanation).toBeUndefined();
-  expect(explained("server 2 apply out of order: index 50 after 0").explanation).toBeUndefined();
+  expect(findingOf(explained("1 of the clerks waited for 50 s"), "explanation")).toBeUndefined();
+  expect(
+    findingOf(explained("server 2 apply out of order: index 50 after 0"), "explanation"),
+  ).toBeUndefined();
 });
 
 it.each([

@@ -1,6 +1,7 @@
 // Each rule of the explanations, from a short text of records; ../support/records.ts has the
 // format.
 
+import { findingOf } from "@raft-stress/results";
 import { entriesOf } from "@raft-stress/timeline";
 import { describe, expect, it } from "vitest";
 import { messageText } from "../../src/lab/explain/describe/steps.ts";
@@ -212,7 +213,7 @@ it("finds Puts that have taken effect although they were refused, or share a ver
   };
   const read = 'reader 0 begin "Get", "k"\nreader 0 end "mine", 5, "OK"';
   const first = (records: string) =>
-    explainedFailure("Wrong number of puts", records).story?.sentence;
+    findingOf(explainedFailure("Wrong number of puts", records), "story")?.sentence;
   expect(first(put("clerk", "mine", "ErrVersion") + read)).toBe(
     `a clerk's Put("k", "mine", 4) returned "ErrVersion", but Get("k") returned its value`,
   );
@@ -370,9 +371,9 @@ describe("goroutines that wait", () => {
       @0 clerk 0 gap false
       @5413 S0 6 leave`;
     const stacks = waiting(20, "sync.Mutex.Lock", lock(20));
-    expect(explainedFailure("timed out", records, { stacks }).explanation!.steps).toMatchObject([
-      { event: 0, atMs: 413 },
-    ]);
+    expect(
+      findingOf(explainedFailure("timed out", records, { stacks }), "explanation")!.steps,
+    ).toMatchObject([{ event: 0, atMs: 413 }]);
   });
 
   it("have waited for at least the time that is stated", () => {

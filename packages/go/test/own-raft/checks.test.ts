@@ -1,4 +1,4 @@
-import { invariants } from "@raft-stress/results";
+import { findingOf, invariants } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { stateInvariants } from "../../src/raft/state-invariants.ts";
 import { statesOf } from "../../src/servers/own-raft/states.ts";
@@ -105,7 +105,7 @@ describe("a broken Raft", () => {
       .campaign(2, 2)
       .write(2, { role: "leader" }, "bug")
       .update(2, { log: [1, 2] });
-    expect(run.check(reading).failure?.explanation?.steps.at(-1)).toMatchObject({
+    expect(findingOf(run.check(reading).failure, "explanation")?.steps.at(-1)).toMatchObject({
       text: "S2 became leader in term 2 (bug)",
       place: "raft.go:3",
     });

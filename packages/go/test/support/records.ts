@@ -7,6 +7,7 @@
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 
 import { type RunFailure, withStorySteps } from "@raft-stress/results";
+import { byKind } from "../../../results/test/findings.ts";
 import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
 import { RecordedRun } from "../../src/lab/explain/run/recorded-run.ts";
@@ -67,7 +68,7 @@ const clausesOf = (text: string) => (text.length > 105 ? text.split(/(?<=,) (?=a
 
 /** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
 export function explained(reason: string, text: string, more: More = {}): readonly string[] {
-  const { explanation, story } = explainedFailure(reason, text, more);
+  const { explanation, story } = byKind(explainedFailure(reason, text, more));
   const { sentence = reason, facts = [], steps = [] } = explanation ?? {};
   return [
     ...(sentence === reason ? [] : [sentence]),

@@ -1,4 +1,5 @@
 import type { MakeRaft, Raft, RaftEnv, RaftView } from "@raft-stress/raft/api";
+import { findingOf } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { makeRaft } from "../../../raft/src/index.ts";
 import { run } from "../support/runs.ts";
@@ -90,7 +91,7 @@ describe("the built-in Raft", () => {
     expect((await run("TestBasicAgree2B", savesNothing)).outcome).toBe("pass");
     const { failure } = await run("TestPersist12C", savesNothing);
     expect(failure?.property).toBe("Stable Storage");
-    expect(failure?.evidence?.length).toBeGreaterThan(0);
+    expect(findingOf(failure, "violation")?.steps?.length).toBeGreaterThan(0);
   });
 
   it("fails after a restart if it erases its snapshot", async () => {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeRaft as builtInRaft } from "@raft-stress/raft";
 import type { MakeRaft } from "@raft-stress/raft/api";
+import { findingOf } from "@raft-stress/results";
 import { afterAll, expect, it, vi } from "vitest";
 import { atOnce, importRaft, jobOf, writeRaft } from "../../../../mutants/index.mjs";
 import { explainByExperiments } from "../../../checks/src/explain/explain.ts";
@@ -72,7 +73,7 @@ it("the first sentences name the faults", async () => {
   const blocks: string[] = [];
   for (const [name, test] of faults) {
     const { fault, failure } = await failureOf(name, test);
-    const { sentence, facts, steps } = failure.explanation!;
+    const { sentence, facts, steps } = findingOf(failure, "explanation")!;
     const cause = steps.find(({ isCause }) => isCause);
     expectShort(sentence);
     expect(steps.length).toBeLessThanOrEqual(12);
@@ -101,7 +102,7 @@ it("without inspect(), the messages show the faults", async () => {
     ["never-stops-probing", "TestFailAgree2B"],
   ] as const) {
     const { fault, failure } = await failureOf(name, test, withoutInspect);
-    const { sentence, facts } = failure.explanation!;
+    const { sentence, facts } = findingOf(failure, "explanation")!;
     const first = facts.slice(0, 3).map((fact) => `\n  - ${fact}`);
     blocks.push(`${name}: ${fault.fault}\n${failure.cause}\n  ${sentence}${first.join("")}\n`);
   }

@@ -49,3 +49,17 @@ export interface ShownEvent {
   /** Whether it is a line that the server's own code has logged. */
   readonly isLogged?: boolean;
 }
+
+/** What the state of a Go test's nodes or of a service's replicas shows about its failure. */
+export interface StateEvidence extends Explanation {
+  /** The first invariant that the state violates, if any. */
+  readonly property?: string | undefined;
+  /** The field in which replicas differ, or `a command` if one changed after it was proposed. */
+  readonly field?: string | undefined;
+  /** Whether the difference begins where a replica has started or restored a snapshot. */
+  readonly isAfterLoad?: boolean;
+  /** Whether the field holds one value, such as a counter, and not a collection. */
+  readonly isSingleValue?: boolean;
+  /** Whether nothing links the difference to the failure. Only JSON has it then. */
+  readonly isUnrelated?: boolean;
+}

@@ -1,9 +1,6 @@
-import type { Evidence } from "./evidence.ts";
-import type { Explanation, ShownEvent } from "./explanation.ts";
+import type { FailureFinding } from "./finding.ts";
 import type { FailureId, FormerIdentity } from "./id.ts";
-import type { Lead } from "./lead.ts";
 import type { Proof } from "./proof.ts";
-import type { Story } from "./story.ts";
 import type { Symptom } from "./symptom.ts";
 
 /**
@@ -93,20 +90,6 @@ export interface Observation {
   readonly isPlainTest?: boolean | undefined;
 }
 
-/** What the state of a Go test's nodes or of a service's replicas shows about its failure. */
-export interface StateEvidence extends Explanation {
-  /** The first invariant that the state violates, if any. */
-  readonly property?: string | undefined;
-  /** The field in which replicas differ, or `a command` if one changed after it was proposed. */
-  readonly field?: string | undefined;
-  /** Whether the difference begins where a replica has started or restored a snapshot. */
-  readonly isAfterLoad?: boolean;
-  /** Whether the field holds one value, such as a counter, and not a collection. */
-  readonly isSingleValue?: boolean;
-  /** Whether nothing links the difference to the failure. Only JSON has it then. */
-  readonly isUnrelated?: boolean;
-}
-
 /**
  * A bug outside the user's code whose mechanism a failed run has shown. The symptom is not enough,
  * because an accepted entry with the bug's name matches every failure that has this diagnosis.
@@ -194,19 +177,9 @@ export interface RunFailure {
   readonly property?: string;
   /** The section or figure of the paper that states the invariant. */
   readonly source?: string;
-  /** The events that contradict each other, oldest first. */
-  readonly evidence?: readonly Evidence[];
   /** The individual statements of `reason`, the main one first. Absent if there is only one. */
   readonly statements?: readonly string[];
-  /** The events that led to the failure, if they were found. */
-  readonly explanation?: Explanation;
-  /** For a service, the operation that went wrong. */
-  readonly story?: Story | undefined;
-  /** What the explainer has found, unranked. */
-  readonly leads?: readonly Lead[] | undefined;
-  readonly state?: StateEvidence | undefined;
-  /** If a message has shown a violation, the write with which the state had the same one. */
-  readonly violatingWrite?: ShownEvent | undefined;
+  readonly findings?: readonly FailureFinding[] | undefined;
   /** The source lines that are relevant to the failure, the innermost first. */
   readonly sites?: readonly Site[];
   /** The stalls of a Go run up to its failure, oldest first. */

@@ -56,20 +56,24 @@ const stall = fields(
   { isNeeded: flag, isInLibrary: flag },
 );
 
-/** One failure of a run, without its `further` ones. */
-export const failure = fields(
+export const failureWithoutFindings = fields(
   { cause: text, reason: text },
   {
     ...{ id, headline: text, kind: word<FailureKind>(), exitStatus: number, subtests: texts },
     ...{ ...moment, server: number, step: text, waitedSinceMs: number },
     ...{ place: text, sites: v.array(site), stalls: v.array(stall), observed },
     delivery: v.object({ event: number, goroutine: number, file: text, line: number }),
-    ...{ property: text, source: text, evidence: v.array(evidence), knownBug },
+    ...{ property: text, source: text, knownBug },
     ...{ expected: text, seen: text, excerpt: texts, timeline: texts, notes: texts },
-    ...{ wholeMessage: text, explanation, story, state, proof },
+    ...{ wholeMessage: text, proof },
     ...{ plan: texts, planLinesBefore: number, planFaults: v.array(number) },
   },
 );
+
+/** One failure of a run, without its `further` ones. Each public kind of finding is a field. */
+export const failure = fields(failureWithoutFindings.entries, {
+  ...{ evidence: v.array(evidence), explanation, story, state },
+});
 
 export const lead = fields(
   { basis: word<LeadBasis>(), text },

@@ -42,6 +42,12 @@ interface OldRun {
 }
 
 interface OldFailure extends RunFailure, WithFormerCauses {
+  readonly evidence?: readonly object[];
+  readonly violatingWrite?: object;
+  readonly explanation?: { readonly sentence: string };
+  readonly story?: object;
+  readonly state?: object;
+  readonly leads?: readonly object[];
   /** Among these lines was the caller of the slow line. */
   readonly proof?: Proof & { readonly meanwhile?: Proof["lines"] };
 }
@@ -70,15 +76,30 @@ function toVersion4(record: RecordOfVersion3): object {
   const upgraded = (test: OldTest): object => ({
     ...test,
     causes: test.causes.map(({ shortest, ...cause }) => {
-      const isStopped = cause.id?.check?.endsWith("/late");
-      const stopped = isStopped && { failure: { ...shortest!.failure, isStoppedByFor: true } };
+      const stopped = cause.id?.check?.endsWith("/late") && { isStoppedByFor: true };
+      const failure = shortest!.failure && { ...withListOfFindings(shortest!.failure), ...stopped };
       const chosen = record.replayOf && { chosen: cause.count };
-      return { ...cause, ...chosen, shortest: { ...shortest, ...stopped } };
+      return { ...cause, ...chosen, shortest: { ...shortest, failure } };
     }),
     cases: test.cases?.map(upgraded),
   });
   const facts = record.facts?.filter(({ kind }) => kind !== "keptCode");
   return { ...record, v: 4, tests: record.tests.map(upgraded), facts };
+}
+
+/** Each kind of finding had a field of its own. */
+function withListOfFindings(failure: OldFailure): object {
+  const { evidence, violatingWrite, explanation, story, state, leads, further } = failure;
+  const findings = [
+    evidence && { kind: "violation", steps: evidence },
+    violatingWrite && { kind: "write", steps: [violatingWrite] },
+    explanation && { kind: "explanation", ...explanation },
+    story && { kind: "story", ...story },
+    state && { kind: "state", ...state },
+    leads && { kind: "leads", leads },
+  ].filter((finding) => finding !== undefined);
+  const found = findings.length > 0 && { findings };
+  return { ...failure, ...found, further: further?.map(withListOfFindings) };
 }
 
 function toVersion3(record: OldRecord): object {

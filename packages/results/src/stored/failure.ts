@@ -37,13 +37,21 @@ export const formerIdentities = v.array(
 /** The code at the source lines of a cause. */
 export const failingCode = fields({ text, anchor: text }, { twins: texts });
 
-const oneFailure = fields(json.failure.entries, {
+const finding = v.variant("kind", [
+  v.object({
+    kind: v.literal("violation"),
+    steps: v.array(fields(json.evidence.entries, { action })),
+  }),
+  v.object({ kind: v.literal("write"), steps }),
+  fields({ kind: v.literal("explanation"), ...json.explanation.entries, steps }, { stalled }),
+  v.object({ kind: v.literal("story"), ...json.story.entries, steps }),
+  fields({ kind: v.literal("state"), ...json.state.entries, steps }, { stalled }),
+  v.object({ kind: v.literal("leads"), leads: v.array(json.lead) }),
+]);
+
+const oneFailure = fields(json.failureWithoutFindings.entries, {
   ...{ formerly: formerIdentities, dependencyLines: texts, stack: text, statements: texts },
-  ...{ aspect: word<Aspect>(), symptom, leads: v.array(json.lead), violatingWrite: step },
-  evidence: v.array(fields(json.evidence.entries, { action })),
-  explanation: fields({ ...json.explanation.entries, steps }, { stalled }),
-  state: fields({ ...json.state.entries, steps }, { stalled }),
-  story: v.object({ ...json.story.entries, steps }),
+  ...{ aspect: word<Aspect>(), symptom, findings: v.array(finding) },
   proof: fields(json.proof.entries, { caller: text, delays: count, delayedMs: number }),
   observed: fields(json.observed.entries, {
     calls: v.array(v.object({ client: text, atMs: number })),

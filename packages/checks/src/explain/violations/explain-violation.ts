@@ -1,4 +1,4 @@
-import type { Failure, SymptomKind } from "@raft-stress/results";
+import { type Failure, type SymptomKind, violationSteps } from "@raft-stress/results";
 import { type Analysis, type EventFinding, eventsAt, lastChange } from "../finding.ts";
 import type { TraceHistory } from "../history.ts";
 import { impliedLogs } from "../implied-logs.ts";
@@ -26,8 +26,8 @@ import { explainVote } from "./votes.ts";
 type Explain = (history: TraceHistory, server: number, event: number, failure: Failure) => Analysis;
 
 /** Returns the events of the failed check that belong to a server, the latest first. */
-function evidenceOf({ evidence = [] }: Failure) {
-  return evidence
+function evidenceOf(failure: Failure) {
+  return violationSteps(failure)
     .toReversed()
     .flatMap(({ server, event }) => (server === undefined ? [] : { server, event }));
 }

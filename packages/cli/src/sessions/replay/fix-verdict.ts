@@ -1,6 +1,6 @@
 // Says whether a cause is gone, from the evidence of its rows.
 
-import { pluralise, type RunFailure } from "@raft-stress/results";
+import { findingOf, pluralise, type RunFailure } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { isRarer, longDurationText } from "../../results/control.ts";
 import { formatPercent, rateBoundAfterCleanRuns } from "../../results/statistics.ts";
@@ -95,9 +95,9 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
 
 /** A test has one message for all bugs that stop progress, so a fix may have exposed the next. */
 function oldDiagnosis(failure: RunFailure | undefined): string {
-  if (!failure?.explanation || !(failure.observed?.isStall || failure.aspect === "progress"))
-    return "";
-  const { sentence, facts } = failure.explanation;
+  const explanation = findingOf(failure, "explanation");
+  if (!explanation || !(failure?.observed?.isStall || failure?.aspect === "progress")) return "";
+  const { sentence, facts } = explanation;
   const said = [sentence, ...facts].find((text) => !failure.reason.includes(text));
   return said ? `\n  another bug may cause it now, if the new report differs from: ${said}` : "";
 }

@@ -3,7 +3,13 @@
 import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
-import { formatSeconds, type RunFailure, shownPath } from "@raft-stress/results";
+import {
+  explainingSteps,
+  findingOf,
+  formatSeconds,
+  type RunFailure,
+  shownPath,
+} from "@raft-stress/results";
 import { endless, placesOf } from "@raft-stress/timeline";
 import { execa } from "execa";
 import { parseBreakAt, sourceLines } from "../../options/break-at.ts";
@@ -156,7 +162,7 @@ async function stopIn(
   const entries = timeline.entries.filter((entry) => entry.event === event);
   if (entries.length === 0)
     throw new UserError(`replay: nothing is recorded in event ${event}; the next is ${next.event}`);
-  const steps = [...(failure?.explanation?.steps ?? []), ...(failure?.story?.steps ?? [])];
+  const steps = [...explainingSteps(failure), ...(findingOf(failure, "story")?.steps ?? [])];
   const places = steps.flatMap((it) => (it.event === event ? it.place : []));
   const statements = entries.filter(({ record, stack }) => record && stack !== undefined);
   const cited = statements.findLast((entry) => places?.includes(placesOf(timeline, entry)[0]));

@@ -4,7 +4,7 @@ import { passesThrough } from "@raft-stress/go";
 import { otherFailureNote } from "@raft-stress/go/cluster-verdict";
 import { injectedStall } from "@raft-stress/go/diagnose";
 import { explainInThread } from "@raft-stress/go/explain";
-import { type Checkpoint, invariants, type Job } from "@raft-stress/results";
+import { type Checkpoint, findingOf, invariants, type Job } from "@raft-stress/results";
 import { isBareReplay } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -85,7 +85,7 @@ export class ExplainedRuns {
     const forDetails = { variation: options.variation, signal: options.detailsSignal };
     if (hangs) return earlier ? this.#traceHang(earlier, options) : this.#recordHang(job, options);
     // To explain a long run takes many times as long as the run.
-    const explained = earlier?.failure?.explanation && earlier.failure;
+    const explained = earlier && findingOf(earlier.failure, "explanation") && earlier.failure;
     const isCounted = ({ failure, events }: RunResult) =>
       earlier !== undefined &&
       events === earlier.length &&
@@ -275,7 +275,8 @@ export class ExplainedRuns {
     if (recorded.cluster && result.failure.kind === "failed") return result;
     if (recorded.cluster && result.failure.kind === "violation") return result;
     // So have the checks of state, with the writes behind a violation.
-    if (result.failure.kind === "violation" && result.failure.explanation) return result;
+    if (result.failure.kind === "violation" && findingOf(result.failure, "explanation"))
+      return result;
     // The trace of real servers is only for report.html: the explainer assumes a lab's messages.
     const run = recorded.cluster ? { ...recorded, entries: [] } : recorded;
     const { signal } = this.#closing;

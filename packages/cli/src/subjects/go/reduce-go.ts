@@ -1,5 +1,6 @@
 import { maxStallMs } from "@raft-stress/engine/run/variation";
 import { isTrialPlan } from "@raft-stress/go/cluster";
+import { explainingSteps, findingOf } from "@raft-stress/results";
 import { replayOfLog } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
 import type { FailedRun } from "../../results/tally.ts";
@@ -26,8 +27,9 @@ export async function reduceGo(
   // --plan and --slow-lines replay a failure that is already shrunk.
   const isShrunk = slowLines || isTrialPlan(plan) || (plan && explainBudget === undefined);
   // Most failures that a lab's report explains are errors of logic, which no delay provokes.
-  const isBrief = experiments.isLab && !!run.failure?.explanation && explainBudget === undefined;
-  const hasWrongStep = run.failure?.explanation?.steps.some(({ breaksRule }) => breaksRule);
+  const isBrief =
+    experiments.isLab && !!findingOf(run.failure, "explanation") && explainBudget === undefined;
+  const hasWrongStep = explainingSteps(run.failure).some(({ breaksRule }) => breaksRule);
   const needsNoLine = isBrief && (request.isFrequent || hasWrongStep) && !run.failure?.plan;
   const maySearch = !isShrunk && !needsNoLine && deadlines.budgetMs >= minBudgetMs;
   const replay =

@@ -2,7 +2,7 @@
 
 import { withReplicaEvidence } from "@raft-stress/checks/replicas";
 import type { GoRun } from "@raft-stress/go";
-import type { RunFailure } from "@raft-stress/results";
+import { findingOf, type RunFailure, withFindings } from "@raft-stress/results";
 import type { RunResult } from "../../results/run-result.ts";
 
 /** The race detector may find other races in a run that is observed. */
@@ -16,11 +16,12 @@ export function withStateEvidence(result: RunResult, observed: GoRun): RunResult
   if (failure === undefined || observed.traceHash !== traceHash) return result;
   if (observed.fault !== undefined)
     return { ...result, failure: withFault(failure, observed.fault) };
-  const { state, violatingWrite } = observed.verdict.failure ?? {};
+  const state = findingOf(observed.verdict.failure, "state");
   // A broken Raft explains why replicas differ, but the role of a server does not.
-  if (failure.state?.field !== undefined && state?.property === undefined) return result;
-  const found = { ...(state && { state }), ...(violatingWrite && { violatingWrite }) };
-  return { ...result, failure: { ...failure, ...found } };
+  if (findingOf(failure, "state")?.field !== undefined && state?.property === undefined)
+    return result;
+  const write = findingOf(observed.verdict.failure, "write");
+  return { ...result, failure: withFindings(failure, state, write) };
 }
 
 /** Adds what a recorded repetition has found in the replicas of a service. */

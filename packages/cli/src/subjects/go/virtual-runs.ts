@@ -11,7 +11,14 @@ import {
   whyNotCompiled,
 } from "@raft-stress/go";
 import { hasOtherFailure, unreadableReports, wasOverloaded } from "@raft-stress/go/diagnose";
-import { formatSeed, type Job, parseSeed, type RunFailure, runSeed } from "@raft-stress/results";
+import {
+  findingOf,
+  formatSeed,
+  type Job,
+  parseSeed,
+  type RunFailure,
+  runSeed,
+} from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { checkedFieldsOf } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
@@ -310,7 +317,8 @@ export class VirtualRuns {
   ) {
     const files = { ...this.#scratch.newDirectory(), output: outputFile };
     try {
-      const { explanation, story } = result.failure ?? {};
+      const explanation = findingOf(result.failure, "explanation");
+      const story = findingOf(result.failure, "story");
       const why = explanation === undefined ? [] : ["", ...explanationLines(explanation), ""];
       if (story) why.push("", ...explanationLines({ ...story, facts: [] }), "");
       const stalls = result.failure?.stalls?.map(stallText);

@@ -1,8 +1,10 @@
 // Checks the reports of the built-in Raft's mutants against their traces. These runs need no
 // command, so each mutant is also tried with fewer things that raft-stress can observe.
+
 import { readFileSync } from "node:fs";
 import * as harness from "@raft-stress/harness";
 import type { MakeRaft } from "@raft-stress/raft/api";
+import { findingOf, withFindings } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import {
   atOnce,
@@ -83,7 +85,7 @@ it.each(cases)("the reports of the %s mutants are true %s", async (_, variant, s
   for (const mutant of mutants) {
     const makeRaft = await importRaft(writeRaft(style, newDirectory(), mutant));
     const result = await firstFailure(jobsOf(style.name, mutant), variants[variant]!(makeRaft));
-    if (result?.failure?.explanation === undefined) continue;
+    if (!result || !findingOf(result.failure, "explanation")) continue;
     explained++;
     untrue.push(...untrueIn(result).map((text) => `${mutant.name}: ${text}`));
   }
@@ -96,11 +98,11 @@ describe("the check of a report", () => {
     const mutant = atOnce.mutants.find((it) => it.name === name)!;
     const makeRaft = await importRaft(writeRaft(atOnce, newDirectory(), mutant));
     const result = (await firstFailure(jobsOf(atOnce.name, mutant), makeRaft))!;
-    const explanation = result.failure!.explanation!;
+    const explanation = findingOf(result.failure, "explanation")!;
     const untrueWith = (change: Partial<typeof explanation>) =>
       untrueIn({
         ...result,
-        failure: { ...result.failure!, explanation: { ...explanation, ...change } },
+        failure: withFindings(result.failure!, { ...explanation, ...change }),
       });
     return { ...explanation, untrueWith };
   }

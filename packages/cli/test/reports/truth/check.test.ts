@@ -1,5 +1,5 @@
 // Puts false statements into true reports, to see that the check finds them.
-import type { ShownEvent } from "@raft-stress/results";
+import { findingOf, type ShownEvent, withFindings } from "@raft-stress/results";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
@@ -16,15 +16,15 @@ async function reported(BUG: string, command: string) {
   const report = reportsIn(output)[0]!;
   const [recording, explanation] = [
     await recordingOf(report, options),
-    report.failure.explanation!,
+    findingOf(report.failure, "explanation")!,
   ];
   const untrueWith = (change: Partial<typeof explanation>) =>
     untrueStatements(
-      { ...report.failure, explanation: { ...explanation, ...change } },
+      withFindings(report.failure, { ...explanation, ...change }),
       recording,
       goClaims,
     );
-  return { ...explanation, story: report.failure.story, untrueWith };
+  return { ...explanation, story: findingOf(report.failure, "story"), untrueWith };
 }
 
 describe.runIf(has("linux", "go"))("the check of a report", () => {

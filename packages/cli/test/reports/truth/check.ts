@@ -1,7 +1,9 @@
 // Compares the text of a report with the recording of its run. It shares no code with the rules.
+
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import type { RunFailure, ShownEvent } from "@raft-stress/results";
+import { findingOf, type RunFailure, type ShownEvent } from "@raft-stress/results";
+import { byKind } from "../../../../results/test/findings.ts";
 import type { Entry, Recording } from "./recording.ts";
 
 export interface Context extends Recording {
@@ -24,12 +26,15 @@ export function untrueStatements(
   recording: Recording,
   claims: readonly Claim[],
 ): string[] {
-  if (failure.explanation === undefined) return [];
-  const { sentence, facts, steps } = failure.explanation;
+  const { explanation, story } = byKind(failure);
+  if (explanation === undefined) return [];
+  const { sentence, facts, steps } = explanation;
   const ofCheck = statementsOfCheck(failure);
   const verify = (text: string, step?: ShownEvent): string[] => {
     const isOfCheck = step
-      ? failure.evidence?.some((it) => it.text === text && it.event === step.event) ||
+      ? findingOf(failure, "violation")?.steps?.some(
+          (it) => it.text === text && it.event === step.event,
+        ) ||
         (step.event === failure.event && bare(text) === ofCheck[0])
       : ofCheck.includes(bare(text));
     if (isOfCheck) return [];
@@ -48,8 +53,8 @@ export function untrueStatements(
     ...(isReplaced ? [`not the check's sentence: ${sentence}`] : verify(sentence)),
     ...facts.flatMap((fact) => verify(fact)),
     ...untrueOfReplicas(failure, recording),
-    ...(failure.story ? verify(failure.story.sentence) : []),
-    ...[...steps, ...(failure.story?.steps ?? [])].flatMap((step) => [
+    ...(story ? verify(story.sentence) : []),
+    ...[...steps, ...(story?.steps ?? [])].flatMap((step) => [
       ...misplaced(step, recording),
       ...verify(step.text, step),
     ]),
@@ -57,7 +62,8 @@ export function untrueStatements(
 }
 
 /** The replicas have their own reader, whose events, lines and writes must be the timeline's. */
-function untrueOfReplicas({ state }: RunFailure, recording: Recording): string[] {
+function untrueOfReplicas(failure: RunFailure, recording: Recording): string[] {
+  const state = findingOf(failure, "state");
   if (state?.field === undefined) return [];
   return state.steps.flatMap((step) => {
     const [, name] = /^S\d+ changed (?!memory of)(\w+)/.exec(step.text) ?? [];

@@ -1,5 +1,8 @@
 // Checks the sentences of packages/harness/src/explain. Most consist of clauses about one server:
 // "S1 sent ..., although it had ...". Go labs use these sentences too.
+
+import { findingOf } from "@raft-stress/results";
+import { byKind } from "../../../../results/test/findings.ts";
 import type { Claim, Context } from "./check.ts";
 import { clusterCounts, counts, period, traffic, wasSilent } from "./raft-counts.ts";
 import { events, states } from "./raft-events.ts";
@@ -122,7 +125,10 @@ export const raftClaims: readonly Claim[] = [
       if (evaluate(events, text!.split(link)[0]!.replace(/^S\d+ /, ""), at) === undefined)
         return sentenceHolds(text!, at);
       // A fact does not give the number of its event, which is usually that of a step.
-      const all = [...context.failure.explanation!.steps, ...at.run.entries.toReversed()];
+      const all = [
+        ...findingOf(context.failure, "explanation")!.steps,
+        ...at.run.entries.toReversed(),
+      ];
       const own = all.filter((it) => it.server === at.server).map(({ event }) => event);
       return [...new Set(own)].some((event) => sentenceHolds(text!, { ...at, event }));
     },
@@ -149,7 +155,7 @@ export const raftClaims: readonly Claim[] = [
   [
     /a replay without (?:(.+) \(#(\d+)\)|this (restart|call) .*S(\d)) had no failure up to (.+) s/,
     ([message, event, kind, server, seconds], context) => {
-      const { atMs, explanation } = context.failure;
+      const { atMs, explanation } = byKind(context.failure);
       const cause = explanation!.steps.find(({ isCause }) => isCause);
       if (!cause || cause.atMs >= atMs! || (atMs! / 1000).toFixed(3) !== seconds) return false;
       const at = { ...atFailure(context), server: cause.server!, event: +(event || cause.event) };

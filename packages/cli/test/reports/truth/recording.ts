@@ -1,7 +1,7 @@
 // Gets the reports of a session, and the recordings of their runs.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { RunFailure } from "@raft-stress/results";
+import { findingOf, type RunFailure } from "@raft-stress/results";
 import { type TraceEntry, wholeRun } from "@raft-stress/timeline";
 import type { ExecutionOptions } from "../../support/in-process.ts";
 import { recordRun } from "../../support/recorded-run.ts";
@@ -66,7 +66,7 @@ export async function recordingOf(
   { log, failure }: Report,
   options: ExecutionOptions,
 ): Promise<Recording> {
-  const hasWaits = /\bwait(s|ed)?\b/.test(JSON.stringify(failure.explanation));
+  const hasWaits = /\bwait(s|ed)?\b/.test(JSON.stringify(findingOf(failure, "explanation")));
   const { timeline, ask } = await recordRun(log, options, { ...wholeRun, waits: hasWaits });
   const states = hasWaits ? ask<State>({ state: "end" }) : [];
   const waits = states.flatMap(({ server, waiting = [] }) =>

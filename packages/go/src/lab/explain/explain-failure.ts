@@ -2,7 +2,16 @@
 // determines which rules choose its events.
 import { isDeepStrictEqual } from "node:util";
 import type { RunEnd } from "@raft-stress/engine/run/runner";
-import { leadAt, type RunFailure, type ShownEvent, type TimedVerdict } from "@raft-stress/results";
+import {
+  type FailureFinding,
+  findingOf,
+  leadAt,
+  type RunFailure,
+  type ShownEvent,
+  type TimedVerdict,
+  violationSteps,
+  withFindings,
+} from "@raft-stress/results";
 import { groupBy } from "@raft-stress/system/groups";
 import { type ExecutionRecord, parseRecords } from "../../recorder/records.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
@@ -35,7 +44,7 @@ export function explainFailure(
   const processes = goroutinesOf(run.stacks ?? output);
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
   // A run continues briefly after a violation, so ignore the later records.
-  const last = failure.kind === "violation" ? failure.evidence?.at(-1)?.event : undefined;
+  const last = failure.kind === "violation" ? violationSteps(failure).at(-1)?.event : undefined;
   const all = parseRecords(run.notes).filter(({ event }) => !last || event < last);
   const crash = crashIn(output, failure.kind === "panic");
   const crashed =
@@ -69,7 +78,7 @@ function addExplanation(
   const { run, failure } = evidence;
   const isStall = category.kind === "noProgress" || category.kind === "noAnswer";
   const observed = cluesFor(category, evidence);
-  const traced = observed.isBlocked ? undefined : failure.explanation;
+  const traced = observed.isBlocked ? undefined : findingOf(failure, "explanation");
   const label = traced || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
   run.namedGroup = label && groupOf(label);
   const isInvolved = ({ server }: ExecutionRecord) =>
@@ -92,11 +101,10 @@ function addExplanation(
       !failure.symptom &&
       (category.kind === "noProgress" || !(steps.find((it) => !it.isLogged) ?? told)),
   };
-  const annotated = {
-    ...failure,
-    ...(told && { story: told.story }),
-    ...(observation && { observed: observation }),
-  };
+  const annotated = withFindings(
+    { ...failure, ...(observation && { observed: observation }) },
+    told && { kind: "story", ...told.story },
+  );
   if (facts.length + steps.length === 0 && !told) return annotated;
   const { place: reported, ...rest } = annotated;
   const [headline, ...others] = failure.statements ?? [failure.reason];
@@ -104,7 +112,8 @@ function addExplanation(
   const group = label && run.hasGroups ? `In ${groupOf(label)}, ` : "";
   const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
   const place = isOwn && reported;
-  const explanation = {
+  const explanation: FailureFinding = {
+    kind: "explanation",
     sentence: group + known.sentence,
     facts: [...new Set([...facts, ...known.facts])],
     steps,
@@ -113,7 +122,8 @@ function addExplanation(
     failure.symptom?.kind === "applyOrder"
       ? deliveryOf(observed, 0)
       : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
-  return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation, leads };
+  const located = { ...rest, ...(place && { place }), ...(delivery && { delivery }) };
+  return withFindings(located, explanation, { kind: "leads", leads });
 }
 
 /**

@@ -1,7 +1,13 @@
 // Describes a violation in a hand-written Raft, with the lines that wrote the state.
 import assert from "node:assert/strict";
-import type { InvariantViolation } from "@raft-stress/checks/invariants";
-import { type Evidence, invariants, type NewFailure, type ShownEvent } from "@raft-stress/results";
+import { type InvariantViolation, withViolationFinding } from "@raft-stress/checks/invariants";
+import {
+  type Evidence,
+  invariants,
+  type NewFailure,
+  type ShownEvent,
+  withFindings,
+} from "@raft-stress/results";
 import { functionOf, lineOf } from "../../verdict/frames.ts";
 import { stackSites } from "../../verdict/sites.ts";
 import type { VoteReplies } from "../state-elections.ts";
@@ -58,8 +64,14 @@ export function failureOf(
   if (details.property === invariants.electionRestriction.name && voteReplies === undefined)
     facts.push(unobservedReply);
   const name = namesByPart[partOf(last) ?? ""];
+  steps.sort((a, b) => a.event - b.event);
   return {
-    ...details,
+    ...withFindings(withViolationFinding(details), {
+      kind: "explanation",
+      sentence: reason,
+      facts,
+      steps,
+    }),
     kind: "violation",
     id: { ...details.id, ...(component && { component }) },
     cause,
@@ -67,7 +79,6 @@ export function failureOf(
     reason,
     event: last.event,
     atMs: last.atMs,
-    explanation: { sentence: reason, facts, steps: steps.sort((a, b) => a.event - b.event) },
     observed: { field: name && reading.fields[name], hasCode: true },
     sites: isRestart ? [] : stackSites(culprit.write.stack),
     isByRestart,

@@ -1,6 +1,12 @@
 // Checks the invariants on the state of a lab or a plain test, once its run has ended.
 import assert from "node:assert/strict";
-import { type NewFailure, type ShownEvent, shownPath } from "@raft-stress/results";
+import {
+  findingOf,
+  type NewFailure,
+  type ShownEvent,
+  shownPath,
+  violationSteps,
+} from "@raft-stress/results";
 import type { StateGaps } from "../state-invariants.ts";
 import { CheckPass } from "./check-pass.ts";
 import type { StateFailure } from "./failure.ts";
@@ -39,7 +45,8 @@ function inTimeline(
   history: WriteHistory,
   cluster: TestCluster,
 ): NewFailure {
-  const { explanation, evidence = [], event } = failure;
+  const { event } = failure;
+  const explanation = findingOf(failure, "explanation");
   assert(explanation !== undefined && event !== undefined, "a violation must have its events");
   const eventOf = (write: number) => history.all[write - 1]?.write.engineEvent ?? 0;
   const renumbered = (step: ShownEvent) => ({ ...step, event: eventOf(step.event) });
@@ -54,8 +61,10 @@ function inTimeline(
   return {
     ...failure,
     event: eventOf(event),
-    evidence: evidence.map(renumbered),
-    explanation: { ...explanation, steps, facts },
+    findings: [
+      { kind: "violation", steps: violationSteps(failure).map(renumbered) },
+      { ...explanation, steps, facts },
+    ],
   };
 }
 

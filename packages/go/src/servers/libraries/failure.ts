@@ -1,5 +1,7 @@
 // Describes a violated invariant: what happened, at which lines, and whose code is at fault.
-import type { InvariantViolation } from "@raft-stress/checks/invariants";
+
+import { type InvariantViolation, withViolationFinding } from "@raft-stress/checks/invariants";
+import { withFindings } from "@raft-stress/results";
 import type { RaftEvent } from "../../raft/event.ts";
 import { functionOf, qualifiedLineOf } from "../../verdict/frames.ts";
 import type { ClusterFailure } from "../failure.ts";
@@ -47,7 +49,12 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
     return { ...step, ...(frame && { place: qualifiedLineOf(frame) }) };
   });
   return {
-    ...details,
+    ...withFindings(withViolationFinding(details), {
+      kind: "explanation",
+      sentence: reason,
+      facts,
+      steps,
+    }),
     kind: "violation",
     id,
     cause,
@@ -55,7 +62,6 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
     reason,
     event: eventNumber,
     atMs: report.atMs,
-    explanation: { sentence: reason, facts, steps },
     sites,
     suspectDisks:
       faultyStorageServer === undefined ? [] : [{ server: faultyStorageServer, sinceMs: 0 }],

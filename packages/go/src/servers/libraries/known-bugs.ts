@@ -1,6 +1,12 @@
 // Recognizes the bugs of hashicorp/raft in docs/reference/bugs-found.md. A bug of the application
 // can have the same symptom, so each needs evidence of its mechanism.
-import { formatSeconds, type KnownBug, type RunFailure } from "@raft-stress/results";
+import {
+  findingOf,
+  formatSeconds,
+  type KnownBug,
+  type RunFailure,
+  withFindings,
+} from "@raft-stress/results";
 import { functionOf } from "../../verdict/frames.ts";
 import type { RaftRun } from "../raft-run.ts";
 import type { ClusterRecord } from "../record.ts";
@@ -138,10 +144,11 @@ export function withKnownBug(run: FailedRun): RunFailure {
   if (found === undefined) return failure;
   const { name, issue, summary } = found;
   // The only fact of such a violation is that the user's code may be at fault instead.
-  const explanation = failure.explanation && { ...failure.explanation, facts: [] };
+  const explanation = findingOf(failure, "explanation");
+  const explained = withFindings(failure, explanation && { ...explanation, facts: [] });
   const knownBug = { name, library: hashicorp.name, issue, summary };
   const notes = found.note && [found.note(run), ...(failure.notes ?? [])];
-  return { ...failure, ...(explanation && { explanation }), ...(notes && { notes }), knownBug };
+  return { ...explained, ...(notes && { notes }), knownBug };
 }
 
 function hasOtherSuspect(run: Pick<FailedRun, "raftRun" | "record" | "reports">): boolean {
@@ -163,7 +170,7 @@ function hasSkippedSnapshot({ failure, record }: FailedRun): boolean {
   if (!failure.id?.component?.includes("*raft.FileSnapshotStore")) return false;
   const start = record.starts?.findLast(
     ({ server, atMs }) =>
-      server === failure.explanation?.steps.at(-1)?.server && atMs <= failure.atMs!,
+      server === findingOf(failure, "explanation")?.steps.at(-1)?.server && atMs <= failure.atMs!,
   );
   return record.lines.some(
     ({ server, atMs, text }) =>
@@ -181,7 +188,7 @@ function violates({ failure }: FailedRun, invariants: string[], functions: strin
 
 /** Reports whether the heartbeat handler made one of the violator's changes to or from its term. */
 function hasTermFromHeartbeat({ failure, reports }: FailedRun): boolean {
-  const violator = failure.explanation?.steps.at(-1)?.server;
+  const violator = findingOf(failure, "explanation")?.steps.at(-1)?.server;
   const states = reports.all.filter(
     ({ kind, server, atMs }) =>
       kind === reportKinds.state && server === violator && atMs <= failure.atMs!,

@@ -1,11 +1,14 @@
 // Explains a liveness failure of real servers: who stopped doing what, and what it logged then.
 import { linesLoggedAt, loggedStep } from "@raft-stress/checks/explain";
 import {
+  findingOf,
   type LeadBasis,
   leadAt,
   type RunFailure,
   type ShownEvent,
   shownPath,
+  withFindings,
+  withLeads,
 } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { type EventNumbering, eventAt as numberOf } from "../../recorder/event-numbering.ts";
@@ -62,7 +65,7 @@ export function withLostProgress(
 ): RunFailure & FailureHints {
   const entries = run.sequence.recording?.entries;
   // The story of an operation that was applied, but not answered, is more exact.
-  if (clues === undefined || entries === undefined || failure.story) return failure;
+  if (clues === undefined || entries === undefined || findingOf(failure, "story")) return failure;
   const stall = stallOf(run, entries);
   const loop = clues.loops.find(({ server }) => server === stall?.server) ?? clues.loops[0];
   const inLoop = loop && loopStep(loop, entries);
@@ -94,11 +97,16 @@ export function withLostProgress(
   const hasCode =
     blocked === undefined &&
     (inLoop !== undefined || (stall.hasCode ?? inCode?.place !== undefined));
+  const explained = withFindings(failure, {
+    kind: "explanation",
+    sentence: stall.sentence,
+    facts: [],
+    steps: steps.sort(byTime),
+  });
   const notes = [...clues.pileUps, ...(failure.notes ?? [])];
   return {
-    ...withLeads(failure, "progress", [first, inLoop]),
+    ...withLeadsAt(explained, "progress", [first, inLoop]),
     ...(notes.length > 0 && { notes }),
-    explanation: { sentence: stall.sentence, facts: [], steps: steps.sort(byTime) },
     // A site with a `wait` is on the path from a blocked goroutine.
     sites: (failure.sites ?? []).filter(({ place, wait }) => wait || !idlePlaces.includes(place)),
     observed: { ...failure.observed, hasCode },
@@ -112,18 +120,18 @@ function withoutStall(
   last: ShownEvent | undefined,
   clue: ShownEvent | undefined,
 ): RunFailure {
-  const shown = withLeads(failure, "dependence", [inLoop, last]);
-  if (inLoop === undefined) return withLeads(shown, "progress", [clue]);
+  const shown = withLeadsAt(failure, "dependence", [inLoop, last]);
+  if (inLoop === undefined) return withLeadsAt(shown, "progress", [clue]);
   return { ...shown, observed: { ...failure.observed, hasCode: true } };
 }
 
-function withLeads(
+function withLeadsAt(
   failure: RunFailure,
   basis: LeadBasis,
   steps: readonly (ShownEvent | undefined)[],
 ): RunFailure {
   const leads = [...new Set(steps)].flatMap((step) => (step ? leadAt(basis, step) : []));
-  return leads.length === 0 ? failure : { ...failure, leads: [...leads, ...(failure.leads ?? [])] };
+  return withLeads(failure, leads);
 }
 
 const byTime = (a: ShownEvent, b: ShownEvent) => a.event - b.event || a.atMs - b.atMs;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Failure } from "@raft-stress/results";
+import { type Failure, findingOf } from "@raft-stress/results";
 import { afterAll, expect, it } from "vitest";
 import {
   atOnce,
@@ -41,9 +41,10 @@ it("each mutant is found, and the first sentence names the fault", {
         ({ failure } = await harness.runIteration(job, makeRaft, { ...settings, record: true }));
     }
     expect(failure, mutant.name).toBeDefined();
-    const sentence = failure?.explanation?.sentence ?? failure?.reason;
-    const facts = (failure?.explanation?.facts ?? []).slice(0, 3).map((fact) => `  - ${fact}\n`);
-    if (failure?.explanation !== undefined) expectShort(failure.explanation.sentence);
+    const explanation = findingOf(failure, "explanation");
+    const sentence = explanation?.sentence ?? failure?.reason;
+    const facts = (explanation?.facts ?? []).slice(0, 3).map((fact) => `  - ${fact}\n`);
+    if (explanation !== undefined) expectShort(explanation.sentence);
     blocks.push(
       `${mutant.name}: ${mutant.fault}\n${failure?.cause}\n  ${sentence}\n${facts.join("")}`,
     );

@@ -2,7 +2,13 @@
 
 import { leadOfEntry, sliceLeads } from "@raft-stress/go";
 import { mayBeIdle } from "@raft-stress/go/diagnose";
-import { type Lead, leadAt, type RunFailure, type ShownEvent } from "@raft-stress/results";
+import {
+  findingOf,
+  type Lead,
+  leadAt,
+  type RunFailure,
+  type ShownEvent,
+} from "@raft-stress/results";
 import { endless, type Scope, type Timeline, textOf } from "@raft-stress/timeline";
 import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
 import type { Investigation } from "../../../running/reduction.ts";
@@ -104,7 +110,7 @@ export class PageRecorder {
       ...(end === undefined ? [] : [leadOfEntry("check", timeline, end)]),
     ];
     // The reports of a data race and of a lock that is never released have their lines already.
-    const isExplained = run.failure!.kind === "race" || run.failure!.explanation !== undefined;
+    const isExplained = run.failure!.kind === "race" || !!findingOf(run.failure, "explanation");
     const isSliced = timeline.whyNoCode === undefined && !isExplained;
     // Where failing runs part from passing ones is nearer to the bug than the check.
     const branch = known.find(({ basis, event }) => basis === "correlation" && event !== undefined);
@@ -150,7 +156,7 @@ function outlineOf({ failure, events = 0 }: RunResult): Scope {
 
 /** Returns the endless waits that the report explains or lists, or else the test's own. */
 function lastWaitsOf({ waits = [] }: Timeline, failure: RunFailure): readonly ShownEvent[] {
-  const explained = failure.explanation?.steps ?? [];
+  const explained = findingOf(failure, "explanation")?.steps ?? [];
   const { sites = [] } = failure;
   const blocked = sites.filter(({ wait }) => wait !== undefined && !mayBeIdle(wait));
   const named = [explained, blocked].find(({ length }) => length > 0) ?? sites.slice(0, 1);

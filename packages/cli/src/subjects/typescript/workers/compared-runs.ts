@@ -9,7 +9,7 @@ import {
   withReplicaEvidence,
 } from "@raft-stress/checks/replicas";
 import { type IterationResult, type RunSettings, ServiceReader } from "@raft-stress/harness";
-import type { Failure, Job } from "@raft-stress/results";
+import { type Failure, findingOf, type Job } from "@raft-stress/results";
 import { replicaFacts } from "../../../results/replica-facts.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import { Instrumenter, serviceReaderName } from "../loading/instrument.ts";
@@ -88,6 +88,8 @@ export class ComparedRuns {
 function withFailures(result: IterationResult, { failures }: ReplicaComparison): IterationResult {
   const failure = withFieldFailures(result.failure, failures) as Failure;
   if (failure === result.failure || result.outcome === "nondeterministic") return result;
-  const log = result.log && [result.log, ...explanationLines(failure.explanation!), ""].join("\n");
+  const log =
+    result.log &&
+    [result.log, ...explanationLines(findingOf(failure, "explanation")!), ""].join("\n");
   return { ...result, outcome: "fail", failure, ...(log && { log }) };
 }

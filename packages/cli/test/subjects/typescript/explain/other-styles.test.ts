@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Failure } from "@raft-stress/results";
+import { type Failure, findingOf } from "@raft-stress/results";
 import { expect, it } from "vitest";
 import { bundle } from "../../../../testing/raft-thread.mjs";
 import { newDirectory } from "../../../support/command.ts";
@@ -104,7 +104,9 @@ it("the first sentences name faults in Rafts of other styles", { tags: "nightly"
     for (const job of jobsOf(test, [1, 2, 7, 3, 4, 5, 6]))
       failure ??= (await runAll(raft, [job], { record: true }))[0]!.failure;
     expect(failure, name).toBeDefined();
-    const { sentence, facts = [] } = failure?.explanation ?? { sentence: "not explained" };
+    const { sentence, facts = [] } = findingOf(failure, "explanation") ?? {
+      sentence: "not explained",
+    };
     const first = facts.slice(0, 3).map((fact) => `\n  - ${fact}`);
     blocks.push(`${name}: ${test}\n${failure?.cause}\n  ${sentence}${first.join("")}\n`);
   }

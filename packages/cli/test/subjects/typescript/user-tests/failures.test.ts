@@ -1,5 +1,7 @@
 // A user's test never passes by accident, and its own mistakes are not blamed on the Raft.
+
 import { join } from "node:path";
+import { findingOf } from "@raft-stress/results";
 import { beforeAll, describe, expect, it } from "vitest";
 import { project } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
@@ -392,7 +394,7 @@ describe("on other Rafts", { tags: "ci" }, () => {
     );
     expect(node!.failure!.reason).toMatch(/mistake.* add `node` to the hooks of adapter.raft\(\)/);
     // This one is the Raft's fault, and is explained.
-    expect(leader!.failure!.explanation!.sentence).toMatch(/has started n|no server/i);
+    expect(findingOf(leader!.failure, "explanation")!.sentence).toMatch(/has started n|no server/i);
   });
 
   it("finds a stale read", async () => {

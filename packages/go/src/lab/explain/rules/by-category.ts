@@ -1,6 +1,7 @@
 // For each category of failure, chooses the records that explain it.
 
 import type { ToldStory } from "@raft-stress/checks/operations";
+import { findingOf } from "@raft-stress/results";
 import { appliesOf } from "@raft-stress/timeline";
 import { type ExecutionRecord, isPanicOfTestedCode } from "../../../recorder/records.ts";
 import { ownFrames } from "../../../verdict/frames.ts";
@@ -58,7 +59,7 @@ function observedBy(category: FailureCategory, evidence: RunEvidence): Clues {
       const waits = missedHeartbeat(run, traced.shown?.map(({ record }) => record) ?? []);
       if (waits.shown) return mergeClues(waits, traced, pending);
       const stuck = stuckGoroutines(evidence, { hasPendingRequest: !!pending.told, isStall: true });
-      const isKnown = evidence.failure.explanation || pending.told;
+      const isKnown = findingOf(evidence.failure, "explanation") || pending.told;
       const stall = category.kind === "noProgress" && !isKnown && stallFromRecords(evidence);
       // An applier that waits for entries is a result of the stall, not its cause.
       if (stall && stuck.isIdle) return stall;
@@ -186,7 +187,7 @@ function commandClues(
 ): Clues {
   const { run, failure } = evidence;
   const server = labelOf(evidence, me);
-  if (failure.explanation || server === undefined) return traceClues(evidence);
+  if (findingOf(failure, "explanation") || server === undefined) return traceClues(evidence);
   const indexIn = kind === "wrongSnapshot" ? snapshotIndexOf : indexOf;
   const applied = run
     .ofServer(server)

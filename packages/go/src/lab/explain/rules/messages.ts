@@ -1,7 +1,7 @@
 // Explains a failure by the trace of Raft's messages, as the harness does for its own runs.
 
 import { explain } from "@raft-stress/checks/explain";
-import type { RunFailure, TimedVerdict } from "@raft-stress/results";
+import { type RunFailure, type TimedVerdict, withFindings } from "@raft-stress/results";
 import type { TraceEntry } from "@raft-stress/timeline";
 import { categorize } from "./categories.ts";
 import { fromInstance } from "./instance-identity.ts";
@@ -41,7 +41,8 @@ export function explainMessages(
   const classification = { ...(aspect && { aspect }), ...(symptom && { symptom }) } as const;
   const { event, atMs } = last;
   const explanation = explain({ event, atMs, ...failure, ...classification }, entries);
-  return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
+  if (explanation === undefined) return result;
+  return { ...result, failure: withFindings(failure, { kind: "explanation", ...explanation }) };
 }
 
 type Delivery = TraceEntry & { readonly detail: { readonly kind: "apply" } };
@@ -69,7 +70,7 @@ function deliveryAfterKill(
   const message = `${detail.isSnapshot ? "a snapshot up to " : ""}index ${detail.index}`;
   const steps = changes.map((entry) => stepOf(entry, server, entry.text));
   steps.push(stepOf(delivery, server, `the killed instance of S${server} delivered ${message}`));
-  const explanation = { sentence: failure.reason, facts: [], steps };
   // The diagnosis of the tester's race has already changed the identity.
-  return { ...(failure.knownBug ? failure : fromInstance("killed", failure)), explanation };
+  const named = failure.knownBug ? failure : fromInstance("killed", failure);
+  return withFindings(named, { kind: "explanation", sentence: failure.reason, facts: [], steps });
 }

@@ -1,5 +1,5 @@
 // Finds the records, and so the lines, of the events that the checks have chosen from the trace.
-import type { ShownEvent, Symptom } from "@raft-stress/results";
+import { explainingSteps, type ShownEvent, type Symptom } from "@raft-stress/results";
 import type { LayoutPart } from "@raft-stress/timeline";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import type { ServerLabel } from "../../../verdict/frames.ts";
@@ -49,9 +49,6 @@ export function labelOf(
   return member && me !== undefined ? { ...member, me, isKilled: false } : undefined;
 }
 
-const stepsOf = ({ failure }: RunEvidence): readonly ShownEvent[] =>
-  failure.explanation?.steps ?? failure.evidence ?? [];
-
 /**
  * Shows the steps that came from the trace, and the decision behind the last one. No condition
  * explains a value that `isUnsaved`.
@@ -59,7 +56,7 @@ const stepsOf = ({ failure }: RunEvidence): readonly ShownEvent[] =>
 export function traceClues(evidence: RunEvidence, isUnsaved = false): Clues {
   const { run, failure, layout } = evidence;
   const { symptom } = failure;
-  const all = stepsOf(evidence);
+  const all = explainingSteps(evidence.failure);
   // Of several similar steps, only the last is kept.
   const kindOf = ({ text }: ShownEvent) => (symptom ? text : text.replace(/^S\d+/, ""));
   const isLast = (step: ShownEvent) => all.findLast((it) => kindOf(it) === kindOf(step)) === step;
@@ -174,7 +171,9 @@ export function unsavedState(
  */
 export function loweredTerm(evidence: RunEvidence): Clues {
   const { run, layout } = evidence;
-  for (const me of new Set(stepsOf(evidence).flatMap(({ server }) => server ?? []))) {
+  for (const me of new Set(
+    explainingSteps(evidence.failure).flatMap(({ server }) => server ?? []),
+  )) {
     const last = run.ofServer(labelOf(evidence, me) ?? null).at(-1);
     // An entry of the log, or a reply that is kept, may have a field named Term too.
     const writes = (last?.server ? sinceBoot(run, last) : [])

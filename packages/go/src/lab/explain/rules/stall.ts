@@ -1,4 +1,5 @@
 // Finds where a cluster stalls, or sends too many requests.
+import { findingOf } from "@raft-stress/results";
 import { addTo } from "@raft-stress/system/groups";
 import type { ExecutionRecord } from "../../../recorder/records.ts";
 import { lineOf } from "../../../verdict/frames.ts";
@@ -24,7 +25,7 @@ import { labelOf } from "./raft.ts";
  */
 export function stalledField(evidence: RunEvidence): Clues {
   const { run, failure, layout } = evidence;
-  const { server, part, peer } = failure.explanation?.stalled ?? {};
+  const { server, part, peer } = findingOf(failure, "explanation")?.stalled ?? {};
   const last = run.ofServer(labelOf(evidence, server) ?? null).at(-1);
   if (part === undefined || !last?.server) return {};
   const writes = sinceBoot(run, last)
