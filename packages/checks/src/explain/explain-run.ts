@@ -43,15 +43,11 @@ export async function explainRun(
   if (found === undefined) return undefined;
   const lastEvent = progress && failure.event <= maxEvents ? failure.event : undefined;
   const history = new TraceHistory(entries);
-  const { explanation, awaits } = await withLines(found, history, record, lastEvent);
+  const { explanation, waiting } = await withLines(found, history, record, lastEvent);
   const lostAt = progress?.lostAt && explanation.steps[found.steps.indexOf(progress.lostAt)];
   const { stalled } = explanation;
-  const awaited = awaitBehind(awaits, {
-    calls: history.calls,
-    stalled,
-    lostAt,
-    endMs: failure.atMs,
-  });
+  const stall = { calls: history.calls, stalled, lostAt, silence: progress?.silence };
+  const awaited = waiting && awaitBehind(waiting, { ...stall, endMs: failure.atMs });
   const leads = [lostAt && leadAt("progress", lostAt), awaited?.lead].filter((it) => !!it);
   return {
     findings: [
@@ -80,13 +76,13 @@ async function withLines(
   record: RecordRun | undefined,
   lastEvent: number | undefined,
 ) {
-  if (record === undefined) return { explanation, awaits: [] };
+  if (record === undefined) return { explanation };
   try {
-    const { steps, awaits } = await withSourceLines(explanation.steps, history, record, lastEvent);
-    return { explanation: { ...explanation, steps }, awaits };
+    const { steps, waiting } = await withSourceLines(explanation.steps, history, record, lastEvent);
+    return { explanation: { ...explanation, steps }, waiting };
   } catch (error) {
     // The code may have syntax that only V8 can parse. The failure matters more than its lines.
     const note = `raft-stress could not find the source lines of these events: ${error}`;
-    return { explanation: { ...explanation, facts: [...explanation.facts, note] }, awaits: [] };
+    return { explanation: { ...explanation, facts: [...explanation.facts, note] } };
   }
 }

@@ -82,6 +82,7 @@ export interface LostProgress {
   readonly explanation: Explanation;
   /** The step at which progress was lost, if there is one. */
   readonly lostAt: ShownEvent | undefined;
+  readonly silence?: Diagnosis["silence"];
 }
 
 /**
@@ -103,7 +104,7 @@ export function explainLostProgress(
   const { explanation, lostAt } = worded;
   const lines = linesLoggedAt(entries.filter(isLogLine), lostAt, nextTermEvent(history, lostAt));
   const steps = [...explanation.steps, ...lines].toSorted((a, b) => a.event - b.event);
-  return { explanation: { ...explanation, steps }, lostAt };
+  return { ...worded, explanation: { ...explanation, steps } };
 }
 
 /** Explains by the messages of real servers why a follower stays behind its leader. */
@@ -129,7 +130,7 @@ function wordStall(
   history: TraceHistory,
   decisions: readonly EventFinding[],
 ): LostProgress | undefined {
-  const { headline, facts = [], steps = [], lostAt, stalled, leader } = found;
+  const { headline, facts = [], steps = [], lostAt, stalled, silence, leader } = found;
   const wording = new Wording(history, leader);
   const [sentence, ...others] = [headline, ...facts].flatMap((it) => wording.sentence(it) ?? []);
   if (sentence === undefined) return undefined;
@@ -142,6 +143,7 @@ function wordStall(
   return {
     explanation: { sentence, facts: others, steps: shown, ...(stalled && { stalled }) },
     lostAt: shown.find(({ event }) => event === lostAt?.entry.event),
+    silence,
   };
 }
 

@@ -9,7 +9,7 @@ import {
 } from "@raft-stress/timeline";
 import { EventLines, type SourceLine } from "./event-lines.ts";
 import type { TraceHistory } from "./history.ts";
-import type { OpenAwait } from "./open-awaits.ts";
+import type { OpenAwait, Waiting } from "./open-awaits.ts";
 import { isPacket, type PacketEntry } from "./packets.ts";
 
 interface Recording {
@@ -57,11 +57,11 @@ export async function withSourceLines(
   history: TraceHistory,
   record: RecordRun,
   lastEvent?: number,
-): Promise<{ steps: readonly ShownEvent[]; awaits: readonly OpenAwait[] }> {
+): Promise<{ steps: readonly ShownEvent[]; waiting?: Waiting }> {
   const acts = steps.flatMap(({ action, event }) => (action === undefined ? [] : event));
   const events = lastEvent === undefined ? acts : [...acts, lastEvent];
-  if (events.length === 0) return { steps, awaits: [] };
-  const samples = firstMessages(history, Math.max(...acts)).map(({ event }) => event);
+  if (events.length === 0) return { steps };
+  const samples = firstMessages(history, Math.max(...events)).map(({ event }) => event);
   const recording = await record({ windows: windowsAround([...events, ...samples], 0, 0) });
   const { timeline, lines, awaits = [] } = recording;
   const transport = transportOf(timeline);
@@ -78,5 +78,8 @@ export async function withSourceLines(
     const isOther = caller !== undefined && caller !== line;
     return { ...step, place: line.place, ...(isOther && { caller: caller.place }) };
   });
-  return { steps: located, awaits: lastEvent === undefined ? [] : awaits };
+  if (lastEvent === undefined) return { steps: located };
+  const appends = timeline.entries.filter((entry) => sentKind(entry) === "request AppendEntries");
+  const sendingPlaces = appends.flatMap((entry) => placesOf(timeline, entry));
+  return { steps: located, waiting: { awaits, sendingPlaces } };
 }

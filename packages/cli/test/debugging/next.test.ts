@@ -70,6 +70,19 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     expect(answer).toContain("await previous;");
   });
 
+  it("shows the line at which a leader's sender waits for a lock that it has leaked", async () => {
+    const send = "if (this.isDue(peer)) void this.replicateTo(peer);";
+    const locked = `await this.lock;
+        let release = () => {};
+        this.lock = new Promise((resolve) => { release = resolve; });
+        ${send}
+        if (this.commitIndex < 1) release();`;
+    const cwd = copyOf("examples/lab-style", "raft.ts", send, locked);
+    expect(await failure(`TestBasicAgree2B ${withSourceLines}`, cwd)).toMatch(
+      /waits: .* await this\.lock;\n +\(a sender of S\d /,
+    );
+  });
+
   it("names the wait of an applier only if a commit has not woken it", async () => {
     const wakeUp = "this.commitIndex = index;\n    this.commitIndexChanged.notifyAll();";
     const asleep = copyOf("examples/lab-style", "raft.ts", wakeUp, "this.commitIndex = index;");

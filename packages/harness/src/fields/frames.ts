@@ -1,6 +1,8 @@
 // Records the steps of the user's TypeScript. Each of their functions creates a `Frame` and reports
 // to it; cli/src/subjects/typescript/loading/step-hooks.ts has inserted those calls.
+
 import { types } from "node:util";
+import type { OpenAwait } from "@raft-stress/checks/explain";
 import {
   type CodeStep,
   type Content,
@@ -38,7 +40,7 @@ export interface StepSink {
   readonly isInspecting: boolean;
   addStep(step: CodeStep): void;
   addBranch(topic: "COND" | "LINE", content: Content, places: () => readonly string[]): void;
-  addAwait(promise: unknown, places: () => readonly string[]): void;
+  addAwait(promise: unknown, calls: () => Pick<OpenAwait, "places" | "functions">): void;
   /** Returns the path of a field, if it belongs to the running server. */
   pathOf(owner: unknown, key: unknown): Path | undefined;
   read(source: unknown): Value;
@@ -243,7 +245,10 @@ class Frame {
 
   suspends<T>(awaited?: T): T | undefined {
     if (this.#stack.ownPromises.has(awaited as object))
-      this.#stack.sink.addAwait(awaited, () => this.#places(this.#line));
+      this.#stack.sink.addAwait(awaited, () => ({
+        places: this.#places(this.#line),
+        functions: this.#functions(),
+      }));
     if (this.#stack.current === this) this.#stack.current = this.#below;
     this.#isSuspended = true;
     // A limit on repeats holds for one event.
@@ -346,5 +351,9 @@ class Frame {
     for (let it = this.#below; it && places.length < 8; it = it.#below)
       places.push(`${it.#function.file}:${it.#line}`);
     return places;
+  }
+
+  #functions(): readonly SourceFunction[] {
+    return [this.#function, ...(this.#below ? this.#below.#functions() : [])];
   }
 }

@@ -284,11 +284,11 @@ export class TimelineRecorder implements StepSink {
     this.#add(entry, () => this.#builder.stackOf(isForExplanation ? this.#places() : places()));
   }
 
-  addAwait(promise: unknown, places: () => readonly string[]): void {
+  addAwait(promise: unknown, calls: () => Pick<OpenAwait, "places" | "functions">): void {
     const host = this.#setup.isForExplanation ? this.#current()?.host : undefined;
     if (host === undefined) return;
     const { event, atMs, server } = this.#originOf(host);
-    this.#awaits.push({ promise, host, begun: { event, atMs, server, places: places() } });
+    this.#awaits.push({ promise, host, begun: { event, atMs, server, ...calls() } });
   }
 
   /** Only `inspect` reads the state of a promise without adding a callback, which would run. */

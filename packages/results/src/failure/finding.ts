@@ -59,7 +59,7 @@ export function violationSteps(failure: HasFindings): readonly Evidence[] {
   return findingOf(failure, "violation")?.steps ?? [];
 }
 
-/** Returns the events of the explanation, which include those of a violation, or else only these. */
+/** Returns the events of the explanation, which include those of a violation, or else these. */
 export function explainingSteps(failure: HasFindings | undefined): readonly ShownEvent[] {
   return (findingOf(failure, "explanation") ?? findingOf(failure, "violation"))?.steps ?? [];
 }

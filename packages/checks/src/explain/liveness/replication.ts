@@ -160,6 +160,7 @@ const bySilence: Rule = (exchange) => {
     headline: sent(exchange, "AppendEntries", last?.atMs),
     facts: [stateOf(exchange.leader, "end", "voters")],
     steps: eventsAt([last]),
+    silence: { leader: exchange.leader, sinceEvent: contact.entry.event },
     lostAt: skippingRequest(exchange.leader, exchange.follower, silence) ?? contact,
   };
 };

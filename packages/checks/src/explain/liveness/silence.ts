@@ -42,6 +42,7 @@ export function explainSilence(
   return {
     headline: join({ kind: "silence", server, term, peer, interval }, "while", noReply),
     steps: [...eventsAt([awaited?.sent]), contact, ...eventsAt([refusal], "reply")],
+    silence: { leader: server, sinceEvent: contact.entry.event },
     lostAt: skippingRequest(server, peer, interval) ?? lastAct,
   };
 }

@@ -30,6 +30,8 @@ export interface Diagnosis extends Omit<Analysis, "suspects"> {
   /** If `steps` are the first round of an exchange that repeats, the last round. */
   readonly lastRound?: readonly EventFinding[];
   readonly stalled?: Stalled;
+  /** A leader that has sent a follower no AppendEntries since an event. */
+  readonly silence?: { readonly leader: number; readonly sinceEvent: number } | undefined;
   /**
    * The event in which a server first failed to do what the cluster needed, or else the last one
    * before it fell idle. Its code and its log lines are shown.
