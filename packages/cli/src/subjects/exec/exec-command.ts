@@ -84,7 +84,9 @@ async function forRunners(given: string, directory: string, opened: OpenRequest)
       request.namesTests ||
       (started.has(runner) && !runner.withTestNames && !/\{junit/.test(given)),
   );
-  const all = await Promise.all(asked.map(({ namingVariables }) => namingVariables?.(directory)));
+  const all = await Promise.all(
+    asked.map(({ namingVariables }) => namingVariables?.(directory, given)),
+  );
   const advice = [...started].flatMap(({ advice }) => advice ?? []);
   return {
     command,

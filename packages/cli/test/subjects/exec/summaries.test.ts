@@ -8,6 +8,7 @@ import { Project } from "../../../src/results/fingerprint/project.ts";
 import { skippedTests } from "../../../src/results/qualifications/tests.ts";
 import { count, emptyTally } from "../../../src/results/tally.ts";
 import { withRunners } from "../../../src/subjects/exec/invocation.ts";
+import { pytest } from "../../../src/subjects/exec/runners/pytest.ts";
 import { start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
@@ -63,6 +64,12 @@ it("finds the compiler's error among the events of go test -json", () => {
   ].map((event) => `${JSON.stringify(event)}\n`);
   const run = { exitCode: 1, timedOut: false, output: output.join(""), command: "go test -json" };
   expect(judgeEnded(run, sources).failure!.reason).toContain("undefined: b");
+});
+
+it("gives pytest no setting of a plugin that the command has turned off", async () => {
+  const variables = (command: string) => pytest.namingVariables!(".", command);
+  expect(await variables("pytest")).toHaveProperty("PYTEST_ADDOPTS");
+  expect(await variables("pytest -p no:terminal")).toEqual({});
 });
 
 it("counts the failed subtests of pytest in the row of their test", () => {

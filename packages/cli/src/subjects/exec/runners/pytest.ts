@@ -46,18 +46,25 @@ const unfinishedLine = /^(?:[.sxXFERu,]+|\S+\.py::.+ )$/;
 /** pytest prints no summary with -qq, or if it cannot begin its session. */
 const failureWithoutSummary = /^=+ (?:FAILURES|ERRORS) =+$|^ImportError while loading conftest '/m;
 
+/** For a path or a test that does not exist, the summary only says that no tests ran. */
+const unknownTest = /^ERROR: (?:file or directory not found: |not found: .*\.py::)/m;
+
 export const pytest: Runner = {
   command: /^py\.?test\b/,
   // Unlike -v, this setting does not change assertion messages. It has no effect before pytest 8.1.
-  namingVariables: async () => ({
-    PYTEST_ADDOPTS: `-o verbosity_test_cases=1 ${process.env.PYTEST_ADDOPTS ?? ""}`.trim(),
-  }),
+  // It belongs to the plugin `terminal`, and is an error without that.
+  async namingVariables(_, command) {
+    const own = process.env.PYTEST_ADDOPTS ?? "";
+    if (`${command} ${own}`.includes("no:terminal")) return {};
+    return { PYTEST_ADDOPTS: `-o verbosity_test_cases=1 ${own}`.trim() };
+  },
   readSummary(output, source) {
     const lastLine = output.slice(output.lastIndexOf("\n") + 1);
     if (source.isAlone && unfinishedLine.test(lastLine)) return [{ unfinished: 1 }];
     const hasOnlyCollected = source.isAlone && /^\d+ tests? collected in /m.test(output);
     if (hasOnlyCollected) return [{}];
     const counted = pytestSessions(output, source);
+    if (unknownTest.test(output)) return [...counted, { failed: 1 }];
     return counted.length === 0 && failureWithoutSummary.test(output) ? [{ failed: 1 }] : counted;
   },
   readTests: readPytest,

@@ -19,7 +19,7 @@ export interface Runner {
   /** Changes a command that starts it, so that it also names its passing tests. */
   withTestNames?(command: string, directory: string): string;
   /** Returns variables with that effect, which also reach it behind a script. */
-  namingVariables?(directory: string): Promise<Variables>;
+  namingVariables?(directory: string, command: string): Promise<Variables>;
   /** Changes a command that starts it, for --race. */
   withRaceDetector?(command: string): string;
   /** A note for those who start it. */
