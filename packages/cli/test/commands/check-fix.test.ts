@@ -308,23 +308,27 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
   });
 });
 
-it.runIf(has("linux", "go"))("a Go test behind a script must be seen passing", async () => {
-  const source = (first: string) =>
-    `package m\nimport "testing"\nfunc TestOther(t *testing.T) {}\n` +
-    `func TestEntry(t *testing.T) { ${first}; t.Fatal("lost") }\n`;
-  const cwd = project({
-    "go.mod": "module m\n",
-    "m_test.go": source(""),
-    "t.sh": "go test -vet=off",
-  });
-  withoutLoad(cwd, await execute(["--exec", "sh t.sh", "-n", "4", "--no-report"], { cwd }));
-  const verdictWith = async (first: string) => {
-    writeFileSync(join(cwd, "m_test.go"), source(first));
-    return (await execute(["replay"], { cwd })).stdout;
-  };
-  expect(await verdictWith("t.Skip()")).toContain("skipped m::TestEntry");
-  expect(await verdictWith("return")).toContain("Gone: ");
-});
+it.runIf(has("linux", "go"))(
+  "a Go test behind a script must be seen passing",
+  { tags: "nightly" },
+  async () => {
+    const source = (first: string) =>
+      `package m\nimport "testing"\nfunc TestOther(t *testing.T) {}\n` +
+      `func TestEntry(t *testing.T) { ${first}; t.Fatal("lost") }\n`;
+    const cwd = project({
+      "go.mod": "module m\n",
+      "m_test.go": source(""),
+      "t.sh": "go test -vet=off",
+    });
+    withoutLoad(cwd, await execute(["--exec", "sh t.sh", "-n", "4", "--no-report"], { cwd }));
+    const verdictWith = async (first: string) => {
+      writeFileSync(join(cwd, "m_test.go"), source(first));
+      return (await execute(["replay"], { cwd })).stdout;
+    };
+    expect(await verdictWith("t.Skip()")).toContain("skipped m::TestEntry");
+    expect(await verdictWith("return")).toContain("Gone: ");
+  },
+);
 
 it("says what to give if there are no results", async () => {
   const { stderr, exitCode } = await execute(["replay"]);

@@ -41,7 +41,9 @@ describe("logs of a TypeScript Raft", () => {
   const fix = (cwd: string) =>
     edit(join(cwd, raft), "&& reply.voteGranted", "$& && args.term === this.currentTerm");
 
-  it("replay as the same run with new output, and as a different one after the fix", async () => {
+  it("replay as the same run with new output, and as a different one after the fix", {
+    tags: "nightly",
+  }, async () => {
     const cwd = secondCheckout();
     expect((await start(["replay", log], { cwd })).stdout).toContain(
       "The same run as in the log: ",

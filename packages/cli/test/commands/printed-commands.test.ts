@@ -117,7 +117,7 @@ describe.runIf(has("coreutils", "symlinks"))("the printed commands work", () => 
   });
 
   describe.runIf(has("linux", "go"))("for Go", () => {
-    it("in real time, after merge", async () => {
+    it("in real time, after merge", { tags: "nightly" }, async () => {
       const cwd = project({
         "go.mod": "module example.org/p\ngo 1.23\n",
         "p/p_test.go": 'package p\nimport "testing"\nfunc TestP(t *testing.T) { t.Fatal("lost") }',

@@ -37,7 +37,9 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     writeFileSync(join(cwd, "raft", "count_test.go"), counter);
   });
 
-  it("executes a violating seed 5 times, once for its state and once for the page", async () => {
+  it("executes a violating seed 5 times, once for its state and once for the page", {
+    tags: "nightly",
+  }, async () => {
     const block = await blockOf(["--explain-budget=0", "--stats"]);
     const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(block)!;
     const EXECUTIONS = join(cwd, "executions");

@@ -130,7 +130,7 @@ describe("a TypeScript run", { tags: "ci" }, () => {
     expect(readFileSync(file, "utf8")).toContain('"server":"S0"');
   });
 
-  it("shows a new print, but refuses to answer from another run", async () => {
+  it("shows a new print, but refuses to answer from another run", { tags: "nightly" }, async () => {
     change(join(cwd, "probe.mjs"), "let rounds = 0;", 'let rounds = 0; console.log("added");');
     const { stdout, stderr } = await asked.ask("--grep", "added", "--topics", "LOGS");
     expect(stdout).toMatch(/#\d+ +S2 INFO added {2}at probe.mjs:30/);

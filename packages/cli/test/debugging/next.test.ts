@@ -65,7 +65,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     },`;
     const handler = "AppendEntries: (args: AppendEntriesArgs) => this.appendEntries(args),";
     const cwd = copyOf("examples/lab-style", "raft.ts", handler, locked);
-    const { report, answer } = await next(`TestBackup2B ${withSourceLines}`, cwd);
+    const { report, answer } = await next(`TestRejoin2B ${withSourceLines}`, cwd);
     expect(report).toMatch(/waits: .* await previous;\n +\(a handler of S\d .*; one of \d+/);
     expect(answer).toContain("await previous;");
   });

@@ -98,6 +98,7 @@ describe("--resume", () => {
 
   it.runIf(has("go", "git"))(
     "notices each input of a Go test, but not the files that it writes",
+    { tags: "nightly" },
     async () => {
       const cwd = project({
         "a/go.mod": "module a\ngo 1.19\nrequire b v0.0.0\nreplace b => ../b\n",

@@ -230,7 +230,9 @@ describe("a loop with failures", () => {
     expect(stderr).toMatch(/\n0 passed, \d+ failed$/);
   });
 
-  it("still writes its page if Ctrl-C has also ended the reader of its output", async () => {
+  it("still writes its page if Ctrl-C has also ended the reader of its output", {
+    tags: "nightly",
+  }, async () => {
     const cwd = newDirectory();
     const child = start([...buggy, "-l", "--json", "-", "--report", "-o", "logs"], { cwd });
     await printed(child, /Cause:/);

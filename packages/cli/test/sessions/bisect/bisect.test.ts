@@ -203,19 +203,23 @@ describe.runIf(has("git"))("bisect", () => {
     );
   });
 
-  it.runIf(has("go"))("takes a skipped test for neither good nor bad", async () => {
-    const cwd = scripts([]);
-    writeFileSync(join(cwd, "go.mod"), "module small\n\ngo 1.19\n");
-    for (const [i, call] of ["Log", "Skip", "Fatal"].entries()) {
-      const tests = `func TestA(t *testing.T) { t.Skip() }
+  it.runIf(has("go"))(
+    "takes a skipped test for neither good nor bad",
+    { tags: "nightly" },
+    async () => {
+      const cwd = scripts([]);
+      writeFileSync(join(cwd, "go.mod"), "module small\n\ngo 1.19\n");
+      for (const [i, call] of ["Log", "Skip", "Fatal"].entries()) {
+        const tests = `func TestA(t *testing.T) { t.Skip() }
         func TestB(t *testing.T) { t.${call}() }`;
-      commit(cwd, `c${i + 1}`, "a_test.go", `package small\nimport "testing"\n${tests}\n`);
-    }
-    const args = ["bisect", "HEAD~2", "HEAD", "--go", "."];
-    const { stdout, exitCode } = await start(args, { cwd });
-    expect(stdout).toMatch(/^HEAD: TestB fails in 20 of 20 runs/);
-    expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
-    expect(stdout.split("is one of:")[1]?.match(/ c\d$/gm)?.toSorted()).toEqual([" c2", " c3"]);
-    expect(exitCode).toBe(5);
-  });
+        commit(cwd, `c${i + 1}`, "a_test.go", `package small\nimport "testing"\n${tests}\n`);
+      }
+      const args = ["bisect", "HEAD~2", "HEAD", "--go", "."];
+      const { stdout, exitCode } = await start(args, { cwd });
+      expect(stdout).toMatch(/^HEAD: TestB fails in 20 of 20 runs/);
+      expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
+      expect(stdout.split("is one of:")[1]?.match(/ c\d$/gm)?.toSorted()).toEqual([" c2", " c3"]);
+      expect(exitCode).toBe(5);
+    },
+  );
 });

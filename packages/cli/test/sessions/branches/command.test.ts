@@ -140,7 +140,9 @@ describe.runIf(has("go")).each(enginesOfTier)("a Go test on the %s engine", (eng
   });
 });
 
-it("a TypeScript Raft gets the branch that leads to a later exception", async () => {
+it("a TypeScript Raft gets the branch that leads to a later exception", {
+  tags: "nightly",
+}, async () => {
   const cwd = project({
     "raft.ts": `import { makeRaft as make } from "raft-stress/raft";
       export function makeRaft(env) {

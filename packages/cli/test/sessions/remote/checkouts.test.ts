@@ -246,14 +246,16 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     expect(served.exitCode).toBe(1);
   }, 120_000);
 
-  it("skip a run that ends its worker each time, and do not pass", async () => {
+  it("skip a run that ends its worker each time, and do not pass", {
+    tags: "nightly",
+  }, async () => {
     const subject = ["--shell", "--exec", "[ {iter} != 1 ] || { sleep 1; kill -9 $PPID; }"];
     worker([...subject, "-p", "2"]);
     const { stdout, stderr, exitCode } = await serve([...subject, "-n", "2"]);
     expect(stderr).toMatch(/run 1 of \S+ \(seed \w+\) is skipped: its worker was lost 4 times/);
     expect(stdout).toContain("1 passed, 0 failed");
     expect(exitCode).toBe(74);
-  }, 120_000);
+  });
 
   it("say if a file changes meanwhile, or a variable with a prefix differs", async () => {
     const cwd = project({ "edits.sh": 'echo "# DB_" >> edits.sh; printenv "DB_""HOST" || true' });
@@ -326,7 +328,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     expect(readFileSync(join(cwd, "before"), "utf8")).toBe("\n");
   });
 
-  it("are not waited for after the end of --for", async () => {
+  it("are not waited for after the end of --for", { tags: "nightly" }, async () => {
     const { stdout, exitCode } = await serve(["--exec", "sh -c :", "--for", "1s"]);
     expect(stdout).toContain("No finished run when the command ended");
     expect(stdout).toContain("serve had no worker when --for ended");

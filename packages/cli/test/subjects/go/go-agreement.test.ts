@@ -106,18 +106,31 @@ describe.runIf(has("linux", "go"))("programs with files, sockets and processes",
     expect((await execute(args)).stdout).toContain("1 passed, 0 failed");
   });
 
-  it.each(enginesOfTier)("are preempted at file operations on the engine %s", async (engine) => {
-    const args = [...alone, "TestSimulatedFile*", "--engine", engine, "--seed", "1", "--json", "-"];
-    const failed = async (...more: string[]) => {
-      const runs = runLines((await execute([...args, ...more])).stdout);
-      return [...new Set(runs.flatMap(({ reason }) => reason ?? []))].toSorted();
-    };
-    const reasons = ["files_test.go:16: half-written", "files_test.go:28: created twice"];
-    expect(await failed("-n", "100", "--check-determinism")).toEqual(reasons);
-    expect(await failed("-n", "1", "--schedules", "in-turn")).toEqual([]);
-    const slow = "after:files_test.go:19=0,files_test.go:27=0";
-    expect(await failed("-n", "1", "--slow-lines", slow)).toEqual(reasons);
-  });
+  it.each(enginesOfTier)(
+    "are preempted at file operations on the engine %s",
+    { tags: "nightly" },
+    async (engine) => {
+      const args = [
+        ...alone,
+        "TestSimulatedFile*",
+        "--engine",
+        engine,
+        "--seed",
+        "1",
+        "--json",
+        "-",
+      ];
+      const failed = async (...more: string[]) => {
+        const runs = runLines((await execute([...args, ...more])).stdout);
+        return [...new Set(runs.flatMap(({ reason }) => reason ?? []))].toSorted();
+      };
+      const reasons = ["files_test.go:16: half-written", "files_test.go:28: created twice"];
+      expect(await failed("-n", "100", "--check-determinism")).toEqual(reasons);
+      expect(await failed("-n", "1", "--schedules", "in-turn")).toEqual([]);
+      const slow = "after:files_test.go:19=0,files_test.go:27=0";
+      expect(await failed("-n", "1", "--slow-lines", slow)).toEqual(reasons);
+    },
+  );
 
   it("have timers below a millisecond on WebAssembly", async () => {
     const args = [...alone, "TestSimulatedTimers", "--engine", "wasm", "--schedules", "plain"];

@@ -131,7 +131,7 @@ describe.runIf(has("go"))("the engines of --go", () => {
     expect(faulty.map(({ property }) => property)).toContain("One Vote per Term");
   });
 
-  it("does not take another run for a fix", async () => {
+  it("does not take another run for a fix", { tags: "nightly" }, async () => {
     const cwd = newDirectory();
     const args = ["--go", outcomes, "--engine", "wasm", "TestSleepsAnHour", "-n", "1", "-a"];
     const { stdout } = await start([...args, "--json", "-"], { cwd });

@@ -65,7 +65,9 @@ describe.runIf(has("go"))("real servers", () => {
     expect(exitCode).toBe(1);
   });
 
-  it("fail for a trial run alone, which can be replayed, resumed and accepted", async () => {
+  it("fail for a trial run alone, which can be replayed, resumed and accepted", {
+    tags: "nightly",
+  }, async () => {
     const [logs, accepted] = [newDirectory(), join(newDirectory(), "accepted.json")];
     const env = { FAULT: "first-seed-panics" };
     const first = await run("wait:1", env, "-o", logs);

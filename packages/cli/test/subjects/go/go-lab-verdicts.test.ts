@@ -71,7 +71,9 @@ describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
   const run = (BUG: string, args: readonly string[], cwd = newDirectory()) =>
     execute(["--go", lab, ...args, "--seed", "1", "-p", "1"], { env: { BUG }, cwd });
 
-  it("skips the tests of part X that have seen none of their snapshots", async () => {
+  it("skips the tests of part X that have seen none of their snapshots", {
+    tags: "nightly",
+  }, async () => {
     const tests = ["TestSnapshotCrashes2X", "TestSnapshotTransfers2X", "TestCrashesAtSaves2X"];
     const args = [...tests, "-n", "3"];
     expect((await run("", [...args, "--strict"])).exitCode).toBe(0);
@@ -105,6 +107,7 @@ describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
 
   it.runIf(has("cc", "linux"))(
     "has its own data race reported beside its tester's race",
+    { tags: "nightly" },
     async () => {
       const args = ["TestBounceWithRace2C", "-r", "-n", "6", "--no-report"];
       const { stdout, exitCode } = await run("", args);

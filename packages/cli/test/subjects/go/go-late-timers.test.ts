@@ -75,7 +75,9 @@ describe.runIf(has("go")).each(enginesOfTier)("a late timer on %s", (engine) => 
     expect(await outcomes("TestWithoutMargin", ...none)).toContain("fail");
   });
 
-  it("counts towards the delay that a cause needs, which orders the causes", async () => {
+  it("counts towards the delay that a cause needs, which orders the causes", {
+    tags: "nightly",
+  }, async () => {
     const tests = ["TestMarginOf15ms", "TestWithoutMargin"];
     const { stdout } = await run(...tests, "-n", "20", "--explain-budget", "1h", "--json", "-");
     const { causes } = JSON.parse(stdout.trim().split("\n").at(-1)!);

@@ -95,7 +95,9 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     expect(replayed.stdout).toContain("Durable Quorum is violated");
   });
 
-  it("gets no false alarm when a power loss undoes a transaction of bbolt", async () => {
+  it("gets no false alarm when a power loss undoes a transaction of bbolt", {
+    tags: "nightly",
+  }, async () => {
     const directory = copyToEdit(example);
     storeLogInBolt(directory);
     const steps =
@@ -129,14 +131,16 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
       expect(text).toContain("Log Truncation is violated");
     });
 
-    it("gets no false alarm when it drops the first entry", async () => {
+    it("gets no false alarm when it drops the first entry", { tags: "nightly" }, async () => {
       const { text } = await runWithCut("c.log[1:]");
       expect(text).toContain("a log was cut, and it is uncertain");
       expect(text).not.toContain("Log Truncation is violated");
     });
   });
 
-  it("loses the checks of quorums in a plan that changes the membership", async () => {
+  it("loses the checks of quorums in a plan that changes the membership", {
+    tags: "nightly",
+  }, async () => {
     const { text, exitCode } = await run(
       styleOf("atomics"),
       plan("add wait:2000 remove:L wait:2000"),

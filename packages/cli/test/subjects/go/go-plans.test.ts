@@ -103,7 +103,9 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
 });
 
 describe.runIf(has("go"))("other labs", () => {
-  it("are not accused of what their own tester accepts, also as WebAssembly", async () => {
+  it("are not accused of what their own tester accepts, also as WebAssembly", {
+    tags: "nightly",
+  }, async () => {
     const lab = exampleWith([
       // As in the course, the reply goes to a channel in the request.
       ["labrpc/labrpc.go", "args   []byte\n", "args   []byte\n\treplies chan []byte\n"],
@@ -202,7 +204,7 @@ describe.runIf(has("go"))("other labs", () => {
     expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(17).fill("pass"));
   });
 
-  it("keep their own tests if part X does not compile for them", async () => {
+  it("keep their own tests if part X does not compile for them", { tags: "nightly" }, async () => {
     const lab = exampleWith([["raft/persister.go", "Copy()", "Copy(why string)"]]);
     const tester = join(lab, "cluster_test.go");
     writeFileSync(tester, readFileSync(tester, "utf8").replaceAll(".Copy()", '.Copy("")'));

@@ -143,13 +143,17 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(skipped.cause).toBe("two states differ at one position");
   });
 
-  it("fails a learner that only its promotion would let catch up", async () => {
+  it("fails a learner that only its promotion would let catch up", {
+    tags: "nightly",
+  }, async () => {
     const { text } = await run(folder, "addLearner wait:500", "stuck-learner");
     expect(text).toMatch(/a server stays behind after the faults.* S3 /);
     expect((await run(folder, "addLearner wait:500")).cause).toBeUndefined();
   });
 
-  it("finds the leader through the hooks if the test file has no Leads", async () => {
+  it("finds the leader through the hooks if the test file has no Leads", {
+    tags: "nightly",
+  }, async () => {
     change(join(folder, "cluster_test.go"), ") Leads(", ") leads(");
     change(join(folder, "cluster_test.go"), ") Transfer(", ") transfer(");
     const logs = newDirectory();
@@ -170,7 +174,9 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     await execa("go", ["mod", "vendor"], { cwd: folder });
   });
 
-  it("passes a joint change and restarts, and names the checks that are off", async () => {
+  it("passes a joint change and restarts, and names the checks that are off", {
+    tags: "nightly",
+  }, async () => {
     const logs = newDirectory();
     const { text } = await run(folder, "add wait:1000 kill:all", "", "--archive", "-o", logs);
     const question = ["logs", join(logs, "TestClusterWeather_0.log"), "--operation", "Put"];
@@ -216,7 +222,9 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     expect(text).not.toContain("/proc/self");
   });
 
-  it("goes on without invariants if the hooks do not fit, and says why", async () => {
+  it("goes on without invariants if the hooks do not fit, and says why", {
+    tags: "nightly",
+  }, async () => {
     change(
       join(folder, "vendor/go.etcd.io/raft/v3/rawnode.go"),
       "newRaft(config)",

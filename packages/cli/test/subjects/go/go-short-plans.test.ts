@@ -114,7 +114,7 @@ describe.runIf(has("go"))("part X", () => {
       expect((await run(`servers:3 ${"wait:20000 ".repeat(10)}`)).exitCode).toBe(0);
     });
 
-    it("sends a command of the largest size", async () => {
+    it("sends a command of the largest size", { tags: "nightly" }, async () => {
       // The faulty leader sends the log again, and the failure tells how large that is.
       const plan = "servers:3 elect:all submitLarge:1:1048576 economy";
       expect((await run(plan, "nextIndex-starts-at-1")).stdout).toMatch(/log of 1048576\s+bytes/);

@@ -105,7 +105,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(state.atMs).toBe(all.find(({ event }) => event === printed.event).atMs);
   });
 
-  it("names the issue of a known bug, and still fails", async () => {
+  it("names the issue of a known bug, and still fails", { tags: "nightly" }, async () => {
     const plan = "cluster:3 isolate:L write:L:64 successor write:FG:15 wait:178 do:snapshot:all";
     const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
     const { stdout, exitCode } = await execute([...example, ...args, "-o", newDirectory()]);

@@ -109,7 +109,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
     expect(replayed.stdout).toMatch(/\n0 passed, 1 failed$/);
   });
 
-  it.runIf(has("linux"))("passes what passes on a real machine", async () => {
+  it.runIf(has("linux"))("passes what passes on a real machine", { tags: "nightly" }, async () => {
     const args = ["--go", join(outcomes, "../machine"), "-p", "4", "--json", "-"];
     const options = { env: { MACHINE_MODE: "given", MACHINE_SIZE: "small" } };
     const real = await start([...args, "-n", "1", "--clock", "real"], options);

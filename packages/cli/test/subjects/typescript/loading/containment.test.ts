@@ -219,7 +219,9 @@ export function makeRaft(env) {
   });
 
   // Its repetition must not be sent to the process that is ending because of it.
-  it("exceeds the memory in a native call, so that its thread cannot be stopped", async () => {
+  it("exceeds the memory in a native call, so that its thread cannot be stopped", {
+    tags: "nightly",
+  }, async () => {
     const code = `(process as any).getBuiltinModule('crypto')
       .scryptSync('a', 'b', 8, { N: 2 ** 21, p: 1e4, maxmem: 2 ** 32 });`;
     const { reason } = await failureOfCommand(withCode(code), "10m");
