@@ -6,6 +6,7 @@ import {
   findingOf,
   type HasFindings,
   type Lead,
+  type RunFailure,
   type ShownEvent,
   type StateEvidence,
   type Story,
@@ -21,6 +22,9 @@ export function byKind<Failure extends HasFindings>(failure: Failure) {
     leads: findingOf(failure, "leads")?.leads,
   };
 }
+
+/** A failure in a line of `--json`, which has a field for each kind of finding. */
+export type PublicFailure = Omit<ReturnType<typeof byKind<RunFailure>>, "findings" | "leads">;
 
 /** Returns the part of a failure that has these findings. */
 export function having(found: {

@@ -1,9 +1,11 @@
 // Tests what `logs` says about the failures of a Go lab, and that it agrees with their reports.
-import { findingOf, type RunFailure, type ShownEvent, withStorySteps } from "@raft-stress/results";
+import type { ShownEvent } from "@raft-stress/results";
+import { withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { enginesOfTier, repetition } from "../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
+import type { PublicFailure } from "../../../results/test/findings.ts";
 import { newDirectory, runLines } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 
@@ -19,7 +21,7 @@ async function fail(BUG: string, command: string) {
     const lines = answer.stdout.trim().split("\n");
     return lines.map((line) => JSON.parse(line));
   };
-  return { failure: run as unknown as RunFailure, ask };
+  return { failure: run as unknown as PublicFailure, ask };
 }
 
 const failures = repetition({
@@ -45,8 +47,8 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
     it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
       const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
       const steps = withStorySteps(
-        findingOf(failure, "explanation")?.steps ?? findingOf(failure, "violation")?.steps ?? [],
-        findingOf(failure, "story"),
+        failure.explanation?.steps ?? failure.evidence ?? [],
+        failure.story,
       );
       expect(steps).not.toEqual([]);
       const all = await ask();
@@ -71,8 +73,7 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
       const { failure, ask } = await fail("blocked-voter", command);
       const waits = (await ask("--state", "end")).flatMap(({ waiting }) => waiting);
       // The report has its waits from the stacks that Go prints.
-      const steps: readonly ShownEvent[] =
-        findingOf(failure, "explanation")?.steps ?? findingOf(failure, "violation")?.steps ?? [];
+      const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
       const reported = steps.filter(({ text }) => text.includes("began to wait"));
       expect(reported).not.toEqual([]);
       for (const { place, atMs } of reported) {

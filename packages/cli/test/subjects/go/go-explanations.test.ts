@@ -6,20 +6,19 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { findingOf, type RunFailure, withStorySteps } from "@raft-stress/results";
+import { findingOf, withStorySteps } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
 import { atNight, includesTier } from "../../../../../scripts/tiers.mjs";
 import { faultyLab } from "../../../../go/test/support/faulty-lab.ts";
-import { byKind } from "../../../../results/test/findings.ts";
+import type { PublicFailure } from "../../../../results/test/findings.ts";
 import { reportsIn } from "../../reports/truth/recording.ts";
 import { untrueIn } from "../../reports/truth/reports.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 
 /** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
-function textOf(failure: RunFailure): string {
-  const { cause, explanation, story, place } = byKind(failure);
+function textOf({ cause, explanation, story, place }: PublicFailure): string {
   const { sentence = cause, facts = [], steps = [] } = explanation ?? {};
   const lines = [
     ...(sentence === cause ? [] : [sentence]),
@@ -45,7 +44,7 @@ async function failures(BUG: string, command: string, output = newDirectory()) {
   // The notes of the repetition must not change the run.
   expect(runs.map(({ outcome }) => outcome)).not.toContain("nondeterministic");
   expect(runs).not.toEqual([]);
-  return runs.filter(({ outcome }) => outcome !== "pass") as unknown as readonly RunFailure[];
+  return runs.filter(({ outcome }) => outcome !== "pass") as unknown as readonly PublicFailure[];
 }
 
 /** A seed gives another run with another Go or processor. There, only the causes are compared. */
@@ -103,9 +102,7 @@ describe.runIf(has("linux", "go"))("explanations for Go", () => {
     // The whole recording of a storm takes as long as those of many other faults together.
     if (found[0]!.property === "No Event Storm" && !includesTier("nightly")) return;
     // Only stored explanations are compared with their recordings.
-    expect(!!findingOf(reportsIn(output)[0]!.failure, "explanation")).toBe(
-      !!findingOf(found[0], "explanation"),
-    );
+    expect(!!findingOf(reportsIn(output)[0]!.failure, "explanation")).toBe(!!found[0]!.explanation);
     expect(await untrueIn(output, { cwd: faultyLab(), env: { BUG: fault } })).toEqual([]);
   });
 
