@@ -67,8 +67,8 @@ export const commands: readonly CommandSpec[] = [
     description: "Show what happened in the run of a log. The run is replayed if necessary.",
     flags: {
       "--code <EVENTS>":
-        "Show the lines that ran in these events, such as 7,12. 12@raft.go:80 includes that " +
-        "line.",
+        "Show the lines that ran in these events, such as 7,12. 12@raft.go:80 keeps that " +
+        "line from being folded away.",
       "--field <NAME>": "Show each write of this field, with its value, line and callers.",
       "--state <EVENT>": "Show the fields of all servers after this event.",
       "--grep <TEXT>": "Show all that mentions this text, or a line such as raft.go:120.",
@@ -94,7 +94,7 @@ export const commands: readonly CommandSpec[] = [
       stats: "Add failure rates and percentiles to the table.",
       timing: "Add real, user and system time to the table.",
       require: "Exit with status 5 unless the failure rates are shown to be below P.",
-      strict: "Exit with status 5 if anything went unchecked.",
+      strict: "Exit with status 5 if a test or a check was left out.",
       history:
         "Add the results to this file, and compare them with the last 14 nightly runs in it.",
       accepted: "The accepted-failures file.",

@@ -39,7 +39,7 @@ Logs are named \`OUTPUT/TEST_N.log\`, where N is the number of runs that finishe
 
 The output directory may hold your own files. raft-stress replaces only files that it wrote, never a
 log, and writes through no symbolic link there. Names that begin with \`.raft-stress-\` are
-reserved. \`--json\` and other reports overwrite only an earlier report.
+reserved. \`--json\` and other reports refuse to overwrite a file that is no report.
 
 ## What is tested
 

@@ -120,15 +120,15 @@ export const goOptions = {
     expected: "names of tests, such as TestGrow,TestQuorum",
     parse: (text) => (/^[^,\s]+(?:,[^,\s]+)*$/.test(text) ? text : undefined),
     description:
-      "Run these tests first, in the same process. Each selected test follows them, unless " +
-      "the list gives it a place.",
+      "Run these tests first, in the same process. The selected test runs last, unless " +
+      "it is in the list.",
   }),
   vet: toggle("Let a package pass although go vet has findings. The same as -vet=off.", {
     default: true,
   }),
   codeHooks: toggle(
     "Make all runs with the hooks that record Go code. `logs` adds them by itself, which " +
-      "can change a run. If it then loses the failure, run the tests again with this option.",
+      "can change a run. If the failure then vanishes, find a new one with this option.",
   ),
   fastMachine: toggle(
     "Simulate a processor that is ten times faster. Computing then takes less virtual time.",

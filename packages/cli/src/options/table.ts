@@ -189,7 +189,7 @@ const stop = {
   bail: toggle("Stop all tests after the first failure."),
   maxFailures: wholeNumber("Stop a test after N failures."),
   for: duration(
-    "End the runs after this time. Runs in real time may finish first. With --go and " +
+    "End the runs after this time. A started real-time run still finishes. With --go and " +
       "--exec, the tests share the time equally.",
   ),
   until: rateClaim(
@@ -200,9 +200,9 @@ const stop = {
       "added, and tests that skip themselves do not count.",
   ),
   strict: toggle(
-    "Do not pass if anything went unchecked. For example, a test that was skipped or ran in " +
-      "real time then gives status 5. `help failure-reference#qualified-results` lists all " +
-      "cases.",
+    "Do not pass if a test or a check was left out. For example, a test that was skipped or " +
+      "ran in real time then gives status 5. `help failure-reference#qualified-results` lists " +
+      "the cases.",
   ),
 } as const;
 
@@ -267,7 +267,7 @@ const output = {
   accepted: text(
     "FILE",
     "The file of known failures. `raft-stress accept DIR` writes it. These failures are " +
-      "counted and listed, but do not fail the command. Pass none to ignore the file.",
+      "counted and listed, but do not fail the command. `none` ignores the file.",
     { defaultText: "the nearest raft-stress.accepted.json" },
   ),
   reporter: option<readonly ReporterName[]>({
