@@ -301,10 +301,10 @@ function addToRows(
   const [now, then] = [request.options, series.options].map(({ maxStall }) =>
     Number.parseInt(maxStall ?? optionTable.maxStall.defaultText!, 10),
   );
-  // Longer stalls only make the check harder.
-  const given = namesWithRole(["run"]).filter(
-    (name) => request.given.includes(name) && (name !== "maxStall" || now! < then!),
-  );
+  // Longer stalls only make the check harder, and go vet has no part in a run.
+  const given = namesWithRole(["run"])
+    .filter((name) => request.given.includes(name) && name !== "vet")
+    .filter((name) => name !== "maxStall" || now! < then!);
   const hasFewerWorkers = request.options.workers < realTimeWorkers(tally, failed);
   const { prefix } = before.test;
   const row = rows.get(key) ?? {

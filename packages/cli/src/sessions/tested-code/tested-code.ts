@@ -69,7 +69,8 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
   const edited = tally.facts.of("edited").map(({ file }) => file);
   const changed = [...new Set([...changedFiles(before.tested, now.tested), ...edited])];
   const isUnknown = lacksFileList && (before.sources === undefined || options.exec !== undefined);
-  if (changed.length > 0 || differ(before.sources, now.sources) || isRecompiled || isUnknown) {
+  const hasChanged = changed.length > 0 || differ(before.sources, now.sources);
+  if (hasChanged || isRecompiled || isUnknown) {
     const known = new Facts([...tally.facts, ...before.factsOfOthers]);
     const selected = tally.tests.map(({ test: { name }, total }) => ({ name, total }));
     for (const { name, total } of [...selected, ...before.others]) {
@@ -82,8 +83,9 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
   }
   if (tally.facts.of("outdated").length > 0) {
     const files = changed.length > 0 ? `: ${fileList(changed)}` : "";
+    const isCertain = hasChanged || !(isRecompiled || isUnknown);
     session.warn(
-      `--resume: the code ${isUnknown ? "may have" : "has"} changed since the earlier runs, ` +
+      `--resume: the code ${isCertain ? "has" : "may have"} changed since the earlier runs, ` +
         `which stay in the table but do not count for --until or --require${files}`,
     );
   } else if (lacksFileList || (mayDiffer && before.sources === undefined)) {

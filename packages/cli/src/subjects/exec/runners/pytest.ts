@@ -44,7 +44,14 @@ const pytestSessions = sessions({
 const unfinishedLine = /^(?:[.sxXFERu,]+|\S+\.py::.+ )$/;
 
 /** pytest prints no summary with -qq, or if it cannot begin its session. */
-const failureWithoutSummary = /^=+ (?:FAILURES|ERRORS) =+$|^ImportError while loading conftest '/m;
+const failureWithoutSummary = new RegExp(
+  [
+    /^=+ (?:FAILURES|ERRORS) =+$/.source,
+    /^ImportError while loading conftest '/.source,
+    /^ERROR: usage: .* \[file_or_dir\]/.source,
+  ].join("|"),
+  "m",
+);
 
 /** For a path or a test that does not exist, the summary only says that no tests ran. */
 const unknownTest = /^ERROR: (?:file or directory not found: |not found: .*\.py::)/m;

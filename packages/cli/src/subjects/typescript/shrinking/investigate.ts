@@ -51,7 +51,9 @@ export async function reduceBuiltIn(
   { run, cause, search, deadlines, saveLog }: ReduceRequest,
   keepsRun: boolean,
 ): Promise<Reduction> {
-  const { job, length: events, failure, outcome } = run;
+  const { length: events, failure, outcome, variation: { plan } = {} } = run;
+  // A stored run has its shrunk plan only as a variation.
+  const job = { ...run.job, ...(plan !== undefined && { plan }) };
   // A run whose worker thread crashed or was stopped has no events.
   if (events === 0 || failure === undefined || !["fail", "stuck", "crash"].includes(outcome))
     return { type: "unrecorded" };

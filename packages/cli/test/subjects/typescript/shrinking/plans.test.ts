@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { expect, it } from "vitest";
 import { newDirectory, start } from "../../../support/command.ts";
 import { fileOf } from "../../../support/rafts.ts";
@@ -17,6 +18,11 @@ it("shrinks the plan of a failure, and its log replays that plan", async () => {
   const replayed = await start(["replay", log!, "--no-report"], { cwd });
   expect(replayed.stdout).toContain(steps.at(-1));
   expect(replayed.exitCode).toBe(1);
+
+  const resume = ["--resume", dirname(log!), "--explain-budget", "0"];
+  const resumed = await start([...search, ...buggy, ...resume], { cwd });
+  expect(resumed.stdout).toContain(steps.at(-1));
+  expect(resumed.stdout).not.toContain("no longer reproduces");
 });
 
 it.each([
