@@ -335,6 +335,24 @@ waited: 3 ms
     });
   });
 
+  it("has a stuck applier as its cause, and not a line that the server keeps logging", () => {
+    const stacks = (waitedMs: number) => `
+--- STACKS: process 2: server
+
+goroutine 5 [chan send]:
+main.(*store).Apply()
+\t${resolve("examples/hashicorp-raft/main.go")}:40 +0x1
+github.com/hashicorp/raft.(*Raft).runFSM()
+\t/pkg/mod/github.com/hashicorp/raft@v1.7.1/fsm.go:9 +0x1
+waited: ${waitedMs} ms
+`;
+    const lines = Array(20).fill(["log", 1, "error: failed to contact a peer"]);
+    const end = ["failure", "write", 1, ["", "no answer in time"]];
+    const reports = [["leads", 1], ["demand"], ...lines, end];
+    expect(failureOf(reports, stacks(20_000)).cause).toMatch(/Apply \(main\.go:40\)$/);
+    expect(failureOf(reports, stacks(3)).cause).toMatch(/failed to contact a peer$/);
+  });
+
   it("has no sentence about a leader that is unknown", () => {
     expect(
       findingOf(stalled([["demand"], ...write(1, "refused", "closed")]), "explanation"),

@@ -27,6 +27,8 @@ const partsOfLog = ["log", "snapshotIndex", "snapshotTerm"] as const;
 
 const isIndex = (key: string) => key.startsWith("[");
 
+const isOfProgress = ({ path }: Change) => path.some((key) => /(?:match|next)_?index/i.test(key));
+
 const isOfEntries = ({ path, value, length }: Change) =>
   length !== undefined || (path.some(isIndex) && hasParts(value));
 
@@ -77,8 +79,10 @@ export class EventLines {
     if (action.kind === "set") return [write?.[0]];
     if (write === undefined) {
       if (!this.#handlesReply) return this.#replyLines();
-      // The first write is the handler's. Later entries may belong to loops that it woke.
-      const first = this.#entries.find(({ topic }) => topic === "SETS");
+      // The first write is the handler's, unless it only counts the reply for the metrics. Later
+      // entries may belong to loops that it woke.
+      const [first = this.#entries.find(({ topic }) => topic === "SETS")] =
+        this.#entriesWith(isOfProgress);
       return [this.#decidingLine(first?.lines ?? this.#conditionLines())];
     }
     const deciding = this.#decidingLine(write);

@@ -83,6 +83,17 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     );
   });
 
+  it("passes over the metrics that the handler of a reply updates first", async () => {
+    const handler = "if (reply !== undefined) this.handleAppendEntriesReply(peer, args, reply);";
+    const cwd = copyOf("examples/lab-style", "raft.ts", handler, `this.replies = peer; ${handler}`);
+    change(join(cwd, "raft.ts"), "this.commitIndex = index;", "");
+    const lines = readFileSync(join(cwd, "raft.ts"), "utf8").split("\n");
+    const metrics = lines.findIndex((line) => line.includes("this.replies")) + 1;
+    const report = await failure(`TestBasicAgree2B ${withSourceLines}`, cwd);
+    const [, line] = /received S\d's reply .* raft\.ts:(\d+)$/m.exec(report)!;
+    expect(Number(line)).toBeGreaterThan(metrics);
+  });
+
   it("names the wait of an applier only if a commit has not woken it", async () => {
     const wakeUp = "this.commitIndex = index;\n    this.commitIndexChanged.notifyAll();";
     const asleep = copyOf("examples/lab-style", "raft.ts", wakeUp, "this.commitIndex = index;");

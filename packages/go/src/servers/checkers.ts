@@ -146,15 +146,18 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
   const servedMs = run.isTrial ? lastServedMs(record, false) : -Infinity;
   const isIdle = (wait: Wait) => wait.sinceMs < servedMs && !blocksOthers(wait);
   const isRoutine = (wait: Wait) => isIdle(wait) || (isInTrial(wait) && !mayBlockOthers(wait));
-  const failure = stallWithClue(run, {
-    line: expectedLineTest(record, routine),
-    wait: (wait) => isCutOff(record, wait.server) || isRoutine(wait),
-  });
+  const wait = (each: Wait) => isCutOff(record, each.server) || isRoutine(each);
+  const loops = blockedLoops(record, output).filter(({ server }) => !isCutOff(record, server));
+  // If an applier or a Raft loop is stuck, what the servers keep logging is only a consequence.
+  const isStuck = loops.some(({ sinceMs }) => sinceMs <= record.end!.atMs - 1000);
+  const byWait = isStuck ? stallWithClue(run, { line: () => true, wait }) : undefined;
+  const failure = byWait?.id.location
+    ? byWait
+    : stallWithClue(run, { line: expectedLineTest(record, routine), wait });
   const former = stallWithClue(run, { line: () => false, wait: isInTrial });
   const sentences = piles.map(
     ({ count, server, place }) => `${count} goroutines of S${server} have piled up in ${place}`,
   );
-  const loops = blockedLoops(record, output).filter(({ server }) => !isCutOff(record, server));
   const blocked = loops[0] ?? failure.clues!.waits.find(blocksOthers);
   const path = blocked ? awaitedSites(blocked.waiter) : [];
   const isOnPath = ({ place }: Site) => path.some((it) => it.place === place);

@@ -206,20 +206,30 @@ function loopStep(loop: BlockedLoop, entries: readonly TraceEntry[]): ShownEvent
   const { server, role, frames, sinceMs: atMs } = loop;
   const path = [...new Set(frames.toReversed().map(functionOf))].join(" > ");
   const text = `the ${role} of S${server} has been blocked since then, in ${path}`;
-  return { event: eventAt(entries, atMs), atMs, server, text, place: siteOf("", frames[0]!).place };
+  return {
+    event: eventAt(entries, atMs, server),
+    atMs,
+    server,
+    text,
+    place: siteOf("", frames[0]!).place,
+  };
 }
 
 const placeOf = ({ frame }: Wait) => siteOf("waits", frame).place;
 
-const eventAt = (entries: readonly TraceEntry[], atMs: number) =>
-  entries.findLast((it) => it.atMs <= atMs)?.event ?? 0;
+/** Other servers may have later events at the same time. */
+function eventAt(entries: readonly TraceEntry[], atMs: number, server: number): number {
+  const before = entries.filter((it) => it.atMs <= atMs);
+  const own = before.findLast((it) => it.server === server && it.atMs > atMs - 1);
+  return (own ?? before.at(-1))?.event ?? 0;
+}
 
 function waitStep(wait: Wait, entries: readonly TraceEntry[]): ShownEvent {
   const { server, place, heldLock, sinceMs, holderSinceMs: atMs = sinceMs } = wait;
   const lock = heldLock ? `, holding the lock that it took at ${heldLock}` : "";
   const text = `a goroutine of S${server} has waited since then, in ${place}${lock}`;
   // The failure's sites show its line with the source.
-  return { event: eventAt(entries, atMs), atMs, server, text };
+  return { event: eventAt(entries, atMs, server), atMs, server, text };
 }
 
 function repeatedStep(
@@ -230,10 +240,10 @@ function repeatedStep(
   const { server, atMs } = first;
   const line = briefLine(first.text);
   const times = `${count} times from here on`;
-  const above = headline.endsWith(line) ? "the line above" : "a line like that above";
+  const above = headline.endsWith(line) ? "the headline's line" : "a line like the headline's";
   const text =
     id?.message === patternOf(first.text)
       ? `S${server} logged ${above} ${times}`
       : `S${server} logged ${times}: ${line}`;
-  return { event: eventAt(entries, atMs), atMs, server, text, isLogged: true };
+  return { event: eventAt(entries, atMs, server), atMs, server, text, isLogged: true };
 }
