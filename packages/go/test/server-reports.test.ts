@@ -349,8 +349,13 @@ waited: ${waitedMs} ms
     const lines = Array(20).fill(["log", 1, "error: failed to contact a peer"]);
     const end = ["failure", "write", 1, ["", "no answer in time"]];
     const reports = [["leads", 1], ["demand"], ...lines, end];
-    expect(failureOf(reports, stacks(20_000)).cause).toMatch(/Apply \(main\.go:40\)$/);
-    expect(failureOf(reports, stacks(3)).cause).toMatch(/failed to contact a peer$/);
+    const [stuck, brief] = [20_000, 3].map((waitedMs) => failureOf(reports, stacks(waitedMs)));
+    expect(stuck!.cause).toMatch(/Apply \(main\.go:40\)$/);
+    expect(brief!.cause).toMatch(/failed to contact a peer$/);
+    // An entry that 2.0.0 has accepted still matches.
+    expect(stuck!.formerly).toContainEqual(
+      expect.objectContaining({ id: brief!.id, idVersion: 3 }),
+    );
   });
 
   it("has no sentence about a leader that is unknown", () => {

@@ -151,9 +151,8 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
   // If an applier or a Raft loop is stuck, what the servers keep logging is only a consequence.
   const isStuck = loops.some(({ sinceMs }) => sinceMs <= record.end!.atMs - 1000);
   const byWait = isStuck ? stallWithClue(run, { line: () => true, wait }) : undefined;
-  const failure = byWait?.id.location
-    ? byWait
-    : stallWithClue(run, { line: expectedLineTest(record, routine), wait });
+  const byLine = stallWithClue(run, { line: expectedLineTest(record, routine), wait });
+  const failure = byWait?.id.location ? withFormer(byWait, "stuckLoop", byLine) : byLine;
   const former = stallWithClue(run, { line: () => false, wait: isInTrial });
   const sentences = piles.map(
     ({ count, server, place }) => `${count} goroutines of S${server} have piled up in ${place}`,

@@ -55,6 +55,8 @@ const changes = {
   overdueWithoutStacks: { hadId: true, isBroad: true, idVersion: 3 },
   /** Up to 2.0.0, a hang that --for had ended was a cause of its own. */
   hangAtEndOfFor: { hadId: true, isBroad: true, idVersion: 3 },
+  /** Up to 2.0.0, servers with a stuck applier or Raft loop were blamed on a line of their log. */
+  stuckLoop: { hadId: true, isBroad: true, idVersion: 3 },
 } satisfies Record<string, Change>;
 
 /** Adds the identities that a failure had before a change, unless they are its current one. */
