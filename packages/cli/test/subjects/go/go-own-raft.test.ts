@@ -246,7 +246,8 @@ describe.runIf(has("linux", "go"))("a hand-written Raft", () => {
     const [, printed = ""] =
       /--go-names (\S+)/.exec((await run(server, plan("wait:10"))).text) ?? [];
     const names = printed.replace("Role=FIELD", "Role=rules");
-    const args = ["TestClusterPowerLoss", "-n", "30", "--bail", "--go-names", names];
+    // The fault also violates other invariants, and the version of Go decides which comes first.
+    const args = ["TestClusterPowerLoss", "-n", "30", "--go-names", names];
     const env = { FAULT: "no-folder-sync" };
     const { text, cwd } = await run(server, args, env);
     expect(text).toContain("is violated by a restart");
