@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { explain } from "@raft-stress/checks/explain";
+import { withViolationFinding } from "@raft-stress/checks/invariants";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { TraceHistory } from "../../checks/src/explain/history.ts";
@@ -103,7 +104,12 @@ describe.runIf(has("go"))("a Go lab with a mistake", () => {
       const { violation, entries } = await runner.run(job);
       if (violation === undefined) continue;
       const { event, atMs } = entries!.at(-1)!;
-      const failure = { ...violation, reason: violation.sentence, event, atMs };
+      const failure = {
+        ...withViolationFinding(violation),
+        reason: violation.sentence,
+        event,
+        atMs,
+      };
       expect(explain(failure, entries!)?.facts).toContainEqual(
         expect.stringMatching(/^S\d received S\d's vote of term \d+$/),
       );

@@ -60,7 +60,7 @@ describe("help", () => {
 
   it("describes an option, and lists for a command the options that it uses", async () => {
     const { stdout } = await start(["help", "--strict"]);
-    expect(stdout).toMatch(/^--strict\n {2}Do not pass if anything .*Commands: .*merge/s);
+    expect(stdout).toMatch(/^--strict\n {2}Do not pass if a test .*Commands: .*merge/s);
     expect((await start(["help", "--strikt"])).exitCode).toBe(2);
     const listed = (await start(["help", "merge"])).stdout.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm);
     expect(listed).toEqual(expect.arrayContaining(["--strict", "--reporter", "--color"]));

@@ -45,7 +45,7 @@ const explained = (...steps: ShownEvent[]) => ({
 });
 
 const truncation = step(5, "S0 deleted entry 3", { action: { kind: "set", part: "log" } });
-const violation: FailureFinding = {
+const violation: FailureFinding & { kind: "state" } = {
   kind: "state",
   sentence: "The state first violates Log Truncation",
   property: "Log Truncation",
@@ -207,10 +207,13 @@ describe("one report", () => {
   it("does not join the writes that one helper makes for different callers", () => {
     const from = (caller: string) => ({
       cause: caller,
-      ...explained(step(9, "applied")),
-      state: { ...violation, steps: [{ ...truncation, caller }] },
+      ...withFindings(explained(step(9, "applied")), {
+        ...violation,
+        steps: [{ ...truncation, caller }],
+      }),
     });
     expect(reportOf(from("a.go:1"), from("a.go:2"))).not.toContain("also:");
+    expect(reportOf(from("a.go:1"), { ...from("a.go:1"), cause: "other" })).toContain("also:");
   });
 });
 

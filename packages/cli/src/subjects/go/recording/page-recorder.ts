@@ -8,6 +8,7 @@ import {
   leadAt,
   type RunFailure,
   type ShownEvent,
+  withFindings,
 } from "@raft-stress/results";
 import { endless, type Scope, type Timeline, textOf } from "@raft-stress/timeline";
 import { hasSameHashes, type RunResult } from "../../../results/run-result.ts";
@@ -129,7 +130,8 @@ export class PageRecorder {
     const leads = [...delays, ...dependences, ...checks];
     const overdue = end && isSliced ? await overdueSites(end, record) : [];
     const sites = [...(run.failure!.sites ?? []), ...overdue];
-    const failure = { ...run.failure!, leads, ...(overdue.length > 0 && { sites }) };
+    const located = { ...run.failure!, ...(overdue.length > 0 && { sites }) };
+    const failure = withFindings(located, { kind: "leads", leads });
     const outlined = { ...run, failure, entries, servers };
     return servers > 1 ? this.#withState(outlined, signal) : outlined;
   }
