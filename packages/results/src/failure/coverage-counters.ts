@@ -28,7 +28,8 @@ export const coverageCounters = {
   skewedClocks: "a server's clock ran at another rate",
   equalHalves: "the cluster was partitioned into two equal halves",
   uncomparedIndices:
-    "in a run, logs held entries that start() did not accept, and inspect() had no serviceIndex()",
+    "in a run, logs held entries that did not come from start(), such as no-ops, and inspect() " +
+    "had no serviceIndex()",
   unreadableMessages: "a server sent a message that could not be read",
   ambiguousReplies: "a vote or an acknowledgement could not be attributed to one request",
   repliesAsRequests: "in a run, a server sent its replies with request() instead of send()",

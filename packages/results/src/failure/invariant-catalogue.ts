@@ -202,8 +202,8 @@ export const invariants = {
     "Snapshot Consistency",
     "§7",
     "nothing",
-    "A snapshot must cover a committed prefix of the log, and be persisted no later than the log " +
-      "without that prefix.",
+    "A snapshot must cover a committed prefix of the log, and be saved before or together with " +
+      "the trimmed log.",
   ),
   eventStorm: invariant(
     "No Event Storm",
