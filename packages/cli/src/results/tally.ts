@@ -19,8 +19,7 @@ import { Moments, TimeHistogram } from "./statistics.ts";
 export { type CauseCount, type FailedRun, failedRun } from "./cause-count.ts";
 
 /** The statistics that the lab's tester prints for a run. */
-export const labCounts = ["servers", "rpcs", "bytes", "commands"] as const;
-export type LabCount = (typeof labCounts)[number];
+const labCounts = ["servers", "rpcs", "bytes", "commands"] as const;
 
 /**
  * The metrics of a run: the test's own time, real time and CPU time in seconds, and the tester's
