@@ -103,7 +103,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
 });
 
 describe.runIf(has("go"))("other labs", () => {
-  it("are not accused of what their own tester accepts, also as WebAssembly", {
+  it("get no false alarm for what their own tester accepts, also as WebAssembly", {
     tags: "nightly",
   }, async () => {
     const lab = exampleWith([
