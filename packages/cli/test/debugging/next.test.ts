@@ -70,6 +70,22 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     expect(answer).toContain("await previous;");
   });
 
+  it("shows that line for one-way messages too", async () => {
+    const locked = `async (message, from) => {
+      const previous = node.lock;
+      let release = () => {};
+      node.lock = new Promise((resolve) => { release = resolve; });
+      await previous;
+      node.receive(from, message);
+      if (node.commitIndex < 2) release();
+    }`;
+    const handler = "(message, from) => node.receive(from, message)";
+    const cwd = copyOf("examples/existing", "raft.ts", handler, locked);
+    expect(await failure(`TestBasicAgree2B ${withSourceLines}`, cwd)).toMatch(
+      /waits: .* await previous;\n +\(a handler of S\d .*; one of \d+/,
+    );
+  });
+
   it("shows the line at which a leader's sender waits for a lock that it has leaked", async () => {
     const send = "if (this.isDue(peer)) void this.replicateTo(peer);";
     const locked = `await this.lock;
