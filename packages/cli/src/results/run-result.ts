@@ -72,6 +72,7 @@ export interface RunResult
   /** Whether it is skipped because the test has no subtest of this name. */
   readonly isUnknown?: boolean;
   readonly hasSkippedSubtest?: boolean;
+  readonly passedSubtests?: readonly string[];
   readonly reported?: ReportedCases;
   readonly facts?: readonly CommandFact[];
   /**

@@ -145,6 +145,20 @@ it.runIf(has("go", "sh", "coreutils"))(
   },
 );
 
+it.runIf(has("go"))("calls no Go subtest gone that is deleted", { tags: "ci" }, async () => {
+  const source = (name: string, body: string) => `package a
+import "testing"
+func TestA(t *testing.T) { t.Run("${name}", func(t *testing.T) {${body}}) }`;
+  const cwd = project({ "go.mod": "module a\n", "a_test.go": source("b c", 't.Fatal("lost")') });
+  await execute(["-n", "5", "-o", "night", "--explain-budget", "0", "--no-report"], { cwd });
+  const verdictWith = async (name: string) => {
+    writeFileSync(join(cwd, "a_test.go"), source(name, ""));
+    return (await execute(["replay", "--check-fix", "night"], { cwd })).stdout;
+  };
+  expect(await verdictWith("d")).toMatch(/^Not shown to be gone: .* subtest TestA.b_c$/ms);
+  expect(await verdictWith("b c")).toMatch(/^Gone: /m);
+});
+
 describe("accept", () => {
   it("prunes no entry of a command whose runner has skipped tests", async () => {
     const cwd = project({ "check.cjs": check(9) });

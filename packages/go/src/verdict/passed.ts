@@ -83,5 +83,7 @@ export function judgeGoPass(output: string, test: string, selection: SubtestSele
   const haveAllSkipped = wanted.length > 0 && wanted.every(({ isSkipped }) => isSkipped);
   const hasNoInput = selectsSubtests && /^Fuzz[^/]*$/.test(test) && subtests.length === 0;
   if ((selectedLevel > 1 && haveAllSkipped) || hasNoInput) return skipped;
-  return { outcome: "pass", ...(hasSkippedSubtest && { hasSkippedSubtest }) };
+  const passed = results.filter(({ name, isSkipped }) => name.includes("/") && !isSkipped);
+  const passedSubtests = passed.map(({ name }) => name);
+  return { outcome: "pass", passedSubtests, ...(hasSkippedSubtest && { hasSkippedSubtest }) };
 }

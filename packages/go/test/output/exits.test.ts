@@ -57,10 +57,15 @@ it.each<[string, string, string, SubtestSelection?]>([
   ["early-exit", "TestA", pass("TestB") + end + top],
 ])("status 0 means '%s' for %s after %j", (expected, test, output, selection = {}) => {
   const finished = ended({ exitCode: 0 }, output, { test, ...selection });
-  const { outcome, failure, ...flags } = judge(endCheckers, finished);
+  const { outcome, failure, passedSubtests: _, ...flags } = judge(endCheckers, finished);
   const set = Object.entries(flags).flatMap(([name, isSet]) => (isSet ? name : []));
   expect([failure?.id?.check ?? outcome, ...set].join(" ")).toBe(expected);
   expect(outcome === "pass").toBe(failure === undefined);
+});
+
+it("lists the subtests of the test that have passed", () => {
+  const output = top + pass("TestA/b") + skip("TestA/c") + pass("TestB/d") + end;
+  expect(judge(endCheckers, ended({ exitCode: 0 }, output)).passedSubtests).toEqual(["TestA/b"]);
 });
 
 const crash = `\n--- CRASH: process 2: server\npanic: bad${stack}`;

@@ -9,6 +9,8 @@ export interface Verdict {
   readonly isUnknown?: boolean;
   /** Whether the test passed, but one of its subtests skipped itself. */
   readonly hasSkippedSubtest?: boolean;
+  /** The subtests of a Go test that has passed, except those that skipped themselves. */
+  readonly passedSubtests?: readonly string[];
   /** Absent if the run passed. */
   readonly failure?: RunFailure;
 }

@@ -16,7 +16,7 @@ import { formatNumber } from "../../terminal/text.ts";
 import type { Demand } from "./fix-plan.ts";
 import { lostCheck } from "./lost-checks.ts";
 import { failuresOf, OtherCauses, withFurther } from "./old-causes.ts";
-import { unseenPass } from "./seen-passing.ts";
+import { PassedSubtests, unseenPass } from "./seen-passing.ts";
 
 /** How a run has ended, as far as the sought cause is concerned. */
 type Ending =
@@ -75,6 +75,7 @@ export class FixEvidence {
   /** Whether the test counted as passed in a run whose runner did not name its passing tests. */
   wasUnnamed = false;
   readonly #otherCauses: OtherCauses;
+  readonly #passedSubtests = new PassedSubtests();
   readonly #controls: Readonly<Record<"withLoad" | "withoutLoad", Control>>;
   #highestLoad = 0;
   #wasSlowed = false;
@@ -129,6 +130,7 @@ export class FixEvidence {
       this.newReason ??= ending.reason;
     }
     this.#count(result, ending);
+    this.#passedSubtests.add(result);
     const violated = result.failure?.property;
     const isUnrelated = ![undefined, this.invariant, invariants.eventStorm.name].includes(violated);
     return { mayContinue: ending === otherFailure && isUnrelated && this.#isNew(result) };
@@ -233,7 +235,7 @@ export class FixEvidence {
 
   /** Returns what no control and no further run can make up for. */
   get obstacle(): string | undefined {
-    const { row, newRuns, before } = this.demand;
+    const { row, newRuns, before, failed } = this.demand;
     if (row.overrides.length > 0)
       return `these runs differ from the failed ones in ${row.overrides.map(flagOf).join(" and ")}`;
     if (this.newRuns < newRuns)
@@ -246,7 +248,8 @@ export class FixEvidence {
     const wasChecked = (before.checkCounts[this.#invariant] ?? 0) > 0;
     if (wasChecked && this.pastRuns > 0 && this.#invariantChecks === 0)
       return `no run of ${row.name} could check this invariant`;
-    return undefined;
+    const subtest = this.#passedSubtests.missingOf(Object.keys(failed.found.subtests ?? {}));
+    return subtest && `no run has passed the failed subtest ${subtest}`;
   }
 
   /** Describes the most common way in which runs did not get past the cause. */

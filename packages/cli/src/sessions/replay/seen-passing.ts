@@ -1,4 +1,4 @@
-// Under --exec, a command also passes if its failed test is skipped or deleted.
+// A run also passes if its failed test or subtest is skipped or deleted.
 import type { CommandFact } from "@raft-stress/results/facts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Demand } from "./fix-plan.ts";
@@ -23,4 +23,21 @@ export function unseenPass(result: RunResult, { results, before }: Demand): stri
 
 function countIn(facts: readonly CommandFact[], kind: "runnerTests" | "runnerSkips") {
   return facts.flatMap((fact) => (fact.kind === kind ? fact.tests : [])).at(0);
+}
+
+/** The subtests in the passing runs of a Go test. */
+export class PassedSubtests {
+  #first: ReadonlySet<string> | undefined;
+  #haveVaried = false;
+
+  add({ passedSubtests }: RunResult): void {
+    if (passedSubtests === undefined) return;
+    this.#first ??= new Set(passedSubtests);
+    this.#haveVaried ||= passedSubtests.some((name) => !this.#first!.has(name));
+  }
+
+  /** Returns a subtest that no run had. Names that vary, such as with a seed, need not recur. */
+  missingOf(names: readonly string[]): string | undefined {
+    return this.#haveVaried ? undefined : names.find((name) => this.#first?.has(name) === false);
+  }
 }

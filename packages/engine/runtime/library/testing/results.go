@@ -36,7 +36,8 @@ func raftStressEnd(c *common) {
 	raftStressLatest = &raftStressResult{c.name, isSkipped, raftStressLatest}
 }
 
-// raftStressShowResults prints the list if a test has skipped itself, or a pattern names subtests.
+// raftStressShowResults prints the list if a test has skipped itself, has passed with subtests, or
+// a pattern names subtests.
 //
 //go:norace
 func raftStressShowResults() {
@@ -45,15 +46,19 @@ func raftStressShowResults() {
 	if raftStressIsChild {
 		return
 	}
-	isNeeded := strings.Contains(*match+*skip, "/")
+	hasPassedWithSubtests := latest != nil && !strings.Contains(latest.name, "/") &&
+		latest.earlier != nil && strings.HasPrefix(latest.earlier.name, latest.name+"/")
+	isNeeded := hasPassedWithSubtests || strings.Contains(*match+*skip, "/")
 	for each := latest; each != nil; each = each.earlier {
 		isNeeded = isNeeded || each.isSkipped
 	}
+	var list strings.Builder
 	for each := latest; isNeeded && each != nil; each = each.earlier {
 		if each.isSkipped {
-			print("--- SKIP: ", each.name, "\n")
+			list.WriteString("--- SKIP: " + each.name + "\n")
 		} else {
-			print("--- PASS: ", each.name, "\n")
+			list.WriteString("--- PASS: " + each.name + "\n")
 		}
 	}
+	print(list.String())
 }
