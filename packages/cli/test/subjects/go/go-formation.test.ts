@@ -24,16 +24,18 @@ const files = {
   ...Object.fromEntries(["go.mod", "rpc.go", "storage.go"].map((name) => [name, read(name)])),
   "cluster_test.go": clusterFile,
   "main.go": read("main.go").replace("func (s *Server) lead() {", "$& inherit(len(s.Log))"),
+  // The hash makes the spinning loop slower than real time on any machine.
   "inherit.go": `package main
-import "os"
+import ("crypto/sha256"; "os")
 func inherit(entries int) {
 	if has("first-seed-panics") && os.Getenv("RAFT_STRESS_SEED") == "1111111111111111" {
 		panic("a rare bug")
 	}
 	if entries > 3 && has("heir-panics") { panic("a bad inheritance") }
-	for spins := 0; entries > 3 && has("heir-spins"); spins++ { select { case <-closed: } }
+	for spins := 0; entries > 3 && has("heir-spins"); spins++ { sha256.Sum256(block[:]) }
 	for entries > 3 && has("heir-polls") { select { case <-closed: case <-never: } }
 }
+var block [128]byte
 var closed, never = make(chan bool), make(chan bool)
 func init() { close(closed) }`,
 };
