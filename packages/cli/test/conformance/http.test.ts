@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
+import { atNight } from "../../../../scripts/tiers.mjs";
 import { newDirectory, runLines, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 import { runBodies } from "../support/user-tests.ts";
@@ -18,7 +19,7 @@ describe("a Raft that uses HTTP", { tags: "ci" }, () => {
   it.each([
     ["node:http and fetch", example],
     ["Express and axios", fixture("express.js")],
-    ["Fastify", fixture("fastify.js")],
+    ...atNight(["Fastify", fixture("fastify.js")]),
   ])("runs repeatably with %s, and all its messages are read", async (_, raft) => {
     const args = "TestPersist12C -n 1 --check-determinism --strict --json -";
     const { stdout, stderr, exitCode } = await run(raft, args);

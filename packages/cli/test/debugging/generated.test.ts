@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { atNight, repetition } from "../../../../scripts/tiers.mjs";
 import { type Line, runToAsk } from "../support/ask.ts";
 import {
   fieldPattern,
@@ -96,7 +96,7 @@ describe.each(batches)("generated programs, batch %i", { tags: "ci" }, (batch) =
     expect(shown).toEqual(entries.map(({ event, server, stack }) => [event, server, stack[0]]));
   });
 
-  it.each(["list", "a"])("have the printed writes of the field %s", async (name) => {
+  it.each(["list", ...atNight("a")])("have the printed writes of the field %s", async (name) => {
     const { field } = printed.findLast((write) => write.field.startsWith(`${name}_`))!;
     // A write that changes nothing is found only by its name, and an alias has another one.
     const isFound = entries
@@ -107,21 +107,26 @@ describe.each(batches)("generated programs, batch %i", { tags: "ci" }, (batch) =
     );
   });
 
-  it.each([0.3, 0.9])("have the printed state after %f of the writes", async (share) => {
-    const { event } = printed[Math.floor(share * printed.length)]!;
-    const expected: Record<string, unknown> = {};
-    for (const write of printed)
-      if (write.event <= event) expected[`${write.server} ${write.field}`] = write.value;
-    const found: Record<string, unknown> = {};
-    const collect = (server: string, parts: unknown) => {
-      for (const [path, value] of Object.entries(parts ?? {})) {
-        const [field] = fieldPattern.exec(path) ?? [];
-        if (field !== undefined) found[`${server} ${field}`] = value;
-        else if (typeof value === "object") collect(server, value);
-      }
-    };
-    for (const { server, fields } of await asked.json("--state", `${event}`))
-      collect(server, fields);
-    expect(Object.keys(expected).map((key) => [key, found[key]])).toEqual(Object.entries(expected));
-  });
+  it.each([...atNight(0.3), 0.9])(
+    "have the printed state after %f of the writes",
+    async (share) => {
+      const { event } = printed[Math.floor(share * printed.length)]!;
+      const expected: Record<string, unknown> = {};
+      for (const write of printed)
+        if (write.event <= event) expected[`${write.server} ${write.field}`] = write.value;
+      const found: Record<string, unknown> = {};
+      const collect = (server: string, parts: unknown) => {
+        for (const [path, value] of Object.entries(parts ?? {})) {
+          const [field] = fieldPattern.exec(path) ?? [];
+          if (field !== undefined) found[`${server} ${field}`] = value;
+          else if (typeof value === "object") collect(server, value);
+        }
+      };
+      for (const { server, fields } of await asked.json("--state", `${event}`))
+        collect(server, fields);
+      expect(Object.keys(expected).map((key) => [key, found[key]])).toEqual(
+        Object.entries(expected),
+      );
+    },
+  );
 });

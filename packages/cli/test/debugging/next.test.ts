@@ -60,12 +60,12 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
       this.lock = new Promise((resolve) => { release = resolve; });
       await previous;
       const reply = this.appendEntries(args);
-      if (reply.success) release();
+      if (this.commitIndex < 1) release();
       return reply;
     },`;
     const handler = "AppendEntries: (args: AppendEntriesArgs) => this.appendEntries(args),";
     const cwd = copyOf("examples/lab-style", "raft.ts", handler, locked);
-    const { report, answer } = await next(`TestRejoin2B ${withSourceLines}`, cwd);
+    const { report, answer } = await next(`TestBasicAgree2B ${withSourceLines}`, cwd);
     expect(report).toMatch(/waits: .* await previous;\n +\(a handler of S\d .*; one of \d+/);
     expect(answer).toContain("await previous;");
   });
@@ -77,7 +77,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
       node.lock = new Promise((resolve) => { release = resolve; });
       await previous;
       node.receive(from, message);
-      if (node.commitIndex < 2) release();
+      if (node.commitIndex < 1) release();
     }`;
     const handler = "(message, from) => node.receive(from, message)";
     const cwd = copyOf("examples/existing", "raft.ts", handler, locked);

@@ -44,23 +44,27 @@ describe("--skip-invariants", () => {
     expect((await start(["merge", "shard"], { cwd })).stdout).toContain(named);
   });
 
-  it.runIf(has("redis"))("reaches the workers of serve", async ({ onTestFinished }) => {
-    const redis = await TestRedis.start();
-    onTestFinished(() => redis.stop());
-    const worker = start(["worker", "--redis", redis.url]);
-    onTestFinished(() => void worker.kill());
-    const { stdout } = await start([
-      "serve",
-      ...buggy,
-      ...skip,
-      "--redis",
-      redis.url,
-      "--json",
-      "-",
-    ]);
-    expect(runLines(stdout)).toHaveLength(2);
-    expect(violated(stdout)).not.toContain("Election Quorum");
-  });
+  it.runIf(has("redis"))(
+    "reaches the workers of serve",
+    { tags: "nightly" },
+    async ({ onTestFinished }) => {
+      const redis = await TestRedis.start();
+      onTestFinished(() => redis.stop());
+      const worker = start(["worker", "--redis", redis.url]);
+      onTestFinished(() => void worker.kill());
+      const { stdout } = await start([
+        "serve",
+        ...buggy,
+        ...skip,
+        "--redis",
+        redis.url,
+        "--json",
+        "-",
+      ]);
+      expect(runLines(stdout)).toHaveLength(2);
+      expect(violated(stdout)).not.toContain("Election Quorum");
+    },
+  );
 
   it.runIf(has("go"))("holds for Go", async () => {
     // A candidate counts its own vote twice.

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { RunComparison } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { atNight, enginesOfTier } from "../../../../../scripts/tiers.mjs";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
@@ -126,7 +126,7 @@ describe.runIf(has("go")).each(enginesOfTier)("a Go test on the %s engine", (eng
     expect((await execute(["replay", log], { cwd })).stdout).toMatch(lines);
   });
 
-  const withoutBranch = ["TestNoBranch", "TestInChild", "TestHelper"];
+  const withoutBranch = ["TestNoBranch", ...atNight("TestInChild", "TestHelper")];
 
   it.each(withoutBranch)("%s gets no assertion or clean-up", async (test) => {
     const { comparison } = await explainTest(test);

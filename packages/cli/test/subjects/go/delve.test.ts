@@ -43,7 +43,7 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
     expect(end.exitCode).toBe(1);
   });
 
-  it("stops at the statement that the report gives for an event", async () => {
+  it("stops at the statement that the report gives for an event", { tags: "nightly" }, async () => {
     const env = { BUG: "two-votes" };
     const args = [
       "--go",
@@ -64,7 +64,9 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
     expect(end.stderr).toMatch(new RegExp(`Stopped at event ${event}, .*${place}\\)`));
   });
 
-  it("stops where Raft delivers what the service of a plan rejects", async () => {
+  it("stops where Raft delivers what the service of a plan rejects", {
+    tags: "nightly",
+  }, async () => {
     const env = { BUG: "saves-snapshot-in-two-steps" };
     const plan = "servers:3 snapshots:1 elect:all wait:200 restartBeforeSave:F:3 submit:1 wait:400";
     const lab = labWithPlanFaults();

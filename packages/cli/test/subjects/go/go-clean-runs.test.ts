@@ -70,8 +70,9 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
   );
 
   // The last package sleeps for minutes, which it would do in real time.
-  it.for(portableOfTier.slice(0, 2))(
+  it.for(portable.slice(0, 2))(
     "has a clean run as WebAssembly with -r: %s",
+    { tags: "nightly" },
     async (subject) => {
       expect(await run([...argsOf(subject), ...wasm, "-r"])).toEqual(clean);
     },

@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { includesTier } from "../../../../../scripts/tiers.mjs";
+import { atNight, includesTier } from "../../../../../scripts/tiers.mjs";
 import { copyToEdit } from "../../../../go/test/support/go-directories.ts";
 import { newDirectory, runLines } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
@@ -119,7 +119,7 @@ describe.runIf(has("go"))("a small server", () => {
   });
 
   it.each([
-    { fault: "exit", plan: "kill:F", code: /log\.Fatal\("the file/ },
+    ...atNight({ fault: "exit", plan: "kill:F", code: /log\.Fatal\("the file/ }),
     {
       fault: "stale-read",
       plan: "isolate:L successor write:FG:1 wait:60 read:L wait:20",
