@@ -217,39 +217,36 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     },
   );
 
-  it(
-    "count each run once, although workers, Redis and serve are killed",
-    { tags: "nightly" },
-    async () => {
-      const script = 'sleep 0.2; [ $(($1 % 4)) != 0 ] || { echo "error: no $PWD/lock"; exit 1; }';
-      const cwd = project({ "flaky.sh": script });
-      const subject = ["--exec", "sh flaky.sh {seed:int}"];
-      const args = [...subject, "-n", "60", "--resume", "night"];
-      const workers = [1, 2, 3].map(() => worker(subject, { cwd: copyOf(cwd) }));
-      const first = serve([...args, "--json", "first.jsonl"], { cwd });
-      const file = join(cwd, "first.jsonl");
-      const hasRuns = (runs: number) => () =>
-        existsSync(file) && readFileSync(file, "utf8").split("\n").length > runs + 1;
-      await until(hasRuns(3));
-      workers[0]!.kill("SIGKILL");
-      // A worker that stops ends its runs. They have not failed.
-      workers[1]!.kill("SIGTERM");
-      await redis.killAndRestart();
-      await until(hasRuns(15));
-      first.kill("SIGKILL");
-      worker([...subject, "-p", "8"], { cwd: copyOf(cwd) });
-      const served = await serve(args, { cwd });
-      const local = await start([...subject, "-n", "60", "-p", "8"], { cwd });
-      const counts = ({ stdout }: { stdout: string }) => [
-        /\n\n(.* \[\d+ runs\])/.exec(stdout)![1],
-        stdout.split("\n").at(-1),
-      ];
-      expect(counts(served)).toEqual(counts(local));
-      expect(served.stdout).toContain(`no ${cwd}/lock`);
-      expect(served.exitCode).toBe(1);
-    },
-    120_000,
-  );
+  it("count each run once, although workers, Redis and serve are killed", {
+    tags: "nightly",
+  }, async () => {
+    const script = 'sleep 0.2; [ $(($1 % 4)) != 0 ] || { echo "error: no $PWD/lock"; exit 1; }';
+    const cwd = project({ "flaky.sh": script });
+    const subject = ["--exec", "sh flaky.sh {seed:int}"];
+    const args = [...subject, "-n", "60", "--resume", "night"];
+    const workers = [1, 2, 3].map(() => worker(subject, { cwd: copyOf(cwd) }));
+    const first = serve([...args, "--json", "first.jsonl"], { cwd });
+    const file = join(cwd, "first.jsonl");
+    const hasRuns = (runs: number) => () =>
+      existsSync(file) && readFileSync(file, "utf8").split("\n").length > runs + 1;
+    await until(hasRuns(3));
+    workers[0]!.kill("SIGKILL");
+    // A worker that stops ends its runs. They have not failed.
+    workers[1]!.kill("SIGTERM");
+    await redis.killAndRestart();
+    await until(hasRuns(15));
+    first.kill("SIGKILL");
+    worker([...subject, "-p", "8"], { cwd: copyOf(cwd) });
+    const served = await serve(args, { cwd });
+    const local = await start([...subject, "-n", "60", "-p", "8"], { cwd });
+    const counts = ({ stdout }: { stdout: string }) => [
+      /\n\n(.* \[\d+ runs\])/.exec(stdout)![1],
+      stdout.split("\n").at(-1),
+    ];
+    expect(counts(served)).toEqual(counts(local));
+    expect(served.stdout).toContain(`no ${cwd}/lock`);
+    expect(served.exitCode).toBe(1);
+  });
 
   it("skip a run that ends its worker each time, and do not pass", {
     tags: "nightly",
