@@ -155,7 +155,7 @@ func TestA(t *testing.T) { t.Run("${name}", func(t *testing.T) {${body}}) }`;
     writeFileSync(join(cwd, "a_test.go"), source(name, ""));
     return (await execute(["replay", "--check-fix", "night"], { cwd })).stdout;
   };
-  expect(await verdictWith("d")).toMatch(/^Not shown to be gone: .* subtest TestA.b_c$/ms);
+  expect(await verdictWith("d")).toMatch(/^Not shown to be gone: .* subtest TestA.b_c: /ms);
   expect(await verdictWith("b c")).toMatch(/^Gone: /m);
 });
 

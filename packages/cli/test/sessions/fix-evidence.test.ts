@@ -157,7 +157,7 @@ describe("passing runs that could not have failed", () => {
     ["a subtest is newly skipped", endingIn(skipsSubtest), inSubtest, /^unknown: .* a subtest/],
     ["no subtest is skipped", clean, inSubtest, gone],
     ["the subtest passes", passing("b", "b", "b", "b"), inSubtest, gone],
-    ["it is deleted", passing("c", "c", "c", "c"), inSubtest, /^unknown: .* subtest TestA.b$/],
+    ["it is deleted", passing("c", "c", "c", "c"), inSubtest, /^unknown: .* subtest TestA.b: /],
     ["its name varies", passing("c", "d", "e", "f"), inSubtest, gone],
     ["no subtest had failed", endingIn(skipsSubtest), {}, gone],
     [

@@ -249,7 +249,7 @@ export class FixEvidence {
     if (wasChecked && this.pastRuns > 0 && this.#invariantChecks === 0)
       return `no run of ${row.name} could check this invariant`;
     const subtest = this.#passedSubtests.missingOf(Object.keys(failed.found.subtests ?? {}));
-    return subtest && `no run has passed the failed subtest ${subtest}`;
+    return subtest && `no run has passed the failed subtest ${subtest}: restore it and its name`;
   }
 
   /** Describes the most common way in which runs did not get past the cause. */
