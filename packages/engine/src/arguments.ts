@@ -207,13 +207,27 @@ export function runArguments(
 const testName = /(?:Test|Fuzz|Example)[\p{L}\p{N}_]*/u.source;
 
 /** Returns the tests, examples and fuzz tests that the sources in a directory declare. */
-export function declaredTests(directory: string): readonly string[] {
+export const declaredTests = (directory: string) => testSources(directory).flatMap(testsDeclaredIn);
+
+/** Returns those of `declaredTests` that Go runs. */
+export const runnableTests = (directory: string) => testSources(directory).flatMap(runnableIn);
+
+function testSources(directory: string): readonly string[] {
   return goFilesIn(directory)
     .filter((name) => name.endsWith("_test.go"))
-    .flatMap((name) => testsDeclaredIn(readFileSync(join(directory, name), "utf8")));
+    .map((name) => readFileSync(join(directory, name), "utf8"));
 }
 
-export function testsDeclaredIn(source: string): readonly string[] {
+/** Returns the tests of a test file. Go runs an example only if it says what it prints. */
+export function runnableIn(source: string): readonly string[] {
+  const printsOutput = (name: string) =>
+    new RegExp(`^func ${name}\\((?:(?!\nfunc )[^])*?/[/*]\\s*(?:unordered )?output:`, "im");
+  return testsDeclaredIn(source).filter(
+    (name) => !name.startsWith("Example") || printsOutput(name).test(source),
+  );
+}
+
+function testsDeclaredIn(source: string): readonly string[] {
   const head = new RegExp(`\\bfunc\\s+(${testName})\\s*\\((?![^)]*\\bM\\s*\\))`, "gu");
   return [...source.matchAll(head)].map(([, name]) => name!);
 }

@@ -2,7 +2,7 @@
 // native engine compiles for the machine itself.
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { testsDeclaredIn } from "../arguments.ts";
+import { runnableIn } from "../arguments.ts";
 import { CannotCompile, go } from "./go-tool.ts";
 import type { BuildTarget, HostDifferences } from "./target.ts";
 
@@ -47,15 +47,6 @@ function onlyIn(first: readonly Listed[], second: readonly Listed[]): readonly L
 const ownFiles = (packages: readonly Listed[]) => [
   ...new Set(packages.filter(({ isOwn }) => isOwn).flatMap(({ files }) => files)),
 ];
-
-/** Returns the tests of a test file. Go runs an example only if it says what it prints. */
-function runnableIn(source: string): readonly string[] {
-  const printsOutput = (name: string) =>
-    new RegExp(`^func ${name}\\((?:(?!\nfunc )[^])*?/[/*]\\s*(?:unordered )?output:`, "im");
-  return testsDeclaredIn(source).filter(
-    (name) => !name.startsWith("Example") || printsOutput(name).test(source),
-  );
-}
 
 /** Throws CannotCompile. */
 export async function differencesFromHost(

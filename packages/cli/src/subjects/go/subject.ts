@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { runnableTests } from "@raft-stress/engine/arguments";
 import { tableLines } from "../../jobs/select.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { Subject } from "../../running/subject.ts";
@@ -6,10 +7,11 @@ import type { Output } from "../../terminal/output.ts";
 import { followAnchors } from "./anchors.ts";
 import { suggestLongLog } from "./cluster/long-log-suggestion.ts";
 import { findPackages } from "./go-packages.ts";
-import { selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
+import { selectByFlags, selectGoTests } from "./go-select.ts";
 import { openGo, sourcesOfModule } from "./go-suite.ts";
 import { longestDelays } from "./longest-delays.ts";
 import { entriesOfDeletedTests, findMoved } from "./modules.ts";
+import { addedTests } from "./plans/plan-tests.ts";
 import { describePackages, moduleFiles } from "./sources.ts";
 import { suggest } from "./suggestion.ts";
 
@@ -51,7 +53,8 @@ async function list(request: SessionRequest, output: Output): Promise<void> {
   const { options } = request;
   const { packages, patterns, listCommand } = await findPackages(options.go!, request);
   const names = packages.map(({ prefix, directory }) => {
-    return [prefix, testsIn(directory).filter((name) => name.startsWith("Test"))] as const;
+    const added = addedTests(directory).map(({ name }) => name);
+    return [prefix, [...runnableTests(directory), ...added]] as const;
   });
   const chosen = await selectByFlags(options.testArgs, packages);
   const { tests } = selectGoTests(patterns, chosen, new Map(names), listCommand);

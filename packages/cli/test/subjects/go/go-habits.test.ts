@@ -271,6 +271,19 @@ func TestUnreadable(t *testing.T) {
     const { stdout } = await execute(["list", "--go", ...words], { cwd: habits });
     expect(stdout).toBe("prints.TestRoles\nreturns.TestRoles");
   });
+
+  it("lists the fuzz tests and the examples that Go runs", async () => {
+    const source = `package a
+import ("fmt"; "testing")
+func FuzzA(f *testing.F) {}
+func Example_silent() {}
+func Example_prints() {
+  fmt.Println(1)
+  // Output: 1
+}`;
+    const cwd = project({ "go.mod": "module a\n", "a_test.go": source });
+    expect((await execute(["list"], { cwd })).stdout).toBe("FuzzA\nExample_prints");
+  });
 });
 
 it("finds the message of a Ginkgo suite", () => {
