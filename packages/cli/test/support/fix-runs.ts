@@ -26,7 +26,7 @@ export const sought = "a_test.go:10: lost update";
 export const moved = "a_test.go:14: lost update";
 export const unrelated = "a_test.go:3: no leader";
 export const knownBug = { name: "library-bug" };
-export const code = { text: "t.Fatal(lost)", anchor: "a1" };
+const code = { text: "t.Fatal(lost)", anchor: "a1" };
 export const checkOf = (openRows: ReadonlySet<FixRow>) => ({ openRows, command: "check" });
 export const pass: Run = {};
 export const skip: Run = { isSkipped: true };
