@@ -3,26 +3,9 @@
 import { type Dirent, readdirSync, readFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { entriesIn, isFile } from "@raft-stress/system/files";
+import { groupBy } from "@raft-stress/system/groups";
 import { findUp } from "@raft-stress/system/paths";
 import { escapeRegExp } from "@raft-stress/system/regexp";
-
-/** The vet checks that `go test` runs, without those that old versions of Go lack. */
-const checks = [
-  "-atomic",
-  "-bool",
-  "-buildtags",
-  "-errorsas",
-  "-ifaceassert",
-  "-nilfunc",
-  "-printf",
-  "-stringintconv",
-  "-tests",
-];
-
-/** Returns the arguments of `go` that vet the package in the current directory. */
-export function vetArguments(flags: readonly string[]): readonly string[] {
-  return ["vet", ...checks, ...flags, "."];
-}
 
 /** The go.mod of the module that contains a directory; undefined if there is none. */
 export function moduleFile(directory: string): string | undefined {
@@ -179,27 +162,43 @@ export function selectedLevel(test: string, args: readonly string[]): number {
   return levels.length === 0 ? 1 : Math.min(...levels);
 }
 
+/** Which tests run in the process of a plain test, and how often. */
+export interface TestOrder {
+  /** The tests, separated by commas. The run's own test follows them, unless it is among them. */
+  readonly testOrder?: string | undefined;
+  /** The value of -test.count. */
+  readonly repeat?: number;
+}
+
+/** Returns the tests in the process of a run, or undefined if it has just that test once. */
+export function sharingTests(test: string, { testOrder = test, repeat = 1 }: TestOrder = {}) {
+  // The name of a subtest may have a comma.
+  const tests = [...new Set([...(testOrder === test ? [] : testOrder.split(",")), test])];
+  return tests.length > 1 || repeat > 1 ? tests : undefined;
+}
+
 /**
  * Returns the arguments for a run of one test. `args` are those of a GoSelection, whose -test.run
- * selects subtests. With `testOrder`, those tests run too, in that order if the binary is patched.
+ * selects subtests. Only a patched binary keeps the order of `order`.
  */
 export function runArguments(
   test: string,
   args: readonly string[],
-  testOrder = test,
+  order: TestOrder = {},
 ): readonly string[] {
-  const given = alternativesOf("run", args);
-  const patternFor = (each: string) => {
-    const alternatives = given.filter(([top]) => top === patternOf(each));
-    return alternatives.map((levels) => levels.join("/")).join("|") || patternOf(each);
-  };
-  const tests = new Set([...(testOrder === test ? [] : testOrder.split(",")), test]);
+  const given = groupBy(alternativesOf("run", args), ([top]) => top);
+  const patternFor = (each: string) =>
+    given
+      .get(patternOf(each))
+      ?.map((levels) => levels.join("/"))
+      .join("|") ?? patternOf(each);
+  const tests = sharingTests(test, order);
   // Only verbose output has the result of each test.
-  const several = tests.size > 1 ? ["-test.v", "-test.failfast"] : [];
+  const shared = tests ? ["-test.v", `-test.count=${order.repeat ?? 1}`] : [];
   return [
     "-test.run",
-    [...tests].map(patternFor).join("|"),
-    ...several,
+    (tests ?? [test]).map(patternFor).join("|"),
+    ...shared,
     ...withoutFlag("run", args),
   ];
 }

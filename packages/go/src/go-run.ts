@@ -50,6 +50,8 @@ export interface GoJob extends EngineJob {
   readonly observesState?: boolean;
   /** Whether to read the replicas after each write, as a recorded run does. */
   readonly followsReplicas?: boolean;
+  /** Whether each test in its process gets a result, so that a limit says nothing about `test`. */
+  readonly hasSeveralResults?: boolean;
   /** Overrides the runner's `skippedInvariants`. */
   readonly skippedInvariants?: readonly string[] | undefined;
 }
@@ -59,6 +61,8 @@ export interface GoRun extends Omit<EngineRun, "findings">, LabFindings, ServerF
   readonly ranWithoutRaceDetector?: boolean;
   /** Whether the run had already failed when it was stopped, so that no fallback may replace it. */
   readonly failedBeforeStop?: boolean;
+  /** For `hasSeveralResults`, whether a test has tried to reach a service of the real machine. */
+  readonly needsService?: boolean;
   /** With coverage, the blocks that the run executed. */
   readonly reachedBlocks?: readonly CodeBlock[];
 }

@@ -1,13 +1,19 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { SuspectFields } from "@raft-stress/checks/replicas";
-import { selectedLevel, testNames } from "@raft-stress/engine/arguments";
+import { selectedLevel, sharingTests, testNames } from "@raft-stress/engine/arguments";
 import { NeedsRealTime, NotSupported } from "@raft-stress/engine/build/go-tool";
 import { watchBusyLoops } from "@raft-stress/engine/native/busy-loops";
 import type { BaseRunner } from "@raft-stress/engine/run/base-runner";
 import { lineFileResolver } from "@raft-stress/engine/run/line-files";
 import { wholeOutput } from "@raft-stress/engine/run/output";
 import type { RunSetup } from "@raft-stress/engine/run/runner";
-import { currentCheckouts, formatSeed, parseSeed, runSeed } from "@raft-stress/results";
+import {
+  currentCheckouts,
+  formatSeed,
+  parseSeed,
+  runSeed,
+  type Verdict,
+} from "@raft-stress/results";
 import { compileTests } from "./compile.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 import { observingEnvironment } from "./kind/state.ts";
@@ -154,12 +160,26 @@ export class GoRunner {
   }
 
   async run(job: GoJob): Promise<GoRun> {
+    if (job.hasSeveralResults) {
+      const run = await this.#runWith(await this.#engineFor(job, this.hasRaceDetector), job);
+      const needsService = (await this.#limits.whyServiceIsNeeded(run)) !== undefined;
+      return this.#withReachedBlocks({ ...run, needsService });
+    }
     const first = await this.#run(job);
     const whyRealTime = await this.#whyBeyondLimits(job, first);
     if (whyRealTime !== undefined)
       return { ...first, stopped: "unsimulated", whyRealTime, failedBeforeStop: false };
     const plain = await this.#withConfirmedReplicas(job, first);
     const run = plain.gaps ? { ...plain, gaps: withAdvice(plain.gaps, this.#recognition) } : plain;
+    return this.#withReachedBlocks(run);
+  }
+
+  /** Judges the output of a run again, as that of another job. */
+  judge(job: Partial<GoJob> & Pick<GoJob, "test">, run: GoRun, output: string): Verdict {
+    return createReader(this.#setupOf(job).reading).finish(run, output).verdict;
+  }
+
+  #withReachedBlocks(run: GoRun): GoRun {
     const blocks = this.#options.tests.coverage?.blocks;
     return blocks ? { ...run, reachedBlocks: (run.reached ?? []).map((i) => blocks[i]!) } : run;
   }
@@ -291,6 +311,7 @@ export class GoRunner {
       known: this.#known,
       directory,
       plan,
+      sharingTests: sharingTests(test, variation),
       isRecorded: !!(job.isRecorded || job.isTraced),
       scope: job.scope,
       notesBranches: job.notesBranches,

@@ -43,6 +43,7 @@ export interface CommandOptions {
   checkFields: List;
   shuffle: boolean;
   testOrder: List;
+  repeat: number;
   vet: boolean;
   codeHooks: boolean;
   fastMachine: boolean;

@@ -7,7 +7,7 @@ import {
 } from "@raft-stress/engine/run/variation";
 import { isNameList, paperNames, stateNames } from "@raft-stress/go/names";
 import { parseDuration } from "./durations.ts";
-import { choice, option, text, toggle } from "./spec.ts";
+import { choice, option, text, toggle, wholeNumber } from "./spec.ts";
 
 export const goOptions = {
   go: text(
@@ -111,8 +111,8 @@ export const goOptions = {
     description: "The time of day in UTC at which each run starts. For example: 23:59:58.",
   }),
   shuffle: toggle(
-    "Run the tests of a package in a random order. They share one process, so this finds " +
-      "plain Go tests that affect each other. The same as -shuffle=on.",
+    "Let the plain tests of a package share a process in every run, in a random order. The " +
+      "same as -shuffle=on.",
   ),
   testOrder: option<string>({
     argument: "LIST",
@@ -123,6 +123,11 @@ export const goOptions = {
       "Run these tests first, in the same process. The selected test runs last, unless " +
       "it is in the list.",
   }),
+  repeat: wholeNumber(
+    "Repeat plain tests N times in the process of their first run, or with --test-order of " +
+      "each run. -count=N means -n N --repeat N.",
+    { default: 1 },
+  ),
   vet: toggle("Let a package pass although go vet has findings. The same as -vet=off.", {
     default: true,
   }),

@@ -84,11 +84,9 @@ export function translateGoTestFlags(
     else if (name === "v") translated.push(...(isFalse(value ?? "true") ? [] : ["-v"]));
     else if (Object.hasOwn(renamed, name) || forwarded.includes(name)) {
       const text = value ?? (withoutValue.includes(name) ? "true" : nextValue(word, rest));
-      if (name === "shuffle" && text !== "on" && text !== "off")
-        warn(`-shuffle=${text} is taken as -shuffle=on: here --seed chooses the orders`);
       if (name === "vet" && text !== "off" && text !== "")
-        warn(`-vet=${text} has no effect: the default checks of go test are made`);
-      if (forwarded.includes(name)) args.push(argumentOf(name, text));
+        throw new UserError(`-vet=${text} is a go test flag: set it in GOFLAGS`);
+      if (isForwarded(name, text)) args.push(argumentOf(name, text));
       else translated.push(...optionOf(name, text));
     } else if (Object.hasOwn(withoutEffect, name)) {
       if (value === undefined && !withoutValue.includes(name)) nextValue(word, rest);
@@ -100,6 +98,11 @@ export function translateGoTestFlags(
     }
   }
   return args.length === 0 ? translated : [`--test-args=${joinFlags(args)}`, ...translated];
+}
+
+/** With a seed for -shuffle, Go itself chooses the order. */
+function isForwarded(name: string, value: string): boolean {
+  return forwarded.includes(name) || (name === "shuffle" && /^[-+]?\d+$/.test(value));
 }
 
 function nextValue(flag: string, rest: string[]): string {
@@ -114,7 +117,10 @@ function argumentOf(name: string, value: string): string {
 
 function optionOf(name: string, value: string): readonly string[] {
   if (withoutValue.includes(name)) return isFalse(value) ? [] : [renamed[name]!];
+  if (name === "shuffle" && value !== "on" && value !== "off")
+    throw new UserError(`-shuffle must be on, off or a whole number, not '${value}'`);
   if (name === "shuffle") return value === "off" ? [] : ["--shuffle"];
+  if (name === "count" && Number(value) > 1) return [`--iter=${value}`, `--repeat=${value}`];
   if (name === "vet") return value === "off" ? ["--no-vet"] : [];
   if (name === "tags" && value === "") return [];
   // In `go test`, a timeout of 0 means no limit.
@@ -131,13 +137,14 @@ export function fromGoFlags(flags: ReadonlyMap<string, string>) {
   const given = new Map(all);
   return {
     options: {
-      ...((given.get("shuffle") ?? "off") !== "off" && { shuffle: true }),
+      ...(given.get("shuffle") === "on" && { shuffle: true }),
+      ...(Number(given.get("count")) > 1 && { repeat: Number(given.get("count")) }),
       ...(given.get("vet") === "off" && { vet: false }),
     },
-    args: all.flatMap(([name, value]) => (forwarded.includes(name) ? argumentOf(name, value) : [])),
+    args: all.flatMap(([name, value]) => (isForwarded(name, value) ? argumentOf(name, value) : [])),
     warnings: all
       .filter(([name]) => Object.hasOwn(renamed, name))
-      .filter(([name]) => !["tags", "race", ...ownToggles].includes(name))
+      .filter(([name]) => !["tags", "race", "count", ...ownToggles].includes(name))
       .map(([name]) => `-${name} in GOFLAGS does not apply: pass it on the command line`),
   };
 }

@@ -386,5 +386,7 @@ export function variationOf(given: Variation) {
   const { plan, workloads, schedules, slowLines, startTime, maxStall } = given;
   const { testOrder, codeHooks = false, fastMachine = false } = given;
   const texts = { plan, workloads, schedules, slowLines, startTime, maxStall, testOrder };
-  return { ...texts, codeHooks, fastMachine };
+  // Without an order, only the first run is repeated.
+  const repeat = testOrder === undefined ? 1 : (given.repeat ?? 1);
+  return { ...texts, repeat, codeHooks, fastMachine };
 }

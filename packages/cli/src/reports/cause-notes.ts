@@ -2,6 +2,7 @@
 
 import type { Labelled } from "@raft-stress/report";
 import { pluralise } from "@raft-stress/results";
+import { hasCompany } from "../results/cause-count.ts";
 import { formatInterval, wilsonInterval } from "../results/statistics.ts";
 import type { Cause, FailedRun } from "../results/tally.ts";
 import { stoppedByFailures } from "../running/goal.ts";
@@ -65,7 +66,7 @@ function goTestAdvice({ failure }: ShownCause): string | undefined {
 function otherTestTexts({ tests }: Cause, { run, failure }: ShownCause): readonly string[] {
   if (!failure.observed?.isPlainTest || failure.kind !== "failed" || tests.length < 2) return [];
   const others = tests.map(({ tally }) => tally.test.name).filter((name) => name !== run.job.test);
-  const how = run.variation?.testOrder ? "replay the log of a test" : "run a test alone";
+  const how = hasCompany(run) ? "replay the log of a test" : "run a test alone";
   return [`in ${joinWithLimit(others, maxNamedTests)}; ${how} to have it explained`];
 }
 

@@ -10,6 +10,7 @@ import type {
 import { findingOf, formatSeconds, locationsOf, sourceLocationsIn } from "@raft-stress/results";
 import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
+import { hasCompany } from "../results/cause-count.ts";
 import { runsToConfirm } from "../results/control.ts";
 import type { Cause } from "../results/tally.ts";
 import { commitCopy } from "../terminal/commit-copy.ts";
@@ -125,8 +126,8 @@ function commandsOf(cause: Cause, shown: ShownCause, ending: ClosingOptions): re
   // With --commit, only a command that names the log tests the same code.
   const isInCopy = commitCopy() !== undefined;
   const withLog = replayByLog(shown);
-  // The whole order of a shuffled run is too long for a command.
-  const hasLongOrder = shown.run.variation?.testOrder !== undefined && proof?.rate === undefined;
+  // The whole order of a shared process is too long for a command.
+  const hasLongOrder = hasCompany(shown.run) && proof?.rate === undefined;
   const replay = (isInCopy || hasLongOrder || job.plan ? withLog : undefined) ?? proof?.command;
   const exact = !isInCopy && userShell() === "posix" ? external?.command : undefined;
   // An external run may have written files.

@@ -216,7 +216,16 @@ export function successorsOf(counts: readonly CauseCount[]): ReadonlyMap<string,
   return successors;
 }
 
-/** Prefers a run that fails on demand, then one with branches or a log, then the shorter one. */
+/** Reports whether other tests, or repetitions of its own, have shared the process of a Go run. */
+export function hasCompany({ job, variation = {} }: FailedRun): boolean {
+  const { testOrder = job.test, repeat = 1 } = variation;
+  return (testOrder.includes(",") && !job.test.endsWith(testOrder)) || repeat > 1;
+}
+
+/**
+ * Prefers a run that fails on demand, then one that is alone in its process, then one with branches
+ * or a log, then the shorter one.
+ */
 function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
   const logs = ({ log }: FailedRun) => Number(log !== undefined);
@@ -228,6 +237,7 @@ function runToShow(first: FailedRun, second: FailedRun): FailedRun {
     own(second) - own(first) ||
     whole(second) - whole(first) ||
     rank(second) - rank(first) ||
+    Number(hasCompany(first)) - Number(hasCompany(second)) ||
     branches(second) - branches(first) ||
     logs(second) - logs(first) ||
     first.length - second.length;

@@ -58,8 +58,6 @@ export interface LogHeader {
   readonly version?: string | undefined;
   /** The fault plan that the seed has generated. */
   readonly plan?: string | undefined;
-  /** Whether a run in real time had its working directory to itself. */
-  readonly isIsolated?: boolean;
   readonly outputHash?: string | undefined;
   readonly events?: number | undefined;
   /** For a hang, the end of the part that most questions are about. */
@@ -86,13 +84,19 @@ export function formatLogHeader(
   const { raft, kv, tests, clock, engine, skipInvariants, timeout, ...others } = origin.options;
   const isScript = !isExternal(origin.options);
   const race = isScript ? undefined : others.race;
-  const fixedOrder = result.variation?.testOrder !== undefined && { shuffle: undefined };
+  const { testOrder = others.testOrder, repeat = others.repeat } = result.variation ?? {};
+  // In real time, a list does not fix the order of its tests.
+  const isFixed = testOrder === undefined || (result.variation?.testOrder && !external);
+  const order = {
+    ...(isFixed && { shuffle: undefined }),
+    repeat: testOrder === undefined || repeat === 1 ? undefined : repeat,
+  };
   const json = JSON.stringify({
     ...others,
     race,
     timeoutMs: timeout,
     ...result.variation,
-    ...fixedOrder,
+    ...order,
   });
   const commit = commitForLog(origin.options, directory);
   const fields: Readonly<Record<string, string | number | undefined>> = {
@@ -144,7 +148,6 @@ export function formatLogHeader(
       external &&
       `${external.load.toFixed(1)} at its start, ${external.beside} parallel ` +
         `runs${external.underLoad ? " (overloaded)" : ""}`,
-    files: external?.isIsolated ? "isolated" : undefined,
     command: external?.command,
     replay,
   };
@@ -175,7 +178,6 @@ export function parseLogHeader(text: string, file = "."): LogHeader | undefined 
   const options = loggedOptions(fields);
   return {
     test,
-    ...(fields.get("files") === "isolated" && { isIsolated: true }),
     iteration: Number(fields.get("iteration")),
     seed,
     options,

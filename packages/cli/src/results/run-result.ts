@@ -37,8 +37,6 @@ export interface ReachedCode {
 interface ExternalFacts {
   /** The exact command line and its environment, for a shell. */
   readonly command: string;
-  /** Whether the run had its working directory to itself. */
-  readonly isIsolated?: boolean;
   /** The machine's load at the start of the run. */
   readonly load: number;
   /** The number of other runs in progress when this one started. */

@@ -73,7 +73,8 @@ function factOfPart(fact: CommandFact, { label, fullName }: Part): CommandFact {
 
 function resultOfPart(result: RunResult, job: Job, part: Part): RunResult {
   const facts = result.facts?.map((fact) => factOfPart(fact, part));
-  return { ...result, job, ...(facts && { facts }) };
+  // A run in a shared process has the seed of that process.
+  return { ...result, job: { ...job, seed: result.job.seed }, ...(facts && { facts }) };
 }
 
 function joinExecutors(parts: readonly Part[], partOf: PartOf): Executor {

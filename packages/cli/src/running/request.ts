@@ -59,8 +59,8 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly namesTests?: boolean;
   /** A directory of an earlier session, which gets the logs in place of a new one. */
   readonly logDirectory?: string | undefined;
-  /** Whether real time is only that of a replayed log, whose run had a directory to itself. */
-  readonly isIsolated?: boolean;
+  /** The Go tests that share the process of every run, although they are not selected. */
+  readonly company?: readonly string[] | undefined;
   /** Whether another command only counts these runs, and discards their output directory. */
   readonly isMeasurement?: boolean;
   /** Whether Go tests are built with debug information. */

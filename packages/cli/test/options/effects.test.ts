@@ -173,6 +173,7 @@ const effects: Record<OptionName, Effect | string> = {
   startTime: prints("main", "07:31", /at=Z 07:31/),
   shuffle: "subjects/go/go-test-order",
   testOrder: "subjects/go/go-test-order",
+  repeat: "subjects/go/go-test-order",
   vet: "subjects/go/go-clean-runs",
   codeHooks: "debugging/plain-go",
   fastMachine: "results/evidence",

@@ -1,7 +1,6 @@
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { writeAtomically } from "@raft-stress/system/atomic-write";
-import { vetArguments } from "../arguments.ts";
 import { withFixedDirectories } from "./added-packages.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
@@ -15,6 +14,7 @@ import { keepOverlay, type Overlay, type OverlayFiles, writeOverlay } from "./ov
 import { programSources } from "./own-programs.ts";
 import { areUnchanged, type GoPackage, hasUnlistedInputs } from "./packages.ts";
 import type { BuildTarget, CompileRequest, TestBinary } from "./target.ts";
+import { vetFindings } from "./vet.ts";
 
 /** A test binary or a program, to be built for the virtual clock. */
 export interface Binary extends Pick<CompileRequest, "signal" | "skipsVet"> {
@@ -188,10 +188,9 @@ async function vet({ target, directory }: Binary, overlayFile: string): Promise<
   // -race must stay, because the patches for the race detector compile only with it.
   const flags = target.flags.filter((flag) => !flag.startsWith("-cover"));
   const run = (more: readonly string[]) =>
-    go(directory, vetArguments([...more, ...flags]), target.environment);
-  let vetted = await run(["-overlay", overlayFile]);
+    vetFindings(directory, [...more, ...flags, "."], target.settings, target.environment);
+  const findings = await run(["-overlay", overlayFile]);
   // An error in our patches would hide the findings. The vet of Go 1.23, for example, does not find
   // the files that an overlay adds.
-  if (/[\\/]zz_|[rR]aftStress[A-Z]/.test(vetted.all)) vetted = await run([]);
-  return vetted.exitCode === 0 ? "" : vetted.all;
+  return /[\\/]zz_|[rR]aftStress[A-Z]/.test(findings) ? run([]) : findings;
 }

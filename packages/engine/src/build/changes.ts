@@ -147,6 +147,22 @@ const closedChannelEdit = (message: string, count: number): Edit => ({
   count,
 });
 
+const printOwnPath: Edit = {
+  from: 'print("\\t", file, ":", line)',
+  to: 'raftStressPrintPath(file); print(":", line)',
+  since: 21,
+};
+
+/** The patches of package runtime with which a program sees its sources in the run's copy. */
+export const ownPathChanges: Changes[string] = {
+  "(*Frames) Next": { from: "= file, int(line)", to: "= raftStressOwnPath(file), int(line)" },
+  "(*Func) FileLine(pc) (file, line)": {
+    begin: "defer func() { file = raftStressOwnPath(file) }()",
+  },
+  traceback2: printOwnPath,
+  printcreatedby1: printOwnPath,
+};
+
 /**
  * The patches for both engines, besides those in orders.ts. The functions are in runtime/library.
  */
@@ -169,7 +185,8 @@ export const commonChanges: Changes = {
       { from: "mProf_Malloc(mp, x, size)", to: "raftStressCompute(mp)", since: 23 },
     ],
 
-    "(*Frames) Next": { from: "= file, int(line)", to: "= raftStressOwnPath(file), int(line)" },
+    ...ownPathChanges,
+    Stack: { begin: 'raftStressOwnPath("")' },
 
     "GOMAXPROCS(n)": returning("raftStressSetProcessors(n)"),
     NumCPU: returning("raftStressProcessors"),
@@ -212,8 +229,14 @@ export const commonChanges: Changes = {
     "(c *common) Fail": { begin: "raftStressFail(c)" },
     "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
     "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressTimeOut()"),
-    "(m *M) Run": before("parseCpuList()", "raftStressSortTests(m.tests)"),
-    "type common": { end: "raftStressHasSkipped bool" },
+    "(m *M) Run": before("parseCpuList()", "raftStressOrderTests(m)"),
+    "(t *T) Run": before("go tRunner(t, f)", "raftStressBeginTest(t.name, t.parent)"),
+    "runExample(eg)": { begin: "raftStressBeginTest(eg.Name, nil)" },
+    "(t *T) Parallel": { end: "raftStressResumeTest(&t.common)" },
+    "(t *T) Deadline": {
+      begin: "if own, isSet := raftStressDeadline(); isSet { return own, true }",
+    },
+    "type common": { end: "raftStressHasSkipped, raftStressHasShownCall bool" },
     "(t *T) report": { begin: "raftStressEnd(&t.common)" },
     "(f *F) report": { begin: "raftStressEnd(&f.common)" },
     "(m *M) stopAlarm": { begin: "raftStressShowResults()" },

@@ -86,7 +86,7 @@ function chooseOfLarge(area: Area, limits: CopyLimits): Parts {
   }
 
   const pathsOf = (scans: Iterable<Scan>) => [...scans].map(({ path }) => path);
-  const remedy = "put its name into a string of the test, or use --clock real";
+  const remedy = "put its name into a string of the test, or use --exec 'go test'";
   const warnings = [
     ...warningsAbout(pathsOf(unused), area, limitText(limits.whole, limits), remedy),
     ...warningsAbout(pathsOf(tooLarge), area, limitText(limits.needed, limits)),
@@ -150,7 +150,7 @@ function warningsAbout(
   paths: readonly string[],
   area: Area,
   why: string,
-  remedy = "use --clock real",
+  remedy = "use --exec 'go test'",
 ): readonly string[] {
   if (paths.length === 0) return [];
   return [

@@ -1,5 +1,5 @@
-// Runs in real time that the user has not asked for get copies of the files too. Unlike `go test`,
-// raft-stress runs a test beside itself, and may kill it before it has put a fixture back.
+// Runs in real time get copies of the files too. Unlike `go test`, raft-stress runs a test beside
+// itself, and may kill it before it has put a fixture back.
 
 import { basename, join } from "node:path";
 import { withSlashes } from "@raft-stress/system/paths";
@@ -35,6 +35,8 @@ export class RealTimeCopies {
   readonly warnings: readonly string[];
   /** Whether the tests may find their files through the path of a source. */
   readonly usesCaller: boolean;
+  /** All packages that the tests depend on. */
+  readonly packages: readonly GoPackage[];
   readonly #files: FileSelection;
   #copies: RunCopies | undefined;
   #isClosed = false;
@@ -53,6 +55,7 @@ export class RealTimeCopies {
 
   private constructor(files: FileSelection, packages: readonly GoPackage[]) {
     this.#files = files;
+    this.packages = packages;
     this.warnings = [...files.module.warnings, ...files.project.warnings];
     this.usesCaller = packages.some(mayFindFilesByCaller);
   }

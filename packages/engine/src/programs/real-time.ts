@@ -4,7 +4,13 @@ import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { goEnvironment, moduleFile } from "../arguments.ts";
 import { addedFiles } from "../build/added-files.ts";
-import { type Changes, changedSources, doesNotCompile, notSupported } from "../build/changes.ts";
+import {
+  type Changes,
+  changedSources,
+  doesNotCompile,
+  notSupported,
+  ownPathChanges,
+} from "../build/changes.ts";
 import { buildArguments, type Flags, flagsOf } from "../build/flags.ts";
 import {
   CannotCompile,
@@ -25,9 +31,7 @@ export const realTimeChanges: Changes = {
 };
 
 /** With this patch the whole standard library is compiled again, so only some packages get it. */
-const callerChanges: Changes = {
-  runtime: { Caller: { from: "frame.File", to: "raftStressOwnPath(frame.File)" } },
-};
+const callerChanges: Changes = { runtime: ownPathChanges };
 
 /** How to build tests that run in real time. */
 export interface RealTimeBuild {

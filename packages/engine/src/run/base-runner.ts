@@ -98,7 +98,7 @@ export abstract class BaseRunner {
     const limit = `-test.timeout=${job.timeoutMs ?? this.timeoutMs}ms`;
     const { args = [] } = this.options;
     const all = ["-test.paniconexit0", limit, ...args];
-    return this.#launch(runArguments(job.test, all, job.variation?.testOrder), job, setup);
+    return this.#launch(runArguments(job.test, all, job.variation), job, setup);
   }
 
   async #launch(args: readonly string[], job: EngineJob, setup: RunSetup): Promise<EngineRun> {

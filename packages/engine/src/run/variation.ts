@@ -1,4 +1,5 @@
 // The CLI loads this file to parse its options, so keep its imports minimal.
+import type { TestOrder } from "../arguments.ts";
 import type { Probe } from "./switches.ts";
 
 export {
@@ -13,7 +14,7 @@ export {
 /**
  * Overrides for choices that the seed would otherwise make. Strings are command-line option values.
  */
-export interface Variation {
+export interface Variation extends TestOrder {
   /** The steps of a test of part X, instead of those that the seed chooses. */
   readonly plan?: string | undefined;
   /** The workloads that generated plans for real servers may use. Default: all. */
@@ -26,8 +27,6 @@ export interface Variation {
   readonly startTime?: string | undefined;
   /** The limit of all injected delay, such as `200ms`. */
   readonly maxStall?: string | undefined;
-  /** The plain tests that run in one process, in their order. */
-  readonly testOrder?: string | undefined;
   /** Whether a plain test or a real server runs with the hooks that record its code. */
   readonly codeHooks?: boolean;
   /** Whether the run uses the fast machine, unless its job names a machine. */

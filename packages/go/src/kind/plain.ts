@@ -13,6 +13,7 @@ import { BranchRecords } from "../recorder/branch-trace.ts";
 import type { RecorderFacts } from "../recorder/instrumentation.ts";
 import { judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
+import { asIfAlone } from "../verdict/several-tests.ts";
 import { PlainTimeline } from "./plain-timeline.ts";
 import { checkCountsWith, ObservedState } from "./state.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./test-kind.ts";
@@ -52,7 +53,7 @@ export const scheduleHooks: Instrument = ({ packages }) => {
 type PlainFacts = RecorderFacts & OwnRaftFacts;
 
 function plainReader(request: ReadRequest, known: PlainFacts): RunReader<KindFindings> {
-  const { context, scope, notesBranches } = request;
+  const { context, scope, notesBranches, sharingTests } = request;
   const state = new ObservedState(request, known);
   const timeline = scope && new PlainTimeline(scope, known.nodeLayout);
   const branches = notesBranches ? new BranchRecords() : undefined;
@@ -65,7 +66,9 @@ function plainReader(request: ReadRequest, known: PlainFacts): RunReader<KindFin
     noteHasSourcePaths: isFrameNote,
     wantedNotes: (event) => timeline?.wantedAt(event),
     finish(run, output) {
-      const own = judge([...stopCheckers, ...endCheckers], { run, output, context });
+      const whole = { run, output, context };
+      const finished = sharingTests ? asIfAlone(whole, sharingTests) : whole;
+      const own = judge([...stopCheckers, ...endCheckers], finished);
       const findings = state.judge(own, (reports) => plainCluster(reports, run.idleMs ?? 0));
       const { verdict } = findings;
       const { failure } = verdict;

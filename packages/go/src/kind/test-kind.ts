@@ -66,6 +66,8 @@ export type StateUse = "evidence" | "verdict";
 export interface ReadRequest {
   readonly context: VerdictContext;
   readonly plan: string | undefined;
+  /** The tests in the process, if it has several or repeats one. */
+  readonly sharingTests?: readonly string[] | undefined;
   /** Whether to record the trace of the servers. */
   readonly isRecorded: boolean;
   /** If it is given, the records become a timeline instead of an explanation. */

@@ -56,7 +56,8 @@ function networkIn(packages: readonly GoPackage[]): GoPackage | undefined {
   return packages.find(({ name }) => name === "labrpc") ?? packages.find(isCopy);
 }
 
-export const isLabBuild = ({ packages }: Build) => networkIn(packages) !== undefined;
+export const isLabBuild = ({ packages }: Pick<Build, "packages">) =>
+  networkIn(packages) !== undefined;
 
 /** Returns undefined if the packages are not a lab. */
 export function labHooks({ packages, isRace, tested }: Build): Instrumentation | undefined {

@@ -13,7 +13,7 @@ export {
   type VerdictContext,
 } from "./outcome.ts";
 export { judgeGoPass, passTailBytes, resultsOffset } from "./passed.ts";
-export { failedTestIn, secondsOfPassed } from "./several-tests.ts";
+export { SharedOutput } from "./several-tests.ts";
 export { injectedStall } from "./stalls.ts";
 export {
   describeProgress,

@@ -35,10 +35,7 @@ const failedRun = fields(
     ...{ log: text, failure, variation: anyObject, violationAt: number },
     ...{ leads: v.array(json.lead), recorded: v.object({ log: text }) },
     ...{ control: json.control, comparison: json.comparison },
-    external: fields(
-      { command: text, load: number, beside: number, underLoad: flag },
-      { isIsolated: flag },
-    ),
+    external: v.object({ command: text, load: number, beside: number, underLoad: flag }),
   },
 );
 

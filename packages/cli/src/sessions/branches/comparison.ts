@@ -12,6 +12,7 @@ import { codeAt } from "@raft-stress/system/files";
 import { splitPlace } from "@raft-stress/timeline";
 import { replayOfLog } from "../../options/invocation.ts";
 import { startSearchProgress } from "../../reports/search-progress.ts";
+import { hasCompany } from "../../results/cause-count.ts";
 import type { Cause, FailedRun } from "../../results/tally.ts";
 import type { BranchRuns, TracedRun } from "../../running/branch-runs.ts";
 import {
@@ -46,7 +47,8 @@ export function openComparison(command: Command, cause: Cause, deadlines: Deadli
   const { job } = cause.shortest;
   const { backend: owner = backend, test = job.test } = backend.partOf?.(job.test) ?? {};
   const source = owner.branchRuns?.(test);
-  if (source === undefined || !isComparable(cause.shortest)) return undefined;
+  // The branches of other tests would be in the comparison.
+  if (source === undefined || !isComparable(cause.shortest) || hasCompany(cause.shortest)) return;
 
   const { tally, found } = cause.tests.find((each) => each.tally.test.name === job.test)!;
   const { codeHash, simulation, options } = owner.origin;

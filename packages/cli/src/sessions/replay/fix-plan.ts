@@ -18,6 +18,7 @@ import {
   variationOf,
 } from "../../options/table.ts";
 import { headlineOf } from "../../reports/shown-cause.ts";
+import { hasCompany } from "../../results/cause-count.ts";
 import {
   controlOf,
   type FailedTest,
@@ -108,6 +109,8 @@ export interface FixPlan {
 interface Series
   extends Pick<Demand, "kind" | "longestDelay" | "newRuns" | "hasFailed" | "samples" | "options"> {
   readonly seeds: readonly string[];
+  /** See `SessionRequest`. */
+  readonly company?: readonly string[] | undefined;
 }
 
 /** The most runs that try the executions of a slow line with the longest delay. */
@@ -205,10 +208,11 @@ async function seriesFor(
   const varied = variation
     ? optionNames.filter((name) => name in { ...variationOf({}), ...variation })
     : [];
+  const company = companyOf(stored);
   const options = {
     ...header.options,
     ...pickOptions({ ...defaultOptions, ...record.options }, varied),
-    ...(variation?.testOrder && companyOf(stored)),
+    ...(company && { shuffle: record.options?.shuffle ?? false, repeat: variation?.repeat ?? 1 }),
     // Where the simulation has no race detector, only a few of its runs are repeated with one.
     ...(failure?.kind === "race" && shortest.external && { clock: "real" as const }),
   };
@@ -223,6 +227,7 @@ async function seriesFor(
   const original: Series = {
     kind: "ordinary",
     options,
+    company,
     seeds: failedSeeds,
     newRuns: Math.min(runsForPartialFix, Math.max(minRuns, least)),
     hasFailed: true,
@@ -243,15 +248,15 @@ async function seriesFor(
 
 /**
  * The check selects only the failed test, so the others that have shared its process must be named.
- * A shuffle needs all of them, because a second test may interfere in the same way.
+ * It needs all of them, because a second test may interfere in the same way.
  */
-function companyOf({ header, before, results }: Stored): Partial<Options> {
-  if (!results.record.options?.shuffle) return { testOrder: header.options.testOrder };
+function companyOf({ before, failed, results }: Stored): readonly string[] | undefined {
+  const { shuffle, testOrder } = results.record.options ?? {};
+  if (testOrder !== undefined || !(shuffle || hasCompany(failed.found.shortest))) return undefined;
   const { prefix = "" } = before.test;
-  const names = results.tally.tests
+  return results.tally.tests
     .filter(({ test }) => (test.prefix ?? "") === prefix)
     .map(({ test }) => test.name.slice(prefix.length));
-  return { shuffle: true, testOrder: results.record.options.testOrder ?? names.join() };
 }
 
 const withoutFailures = { seeds: [], hasFailed: false, samples: [] };
@@ -297,7 +302,7 @@ function addToRows(
   // The runs of a row are numbered from that of its first log.
   const iteration = series.options.exec?.includes("{iter}") ? header.iteration : 0;
   const settings = settingsOf(request.options);
-  const key = JSON.stringify([header.test, request.directory, settings, iteration]);
+  const key = JSON.stringify([header.test, request.directory, settings, iteration, series.company]);
   const [now, then] = [request.options, series.options].map(({ maxStall }) =>
     Number.parseInt(maxStall ?? optionTable.maxStall.defaultText!, 10),
   );
@@ -314,6 +319,7 @@ function addToRows(
     prefix,
     request: {
       ...request,
+      company: series.company,
       namesTests: before.unnamedRuns > 0 || before.cases.size === 0,
     },
     overrides: [

@@ -120,7 +120,6 @@ export async function logRequest(
     ],
     directory: runsInPlace ? paths.workingDirectory : process.cwd(),
     iteration: header.iteration,
-    isIsolated: header.isIsolated === true && !given.includes("clock"),
     loggedHash: header.traceHash,
     loggedCommands: commandText ? `${file} runs${commandText}` : undefined,
     // A dry run is how the commands in a log are reviewed.

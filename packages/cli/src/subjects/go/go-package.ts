@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
-import { testNames, vetArguments } from "@raft-stress/engine/arguments";
-import { CannotCompile, go } from "@raft-stress/engine/build/go-tool";
+import { testNames } from "@raft-stress/engine/arguments";
+import { CannotCompile, go, goSettings } from "@raft-stress/engine/build/go-tool";
+import { vetFindings } from "@raft-stress/engine/build/vet";
 import { type RealTimeBuild, realTimeBuild } from "@raft-stress/engine/programs/real-time";
 import { execa } from "execa";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
@@ -58,8 +59,7 @@ export interface GoBuild {
   readonly tags: string | undefined;
   /** The path of the test binary. */
   readonly binary: string;
-  /** Undefined if all runs work in `directory`. */
-  readonly places?: RunPlaces | undefined;
+  readonly places: RunPlaces;
   /** See `GoPlaces`. */
   readonly usesCaller?: boolean;
   /** Ends the compiler. */
@@ -70,6 +70,8 @@ interface Compiled extends Pick<RealTimeBuild, "builtPrograms"> {
   readonly findings: string;
   readonly whyNotFresh: string | undefined;
 }
+
+export const tagFlags = (tags: string | undefined) => (tags === undefined ? [] : ["-tags", tags]);
 
 /** A message is printed if a compilation takes longer than this, in real milliseconds. */
 const announceAfterMs = 1500;
@@ -105,11 +107,10 @@ export async function compile(build: GoBuild, notify: (line: string) => void): P
       );
     if (compiled.all !== "") notify(compiled.all);
     // Run vet after compiling, because it needs the compiled packages.
-    const vetted = await go(
-      build.directory,
-      vetArguments(build.tags === undefined ? [] : ["-tags", build.tags]),
-    );
-    return { findings: vetted.exitCode === 0 ? "" : vetted.all, builtPrograms, whyNotFresh };
+    const { directory, tags } = build;
+    const vetted = [...tagFlags(tags), "."];
+    const findings = await vetFindings(directory, vetted, await goSettings(directory));
+    return { findings, builtPrograms, whyNotFresh };
   } catch (error) {
     rethrowGoError(error);
   } finally {
@@ -128,7 +129,7 @@ export async function listTests(
   args: readonly string[],
 ): Promise<readonly string[]> {
   // Listing the tests runs TestMain.
-  const place = await places?.acquire();
+  const place = await places.acquire();
   const { exitCode, stdout, all, timedOut } = await execa(binary, ["-test.list", ".*", ...args], {
     cwd: place?.directory ?? directory,
     env: place?.variables ?? {},

@@ -9,7 +9,7 @@ import { hasSlash, isInModuleOrWorkspace, isPackagePath } from "../../options/go
 import { formatOptions, programCommand } from "../../options/invocation.ts";
 import { shellWord } from "../../options/shell.ts";
 import type { PackageNames, SessionRequest } from "../../running/request.ts";
-import { loadError, rethrowGoError } from "./go-package.ts";
+import { loadError, rethrowGoError, tagFlags } from "./go-package.ts";
 import { addedTests } from "./plans/plan-tests.ts";
 
 export interface NamedPackage extends PackageNames {
@@ -21,8 +21,8 @@ export interface NamedPackage extends PackageNames {
 interface FoundPackages {
   readonly packages: readonly NamedPackage[];
   readonly patterns: readonly string[];
-  /** The directories of the selected packages without tests, by where the go tool finds them. */
-  readonly untested: ReadonlyMap<string, readonly string[]>;
+  /** The directories of the selected packages without tests. */
+  readonly untested: readonly string[];
   /** The command that prints the tests of these packages. */
   readonly listCommand: string;
 }
@@ -38,7 +38,7 @@ export async function findPackages(
   const patterns = [...(isPackage ? [] : [given]), ...args.filter((w) => !paths.includes(w))];
   const named = [...(isPackage ? [given] : []), ...paths];
   const found = new Map<string, string>();
-  const untested = new Map<string, readonly string[]>();
+  const untested: string[] = [];
   for (const word of named.length === 0 ? ["."] : named) {
     if (isDirectory(resolve(cwd, word)) && !word.endsWith("...")) {
       const directory = findPackage(word, cwd, patterns);
@@ -54,8 +54,7 @@ export async function findPackages(
     const base = isBelow ? resolve(cwd, wildcardRoot) : cwd;
     const all = await listPackages(isBelow ? "./..." : word, base, options.tags);
     const directories = all.filter((line) => !line.startsWith("?"));
-    const others = all.flatMap((line) => (/^\?./.test(line) ? line.slice(1) : []));
-    if (others.length > 0) untested.set(base, [...(untested.get(base) ?? []), ...others]);
+    untested.push(...all.flatMap((line) => (/^\?./.test(line) ? line.slice(1) : [])));
     const isPattern = word.includes("...") || /^[\w-]+\.[\w.-]+\//.test(word);
     if (directories.length === 0)
       throw loadError(
@@ -92,7 +91,7 @@ function asPath(path: string): string {
 /** Returns the directories for an import path or a pattern. Those without tests begin with `?`. */
 async function listPackages(pattern: string, directory: string, tags: string | undefined) {
   const format = "{{if not (or .TestGoFiles .XTestGoFiles)}}?{{end}}{{.Dir}}";
-  const flags = ["-e", "-find", "-json=false", ...(tags === undefined ? [] : ["-tags", tags])];
+  const flags = ["-e", "-find", "-json=false", ...tagFlags(tags)];
   try {
     const { exitCode, stdout, all } = await go(directory, [
       "list",
@@ -106,18 +105,6 @@ async function listPackages(pattern: string, directory: string, tags: string | u
   } catch (error) {
     rethrowGoError(error);
   }
-}
-
-/** Compiles the packages without tests, as `go test` does. Returns the compiler's errors. */
-export async function compileUntested(untested: FoundPackages["untested"], tags?: string) {
-  const errors: string[] = [];
-  const flags = ["-vet=off", "-json=false", ...(tags === undefined ? [] : ["-tags", tags])];
-  for (const [base, directories] of untested) {
-    const packages = directories.map((each) => `./${asPath(relative(base, each))}`);
-    const { exitCode, all } = await go(base, ["test", ...flags, ...packages]).catch(rethrowGoError);
-    if (exitCode !== 0) errors.push(all.replaceAll(/^(?:\?|FAIL)\s.*\n?|^FAIL$/gm, "").trim());
-  }
-  return errors;
 }
 
 /** The number of directory levels that are searched for tests. */

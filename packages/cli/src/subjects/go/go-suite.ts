@@ -1,44 +1,28 @@
-import { dirname, join } from "node:path";
-import {
-  joinFlags,
-  moduleFile,
-  sourcesBelow,
-  splitFlags,
-  withoutFlag,
-} from "@raft-stress/engine/arguments";
+import { joinFlags, sourcesBelow, splitFlags } from "@raft-stress/engine/arguments";
 import { type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
 import { isStateNameList } from "@raft-stress/go/names";
 import type { TestInfo } from "../../jobs/select.ts";
 import { noEffect } from "../../options/applicable.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
 import { pickOptions } from "../../options/scopes.ts";
-import { runTimeoutMs } from "../../options/settings.ts";
 import type { OptionName } from "../../options/table.ts";
 import { type OpenRequest, reportNotice } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
-import { prepareProcesses, processSuite } from "../process/process-suite.ts";
+import { prepareProcesses } from "../process/process-suite.ts";
 import { codeAtLocation, followAnchors } from "./anchors.ts";
-import { clusterTests, skipClusterTests } from "./cluster/select-cluster.ts";
+import { clusterTests } from "./cluster/select-cluster.ts";
 import { withContainerAdvice } from "./container.ts";
-import { engineLines, realTimeLine, staleProgramsLine } from "./engine-lines.ts";
+import { engineLines, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
-import {
-  compile,
-  listTests,
-  loadError,
-  NoTests,
-  rebuiltLine,
-  rethrowGoError,
-  withProgress,
-} from "./go-package.ts";
-import { compileUntested, findPackages, type NamedPackage } from "./go-packages.ts";
+import { loadError, NoTests, rethrowGoError } from "./go-package.ts";
+import { findPackages, type NamedPackage } from "./go-packages.ts";
 import { declaredAndWanted, selectByFlags, selectGoTests, testsIn } from "./go-select.ts";
-import { goTarget } from "./go-target.ts";
-import { maskModulePaths, moduleAndPackage } from "./modules.ts";
+import { maskModulePaths, moduleAndPackage, moduleRoot } from "./modules.ts";
+import { openRealTime } from "./real-time-suite.ts";
 import type { GoSuite } from "./record-timeline.ts";
-import { openPlaces } from "./run-places.ts";
 import { joinSuites } from "./several-packages.ts";
+import { checkUnselected, reportFindings } from "./unselected-packages.ts";
 
 /** Returns the selected tests. `names` maps each package's prefix to its tests. */
 type Select = (names: ReadonlyMap<string, readonly string[]>) => readonly TestInfo[];
@@ -51,10 +35,6 @@ type GoRequest = OpenRequest & {
 
 const matcherLine = "raft-stress: compiling the matcher for -run and -skip, which happens once ...";
 
-const ownDirectoryAdvice =
-  "If this package cannot run tests, for example because it parses flags in init, move the " +
-  "file with RaftStressCluster into its own directory.";
-
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
 export async function openGo(request: OpenRequest, given: string): Promise<GoSuite> {
   const suite = await openPackages(request, given);
@@ -64,8 +44,6 @@ export async function openGo(request: OpenRequest, given: string): Promise<GoSui
 async function openPackages(request: OpenRequest, given: string): Promise<GoSuite> {
   await prepareProcesses(request);
   const { packages, patterns, untested, listCommand } = await findPackages(given, request.request);
-  for (const errors of await compileUntested(untested, request.options.tags))
-    request.warn(`a package without tests does not compile:\n${errors}`, "omission");
   const [first] = packages as readonly [NamedPackage];
   const settings = await goSettings(first.directory).catch(rethrowGoError);
   const directories = packages.map(({ directory }) => directory);
@@ -80,11 +58,13 @@ async function openPackages(request: OpenRequest, given: string): Promise<GoSuit
     for (const warning of warnings) opened.warn(warning);
     return tests;
   };
+  const unselected = [...untested];
   const opening =
     packages.length > 1
-      ? openSeveral(opened, packages, select)
+      ? openSeveral(opened, packages, select, unselected)
       : openSingle({ ...opened, goSettings: settings }, packages, select);
   const suite = await withContainerAdvice(opened, directories, opening);
+  await checkUnselected(opened, unselected);
   for (const notice of unusedBy(directories, suite, request.request.given ?? []))
     reportNotice(opened, notice);
   const directoryOf = ({ prefix = "" }: TestInfo) =>
@@ -153,11 +133,15 @@ function withMovedLines(opened: OpenRequest, directories: readonly string[]): Op
   return { ...opened, options: { ...options, slowLines } };
 }
 
-/** As with `go test`, a package that cannot be tested does not stop the others. */
+/**
+ * As with `go test`, a package that cannot be tested does not stop the others. The directories of
+ * those without a selected test are added to `unselected`.
+ */
 async function openSeveral(
   opened: GoRequest,
   packages: readonly NamedPackage[],
   select: Select,
+  unselected: string[],
 ): Promise<GoSuite> {
   // Each package adds an exit listener that removes its temporary files.
   process.setMaxListeners(0);
@@ -166,7 +150,10 @@ async function openSeveral(
   const names = new Map<string, readonly string[]>();
   for (const each of packages) {
     const { prefix } = each;
-    if (!wanted.some(({ name }) => name.startsWith(prefix))) continue;
+    if (!wanted.some(({ name }) => name.startsWith(prefix))) {
+      unselected.push(each.directory);
+      continue;
+    }
     try {
       const suite = await openPackage(opened, each, (all) => declaredAndWanted(each, all, wanted));
       suites.set(prefix, suite);
@@ -194,70 +181,24 @@ async function openPackage(
 ): Promise<GoSuite> {
   const scratch = new Scratch();
   const { options, output, args } = opened;
-  const { race, tags, testArgs, quiet } = options;
   const label = prefix.replace(/\.$/, ": ");
   const notify: OpenRequest["warn"] = (line, kind) => opened.warn(`${label}${line}`, kind);
   const announce = (line: string) => {
-    if (!quiet) output.notify(`raft-stress: ${label}${line}`);
+    if (!options.quiet) output.notify(`raft-stress: ${label}${line}`);
   };
-  const printFindings = (findings: string) => {
-    if (findings === "" || !options.vet) return;
-    opened.facts.add({ kind: "vetFindings", runs: 0 });
-    output.notify(findings);
-    const advice = "the tests run, but the command cannot pass without -vet=off";
-    notify(`go test fails on the findings of go vet; ${advice}`, "omission");
-  };
-  /** `why` is the reason if the whole package runs in real time, and not just single tests. */
-  const openReal = async (print: typeof printFindings, why?: string, signal?: AbortSignal) => {
-    const extension = process.platform === "win32" ? ".exe" : "";
-    const binary = join(scratch.path, `${folderName}.test${extension}`);
-    const places = await openPlaces(opened, directory, why === undefined ? "tests" : "package");
-    for (const line of places?.warnings ?? []) notify(line);
-    const build = { directory, race, tags, binary, places, usesCaller: !!places?.usesCaller };
-    const { findings, builtPrograms, whyNotFresh } = await (quiet
-      ? compile({ ...build, signal }, () => {})
-      : withProgress(compile({ ...build, signal }, output.notify), directory, announce));
-    print(findings);
-    if (whyNotFresh !== undefined) notify(staleProgramsLine(whyNotFresh, build.usesCaller));
-    const omit = (line: string) => opened.warn(`${label}${line}`, "omission");
-    const names = await listTests(build, withoutFlag("run", args)).catch((error) => {
-      if (!(error instanceof UserError) || clusterTests(directory).length === 0) throw error;
-      // The only tests of the package may be those that raft-stress adds.
-      if (error instanceof NoTests) return [];
-      error.message += `\n${ownDirectoryAdvice}`;
-      throw error;
-    });
-    if (why !== undefined && (options.shuffle || options.testOrder) && options.clock !== "real")
-      omit("each test runs alone, because only the simulation lets tests share a process");
-    if (why !== undefined) skipClusterTests(directory, why, () => select(testsIn(directory)), omit);
-    const target = goTarget({ ...build, go, testArgs, args, timeoutMs: runTimeoutMs(options) });
-    const warnings = () => builtPrograms().map(rebuiltLine);
-    const lostChecks = [
-      "the virtual clock",
-      ...(options.assertions === "on" ? ["assertions"] : []),
-      ...(options.checkState || options.checkFields ? ["the checks of state"] : []),
-    ];
-    const lost = options.clock !== "real" && { lostChecks };
-    return processSuite(opened, { ...target, ...lost, warnings }, scratch, async () =>
-      select(names),
-    );
-  };
+  const printFindings = (findings: string) => reportFindings(opened, findings, label);
+  const common = { go, directory, prefix, folderName, scratch, args, select, notify, announce };
+  const openReal = (print: typeof printFindings, why?: string, signal?: AbortSignal) =>
+    openRealTime(opened, common, { print, why, signal });
   const packageInfo = { sourceDirectory: directory, sources: () => sourcesOfModule(directory) };
   if (options.clock === "real")
     return { ...(await openReal(printFindings, "--clock real was given")), ...packageInfo };
 
   const { openVirtual } = await import("./virtual-suite.ts");
   const tested = {
-    go,
-    directory,
-    prefix,
+    ...common,
     settings: opened.goSettings,
-    scratch,
     sources: packageInfo.sources,
-    select,
-    notify,
-    announce,
-    args,
     openReal: (signal?: AbortSignal) => openReal(() => {}, undefined, signal),
   };
   const onVirtualClock = (suite: GoSuite & { findings: string }, whyNotNative?: string) => {
@@ -292,10 +233,4 @@ async function openPackage(
 /** Returns the Go files of a directory's module or, without a module, those below it. */
 export function sourcesOfModule(directory: string): readonly string[] {
   return sourcesBelow(moduleRoot(directory));
-}
-
-/** Outside a module, this is the directory itself. */
-export function moduleRoot(directory: string): string {
-  const file = moduleFile(directory);
-  return file === undefined ? directory : dirname(file);
 }

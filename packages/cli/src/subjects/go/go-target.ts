@@ -1,10 +1,18 @@
 import { basename, resolve } from "node:path";
-import { runArguments, selectedLevel, selectsSubtests } from "@raft-stress/engine/arguments";
-import { judgeGoPass, logCallsIn, resultsOffset } from "@raft-stress/go/diagnose";
+import {
+  runArguments,
+  selectedLevel,
+  selectsSubtests,
+  sharingTests,
+  type TestOrder,
+} from "@raft-stress/engine/arguments";
+import { judgeGoPass, logCallsIn, resultsOffset, SharedOutput } from "@raft-stress/go/diagnose";
+import type { Job } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
-import { judgeProcess, type RunOutput } from "../process/outcome.ts";
+import { judgeProcess, type ProcessExit, type RunOutput } from "../process/outcome.ts";
 import { namedTest, type ProcessTarget } from "../process/target.ts";
 import type { GoBuild } from "./go-package.ts";
+import type { SharedProcess } from "./test-order/outcomes.ts";
 
 export interface GoTargetOptions extends GoBuild {
   /** The directory as the user gave it. */
@@ -13,6 +21,14 @@ export interface GoTargetOptions extends GoBuild {
   /** The test binary's arguments, taken from a `GoSelection`. */
   readonly args: readonly string[];
   readonly timeoutMs: number;
+  readonly shuffle: boolean;
+}
+
+/** A job whose test may share its process. */
+export interface OrderedJob extends Job {
+  readonly order?: TestOrder;
+  /** Is called when a shared process has ended. */
+  onEnd?(process: Omit<SharedProcess, "result">): void;
 }
 
 /**
@@ -32,6 +48,7 @@ export function goTarget({
   testArgs,
   args,
   timeoutMs,
+  shuffle,
 }: GoTargetOptions): ProcessTarget {
   const isLog = logCallsIn(directory);
   const judgePass = (log: RunOutput, test: string) => {
@@ -49,24 +66,42 @@ export function goTarget({
       (tags === undefined ? "" : `, tags ${tags}`),
     go,
     checks: race ? ["raceDetector"] : [],
-    ...(places ? { places } : { sharedDirectory: directory }),
+    places,
     timeoutMs: timeoutMs + killGraceMs,
-    launch: ({ test }, keepDirectory) => ({
-      file: keepDirectory === undefined ? binary : resolve(keepDirectory, basename(binary)),
-      // Only verbose output distinguishes skipped tests from passed ones.
-      args: runArguments(test, [
-        "-test.v",
-        "-test.paniconexit0",
-        `-test.timeout=${timeoutMs}ms`,
-        ...args,
-      ]),
-      directory,
-    }),
+    launch({ test, seed, order }: OrderedJob, keepDirectory) {
+      const isShared = sharingTests(test, order) !== undefined;
+      // Go's limit is for the whole process, but each test gets one; see `progressIn`.
+      const own = [`-test.timeout=${isShared ? 0 : timeoutMs}ms`];
+      if (isShared && shuffle) own.push(`-test.shuffle=${BigInt(`0x${seed}`) >> 1n}`);
+      return {
+        file: keepDirectory === undefined ? binary : resolve(keepDirectory, basename(binary)),
+        // Only verbose output distinguishes skipped tests from passed ones.
+        args: runArguments(test, ["-test.v", "-test.paniconexit0", ...own, ...args], order),
+        directory,
+        ...(isShared && { progressIn: (log) => log.whole().match(testEnd)?.length ?? 0 }),
+      };
+    },
     keep: binary,
-    judge: ({ test }, ending, log, limits) =>
-      judgeProcess(ending, log, limits, { test, timeoutMs, isLog }, judgePass),
+    judge({ test, order, onEnd }: OrderedJob, ending, log, limits) {
+      const judge = (name: string, exit: ProcessExit, output: RunOutput) =>
+        judgeProcess(exit, output, limits, { test: name, timeoutMs, isLog }, judgePass);
+      const tests = sharingTests(test, order);
+      if (tests === undefined) return judge(test, ending, log);
+      const output = log.whole();
+      const hasPassed = ending.exitCode === 0;
+      const verdictOn = (name: string) => {
+        const own = new SharedOutput(output, tests).aboutFailureOf(name);
+        const exit = own.hasGoneOn ? { ...ending, ...failedExit } : ending;
+        return judge(name, exit, { whole: () => own.output, tail: () => own.output });
+      };
+      onEnd?.({ end: hasPassed ? "passed" : "failed", output, verdictOn });
+      return hasPassed ? judge(test, ending, log) : verdictOn(test);
+    },
   };
 }
+
+const testEnd = /^--- (?:PASS|FAIL|SKIP): /gm;
+const failedExit = { exitCode: 1, signal: undefined, timedOut: false };
 
 /**
  * Returns the tests with the lab parts parsed from their names. `TestBackup2B` belongs to part 2B.

@@ -77,3 +77,9 @@ export function findMoved({ options: { go = "" }, test }: LogHeader): string {
     exitCodes.notLoaded,
   );
 }
+
+/** Outside a module, this is the directory itself. */
+export function moduleRoot(directory: string): string {
+  const file = moduleFile(directory);
+  return file === undefined ? directory : dirname(file);
+}

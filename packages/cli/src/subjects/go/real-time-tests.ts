@@ -5,11 +5,11 @@ import type { CommandFact } from "@raft-stress/results/facts";
 import type { ControlRun } from "../../results/cause-count.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { BatchEnd, CurrentRun } from "../../running/executor.ts";
-import type { Backend } from "../../running/suite.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
+import type { OrderedBackend } from "./test-order/real-time-orders.ts";
 
 /** `signal` ends the compiler. */
-type Open = (why: string, signal?: AbortSignal) => Promise<Backend>;
+type Open = (why: string, signal?: AbortSignal) => Promise<OrderedBackend>;
 
 /**
  * The tests of a package that need real time, because they do something that is not simulated. They
@@ -19,8 +19,8 @@ export class RealTimeTests {
   readonly #open: Open;
   /** Maps a test to the operation that cannot be simulated. */
   readonly #reasons = new Map<string, string>();
-  #opening: Promise<Backend> | undefined;
-  #backend: Backend | undefined;
+  #opening: Promise<OrderedBackend> | undefined;
+  #backend: OrderedBackend | undefined;
   readonly #closing = new AbortController();
 
   /** `open` is called when the first test needs it, with that test's name and reason. */
@@ -43,7 +43,7 @@ export class RealTimeTests {
   }
 
   /** Compiles the tests, unless that has been done. Throws UserError. */
-  open(why: string, signal?: AbortSignal): Promise<Backend> {
+  open(why: string, signal?: AbortSignal): Promise<OrderedBackend> {
     this.#opening ??= this.#open(why, signal);
     return this.#opening;
   }
@@ -92,7 +92,8 @@ export class RealTimeTests {
       if (signal.aborted) return;
       const command = replayCommand(job.test, job.seed);
       control = { ...control, command };
-      const ended = executor.run({ jobs: [job] }, (results) => {
+      // Only the first run of a test shares its process.
+      const ended = executor.run({ jobs: [{ ...job, iteration: 1 }] }, (results) => {
         for (const [, { outcome, isSkipped }] of results)
           control = { outcome: isSkipped ? "skip" : outcome === "pass" ? "pass" : "fail", command };
       });
@@ -118,6 +119,16 @@ export class RealTimeTests {
     this.open(`${result.job.test} has failed in real time on a worker`)
       .then((backend) => backend.saved?.(result, directory))
       .catch(() => {});
+  }
+
+  /** The first run in real time has all tests, and may have failed in one that is simulated. */
+  takeFailures(onResult: (result: RunResult) => void): void {
+    this.#backend?.executor.takeFailures?.(onResult);
+  }
+
+  /** Returns undefined if no test has run in real time. */
+  orderOf(job: Pick<Job, "test" | "seed">) {
+    return this.#backend?.orderOf?.(job);
   }
 
   takeFacts(): readonly CommandFact[] {

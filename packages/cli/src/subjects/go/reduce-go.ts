@@ -1,3 +1,4 @@
+import { sharingTests } from "@raft-stress/engine/arguments";
 import { maxStallMs } from "@raft-stress/engine/run/variation";
 import { isTrialPlan } from "@raft-stress/go/cluster";
 import { explainingSteps, findingOf } from "@raft-stress/results";
@@ -37,13 +38,14 @@ export async function reduceGo(
   // A replay needs no control run, and one in real time could not honour --start-time.
   const needsControl =
     maySearch && !provenLines && !replayedLog && !startTime && !isEndingAfterSignal();
-  // In real time, a test always runs alone.
-  const testOrder = run.variation?.testOrder ?? options.testOrder;
-  const controlling = needsControl && !testOrder ? controlRun(experiments, request) : undefined;
+  const order = { ...orderOf({ variation: options }), ...orderOf(run) };
+  // The control runs alone.
+  const isAlone = sharingTests(run.job.test, order) === undefined;
+  const controlling = needsControl && isAlone ? controlRun(experiments, request) : undefined;
   const proving = prove(experiments, request, {
     maySearch,
     isBrief,
-    testOrder,
+    order,
     replayedLog,
     withMoreTime: `${replay} ${moreTimeOption(deadlines)}`,
     notify: (line) => output.notify(`raft-stress: ${line}`),

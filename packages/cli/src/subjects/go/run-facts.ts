@@ -54,7 +54,7 @@ export function factsOf(
     const text =
       `A test has looked for ${shownPath(run.missedPart)} or listed its directory, but it is too ` +
       "large for the copy in which tests run; put its name into a string of the test, or use " +
-      "--clock real";
+      "--exec 'go test'";
     facts.push({ kind: "omission", topic: "left-out files", text });
   }
   // Only a lab has `gaps`.

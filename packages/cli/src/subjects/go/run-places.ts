@@ -1,5 +1,6 @@
 // Decides in which directory the Go runs in real time work.
 import { CannotCompile } from "@raft-stress/engine/build/go-tool";
+import type { GoPackage } from "@raft-stress/engine/build/packages";
 import { RealTimeCopies, TooLargeToCopy } from "@raft-stress/engine/programs/real-time-copies";
 import type { OpenRequest } from "../../running/request.ts";
 import type { RunPlace, RunPlaces } from "../process/target.ts";
@@ -9,26 +10,26 @@ interface GoPlaces extends RunPlaces {
   readonly warnings: readonly string[];
   /** Whether `runtime.Caller` must be made to return paths in the run's copy. */
   readonly usesCaller: boolean;
+  readonly packages: readonly GoPackage[];
 }
 
 /**
- * Returns a copy of the user's files for each run, unless the user has asked for real time. If they
- * are too large, a whole package runs as under `go test`. Single tests and control runs do not,
- * because the simulated runs would copy what they change.
+ * Returns a copy of the user's files for each run. If they are too large, a whole package runs as
+ * under `go test`. Single tests and control runs do not, because the simulated runs would copy what
+ * they change.
  */
 export async function openPlaces(
-  { options, request }: OpenRequest,
+  { options }: OpenRequest,
   directory: string,
   scope: "package" | "tests",
-): Promise<GoPlaces | undefined> {
-  if (options.clock === "real" && !request.isIsolated) return undefined;
+): Promise<GoPlaces> {
   try {
     return await RealTimeCopies.open(directory, options);
   } catch (error) {
     if (error instanceof CannotCompile) throw compileError(directory, error.message);
     if (!(error instanceof TooLargeToCopy)) throw error;
     if (scope === "package") return oneAtATime(directory, error.message);
-    throw loadError(`${error.message}. With --clock real, tests run in the package's directory.`);
+    throw loadError(`${error.message}. With --clock real, such tests run in their own directory.`);
   }
 }
 
@@ -38,6 +39,7 @@ function oneAtATime(directory: string, why: string): GoPlaces {
   let isClosed = false;
   return {
     usesCaller: false,
+    packages: [],
     warnings: [`as with go test, runs work in the package's directory, one at a time: ${why}`],
     async acquire(): Promise<RunPlace | undefined> {
       const turn = lastRelease;

@@ -58,11 +58,11 @@ function suggestForPlainTests(
 ): Suggestion | undefined {
   const command = (changes: Partial<Options>) =>
     runCommand(request.patterns, { ...options, ...changes });
-  const canShuffle = !options.shuffle && !options.testOrder && options.clock !== "real";
+  const canShuffle = !options.shuffle && !options.testOrder;
   const isPlain = tests.every(({ title }) => title === "");
   const hasCompany = new Set(tests.map(({ prefix }) => prefix)).size < tests.length;
   const shuffle = {
-    why: "the tests together, in random orders",
+    why: "the tests in random orders",
     command: command({ shuffle: true }),
   };
   const also = canShuffle && isPlain && hasCompany ? shuffle : undefined;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { TestOrder } from "@raft-stress/engine/arguments";
 import { describeProgress, describeStopPosition, isUnfinished } from "@raft-stress/go/diagnose";
 import { type Job, locationsOf } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
@@ -26,6 +27,8 @@ import type { RealTimeTests } from "./real-time-tests.ts";
 import { busyLoopFacts } from "./run-facts.ts";
 import type { RecordOptions } from "./shrinking/experiments.ts";
 import type { RunTrial, Trial } from "./shrinking/trials.ts";
+import { orderOf } from "./test-order/order-of.ts";
+import { needsOwnRuns } from "./test-order/rounds.ts";
 import { TestOrders, type TestOrdersOptions } from "./test-order/test-orders.ts";
 import { runPastTesterRace } from "./tester-races.ts";
 import type { TrialFailures } from "./trial-failures.ts";
@@ -144,25 +147,26 @@ export class VirtualExecutor implements Executor {
       this.#failed.delete(job);
       report(result);
     };
-    const run = (chosen: Job, testOrder: string | undefined, postponeSignal?: AbortSignal) =>
+    const run = (chosen: Job, order?: TestOrder, postponeSignal?: AbortSignal) =>
       runPastTesterRace(chosen, (tried) =>
-        this.runs.runWithRetryIfOverloaded(tried, testOrder ? { variation: { testOrder } } : {}, {
+        this.runs.runWithRetryIfOverloaded(tried, order ? { variation: order } : {}, {
           postponeSignal,
           onUndecided: (first) => setFailed(first && withUnexaminedSpeed(first)),
         }),
       );
     try {
-      const made = await this.orders.run(job, (...it) => run(...it, signal), this.#needsOwnRuns);
-      if (made === undefined || !("run" in made)) {
-        if (made !== undefined) onResult(made);
+      const how = { needsOwnRun: this.#needsOwnRuns, signal };
+      const made = await this.orders.run(job, (it, order) => run(it, order, signal), how);
+      if (!("run" in made)) {
+        if (this.#active.has(job) && !this.#locating.has(job)) onResult(made);
         return done;
       }
       judged = made;
       if (this.#mayHaveCollided(judged, turn)) {
         setFailed(judged.result.failure && judged);
         await turn.becomeAlone();
-        const { variation, job: chosen } = judged.result;
-        const again = () => run(variation?.testOrder ? chosen : job, variation?.testOrder);
+        const { result } = judged;
+        const again = () => run(result.job, orderOf(result));
         if (!this.#isOver)
           judged = this.#replace(judged, await this.#repeatAlone(judged, again), job);
       }
@@ -190,11 +194,12 @@ export class VirtualExecutor implements Executor {
     }
   }
 
-  /** Whether a passing run is repeated or saved, so that its result is not enough. */
+  /** Whether a test's pass in a shared process lacks a check or a log that was asked for. */
   get #needsOwnRuns(): boolean {
     const { options, runner } = this.#dependencies;
-    const { checkDeterminism, archive, race } = options;
-    return checkDeterminism || archive || (race && !runner.hasRaceDetector);
+    const checksState = options.checkState || !!options.checkFields || options.assertions === "on";
+    const lacksDetector = options.race && !runner.hasRaceDetector;
+    return needsOwnRuns(options) || options.checkDeterminism || checksState || lacksDetector;
   }
 
   #hasVerdict(judged: JudgedRun): boolean {
@@ -293,9 +298,9 @@ export class VirtualExecutor implements Executor {
   /** See `Backend`. */
   async runUncounted(job: Job, options: UncountedOptions): Promise<RunResult | undefined> {
     if (this.#dependencies.realTime.has(job.test)) return undefined;
-    const testOrder = this.orders.orderOf(job);
-    if (testOrder === undefined && this.orders.sharesProcess(job.test)) return undefined;
-    const ordered = { ...options, ...(testOrder && { variation: { testOrder } }) };
+    const order = this.orders.orderOf(job);
+    if (order === undefined && this.orders.sharesProcess(job.test)) return undefined;
+    const ordered = { ...options, ...(order && { variation: order }) };
     // A run that continues past a violation is part of the time of --for.
     if (options.skippedInvariants === undefined) this.#cancelStop?.();
     const judged = await this.hangsOf(job.test).run(async (hangsAfterMs) => {
@@ -335,7 +340,13 @@ export class VirtualExecutor implements Executor {
 
   takeFailures(onResult: OnResult): void {
     // A failure counts without its explanation, which a replay of its log gives.
-    const failed = [...this.#failed.values(), ...this.#dependencies.trialFailures.take()];
+    const { trialFailures, realTime } = this.#dependencies;
+    const failed = [
+      ...this.#failed.values(),
+      ...trialFailures.take(),
+      ...this.orders.takeFailures(),
+    ];
+    realTime.takeFailures(onResult);
     for (const job of this.#failed.keys()) this.#active.delete(job);
     this.#failed.clear();
     for (const judged of failed) {

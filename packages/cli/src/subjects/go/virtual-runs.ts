@@ -1,6 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { explanationLines } from "@raft-stress/checks/explain";
+import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
 import {
   CannotCompile,
   type GoJob,
@@ -18,6 +19,7 @@ import {
   parseSeed,
   type RunFailure,
   runSeed,
+  type Verdict,
 } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { checkedFieldsOf } from "../../options/settings.ts";
@@ -31,6 +33,7 @@ import { parseLabLine } from "../process/lab-line.ts";
 import { RunLog } from "../process/run-log.ts";
 import { assertionFacts, lacksAssertions } from "./assertion-facts.ts";
 import { comparisonFacts, factsOf } from "./run-facts.ts";
+import { orderOf } from "./test-order/order-of.ts";
 
 /** Overrides of the defaults for a run of a job. */
 export type RunOptions = Omit<GoJob, keyof Job | "isHarsh" | "outputFile">;
@@ -126,17 +129,32 @@ export class VirtualRuns {
     return seedPlan && (this.#options.plan ?? seedPlan);
   }
 
+  newOutputFile(): string {
+    return join(this.#scratch.path, `output-${++lastOutputNumber}`);
+  }
+
+  /** Reports whether a test's runs have the same binary as those of the others. */
+  canShare(test: string): boolean {
+    return !this.#runner.undetected.has(test);
+  }
+
+  /** Judges one of the tests that have shared the process of a run. */
+  verdictOn(test: string, variation: TestOrder, run: GoRun, output: string): Verdict {
+    const timeoutMs = timeoutOf(this.#runner, test, this.#options);
+    return this.#runner.judge({ test, variation, timeoutMs }, run, output);
+  }
+
   /** Executes one run. The caller must `discard` it. */
   async runOnce(job: Job, options: RunOptions): Promise<JudgedRun> {
     const { test, seed } = job;
     const startMs = performance.now();
-    const outputFile = join(this.#scratch.path, `output-${++lastOutputNumber}`);
+    const outputFile = this.newOutputFile();
     const variation = {
       ...variationOf(this.#options),
       plan: this.planOf(job),
       ...options.variation,
     };
-    const { testOrder } = options.variation ?? {};
+    const order = orderOf(options);
     // With --race, schedules have more and longer delays.
     const isHarsh = this.#options.race;
     const run = await this.#runner
@@ -155,7 +173,7 @@ export class VirtualRuns {
     const plainResult = {
       ...this.#resultOf(job, run, performance.now() - startMs),
       plan: variation.plan,
-      ...(testOrder !== undefined && { variation: { testOrder } }),
+      ...(order.testOrder !== undefined && { variation: order }),
       // A plan of the user or of shrinking need not have the test's fault.
       ...(run.required &&
         variation.plan === this.#runner.planOf(job) && { required: run.required }),
@@ -197,8 +215,11 @@ export class VirtualRuns {
     // The command that wrote the log has counted this run.
     if (run.traceHash !== undefined && run.traceHash === this.#loggedHash) return first;
     const workMs = run.virtualMs! - run.idleMs!;
-    const isShared = (options.variation?.testOrder ?? this.#options.testOrder)?.includes(",");
-    const hadBusyCompany = isShared && run.stopped === undefined && workMs >= minSharedWorkMs;
+    const isShared = sharingTests(job.test, {
+      ...variationOf(this.#options),
+      ...options.variation,
+    });
+    const hadBusyCompany = !!isShared && run.stopped === undefined && workMs >= minSharedWorkMs;
     const wasCpuBound = (wasOverloaded(run) && workMs >= minWorkMs) || hadBusyCompany;
     // A panic, a deadlock, a race or a violation is a bug on a machine of any speed.
     if (!wasCpuBound || (failure?.kind !== "failed" && failure?.kind !== "timeout")) return first;
@@ -302,7 +323,8 @@ export class VirtualRuns {
 
   /** Only a lab has `gaps`. Chosen schedules say little about the chance to pass. */
   #isCourseTest(job: Job, { gaps }: GoRun): boolean {
-    const isVaried = Object.values(variationOf(this.#options)).some(Boolean);
+    const { repeat: _, ...variation } = variationOf(this.#options);
+    const isVaried = Object.values(variation).some(Boolean);
     return gaps !== undefined && !isVaried && this.planOf(job) === undefined;
   }
 

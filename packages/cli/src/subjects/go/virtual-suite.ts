@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { selectsSubtests } from "@raft-stress/engine/arguments";
+import { selectsSubtests, sharingTests } from "@raft-stress/engine/arguments";
 import { DoesNotLink, type GoSettings } from "@raft-stress/engine/build/go-tool";
 import {
   CannotCompile,
@@ -15,7 +15,6 @@ import {
 import { clusterFileIn, isTrialPlan } from "@raft-stress/go/cluster";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
-import type { TestInfo } from "../../jobs/select.ts";
 import { formatDuration } from "../../options/durations.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
 import { settingsOf } from "../../options/scopes.ts";
@@ -23,9 +22,7 @@ import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
-import type { Scratch } from "../../running/run-directory.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
-import { UserError } from "../../terminal/exit-codes.ts";
 import { lineNamer } from "./anchors.ts";
 import { goBranchRuns } from "./branch-runs.ts";
 import { ClusterRuns } from "./cluster/cluster-runs.ts";
@@ -34,34 +31,23 @@ import { trialSaver } from "./cluster/trial-log.ts";
 import { DetectorRuns, prepareDetector } from "./detector-runs.ts";
 import { compileError, rebuiltLine, withProgress } from "./go-package.ts";
 import { selectWithPlans } from "./plans/select-plans.ts";
+import type { TestedPackage } from "./real-time-suite.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import type { GoRuns, GoSuite } from "./record-timeline.ts";
 import { PageRecorder } from "./recording/page-recorder.ts";
 import { busyLoopLine } from "./run-facts.ts";
 import type { Experiments } from "./shrinking/experiments.ts";
+import { checkOrderOptions, sharingCandidates, unsharedOptions } from "./test-order/order-of.ts";
 import { verdictOfTest } from "./test-verdict.ts";
 import { TrialFailures } from "./trial-failures.ts";
 import { VirtualExecutor, type VirtualExecutorDependencies } from "./virtual-executor.ts";
 import { VirtualRuns } from "./virtual-runs.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
-interface VirtualPackage {
-  /** The directory as the user gave it. */
-  readonly go: string;
-  readonly directory: string;
-  /** What precedes the names of its tests in the session. */
-  readonly prefix: string;
+interface VirtualPackage extends TestedPackage {
   readonly settings: GoSettings | undefined;
-  readonly scratch: Scratch;
-  /** The arguments for the test binary. */
-  readonly args: readonly string[];
   /** Returns the Go files of its module. */
   sources(): readonly string[];
-  select(names: readonly string[]): readonly TestInfo[];
-  /** Prints and records a warning. */
-  readonly notify: OpenRequest["warn"];
-  /** Prints a status message. */
-  announce(line: string): void;
   /** Compiles the tests again, to run them in real time. */
   openReal(signal?: AbortSignal): Promise<Suite>;
 }
@@ -190,10 +176,12 @@ export async function openVirtual(
       const why = (clusterFileIn(directory) && whyNotNative) || listsNone;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
-    await checkTestOrder(options, names, tests.isLab).catch(async (error) => {
+    try {
+      checkOrderOptions(options, names, tests.isLab, notify);
+    } catch (error) {
       await runner.close();
       throw error;
-    });
+    }
     const planOf: GoRuns["planOf"] = async (job) => {
       if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
       return runner.planOf(job);
@@ -237,11 +225,8 @@ export async function openVirtual(
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
         const parts = { runner, realTime, scratch, pending, cluster, trialFailures, maxWorkers };
-        const own = session.tests.filter(({ prefix = "" }) => prefix === tested.prefix);
-        const selected = new Set(own.map(({ name }) => name.slice(tested.prefix.length)));
-        for (const test of options.testOrder?.split(",") ?? []) selected.add(test);
-        const plain = [...new Set([...names, ...selected])].filter(
-          (test) => selected.has(test) && !tests.isLab && !cluster?.has(test),
+        const plain = sharingCandidates(names, tested.prefix, session).filter(
+          (test) => !tests.isLab && !cluster?.has(test),
         );
         const orders = { session, tests: () => plain.filter((test) => !realTime!.has(test)) };
         return backend(session, tested, goRuns, { ...parts, orders });
@@ -259,23 +244,12 @@ export async function openVirtual(
   }
 }
 
-/** A test that has been renamed would silently be left out. */
-async function checkTestOrder({ testOrder }: Options, declared: readonly string[], isLab: boolean) {
-  if (testOrder === undefined) return;
-  if (isLab)
-    throw new UserError("--test-order is for plain tests: those of a lab always run alone");
-  const unknown = testOrder.split(",").find((test) => !declared.includes(test.split("/")[0]!));
-  if (unknown !== undefined)
-    throw new UserError(`--test-order: the package has no test '${unknown}'; correct the list`);
-}
-
-function scheduleWarnings({ schedules, slowLines, maxStall, shuffle }: Options, isLab: boolean) {
+function scheduleWarnings({ schedules, slowLines, maxStall }: Options, isLab: boolean) {
   const kinds = schedules ?? (slowLines && "in-turn");
   return [
     !isLab &&
       kinds?.includes("replies") &&
       "--schedules: no reply is delayed, as that needs labrpc",
-    isLab && shuffle && "-shuffle has no effect: the tests of a lab always run alone",
     maxStall && kinds === "in-turn" && "--max-stall: this schedule has no delays",
   ].filter((line) => typeof line === "string");
 }
@@ -321,8 +295,9 @@ function backend(
       // Omit `in-turn` with --slow-lines, where it is the default.
       const schedules = all.slowLines && all.schedules === "in-turn" ? undefined : all.schedules;
       const workloads = all.plan === undefined ? all.workloads : undefined;
-      const testOrder = all.testOrder === test ? undefined : all.testOrder;
-      const changed = { schedules, workloads, testOrder, shuffle: false };
+      const isAlone = all.testOrder === undefined || !sharingTests(test, all);
+      const order = isAlone && { testOrder: undefined, repeat: 1 };
+      const changed = { schedules, workloads, ...order, shuffle: false };
       return replayCommandFor({ ...all, ...changed }, runs)(test, seed);
     },
   };
@@ -344,8 +319,10 @@ function backend(
     ...(!tests.isLab && { prepareRecording: (...shown) => pages.prepare(...shown) }),
     recordTimeline: (...recorded) => pages.record(...recorded),
     replayCommand(test, seed) {
-      const testOrder = executor.orders.orderOf({ test, seed });
-      const ordered = testOrder === undefined ? {} : { testOrder, shuffle: false };
+      const order = executor.orders.orderOf({ test, seed });
+      const ordered = order
+        ? { ...order, shuffle: false }
+        : (realTime.orderOf({ test, seed }) ?? unsharedOptions(origin.options));
       return replayCommandFor({ ...origin.options, ...ordered })(test, seed);
     },
     saved: (...saved) => realTime.saved(...saved),

@@ -3,7 +3,8 @@ import { localModules } from "@raft-stress/engine/files/project";
 import type { SessionRequest } from "../../running/request.ts";
 import type { WatchedFiles } from "../../running/subject.ts";
 import { findPackages } from "./go-packages.ts";
-import { moduleRoot, sourcesOfModule } from "./go-suite.ts";
+import { sourcesOfModule } from "./go-suite.ts";
+import { moduleRoot } from "./modules.ts";
 
 /** Returns the modules of the tested packages, and those that go.work or a `replace` names. */
 export async function watchedFiles(request: SessionRequest): Promise<WatchedFiles> {

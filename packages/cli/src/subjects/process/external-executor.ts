@@ -31,7 +31,6 @@ import type { ProcessExit } from "./outcome.ts";
 import { markerName, RunProcesses } from "./process-group.ts";
 import { RunLog } from "./run-log.ts";
 import { runProcess } from "./run-process.ts";
-import { SharedDirectory } from "./shared-directory.ts";
 import type { ExternalJob, ProcessSpec, ProcessTarget, RunPlace } from "./target.ts";
 
 interface ExecutorParts {
@@ -66,7 +65,6 @@ export class ExternalExecutor implements Executor {
   readonly #load = new LoadMonitor();
   readonly #active = new Set<ActiveRun>();
   readonly #checkTimer = setInterval(() => this.#check(), checkEveryMs).unref();
-  #shared: SharedDirectory | undefined;
   #isClosed = false;
 
   constructor(parts: ExecutorParts) {
@@ -101,8 +99,6 @@ export class ExternalExecutor implements Executor {
 
   async #runJob(job: Job, onResult: (result: RunResult) => void, place?: RunPlace): Promise<void> {
     const { options, target, scratch, firstIteration, keepDirectory } = this.#parts;
-    this.#shared ??= this.#openSharedDirectory();
-    const startedAt = new Date();
     const directory = scratch.newDirectory();
     const log = new RunLog(directory.output, options.logLimit);
     const worker = this.#freeWorker();
@@ -135,15 +131,13 @@ export class ExternalExecutor implements Executor {
       place?.writeRealPaths?.(directory.output);
       if (ending.exitCode !== 0) writeArtifacts(directory, place?.filesLeft?.());
       const result = withDiscarded(this.#result(externalJob, ending, log, directory), place);
-      const hasOverlapped = otherRuns > 0 || this.#active.size > 1;
       onResult({
         job,
         evidence: { code: "user", hasEnded: !result.isSkipped, checks: target.checks ?? [] },
-        ...(hasOverlapped ? this.#withSharedFiles(result, startedAt) : result),
+        ...result,
         ...time,
         ...(target.lostChecks && { lostChecks: target.lostChecks }),
         external: {
-          ...(place && { isIsolated: true }),
           command: commandText(target.launch(externalJob, keepDirectory), variables),
           load,
           beside: otherRuns,
@@ -178,20 +172,6 @@ export class ExternalExecutor implements Executor {
         files: filesOf(directory),
       }),
     };
-  }
-
-  #openSharedDirectory(): SharedDirectory | undefined {
-    const { target, options, keepDirectory, scratch } = this.#parts;
-    if (target.sharedDirectory === undefined) return undefined;
-    const { json, junit, summary, history } = options;
-    const reports = [json, junit, summary, history].filter((path) => path !== undefined);
-    return new SharedDirectory(target.sharedDirectory, [keepDirectory, scratch.path, ...reports]);
-  }
-
-  #withSharedFiles(result: Omit<RunResult, "job">, startedAt: Date): Omit<RunResult, "job"> {
-    if (result.outcome === "pass" || this.#shared === undefined) return result;
-    const facts = [...(result.facts ?? []), ...this.#shared.factsOfFailure(startedAt)];
-    return { ...result, facts };
   }
 
   /** Returns the lowest worker number that no active run is using. */

@@ -113,12 +113,19 @@ class TimeLimitGuard {
   #cancel = () => {};
 
   constructor(
-    { timeoutMs, log }: ProcessRequest,
+    { timeoutMs, log, launch }: ProcessRequest,
     { grace, timeoutSignal, keepHung }: TimeLimits,
     processes: RunProcesses,
     run: number,
   ) {
-    const onTimeout = () => {
+    let knownProgress = 0;
+    const onTimeout = (): void => {
+      const progress = launch.progressIn?.(log) ?? 0;
+      if (progress !== knownProgress) {
+        knownProgress = progress;
+        this.#after(timeoutMs, onTimeout);
+        return;
+      }
       this.timedOut = true;
       if (keepHung) {
         log.note(`still running after ${timeoutMs / 1000} s: left alone (--keep-hung)`);

@@ -28,6 +28,8 @@ export interface ProcessSpec {
   readonly variables?: Readonly<Record<string, string>>;
   /** Like `variables`, but a user who repeats the run does not need them. */
   readonly unlistedVariables?: Readonly<Record<string, string>>;
+  /** Counts the tests that have ended. If one has, the process gets its time limit again. */
+  progressIn?(log: RunLog): number;
 }
 
 /** A working directory that one run has to itself. Only a copy has the optional members. */
@@ -55,8 +57,6 @@ export interface ProcessTarget {
   readonly subject: string;
   /** The package of a Go test, as the user gave it. */
   readonly go?: string;
-  /** The directory in which all runs work, and which they should therefore not change. */
-  readonly sharedDirectory?: string;
   /** Where runs work instead of the directory that `launch` returns. */
   readonly places?: RunPlaces;
   /** Real milliseconds until a run is sent the timeout signal. */

@@ -49,7 +49,9 @@ const (
 	raftStressStallGroups
 )
 
-var raftStressDelays struct {
+var raftStressDelays raftStressDelayCounts
+
+type raftStressDelayCounts struct {
 	// For each group: the operations so far at which a stall was possible, and those of them with a
 	// stack that none before had.
 	operations, stacks [raftStressStallGroups]uint64

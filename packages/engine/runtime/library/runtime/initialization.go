@@ -34,3 +34,17 @@ func raftStressBeginStream(stream uint64) {
 	raftStressRandom.chacha8.Init64([4]uint64{seed.words[0], seed.words[1], stream})
 	*raftStressBytesLeft() = raftStressWorkBytes
 }
+
+// raftStressBeginTestStream starts the random numbers of a test. They depend on its name, or two
+// tests would draw the same "unique" names.
+func raftStressBeginTestStream(name string, part uint64) {
+	hash := raftStressMix(part + raftStressGolden)
+	for _, letter := range name {
+		hash = raftStressMix(hash ^ uint64(letter))
+	}
+	raftStressBeginStream(hash)
+	raftStressAssign(&raftStressRandom.cheaprand, raftStressMix(raftStressProcessSeed.words[0]^hash))
+}
+
+// raftStressAssign sets a field whose type depends on the version of Go.
+func raftStressAssign[T uint32 | uint64](to *T, value uint64) { *to = T(value) }

@@ -93,9 +93,6 @@ func raftStressStart(seed []byte) {
 	}
 }
 
-// raftStressAssign sets a field whose type depends on the version of Go.
-func raftStressAssign[T uint32 | uint64](to *T, value uint64) { *to = T(value) }
-
 // raftStressSet reads a variable if it has this name, and reports whether it does.
 func raftStressSet(variable, name string, to *uint64) bool {
 	if !raftStressHasPrefix(variable, name) {

@@ -21,3 +21,14 @@ func raftStressOwnPath(path string) string {
 	}
 	return s.own + path[len(s.real):]
 }
+
+// raftStressPrintPath prints a path of a stack trace. One that the program asks for agrees with
+// runtime.Caller. Nothing may be allocated here, so Stack has read the two folders.
+func raftStressPrintPath(path string) {
+	s := &raftStressSources
+	if getg().writebuf != nil && s.own != "" && raftStressHasPrefix(path, s.real) {
+		print("\t", s.own, path[len(s.real):])
+	} else {
+		print("\t", path)
+	}
+}

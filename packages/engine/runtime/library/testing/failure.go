@@ -29,13 +29,15 @@ func raftStressFail(c *common) {
 	}
 	runtime.RaftStressNoteOutsideLab("+fail", c.name)
 	runtime.RaftStressReport(`["failed"]`)
+	top := c
+	for top.level > 1 && top.parent != nil {
+		top = top.parent
+	}
 	// Tests of assertions call Fail on a T of their own, which has no name.
-	if !raftStressHasShownCall && c.name != "" {
-		raftStressHasShownCall = raftStressShowCall(c)
+	if !top.raftStressHasShownCall && c.name != "" {
+		top.raftStressHasShownCall = raftStressShowCall(c)
 	}
 }
-
-var raftStressHasShownCall bool
 
 // raftStressShowCall prints the call with which the user's code fails a test, because Go prints
 // failures like any other message. It reports false if Go itself fails the test, as after a panic.
@@ -94,10 +96,7 @@ func raftStressFailNow(c *common) {
 		place = fmt.Sprint(file, ":", line)
 	}
 	time.AfterFunc(raftStressPatience, func() {
-		c.mu.Lock()
-		isDone := c.done
-		c.mu.Unlock()
-		if !isDone {
+		if !raftStressIsDone(c) {
 			raftStressShowFailure()
 			fmt.Printf("raft-stress: the test has not ended %v after FailNow at %s\n",
 				raftStressPatience, place)
@@ -105,6 +104,11 @@ func raftStressFailNow(c *common) {
 		}
 	})
 }
+
+// Go sets this field without a lock.
+//
+//go:norace
+func raftStressIsDone(c *common) bool { return c.done }
 
 // raftStressTimeOut is called at the time limit, before Go prints the stacks.
 //

@@ -16,3 +16,14 @@ func raftStressOwnPath(path string) string {
 	}
 	return raftStressOwnSources + path[length:]
 }
+
+// raftStressPrintPath prints a path of a stack trace, as raftStressOwnPath returns it. Nothing may
+// be allocated here.
+func raftStressPrintPath(path string) {
+	length := len(raftStressRealSources)
+	if length > 1 && len(path) >= length && path[:length] == raftStressRealSources {
+		print("\t", raftStressOwnSources, path[length:])
+	} else {
+		print("\t", path)
+	}
+}

@@ -66,6 +66,7 @@ export type ExperimentFinding =
       readonly type: "testOrder";
       readonly test: string;
       readonly order: readonly string[];
+      readonly repeat: number;
       readonly isUnfinished: boolean;
     })
   /** A test that has failed beside others also fails without them. */
@@ -213,7 +214,7 @@ function sentenceOf(finding: ExperimentFinding): string {
 }
 
 /** A later test matters only if both are parallel. */
-function companyText({ test, order }: ExperimentFinding & { type: "testOrder" }): string {
+function companyText({ test, order, repeat }: ExperimentFinding & { type: "testOrder" }): string {
   const position = order.indexOf(test);
   const clause = (tests: readonly string[], verbs: readonly string[]) => {
     const names = tests.length > maxNamedTests ? `${tests.length} other tests` : formatList(tests);
@@ -222,6 +223,7 @@ function companyText({ test, order }: ExperimentFinding & { type: "testOrder" })
   return [
     clause(order.slice(0, position), ["starts before it", "start before it"]),
     clause(order.slice(position + 1), ["runs beside it", "run beside it"]),
+    repeat > 1 ? `it runs ${repeat} times in one process` : [],
   ]
     .flat()
     .join(" and ");

@@ -1,4 +1,5 @@
 // Chooses the experiments for one failure, and their order.
+import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
 import type { FailedRun } from "../../../results/tally.ts";
 import type { ProvenLines, ReduceRequest } from "../../../running/reduction.ts";
 import { isHang } from "../hangs.ts";
@@ -9,7 +10,7 @@ import type { ExperimentFinding } from "./finding.ts";
 import { findLines, tryProvenLines } from "./lines/find-lines.ts";
 import { bisectOwnDelays, type OwnDelays } from "./own-delays.ts";
 import { type SearchResult, shrinkPlan } from "./shrink-plan.ts";
-import { findTestOrder } from "./test-order.ts";
+import { findNeededTests, findTestOrder } from "./test-order.ts";
 import { readTrials, saveTrials } from "./trial-store.ts";
 import { type Trial, Trials, type TrialsOptions, withBase } from "./trials.ts";
 
@@ -19,7 +20,7 @@ const shortRunEvents = 20_000;
 export interface SearchOptions extends Pick<TrialsOptions, "onProgress" | "isBrief"> {
   readonly maySearch: boolean;
   /** The tests that have shared the process of the failed run. */
-  readonly testOrder?: string | undefined;
+  readonly order: TestOrder;
   /** The log that `replay` was given. */
   readonly replayedLog: string | undefined;
   notify(line: string): void;
@@ -46,13 +47,13 @@ export async function searchFailure(
   if (!maySearch && (provenLines || !isCheapToBisect)) return undefined;
 
   const { capacity } = experiments;
-  const { testOrder } = options;
+  const { order } = options;
   const runTrial = withBase(experiments.runTrial, orderOf(run));
   const budget = maySearch ? search : deadlines.whole.part(1 / 2);
   // The duration of a run with one plan says nothing about that of another.
   const endsHangsEarly = isHang(failure) && experiments.planOf(job) === undefined;
-  const identity = JSON.stringify([experiments.identity, job.test, job.seed, testOrder]);
-  const key = `${job.test} ${endsHangsEarly} ${testOrder}`;
+  const identity = JSON.stringify([experiments.identity, job.test, job.seed, order]);
+  const key = `${job.test} ${endsHangsEarly} ${JSON.stringify(order)}`;
   const stored = storedTrials(maySearch ? replayedLog : undefined, identity, options);
   const known = new Map([...stored, ...(experiments.knownTrials.get(key) ?? [])]);
   experiments.knownTrials.set(key, known);
@@ -62,7 +63,7 @@ export async function searchFailure(
   if (endsHangsEarly) await trials.run({ probe: { lastSwitch: 0 } }, job.seed);
 
   const findOwn = () =>
-    maySearch ? searchAll(trials, experiments, run, testOrder) : searchOwn(trials, run);
+    maySearch ? searchAll(trials, experiments, run, order) : searchOwn(trials, run);
   const find = provenLines ? () => searchShared(trials, experiments, provenLines) : findOwn;
   let found = await find();
   if (provenLines && found.finding === undefined) return undefined;
@@ -107,15 +108,19 @@ async function searchAll(
   trials: Trials,
   experiments: Experiments,
   { job, failure }: FailedRun,
-  testOrder: string | undefined,
+  order: TestOrder,
 ): Promise<Found> {
   const isRepeated = await trials.begin();
   if (!isRepeated && trials.isOver) return { finding: { type: "outOfTime", isUnfinished: true } };
   if (!isRepeated) return { finding: { type: "notRepeated" } };
-  const ofOrder = testOrder?.includes(",")
-    ? await findTestOrder(trials, testOrder, experiments)
-    : undefined;
-  if (ofOrder !== undefined) return { finding: ofOrder };
+  const tests = sharingTests(job.test, order);
+  // To examine a hang would take several times its limit.
+  const ofOrder = tests
+    ? await findTestOrder(trials, tests, order.repeat ?? 1)
+    : !isHang(failure) && (await findNeededTests(trials, experiments));
+  if (tests && ofOrder && ofOrder.type === "alone")
+    return searchAlone(trials, experiments, ofOrder);
+  if (ofOrder) return { finding: ofOrder };
   const plan = experiments.planOf(job);
   if (plan !== undefined)
     return shrinkPlan(trials, plan, (failedRun) => findLines(trials, experiments, failedRun));
@@ -123,6 +128,20 @@ async function searchAll(
   const bisectsFirst = !experiments.isLab || failure?.stalls !== undefined;
   const own = bisectsFirst ? await bisectOwnDelays(trials, failure?.stalls) : undefined;
   return { own, finding: await findCause(trials, experiments) };
+}
+
+/** Searches for the cause in a run without the other tests, which have turned out not to matter. */
+async function searchAlone(
+  trials: Trials,
+  experiments: Experiments,
+  alone: ExperimentFinding & { type: "alone" },
+): Promise<Found> {
+  const { variation, seeds } = alone.replay;
+  const isRepeated = await trials.turnTo({ seed: seeds[0]!, variation });
+  const found = isRepeated ? await findCause(trials, experiments) : undefined;
+  if (found === undefined || !("replay" in found)) return { finding: alone };
+  const replay = { ...found.replay, variation: { ...variation, ...found.replay.variation } };
+  return { finding: { ...found, replay } };
 }
 
 /** A delay may only have made the runs so slow that they were taken for hangs. */

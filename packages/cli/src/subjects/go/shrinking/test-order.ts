@@ -1,5 +1,6 @@
 // Finds the fewest tests that must share a process for one of them to fail.
 import { leaveOut } from "../../../running/leave-out.ts";
+import { aloneOrder } from "../test-order/order-of.ts";
 import { Arm, failsMoreOften } from "./arms.ts";
 import type { Experiments } from "./experiments.ts";
 import type { ExperimentFinding } from "./finding.ts";
@@ -14,11 +15,10 @@ const tries = 3;
  */
 export async function findTestOrder(
   trials: Trials,
-  testOrder: string,
-  { neededBy }: Pick<Experiments, "neededBy">,
+  all: readonly string[],
+  repeat: number,
 ): Promise<ExperimentFinding | undefined> {
   const { test } = trials.job;
-  const all = testOrder.split(",");
   const orderWith = (others: readonly string[]) =>
     all.filter((each) => each === test || others.includes(each));
   let seed = trials.job.seed;
@@ -38,18 +38,30 @@ export async function findTestOrder(
   );
   trials.stage = "confirming the result with new seeds";
   const order = orderWith(kept);
-  const alone = new Arm(trials, { testOrder: test }, trials.newProofSeeds());
-  const together = alone.with({ testOrder: order.join() });
-  if (kept.length > 0 && (await failsMoreOften(trials, together, alone))) {
+  const alone = new Arm(trials, aloneOrder(test), trials.newProofSeeds());
+  const together = alone.with({ testOrder: order.join(), repeat });
+  const needsCompany = kept.length > 0 || repeat > 1;
+  if (needsCompany && (await failsMoreOften(trials, together, alone))) {
     const { rate, variation } = together;
     const arms = { rate, control: alone.asControl, replay: { variation, seeds: rate.seeds } };
-    return { type: "testOrder", test, order, isUnfinished: !isMinimal, ...arms };
+    return { type: "testOrder", test, order, repeat, isUnfinished: !isMinimal, ...arms };
   }
   await alone.extend(proofRuns);
-  const seeds = [...alone.rate.seeds, ...(kept.length === 0 ? [seed] : [])];
+  const seeds = [...alone.rate.seeds, ...(needsCompany ? [] : [seed])];
   if (seeds.length === 0) return undefined;
   const { rate, variation } = alone;
+  return { type: "alone", rate, needed: undefined, replay: { variation, seeds } };
+}
+
+/** Returns undefined unless the test always fails alone, and passes after others. */
+export async function findNeededTests(
+  trials: Trials,
+  { neededBy }: Pick<Experiments, "neededBy">,
+): Promise<ExperimentFinding | undefined> {
+  const { test, seed } = trials.job;
   trials.stage = "looking for an earlier test that it needs";
-  const needed = rate.failed === rate.runs && !trials.isOver ? await neededBy(test) : undefined;
-  return { type: "alone", rate, needed, replay: { variation, seeds } };
+  const needed = await neededBy(test);
+  if (needed === undefined) return undefined;
+  const rate = await trials.count({}, trials.newSeeds(proofRuns));
+  return { type: "alone", rate, needed, replay: { variation: {}, seeds: [seed] } };
 }

@@ -93,7 +93,7 @@ export const proofRuns = 20;
 export const maxProofRuns = 100;
 
 export class Trials {
-  readonly job: Job;
+  job: Job;
   /** The trial that repeats the original failed run. Set by `begin`. */
   first!: Trial;
   /** The current activity, for the progress line: `removing steps, 12 remain`. */
@@ -108,6 +108,7 @@ export class Trials {
   readonly #options: TrialsOptions;
   #budget: Budget;
   #cause: string;
+  #base: Variation = {};
   #seeds = 0;
   #countsPasses = false;
 
@@ -123,6 +124,13 @@ export class Trials {
   resume(budget: Budget): void {
     this.#budget = budget;
     this.runs = 0;
+  }
+
+  /** Continues with another failed run. All later trials have its variation. See `begin`. */
+  turnTo({ seed, variation }: FailingRun): Promise<boolean> {
+    this.job = { ...this.job, seed };
+    this.#base = variation;
+    return this.begin();
   }
 
   /** Repeats the failed run, and reports whether it fails again. */
@@ -145,7 +153,8 @@ export class Trials {
    */
   async failsWithFullLimit({ seed, variation }: FailingRun, signal: AbortSignal) {
     this.#options.onProgress("confirming the hang with the full time limit", this.runs);
-    const trial = await this.#options.runTrial({ ...this.job, seed }, variation, signal);
+    const whole = { ...this.#base, ...variation };
+    const trial = await this.#options.runTrial({ ...this.job, seed }, whole, signal);
     return trial && this.hasCause(trial);
   }
 
@@ -221,7 +230,7 @@ export class Trials {
    */
   async run(variation: Variation, seed: string): Promise<Trial | undefined> {
     const { known } = this.#options;
-    const key = `${seed} ${JSON.stringify(variation)}`;
+    const key = `${seed} ${JSON.stringify({ ...this.#base, ...variation })}`;
     const trial = known?.get(key) ?? (await this.#execute(variation, seed));
     if (trial !== undefined) known?.set(key, trial);
     if (trial?.hungAfterMs !== undefined)
@@ -233,7 +242,8 @@ export class Trials {
     if (this.isOver) return undefined;
     const job = { ...this.job, seed };
     const options = { endsHangsEarly: this.endsHangsEarly };
-    const trial = await this.#options.runTrial(job, variation, this.#budget.signal, options);
+    const whole = { ...this.#base, ...variation };
+    const trial = await this.#options.runTrial(job, whole, this.#budget.signal, options);
     if (trial !== undefined) this.#options.onProgress(this.stage, ++this.runs);
     return trial;
   }

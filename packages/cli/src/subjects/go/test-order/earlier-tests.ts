@@ -1,5 +1,5 @@
 // Finds the tests after which a test passes that always fails alone.
-import { failedTestIn } from "@raft-stress/go/diagnose";
+import { SharedOutput } from "@raft-stress/go/diagnose";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/results";
 import { leaveOut } from "../../../running/leave-out.ts";
 import { hasNoVerdict, outputOf, type VirtualRuns } from "../virtual-runs.ts";
@@ -65,12 +65,13 @@ export class EarlierTests {
   #failedTest(earlier: readonly string[], test: string, i: number): Promise<string | undefined> {
     const order = [...earlier, test];
     const job = { test, seed: formatSeed(runSeed(parseSeed("1")!, test, i + 1)), iteration: 0 };
-    const variation = { ...variations[i], testOrder: order.join() };
+    const variation = { ...variations[i], testOrder: order.join(), repeat: 1 };
     return this.#runs.runAndDiscard(job, { variation, isTrial: true }, (judged) => {
       const { outcome, isSkipped } = judged.result;
       if (hasNoVerdict(judged) && judged.run.whyRealTime === undefined) return "";
       if (outcome === "pass" && !hasNoVerdict(judged)) return isSkipped ? "" : undefined;
-      return failedTestIn(outputOf(judged), order) ?? test;
+      const [failed] = new SharedOutput(outputOf(judged), order).failed;
+      return order.find((each) => each.split("/")[0] === failed) ?? test;
     });
   }
 }

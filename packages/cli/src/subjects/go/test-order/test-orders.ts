@@ -1,101 +1,206 @@
-// Decides which other tests share the process of a plain test's run.
+// Decides which other tests share the process of a plain test's simulated run.
+import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
+import type { GoRun } from "@raft-stress/go";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
+import { hexHash } from "@raft-stress/system/hash";
 import type { RunResult } from "../../../results/run-result.ts";
-import { goalOf } from "../../../running/goal.ts";
 import type { Session } from "../../../running/request.ts";
 import { formatList } from "../shrinking/lines/wording.ts";
-import { discard, type JudgedRun, type VirtualRuns } from "../virtual-runs.ts";
+import {
+  discard,
+  hasNoVerdict,
+  type JudgedRun,
+  outputOf,
+  type VirtualRuns,
+} from "../virtual-runs.ts";
 import { EarlierTests } from "./earlier-tests.ts";
-import { ShuffledRuns } from "./shuffled-runs.ts";
+import { aloneOrder, orderOf } from "./order-of.ts";
+import { isSameFailure, type SharedFailure, type SharedProcess } from "./outcomes.ts";
+import { Rounds } from "./rounds.ts";
 
 export interface TestOrdersOptions {
-  readonly session: Pick<Session, "options" | "seed">;
+  readonly session: Pick<Session, "options" | "seed" | "request">;
   /** Returns the selected plain tests that are simulated, in the order of `go test`. */
   tests(): readonly string[];
 }
 
-/** Executes a run of the job's test, alone if `testOrder` is undefined. */
-type Execute = (job: Job, testOrder: string | undefined) => Promise<JudgedRun>;
+interface SimulatedProcess extends SharedProcess {
+  readonly run: GoRun;
+}
+
+/** Executes a run of the job's test. Without an order, it has that of the options. */
+type Execute = (job: Job, order?: TestOrder) => Promise<JudgedRun>;
 
 export class TestOrders {
   readonly #options: TestOrdersOptions;
+  readonly #runs: VirtualRuns;
   readonly #pending: CommandFact[];
   readonly #earlier: EarlierTests;
-  readonly #shuffled: ShuffledRuns | undefined;
-  /** The orders of failed runs, by test and seed. */
-  readonly #ofFailures = new Map<string, string>();
+  readonly #rounds: Rounds<SimulatedProcess>;
+  /** By test and seed, the orders of the failed runs that need one. */
+  readonly #ofFailures = new Map<string, Map<string, TestOrder>>();
+  readonly #failedAlone = new Set<string>();
 
   constructor(options: TestOrdersOptions, runs: VirtualRuns, pending: CommandFact[]) {
-    const { session, tests } = options;
-    const { shuffle, testOrder, workers, loop } = session.options;
     this.#options = options;
+    this.#runs = runs;
     this.#pending = pending;
-    this.#earlier = new EarlierTests(runs, tests);
-    const iterations = loop ? Infinity : goalOf(session.options).iterations;
-    const seed = testOrder === undefined ? session.seed : undefined;
-    if (shuffle) this.#shuffled = new ShuffledRuns({ runs, tests, seed, workers, iterations });
+    this.#earlier = new EarlierTests(runs, options.tests);
+    this.#rounds = new Rounds({
+      session: options.session,
+      // The results of subtests, and the limits of runs without the race detector, are their own.
+      tests: () => options.tests().filter((test) => !test.includes("/") && runs.canShare(test)),
+      shuffled,
+      run: (...given) => this.#runShared(...given),
+    });
   }
 
-  /** Reports whether the test's counted runs differ from those that only its name gives. */
+  /** Reports whether runs that only the test's name gives would lack one of its failures. */
   sharesProcess(test: string): boolean {
-    const isShuffled = this.#shuffled !== undefined && this.#options.tests().length > 1;
-    return isShuffled || this.#earlier.neededBy(test) !== undefined;
+    const failsOnlyShared = this.#ofFailures.has(test) && !this.#failedAlone.has(test);
+    return failsOnlyShared || this.#earlier.neededBy(test) !== undefined;
   }
 
-  /** Returns the tests after which a test passes, if it always fails alone. */
-  neededBy(test: string): Promise<readonly string[] | undefined> {
-    return this.#earlier.find(test);
+  /** With --shuffle, returns the tests after which a test passes that always fails alone. */
+  async neededBy(test: string): Promise<readonly string[] | undefined> {
+    return this.#options.session.options.shuffle ? this.#earlier.find(test) : undefined;
   }
 
-  /** Returns the value of --test-order that a run needs to be repeated. */
-  orderOf({ test, seed }: Pick<Job, "test" | "seed">): string | undefined {
-    const needed = this.#shuffled ? undefined : this.#earlier.neededBy(test);
-    return needed ? [...needed, test].join() : this.#ofFailures.get(`${test} ${seed}`);
+  /** Returns the order that a run needs to be repeated, if that is not the order of the options. */
+  orderOf({ test, seed }: Pick<Job, "test" | "seed">): TestOrder | undefined {
+    return this.#ofFailures.get(test)?.get(seed) ?? this.#neededOrder(test);
+  }
+
+  #neededOrder(test: string): TestOrder | undefined {
+    const needed = this.#options.session.options.shuffle ? undefined : this.#earlier.neededBy(test);
+    return needed && { testOrder: [...needed, test].join(), repeat: 1 };
   }
 
   /**
-   * Returns the run of a job. If the test has passed in a shared process, and `needsOwnRun` is
-   * false, it returns only the result. Returns undefined if the command is ending.
+   * Returns the run of a job. If the test has passed in a shared process, it returns only the
+   * result, unless `needsOwnRun` asks for a run of its own as well.
    */
   async run(
     job: Job,
     execute: Execute,
-    needsOwnRun: boolean,
-  ): Promise<JudgedRun | RunResult | undefined> {
-    const shared = await this.#shuffled?.outcomeOf(job);
-    if (shared === undefined) return this.#runAfterNeeded(job, execute);
-    if (shared.type === "stopped") return undefined;
-    if (shared.type === "alone") {
-      const { test } = job;
-      const text = `${test} has run alone, because a shuffled process with it ${shared.why}`;
-      this.#pending.push({ kind: "note", qualifies: "fallbacks", test, topic: test, text });
-      return execute(job, this.#options.session.options.testOrder && job.test);
-    }
-    if (shared.type === "passed" && !needsOwnRun) return shared.result;
-    const { seed, testOrder } = shared.run;
-    const own = { ...job, seed };
-    const known = shared.type === "failed" ? shared.judged : undefined;
-    const judged = known ?? (await execute(own, testOrder));
-    if (judged.result.failure) this.#ofFailures.set(`${job.test} ${seed}`, testOrder);
-    return { ...judged, result: { ...judged.result, job: own } };
+    { needsOwnRun, signal }: { needsOwnRun: boolean; signal: AbortSignal | undefined },
+  ): Promise<JudgedRun | RunResult> {
+    const shared = await this.#rounds.outcomeOf(job, signal);
+    if (shared?.type === "passed" && !needsOwnRun) return shared.result;
+    const judged = await (shared?.type === "failed"
+      ? this.#simplestRun(job, shared, execute)
+      : this.#runAlone(job, execute));
+    return judged.result.failure ? this.#remember(judged) : judged;
   }
 
-  async #runAfterNeeded(job: Job, execute: Execute): Promise<JudgedRun> {
+  /** Returns the failures in shared processes that no job has taken. The caller must `discard`. */
+  takeFailures(): readonly JudgedRun[] {
+    return this.#rounds.takeFailures().map((failure) => this.#remember(this.#runOf(failure)));
+  }
+
+  #remember(judged: JudgedRun): JudgedRun {
+    const { job, variation } = judged.result;
+    const orders = this.#ofFailures.get(job.test) ?? new Map<string, TestOrder>();
+    if (!sharingTests(job.test, variation)) this.#failedAlone.add(job.test);
+    else this.#ofFailures.set(job.test, orders.set(job.seed, variation!));
+    return judged;
+  }
+
+  /**
+   * Returns the run with the fewest other tests that has a failure of a shared process. The seed of
+   * that process gives a test the same run alone, unless another test has interfered.
+   */
+  async #simplestRun(job: Job, shared: SharedFailure<SimulatedProcess>, execute: Execute) {
     const { test } = job;
-    const order = this.orderOf(job);
+    const { failure } = shared.result;
+    const own = { ...job, seed: shared.result.job.seed };
+    const isFinal = (judged: JudgedRun) =>
+      judged.result.onFastMachine ||
+      hasNoVerdict(judged) ||
+      isSameFailure(failure, judged.result.failure);
+    const alone = await this.#runAlone(own, execute);
+    const isExcused = shared.lacksEarlierTests && this.#neededOrder(test) !== undefined;
+    if (isFinal(alone) || isExcused) return alone;
+    discard(alone);
+    const { earlier, otherFailed, repetition: repeat } = shared;
+    const passed = earlier.filter((each) => !otherFailed.includes(each));
+    const orders = [
+      ...[[test], passed, earlier].map((tests) => ({ testOrder: tests.join(), repeat })),
+      orderOf(shared.result),
+    ];
+    for (const order of new Map(orders.map((each) => [JSON.stringify(each), each])).values()) {
+      if (!sharingTests(test, order)) continue;
+      const judged = await execute(own, order);
+      if (isFinal(judged)) return judged;
+      discard(judged);
+    }
+    // A run that starts an external program cannot be repeated exactly.
+    const first = this.#runOf(shared);
+    return { ...first, result: { ...first.result, job: own } };
+  }
+
+  #runOf({ process, result }: SharedFailure<SimulatedProcess>): JudgedRun {
+    const verdict = process.verdictOn(result.job.test);
+    const ended = { ...process.run, stopped: undefined, whyRealTime: undefined };
+    const run = { ...ended, verdict, output: Buffer.from(process.output) };
+    return { run, result, outputFile: this.#runs.newOutputFile() };
+  }
+
+  async #runShared(job: Job, variation: TestOrder, signal?: AbortSignal) {
+    const options = { variation, signal, hasSeveralResults: true };
+    return this.#runs.runAndDiscard(job, options, (judged): SimulatedProcess => {
+      const { run, result } = judged;
+      const output = outputOf(judged);
+      const verdictOn = (test: string) => this.#runs.verdictOn(test, variation, run, output);
+      const isCutShort = run.stopped === "closed" || run.stopped === "late";
+      if (isCutShort && job.iteration === 0) this.#pending.push(unfinishedFact);
+      return { end: endOf(run), output, result, run, verdictOn };
+    });
+  }
+
+  /** Runs a test with no other, except those that --test-order names or that it needs. */
+  async #runAlone(job: Job, execute: Execute): Promise<JudgedRun> {
+    const { test } = job;
+    const { shuffle, testOrder } = this.#options.session.options;
+    if (testOrder !== undefined) return execute(job, shuffle ? aloneOrder(test) : undefined);
+    const order = this.#neededOrder(test);
     const judged = await execute(job, order);
     const { kind } = judged.result.failure ?? {};
-    const { shuffle, testOrder } = this.#options.session.options;
-    const isAlone = order === undefined && testOrder === undefined && !shuffle;
     // To examine a hang would take several times its limit.
-    if (!isAlone || (kind !== "failed" && kind !== "panic") || judged.run.stopped) return judged;
+    const mayNeedOthers = (kind === "failed" || kind === "panic") && !judged.run.stopped;
+    if (order !== undefined || shuffle || !mayNeedOthers) return judged;
     const needed = await this.#earlier.find(test);
     if (needed === undefined) return judged;
     discard(judged);
     const after = formatList(needed);
     const text = `${test} always fails alone, so it has run after ${after}, as under go test`;
     this.#pending.push({ kind: "note", qualifies: "limits", test, text });
-    return execute(job, this.orderOf(job));
+    return execute(job, this.#neededOrder(test));
   }
+}
+
+function endOf({ stopped, exitCode, needsService }: GoRun): SharedProcess["end"] {
+  if (stopped === "closed" || stopped === "late" || stopped === "unreadable") return "unusable";
+  // Any of its tests may have been the one that lacked a service of this machine.
+  if (needsService) return "unusable";
+  if (stopped === undefined) return exitCode === 0 ? "passed" : "failed";
+  return stopped === "spinning" || stopped === "output" ? "failed" : "limited";
+}
+
+const unfinishedFact: CommandFact = {
+  kind: "note",
+  qualifies: "limits",
+  text: "There was no time to run all tests in one process, as go test does",
+};
+
+/** As in Go, fuzz tests and examples follow the tests. Removing a test moves no other. */
+function shuffled(tests: readonly string[], seed: string): readonly string[] {
+  const keyed = tests.flatMap((test) =>
+    test.startsWith("Test") ? { test, key: hexHash(`${seed} ${test}`, 16) } : [],
+  );
+  return [
+    ...keyed.toSorted((a, b) => (a.key < b.key ? -1 : 1)).map(({ test }) => test),
+    ...tests.filter((test) => !test.startsWith("Test")),
+  ];
 }

@@ -1,0 +1,109 @@
+// Compiles a Go package for runs in real time.
+import { join } from "node:path";
+import { withoutFlag } from "@raft-stress/engine/arguments";
+import { isLabBuild } from "@raft-stress/go/lab-build";
+import type { TestInfo } from "../../jobs/select.ts";
+import { runTimeoutMs } from "../../options/settings.ts";
+import type { OpenRequest, Session } from "../../running/request.ts";
+import type { Scratch } from "../../running/run-directory.ts";
+import type { Suite } from "../../running/suite.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
+import { processSuite } from "../process/process-suite.ts";
+import { clusterTests, skipClusterTests } from "./cluster/select-cluster.ts";
+import { staleProgramsLine } from "./engine-lines.ts";
+import { compile, listTests, NoTests, rebuiltLine, withProgress } from "./go-package.ts";
+import type { NamedPackage } from "./go-packages.ts";
+import { testsIn } from "./go-select.ts";
+import { goTarget } from "./go-target.ts";
+import { openPlaces } from "./run-places.ts";
+import { checkOrderOptions, sharingCandidates } from "./test-order/order-of.ts";
+import { withRealTimeOrders } from "./test-order/real-time-orders.ts";
+
+/** A Go package whose tests are to be run. */
+export interface TestedPackage extends NamedPackage {
+  readonly scratch: Scratch;
+  /** The arguments for the test binary. */
+  readonly args: readonly string[];
+  select(names: readonly string[]): readonly TestInfo[];
+  /** Prints and records a warning. */
+  readonly notify: OpenRequest["warn"];
+  /** Prints a status message. */
+  announce(line: string): void;
+}
+
+interface RealTimeRequest {
+  /** Gets the findings of `go vet`. */
+  print(findings: string): void;
+  /** The reason, if the whole package runs in real time, and not just single tests. */
+  readonly why: string | undefined;
+  /** Ends the compiler. */
+  readonly signal: AbortSignal | undefined;
+}
+
+const ownDirectoryAdvice =
+  "If this package cannot run tests, for example because it parses flags in init, move the " +
+  "file with RaftStressCluster into its own directory.";
+
+export async function openRealTime(
+  opened: OpenRequest,
+  { go, directory, prefix, folderName, scratch, args, select, notify, announce }: TestedPackage,
+  { print, why, signal }: RealTimeRequest,
+): Promise<Suite> {
+  const { options, output } = opened;
+  const { race, tags, testArgs, shuffle } = options;
+  const extension = process.platform === "win32" ? ".exe" : "";
+  const binary = join(scratch.path, `${folderName}.test${extension}`);
+  const places = await openPlaces(opened, directory, why === undefined ? "tests" : "package");
+  for (const line of places.warnings) notify(line);
+  const build = { directory, race, tags, binary, places, usesCaller: places.usesCaller };
+  const { findings, builtPrograms, whyNotFresh } = await (options.quiet
+    ? compile({ ...build, signal }, () => {})
+    : withProgress(compile({ ...build, signal }, output.notify), directory, announce));
+  print(findings);
+  if (whyNotFresh !== undefined) notify(staleProgramsLine(whyNotFresh, build.usesCaller));
+  const names = await listTests(build, withoutFlag("run", args)).catch((error) => {
+    if (!(error instanceof UserError) || clusterTests(directory).length === 0) throw error;
+    // The only tests of the package may be those that raft-stress adds.
+    if (error instanceof NoTests) return [];
+    error.message += `\n${ownDirectoryAdvice}`;
+    throw error;
+  });
+  const omit = (line: string) => notify(line, "omission");
+  if (why !== undefined) skipClusterTests(directory, why, () => select(testsIn(directory)), omit);
+  const isLab = isLabBuild(places);
+  if (why !== undefined) checkOrderOptions(options, names, isLab, notify);
+
+  const timeoutMs = runTimeoutMs(options);
+  const target = goTarget({ ...build, go, testArgs, args, timeoutMs, shuffle });
+  const warnings = () => builtPrograms().map(rebuiltLine);
+  const lostChecks = [
+    "the virtual clock",
+    ...(options.assertions === "on" ? ["assertions"] : []),
+    ...(options.checkState || options.checkFields ? ["the checks of state"] : []),
+  ];
+  const lost = options.clock !== "real" && { lostChecks };
+  const suite = processSuite(opened, { ...target, ...lost, warnings }, scratch, async () =>
+    select(names),
+  );
+  if (isLab) return suite;
+  return {
+    ...suite,
+    async start(session: Session, ...rest) {
+      const declared = new Set(names);
+      const tests = sharingCandidates(names, prefix, session).filter((it) => declared.has(it));
+      if (
+        isReordered(options.testOrder, names) &&
+        !shuffle &&
+        !/test\.shuffle/.test(testArgs ?? "")
+      )
+        omit("in real time, the tests of --test-order run in the order of the sources");
+      const orders = { session, tests, sharesOnce: why === undefined, scratch };
+      return withRealTimeOrders(await suite.start(session, ...rest), orders);
+    },
+  };
+}
+
+function isReordered(testOrder: string | undefined, declared: readonly string[]): boolean {
+  const positions = testOrder?.split(",").map((test) => declared.indexOf(test.split("/")[0]!));
+  return positions?.some((position, i) => position < (positions[i - 1] ?? 0)) ?? false;
+}
