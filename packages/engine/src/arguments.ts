@@ -195,12 +195,11 @@ export function runArguments(
   const tests = sharingTests(test, order);
   // Only verbose output has the result of each test.
   const shared = tests ? ["-test.v", `-test.count=${order.repeat ?? 1}`] : [];
-  return [
-    "-test.run",
-    (tests ?? [test]).map(patternFor).join("|"),
-    ...shared,
-    ...withoutFlag("run", args),
-  ];
+  const patterns = (tests ?? [test]).map(patternFor);
+  // Go would compile each alternative again for every test and subtest.
+  const isOneLevel = patterns.length > 1 && !patterns.some((each) => each.includes("/"));
+  const pattern = isOneLevel ? `^(${tests!.join("|")})$` : patterns.join("|");
+  return ["-test.run", pattern, ...shared, ...withoutFlag("run", args)];
 }
 
 const testName = /(?:Test|Fuzz|Example)[\p{L}\p{N}_]*/u.source;
@@ -210,6 +209,10 @@ export const declaredTests = (directory: string) => testSources(directory).flatM
 
 /** Returns those of `declaredTests` that Go runs. */
 export const runnableTests = (directory: string) => testSources(directory).flatMap(runnableIn);
+
+export function hasTestMain(directory: string): boolean {
+  return testSources(directory).some((source) => /\bfunc\s+TestMain\s*\(/.test(source));
+}
 
 function testSources(directory: string): readonly string[] {
   return goFilesIn(directory)

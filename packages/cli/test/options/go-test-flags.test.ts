@@ -4,7 +4,8 @@ import { translateGoTestFlags } from "../../src/options/go-test-flags.ts";
 const translated = (line: string) => translateGoTestFlags(line.split(" "), () => {}).join(" ");
 
 it.each([
-  ["--go . -race -tags a,b -count 3 -timeout=1m", "--go . --race --tags=a,b --iter=3 --timeout=1m"],
+  ["--go . -race -tags a,b -count 1 -timeout=1m", "--go . --race --tags=a,b --iter=1 --timeout=1m"],
+  ["--go . -count 3 -shuffle 7", "--test-args=-test.shuffle=7 --go . --iter=3 --repeat=3"],
   ["--go . -race=false -timeout 0 -cover", "--go . --timeout=365d --coverage"],
   ["--go . -parallel 2 -test.cpu=4", "--test-args=-test.parallel=2 -test.cpu=4 --go ."],
   ["--go . -short -args -race -n", "--test-args=-test.short -race -n --go ."],
@@ -12,7 +13,7 @@ it.each([
   ["--test-args -short --go=a --go b", "--test-args=-short --go=a b/"],
   ["bisect A B -- go test -race", "bisect A B -- go test -race"],
   ["--go . -test.v -v=true -v=false -timeout 0m", "--go . -v -v --timeout=365d"],
-  ["--go . --run A --count=2 --timeout 0s", "--test-args=-test.run=A --go . --iter=2 --timeout 0s"],
+  ["--go . --run A --count=1 --timeout 0s", "--test-args=-test.run=A --go . --iter=1 --timeout 0s"],
   ["--go . -artifacts TestA --json -", "--go . TestA --json -"],
   ["--go . -shuffle on -vet=off TestA", "--go . --shuffle --no-vet TestA"],
   ["--go . -shuffle=off --shuffle TestA", "--go . --shuffle TestA"],
@@ -26,6 +27,8 @@ it.each([
   ["-outputdir logs", "use -o DIR"],
   ["-json", "use --json -"],
   ["-ldflags -s", "set it in GOFLAGS"],
+  ["-vet=all", "set it in GOFLAGS"],
+  ["-shuffle=yes", "on, off or a whole number"],
   ["-run", "-run needs a value"],
 ])("answers %s", (given, advice) => {
   expect(() => translated(given)).toThrow(advice);

@@ -6,6 +6,7 @@ import {
   sharingTests,
   type TestOrder,
 } from "@raft-stress/engine/arguments";
+import { dayMs } from "@raft-stress/engine/run/variation";
 import { judgeGoPass, logCallsIn, resultsOffset, SharedOutput } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";
 import type { TestInfo } from "../../jobs/select.ts";
@@ -71,7 +72,7 @@ export function goTarget({
     launch({ test, seed, order }: OrderedJob, keepDirectory) {
       const isShared = sharingTests(test, order) !== undefined;
       // Go's limit is for the whole process, but each test gets one; see `progressIn`.
-      const own = [`-test.timeout=${isShared ? 0 : timeoutMs}ms`];
+      const own = [`-test.timeout=${isShared ? Math.max(timeoutMs, dayMs) : timeoutMs}ms`];
       if (isShared && shuffle) own.push(`-test.shuffle=${BigInt(`0x${seed}`) >> 1n}`);
       return {
         file: keepDirectory === undefined ? binary : resolve(keepDirectory, basename(binary)),

@@ -1,6 +1,6 @@
 // Compiles a Go package for runs in real time.
 import { join } from "node:path";
-import { withoutFlag } from "@raft-stress/engine/arguments";
+import { hasTestMain, withoutFlag } from "@raft-stress/engine/arguments";
 import { isLabBuild } from "@raft-stress/go/lab-build";
 import type { TestInfo } from "../../jobs/select.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
@@ -97,7 +97,8 @@ export async function openRealTime(
         !/test\.shuffle/.test(testArgs ?? "")
       )
         omit("in real time, the tests of --test-order run in the order of the sources");
-      const orders = { session, tests, sharesOnce: why === undefined, scratch };
+      const sharesOnce = why === undefined;
+      const orders = { session, tests, sharesOnce, scratch, hasTestMain: hasTestMain(directory) };
       return withRealTimeOrders(await suite.start(session, ...rest), orders);
     },
   };

@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { selectsSubtests, sharingTests } from "@raft-stress/engine/arguments";
+import { hasTestMain, selectsSubtests, sharingTests } from "@raft-stress/engine/arguments";
 import { DoesNotLink, type GoSettings } from "@raft-stress/engine/build/go-tool";
 import {
   CannotCompile,
@@ -228,7 +228,11 @@ export async function openVirtual(
         const plain = sharingCandidates(names, tested.prefix, session).filter(
           (test) => !tests.isLab && !cluster?.has(test),
         );
-        const orders = { session, tests: () => plain.filter((test) => !realTime!.has(test)) };
+        const orders = {
+          session,
+          tests: () => plain.filter((test) => !realTime!.has(test)),
+          hasTestMain: hasTestMain(directory),
+        };
         return backend(session, tested, goRuns, { ...parts, orders });
       },
       async close() {

@@ -1,4 +1,5 @@
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
@@ -20,6 +21,59 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
     return [...new Set(failed.map(({ test }) => test))].sort();
   };
 
+  describe("by default", () => {
+    it("the first run and every fourth share a process, in the order of the sources", async () => {
+      const tests = ["TestGrow", "TestQuorum", "TestIdle", "Example_servers", "TestSpoil"];
+      const failed = (await runsOf(...tests, "-n", "5", "-T", "3s")).filter((run) => run.cause);
+      expect(failed.map(({ test, iteration }) => `${test} ${iteration}`).sort()).toEqual([
+        ...["Example_servers 0", "Example_servers 4"],
+        ...[0, 1, 2, 3, 4].map((iteration) => `TestSpoils ${iteration}`),
+        ...["TestSpoilt 0", "TestSpoilt 4"],
+      ]);
+      const orders = failed.map(({ test, replay }) => `${test} ${/order (\S+)/.exec(replay)?.[1]}`);
+      expect([...new Set(orders)].sort()).toEqual([
+        "Example_servers TestQuorum,TestIdle,TestGrow,Example_servers",
+        "TestSpoils undefined",
+        "TestSpoilt TestQuorum,TestIdle,TestGrow,TestSpoils,TestSpoilt",
+      ]);
+    });
+
+    it("a test has the same run beside others as alone, so its failures need no order", async () => {
+      const tests = ["TestIdle", "TestDice", "TestOvertaken", "TestAdd"];
+      const runs = await runsOf(...tests, "-shuffle=on", "-n", "24", "--seed", "1");
+      const failed = runs.filter(({ outcome }) => outcome === "fail");
+      expect(new Set(failed.map(({ test }) => test))).toEqual(new Set(tests.slice(1, 3)));
+      expect(failed.filter(({ replay }) => /--test-order|--shuffle/.test(replay))).toEqual([]);
+    });
+
+    it("-count repeats a test within a process, and -n does not", async () => {
+      expect(await failedTests("TestRegister", "-n", "2")).toEqual([]);
+      const failed = (await runsOf("TestRegister", "-count=3")).filter((run) => run.cause);
+      expect(failed).toHaveLength(1);
+      expect(failed[0].replay).toContain("--test-order TestRegister --repeat 2");
+    });
+
+    it("-shuffle=N has the order that go test has with that seed", async () => {
+      for (const flag of ["-shuffle=1", "-shuffle=2", "-shuffle=3"]) {
+        const args = ["-run=Quorum|Grow", flag];
+        const { status } = spawnSync("go", ["test", "-count=1", ...args], { cwd: fixture });
+        expect(await failedTests(...args, "-n", "1")).toEqual(status === 0 ? [] : ["TestQuorum"]);
+      }
+    });
+
+    it("does not call a failure gone while a second test causes it", async () => {
+      const [cwd, logs] = [newDirectory(), newDirectory()];
+      cpSync(fixture, cwd, { recursive: true });
+      const options = ["-n", "1", "--explain-budget", "1h", "-o", logs];
+      const { stdout } = await run(["Example_servers", "TestShrink", "TestGrow", ...options], cwd);
+      const named = /if (Test\w+) starts before it/.exec(stdout)![1];
+      const file = join(cwd, "order_test.go");
+      const body = new RegExp(`(?<=${named}\\(.*\\{ )servers = \\d`);
+      writeFileSync(file, readFileSync(file, "utf8").replace(body, ""));
+      expect((await execute(["replay", "--check-fix", logs], { cwd })).exitCode).toBe(1);
+    });
+  });
+
   describe("-shuffle=on", () => {
     it("gives each test its own result, also beside tests that end the process", async () => {
       const tests = ["TestIdle", "TestSkipped", "TestBroken", "TestLeak", "TestAdd"];
@@ -34,7 +88,6 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
     });
 
     it("lets parallel tests overlap", async () => {
-      expect(await failedTests("TestPort", "-n", "2")).toEqual([]);
       expect(await failedTests("TestPort", "-n", "2", "-shuffle=on")).not.toEqual([]);
     });
 
@@ -59,19 +112,6 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
       expect((await check()).stdout).toContain("Gone");
     });
 
-    it("does not call a failure gone while a second test causes it", async () => {
-      const [cwd, logs] = [newDirectory(), newDirectory()];
-      cpSync(fixture, cwd, { recursive: true });
-      const options = ["-shuffle=on", "-n", "10", "--explain-budget", "1h", "-o", logs];
-      const { stdout } = await run(["TestQuorum", "TestGrow", "TestShrink", ...options], cwd);
-      const named = /if (Test\w+) starts before it/.exec(stdout)![1];
-      const file = join(cwd, "order_test.go");
-      const body = new RegExp(`(?<=${named}\\(.*\\{ servers = )\\d`);
-      writeFileSync(file, readFileSync(file, "utf8").replace(body, "3"));
-      const checked = await execute(["replay", "--check-fix", logs], { cwd });
-      expect(checked.stdout).toContain("Still fails");
-    });
-
     it("names the earlier test that a failing one needs", async () => {
       const args = ["TestAdd", "TestFind", "-shuffle=on", "-n", "6", "--explain-budget", "1h"];
       expect(squeezed((await run(args)).stdout)).toContain("runs alone, and passes after TestAdd");
@@ -79,7 +119,7 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
 
     it("is suggested after a pass of several tests", async () => {
       const { stdout } = await run(["TestQuorum", "TestGrow", "-n", "2"]);
-      expect(stdout).toMatch(/Try the tests together.* --shuffle/);
+      expect(stdout).toMatch(/Try the tests in random orders.* --shuffle/);
     });
   });
 
@@ -91,6 +131,8 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
       const tests = ["-run", "Quorum|Add|Grow|Find", "-n", "6", "--json", "-"];
       const runs = runLines((await run(["./other", ...tests, ...args], cwd)).stdout);
       expect(runs).toHaveLength(48);
+      for (const { replay } of runs.filter(({ cause }) => cause?.includes("wrong quorum")))
+        expect(replay).toMatch(/--test-order \S*TestGrow\S*,TestQuorum /);
       return new Set(runs.filter(({ outcome }) => outcome === "fail").map(({ test }) => test));
     };
     expect(await failedWith()).toEqual(new Set());
@@ -117,5 +159,28 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
     it("never gets a test that was not selected", async () => {
       expect(await failedTests("TestIdle", "TestFind", "-n", "1")).toEqual(["TestFind"]);
     });
+  });
+});
+
+describe.runIf(has("go"))("in real time", () => {
+  it("tests share a process too, in a copy of the files", async () => {
+    const cwd = newDirectory();
+    cpSync(fixture, cwd, { recursive: true });
+    const removes = 'func TestRemoves(t *testing.T) { os.Remove(".env") }\n';
+    appendFileSync(join(cwd, "order_test.go"), removes);
+    writeFileSync(join(cwd, ".env"), "");
+    const args = ["--go", ".", "-run=Add|Spoil|Removes", "--clock", "real", "-n", "1"];
+    const runs = runLines((await execute([...args, "--json", "-"], { cwd })).stdout);
+    const results = runs.map(({ test, outcome, replay }) => [
+      `${test} ${outcome}`,
+      /--test-order (\S+)/.exec(replay ?? "")?.[1],
+    ]);
+    expect(results.sort()).toEqual([
+      ["TestAdd pass", undefined],
+      ["TestRemoves pass", undefined],
+      ["TestSpoils fail", undefined],
+      ["TestSpoilt fail", "TestAdd,TestSpoils,TestSpoilt"],
+    ]);
+    expect(existsSync(join(cwd, ".env"))).toBe(true);
   });
 });

@@ -33,8 +33,9 @@ func raftStressOrderTests(m *M) {
 		return
 	}
 	positions := map[string]int{}
-	for _, each := range m.tests {
-		positions[each.Name] = strings.Index("|"+*match, "|^"+each.Name+"$")
+	isSyntax := func(letter rune) bool { return strings.ContainsRune("^$|()/", letter) }
+	for i, name := range strings.FieldsFunc(*match, isSyntax) {
+		positions[name] = i
 	}
 	sort.SliceStable(m.tests, func(i, j int) bool {
 		return positions[m.tests[i].Name] < positions[m.tests[j].Name]

@@ -49,7 +49,7 @@ const maxOrderLength = process.platform === "win32" ? 24_000 : 100_000;
  */
 export async function outcomesOf<Process extends SharedProcess>(
   tests: readonly string[],
-  repeat: number,
+  { repeat, hasTestMain }: { readonly repeat: number; readonly hasTestMain: boolean },
   run: Run<Process>,
 ): Promise<ReadonlyMap<string, SharedOutcome<Process>>> {
   const outcomes = new Map<string, SharedOutcome<Process>>();
@@ -61,11 +61,15 @@ export async function outcomesOf<Process extends SharedProcess>(
     const shared = new SharedOutput(process.output, order);
     const read = { process, shared, order, repeat, lacksEarlierTests: remaining !== tests };
     const failures = await failuresIn(read, run);
-    for (const outcome of [...passesIn(read), ...failures])
+    const passes = passesIn(read);
+    // After the tests, TestMain may check what they have left behind.
+    const lacksCheck =
+      hasTestMain && process.end !== "passed" && !/^(?:PASS|FAIL)$/m.test(process.output);
+    for (const outcome of [...(lacksCheck ? [] : passes), ...failures])
       outcomes.set(outcome.result.job.test, outcome);
-    // A test that has reached a limit, or failed without a verdict of its own, runs alone.
-    const alone = shared.failed;
-    const others = remaining.filter((test) => !outcomes.has(test) && !alone.includes(test));
+    // Those that have ended without an outcome run alone.
+    const ended = new Set([...shared.failed, ...passes.map(({ result }) => result.job.test)]);
+    const others = remaining.filter((test) => !outcomes.has(test) && !ended.has(test));
     if (others.length === remaining.length) break;
     remaining = others;
   }
@@ -81,7 +85,8 @@ interface ReadProcess<Process extends SharedProcess> {
 }
 
 function passesIn({ process, shared, repeat }: ReadProcess<SharedProcess>) {
-  const failed = new Set(process.end === "passed" ? [] : shared.failed);
+  // TestMain may hide a failure by its exit status. Such a test runs alone.
+  const failed = new Set(shared.failed);
   // Go does not repeat examples.
   const passed = [...shared.tests].filter(
     ([test, { ended }]) => !failed.has(test) && ended >= (test.startsWith("Example") ? 1 : repeat),
@@ -156,9 +161,9 @@ function failureOf<Process extends SharedProcess>(
   const all = shared.tests.has(test) ? [...shared.tests.keys()] : order;
   // A parallel test runs after all that are not, and a repetition after all tests.
   const isLast = (isParallel || repetition > 1) && test.startsWith("Test");
-  const earlier = isLast
-    ? all.filter((each) => each.startsWith("Test"))
-    : all.slice(0, all.indexOf(test) + 1);
+  const end = isLast ? all.findLastIndex((each) => each.startsWith("Test")) : all.indexOf(test);
+  // A goroutine that it has left behind may have ended the process during a later test.
+  const earlier = failedIn === undefined ? all : all.slice(0, end + 1);
   const otherFailed = shared.failed.filter((each) => each !== test);
   const { isSkipped: _, ...whole } = process.result!;
   const result: RunResult = {

@@ -21,6 +21,7 @@ export interface RealTimeOrdersOptions {
   readonly tests: readonly string[];
   /** Whether the other tests are simulated, so that only the first round runs them all. */
   readonly sharesOnce: boolean;
+  readonly hasTestMain: boolean;
   readonly scratch: Scratch;
 }
 
@@ -81,15 +82,13 @@ class RealTimeOrders implements Executor {
   #isClosed = false;
 
   constructor(alone: Executor, options: RealTimeOrdersOptions) {
-    const { session, sharesOnce } = options;
     const tests = options.tests.filter((test) => !test.includes("/"));
     this.capacity = alone.capacity;
     this.batchSize = alone.batchSize;
     this.#alone = alone;
     this.#options = options;
     this.#rounds = new Rounds({
-      session,
-      sharesOnce,
+      ...options,
       tests: () => tests,
       shuffled: (all) => all,
       run: (job, order) => this.#runShared(job, order),

@@ -16,6 +16,7 @@ export interface RoundsOptions<Process extends SharedProcess> {
   readonly session: Pick<Session, "options" | "seed" | "request">;
   /** Returns the selected tests that can share a process, in the order of `go test`. */
   tests(): readonly string[];
+  readonly hasTestMain: boolean;
   /** Whether only the first round is shared. */
   readonly sharesOnce?: boolean;
   /** Returns the order in which --shuffle runs the tests. */
@@ -131,9 +132,9 @@ export class Rounds<Process extends SharedProcess> {
   }
 
   async #execute(job: Job, { repeat = 1 }: TestOrder, signal?: AbortSignal) {
-    const { session, tests, shuffled, run } = this.#options;
+    const { session, tests, shuffled, run, hasTestMain } = this.#options;
     const order = session.options.shuffle ? shuffled(tests(), job.seed) : tests();
-    const outcomes = await outcomesOf(order, repeat, (part) =>
+    const outcomes = await outcomesOf(order, { repeat, hasTestMain }, (part) =>
       run({ ...job, test: part[0]! }, { testOrder: part.join(), repeat }, signal),
     );
     if (this.#hasUnselected) return outcomes;

@@ -23,6 +23,7 @@ export interface TestOrdersOptions {
   readonly session: Pick<Session, "options" | "seed" | "request">;
   /** Returns the selected plain tests that are simulated, in the order of `go test`. */
   tests(): readonly string[];
+  readonly hasTestMain: boolean;
 }
 
 interface SimulatedProcess extends SharedProcess {
@@ -48,7 +49,7 @@ export class TestOrders {
     this.#pending = pending;
     this.#earlier = new EarlierTests(runs, options.tests);
     this.#rounds = new Rounds({
-      session: options.session,
+      ...options,
       // The results of subtests, and the limits of runs without the race detector, are their own.
       tests: () => options.tests().filter((test) => !test.includes("/") && runs.canShare(test)),
       shuffled,
@@ -132,7 +133,9 @@ export class TestOrders {
     for (const order of new Map(orders.map((each) => [JSON.stringify(each), each])).values()) {
       if (!sharingTests(test, order)) continue;
       const judged = await execute(own, order);
-      if (isFinal(judged)) return judged;
+      // The duration is that of the test, and not of its process.
+      const result = { ...judged.result, seconds: shared.result.seconds };
+      if (isFinal(judged)) return { ...judged, result };
       discard(judged);
     }
     // A run that starts an external program cannot be repeated exactly.

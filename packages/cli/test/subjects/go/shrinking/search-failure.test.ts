@@ -26,8 +26,7 @@ async function marksOf(causesOf: CausesOf, { kind = "failed", length = 100 } = {
   const searched = await searchFailure(
     { runTrial, capacity: 1, knownTrials: new Map(), planOf() {} } as never,
     { run, cause, deadlines: { whole: new Budget(3_600_000) } } as never,
-    { maySearch: false,
-    order: {}, replayedLog: undefined, notify() {}, onProgress() {} },
+    { maySearch: false, order: {}, replayedLog: undefined, notify() {}, onProgress() {} },
   );
   return searched?.own?.stalls?.map(({ isNeeded }) => isNeeded);
 }
