@@ -179,6 +179,8 @@ export interface RunLine {
   readonly iteration: number;
   readonly seed: string;
   readonly outcome: string;
+  readonly cause?: string;
+  readonly replay?: string;
   readonly reason?: string;
   readonly place?: string;
   readonly log?: string;

@@ -30,7 +30,7 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
         ...[0, 1, 2, 3, 4].map((iteration) => `TestSpoils ${iteration}`),
         ...["TestSpoilt 0", "TestSpoilt 4"],
       ]);
-      const orders = failed.map(({ test, replay }) => `${test} ${/order (\S+)/.exec(replay)?.[1]}`);
+      const orders = failed.map(({ test, replay }) => `${test} ${/order (\S+)/.exec(replay!)?.[1]}`);
       expect([...new Set(orders)].sort()).toEqual([
         "Example_servers TestQuorum,TestIdle,TestGrow,Example_servers",
         "TestSpoils undefined",
@@ -43,14 +43,14 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
       const runs = await runsOf(...tests, "-shuffle=on", "-n", "24", "--seed", "1");
       const failed = runs.filter(({ outcome }) => outcome === "fail");
       expect(new Set(failed.map(({ test }) => test))).toEqual(new Set(tests.slice(1, 3)));
-      expect(failed.filter(({ replay }) => /--test-order|--shuffle/.test(replay))).toEqual([]);
+      expect(failed.filter(({ replay }) => /--test-order|--shuffle/.test(replay!))).toEqual([]);
     });
 
     it("-count repeats a test within a process, and -n does not", async () => {
       expect(await failedTests("TestRegister", "-n", "2")).toEqual([]);
       const failed = (await runsOf("TestRegister", "-count=3")).filter((run) => run.cause);
       expect(failed).toHaveLength(1);
-      expect(failed[0].replay).toContain("--test-order TestRegister --repeat 2");
+      expect(failed[0]!.replay).toContain("--test-order TestRegister --repeat 2");
     });
 
     it("-shuffle=N has the order that go test has with that seed", async () => {
