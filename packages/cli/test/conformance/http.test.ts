@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
@@ -26,12 +27,13 @@ describe("a Raft that uses HTTP", { tags: "ci" }, () => {
     expect([exitCode, runLines(stdout).length], stderr).toEqual([0, 1]);
   });
 
-  it("runs on the real clock", async () => {
-    const { stdout, exitCode } = await run(
-      fixture("express.js"),
-      "TestReElection2A -n 1 --clock real",
-    );
+  it("runs on the real clock, where each server has its own files", async () => {
+    const cwd = newDirectory();
+    writeFileSync(join(cwd, "raft.json"), "of a real run");
+    const args = ["--raft", example, "TestPersist12C", "-n", "1", "--clock", "real"];
+    const { stdout, exitCode } = await start(args, { cwd });
     expect(exitCode, stdout).toBe(0);
+    expect(readFileSync(join(cwd, "raft.json"), "utf8")).toBe("of a real run");
   });
 
   it("fails for a vote that only its response shows", async () => {

@@ -54,9 +54,18 @@ export class SimulatedBuiltins {
   readonly #modules = new Map<string, unknown>();
   readonly #ambient: () => AmbientObjects;
   readonly #onCreate: (module: unknown) => void;
+  readonly #exception: ((name: string) => unknown) | undefined;
 
-  /** `onCreate` is called once with each module, before it is returned. */
-  constructor(ambient: () => AmbientObjects, onCreate: (module: unknown) => void) {
+  /**
+   * `onCreate` is called once with each simulated module, before it is returned. `exception` may
+   * return another module for a name without `node:`.
+   */
+  constructor(
+    ambient: () => AmbientObjects,
+    onCreate: (module: unknown) => void,
+    exception?: (name: string) => unknown,
+  ) {
+    this.#exception = exception;
     this.#ambient = ambient;
     this.#onCreate = onCreate;
   }
@@ -66,6 +75,8 @@ export class SimulatedBuiltins {
     const name = specifier.replace(/^node:/, "");
     // Node prints a deprecation warning for the old name.
     if (name === "sys") return this.require("util");
+    const exception = this.#exception?.(name);
+    if (exception !== undefined) return exception;
     if (!this.#modules.has(name)) {
       const module = this.#create(name, specifier);
       this.#onCreate(module);

@@ -2,7 +2,19 @@ import process from "node:process";
 import { currentSimulation, refuse } from "../sim/current-run.ts";
 import { errorOfPackage, wholeStack } from "./package-calls.ts";
 
+/** The calls that could reach real files without `node:fs`, which neither clock allows. */
+const aroundSimulatedFiles = [
+  /^(new )?(child_process|cluster|inspector|module|repl|sqlite|test|trace_events|v8|wasi)\./,
+  /^(new )?worker_threads\./,
+  /^process\.(binding|_linkedBinding|chdir|dlopen|execve|report)\b/,
+];
+
 function reasonToRefuse(name: string): string {
+  if (aroundSimulatedFiles.some((pattern) => pattern.test(name)))
+    return (
+      "it is not simulated, and could change real files; do that work in the server's own " +
+      "code, with node:fs or env.persister"
+    );
   if (/^(new )?fs\./.test(name))
     return "the simulated files do not support it (see raft-stress help typescript-raft)";
   if (/^(new )?(WebSocket|EventSource|(net|tls|dgram|dns|http2|https?)\.)/.test(name))
@@ -164,9 +176,12 @@ function attempt<T>(read: () => T): T | undefined {
   }
 }
 
+// Saved here because the sandbox of the real clock replaces it.
+const { getBuiltinModule } = process;
+
 /** Returns a built-in module of Node. Throws the same error as `require` if there is none. */
 export function builtinModule(name: string): unknown {
-  const found: unknown = process.getBuiltinModule(name);
+  const found: unknown = getBuiltinModule(name);
   if (found !== undefined) return found;
   if (name.startsWith("node:"))
     throw Object.assign(new Error(`No such built-in module: ${name}`), {

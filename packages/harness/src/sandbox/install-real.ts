@@ -1,3 +1,5 @@
+import { isBuiltin } from "node:module";
+import type * as net from "node:net";
 import process from "node:process";
 import nodeTimers from "node:timers";
 import nodeTimersPromises from "node:timers/promises";
@@ -6,11 +8,12 @@ import { keepAsyncContext } from "../sim/async-context.ts";
 import { currentHost, perServer, refuse } from "../sim/current-run.ts";
 import { sandbox } from "../sim/sandbox.ts";
 import { catchUncaughtErrorsPermanently } from "../sim/uncaught-errors.ts";
+import { SimulatedBuiltins } from "./builtins.ts";
 import { simulatedConsole, traceStream } from "./console.ts";
-import { builtinModule, withMembers } from "./forbidden.ts";
+import { allowingProbes, builtinModule, forbiddenFunction, withMembers } from "./forbidden.ts";
 import { fetch } from "./http/fetch.ts";
-import { httpMembers } from "./http/modules.ts";
 import type { Ambient } from "./install.ts";
+import { simulatedOs } from "./os.ts";
 import { emitterMethods, handlesError } from "./process.ts";
 import { registeringFunctions, removeRegistrations, StorageOfRun } from "./registrations.ts";
 import { SharedObjects } from "./shared-objects.ts";
@@ -19,9 +22,9 @@ import { schedulerOf, signalAfter, timersPromises } from "./timers-promises.ts";
 
 /**
  * Prepares this thread for runs on the real clock. Servers use Node's real time, randomness and
- * I/O, except for HTTP. Their console output is written to their run's trace, and their timers are
- * cancelled when they crash. Errors from code left over from an earlier run are caught, and changes
- * to built-in objects are undone after each run. Cannot be uninstalled.
+ * sockets, but simulated files and HTTP. Their console output is written to their run's trace, and
+ * their timers are cancelled when they crash. Errors from code left over from an earlier run are
+ * caught, and changes to built-in objects are undone after each run. Cannot be uninstalled.
  */
 export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluate"> {
   catchUncaughtErrorsPermanently();
@@ -47,26 +50,57 @@ export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluat
     removeRegistrations(run);
     return shared.restore();
   };
-  const requireBuiltin = (name: string): unknown => {
-    const plainName = name.replace(/^node:/, "");
-    switch (plainName) {
-      case "http":
-      case "https":
-        return { ...(builtinModule(name) as object), ...httpMembers(plainName) };
-      case "console":
-        return traceConsole;
-      case "timers":
-        return withMembers({ ...nodeTimers }, { ...timers, promises });
-      case "timers/promises":
-        return promises;
-      case "async_hooks":
-        keepAsyncContext();
-        return { ...(builtinModule(name) as object), AsyncLocalStorage: StorageOfRun };
-      default:
-        return builtinModule(name);
-    }
-  };
-  return { requireBuiltin, evaluate: (module) => module() };
+  const builtins = new SimulatedBuiltins(
+    () => ({ process, console: traceConsole, performance, crypto }),
+    () => {},
+    (name) => {
+      if (name === "timers") return withMembers({ ...nodeTimers }, { ...timers, promises });
+      if (name === "timers/promises") return promises;
+      return realModule(name);
+    },
+  );
+  const requireBuiltin = (name: string): unknown => builtins.require(name);
+  protectRealFiles(requireBuiltin);
+  return { requireBuiltin, evaluate: allowingProbes };
+}
+
+/** The modules that are not repeatable, but write no files. */
+const realModules: ReadonlySet<string> = new Set([
+  "crypto", "dgram", "dns", "dns/promises", "domain", "http2", "net", "perf_hooks", "stream/web",
+  "tls", "tty", "vm", "zlib",
+]); // biome-ignore format: a list
+
+/** Returns undefined for a module that is the same as on the virtual clock. */
+function realModule(name: string): unknown {
+  if (realModules.has(name)) return builtinModule(name);
+  if (name === "os") {
+    const { tmpdir, homedir, userInfo } = simulatedOs;
+    return { ...(builtinModule(name) as object), tmpdir, homedir, userInfo };
+  }
+  if (name !== "async_hooks") return undefined;
+  keepAsyncContext();
+  return { ...(builtinModule(name) as object), AsyncLocalStorage: StorageOfRun };
+}
+
+/** Closes the ways in which the real `process` and `node:net` lead to real files. */
+function protectRealFiles(requireBuiltin: (name: string) => unknown): void {
+  const replace = (owner: object, name: string, value: unknown) =>
+    define(owner, name, { value, writable: true });
+  replace(process, "getBuiltinModule", (name: string) =>
+    isBuiltin(name) ? requireBuiltin(name) : undefined,
+  );
+  replace(process, "mainModule", undefined);
+  for (const name of ["binding", "_linkedBinding", "chdir", "dlopen", "execve"])
+    if (name in process) replace(process, name, forbiddenFunction(`process.${name}`));
+  replace(process.report, "writeReport", forbiddenFunction("process.report.writeReport"));
+  const { prototype } = (builtinModule("net") as typeof net).Server;
+  const realListen = prototype.listen;
+  replace(prototype, "listen", function listen(this: net.Server, ...args: unknown[]) {
+    const path: unknown = Object(args[0]).path ?? args[0];
+    if (typeof path === "string" && !(Number(path) >= 0))
+      refuse(`called server.listen(${path})`, "it would create a real file; use a port", listen);
+    return Reflect.apply(realListen, this, args);
+  });
 }
 
 type AnyFunction = (...args: never[]) => unknown;

@@ -1,4 +1,8 @@
-import type { readFile } from "node:fs/promises";
+import realFs from "node:fs";
+import { readFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { finished } from "node:stream/promises";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
 import { installForRealClock } from "../../src/sandbox/install-real.ts";
@@ -222,11 +226,8 @@ describe("the running server on the real clock", () => {
   });
 
   it("is known after input and output of Node", async () => {
-    const { readFile: readFileOfServer } = requireBuiltin("node:fs/promises") as {
-      readFile: typeof readFile;
-    };
     const reads = async (): Promise<void> => {
-      await readFileOfServer(import.meta.filename);
+      await readFile(import.meta.filename);
       console.log("has read");
     };
     const [first, second] = await Promise.all([
@@ -244,5 +245,54 @@ describe("the running server on the real clock", () => {
     expect(first.error?.message).toMatch(/^S1 .*boom/);
     expect(second.trace.text()).toMatch(/ INFO S0 #\d+ has read\n/);
     expect(second.error).toBeUndefined();
+  });
+});
+
+describe("the real files on the real clock", () => {
+  // biome-ignore lint/suspicious/noExplicitAny: a module as code without types sees it
+  const load = (name: string): any => requireBuiltin(name);
+
+  function newFile(): string {
+    const path = join(realFs.mkdtempSync(join(tmpdir(), "real-clock-")), "file");
+    realFs.writeFileSync(path, "real");
+    return path;
+  }
+
+  const writes: Record<string, (path: string) => unknown> = {
+    "a synchronous call": (path) => load("fs").writeFileSync(path, "own"),
+    "a callback": (path) => promisify(load("node:fs").writeFile)(path, "own"),
+    "a promise": (path) => load("fs/promises").writeFile(path, "own"),
+    "a stream": (path) => finished(load("fs").createWriteStream(path).end("own")),
+    createRequire: (path) => load("module").createRequire(path)("fs").writeFileSync(path, "own"),
+    getBuiltinModule: (path) => process.getBuiltinModule("fs").writeFileSync(path, "own"),
+  };
+
+  it.each(Object.entries(writes))("are not changed by %s", async (_, write) => {
+    const path = newFile();
+    const own = await onServer(async () => {
+      load("fs").mkdirSync(join(path, ".."), { recursive: true });
+      await write(path);
+      return load("fs").readFileSync(path, "utf8");
+    });
+    expect({ own, real: realFs.readFileSync(path, "utf8") }).toEqual({ own: "own", real: "real" });
+  });
+
+  it("are not changed by code of no server", () => {
+    const path = newFile();
+    load("fs").rmSync(path, { force: true });
+    expect(realFs.existsSync(path)).toBe(true);
+  });
+
+  it.each<[string, (path: string) => unknown]>([
+    ["child_process.execSync", () => load("child_process").execSync("exit 0")],
+    ["new worker_threads.Worker", () => new (load("worker_threads").Worker)("", { eval: true })],
+    ["v8.writeHeapSnapshot", (path) => load("v8").writeHeapSnapshot(path)],
+    ["process.report.writeReport", (path) => process.report.writeReport(path)],
+    ["server.listen", (path) => load("net").createServer().listen(`${path}.sock`)],
+  ])("cannot be reached by %s", async (name, call) => {
+    const path = newFile();
+    await expect(onServer(() => call(path))).rejects.toThrow(`called ${name}(`);
+    expect(realFs.readdirSync(join(path, ".."))).toEqual(["file"]);
+    expect(realFs.readFileSync(path, "utf8")).toBe("real");
   });
 });

@@ -1,6 +1,6 @@
 // The members of Node's modules that the simulated HTTP replaces.
 import { EventEmitter } from "node:events";
-import { forbiddenFunction, refuseCall } from "../forbidden.ts";
+import { refuseCall } from "../forbidden.ts";
 import { nextTick } from "../ticks.ts";
 import { ClientRequest, requestOptions } from "./client.ts";
 import { currentNetwork, realHttp } from "./exchange.ts";
@@ -42,9 +42,7 @@ export function httpMembers(name: "http" | "https"): object {
   const { IncomingMessage, OutgoingMessage, ServerResponse } = realHttp();
   const { validateHeaderName, validateHeaderValue } = realHttp();
   const messages = { IncomingMessage, OutgoingMessage, ServerResponse };
-  // On the real clock, Node's own class would open a socket.
-  const forbidden = { ClientRequest: forbiddenFunction("http.ClientRequest") };
-  return { ...common, ...messages, ...forbidden, validateHeaderName, validateHeaderValue };
+  return { ...common, ...messages, validateHeaderName, validateHeaderValue };
 }
 
 /** `dns.lookup`, only for localhost, which Fastify looks up when it listens. */
