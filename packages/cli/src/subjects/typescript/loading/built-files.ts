@@ -1,12 +1,13 @@
 // Finds the sources of JavaScript that a compiler has written, to tell if the build is out of date.
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isLibrary, shownPath } from "@raft-stress/results";
 import { attempt } from "@raft-stress/system/attempt";
-import { transform } from "esbuild";
 import { fileList } from "../../../results/tested-files.ts";
 import { isCompiledFrom } from "./build-records.ts";
+import { isSameCode } from "./same-code.ts";
+import { projectsWriting, TrialCompiler } from "./tsc-projects.ts";
 
 interface Original {
   readonly path: string;
@@ -20,10 +21,10 @@ interface SourceMap {
   readonly sourcesContent?: readonly (string | null)[];
 }
 
-/** Returns the existing sources of a file; none if it was not built. */
-export function originalsOf(file: string): readonly Original[] {
+/** Returns the existing sources of a file; none if it was not built. `bundled` run with it. */
+export function originalsOf(file: string, bundled: readonly string[] = []): readonly Original[] {
   if (!/\.[cm]?js$/.test(file)) return [];
-  const originals = mappedOriginals(file) ?? usualOriginals(file);
+  const originals = mappedOriginals(file) ?? usualOriginals(file, bundled);
   return originals.filter(({ path }) => path !== file && !isLibrary(path) && existsSync(path));
 }
 
@@ -51,51 +52,58 @@ function pathOf(url: string, directory: string): string {
 
 /**
  * Without a map, a bundle names its sources in comments. Otherwise the source is the TypeScript
- * file of that name beside it, or in the project or its `src`, without directories such as `esm`.
+ * file of that name beside it, or in a directory of sources, without directories such as `esm`.
  */
-function usualOriginals(file: string): readonly Original[] {
+function usualOriginals(file: string, bundled: readonly string[]): readonly Original[] {
   const [, root = dirname(file), below = basename(file)] =
     /^(.*)[\\/](?:dist|build|out|lib)[\\/](.*)/.exec(file) ?? [];
   const text = attempt(() => readFileSync(file, "utf8")) ?? "";
-  const bundled = text.match(/(?<=^\/\/(?:#region)? )\S+\.[cm]?tsx?$/gm) ?? [];
-  const named = bundled.map((name) => resolve(root, name)).filter((path) => existsSync(path));
+  const comments = text.match(/(?<=^\/\/(?:#region)? )\S+\.[cm]?tsx?$/gm) ?? [];
+  const named = comments.map((name) => resolve(root, name)).filter((path) => existsSync(path));
   if (named.length > 0) return named.map((path) => ({ path }));
-  const parts = below.split(/[\\/]/);
-  const inProject = parts.flatMap((_, i) =>
-    ["src", "."].map((it) => join(root, it, ...parts.slice(i))),
+  const configured = projectsWriting(file).flatMap(({ outDir, sourceDirectories }) =>
+    sourceDirectories.map((directory) => join(directory, relative(outDir, file))),
   );
-  const path = [file, ...inProject]
+  const parts = below.split(/[\\/]/);
+  const usual = parts.flatMap((_, i) =>
+    ["src", "lib", "source", "."].map((it) => join(root, it, ...parts.slice(i))),
+  );
+  // An adapter may have the name of the file that it imports.
+  const path = [file, ...configured, ...usual]
     .flatMap((each) => [each.replace(/js$/, "ts"), each.replace(/[cm]?js$/, "ts")])
-    .find((each) => existsSync(each));
+    .find((each) => existsSync(each) && !bundled.includes(each));
   return path === undefined ? [] : [{ path }];
 }
 
 /** A checkout or a copy writes both files at about the same time, in any order. */
 const sameTimeMs = 100;
 
-async function hasChanged({ path, builtText }: Original, file: string): Promise<boolean> {
+async function hasChanged(
+  { path, builtText }: Original,
+  file: string,
+  compiler: TrialCompiler,
+): Promise<boolean> {
   const plain = (text: string) => text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
   if (!statSync(path).isFile()) return false;
   if (typeof builtText === "string") return plain(readFileSync(path, "utf8")) !== plain(builtText);
   const isRecorded = await isCompiledFrom(file, path);
   if (isRecorded !== undefined) return !isRecorded;
-  const isNewer = statSync(path).mtimeMs > statSync(file).mtimeMs + sameTimeMs;
-  return isNewer && (await codeIn(path)) !== (await codeIn(file));
-}
-
-/** Returns the code of a file without types, comments, layout and the extensions of imports. */
-async function codeIn(path: string): Promise<string> {
-  const options = { loader: "ts", minifyWhitespace: true, legalComments: "none" } as const;
-  const { code } = await transform(readFileSync(path), options).catch(() => ({ code: path }));
-  return code.replaceAll(/(?<=from"[^"]*)\.[cm]?[jt]s"/g, '"');
+  if (statSync(path).mtimeMs <= statSync(file).mtimeMs + sameTimeMs) return false;
+  const built = readFileSync(file, "utf8");
+  if (await isSameCode(readFileSync(path, "utf8"), built)) return false;
+  for (const output of await compiler.outputsFor(file))
+    if (await isSameCode(output, built)) return false;
+  return true;
 }
 
 /** Returns a sentence if the sources of any of these files have changed since they were built. */
 export async function whyBuildIsOld(files: readonly string[]): Promise<string | undefined> {
   const outdated: { readonly file: string; readonly source: string }[] = [];
+  const compiler = new TrialCompiler();
   for (const file of files)
-    for (const original of originalsOf(file))
-      if (await hasChanged(original, file)) outdated.push({ file, source: original.path });
+    for (const original of originalsOf(file, files))
+      if (await hasChanged(original, file, compiler))
+        outdated.push({ file, source: original.path });
   if (outdated.length === 0) return undefined;
   const list = (paths: readonly string[]) =>
     fileList([...new Set(paths)].map((it) => shownPath(it)));

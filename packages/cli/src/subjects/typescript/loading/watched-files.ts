@@ -19,7 +19,7 @@ export async function watchedFiles({ options, directory }: SessionRequest): Prom
     ...named("--tests", options.tests),
   ]);
   const files = found.flatMap((each) => each.files);
-  const originals = files.flatMap(originalsOf).map(({ path }) => path);
+  const originals = files.flatMap((file) => originalsOf(file, files)).map(({ path }) => path);
   // If the code does not compile, the fix may be a file that does not exist yet.
   const incomplete = found.flatMap((each) => (each.isComplete ? [] : each.files));
   return {

@@ -1,8 +1,17 @@
-import { mkdirSync, realpathSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { build } from "esbuild";
 import { execaNode } from "execa";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../../../scripts/programs.mjs";
 import { defaultOptions } from "../../../../src/options/scopes.ts";
 import { whyBuildIsOld } from "../../../../src/subjects/typescript/loading/built-files.ts";
 import { watchedFiles } from "../../../../src/subjects/typescript/loading/watched-files.ts";
@@ -51,12 +60,88 @@ it.each([
   ["dist/esm/raft.mjs", "", "src/raft.ts"],
   ["build/cjs/core/raft.cjs", "", "src/core/raft.cts"],
   ["out/raft.js", "", "raft.ts"],
+  ["dist/raft.js", "", "lib/raft.ts"],
   ["dist/index.js", "// src/raft.ts\n", "src/raft.ts"],
 ])("finds the source of %s without a map", async (name, comment, original) => {
   const root = projectWith({ [original]: source, [name]: comment + source });
   expect(await whyBuildIsOld([join(root, name)])).toBeUndefined();
   edit(join(root, original));
   expect(await whyBuildIsOld([join(root, name)])).toBeDefined();
+});
+
+it.each([
+  [{ compilerOptions: { outDir: "js", rootDir: "code" } }],
+  [{ compilerOptions: { outDir: "js" }, include: ["code/**/*.ts"] }],
+  [{ compilerOptions: { outDir: "js" } }],
+])("finds the source with the tsconfig.json %j", async (config) => {
+  const files = { "code/raft.ts": source, "js/raft.js": source, "package.json": "{}" };
+  const root = projectWith({ ...files, "tsconfig.json": `// JSONC\n${JSON.stringify(config)}` });
+  expect(await whyBuildIsOld([join(root, "js/raft.js")])).toBeUndefined();
+  edit(join(root, "code/raft.ts"));
+  expect(await whyBuildIsOld([join(root, "js/raft.js")])).toBeDefined();
+});
+
+it("does not take an adapter for the source of the file that it imports", async () => {
+  const root = projectWith({ "raft.ts": source, "dist/raft.js": source });
+  edit(join(root, "raft.ts"));
+  expect(await whyBuildIsOld([join(root, "raft.ts"), join(root, "dist/raft.js")])).toBeUndefined();
+});
+
+describe("a CommonJS build whose source is newer", () => {
+  const code = `import fs from "node:fs";
+    import { a as b } from "./a.js";
+    export * from "./all.js";
+    export const limit = 5;
+    export let count = 0;
+    export default class Log {
+      last = limit;
+      constructor(private path: string) {}
+      has(index: number) { return fs.existsSync(this.path) && index < b(count, import("./c.js")); }
+    }`;
+
+  /** Returns a function that replaces the source, and reports whether the build is refused. */
+  async function compiled(text: string, target: string) {
+    const compilerOptions = { module: "commonjs", rootDir: "lib", outDir: "dist", noCheck: true };
+    const config = JSON.stringify({ compilerOptions: { ...compilerOptions, target, types: [] } });
+    const cwd = projectWith({ "lib/log.ts": text, "tsconfig.json": config, "package.json": "{}" });
+    await execaNode(fileOf("node_modules/typescript/bin/tsc"), { cwd });
+    const isRefused = async (edited: string) => {
+      writeFileSync(join(cwd, "lib/log.ts"), edited);
+      utimesSync(join(cwd, "lib/log.ts"), later(), later());
+      return (await whyBuildIsOld([join(cwd, "dist/log.js")])) !== undefined;
+    };
+    return { cwd, isRefused };
+  }
+
+  it("is refused only if the code differs", { tags: "ci" }, async () => {
+    const { isRefused } = await compiled(code, "es2022");
+    expect(await isRefused(`// a comment\n${code}`)).toBe(false);
+    for (const [from, to] of [
+      ["index <", "index <="],
+      ["= 5", "= 6"],
+      ["a as b", "other as b"],
+      ["./a.js", "./b.js"],
+      ["./all.js", "./b.js"],
+      ["./c.js", "./b.js"],
+      ["export const", "const"],
+    ] as const)
+      expect(await isRefused(code.replace(from, to)), to).toBe(true);
+  });
+
+  it.runIf(has("symlinks"))(
+    "is compared with a new build of the project's tsc",
+    { tags: "ci" },
+    async () => {
+      const lowered = "export enum Role { A = 1 }\nexport const f = async (x?: Role[]) => x?.[0];";
+      const { cwd, isRefused } = await compiled(lowered, "es2016");
+      mkdirSync(join(cwd, "node_modules"));
+      symlinkSync(fileOf("node_modules/typescript"), join(cwd, "node_modules/typescript"));
+      expect(await isRefused(lowered)).toBe(false);
+      expect(await isRefused(lowered.replace("A = 1", "A = 2"))).toBe(true);
+      expect(readdirSync(join(cwd, "dist"))).toEqual(["log.js"]);
+      expect(readFileSync(join(cwd, "dist/log.js"), "utf8")).toContain('["A"] = 1');
+    },
+  );
 });
 
 it("believes the record of an incremental tsc, unless that has only checked", {
