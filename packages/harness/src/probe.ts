@@ -16,8 +16,8 @@ export type ProbeEnd =
   | { readonly type: "booted"; readonly methods: readonly OptionalMethod[] }
   /** The object is not a Raft; `why` is one sentence. */
   | { readonly type: "misfit"; readonly why: string }
-  /** The implementation threw, synchronously or in a promise. */
-  | { readonly type: "threw"; readonly thrown: unknown };
+  /** The implementation threw, synchronously or in a promise. `notes` may say why. */
+  | { readonly type: "threw"; readonly thrown: unknown; readonly notes: readonly string[] };
 
 const servers = 3;
 const bootEvent = 1;
@@ -56,15 +56,15 @@ export async function probe(
   await (clock === "real" ? runReal(simulation, shutDown) : runVirtual(simulation, shutDown));
   simulation.recent.release();
   sandbox.endRun?.(simulation);
-  return probeEnd(simulation.error, methods);
+  return probeEnd(simulation, methods);
 }
 
-function probeEnd(error: Error | undefined, methods: readonly OptionalMethod[]): ProbeEnd {
+function probeEnd({ error, findings }: Simulation, methods: readonly OptionalMethod[]): ProbeEnd {
   if (error instanceof StuckError) return { type: "booted", methods };
   if (!(error instanceof ImplementationError))
     throw error ?? new HarnessFault("the probe did not stop after the boot event");
   const thrown = error.cause;
   return isOfClass(thrown, ShapeError)
     ? { type: "misfit", why: (thrown as ShapeError).message }
-    : { type: "threw", thrown };
+    : { type: "threw", thrown, notes: findings.notes() };
 }

@@ -33,6 +33,8 @@ export interface Pass {
   readonly counts: LabCounts;
   readonly goals: readonly Goal[] | undefined;
   readonly unreadable: readonly UnreadableMessage[];
+  /** Whether a server or a client has sent a message to another. */
+  readonly hasMessages: boolean;
   readonly simulation: Simulation;
   readonly monitor: Monitor | undefined;
   /** Whether a server may have seen another server's changes to built-in objects. */
@@ -54,6 +56,8 @@ export interface PassOptions {
   readonly without?: Omission;
   /** Defaults to `settings.stopAtEvent`. */
   readonly stopAtEvent?: number;
+  /** A hidden file or directory of the project that servers can read, for an experiment. */
+  readonly revealedPath?: string;
 }
 
 interface PassInput {
@@ -94,6 +98,7 @@ export async function runPass(
     synchronous: synchronousRaft && test.service === undefined,
     synchronousRaft,
     ignoresTestFailures: isUnchecked,
+    revealedPath: options.revealedPath,
   });
   settings.beforePass?.(simulation);
   const { snapshots, initialVoters, writesTakeTime = false } = test;
@@ -124,6 +129,7 @@ export async function runPass(
     const addressNotes = error === undefined ? [] : cluster.network.addresses.notes();
     if (addressNotes.length > 0)
       notes = cluster.network.lastCall === 0 ? addressNotes : [...addressNotes, ...notes];
+    if (error !== undefined) notes = [...simulation.findings.notes(), ...notes];
     if (test.service !== undefined && isRunError(error))
       notes = [...layerNotes(error, cluster), ...notes];
     if (lab.userScript !== undefined && isRunError(error))
@@ -146,6 +152,7 @@ export async function runPass(
     counts,
     goals: lab.userScript?.goals(),
     unreadable: cluster.network.reader.unreadable,
+    hasMessages: cluster.network.lastCall > 0,
     simulation,
     monitor,
     sharedChanges,

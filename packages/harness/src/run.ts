@@ -40,6 +40,7 @@ import {
 import { simulationSeed } from "./sim/random.ts";
 import { EventReporter } from "./sim/run-observer.ts";
 import type { Simulation } from "./sim/simulation.ts";
+import { checkSimulationLimits } from "./simulation-limits.ts";
 
 /** The implementation under test in the key/value service tests. */
 export interface ServiceImplementation extends KvModule {
@@ -90,6 +91,11 @@ export async function runTest(
   const { first, difference } = await runFirstPass(settings, pass);
   const realMs = performance.now() - startMs;
   const cpu = startCpu === undefined ? undefined : process.cpuUsage(startCpu);
+  // A search makes its own runs fail, and a debugger stops them early.
+  const isOrdinary =
+    seed.steps === undefined && settings.confirmFailures !== false && !settings.stopAtEvent;
+  if (isOrdinary)
+    await checkSimulationLimits(first, (revealedPath) => pass("none", { revealedPath }));
   const { outcome, failure: found, log } = await conclude(first, difference, settings, pass);
   // Repeat a run whose servers shared changes of built-in objects: the sandbox now isolates them.
   if (sharedChanges && repeatsLeft > 0)

@@ -93,12 +93,12 @@ describe.each(["virtual", "real"] as const)("probe on the %s clock", (clock) => 
     const throws = () => {
       throw thrown;
     };
-    expect(await probe(throws, clock)).toEqual({ type: "threw", thrown });
+    expect(await probe(throws, clock)).toEqual({ type: "threw", thrown, notes: [] });
     const rejects: MakeRaft = () => {
       void Promise.resolve().then(throws);
       return silent();
     };
-    expect(await probe(rejects, clock)).toEqual({ type: "threw", thrown });
+    expect(await probe(rejects, clock)).toEqual({ type: "threw", thrown, notes: [] });
     const odd = new Proxy(
       {},
       {

@@ -84,6 +84,10 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     return this.checks.coverage;
   }
 
+  get hasSeenLeader(): boolean {
+    return this.checks.electionSafety.leaders > 0;
+  }
+
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
   checkCounts(): readonly number[] {
     return this.checks.checkCounts();

@@ -6,7 +6,7 @@ import { fileFunctions, filePromises } from "./fs-module.ts";
 import { httpMembers, lookup } from "./http/modules.ts";
 import { heapResources, monitorEventLoopDelay, PerformanceObserver } from "./idle-machine.ts";
 import { simulatedOs } from "./os.ts";
-import { resolveInProject } from "./project-files.ts";
+import { missingModule, resolveInProject } from "./project-files.ts";
 import { randomFunctions, repeatableCrypto } from "./randomness.ts";
 import { StorageOfRun } from "./registrations.ts";
 import { repeatableSerialization } from "./serialization.ts";
@@ -90,8 +90,7 @@ export class SimulatedBuiltins {
     const advice =
       "createRequire() finds only Node's own modules in a bundle: use import, or the plain " +
       "require(), which works in every module";
-    const error = new Error(`Cannot find module '${specifier}' (${advice})`);
-    throw Object.assign(error, { code: "MODULE_NOT_FOUND" });
+    throw missingModule(specifier, ` (${advice})`);
   }
 
   #create(name: string, specifier: string): unknown {

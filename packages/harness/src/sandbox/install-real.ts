@@ -34,6 +34,9 @@ export function installForRealClock(): Pick<Ambient, "requireBuiltin" | "evaluat
   const timers = timersOfServers(promises);
   for (const [name, value] of Object.entries({ console: traceConsole, fetch, ...timers }))
     define(globalThis, name, { value, writable: true });
+  // They would look for the simulated HTTP servers on the real network.
+  for (const name of ["WebSocket", "EventSource"].filter((each) => each in globalThis))
+    define(globalThis, name, { value: forbiddenFunction(name), writable: true });
   const realSignalAfter = AbortSignal.timeout.bind(AbortSignal);
   define(AbortSignal, "timeout", {
     value: dispatchByCaller(signalAfter, realSignalAfter),

@@ -1,9 +1,10 @@
 // The real files that servers can read. Nothing here, or elsewhere in the sandbox, writes to one.
-import { readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { shownPath } from "@raft-stress/results";
+import { attempt } from "@raft-stress/system/attempt";
 import { findUp, isBelow, withSlashes } from "@raft-stress/system/paths";
 import type { Volume } from "memfs";
 import { currentSimulation } from "../sim/current-run.ts";
@@ -33,39 +34,63 @@ export function addProjectOf(files: readonly string[]): void {
     const marker = findUp(directory, ".git") ?? findUp(directory, "package.json");
     projects.add(marker === undefined ? directory : dirname(marker));
   }
+  // Whether an entry is readable depends on the roots.
+  for (const [path, entry] of entries) if (!entry?.isReadable) entries.delete(path);
 }
 
-function isReadable(path: string): boolean {
-  if (withSlashes(path).includes("/node_modules/")) return true;
-  return [process.cwd(), ...projects].some((root) => {
-    const name = withSlashes(relative(root, path));
-    if (!isBelow(path, root) || inDataDirectory.test(name)) return false;
-    return codeOrConfiguration.some((pattern) => pattern.test(name));
-  });
+type Kind = "file" | "directory";
+
+/** A real file or directory that belongs to the project or to an installed package. */
+interface Entry {
+  readonly kind: Kind;
+  readonly isReadable: boolean;
+  /** Each is read once, so that an edit cannot make a run differ from its repetition. */
+  contents?: Uint8Array;
+  names?: readonly string[];
 }
 
-/** Each file is read once, so that an edit cannot make a run differ from its repetition. */
-const contents = new Map<string, Uint8Array | undefined>();
+const entries = new Map<string, Entry | undefined>();
 
-function realContents(path: string): Uint8Array | undefined {
-  if (contents.has(path)) return contents.get(path);
-  if (!isReadable(path)) return undefined;
-  try {
-    contents.set(path, statSync(path).isFile() ? readFileSync(path) : undefined);
-  } catch {
-    contents.set(path, undefined);
-  }
-  return contents.get(path);
+function entryAt(path: string): Entry | undefined {
+  if (entries.has(path)) return entries.get(path);
+  const isInstalled = `${withSlashes(path)}/`.includes("/node_modules/");
+  const roots = [process.cwd(), ...projects].filter((root) => isBelow(path, root));
+  if (!isInstalled && roots.length === 0) return undefined;
+  const stats = attempt(() => statSync(path, { throwIfNoEntry: false }));
+  const kind = stats?.isFile() ? "file" : stats?.isDirectory() ? "directory" : undefined;
+  const names = roots.map((root) => withSlashes(relative(root, path)));
+  const isReadable =
+    isInstalled || names.some((name) => isReadableName(kind === "file" ? name : `${name}/`));
+  // Servers may make up any number of names for temporary files.
+  if (kind !== undefined || entries.size < maxEntries)
+    entries.set(path, kind && { kind, isReadable });
+  return entries.get(path);
 }
+
+const maxEntries = 100_000;
+
+function isReadableName(name: string): boolean {
+  return !inDataDirectory.test(name) && codeOrConfiguration.some((pattern) => pattern.test(name));
+}
+
+/** Returns the entry at a path, if servers can see it in the current run. */
+function visibleEntry(path: string): Entry | undefined {
+  const entry = entryAt(path);
+  const revealed = currentSimulation()?.findings.revealedPath;
+  return entry?.isReadable || (revealed && isBelow(path, revealed)) ? entry : undefined;
+}
+
+/** `listed`: the simulated disk has an empty file of that name, until the server reads it. */
+type Use = "listed" | "read" | "changed";
 
 /**
  * What one server has done with the project's files. Its first read of one copies the file to its
  * simulated disk. If it has written or removed that path before, the real file stays hidden.
  */
 export class ProjectFiles {
-  readonly #uses: Map<string, "read" | "changed">;
+  readonly #uses: Map<string, Use>;
 
-  constructor(uses = new Map<string, "read" | "changed">()) {
+  constructor(uses = new Map<string, Use>()) {
     this.#uses = uses;
   }
 
@@ -73,21 +98,66 @@ export class ProjectFiles {
     return new ProjectFiles(new Map(this.#uses));
   }
 
-  /** Called before the server reads a file. */
+  /** Called before the server reads a file, or asks whether a file or directory exists. */
   read(volume: Volume, file: unknown): void {
     const path = pathOf(file);
-    if (path === undefined || this.#uses.has(path)) return;
-    const bytes = realContents(path);
-    if (bytes === undefined || volume.existsSync(path)) return;
+    if (path === undefined || entryAt(path) === undefined) return;
+    const use = this.#uses.get(path);
+    if (use === undefined ? volume.existsSync(path) : use !== "listed") return;
+    const entry = visibleEntry(path);
+    if (entry === undefined) currentSimulation()?.findings.missedPaths.add(path);
+    else if (entry.kind === "directory") makeDirectory(volume, path);
+    else this.#copyFile(volume, path, entry);
+  }
+
+  #copyFile(volume: Volume, path: string, entry: Entry): void {
+    const contents = entry.contents ?? attempt(() => readFileSync(path));
+    if (contents === undefined) return;
+    entry.contents = contents;
     this.#uses.set(path, "read");
-    volume.mkdirSync(dirname(path), { recursive: true });
-    volume.writeFileSync(path, bytes, { mode: 0o644 });
+    makeDirectory(volume, dirname(path));
+    volume.writeFileSync(path, contents, { mode: 0o644 });
+  }
+
+  /** Called before the server lists a directory. */
+  list(volume: Volume, directory: unknown, isRecursive: boolean): void {
+    const path = pathOf(directory);
+    if (path === undefined || entryAt(path)?.kind !== "directory") return;
+    if (this.#uses.get(path) === "changed") return;
+    const entry = visibleEntry(path);
+    if (entry === undefined) {
+      currentSimulation()?.findings.missedPaths.add(path);
+      return;
+    }
+    makeDirectory(volume, path);
+    entry.names ??= attempt(() => readdirSync(path).sort()) ?? [];
+    for (const child of entry.names.map((name) => join(path, name))) {
+      const kind = this.#uses.has(child) ? undefined : visibleEntry(child)?.kind;
+      if (kind === "directory") {
+        makeDirectory(volume, child);
+        if (isRecursive) this.list(volume, child, true);
+      } else if (kind === "file" && !volume.existsSync(child)) {
+        this.#uses.set(child, "listed");
+        volume.writeFileSync(child, "", { mode: 0o644 });
+      }
+    }
+  }
+
+  /** Called before the server creates a file or directory, which it can do in any real one. */
+  create(volume: Volume, file: unknown): void {
+    const path = pathOf(file);
+    if (path === undefined) return;
+    currentSimulation()?.findings.changedPaths.add(path);
+    const parent = dirname(path);
+    if (entryAt(parent)?.kind === "directory" && !this.#uses.has(parent))
+      makeDirectory(volume, parent);
   }
 
   /** Called before the server changes a file. One that it has read was its state after all. */
   change(file: unknown): void {
     const path = pathOf(file);
-    if (path === undefined || realContents(path) === undefined) return;
+    if (path === undefined || entryAt(path) === undefined) return;
+    currentSimulation()?.findings.changedPaths.add(path);
     if (this.#uses.get(path) !== "read") {
       this.#uses.set(path, "changed");
       return;
@@ -102,6 +172,10 @@ export class ProjectFiles {
   }
 }
 
+function makeDirectory(volume: Volume, path: string): void {
+  if (!volume.existsSync(path)) volume.mkdirSync(path, { recursive: true });
+}
+
 /** Returns undefined for a file descriptor. */
 function pathOf(file: unknown): string | undefined {
   const isPath = typeof file === "string" || file instanceof URL || file instanceof Uint8Array;
@@ -112,4 +186,12 @@ function pathOf(file: unknown): string | undefined {
 export function resolveInProject(specifier: string, from: string | URL): string {
   const isFile = isAbsolute(String(from)) || String(from).startsWith("file:");
   return createRequire(isFile ? from : process.cwd() + sep).resolve(specifier);
+}
+
+/** Returns Node's error for a module that a bundle does not have. `advice` follows its message. */
+export function missingModule(specifier: string, advice = ""): Error {
+  currentSimulation()?.findings.missedModules.add(specifier);
+  const error = new Error(`Cannot find module '${specifier}'${advice}`);
+  Error.captureStackTrace(error, missingModule);
+  return Object.assign(error, { code: "MODULE_NOT_FOUND" });
 }

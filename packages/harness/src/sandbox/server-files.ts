@@ -147,9 +147,15 @@ export class ServerFiles implements Files {
 
   #consultProject(name: string, first: unknown, second: unknown): void {
     const project = this.#project;
-    if (name === "open" ? opensToRead(second) : reads.has(name)) project.read(this.#volume, first);
+    const volume = this.#volume;
+    if (name === "open" ? opensToRead(second) : reads.has(name)) project.read(volume, first);
     else if (name === "open" || name in changes) project.change(first);
-    if (hasTarget.has(name)) project.change(second);
+    else if (name === "readdir" || name === "opendir")
+      project.list(volume, first, Object(second).recursive === true);
+    if (name === "mkdir" || (name === "open" && creates(second))) project.create(volume, first);
+    if (!hasTarget.has(name)) return;
+    project.change(second);
+    project.create(volume, second);
   }
 
   #displayName(file: unknown): string {

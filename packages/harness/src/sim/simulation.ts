@@ -28,6 +28,7 @@ import { RandomStreams, randomKeys } from "./random.ts";
 import { RecentEvents } from "./recent-events.ts";
 import type { RunObserver } from "./run-observer.ts";
 import { type ErrorOrigin, type Host, sandbox, uncaughtError } from "./sandbox.ts";
+import { SandboxFindings } from "./sandbox-findings.ts";
 import { eventKinds, type Incarnation, SimEvent } from "./sim-event.ts";
 import { ObservedHash, TraceHash } from "./trace-hash.ts";
 
@@ -57,6 +58,8 @@ export interface SimulationOptions {
   readonly synchronousRaft?: boolean;
   /** Whether the servers keep running after the test fails, to show what they do next. */
   readonly ignoresTestFailures?: boolean;
+  /** See `SandboxFindings.revealedPath`. */
+  readonly revealedPath?: string | undefined;
 }
 
 /** Called after each event of a server, promises included, and before the next event. */
@@ -109,6 +112,7 @@ export class Simulation {
   /** Set while MakeRaft runs. */
   bootTimers: BootTimers | undefined = undefined;
   readonly waits = new Waits();
+  readonly findings: SandboxFindings;
   /**
    * Whether a temporary server is running that only reads a disk (see cluster/disk-reader.ts). Its
    * errors and its output are ignored.
@@ -159,6 +163,7 @@ export class Simulation {
     this.synchronous = options.synchronous ?? false;
     this.synchronousRaft = options.synchronousRaft ?? this.synchronous;
     this.seed = options.seed;
+    this.findings = new SandboxFindings(options.revealedPath);
     this.random = new RandomStreams(options.seed);
     this.hash = observer === undefined ? new TraceHash() : new ObservedHash(observer);
     this.queue = new PendingEvents(

@@ -63,6 +63,35 @@ it.each<[string, (fs: Fs, path: string) => unknown]>([
   expect(await onServer((fs) => read(fs, path))).toBe("real");
 });
 
+it("lists a directory of configuration, and no other", async () => {
+  const [config, data] = [realFile("config/default.json"), realFile("wal/meta.yaml")];
+  const seen = await onServer((fs) => ({
+    exists: [config, data].map((path) => fs.existsSync(dirname(path))),
+    names: fs.readdirSync(dirname(config)),
+    text: fs.readFileSync(config, "utf8"),
+  }));
+  expect(seen).toEqual({ exists: [true, false], names: ["default.json"], text: "real" });
+});
+
+it("lets a server write its own version of a file that it has only listed", async () => {
+  const path = realFile("config/members.json");
+  const own = await onServer((fs) => {
+    fs.readdirSync(dirname(path));
+    fs.appendFileSync(path, "own");
+    return fs.readFileSync(path, "utf8");
+  });
+  expect(own).toBe("own");
+});
+
+it("lets a server create files in a directory that the project has", async () => {
+  const directory = dirname(realFile("data/.gitkeep"));
+  const names = await onServer((fs) => {
+    fs.writeFileSync(join(directory, "state"), "own");
+    return fs.readdirSync(directory);
+  });
+  expect([names, realFs.readdirSync(directory)]).toEqual([["state"], [".gitkeep"]]);
+});
+
 it("keeps a removal across a restart, and from the real disk and other servers", async () => {
   const path = realFile("config.json");
   const exists = await withServers(async (fs, on, cluster) => {

@@ -4,12 +4,15 @@ import { Writable } from "node:stream";
 import { urlToHttpOptions } from "node:url";
 import type { HostNetwork, HttpResponse } from "../../sim/host-network.ts";
 import { nextTick } from "../ticks.ts";
+import { setTimeout } from "../timers.ts";
+import { keepAliveMs, parseError } from "./content-length.ts";
 import {
   catchListenerErrors,
   hangUp,
   headersOf,
   incomingMessage,
   realHttp,
+  receiveResponse,
   send,
 } from "./exchange.ts";
 import { HttpSocket } from "./socket.ts";
@@ -116,15 +119,24 @@ export class ClientRequest extends Writable {
   }
 
   #receive(response: HttpResponse): void {
+    const received = receiveResponse(response, this.method, this.#url);
+    if (received.framing === "invalid") {
+      this.destroy(parseError("HPE_INVALID_CONTENT_LENGTH"));
+      return;
+    }
     const status = { statusCode: response.status, statusMessage: response.statusText };
-    this.res = Object.assign(incomingMessage(this.socket, response, status), { req: this });
-    this.socket.setTimeout(0);
-    this.res.on("close", () => this.destroy());
-    if (!this.emit("response", this.res)) this.res.resume();
+    const res = incomingMessage(this.socket, response.headers, received, status);
+    this.res = Object.assign(res, { req: this });
+    if (res.complete) this.socket.setTimeout(0);
+    else setTimeout(() => this.destroy(), keepAliveMs);
+    res.on("close", () => this.destroy());
+    if (!this.emit("response", res)) res.resume();
+    if (received.framing === "excess") this.emit("error", parseError("HPE_INVALID_CONSTANT"));
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.socket.destroy();
+    if (this.res?.complete === false) this.res.destroy(hangUp("aborted"));
     done(error ?? (this.res ? null : hangUp()));
   }
 }

@@ -3,8 +3,15 @@ import { Buffer, isUtf8 } from "node:buffer";
 import type { EventEmitter } from "node:events";
 import type * as http from "node:http";
 import { currentHost, currentSimulation, refuse } from "../../sim/current-run.ts";
-import type { HostNetwork, HttpBody, HttpHeaders, HttpOutcome } from "../../sim/host-network.ts";
+import type {
+  HostNetwork,
+  HttpBody,
+  HttpHeaders,
+  HttpOutcome,
+  HttpResponse,
+} from "../../sim/host-network.ts";
 import { builtinModule } from "../forbidden.ts";
+import { type Received, receive } from "./content-length.ts";
 
 /** Loaded at first use, because most Rafts do not need it. */
 export const realHttp = () => builtinModule("node:http") as typeof http;
@@ -80,7 +87,7 @@ export function send(
   const headers = {
     host: url.host,
     ...given,
-    ...(length > 0 && { "content-length": `${length}` }),
+    ...(length > 0 && { "content-length": given["content-length"] ?? `${length}` }),
   };
   const request = { method, url: url.pathname + url.search, port, headers, body: bodyOf(content) };
   network.request(address, request, (outcome) => {
@@ -90,22 +97,33 @@ export function send(
   });
 }
 
-export function hangUp(): Error {
-  return Object.assign(new Error("socket hang up"), { code: "ECONNRESET" });
+export function hangUp(message = "socket hang up"): Error {
+  return Object.assign(new Error(message), { code: "ECONNRESET" });
 }
 
-/** Returns Node's own object for a request or response that has arrived completely. */
+/** Returns what a client gets of a response to `method`. */
+export function receiveResponse(response: HttpResponse, method: string, url: URL): Received {
+  const content = bytesOf(response.body);
+  // These may have the length of a body that is not sent.
+  if (method === "HEAD" || [204, 304].includes(response.status))
+    return { content, framing: "exact" };
+  return receive(response.headers, content, `the response for ${url.pathname}`);
+}
+
+/** Returns Node's own object for a request or response. An incomplete one does not end. */
 export function incomingMessage(
   socket: object,
-  { headers, body }: { readonly headers: HttpHeaders; readonly body: HttpBody },
+  headers: HttpHeaders,
+  { content, framing }: Received,
   fields: Partial<http.IncomingMessage>,
 ): http.IncomingMessage {
   const message = new (realHttp().IncomingMessage)(socket as never);
   const version = { httpVersion: "1.1", httpVersionMajor: 1, httpVersionMinor: 1 };
-  Object.assign(message, version, fields, { complete: true, headers: { ...headers } });
+  const complete = framing !== "incomplete";
+  Object.assign(message, version, fields, { complete, headers: { ...headers } });
   message.rawHeaders = linesOf(headers).flat();
-  message.push(bytesOf(body));
-  message.push(null);
+  message.push(content);
+  if (complete) message.push(null);
   return catchListenerErrors(message);
 }
 

@@ -2,12 +2,14 @@ import { Buffer } from "node:buffer";
 import { EventEmitter } from "node:events";
 import type { RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
-import { refuse } from "../../sim/current-run.ts";
+import { currentSimulation, refuse } from "../../sim/current-run.ts";
 import type { HttpRequest, HttpResponse } from "../../sim/host-network.ts";
 import { random } from "../randomness.ts";
 import { nextTick } from "../ticks.ts";
+import { receive } from "./content-length.ts";
 import {
   bodyOf,
+  bytesOf,
   catchListenerErrors,
   currentNetwork,
   headersOf,
@@ -18,6 +20,8 @@ import { HttpSocket } from "./socket.ts";
 
 /** The simulated `http.Server`. Its listeners get Node's own request and response objects. */
 export class Server extends EventEmitter {
+  /** The time after which the socket of an unanswered request times out; 0 for never. */
+  timeout = 0;
   #bound: { readonly address: AddressInfo; readonly release: () => void } | undefined;
 
   constructor(...args: unknown[]) {
@@ -77,8 +81,9 @@ export class Server extends EventEmitter {
 
   closeIdleConnections(): void {}
 
-  setTimeout(): this {
-    return this;
+  setTimeout(delayMs = 0, onTimeout?: () => void): this {
+    this.timeout = delayMs;
+    return onTimeout ? this.on("timeout", onTimeout) : this;
   }
 
   ref(): this {
@@ -90,13 +95,25 @@ export class Server extends EventEmitter {
   }
 
   #respond(request: HttpRequest): Promise<HttpResponse | undefined> {
+    const { method, url, headers } = request;
+    const received = receive(headers, bytesOf(request.body), `the request for ${url}`);
+    if (received.framing === "invalid") return Promise.resolve(badRequest);
+    // Without a listener, Node also treats the handshake as an ordinary request.
+    if (headers.upgrade !== undefined && this.listenerCount("upgrade") > 0)
+      noteUnsupported(`an HTTP upgrade to '${headers.upgrade}'`);
+    if (headers.accept === "text/event-stream") noteUnsupported("an event stream");
     const socket = new HttpSocket();
-    const req = incomingMessage(socket, request, { method: request.method, url: request.url });
+    const req = incomingMessage(socket, headers, received, { method, url });
     const res = catchListenerErrors(new (realHttp().ServerResponse)(req));
     // Node's Date header comes from the real clock.
     res.sendDate = false;
     Object.defineProperty(res, "chunkedEncoding", { get: () => false, set() {} });
     res.assignSocket(socket as never);
+    socket.setTimeout(this.timeout).on("timeout", () => {
+      const emitters = req.complete ? [res, this] : [req, res, this];
+      const handled = emitters.filter((emitter: EventEmitter) => emitter.emit("timeout", socket));
+      if (handled.length === 0) socket.destroy();
+    });
     return new Promise((resolve) => {
       socket.on("close", () => resolve(undefined));
       res.on("finish", () => {
@@ -105,8 +122,22 @@ export class Server extends EventEmitter {
         socket.destroy();
       });
       this.emit("request", req, res);
+      if (received.framing !== "excess" || res.writableEnded) return;
+      resolve(badRequest);
+      socket.destroy();
     });
   }
+}
+
+/** Node's answer to bytes that it cannot parse. */
+const badRequest: HttpResponse = { status: 400, statusText: "Bad Request", headers: {}, body: "" };
+
+function noteUnsupported(use: string): void {
+  const findings = currentSimulation()?.findings;
+  if (findings === undefined) return;
+  findings.unsupportedTransport ??=
+    `a server asked for ${use}, but only whole requests and responses are simulated. Replace ` +
+    "that transport with adapter.call() or adapter.send() (raft-stress help typescript-raft)";
 }
 
 function isFunction(value: unknown): value is () => void {

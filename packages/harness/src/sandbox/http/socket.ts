@@ -20,6 +20,7 @@ export class HttpSocket extends Duplex {
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
     this.written.push(chunk);
+    this.#timer?.refresh();
     done();
   }
 
@@ -34,6 +35,7 @@ export class HttpSocket extends Duplex {
 
   setTimeout(delayMs: number, onTimeout?: () => void): this {
     this.#timer?.close();
+    this.#timer = undefined;
     if (delayMs > 0 && !this.destroyed)
       this.#timer = setTimeout(() => this.emit("timeout"), delayMs);
     return onTimeout ? this.once("timeout", onTimeout) : this;

@@ -6,12 +6,14 @@ import {
   type ClockKind,
   installAmbient,
   installForRealClock,
+  missingModule,
   type OptionalMethod,
   probe,
 } from "@raft-stress/harness";
 import type { KvModule } from "@raft-stress/kv/api";
 import type { MakeRaft, Raft } from "@raft-stress/raft/api";
 import { registerSourceMap } from "@raft-stress/results";
+import { addonLoaders } from "./addons.ts";
 import {
   evaluationError,
   exportedMakeRaft,
@@ -100,7 +102,8 @@ export async function checkEvaluation(evaluate: () => unknown, clock: ClockKind)
     evaluate();
     return idleRaft;
   }, clock);
-  if (loaded.type === "threw") throw evaluationError(loaded.thrown);
+  if (loaded.type !== "threw") return;
+  throw new NotLoaded([evaluationError(loaded.thrown).message, ...loaded.notes].join("; "));
 }
 
 /** Installed once for each thread. */
@@ -166,6 +169,8 @@ function compileScript(text: string, filename: string): Script {
 function requireFrom(builtin: (name: string) => unknown): (name: string) => unknown {
   return (name) => {
     if (isBuiltin(name)) return builtin(name);
+    if (!addonLoaders.includes(name)) throw missingModule(name);
+    // These are left out on purpose, so that a package uses its JavaScript instead.
     throw Object.assign(new Error(`Cannot find module '${name}'`), { code: "MODULE_NOT_FOUND" });
   };
 }
