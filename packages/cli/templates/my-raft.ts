@@ -1,4 +1,4 @@
-import type { MakeRaft, Raft, RaftEnv, StartResult } from "@raft-stress/raft/api";
+import type { MakeRaft, Raft, RaftEnv, RaftView, StartResult } from "@raft-stress/raft/api";
 
 /*
  * A Raft that never starts an election. The comments marked 2A to 2D describe what is missing for
@@ -30,14 +30,14 @@ class MyRaft implements Raft {
   // Persistent state on all servers (Figure 2).
   currentTerm = 0;
   votedFor: number | undefined;
-  /**
-   * The first command has index 1. The entry at index 0 is never applied; it avoids special cases
-   * for an empty log. 2D: after a snapshot, log indices differ from array indices.
-   */
+  /** The first element is never applied. It stands for the entry at `snapshotIndex`. */
   log: Entry[] = [{ term: 0, command: undefined }];
+  /** 2D: the index of the last entry in the snapshot. The first command has index 1. */
+  snapshotIndex = 0;
 
-  // 2B: add the volatile state: commitIndex and lastApplied on all servers, nextIndex[] and
-  // matchIndex[] on leaders. A new leader initializes nextIndex[] and matchIndex[].
+  // Volatile state. 2B: add nextIndex[] and matchIndex[], which a new leader initializes.
+  commitIndex = 0;
+  lastApplied = 0;
 
   /** RPC handlers. Other servers call them with `this.env.peers[i].call(name, args)`. */
   readonly handlers = {
@@ -54,6 +54,23 @@ class MyRaft implements Raft {
     //   await this.env.apply({ type: "command", index, command });
   }
 
+  lastIndex(): number {
+    return this.snapshotIndex + this.log.length - 1;
+  }
+
+  entry(index: number): Entry {
+    return this.log[index - this.snapshotIndex]!;
+  }
+
+  /** raft-stress checks this state after every event. Keep it true if you change the fields. */
+  inspect(): RaftView {
+    const { role, currentTerm, votedFor, commitIndex, lastApplied } = this;
+    const firstIndex = this.snapshotIndex + 1;
+    const lastIndex = this.lastIndex();
+    const termAt = (index: number) => this.entry(index).term;
+    return { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex, termAt };
+  }
+
   // ---- Called by the service ----
 
   /** Proposes a command, and returns without waiting until it is committed. */
@@ -63,7 +80,7 @@ class MyRaft implements Raft {
     this.log.push({ term: this.currentTerm, command });
     // 2B: send the entry to the followers. Many commands may be proposed at almost the same time:
     // send them in one request.
-    return { index: this.log.length - 1, term: this.currentTerm, isLeader: true };
+    return { index: this.lastIndex(), term: this.currentTerm, isLeader: true };
   }
 
   getState(): { term: number; isLeader: boolean } {
@@ -72,7 +89,7 @@ class MyRaft implements Raft {
 
   /**
    * The service on this server has made a snapshot of its state up to `index`. 2D: discard the
-   * entries up to `index`, and save the snapshot together with the remaining log.
+   * entries up to `index`, set `snapshotIndex`, and save the snapshot together with the log.
    */
   snapshot(index: number, snapshot: Uint8Array): void {
     this.env.log(
@@ -141,9 +158,10 @@ class MyRaft implements Raft {
    * or reply that depends on the change.
    */
   persist(): void {
-    const { currentTerm, votedFor, log } = this;
+    const { currentTerm, votedFor, snapshotIndex, log } = this;
+    const state: SavedState = { currentTerm, votedFor, snapshotIndex, log };
     // The state is copied, so later changes are not saved. 2D: the second argument is a snapshot.
-    this.env.persister.saveValue!({ currentTerm, votedFor, log } satisfies SavedState);
+    this.env.persister.saveValue!(state);
   }
 
   restore(): void {
@@ -157,6 +175,7 @@ class MyRaft implements Raft {
 interface SavedState {
   currentTerm: number;
   votedFor: number | undefined;
+  snapshotIndex: number;
   log: Entry[];
 }
 

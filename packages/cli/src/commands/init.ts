@@ -1,5 +1,5 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { dirname, extname, isAbsolute, join, relative } from "node:path";
+import { basename, dirname, extname, isAbsolute, join, relative } from "node:path";
 import { isDirectory } from "@raft-stress/system/files";
 import { isBelow, withSlashes } from "@raft-stress/system/paths";
 import { builtFile } from "../bundles.ts";
@@ -14,8 +14,8 @@ import { writeContainer } from "./init-container.ts";
 const templates = new URL("../../templates/", import.meta.url);
 
 /**
- * Writes an empty Raft, or with --kv an empty service, with hints and the types of the contract.
- * Never overwrites a file. Returns the exit status. Throws UserError.
+ * Writes an empty Raft, or with --kv an empty service, with hints, and the types of the contract
+ * beside it. Never overwrites a file. Returns the exit status. Throws UserError.
  */
 export async function run(
   args: readonly string[],
@@ -31,11 +31,19 @@ export async function run(
   if (![".ts", ".mts"].includes(extname(file)))
     throw new UserError(`init writes TypeScript: give a name that ends in .ts, got '${file}'`);
   const packages = isService ? (["kv", "raft"] as const) : (["raft"] as const);
-  await writeNew(file, await skeleton(isService ? "my-kv.ts" : "my-raft.ts", packages));
+  const typesFile = file.replace(/\.m?ts$/, ".types$&");
+  const code = await skeleton(isService ? "my-kv.ts" : "my-raft.ts", typesFile);
+  const types = await contract(packages);
+  await writeNew(file, code);
+  await writeNew(typesFile, types).catch(async (error: unknown) => {
+    await rm(file);
+    throw error;
+  });
   const output = createOutput(options);
   output.print(
     `Wrote ${file}: an empty ${isService ? "service" : "Raft"} with hints for each part.`,
   );
+  output.print(`Wrote ${typesFile}: the types that it imports.`);
   await recordInConfig(isService ? "kv" : "raft", file, options);
   const test = isService ? "TestBasic3A" : "TestInitialElection2A";
   output.print(`First test: ${testCommandFor(isService ? "kv" : "raft", file, test)}`);
@@ -91,17 +99,22 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
   return exitCodes.passed;
 }
 
-/** Returns a template with the types inlined, so that it type-checks without any package. */
-async function skeleton(template: string, packages: readonly ("kv" | "raft")[]): Promise<string> {
-  // Each package's API declarations are next to its module.
-  const files = [
-    new URL(template, templates),
-    ...packages.map((packageName) => builtFile(packageName, "api.d.ts")),
-  ];
-  const [code, ...types] = await Promise.all(files.map((file) => readFile(file, "utf8")));
-  const withoutImports = (text: string) => text.replaceAll(/^import type .*\n\n?/gm, "");
-  const contract = types.map((text) => formatLikeTemplate(withoutImports(text))).join("\n");
-  return `${withoutImports(code!)}\n// ---- The contract ----\n\n${contract}`;
+const typeImports = /^(?:import type .*\n)+/m;
+
+/** Returns a template that imports its types from a file, so that it needs no package. */
+async function skeleton(template: string, typesFile: string): Promise<string> {
+  const code = await readFile(new URL(template, templates), "utf8");
+  // With this extension, every kind of module resolution finds the file.
+  const specifier = JSON.stringify(`./${basename(typesFile).replace(/ts$/, "js")}`);
+  return code.replace(typeImports, (lines) => lines.replaceAll(/".*"/g, () => specifier));
+}
+
+/** Returns the declarations of the packages' interfaces, which are next to their modules. */
+async function contract(packages: readonly ("kv" | "raft")[]): Promise<string> {
+  const texts = await Promise.all(
+    packages.map((name) => readFile(builtFile(name, "api.d.ts"), "utf8")),
+  );
+  return texts.map((text) => formatLikeTemplate(text.replace(typeImports, ""))).join("\n");
 }
 
 /** Formats the compiler's declarations like the template. */

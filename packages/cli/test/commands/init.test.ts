@@ -33,19 +33,20 @@ describe("init", () => {
     const cwd = newDirectory();
     const stdout = [
       "Wrote my-raft.ts: an empty Raft with hints for each part.",
+      "Wrote my-raft.types.ts: the types that it imports.",
       "Wrote raft-stress.config.json, so that --raft can be left out.",
       `First test: ${relative(realpathSync(cwd), fileOf("raft-stress"))} --raft my-raft.ts ` +
         "TestInitialElection2A",
     ].join("\n");
     expect(await init(cwd, "my-raft.ts")).toEqual({ exitCode: 0, stderr: "", stdout });
-    expect(readdirSync(cwd)).toEqual(["my-raft.ts", "raft-stress.config.json"]);
+    expect(readdirSync(cwd)).toEqual(["my-raft.ts", "my-raft.types.ts", "raft-stress.config.json"]);
   });
 
   it("writes an empty service with --kv, which compiles and fails its tests", async () => {
     const cwd = newDirectory();
     const { stdout } = await init(cwd, "--kv");
     expect(stdout).toMatch(
-      /^Wrote my-kv.ts: an empty service .*\n.*\n.* --kv my-kv.ts TestBasic3A$/,
+      /^Wrote my-kv.ts: an empty service .*\n.*\n.*\n.* --kv my-kv.ts TestBasic3A$/,
     );
     const types = await tsc(cwd, "--strict", "--noEmit", "my-kv.ts");
     expect(types.stdout).toBe("");
@@ -71,17 +72,15 @@ describe("init", () => {
     });
   });
 
-  it("replaces the import of the contract with its declarations", async () => {
+  it("writes the declarations of the contract to a file of their own", async () => {
     const cwd = newDirectory();
     await init(cwd, "my-raft.ts");
     const written = readFileSync(join(cwd, "my-raft.ts"), "utf8");
-    const [code, types] = written.split("\n// ---- The contract ----\n\n");
-    expect(
-      'import type { MakeRaft, Raft, RaftEnv, StartResult } from "@raft-stress/raft/api";\n\n' +
-        `${code}`,
-    ).toBe(template);
+    const types = readFileSync(join(cwd, "my-raft.types.ts"), "utf8");
+    expect(written.replace("./my-raft.types.js", "@raft-stress/raft/api")).toBe(template);
+    expect(written.trimEnd().split("\n").length).toBeLessThanOrEqual(220);
     const words = (text: string) => text.split(/\s+/).filter((word) => word !== "");
-    expect(words(types!)).toEqual(
+    expect(words(types)).toEqual(
       words(readFileSync(fileOf("packages/raft/dist/api.d.ts"), "utf8")),
     );
     expect(types).not.toMatch(/\n\n\n|\n\n$/);
@@ -94,11 +93,13 @@ describe("init", () => {
       expect(await init(cwd, ...words)).toMatchObject({ exitCode: 0 });
     expect(readdirSync(cwd).toSorted()).toEqual([
       "it's a raft.ts",
+      "it's a raft.types.ts",
       "my-raft.ts",
+      "my-raft.types.ts",
       "raft-stress.config.json",
       "src",
     ]);
-    expect(readdirSync(join(cwd, "src"))).toEqual(["raft.mts"]);
+    expect(readdirSync(join(cwd, "src"))).toEqual(["raft.mts", "raft.types.mts"]);
   });
 
   it("never overwrites a file, a directory or a link", async () => {
@@ -112,6 +113,14 @@ describe("init", () => {
     }
     expect(readFileSync(join(cwd, "work.ts"), "utf8")).toBe("years of work\n");
     expect(readdirSync(cwd).toSorted()).toEqual(["folder.ts", "link.ts", "work.ts"]);
+  });
+
+  it("writes nothing if the name of the types is taken", async () => {
+    const cwd = newDirectory();
+    writeFileSync(join(cwd, "raft.types.ts"), "mine");
+    expect(await init(cwd, "raft.ts")).toMatchObject({ exitCode: 2, stdout: "" });
+    expect(readdirSync(cwd)).toEqual(["raft.types.ts"]);
+    expect(readFileSync(join(cwd, "raft.types.ts"), "utf8")).toBe("mine");
   });
 
   it.each([

@@ -33,7 +33,7 @@ function namesIn(block: string, indentation: string): string[] {
 
 /** Inserts a block of the page into the file, as the page describes: members into the class. */
 function insert(file: string, block: string): string {
-  if (!block.startsWith("  ")) return insertPieces(file, block, "", "\n// ---- The contract");
+  if (!block.startsWith("  ")) return insertPieces(file, block, "", "\nconst sleep");
   const [code] = /^class MyRaft .*?^\}$/ms.exec(file)!;
   return file.replace(code, () => insertPieces(code, block, "  ", "\n  constructor("));
 }
