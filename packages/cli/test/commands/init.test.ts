@@ -13,6 +13,7 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { environment, newDirectory, runLines, start } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const template = readFileSync(fileOf("packages/cli/templates/my-raft.ts"), "utf8");
@@ -166,6 +167,15 @@ describe("the file that init writes", () => {
           /\n {2}S0 has started no election for \d\.\d s\n/.source,
       ),
     );
+  });
+
+  it("shows its state to the invariants", async () => {
+    const cwd = newDirectory();
+    const broken = template.replace("await sleep(timeoutMs);", "$& this.lastApplied++;");
+    writeFileSync(join(cwd, "my-raft.ts"), broken);
+    const args = ["--raft", "my-raft.ts", "TestInitialElection2A", "-n", "1", "--json", "-"];
+    const { stdout } = await execute(args, { cwd });
+    expect(runLines(stdout)).toMatchObject([{ property: "Monotone Commit" }]);
   });
 
   it("fails every test for no other reason", async () => {
