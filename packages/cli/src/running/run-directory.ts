@@ -15,6 +15,7 @@ import {
   removeTemporaryDirectory,
   removeTree,
 } from "@raft-stress/engine/files/temporary";
+import { shQuote } from "../options/shell.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
 
@@ -64,6 +65,11 @@ export class Scratch {
     mkdirSync(directory.temporary);
     mkdirSync(directory.artifacts);
     return directory;
+  }
+
+  /** A pattern for /bin/sh that matches `output` of each current run. */
+  get outputsPattern(): string {
+    return `${shQuote(this.path)}/*/output`;
   }
 
   removeDirectory({ path }: RunDirectory): void {

@@ -27,12 +27,15 @@ export function withSummary(
   if (summary === undefined) return run.junit ? judged : withOnlyStatus(judged, "");
   const isWhole = !run.isCut && !run.isFiltered;
   if (summary.unfinished > 0) {
-    if (!isAlone || !isWhole) return withOnlyStatus(judged, "a test runner printed no summary");
-    const cause = "exit status 0, but the test runner did not print its summary";
+    if (!isAlone || !isWhole) return withOnlyStatus(judged, "a test runner did not finish");
+    const cause = "exit status 0, but the test runner did not finish";
     const reason = `${cause}: a test has ended the process`;
     return { ...judged, ...verdict("no-test", { id: { check: "early-exit" }, cause, reason }) };
   }
-  if (summary.passed > 0 || run.junit) return judged;
+  if (run.junit) return judged;
+  const isUncounted = summary.packages > 0 && summary.packages === summary.passed && !run.isCut;
+  if (isUncounted) return withFact(judged, uncountedTests);
+  if (summary.passed > 0) return judged;
   if (!isWhole) return withOnlyStatus(judged, "the output is incomplete");
   if (summary.skipped > 0) return { ...judged, isSkipped: true };
   if (!isAlone) return withOnlyStatus(judged, "a test runner found no test");
@@ -41,6 +44,11 @@ export function withSummary(
     cause: "the command found no test to run",
   });
 }
+
+const uncountedTests = {
+  kind: "note",
+  text: "the output does not show whether Go has skipped its tests; go test -v would",
+} as const;
 
 const withOnlyStatus = (judged: Judgement, why: string) =>
   withFact(judged, { kind: "onlyExitStatus", why });

@@ -28,6 +28,7 @@ import { invocationOf, packageCommand, runnerOf, withRunners } from "./invocatio
 import { judgeRun } from "./judge-run.ts";
 import { junitReader } from "./junit/xml.ts";
 import { runners } from "./runners/all.ts";
+import { installGoWrapper } from "./runners/go-wrapper.ts";
 import type { Runner, Variables } from "./runners/runner.ts";
 
 /** Prepares the command of `--exec`. Throws UserError if it cannot be started. */
@@ -45,13 +46,14 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   if (!shell && !/\{\w/.test(words[0]!) && !mayBeUnbuilt) check(words[0]!, request.directory);
   const project = new Project(request.directory);
   setCheckouts([project.root]);
-  const target = await execTarget(command, project, opened);
+  const scratch = new Scratch();
+  const target = await execTarget(command, project, opened, scratch);
   const used = { ...opened, options: { ...options, race: target.checks !== undefined } };
   // The patterns are the names of the rows in the table.
   const names = request.patterns.length > 0 ? request.patterns : [rowName(command, words[0])];
   const tests = [...new Set(names)].map((name) => namedTest("exec", name));
   return {
-    ...processSuite(used, target, new Scratch(), async () => tests),
+    ...processSuite(used, target, scratch, async () => tests),
     // Failure locations from the test report are relative to the project root.
     codeOf: (test, location) =>
       failingCode(
@@ -102,6 +104,7 @@ async function execTarget(
   given: string,
   project: Project,
   opened: OpenRequest,
+  scratch: Scratch,
 ): Promise<ProcessTarget> {
   const { options } = opened;
   const [timeoutMs, { failOnFlaky, shell }] = [runTimeoutMs(options), options];
@@ -110,6 +113,8 @@ async function execTarget(
   const invocation = invocationOf(given, directory);
   const { command, variables, advice, hasDetector } = await forRunners(given, directory, opened);
   const notes = advice.map((text) => ({ kind: "runnerAdvice", text }) as const);
+  const { runner } = invocationOf(given, "");
+  const wrapper = !runner || runner.isTaskRunner ? installGoWrapper(scratch) : {};
   const launch = (job: ExternalJob, keepDirectory?: string): ProcessSpec => {
     const { test, seed, iteration, worker, artifacts } = job;
     const values: Placeholders = {
@@ -124,7 +129,8 @@ async function execTarget(
     const [file, ...args] = shell
       ? shellWords(fillIn(command, values, shQuote), isRunner)
       : splitWords(command).map((word) => fillIn(word, values));
-    const unlistedVariables = Object.assign({}, ...runners.map((each) => each.withoutCache?.()));
+    const withoutCaches = runners.map((each) => each.withoutCache?.());
+    const unlistedVariables = Object.assign({}, wrapper, ...withoutCaches);
     return { file: file!, args, directory, variables, unlistedVariables };
   };
   return {

@@ -31,6 +31,8 @@ export interface Invocation {
   readonly runner: Runner | undefined;
   /** Whether a pipe or a redirection may hide a part of the output. */
   readonly isFiltered: boolean;
+  /** Whether `command` is a script of package.json, to which no flags can be added. */
+  readonly isScript?: boolean;
 }
 
 const copiesOutput = /^\s*(?:tee|cat)\b/;
@@ -41,7 +43,7 @@ export function invocationOf(command: string, directory: string): Invocation {
   const own = all.filter(({ text }) => !copiesOutput.test(text) && !prepares.test(text));
   const script = all.length === 1 ? packageScript(command, directory) : undefined;
   const isFiltered = all.some((_, i) => isFilteredAt(all, i));
-  if (script !== undefined && !isFiltered) return invocationOf(script, "");
+  if (script !== undefined && !isFiltered) return { ...invocationOf(script, ""), isScript: true };
   return { command, runner: own.length === 1 ? runnerOf(own[0]!.text) : undefined, isFiltered };
 }
 

@@ -25,7 +25,7 @@ export interface Printed {
 
 export function readOutput(
   output: string,
-  { command, runner: own, isCut, isFiltered }: Invocation & { readonly isCut?: boolean },
+  { runner: own, ...source }: Invocation & { readonly isCut?: boolean },
   project: Project,
 ): Printed {
   // Some programs emit a character set escape sequence whenever they reset the colour.
@@ -36,7 +36,7 @@ export function readOutput(
       .map((runner) => {
         return {
           runner,
-          counts: runner.readSummary(text, { command, isCut, isFiltered, isAlone: runner === own }),
+          counts: runner.readSummary(text, { ...source, isAlone: runner === own }),
         };
       })
       .filter(({ counts }) => counts.length > 0);

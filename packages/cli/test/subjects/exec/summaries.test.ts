@@ -8,6 +8,7 @@ import { Project } from "../../../src/results/fingerprint/project.ts";
 import { skippedTests } from "../../../src/results/qualifications/tests.ts";
 import { count, emptyTally } from "../../../src/results/tally.ts";
 import { withRunners } from "../../../src/subjects/exec/invocation.ts";
+import { passLine, startLine } from "../../../src/subjects/exec/runners/go-wrapper.ts";
 import { pytest } from "../../../src/subjects/exec/runners/pytest.ts";
 import { start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
@@ -55,6 +56,11 @@ it.each(recordings)("$command gives $expected", (recording) => {
     );
   // The command would have added -v.
   if (!/^go test (?!-v|-json)/.test(command)) expect(verdictOf(recording, false)).toBe(expected);
+});
+
+it("does not expect the names of tests from a script of package.json that Go runs without -v", () => {
+  const run = { exitCode: 0, timedOut: false, output: "ok  \tm\t0.1s\n", command: "go test | tee" };
+  expect(judgeEnded({ ...run, isScript: true }, sources).outcome).toBe("pass");
 });
 
 it("finds the compiler's error among the events of go test -json", () => {
@@ -116,6 +122,38 @@ func TestCounted(t *testing.T) {
     expect([exitCode, readFileSync(count, "utf8")]).toEqual([0, "xxx"]);
   },
 );
+
+it.runIf(has("go", "sh", "linux"))(
+  "sees skipped Go tests behind a script, and leaves the output that it parses as it is",
+  { tags: "ci" },
+  async () => {
+    const cwd = project({
+      "go.mod": "module coin\n",
+      "test.sh": `export GOFLAGS=-vet=off
+case $(go test ./...) in ok*) go -C . test ./...;; *) exit 1;; esac`,
+      "coin_test.go": `package coin
+import "testing"
+func TestStore(t *testing.T) { t.Skip("no database") }`,
+    });
+    expect(await execute(["--exec", "sh test.sh", "-n", "1"], { cwd })).toMatchObject({
+      exitCode: 5,
+    });
+  },
+);
+
+it.each([
+  ["a TestMain that runs nothing", "ok  \tm\t0.1s\n", ["onlyExitStatus"]],
+  [
+    "a test that prints a failure",
+    "=== RUN   TestA\nFAIL\tother\t0.1s\n--- PASS: TestA (0.00s)\nPASS\nok  \tm\t0.1s\n",
+    [],
+  ],
+])("reads the output of the wrapper of go for %s", (_, own, doubts) => {
+  const output = `${startLine}\n${own}${passLine}\n`;
+  const { outcome, facts = [] } = judge({ command: "make", output, expected: "" }, false);
+  const kinds = facts.map(({ kind }) => kind).filter((kind) => !kind.startsWith("runner"));
+  expect([outcome, kinds]).toEqual(["pass", doubts]);
+});
 
 it.runIf(has("go"))("calls no Go test fixed that no longer runs", { tags: "ci" }, async () => {
   const source = (broken: string) => `package coin

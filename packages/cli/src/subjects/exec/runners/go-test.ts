@@ -4,6 +4,7 @@ import { attempt } from "@raft-stress/system/attempt";
 import { groupBy } from "@raft-stress/system/groups";
 import { execa } from "execa";
 import { testsOfPackage } from "./go-package.ts";
+import { splitAtWrapper } from "./go-wrapper.ts";
 import { joinReports } from "./report.ts";
 import type { Runner, Summary } from "./runner.ts";
 import { matchCount } from "./sessions.ts";
@@ -33,12 +34,14 @@ export const goTest: Runner = {
   },
   withRaceDetector: (command) => withFlags(command, "-race"),
   advice: "--go DIR runs Go tests in a simulation, which is faster and replays each failure",
-  readSummary(output, { command, isAlone, isCut, isFiltered }) {
+  readSummary(output, { command, isAlone, isCut, isFiltered, isScript }) {
     if (isAlone && / -c(?: |$)/.test(command) && output === "") return [{}];
-    const isGo = isAlone && !command.includes(" -test.");
+    const isOnlyGo = isAlone && !command.includes(" -test.");
+    const hasGotVerbose = isOnlyGo && !isScript && !command.includes("-v=false");
     const all = packagesIn(output);
     const executed = new Set(all.filter(({ isCached }) => !isCached).map(({ name }) => name));
-    return all.map(({ text, line, name, isCached, hasFailed }): Partial<Summary> => {
+    return all.map(({ text, line, name, isCached, hasFailed, isVerbosePass }): Partial<Summary> => {
+      const isGo = isOnlyGo || isVerbosePass;
       const started = matchCount(text, /=== RUN {3}[^\s/]+$/gm);
       const ended = (result: string) =>
         matchCount(text, new RegExp(`--- ${result}: [^\\s/]+ \\(`, "g"));
@@ -55,7 +58,7 @@ export const goTest: Runner = {
       // A script may test a package twice.
       if (isCached) return { cached: Number(!executed.has(name)) };
       if (/\[no test/.test(line)) return {};
-      const isVerbose = line === "" || (isGo && !command.includes("-v=false"));
+      const isVerbose = line === "" || isVerbosePass || hasGotVerbose;
       if (isCut || isFiltered || (started === 0 && (!isVerbose || /^Benchmark/m.test(text))))
         return { passed: 1, packages: 1 };
       const hasEnded = /PASS$/m.test(text) || ended("[A-Z]+") >= started;
@@ -71,10 +74,16 @@ const testBinaryLine = /^(?:=== RUN {3}|testing: warning: no tests to run$|--- F
 /** A TestMain may exit with 0 after a failure. */
 const endsWithFailure = /^--- FAIL: [\s\S]*^FAIL\n(?:coverage: .*\n)?(?![\s\S])/m;
 
+function packagesIn(output: string) {
+  return splitAtWrapper(output).flatMap(({ text, isVerbosePass }) =>
+    splitAtPackages(text).map((each) => ({ ...each, isVerbosePass })),
+  );
+}
+
 /**
  * The output of each package is followed by its line. A test binary on its own has no such line.
  */
-function packagesIn(output: string) {
+function splitAtPackages(output: string) {
   const parts = withoutJson(output).split(packageLine);
   return parts.flatMap((text, i) => {
     const line = parts[i + 1] ?? "";

@@ -56,6 +56,13 @@ const failureWithoutSummary = new RegExp(
 /** For a path or a test that does not exist, the summary only says that no tests ran. */
 const unknownTest = /^ERROR: (?:file or directory not found: |not found: .*\.py::)/m;
 
+/** `pytest.exit` may choose status 0. Its line follows the summary of the tests before it. */
+function hasExitedEarly(output: string, isAlone: boolean): boolean {
+  // Any earlier session is one that a test has started.
+  const own = isAlone ? output.split(summaryLine).at(-1)! : output;
+  return /^!+ _pytest\.outcomes\.Exit: /m.test(own);
+}
+
 export const pytest: Runner = {
   command: /^py\.?test\b/,
   // Unlike -v, this setting does not change assertion messages. It has no effect before pytest 8.1.
@@ -71,6 +78,7 @@ export const pytest: Runner = {
     const hasOnlyCollected = source.isAlone && /^\d+ tests? collected in /m.test(output);
     if (hasOnlyCollected) return [{}];
     const counted = pytestSessions(output, source);
+    if (hasExitedEarly(output, source.isAlone)) return [...counted, { unfinished: 1 }];
     if (unknownTest.test(output)) return [...counted, { failed: 1 }];
     return counted.length === 0 && failureWithoutSummary.test(output) ? [{ failed: 1 }] : counted;
   },

@@ -62,6 +62,8 @@ interface OutputSource {
   /** Whether the middle of the output is missing, because it is too long. */
   readonly isCut?: boolean | undefined;
   readonly isFiltered: boolean;
+  /** Whether `withTestNames` could not change the command. */
+  readonly isScript?: boolean | undefined;
 }
 
 /** `output` is plain text. */
