@@ -51,6 +51,14 @@ export class DurableQuorum extends Check {
     );
   }
 
+  /** A leader has committed an index at which no server has had an entry of its term. */
+  invented(server: number, index: number): void {
+    const action = `S${server} raised commitIndex to ${index}, beyond the end of its log`;
+    const sentence = `${action}, and no server has had an entry of its term there`;
+    const events = [this.now(server, action, sets("commitIndex"))];
+    this.violated(server, sentence, events, { rule: "tooFewCopies", index });
+  }
+
   /** Called when `server` no longer has a committed entry in its persisted log. */
   dropped(server: number, index: number): void {
     const { committed, records } = this.facts;

@@ -1,4 +1,4 @@
-import { invariants } from "@raft-stress/results";
+import { handles, invariants } from "@raft-stress/results";
 import { Check } from "./check.ts";
 import { sameCommand, showCommand } from "./facts/commands.ts";
 import {
@@ -146,6 +146,13 @@ export class LogMatching extends Check {
       ],
       { rule: "otherCommand", compares: "service with log", index: entry.index },
     );
+  }
+
+  /** The indices that a log's entries carry are not their positions. `log` describes that log. */
+  misnumbered(server: number, log: string, isLoaded: boolean): void {
+    const sentence = `S${server} ${isLoaded ? "restarted with" : "has"} ${log}`;
+    const events = [this.now(server, sentence, handles("log"))];
+    this.violated(server, sentence, events, { rule: "wrongIndices" });
   }
 
   private add(

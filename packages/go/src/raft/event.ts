@@ -77,8 +77,16 @@ type StateEvent =
   | Event<"storageFailed">
   /** Between these two, the server's log may differ from what was observed. */
   | Event<"logInDoubt" | "logKnown">
+  | Event<"brokenLog", { defect: LogDefect; isLoaded: boolean }>
   /** The server is down, and will restart with lost or altered data. */
   | Event<"damaged">;
+
+/** Why the log of a hand-written Raft cannot be that of a correct one. */
+export type LogDefect =
+  /** `text` continues "S1 has ...". */
+  | { readonly kind: "indices"; readonly text: string }
+  /** A leader has committed an index at which no server has had an entry of its term. */
+  | { readonly kind: "commit"; readonly index: number };
 
 /** The log begins after `baseIndex`. The entries replace it from the index `from` to its end. */
 export interface LogChange {

@@ -92,6 +92,10 @@ export class StateChecks implements CheckedRun {
       record.mayHaveUnseenEntries = true;
     } else if (event.type === "logKnown") {
       this.#doubted.delete(event.server);
+    } else if (event.type === "brokenLog") {
+      const { server, defect, isLoaded } = event;
+      if (defect.kind === "commit") this.#checks.durableQuorum.invented(server, defect.index);
+      else this.#checks.logMatching.misnumbered(server, defect.text, isLoaded);
     } else if (event.type === "settled") {
       record.mayHaveUnseenEntries = this.#doubted.has(event.server);
       if (event.isFirst) this.#loaded(record, event);

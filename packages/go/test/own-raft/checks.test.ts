@@ -78,26 +78,9 @@ describe("a broken Raft", () => {
     expect(act(formed()).check(reading).failure?.reason).toContain(reason);
   });
 
-  it("is told of entries that are missing after a loaded snapshot", () => {
-    const log = [1, 2, 3].map((index) => ({ term: 1, index }));
-    const run = formed({ otherFields: { EntryIndex: "Index" }, log, commit: 3 });
-    const withIndices = run.reading();
-    run.restart(2, { term: 1, snapshot: 1, log: log.slice(2) });
-    expect(run.check(withIndices).notes()).toEqual([
-      expect.stringContaining("up to index 1, but its log began at 3"),
-    ]);
-  });
-
-  it("violates Log Matching if it stores an entry at the wrong position", () => {
-    const log = [1, 2, 3, 4].map((index) => ({ term: 1, index, hash: index }));
-    const run = formed({ otherFields: { EntryIndex: "Index" }, log: log.slice(0, 2), commit: 2 });
-    const withIndices = run.reading();
-    const pass = run
-      .update(0, { log })
-      .update(1, { log: log.toSpliced(2, 1) })
-      .check(withIndices);
-    expect(pass.failure?.reason).toContain("entry 3 of term 1 has two commands");
-    expect(pass.notes()).toEqual([expect.stringContaining("not consecutive after raft.go:6")]);
+  it("violates Durable Quorum if its leader commits an entry that nobody has had", () => {
+    const { failure } = formed().update(0, { commit: 9 }, "bug").check(reading);
+    expect(failure?.id).toEqual({ check: "invariant/durableQuorum", component: "bug" });
   });
 
   it("is shown the write within an update that broke the rule", () => {
@@ -172,8 +155,12 @@ describe("a correct Raft", () => {
     expect({ reason: failure?.reason, gaps }).toEqual({ reason: undefined, gaps: {} });
   });
 
-  it("loses the checks of logs if its leader seems to commit beyond its log", () => {
-    expect(Object.keys(formed().update(0, { commit: 9 }).check(reading).gaps)).toEqual(["log"]);
+  it("loses the checks of logs if its leader commits entries before it appends them", () => {
+    const { failure, gaps } = formed()
+      .update(1, { log: [1, 1] })
+      .update(0, { commit: 2 })
+      .check(reading);
+    expect([failure, Object.keys(gaps)]).toEqual([undefined, ["log"]]);
   });
 
   it("loses the checks of quorums when its peers change", () => {

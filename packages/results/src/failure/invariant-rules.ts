@@ -38,7 +38,11 @@ const invariantRules = {
     lostSnapshot: "a lost snapshot",
     inventedVote: "a vote that was never requested",
   },
-  logMatching: { otherCommand: "different commands", otherPrefix: "different preceding entries" },
+  logMatching: {
+    otherCommand: "different commands",
+    otherPrefix: "different preceding entries",
+    wrongIndices: "repeated or missing indices",
+  },
   logTerms: { decreasingTerms: "decreasing terms", futureTerm: "an entry of a future term" },
   sentEntries: { notInLog: "an entry is not in the log", belowLog: "a negative prevLogIndex" },
   acknowledgedEntries: { missingEntry: "a missing entry", droppedEntry: "a dropped entry" },

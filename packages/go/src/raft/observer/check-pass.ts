@@ -53,6 +53,7 @@ export class CheckPass {
   readonly #translation: StateTranslation;
   readonly #events = new Map<Write, number>();
   #taken = 0;
+  #hasBrokenLog = false;
 
   constructor(settings: PassSettings, sequence?: WriteSequence) {
     const { reading, servers, skippedInvariants, voteReplies } = settings;
@@ -76,14 +77,14 @@ export class CheckPass {
   advance(reports: readonly StateReport[]): void {
     for (; this.#taken < reports.length && this.failure === undefined; this.#taken++)
       this.#translation.take(reports[this.#taken]!);
+    // The run ends with this violation, so it has lost no check.
+    if (this.#hasBrokenLog) delete this.gaps.log;
   }
 
-  /** Returns what was odd about the logs, without being a violation. */
+  /** Says why the checks of the logs have ended before the run, if they have. */
   notes(): readonly string[] {
-    const { numbering } = this.#translation;
-    if (numbering === undefined) return [];
-    const ending = this.gaps.log && `the checks of the logs ended early, because ${this.gaps.log}`;
-    return [numbering.firstDefect, ending].filter((note) => note !== undefined);
+    const why = this.#translation.numbering && this.gaps.log;
+    return why ? [`the checks of the logs ended early, because ${why}`] : [];
   }
 
   finalStates(): readonly FinalState[] {
@@ -117,6 +118,7 @@ export class CheckPass {
     this.checks.events = number;
     this.checks.nowUs = write.atMs * 1000;
     this.checks.take(event);
+    if (event.type === "brokenLog") this.#hasBrokenLog = this.failure !== undefined;
     if (event.type !== "settled" || this.#sequence?.recording === undefined) return;
     if (!this.settled.has(write)) this.settled.set(write, event);
     this.#draw(event);

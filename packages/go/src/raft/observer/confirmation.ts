@@ -4,6 +4,7 @@ import type { StateGaps } from "../state-invariants.ts";
 import type { Figure2Part } from "../state-layout.ts";
 import { isUnsupportedGuess } from "./guesses.ts";
 import { isNobody } from "./image.ts";
+import { indexJumps } from "./indices.ts";
 import type { LogConventions } from "./numbering.ts";
 import type { Element, FieldPaths, Write } from "./report-types.ts";
 import type { StateReports } from "./reports.ts";
@@ -65,7 +66,7 @@ export function confirmReading(
   const gaps: StateGaps = {};
   const whyNoVote = voteProblem(samples, fields, cluster.servers) ?? guessProblem("VotedFor");
   if (whyNoVote !== undefined) gaps.vote = whyNoVote.why;
-  let log = logConventions(samples, reports, allowsOffset);
+  let log = logConventions(withoutBrokenLogs(samples), reports, allowsOffset);
   if (!("why" in log)) log = guessProblem("Log", "CommitIndex") ?? log;
   if ("why" in log) gaps.log = log.why;
   const isJoined = cluster.servers > 1 && (cluster.isJoinedByTest || founders.size > 0);
@@ -159,6 +160,17 @@ function voteProblem(samples: readonly Sample[], fields: FieldPaths, servers: nu
     return problem(`${fields.Role} showed no candidate in the trial run`, "VotedFor");
   const why = `${fields.VotedFor} did not show who voted for a candidate in the trial run`;
   return problem(why, "VotedFor");
+}
+
+/**
+ * A log with repeated or missing indices is for the checks to report, and must not refute the field
+ * of the index. But if a leader numbers its new entries so, that field is something else.
+ */
+function withoutBrokenLogs(samples: readonly Sample[]): readonly Sample[] {
+  const isBroken = ({ elements = [] }: Sample) => indexJumps(elements).length > 0;
+  const first = samples.find(isBroken);
+  if (first === undefined || first.role === "leader") return samples;
+  return samples.map((each) => (isBroken(each) ? { ...each, elements: undefined } : each));
 }
 
 function logConventions(

@@ -1,8 +1,7 @@
 // Gives the entries of a server's slice the indices of the paper, which begin at 1.
-import { formatSeconds } from "@raft-stress/results";
-import { lineOf } from "../../verdict/frames.ts";
-import type { LogChange } from "../event.ts";
+import type { LogChange, LogDefect } from "../event.ts";
 import type { StateImage } from "./image.ts";
+import { type IndexJump, indexJumps } from "./indices.ts";
 import type { Element, Write } from "./report-types.ts";
 
 /** How a Raft numbers its log. The trial run shows this. */
@@ -27,6 +26,20 @@ export interface LogConventions {
 /** The log does not follow the conventions. The message continues "because ...". */
 export class UncertainLog extends Error {}
 
+/** No correct Raft has such a log. The message is the reason if that violation is skipped. */
+export class BrokenLog extends UncertainLog {
+  readonly defect: LogDefect;
+
+  constructor(defect: LogDefect) {
+    super(
+      defect.kind === "indices"
+        ? "a log had repeated or missing indices"
+        : "a leader committed an entry that no server has had",
+    );
+    this.defect = defect;
+  }
+}
+
 function unknownStart({ initialSnapshot }: LogConventions): string {
   const why = "a log was cut, and it is uncertain at which index it then began";
   if (initialSnapshot !== undefined) return why;
@@ -46,11 +59,15 @@ interface LogRange {
 export class LogNumbering {
   readonly #conventions: LogConventions;
   compactedDummies: number | undefined;
-  /** Describes the first log whose indices had a gap, or were out of order. */
-  firstDefect: string | undefined;
   /** By server, as of its latest settled state. */
   readonly #ranges = new Map<number, LogRange>();
   #highestCommit = 0;
+  /** By term, the highest index at which any server has had an entry of it. */
+  readonly #lastIndices = new Map<number, number>();
+  /** Whether some slice has become shorter by a write that may have been a compaction. */
+  #mayHaveCompacted = false;
+  /** Whether the snapshot's field has always explained where the logs of running servers begin. */
+  #isSnapshotConfirmed: boolean | undefined;
 
   constructor(conventions: LogConventions) {
     this.#conventions = conventions;
@@ -62,39 +79,37 @@ export class LogNumbering {
     return commit <= initialCommit ? 0 : commit + commitShift;
   }
 
-  sawWrite(write: Write): void {
+  /** `image` has the write. */
+  sawWrite(write: Write, { update }: StateImage): void {
+    const { dummies, indexShift } = this.#conventions;
     this.#highestCommit = Math.max(this.#highestCommit, this.commitIndexOf(write));
+    this.#mayHaveCompacted ||= update.mayHaveCompacted || this.#coveredBy(write.snapshot) > 0;
+    for (const [i, { term, index }] of write.entries.entries()) {
+      const own = indexShift === undefined ? write.from + i + 1 - dummies : index + indexShift;
+      if (own > (this.#lastIndices.get(term) ?? 0)) this.#lastIndices.set(term, own);
+    }
   }
 
   /** Returns how an update has changed the log. Throws UncertainLog. */
   changeOf(image: StateImage, isFirst: boolean): LogChange {
     const { dummies, indexShift, hasHashes } = this.#conventions;
-    const { server, snapshot, atMs } = image.state;
+    const { server } = image.state;
     const before = isFirst ? undefined : this.#ranges.get(server);
     if (before !== undefined) this.#confirmSlice(image, before);
+    if (indexShift !== undefined) this.#checkIndices(image, indexShift);
     const range = this.#rangeOf(image, before);
     const { first, baseIndex } = range;
-    const covered = this.#coveredBy(snapshot);
-    const hasHole = isFirst && indexShift !== undefined && covered > 0 && first > covered + 1;
-    if (hasHole)
-      this.firstDefect ??=
-        `S${server} restarted with a snapshot up to index ${covered - indexShift}, but its log ` +
-        `began at ${first - indexShift} (${formatSeconds(atMs)})`;
+    if (indexShift !== undefined) this.#checkStart(image, range, before, indexShift);
     // Only committed entries are compacted.
     if (baseIndex > Math.min(this.#highestCommit, maxLogIndex))
-      throw new UncertainLog(
-        hasHole
-          ? "a node restarted without the entries that follow its snapshot"
-          : unknownStart(this.#conventions),
-      );
+      throw new UncertainLog(unknownStart(this.#conventions));
     this.#ranges.set(server, range);
     const hasMoved = before?.first !== first || before.baseIndex !== baseIndex;
     const from = hasMoved ? baseIndex + 1 : Math.max(baseIndex + 1, first + image.update.from);
     const entries = image.elements.slice(from - first).map(({ term, index, hash }, i) => {
-      if (indexShift !== undefined && index + indexShift !== from + i) {
-        if (!keepsStart(image, before)) throw new UncertainLog(indexGapText(image));
-        this.firstDefect ??= `on S${server}, ${indexGapText(image)} (${formatSeconds(atMs)})`;
-      }
+      const isMisplaced = indexShift !== undefined && index + indexShift !== from + i;
+      if (isMisplaced && !keepsStart(image, before))
+        throw new UncertainLog("an entry had no index, or a snapshot may explain a gap in a log");
       // The first element may stand for a snapshot, with its index and term but no command.
       const mayBeDummy = from + i === first && (first > 1 || dummies > 0);
       // A server may release a command once it has applied it.
@@ -102,6 +117,41 @@ export class LogNumbering {
       return { term, hash: hasCommand ? hash : undefined };
     });
     return { baseIndex, from, entries };
+  }
+
+  /** Throws BrokenLog if an update has left repeated or missing indices. */
+  #checkIndices({ elements, update, state }: StateImage, indexShift: number): void {
+    const { dummies, initialSnapshot } = this.#conventions;
+    const isSnapshotUnseen = initialSnapshot === undefined && dummies === 0 && this.#hasSnapshots();
+    const covered = this.#coveredBy(state.snapshot) - indexShift;
+    // A server may keep old entries in front of a snapshot that it has received.
+    const mayBeCovered = ({ previous, next }: IndexJump) =>
+      (previous <= covered && next <= covered + 1) ||
+      (isSnapshotUnseen && previous < next && next + indexShift <= this.#highestCommit + 1);
+    const jump = indexJumps(elements, update.from).find((each) => !mayBeCovered(each));
+    if (jump === undefined) return;
+    const text = `a log in which index ${jump.next} follows index ${jump.previous}`;
+    throw new BrokenLog({ kind: "indices", text });
+  }
+
+  /** Throws BrokenLog if no snapshot can have the entries that precede a log. */
+  #checkStart(image: StateImage, range: LogRange, before: LogRange | undefined, shift: number) {
+    const covered = this.#coveredBy(image.state.snapshot);
+    const hasHole = range.baseIndex > covered;
+    if (before !== undefined && (hasHole || covered > 0))
+      this.#isSnapshotConfirmed = !hasHole && this.#isSnapshotConfirmed !== false;
+    const realFirst = image.elements[range.baseIndex + 1 - range.first];
+    if (!hasHole || realFirst?.index !== range.baseIndex + 1 - shift) return;
+    const log = `a log that begins at index ${realFirst.index}`;
+    // A server need not load the field, so its initial value shows nothing.
+    if (before === undefined && covered > 0 && this.#isSnapshotConfirmed) {
+      const text = `${log}, after a snapshot that ends at ${covered - shift}`;
+      throw new BrokenLog({ kind: "indices", text });
+    }
+    if (range.baseIndex > Math.max(this.#highestCommit, before?.lastIndex ?? 0)) {
+      const text = `${log}, although the entry before that is not committed`;
+      throw new BrokenLog({ kind: "indices", text });
+    }
   }
 
   /** Throws UncertainLog if an update shows that the slice is not simply the log. */
@@ -157,10 +207,20 @@ export class LogNumbering {
     return this.#conventions.dummies > 0 && first !== undefined && first.term <= 0;
   }
 
-  /** Throws UncertainLog if a leader has committed more than its log seems to have. */
-  confirmCommit(write: Write): void {
-    if (this.commitIndexOf(write) > this.#ranges.get(write.server)!.lastIndex)
-      throw new UncertainLog("a leader raised its commit index beyond the end of its log");
+  /**
+   * Throws UncertainLog if a leader has committed more than its log seems to have. It may have sent
+   * entries that it has yet to append, but then another server has had them.
+   */
+  confirmCommit({ state, update }: StateImage): void {
+    const { indexShift, commitShift, initialCommit } = this.#conventions;
+    const index = this.commitIndexOf(state);
+    if (index <= this.#ranges.get(state.server)!.lastIndex) return;
+    const areIndicesCertain =
+      commitShift + initialCommit === 0 && (indexShift !== undefined || !this.#mayHaveCompacted);
+    const isInvented = index > (this.#lastIndices.get(state.term) ?? 0);
+    if (areIndicesCertain && isInvented && update.commit?.role === "leader")
+      throw new BrokenLog({ kind: "commit", index });
+    throw new UncertainLog("a leader raised its commit index beyond the end of its log");
   }
 
   /** Returns the number of entries that a value of the snapshot's field stands for. */
@@ -236,12 +296,6 @@ function keepsStart({ update }: StateImage, before: LogRange | undefined): boole
   if (before === undefined || update.from <= 1) return false;
   const lastKept = before.first + update.from - 1;
   return lastKept >= before.baseIndex;
-}
-
-/** This is probably a bug of the server, so it names the line. */
-function indexGapText({ update }: StateImage): string {
-  const lines = update.append?.stack.slice(0, 2).map(lineOf).join(", called from ");
-  return `the indices in a log's entries were not consecutive${lines ? ` after ${lines}` : ""}`;
 }
 
 function endsWith(whole: readonly Element[], end: readonly Element[]): boolean {

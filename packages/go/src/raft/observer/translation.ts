@@ -5,7 +5,7 @@ import type { StateGaps } from "../state-invariants.ts";
 import { isNobody, StateImage } from "./image.ts";
 import { Joining, stillJoining } from "./joining.ts";
 import { Loading } from "./loading.ts";
-import { type LogConventions, LogNumbering, UncertainLog } from "./numbering.ts";
+import { BrokenLog, type LogConventions, LogNumbering, UncertainLog } from "./numbering.ts";
 import type { StateReport, Write } from "./report-types.ts";
 
 interface Listener {
@@ -131,7 +131,7 @@ export class StateTranslation {
     if (isReset || term === 0) this.#blankVotes.add(write.vote);
     if (isNobody(write.vote)) this.#hasNobody = true;
     image.apply(write);
-    this.numbering?.sawWrite(write);
+    this.numbering?.sawWrite(write, image);
     if (this.#closed.has(image)) return;
     const isLoading = this.#loading.has(server);
     if (!isLoading) this.#loading.sawRunning(write);
@@ -211,10 +211,15 @@ export class StateTranslation {
       const { parts } = image.update;
       const change = parts.has("log") ? this.numbering!.changeOf(image, isFirst) : undefined;
       if (parts.has("commitIndex") && image.state.role === "leader")
-        this.numbering!.confirmCommit(image.state);
+        this.numbering!.confirmCommit(image);
       return change;
     } catch (error) {
       if (!(error instanceof UncertainLog)) throw error;
+      if (error instanceof BrokenLog) {
+        const { state } = image;
+        const event = { server: state.server, defect: error.defect, isLoaded: isFirst };
+        this.#listener?.event({ type: "brokenLog", ...event }, state);
+      }
       this.gaps.log = error.message;
       return undefined;
     }
