@@ -345,6 +345,14 @@ it("calls no failure gone that only the simulation of 70fd96d8 has shown", async
   expect(exitCode).toBe(5);
 });
 
+it("runs the whole part for a kept log of part X of 70fd96d8, which has no plan", async () => {
+  const cwd = copyOf("70fd96d8");
+  const raft = fileOf("examples/lab-style-buggy/raft.ts");
+  cpSync(join(cwd, "part-x.log"), join(cwd, "kept", "crashes.log"));
+  const args = ["replay", "kept", "--raft", raft, "-x", "--no-report"];
+  expect((await execute(args, { cwd })).exitCode).toBe(1);
+});
+
 it("says that a seed of part X of 70fd96d8 gives another run", async () => {
   const { stdout } = await execute(["replay", "part-x.log"], { cwd: copyOf("70fd96d8") });
   expect(stdout).toContain("Not the same run as in the log: the log is from raft-stress 2.0.0");

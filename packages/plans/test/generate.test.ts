@@ -21,3 +21,12 @@ it("uses each kind of step with some seed", () => {
   const used = plans.flatMap((plan) => parseSteps(labLanguage, plan).map(([verb]) => verb));
   expect(new Set(used)).toEqual(new Set(Object.keys(labStepDefinitions)));
 });
+
+it("keeps replies late from the start to the end of some plans", () => {
+  const late = seeds
+    .map((seed) => generatePlan("TestSnapshotRaces2X", seed))
+    .filter((plan) => /^servers:\d snapshots:\d+ lateReplies:/.test(plan));
+  expect(late.length).toBeGreaterThan(0);
+  expect(late.length).toBeLessThan(seeds.length / 2);
+  for (const plan of late) expect(plan).not.toMatch(/calm (?!lateReplies:)/);
+});

@@ -259,6 +259,21 @@ export const pause: LabFault = (w) => {
   w.add("resume", "all").submit().wait(2, 200);
 };
 
+/**
+ * The leader and others are paused, often for several elections of the rest. They then answer the
+ * requests of all those terms at once.
+ */
+export const severalPauses: LabFault = (w) => {
+  const others = w.servers().slice(0, w.pick([1, w.size >> 1, w.size - 2]));
+  w.add("elect", "all")
+    .submit()
+    .add("pause", `L${others.toSorted().join("")}`);
+  w.wait(300, 3 * electionMs)
+    .add("resume", "all")
+    .submit()
+    .wait(20, 200);
+};
+
 /** Most clocks are off by up to a quarter. Some run at 30% or 300%. */
 export const clockRates: LabFault = (w) => {
   for (const id of w.servers().slice(w.below(w.size)))

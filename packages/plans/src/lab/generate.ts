@@ -1,4 +1,5 @@
 // The plan of each run of part X.
+import type { Step } from "../language.ts";
 import { formatPlan } from "../text.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
 import { type Ability, labStepDefinitions } from "./steps.ts";
@@ -21,6 +22,19 @@ export function generatePlan(test: string, seed: string, lacking: readonly Abili
     w.chance(scenario.snapshots ?? 50) ? w.logUniformInt(1, 12) : 0,
   );
   scenario.write(w);
+  const steps = withNetworkFaults(w, scenario);
   const isPossible = (needs?: Ability) => needs === undefined || !lacking.includes(needs);
-  return formatPlan(w.steps.filter(([verb]) => isPossible(labStepDefinitions[verb]!.needs)));
+  return formatPlan(steps.filter(([verb]) => isPossible(labStepDefinitions[verb]!.needs)));
+}
+
+/** Adds the faults of the network that last for the whole plan, so each `calm` renews them. */
+function withNetworkFaults(w: PlanWriter, { network = {} }: Scenario): readonly Step[] {
+  const faults: Step[] = [];
+  // The course's network delays replies, and loses messages, about as much.
+  if (w.chance(network.late ?? 0)) faults.push(["lateReplies", "2200"]);
+  if (w.chance(network.lossy ?? 0)) faults.push(["lose", "10"]);
+  const start = w.steps.findIndex(([verb]) => labStepDefinitions[verb]!.position === undefined);
+  return w.steps.flatMap((step, i) =>
+    i === start || w.steps[i - 1]?.[0] === "calm" ? [...faults, step] : [step],
+  );
 }

@@ -16,6 +16,11 @@ export interface Scenario {
   readonly requires: RequiredEvents;
   /** The percentage of plans in which the services take snapshots. Default: 50. */
   readonly snapshots?: number;
+  /**
+   * The percentages of plans in which replies are late, and messages are lost, from start to end.
+   * Some bugs need that together with the scenario's own fault. Default: 0.
+   */
+  readonly network?: { readonly late?: number; readonly lossy?: number };
   readonly write: LabFault;
 }
 
@@ -114,6 +119,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   RandomWeather: {
     ...defaults,
     title: "a random mix of faults",
+    network: { late: 30, lossy: 30 },
     requires: ["faults"],
     // Some bugs appear only if other faults are absent.
     write: (w) => mix(...w.shuffled(mixedFaults).slice(0, w.between(2, 6)))(w),
@@ -121,6 +127,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   OldMessages: {
     ...defaults,
     title: "messages that arrive late, twice, or in a later term",
+    network: { late: 30 },
     requires: ["oldMessages"],
     write: oldMessages,
   },
@@ -146,6 +153,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   CrashesAtSaves: {
     ...crashes,
     title: "servers crash before and after a save",
+    network: { lossy: 30 },
     requires: ["crashesAtSaves"],
     write: mix(faults.crashAtSave),
   },
@@ -169,6 +177,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     ...commands,
     snapshots: 25,
     title: "logs that conflict in single entries",
+    network: { late: 30 },
     requires: ["tailsOverwritten"],
     write: mix(faults.conflict),
   },
@@ -183,6 +192,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   SnapshotRaces: {
     ...snapshots,
     title: "snapshots arrive together with late messages and conflicting entries",
+    network: { late: 30, lossy: 30 },
     requires: ["snapshotsReceived"],
     write: (w) => {
       mix(faults.snapshotRace, faults.snapshotRace, faults.conflictingTail)(w);
@@ -210,9 +220,10 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   },
   PausedServers: {
     ...defaults,
-    title: "servers are paused for up to 2 s",
+    title: "servers are paused for up to 3 s",
+    network: { late: 30 },
     requires: ["pausedServers"],
-    write: mix(faults.pause),
+    write: mix(faults.pause, faults.severalPauses),
   },
   SlowServices: {
     ...commands,
@@ -224,6 +235,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   SlowDisks: {
     ...crashes,
     title: "saves that take up to 40 ms",
+    network: { late: 50, lossy: 30 },
     requires: ["slowSaves"],
     write: mix(faults.slowDisk),
   },

@@ -134,7 +134,10 @@ export function reasonsToDiffer(
   const { version = ownVersion() } = header;
   const namesVersion = version !== ownVersion() && differences.length === 0;
   const hasOtherImports = !change && !namesVersion && hasOtherBundle(header, origin);
+  const plan = result.variation?.plan ?? result.plan;
+  const hasOtherPlan = header.plan !== undefined && plan !== undefined && plan !== header.plan;
   return [
+    ...(hasOtherPlan ? ["the plan is not the log's 'generated plan'"] : []),
     ...(change === undefined ? [] : [change]),
     ...(namesVersion ? [`the log is from raft-stress ${version}`] : []),
     ...(hasOtherImports ? ["a library or the adapter of raft-stress has changed"] : []),

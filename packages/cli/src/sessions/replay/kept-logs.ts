@@ -3,6 +3,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { pluralise } from "@raft-stress/results";
+import { userSuite } from "../../jobs/select.ts";
 import { type ChosenOptions, forCommand } from "../../options/applicable.ts";
 import { defaultOptions, pickOptions, subjectKind } from "../../options/scopes.ts";
 import type { Options } from "../../options/table.ts";
@@ -66,8 +67,24 @@ function logsIn(path: string): readonly string[] {
   return names.toSorted().map((name) => join(path, name));
 }
 
+const clusterTests = "TestCluster";
+
+/** Matches the releases in which the TypeScript tests of parts X and P had other faults. */
+const beforePlans = /^(?:[01]\.|2\.0\.)/;
+
+/** For a log without a plan, returns the pattern of its test's part if that test has changed. */
+async function changedPart(header: LogHeader, { suite, test }: OpenTest) {
+  // Logs have had their plans for several releases, in which the generators have changed.
+  if ((await suite.planOf?.(header)) !== undefined) return test.part || clusterTests;
+  const isBuiltIn = subjectKind(header.options) === "script" && test.suite !== userSuite;
+  if (!isBuiltIn || !/[XP]$/.test(test.part) || !beforePlans.test(header.version ?? "0.0.0"))
+    return undefined;
+  return test.edition === undefined ? test.part : `${test.edition}:${test.part}`;
+}
+
 class KeptSuite extends LogSuite<KeptLog> {
   protected readonly nothingToRun = "replay: none of the logs can be run";
+  readonly #openParts = new Set<string>();
 
   get subject(): string {
     const count = new Set(this.rows.map(({ file }) => file)).size;
@@ -84,16 +101,39 @@ class KeptSuite extends LogSuite<KeptLog> {
     const slowLines = await this.followSlowLines(file, request.options);
     const canHavePlan = ["go", "script"].includes(subjectKind(request.options));
     const plan = request.options.plan ?? (canHavePlan ? header.plan : undefined);
-    const first = await open({ ...slowLines, plan });
-    // A log may have only the seed of its generated plan.
-    const generated = plan === undefined ? await first.suite.planOf?.(header) : undefined;
-    const own = generated ? await open({ ...slowLines, plan: generated }) : first;
+    const own = await open({ ...slowLines, plan });
     const ownRow = this.#row(log, own, false);
+    const part = plan === undefined ? await changedPart(header, own) : undefined;
+    if (part !== undefined) return [ownRow, ...(await this.#partRows(log, request, part))];
     if (!(header.options.slowLines ?? header.options.plan) || !canHavePlan) return [ownRow];
     const forcing = forcingOptions.filter(
       (name) => name !== "schedules" || !this.given.includes(name),
     );
     return [ownRow, this.#row(log, await open(pickOptions(defaultOptions, forcing)), true)];
+  }
+
+  /** The bug of a log may now show only in the other tests of its part. */
+  async #partRows(log: KeptLog, request: SessionRequest, part: string): Promise<OpenRow[]> {
+    const text = `its test has changed since, and it has no plan, so all of ${part} runs too`;
+    this.addNotices(log.file, [{ text }]);
+    const ordinary = pickOptions(defaultOptions, forcingOptions);
+    const tests = await this.openTests({ ...request, patterns: [part] }, ordinary);
+    // Logs of the same code share these rows.
+    const key = JSON.stringify([part, tests[0]?.suite.opened.options]);
+    if (this.#openParts.has(key)) return [];
+    this.#openParts.add(key);
+    return tests.map(({ suite, test }) => ({
+      suite,
+      test,
+      file: log.file,
+      shown: { name: `${log.name} (${test.name})`, isKeptLog: true },
+      // A run of real servers takes about a second.
+      runs:
+        part === clusterTests
+          ? this.command.options.iter
+          : this.#runsOf(suite.opened.options, false),
+      startRuns: () => ({ seedOf: ({ seed }) => seed, add() {} }),
+    }));
   }
 
   #row({ file, name: logName, header }: KeptLog, opened: OpenTest, isOrdinary: boolean): OpenRow {

@@ -155,12 +155,21 @@ export abstract class LogSuite<Source extends { readonly file: string }> impleme
     name: string,
     changes: Partial<Options>,
   ): Promise<OpenTest> {
+    const found = (await this.openTests(request, changes)).find(({ test }) => test.name === name);
+    if (found === undefined)
+      throw new UserError(`there is no test named ${name}`, exitCodes.noTest);
+    return found;
+  }
+
+  /** Opens all tests that a request selects. Throws UserError. */
+  protected async openTests(
+    request: SessionRequest,
+    changes: Partial<Options> = {},
+  ): Promise<readonly OpenTest[]> {
     const { iter, seed, loop, until } = this.command.options;
     const options = { ...request.options, iter, seed, loop, until, ...changes };
     const suite = await this.#suiteFor({ ...request, options });
-    const test = (await suite.select(request.patterns)).find((each) => each.name === name);
-    if (test === undefined) throw new UserError(`there is no test named ${name}`, exitCodes.noTest);
-    return { suite, test };
+    return (await suite.select(request.patterns)).map((test) => ({ suite, test }));
   }
 
   /** Follows the slow lines of a log. If a fix has changed one, the usual schedules are used. */
