@@ -30,6 +30,7 @@ import { type ReplicaRequest, replicaEnvironment } from "./replicas/comparison.t
 import { SimulationLimits } from "./simulation-limits.ts";
 import { hasReachedEnd, isHang } from "./slow-detector.ts";
 import { verdictBeforeStop, withPlace } from "./verdict/stopped.ts";
+import { withoutSecrets } from "./without-secrets.ts";
 
 /**
  * A test counts as quick if another run took less than this fraction of the stopped run's CPU time.
@@ -154,6 +155,10 @@ export class GoRunner {
   }
 
   async run(job: GoJob): Promise<GoRun> {
+    return withoutSecrets(await this.#runAndConfirm(job), job, this.#options.directory);
+  }
+
+  async #runAndConfirm(job: GoJob): Promise<GoRun> {
     const first = await this.#run(job);
     const whyRealTime = await this.#whyBeyondLimits(job, first);
     if (whyRealTime !== undefined)

@@ -1,5 +1,6 @@
 // Answers a question about a log from replays of its run, or else from what the log has stored.
 
+import { revealed } from "@raft-stress/results/secrets";
 import type { TraceLine } from "@raft-stress/results/stored";
 import { allOperations, type Scope, sourceLines, type Timeline } from "@raft-stress/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
@@ -73,7 +74,7 @@ export async function ask(
     const opened = await open().catch(noteMismatch);
     progress.activity = `recording ${subjectOf(scope)}`;
     const repeats = repeatsFor(scope, question, format);
-    const timeline = await opened.record({ ...scope, repeats }).catch(noteMismatch);
+    const timeline = await opened.record({ ...withValues(scope), repeats }).catch(noteMismatch);
     if (timeline.codeChange !== undefined) hasMismatch = true;
     return timeline;
   };
@@ -173,6 +174,12 @@ export async function ask(
     progress.stop();
     await run?.close?.();
   }
+}
+
+/** A recording selects its entries before the values of variables are hidden. */
+function withValues(scope: Scope): Scope {
+  const { query } = scope;
+  return query?.grep ? { ...scope, query: { ...query, grep: revealed(query.grep) } } : scope;
 }
 
 function repeatsFor({ query }: Scope, { code }: Question, format: Format): Scope["repeats"] {

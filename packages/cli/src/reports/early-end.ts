@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, resolve, sep } from "node:path";
+import { Secrets } from "@raft-stress/results/secrets";
 import { readPart, tailOf } from "@raft-stress/system/file-parts";
 import { holdsOtherData } from "../options/earlier-reports.ts";
 import { fileNames, type ReportKind, type ReportOptions } from "../options/report-names.ts";
@@ -83,7 +84,8 @@ export function setPartialReport(report: PartialReport): void {
 /** Writes an error to all reports. Never throws: a file that cannot be written is named at exit. */
 export function reportEarlyEnd({ text, exitCode }: ErrorReport): void {
   if (destinations === undefined) return;
-  const error = { status: exitCode, text: text.replace(/^raft-stress: /, "") };
+  // The text may quote the user's code while it loads, or the output of --before.
+  const error = { status: exitCode, text: new Secrets().hide(text.replace(/^raft-stress: /, "")) };
   const names = fileNames(destinations);
   const output = createOutput({ color: "never" }, [...names.values()].includes("-"));
   const onStdout = [...names.keys()].find((kind) => names.get(kind) === "-");

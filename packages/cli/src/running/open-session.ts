@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/results";
 import { Facts } from "@raft-stress/results/facts";
+import { forgetVariables } from "@raft-stress/results/secrets";
 import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
 import { checkDistinctFiles, checkReportFiles } from "../options/report-names.ts";
 import { runSettings } from "../options/settings.ts";
@@ -22,6 +23,7 @@ const adversarial = "adversarial scheduling";
 export async function openRequest(request: SessionRequest): Promise<OpenRequest> {
   const { options } = request;
   resetCommits();
+  forgetVariables();
   const output = createOutput(options, checkReportFiles(options));
   const settings = runSettings(options, process.env.RAFT_LOG);
   const directory = options.output ?? options.resume;

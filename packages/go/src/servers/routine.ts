@@ -4,6 +4,7 @@
 // - the lines and goroutines of a server that is still isolated
 // - network errors, such as `i/o timeout`, in a check during which a minority is faulty
 
+import { revealed } from "@raft-stress/results/secrets";
 import { isDependencyFrame } from "../verdict/frames.ts";
 import { patternOf } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
@@ -25,7 +26,8 @@ export function routineOf(trial: ClusterRecord, output: string): Routine {
   const lines = new Set<string>();
   for (const { atMs, text } of trial.lines) {
     if (atMs < formedMs || atMs > recoveredMs) continue;
-    const pattern = patternOf(text);
+    // The lines of later runs are compared with these before their secrets are hidden.
+    const pattern = patternOf(revealed(text));
     if (seen.has(pattern)) lines.add(pattern);
     seen.add(pattern);
   }

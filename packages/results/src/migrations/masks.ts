@@ -5,6 +5,7 @@
 import { escapeRegExp } from "@raft-stress/system/regexp";
 import { normalised } from "../failure/mask.ts";
 import { messageOf, withoutLines } from "../failure/message.ts";
+import { revealed } from "../secrets/secrets.ts";
 import { remembered } from "../text/remembered.ts";
 import { inCurrentWords } from "./wording.ts";
 
@@ -15,7 +16,8 @@ import { inCurrentWords } from "./wording.ts";
 export const comparable = remembered((masked) => {
   const uuid = /(?<![\w#])(?:[#\da-f]+-){4}[#\da-f]+(?![\w#])/gi;
   const text = messageOf(
-    inCurrentWords(masked)
+    // Up to 2.1.0, a message had the values of variables.
+    inCurrentWords(revealed(masked))
       // Up to 2.0.0, a hang that --for had ended was a cause of its own.
       .replace(/at the end of --for(.*) for \d+m$/, "after 1m of virtual time (--timeout)$1")
       .replace(uuid, "#")

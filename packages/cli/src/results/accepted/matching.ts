@@ -1,5 +1,6 @@
 // Compares one entry of the file with the failures of one test.
 import { differences, isSpecific, matchesBroadly, testMistakeCheck } from "@raft-stress/results";
+import { revealed } from "@raft-stress/results/secrets";
 import type { AcceptedFailure } from "@raft-stress/results/stored";
 import type { TestInfo } from "../../jobs/select.ts";
 import { otherCases } from "../cases.ts";
@@ -117,7 +118,8 @@ export function isBroad(entry: AcceptedFailure, test: NamedTest, found: CauseCou
 
 /** Reports whether the failure has occurred in a subtest that its entry does not list. */
 export function hasOtherSubtest({ subtests }: AcceptedFailure, found: CauseCount): boolean {
-  return Object.keys(found.subtests ?? {}).some((name) => subtests?.includes(name) === false);
+  const names = subtests?.map(revealed);
+  return Object.keys(found.subtests ?? {}).some((it) => names?.includes(revealed(it)) === false);
 }
 
 export function isTooFrequent(entry: AcceptedFailure, counts: Counts): boolean {

@@ -8,6 +8,7 @@ import { environmentName, type Options } from "../../options/table.ts";
 import { flakyCases } from "../../results/cases.ts";
 import { discardedFacts } from "../../results/discarded-facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
+import { withoutSecrets } from "../../results/without-secrets.ts";
 import {
   type Batch,
   type BatchEnd,
@@ -136,7 +137,7 @@ export class ExternalExecutor implements Executor {
       if (ending.exitCode !== 0) writeArtifacts(directory, place?.filesLeft?.());
       const result = withDiscarded(this.#result(externalJob, ending, log, directory), place);
       const hasOverlapped = otherRuns > 0 || this.#active.size > 1;
-      onResult({
+      const whole: RunResult = {
         job,
         evidence: { code: "user", hasEnded: !result.isSkipped, checks: target.checks ?? [] },
         ...(hasOverlapped ? this.#withSharedFiles(result, startedAt) : result),
@@ -149,7 +150,8 @@ export class ExternalExecutor implements Executor {
           beside: otherRuns,
           underLoad: isOverloaded(load),
         },
-      });
+      };
+      onResult(withoutSecrets(whole, [target.launch(externalJob).directory]));
     } finally {
       this.#active.delete(active);
       log.close();

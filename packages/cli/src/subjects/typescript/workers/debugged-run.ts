@@ -2,11 +2,12 @@ import { fork } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Job } from "@raft-stress/results";
+import { Secrets } from "@raft-stress/results/secrets";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { BundledRaft } from "../loading/load.ts";
 import { fixedEnvironment } from "./child-pool.ts";
 import type { DebugMessage, DebugRequest } from "./debugged.ts";
-import type { WorkerSetup } from "./task.ts";
+import { directoriesOf, type WorkerSetup } from "./task.ts";
 
 const debuggedFile = fileURLToPath(new URL("../../../debugged.mjs", import.meta.url));
 
@@ -59,6 +60,8 @@ export async function runDebugged(
   };
   debugged.send(request);
   await new Promise((resolve) => debugged.on("close", resolve));
+  const directories = directoriesOf(setup);
+  if (directories.length > 0) new Secrets({ directories, kept: [job.test, job.seed] }).hideIn(end);
   if (end !== undefined) return end;
   signal?.throwIfAborted();
   throw new UserError(

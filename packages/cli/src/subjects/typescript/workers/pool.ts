@@ -3,7 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { Worker } from "node:worker_threads";
 import type { Job } from "@raft-stress/results";
+import { Secrets } from "@raft-stress/results/secrets";
 import { Piscina } from "piscina";
+import type { RunResult } from "../../../results/run-result.ts";
+import { withoutSecrets } from "../../../results/without-secrets.ts";
 import type {
   Batch,
   BatchEnd,
@@ -14,7 +17,14 @@ import type {
 } from "../../../running/executor.ts";
 import { describeHotFunctions } from "./hot-functions.ts";
 import { loadLimitMs, RunWatch } from "./run-watch.ts";
-import type { PoolSetup, RestOfBatch, Task, TaskEnd, WorkerSetup } from "./task.ts";
+import {
+  directoriesOf,
+  type PoolSetup,
+  type RestOfBatch,
+  type Task,
+  type TaskEnd,
+  type WorkerSetup,
+} from "./task.ts";
 import { profileOfThread } from "./thread-profile.ts";
 import { batchSizeFor, capacityFor, engineResourceLimits } from "./thread-settings.ts";
 import { stackOfThread } from "./thread-stack.ts";
@@ -54,6 +64,7 @@ export class Pool implements Executor {
   readonly maxCapacity: number | undefined;
   readonly batchSize;
   readonly #setup: PoolSetup;
+  readonly #directories: readonly string[];
   readonly #onUnstoppableThread: () => void;
   readonly #threads: Piscina;
   /** A thread for runs that must not share a thread. */
@@ -79,6 +90,7 @@ export class Pool implements Executor {
     const { clock } = setup.settings;
     const threads = Math.min(workers, availableParallelism());
     this.#setup = poolSetup;
+    this.#directories = directoriesOf(setup);
     this.#onUnstoppableThread = onUnstoppableThread;
     this.capacity = capacityFor(workers, clock);
     this.batchSize = batchSizeFor(setup);
@@ -121,7 +133,7 @@ export class Pool implements Executor {
         const task: Task = { cells: active.watch.cells, batch, rest };
         const ended: TaskEnd = await Promise.race([threads.run(task), unstoppable]);
         if (batch.alone) this.#isDedicatedThreadUsed = true;
-        onResults(ended.results);
+        onResults(ended.results.map(([position, it]) => [position, this.#withoutSecrets(it)]));
         rest = ended.rest;
         if (rest === undefined) return ended.end;
       }
@@ -143,6 +155,11 @@ export class Pool implements Executor {
           process.memoryUsage.rss() - this.#limitBytes / 2,
         );
     }
+  }
+
+  /** The built-in code reads no variables. */
+  #withoutSecrets(result: RunResult): RunResult {
+    return this.#directories.length === 0 ? result : withoutSecrets(result, this.#directories);
   }
 
   async #profile(jobs: readonly Job[], limitMs: number): Promise<BatchEnd> {
@@ -168,7 +185,7 @@ export class Pool implements Executor {
       what: "thread",
       why: active.stopped ?? "crash",
       blame: active.blame!,
-      message,
+      message: new Secrets({ directories: this.#directories }).hide(message),
       event: watch.event,
       virtualMs: watch.virtualMs,
       inEventMs: watch.inEventMs,

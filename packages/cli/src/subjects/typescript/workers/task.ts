@@ -1,3 +1,4 @@
+import { dirname, resolve } from "node:path";
 import type { RunSettings } from "@raft-stress/harness";
 import type { Batch, BatchEnd, BatchResults, CurrentRun, Loss } from "../../../running/executor.ts";
 import type { BundledRaft } from "../loading/load.ts";
@@ -20,6 +21,15 @@ export interface WorkerSetup {
 /** Returns all the code of the user. */
 export function bundlesOf({ raft, kv, tests = [] }: WorkerSetup): readonly BundledRaft[] {
   return [raft, kv, ...tests].filter((bundle) => bundle !== undefined);
+}
+
+/** Returns the directories of the user's code. None for the built-in code. */
+export function directoriesOf(setup: WorkerSetup): readonly string[] {
+  const files = bundlesOf(setup).flatMap(({ files = [], given = "." }) => [
+    resolve(given),
+    ...files,
+  ]);
+  return [...new Set(files.map((file) => dirname(file)))];
 }
 
 export interface Task {
