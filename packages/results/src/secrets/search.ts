@@ -1,7 +1,7 @@
 // Finds the values of variables in a text, also if they are quoted, printed as bytes or cut short.
 import { addTo } from "@raft-stress/system/groups";
 import { escapeRegExp } from "@raft-stress/system/regexp";
-import { normalised, withoutData } from "../failure/mask.ts";
+import { normalised, remasked, withoutData } from "../failure/mask.ts";
 import { isLongEnough, type Variable } from "./variables.ts";
 
 /** One way in which a variable's value is written. */
@@ -31,18 +31,21 @@ function formsOf({ name, value }: Variable): readonly Form[] {
   const bytes = Buffer.from(value);
   const [hex, base64] = [bytes.toString("hex"), bytes.toString("base64").replace(/=+$/, "")];
   const json = JSON.stringify(value).slice(1, -1);
-  const texts = [
-    // Files are read as Latin-1, which keeps their other bytes intact.
-    ...[value, json].flatMap((text) => [text, Buffer.from(text).toString("latin1")]),
+  const printed = new Set([
+    value,
+    json,
     JSON.stringify(json).slice(1, -1),
     // Go's encoding/json
     json.replace(/[<>&]/g, (found) => `\\u00${found.charCodeAt(0).toString(16)}`),
     new URLSearchParams({ "": value }).toString().slice(1),
-    // A failure has these before it is searched.
-    withoutData(value),
-    normalised(value),
+    base64,
+  ]);
+  const texts = [
+    // Files are read as Latin-1, which keeps their other bytes intact.
+    ...[...printed].flatMap((text) => [text, Buffer.from(text).toString("latin1")]),
+    ...[...printed].flatMap(formsInCauses),
     // Go's %x and %v, and Node's Buffer
-    ...[hex, hex.replace(/..\B/g, "$& "), bytes.join(" "), bytes.join(","), base64],
+    ...[hex, hex.replace(/..\B/g, "$& "), bytes.join(" "), bytes.join(",")],
   ];
   const isOneToken = !/\s/.test(value);
   return [...new Set(texts)].filter(isLongEnough).map((text) => ({ name, text, isOneToken }));
@@ -64,7 +67,7 @@ export class ValueSearch {
       const add = (offset: number) =>
         addTo(this.#byPiece, form.text.slice(offset, offset + pieceLength), { form, offset });
       // Any 11 characters in a row include one of these pieces.
-      if (form.isOneToken && /[\w+-]{16}/.test(form.text))
+      if (form.isOneToken && /[\w#+-]{16}/.test(form.text))
         for (let offset = pieceLength; offset < last; offset += pieceLength) add(offset);
       add(0);
       add(last);
@@ -109,11 +112,17 @@ function matchOf(form: Form, text: string, origin: number, at: number, from: num
   const isLong = text.length >= minCutLength;
   const isCutAfter = after === "" ? isLong : /^"? ?(?:…|\.\.)/.test(after);
   const isCutBefore = before === "" ? isLong : /(?:…|\.\.) ?$/.test(before);
-  const isRandom = (word: string) => /\d/.test(word) && !kept.includes(word);
+  const isRandom = (word: string) => /[\d#]/.test(word) && !kept.includes(word);
   const isSecret =
     (hasStart && (hasEnd || isCutAfter)) ||
     (hasEnd && isCutBefore) ||
-    (form.isOneToken && found.match(/[\w+-]{16,}/g)?.some(isRandom));
+    (form.isOneToken && found.match(/[\w#+-]{16,}/g)?.some(isRandom));
   if (!isSecret || kept.includes(found) || sourceFileEnd.test(after)) return undefined;
   return { name: form.name, start, end } satisfies Match;
+}
+
+/** A failure's cause is masked before it is searched. In a server's line, so are all digits. */
+function formsInCauses(text: string): readonly string[] {
+  const masked = normalised(text);
+  return [withoutData(text), masked, remasked(masked.replace(/\d+/g, "#"))];
 }
