@@ -16,8 +16,7 @@ import { inCurrentWords } from "./wording.ts";
 export const comparable = remembered((masked) => {
   const uuid = /(?<![\w#])(?:[#\da-f]+-){4}[#\da-f]+(?![\w#])/gi;
   const text = messageOf(
-    // Up to 2.1.0, a message had the values of variables.
-    inCurrentWords(revealed(masked))
+    inCurrentWords(withValues(masked))
       // Up to 2.0.0, a hang that --for had ended was a cause of its own.
       .replace(/at the end of --for(.*) for \d+m$/, "after 1m of virtual time (--timeout)$1")
       .replace(uuid, "#")
@@ -25,6 +24,15 @@ export const comparable = remembered((masked) => {
   );
   return normalised(text.replace(/#(?:[.mh]?#)*(?:(?:[nµm]s|[smh])\b)?/g, "#"));
 });
+
+/** Up to 2.1.0, a message had the values of variables, masked like any other text. */
+function withValues(masked: string): string {
+  if (!masked.includes("$")) return masked;
+  return masked.replace(/\S+/g, (word) => {
+    const whole = revealed(word);
+    return whole === word ? word : normalised(whole);
+  });
+}
 
 /** Reports whether a cause has the same message as one stored by any version of raft-stress. */
 export function isSameMessage(stored: string, cause: string): boolean {

@@ -1,6 +1,7 @@
 // Replaces the values of variables with their names, such as `$API_TOKEN`.
 import { attempt } from "@raft-stress/system/attempt";
 import { escapeRegExp } from "@raft-stress/system/regexp";
+import { forgetResults } from "../text/remembered.ts";
 import { type Match, ValueSearch } from "./search.ts";
 import { type Variable, variablesNear } from "./variables.ts";
 
@@ -28,6 +29,7 @@ function variablesOf(directories: readonly string[]): readonly Variable[] {
 /** Makes the next search read the environment and the files again. */
 export function forgetVariables(): void {
   variablesByDirectories.clear();
+  forgetResults();
 }
 
 /**

@@ -19,7 +19,9 @@ const minLength = 8;
 const minPlainLength = 12;
 
 export function isLongEnough(value: string): boolean {
-  return value.length >= (/^(?:[a-z]+|[\d.]+)$/i.test(value) ? minPlainLength : minLength);
+  return (
+    value.length >= (/^(?:[A-Z]?[a-z]+|[A-Z]+|[\d.]+)$/.test(value) ? minPlainLength : minLength)
+  );
 }
 
 /** Returns the variables of the environment, and of the `.env` files near some directories. */
