@@ -36,6 +36,7 @@ import { type ReplicaRequest, replicaEnvironment } from "./replicas/comparison.t
 import { SimulationLimits } from "./simulation-limits.ts";
 import { hasReachedEnd, isHang } from "./slow-detector.ts";
 import { verdictBeforeStop, withPlace } from "./verdict/stopped.ts";
+import { withoutSecrets } from "./without-secrets.ts";
 
 /**
  * A test counts as quick if another run took less than this fraction of the stopped run's CPU time.
@@ -160,6 +161,10 @@ export class GoRunner {
   }
 
   async run(job: GoJob): Promise<GoRun> {
+    return withoutSecrets(await this.#runAndConfirm(job), job, this.#options.directory);
+  }
+
+  async #runAndConfirm(job: GoJob): Promise<GoRun> {
     if (job.hasSeveralResults) {
       const run = await this.#runWith(await this.#engineFor(job, this.hasRaceDetector), job);
       const needsService = (await this.#limits.whyServiceIsNeeded(run)) !== undefined;
