@@ -113,6 +113,15 @@ describe("a value stays", () => {
     expect(secretsOf(variables, { directories, kept: ["TestBackup2B"] }).hide(text)).toBe(text);
   });
 
+  it("if it is a phrase in the code, but not if it is a token there", () => {
+    const directories = [directoryWith({ "a.go": `mode == "read-only" && key == "${token}"` })];
+    const secrets = secretsOf(
+      { MODE: "read-only", KEY: token, PASS: "open-sesame" },
+      { directories },
+    );
+    expect(secrets.hide(`read-only ${token} open-sesame`)).toBe("read-only $KEY $PASS");
+  });
+
   it("if the run has not read it", () => {
     expect(secretsOf({ KEY: token }, { read: ["HOME"] }).hide(token)).toBe(token);
   });

@@ -6,7 +6,7 @@ import { isLongEnough, type Variable } from "./variables.ts";
 
 /** One way in which a variable's value is written. */
 interface Form {
-  readonly name: string;
+  readonly variable: Variable;
   readonly text: string;
   /** Whether a long word in it is secret by itself. That is not so in a sentence or a command. */
   readonly isOneToken: boolean;
@@ -27,7 +27,8 @@ const minCutLength = 40;
 /** The rest of a source file's name. */
 const sourceFileEnd = /^[\w./\\-]*\.(?:go|[cm]?[jt]sx?|py|rs|java|kt|cc?|cpp|h)\b/;
 
-function formsOf({ name, value }: Variable): readonly Form[] {
+function formsOf(variable: Variable): readonly Form[] {
+  const { value } = variable;
   const bytes = Buffer.from(value);
   const [hex, base64] = [bytes.toString("hex"), bytes.toString("base64").replace(/=+$/, "")];
   const json = JSON.stringify(value).slice(1, -1);
@@ -48,7 +49,7 @@ function formsOf({ name, value }: Variable): readonly Form[] {
     ...[hex, hex.replace(/..\B/g, "$& "), bytes.join(" "), bytes.join(",")],
   ];
   const isOneToken = !/\s/.test(value);
-  return [...new Set(texts)].filter(isLongEnough).map((text) => ({ name, text, isOneToken }));
+  return [...new Set(texts)].filter(isLongEnough).map((text) => ({ variable, text, isOneToken }));
 }
 
 /**
@@ -118,7 +119,7 @@ function matchOf(form: Form, text: string, origin: number, at: number, from: num
     (hasEnd && isCutBefore) ||
     (form.isOneToken && found.match(/[\w#+-]{16,}/g)?.some(isRandom));
   if (!isSecret || kept.includes(found) || sourceFileEnd.test(after)) return undefined;
-  return { name: form.name, start, end } satisfies Match;
+  return form.variable.isInCode() ? undefined : { name: form.variable.name, start, end };
 }
 
 /** A failure's cause is masked before it is searched. In a server's line, so are all digits. */

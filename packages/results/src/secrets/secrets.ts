@@ -29,6 +29,7 @@ function variablesOf(directories: readonly string[]): readonly Variable[] {
 /** Makes the next search read the environment and the files again. */
 export function forgetVariables(): void {
   variablesByDirectories.clear();
+  searches.clear();
   forgetResults();
 }
 
@@ -50,7 +51,7 @@ export class Secrets {
     );
     this.#kept = kept.join("\0");
     if (variables.length === 0) return;
-    const key = variables.map(({ name, value }) => `${name}=${value}`).join("\0");
+    const key = [...directories, ...variables.map(({ name }) => name)].join("\0");
     if (!searches.has(key)) searches.set(key, new ValueSearch(variables));
     this.#search = searches.get(key);
   }

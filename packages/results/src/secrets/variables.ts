@@ -2,7 +2,7 @@
 // so every value counts, except those that would make ordinary reports unreadable.
 import { existsSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
-import { delimiter, dirname, isAbsolute, join, parse, resolve } from "node:path";
+import { basename, delimiter, dirname, isAbsolute, join, parse, resolve, sep } from "node:path";
 import { attempt } from "@raft-stress/system/attempt";
 import { entriesIn, isFile, readOrEmpty } from "@raft-stress/system/files";
 import { findUp, withParents } from "@raft-stress/system/paths";
@@ -12,6 +12,8 @@ export interface Variable {
   readonly value: string;
   /** Whether it is from a `.env` file, and not from the environment. */
   readonly isInFile: boolean;
+  /** Reports whether it is a phrase that the code has too. That may read the project's sources. */
+  isInCode(): boolean;
 }
 
 const minLength = 8;
@@ -31,13 +33,31 @@ export function variablesNear(directories: readonly string[]): readonly Variable
   const inEnvironment = Object.entries(process.env)
     .filter(([name]) => !name.startsWith("RAFT_STRESS"))
     .map(([name, value = ""]) => ({ name, value, isInFile: false }));
-  const inFiles = files.filter(isEnvFile).flatMap((file) => parseEnvFile(readOrEmpty(file)));
-  const ownPaths = [...directories, attempt(homedir), tmpdir(), ...files.map(projectNameIn)];
+  // A password manager may provide `.env` as a pipe, which must not be read.
+  const envFiles = files.filter((it) => isEnvFile(it) && isFile(it));
+  const inFiles = envFiles.flatMap((file) => parseEnvFile(readOrEmpty(file)));
+  const projectNames = files.filter((it) => manifests.includes(basename(it))).map(projectNameIn);
+  const ownPaths = [...directories, attempt(homedir), tmpdir(), ...projectNames];
   const isOrdinary = (value: string) =>
     isPath(value) || isLocalAddress(value) || ownPaths.some((path) => path?.includes(value));
   return [...inEnvironment, ...inFiles]
     .flatMap((variable) => partsOf(variable.value).map((value) => ({ ...variable, value })))
-    .filter(({ value }) => isLongEnough(value) && !isOrdinary(value));
+    .filter(({ value }) => isLongEnough(value) && !isOrdinary(value))
+    .map((variable) => ({ ...variable, isInCode: codeTest(variable.value, files) }));
+}
+
+/** Such as `read-only`. A random token stays hidden even if a build has inlined it. */
+const phrase = /^[A-Z]?[a-z]+(?:[-_ ](?:[a-z]+|\d\d?)|[A-Z][a-z]{2,})*$/;
+
+/** Otherwise a recorded line such as `if mode == "read-only"` would differ from its file. */
+function codeTest(value: string, files: readonly string[]): () => boolean {
+  let isInCode: boolean | undefined;
+  const hasValue = (file: string) =>
+    isSource(file) && isFile(file) && readOrEmpty(file).includes(value);
+  return () => {
+    isInCode ??= phrase.test(value) && files.some(hasValue);
+    return isInCode;
+  };
 }
 
 /** Returns a value, and the parts that programs use alone: a URL's password, a key's lines. */
@@ -64,16 +84,18 @@ const isLocalAddress = (value: string) =>
 
 /** CI and npm put the name of a project in variables, and stacks have it in every frame. */
 function projectNameIn(file: string): string | undefined {
-  return isEnvFile(file) ? undefined : /^module .*|"name": *".*?"/m.exec(readOrEmpty(file))?.[0];
+  return /^module .*|"name": *".*?"/m.exec(readOrEmpty(file))?.[0];
 }
 
 const isEnvFile = (path: string) =>
   /(?:^|[\\/])\.env[^\\/]*$|\.env$/.test(path) && !/\.(?:example|sample|template)$/.test(path);
 
+const isSource = (path: string) => /\.(?:go|[cm]?[jt]s|py|rs|java)$/.test(path);
+
 const manifests = ["go.mod", "package.json"];
 const searchedLevels = 2;
 
-/** Returns the `.env` files and manifests in directories, in their projects, and above them. */
+/** Returns the files of these kinds in directories, in their projects, and above them. */
 function filesNear(directories: readonly string[]): readonly string[] {
   const markers = directories.flatMap((directory) =>
     [...manifests, ".git"].flatMap((name) => findUp(directory, name) ?? []),
@@ -83,15 +105,14 @@ function filesNear(directories: readonly string[]): readonly string[] {
   );
   const parents = new Set([...starts].flatMap(withParents));
   const files = [...parents].flatMap((it) => filesIn(it, starts.has(it) ? searchedLevels : 0));
-  // A password manager may provide `.env` as a pipe, which must not be read.
-  return [...new Set(files)].filter(isFile);
+  return [...new Set(files)];
 }
 
 function filesIn(directory: string, levels: number): readonly string[] {
   return entriesIn(directory).flatMap((entry) => {
     const { name } = entry;
-    if (!entry.isDirectory())
-      return isEnvFile(name) || manifests.includes(name) ? join(directory, name) : [];
+    const isWanted = isEnvFile(name) || isSource(name) || manifests.includes(name);
+    if (!entry.isDirectory()) return isWanted ? directory + sep + name : [];
     const isSearched = levels > 0 && !/^(?:\.git|node_modules|vendor)$/.test(name);
     return isSearched ? filesIn(join(directory, name), levels - 1) : [];
   });
@@ -104,7 +125,7 @@ const assignment =
  * Returns each value as dotenv, godotenv and simple parsers read it. They disagree about `#`,
  * `NAME: value` and escapes, so Node's `parseEnv` would miss some.
  */
-function parseEnvFile(text: string): readonly Variable[] {
+function parseEnvFile(text: string): readonly Omit<Variable, "isInCode">[] {
   return [...text.replace(/^\uFEFF/, "").matchAll(assignment)].flatMap((found) => {
     const [, name = "", , quoted, bare = ""] = found;
     const values =
