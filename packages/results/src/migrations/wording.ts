@@ -1,4 +1,4 @@
-// Sentences of raft-stress that were part of causes up to 1.11.0, and what they say now.
+// Sentences of raft-stress that were part of causes in earlier releases, and what they say now.
 const rewordings: readonly (readonly [former: string, current: string])[] = [
   ["the same seed gave another run", "the same seed produced a different run"],
   ["a server exits without a word", "a server exits without printing anything"],
@@ -36,6 +36,16 @@ const rewordings: readonly (readonly [former: string, current: string])[] = [
           "(raft-stress help typescript-raft)",
       ] as const,
   ),
+  ...["spawn", "spawnSync", "exec", "execSync", "execFile", "execFileSync", "fork"]
+    .concat("Worker", "DatabaseSync", "chdir")
+    .map(
+      (name) =>
+        [
+          `${name}(): its result is not repeatable (only --clock real allows it)`,
+          `${name}(): it is not simulated, and could change real files; do that work in the ` +
+            "server's own code, with node:fs or env.persister",
+        ] as const,
+    ),
 ];
 
 export function inCurrentWords(text: string): string {

@@ -1,6 +1,6 @@
 // Compiles a Go package for runs in real time.
 import { join } from "node:path";
-import { hasTestMain, withoutFlag } from "@raft-stress/engine/arguments";
+import { withoutFlag } from "@raft-stress/engine/arguments";
 import { isLabBuild } from "@raft-stress/go/lab-build";
 import type { TestInfo } from "../../jobs/select.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
@@ -98,7 +98,7 @@ export async function openRealTime(
       )
         omit("in real time, the tests of --test-order run in the order of the sources");
       const sharesOnce = why === undefined;
-      const orders = { session, tests, sharesOnce, scratch, hasTestMain: hasTestMain(directory) };
+      const orders = { session, tests, sharesOnce, scratch, directory };
       return withRealTimeOrders(await suite.start(session, ...rest), orders);
     },
   };

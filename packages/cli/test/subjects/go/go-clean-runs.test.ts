@@ -98,4 +98,19 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
       expect(await run(["--go", "./...", "-vet=off", ...mode], cwd)).toEqual(clean);
     },
   );
+
+  it("has Go's own checks of vet, also for packages without a selected test", async () => {
+    const cwd = project({
+      "go.mod": "module example.org/c\ngo 1.23\n",
+      "c_test.go": 'package c\nimport "testing"\nfunc TestC(t *testing.T) {}\n',
+      "other/other_test.go":
+        'package other\nimport "testing"\nfunc TestOther(t *testing.T) { t.Logf("%d", "x") }\n',
+      "untested/untested.go": "package untested\n\n//go:debug panicnil=1\nfunc Do() {}\n",
+    });
+    const noPass = ", but no pass: status 74";
+    const { lines, exitCode } = await run(["--go", "./...", "-run=TestC"], cwd, noPass);
+    expect(lines.join("\n")).toMatch(/other_test\.go:3:/);
+    expect(lines.join("\n")).toMatch(/untested\.go:3:/);
+    expect(exitCode).toBe(74);
+  });
 });

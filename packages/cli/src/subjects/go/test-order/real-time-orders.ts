@@ -1,11 +1,12 @@
 // Lets Go tests in real time share a process. Their binary is not patched, so they run in the order
 // of the sources, or in the one that -test.shuffle chooses.
 import { cpSync, writeFileSync } from "node:fs";
-import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
+import { hasTestMain, sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { replayCommandFor } from "../../../options/invocation.ts";
 import type { RunResult } from "../../../results/run-result.ts";
+import { withoutSecrets } from "../../../results/without-secrets.ts";
 import type { Batch, BatchEnd, Executor, OnResults } from "../../../running/executor.ts";
 import type { Session } from "../../../running/request.ts";
 import { filesOf, type Scratch } from "../../../running/run-directory.ts";
@@ -21,7 +22,7 @@ export interface RealTimeOrdersOptions {
   readonly tests: readonly string[];
   /** Whether the other tests are simulated, so that only the first round runs them all. */
   readonly sharesOnce: boolean;
-  readonly hasTestMain: boolean;
+  readonly directory: string;
   readonly scratch: Scratch;
 }
 
@@ -89,6 +90,7 @@ class RealTimeOrders implements Executor {
     this.#options = options;
     this.#rounds = new Rounds({
       ...options,
+      hasTestMain: hasTestMain(options.directory),
       tests: () => tests,
       shuffled: (all) => all,
       run: (job, order) => this.#runShared(job, order),
@@ -164,7 +166,8 @@ class RealTimeOrders implements Executor {
       writeFileSync(directory.output, process.output);
       if (process.artifacts)
         cpSync(process.artifacts, directory.artifacts, { recursive: true, verbatimSymlinks: true });
-      onResult({ ...result, variation, files: filesOf(directory) });
+      const whole = { ...result, variation, files: filesOf(directory) };
+      onResult(withoutSecrets(whole, [this.#options.directory]));
     } finally {
       scratch.removeDirectory(directory);
     }
