@@ -3,6 +3,7 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { scenarios } from "@raft-stress/plans";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { atNight, includesTier } from "../../../scripts/tiers.mjs";
@@ -347,10 +348,10 @@ it("calls no failure gone that only the simulation of 70fd96d8 has shown", async
 
 it("runs the whole part for a kept log of part X of 70fd96d8, which has no plan", async () => {
   const cwd = copyOf("70fd96d8");
-  const raft = fileOf("examples/lab-style-buggy/raft.ts");
-  cpSync(join(cwd, "part-x.log"), join(cwd, "kept", "crashes.log"));
-  const args = ["replay", "kept", "--raft", raft, "-x", "--no-report"];
-  expect((await execute(args, { cwd })).exitCode).toBe(1);
+  cpSync(join(cwd, "part-x.log"), join(cwd, "old-part", "crashes.log"));
+  await execute(["replay", "old-part", "-n", "1", "-o", "part", "--no-report"], { cwd });
+  const { tests } = JSON.parse(readFileSync(join(cwd, "part/runs.json"), "utf8"));
+  expect(tests).toHaveLength(1 + Object.keys(scenarios).length);
 });
 
 it("says that a seed of part X of 70fd96d8 gives another run", async () => {
