@@ -58,7 +58,7 @@ it.each(recordings)("$command gives $expected", (recording) => {
   if (!/^go test (?!-v|-json)/.test(command)) expect(verdictOf(recording, false)).toBe(expected);
 });
 
-it("does not expect the names of tests from a script of package.json that Go runs without -v", () => {
+it("expects no names of Go's tests from a script of package.json without -v", () => {
   const run = { exitCode: 0, timedOut: false, output: "ok  \tm\t0.1s\n", command: "go test | tee" };
   expect(judgeEnded({ ...run, isScript: true }, sources).outcome).toBe("pass");
 });
