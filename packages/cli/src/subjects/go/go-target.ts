@@ -82,6 +82,8 @@ export function goTarget({
         ...(isShared && { progressIn: (log) => log.whole().match(testEnd)?.length ?? 0 }),
       };
     },
+    nameOf: ({ test, order }: OrderedJob) =>
+      sharingTests(test, order) ? "the tests in one process" : test,
     keep: binary,
     judge({ test, order, onEnd }: OrderedJob, ending, log, limits) {
       const judge = (name: string, exit: ProcessExit, output: RunOutput) =>

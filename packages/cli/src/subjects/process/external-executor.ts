@@ -103,7 +103,8 @@ export class ExternalExecutor implements Executor {
     const directory = scratch.newDirectory();
     const log = new RunLog(directory.output, options.logLimit);
     const worker = this.#freeWorker();
-    const run = this.#processes.newRun(`${job.test} with --seed ${job.seed} -n 1`);
+    const name = target.nameOf?.(job) ?? job.test;
+    const run = this.#processes.newRun(`${name} with --seed ${job.seed} -n 1`);
     const active: ActiveRun = { job, worker, startedMs: performance.now(), log, run };
     const load = this.#load.now();
     const otherRuns = this.#active.size;

@@ -67,6 +67,8 @@ export interface ProcessTarget {
    */
   launch(job: ExternalJob, keepDirectory?: string): ProcessSpec;
   judge(job: ExternalJob, ending: ProcessExit, log: RunLog, limits: TimeLimits): Judgement;
+  /** Names what a job's process runs. Default: its test. */
+  nameOf?(job: Job): string;
   /** A file that the user needs to start the process later. It is copied to `keepDirectory`. */
   readonly keep?: string;
   /** The checks that all runs lack, because this target is a fallback. */

@@ -62,9 +62,10 @@ describe.runIf(has("go", "linux", "coreutils", "tar", "setpriv"))("random file o
 
     const before = stateOf(checkout);
     for (const engine of enginesOfTier) {
-      const args = ["--go", ".", "-n", "2", "-p", "2", "--engine", engine, "-o", newDirectory()];
+      const args = ["--go", ".", "-n", "3", "-p", "2", "--engine", engine, "-o", newDirectory()];
       const { stdout, stderr } = await run(process.execPath, bin, ...args, "--json", "-");
-      const runs = runLines(stdout);
+      // The tests skip themselves in the first run, in which they share a process.
+      const runs = runLines(stdout).filter(({ iteration }) => iteration > 0);
       expect(runs.filter(({ outcome }) => outcome !== "pass")).toEqual([]);
       expect(runs, stderr).toHaveLength(4 * count);
       expect(runs.filter((each) => each.test.startsWith("TestGo") && !each.traceHash)).toEqual([]);

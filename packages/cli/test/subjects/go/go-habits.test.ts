@@ -50,9 +50,13 @@ describe.runIf(has("go"))("--go, as go test", () => {
   });
 
   it("stops all tests with -failfast, and names the line of an Example that differs", async () => {
-    const { results, exitCode } = await go([".", "Example", "TestRoles", "-failfast"]);
+    const args = [".", "Example", "TestRoles", "-failfast", "-n", "3"];
+    const { results, runs, exitCode } = await go(args);
+    // The two have shared the first process.
+    expect(runs).toHaveLength(2);
     expect(results).toEqual({
       Example_members: "Example_members printed `leader: none`, expected `leader: first`",
+      TestRoles: expect.stringContaining("it is broken"),
     });
     expect(exitCode).toBe(1);
   });

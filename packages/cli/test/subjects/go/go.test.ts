@@ -91,7 +91,8 @@ describe.runIf(has("go", "ps"))("--go", () => {
     const megabytes = log("TestPrintsMegabytes");
     expect(megabytes.length).toBeGreaterThan(5_000_000);
     expect(megabytes).toMatch(/\n004999 x+\n +lab_test\.go:\d+: printed enough\n--- FAIL: /);
-    expect(stderr).toContain("1 run has left processes running, which were killed");
+    // The test that does so has failed beside the others, and then alone.
+    expect(stderr).toContain("2 runs have left processes running, which were killed");
     const artifacts = readdirSync(join(cwd, "logs")).find((name) => name.endsWith(".artifacts"))!;
     const pid = Number(readFileSync(join(cwd, "logs", artifacts, "pid"), "utf8"));
     // The process has ended, or is a zombie that init has not yet waited for.

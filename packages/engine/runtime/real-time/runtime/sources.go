@@ -3,10 +3,12 @@
 package runtime
 
 // The user's directory and the run's copy of it. They are read before a test can clear them.
-var (
+var raftStressRealSources, raftStressOwnSources string
+
+func init() {
 	raftStressRealSources = gogetenv("RAFT_STRESS_REAL_SOURCES") + "/"
-	raftStressOwnSources  = gogetenv("RAFT_STRESS_OWN_SOURCES") + "/"
-)
+	raftStressOwnSources = gogetenv("RAFT_STRESS_OWN_SOURCES") + "/"
+}
 
 // raftStressOwnPath returns the path of a source in the copy, where the test's files are too.
 func raftStressOwnPath(path string) string {

@@ -2,6 +2,7 @@
 import { judgeGoPass, SharedOutput } from "@raft-stress/go/diagnose";
 import type { RunFailure, Verdict } from "@raft-stress/results";
 import type { RunResult } from "../../../results/run-result.ts";
+import { parseLabLine } from "../../process/lab-line.ts";
 import { isHang } from "../hangs.ts";
 
 /** A process of several tests that has ended, in the simulation or in real time. */
@@ -92,7 +93,8 @@ function passesIn({ process, shared, repeat }: ReadProcess<SharedProcess>) {
     ([test, { ended }]) => !failed.has(test) && ended >= (test.startsWith("Example") ? 1 : repeat),
   );
   return passed.map(([test, { seconds }], i) => {
-    const verdict = judgeGoPass(`${shared.textOf(test)}PASS\n`, test, {});
+    const text = shared.textOf(test);
+    const verdict = judgeGoPass(`${text}PASS\n`, test, {});
     const { job, evidence, realMs, userMs, systemMs, ...whole } = process.result!;
     const { lostChecks, schedule, variableHashes, external, facts, reachedBlocks } = whole;
     const share = (ms: number) => ms / shared.tests.size;
@@ -101,11 +103,13 @@ function passesIn({ process, shared, repeat }: ReadProcess<SharedProcess>) {
       job: { ...job, test },
       evidence: { ...evidence!, hasEnded: !verdict.isSkipped },
       seconds,
+      ...parseLabLine(text),
       realMs: share(realMs),
       variableHashes,
       ...(userMs !== undefined && { userMs: share(userMs), systemMs: share(systemMs ?? 0) }),
       ...(lostChecks && { lostChecks }),
       ...(schedule && { schedule }),
+      ...(whole.traceHash && { traceHash: whole.traceHash }),
       ...(external && { external }),
       // What the whole process has done counts once.
       ...(i === 0 && { facts: facts ?? [], reachedBlocks }),
