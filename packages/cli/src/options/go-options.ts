@@ -111,8 +111,8 @@ export const goOptions = {
     description: "The time of day in UTC at which each run starts. For example: 23:59:58.",
   }),
   shuffle: toggle(
-    "Let the plain tests of a package share a process in every run, in a random order. The " +
-      "same as -shuffle=on.",
+    "Run the tests of a package in a random order. Plain tests then share a process in every " +
+      "run. The same as -shuffle=on.",
   ),
   testOrder: option<string>({
     argument: "LIST",
@@ -124,8 +124,8 @@ export const goOptions = {
       "it is in the list.",
   }),
   repeat: wholeNumber(
-    "Repeat plain tests N times in the process of their first run, or with --test-order of " +
-      "each run. -count=N means -n N --repeat N.",
+    "Repeat plain tests within a process. That applies to the first run, or with --test-order " +
+      "to all. -count=N means -n N --repeat N.",
     { default: 1 },
   ),
   vet: toggle("Let a package pass although go vet has findings. The same as -vet=off.", {

@@ -1,4 +1,4 @@
-import { joinFlags, sourcesBelow, splitFlags } from "@raft-stress/engine/arguments";
+import { hasTestMain, joinFlags, sourcesBelow, splitFlags } from "@raft-stress/engine/arguments";
 import { type GoSettings, goSettings } from "@raft-stress/engine/build/go-tool";
 import { isStateNameList } from "@raft-stress/go/names";
 import type { TestInfo } from "../../jobs/select.ts";
@@ -150,7 +150,9 @@ async function openSeveral(
   const names = new Map<string, readonly string[]>();
   for (const each of packages) {
     const { prefix } = each;
-    if (!wanted.some(({ name }) => name.startsWith(prefix))) {
+    // Listing the tests runs TestMain, which may be all that a package has to test.
+    const hasOnlyMain = testsIn(each.directory).length === 0 && hasTestMain(each.directory);
+    if (!hasOnlyMain && !wanted.some(({ name }) => name.startsWith(prefix))) {
       unselected.push(each.directory);
       continue;
     }
@@ -163,6 +165,7 @@ async function openSeveral(
       );
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
+      if (hasOnlyMain && error instanceof NoTests) continue;
       const kind = error instanceof NoTests ? "skippedTests" : "omission";
       opened.warn(`${prefix.slice(0, -1)} was skipped: ${error.message}`, kind);
     }

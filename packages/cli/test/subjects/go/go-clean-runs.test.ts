@@ -99,6 +99,16 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
     },
   );
 
+  it("does not pass if a package has only a TestMain, which fails", async () => {
+    const cwd = project({
+      "go.mod": "module example.org/c\ngo 1.23\n",
+      "c_test.go": 'package c\nimport "testing"\nfunc TestC(t *testing.T) {}\n',
+      "schema/main_test.go":
+        'package schema\nimport ("os"; "testing")\nfunc TestMain(*testing.M) { os.Exit(1) }\n',
+    });
+    expect((await run(["--go", "./..."], cwd, ", but no pass: status 74")).exitCode).toBe(74);
+  });
+
   it("has Go's own checks of vet, also for packages without a selected test", async () => {
     const cwd = project({
       "go.mod": "module example.org/c\ngo 1.23\n",
