@@ -191,7 +191,7 @@ export function serversReader(
     },
     // A log line may contain addresses, so it is hashed only with the output, which masks them.
     isVolatile: (report) => freeTextReportPattern.test(report) || isFrameReport(report),
-    hasSourcePaths: (report) => isFrameReport(report) || report.startsWith(workloadFailurePrefix),
+    hasSourcePaths: (report) => isFrameReport(report) || report.startsWith(failurePrefix),
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, context, record, usualWaits, routine };
@@ -299,7 +299,7 @@ export function serversReader(
   };
 }
 
-const workloadFailurePrefix = '["cluster","failure","workload"';
+const failurePrefix = '["cluster","failure"';
 const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
 
 function withSnapshotAdvice(raftRun: RaftRun, test: string): RaftRun {

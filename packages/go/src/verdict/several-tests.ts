@@ -40,8 +40,8 @@ const sectionStart = new RegExp(
 const earlyEnd = /^(?:panic: |fatal error: |SIG[A-Z]+: |--- FATAL: )/m;
 
 /**
- * The output of a process, divided among its top-level tests. Lines about other tests, which a child
- * process has printed, remain with the test that was running.
+ * The output of a process, divided among its top-level tests. Lines about other tests, which a
+ * child process has printed, remain with the test that was running.
  */
 export class SharedOutput {
   /** The tests that have begun, in that order. */
@@ -165,7 +165,7 @@ export class SharedOutput {
 /** Returns a failed process of several tests as if its test had been alone in it. */
 export function asIfAlone(finished: FinishedRun, tests: readonly string[]): FinishedRun {
   const { run, context } = finished;
-  if (run.exitCode === 0) return finished;
+  if (run.exitCode === 0 && run.stopped === undefined) return finished;
   const shared = new SharedOutput(finished.output, tests);
   const { output, hasGoneOn } = shared.aboutFailureOf(context.test);
   const ended: RunEnd = hasGoneOn

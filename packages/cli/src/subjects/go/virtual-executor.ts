@@ -157,6 +157,10 @@ export class VirtualExecutor implements Executor {
     try {
       const how = { needsOwnRun: this.#needsOwnRuns, signal };
       const made = await this.orders.run(job, (it, order) => run(it, order, signal), how);
+      if ("where" in made) {
+        this.#locating.get(job)?.(made.where);
+        return done;
+      }
       if (!("run" in made)) {
         if (this.#active.has(job) && !this.#locating.has(job)) onResult(made);
         return done;
@@ -333,6 +337,7 @@ export class VirtualExecutor implements Executor {
     const virtual = [...this.#active].map(([job, startedMs]) => ({
       job,
       runMs: nowMs - startedMs,
+      ...(this.orders.whereIs(job) && { where: this.orders.whereIs(job)! }),
       ...(this.#failed.has(job) && { hasFailed: true }),
     }));
     return [...virtual, ...this.#dependencies.realTime.currentRuns()];

@@ -131,14 +131,14 @@ func TestAppend(t *testing.T) {
 }
 
 func TestRemove(t *testing.T) {
-	expect("data/keys/old", "old")
-	if os.Remove("data") == nil { t.Fatal("removed a directory that has files") }
-	check(os.RemoveAll("data/keys"), os.Remove("data"))
+	expect("removed/keys/old", "old")
+	if os.Remove("removed") == nil { t.Fatal("removed a directory that has files") }
+	check(os.RemoveAll("removed/keys"), os.Remove("removed"))
 }
 
 func TestRename(t *testing.T) {
-	check(os.Chdir("data"), os.Rename("keys/old", "moved"), os.Truncate("moved", 1))
-	expect("../data/moved", "o")
+	check(os.Chdir("renamed"), os.Rename("keys/old", "moved"), os.Truncate("moved", 1))
+	expect("../renamed/moved", "o")
 }
 
 func TestTimes(t *testing.T) {
@@ -163,6 +163,8 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
     "go.mod": "module a\ngo 1.21\n",
     "a_test.go": usesCache,
     "data/keys/old": "old",
+    "removed/keys/old": "old",
+    "renamed/keys/old": "old",
     state: "old",
   });
   const args = ["--go", ".", "-n", "3", "--engine", engine, "-o", newDirectory()];
@@ -173,8 +175,10 @@ describe.runIf(has("go")).each(["native", "wasm"])("%s", (engine) => {
     const { stdout } = await execute([...args, ...tests, "--strict"], { cwd });
     expect(stdout).toMatch(/\n15 passed, 0 failed$/);
     expect(readdirSync(join(cwd, "cache/keys"))).toEqual([]);
-    expect(readdirSync(join(cwd, "data"), { recursive: true })).toHaveLength(2);
-    for (const file of ["state", "data/keys/old"])
+    const folders = ["data", "removed", "renamed"];
+    for (const folder of folders)
+      expect(readdirSync(join(cwd, folder), { recursive: true })).toHaveLength(2);
+    for (const file of ["state", ...folders.map((folder) => `${folder}/keys/old`)])
       expect(readFileSync(join(cwd, file), "utf8")).toBe("old");
   });
 

@@ -236,16 +236,19 @@ it.runIf(has("go", "linux"))("what a direct system call creates is removed", asy
     "data/kept": "",
     "a_test.go": `package a
       import ("runtime"; . "syscall"; "testing"; "unsafe")
-      var name = [...]byte{'d', 'a', 't', 'a', '/', 'a', 0}
-      var path = uintptr(unsafe.Pointer(&name))
+      var names = [3][7]byte{}
+      func path(i byte) uintptr {
+        names[i] = [...]byte{'d', 'a', 't', 'a', '/', 'a' + i, 0}
+        return uintptr(unsafe.Pointer(&names[i]))
+      }
       const here = ^uintptr(99)
       func must(_, _ uintptr, err Errno) { if err != 0 { panic(err) } }
-      func TestRaw(t *testing.T) { must(RawSyscall(SYS_MKDIRAT, here, path, 0700)) }
+      func TestRaw(t *testing.T) { must(RawSyscall(SYS_MKDIRAT, here, path(0), 0700)) }
       func TestOpen(t *testing.T) {
-        if runtime.GOARCH == "amd64" { must(Syscall(2, path, O_CREAT|O_EXCL, 0600)) }
+        if runtime.GOARCH == "amd64" { must(Syscall(2, path(1), O_CREAT|O_EXCL, 0600)) }
       }
       func TestMknod(t *testing.T) {
-        if runtime.GOARCH == "amd64" { must(Syscall(133, path, S_IFREG|0600, 0)) }
+        if runtime.GOARCH == "amd64" { must(Syscall(133, path(2), S_IFREG|0600, 0)) }
       }`,
   });
   const args = ["--go", ".", "-n", "3", "-p", "1", "-o", newDirectory()];

@@ -30,7 +30,9 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
         ...[0, 1, 2, 3, 4].map((iteration) => `TestSpoils ${iteration}`),
         ...["TestSpoilt 0", "TestSpoilt 4"],
       ]);
-      const orders = failed.map(({ test, replay }) => `${test} ${/order (\S+)/.exec(replay!)?.[1]}`);
+      const orders = failed.map(
+        ({ test, replay }) => `${test} ${/order (\S+)/.exec(replay!)?.[1]}`,
+      );
       expect([...new Set(orders)].sort()).toEqual([
         "Example_servers TestQuorum,TestIdle,TestGrow,Example_servers",
         "TestSpoils undefined",
@@ -38,7 +40,7 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
       ]);
     });
 
-    it("a test has the same run beside others as alone, so its failures need no order", async () => {
+    it("a test has the same run beside others as alone, so no failure needs an order", async () => {
       const tests = ["TestIdle", "TestDice", "TestOvertaken", "TestAdd"];
       const runs = await runsOf(...tests, "-shuffle=on", "-n", "24", "--seed", "1");
       const failed = runs.filter(({ outcome }) => outcome === "fail");

@@ -59,6 +59,14 @@ describe("the outcomes of a shared process", () => {
     expect((await outcomes(tests, behave)).types).toEqual(["passed", "passed", "failed", "passed"]);
   });
 
+  it("no test starts after the end of the command, and a failure before it counts", async () => {
+    const late = processOf("late", `${ran("TestA")}${ran("TestB", "FAIL")}=== RUN   TestC\n`);
+    expect(await outcomes(tests, () => late)).toEqual({
+      processes: [tests.join()],
+      types: ["passed", "failed", "stopped", "stopped"],
+    });
+  });
+
   it("a failure that TestMain hides is no pass", async () => {
     const hidden = processOf("passed", ran("TestA", "FAIL") + ran("TestB"));
     expect((await outcomes(["TestA", "TestB"], () => hidden)).types).toEqual(["alone", "passed"]);

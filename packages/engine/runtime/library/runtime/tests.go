@@ -12,8 +12,8 @@ var raftStressFirstTest struct {
 	delays  raftStressDelayCounts
 }
 
-// RaftStressRunsPlainTests reports whether this goroutine starts the top-level tests of the process,
-// and these are neither a lab's nor those of real servers.
+// RaftStressRunsPlainTests reports whether this goroutine starts the process's top-level tests, and
+// these are neither a lab's nor those of real servers.
 func RaftStressRunsPlainTests() bool {
 	return getg().goid == 1 && raftStressTesterFiles == "" && gogetenv("RAFT_STRESS_PLAN") == ""
 }

@@ -9,10 +9,11 @@ import { isHang } from "../hangs.ts";
 export interface SharedProcess {
   /**
    * - `passed`, `failed`: it has exited by itself, or has hung.
-   * - `limited`: it was stopped for a reason that may be no test's fault, such as its total CPU time.
+   * - `limited`: it has reached a limit that may be no test's fault, such as its total CPU time.
+   * - `late`: it was stopped because the command is ending.
    * - `unusable`: it shows nothing about its tests.
    */
-  readonly end: "passed" | "failed" | "limited" | "unusable";
+  readonly end: "passed" | "failed" | "limited" | "late" | "unusable";
   readonly output: string;
   /** The measurements of the whole process. Undefined only if it is unusable. */
   readonly result: RunResult | undefined;
@@ -37,7 +38,9 @@ export interface SharedFailure<Process extends SharedProcess> {
 /** A test without an outcome runs alone. */
 export type SharedOutcome<Process extends SharedProcess> =
   | { readonly type: "passed"; readonly result: RunResult }
-  | SharedFailure<Process>;
+  | SharedFailure<Process>
+  /** It has no result, and must not start. */
+  | { readonly type: "stopped"; readonly process: Process };
 
 type Run<Process> = (tests: readonly string[]) => Promise<Process>;
 
@@ -71,6 +74,11 @@ export async function outcomesOf<Process extends SharedProcess>(
     // Those that have ended without an outcome run alone.
     const ended = new Set([...shared.failed, ...passes.map(({ result }) => result.job.test)]);
     const others = remaining.filter((test) => !outcomes.has(test) && !ended.has(test));
+    if (process.end === "late") {
+      for (const test of tests)
+        if (!outcomes.has(test)) outcomes.set(test, { type: "stopped", process });
+      break;
+    }
     if (others.length === remaining.length) break;
     remaining = others;
   }
@@ -126,11 +134,11 @@ async function failuresIn<Process extends SharedProcess>(
   const { process, shared } = read;
   if (process.end === "passed") return [];
   const hasResult = (test: string) => shared.tests.get(test)!.failedIn !== undefined;
-  const all = process.end === "limited" ? shared.failed.filter(hasResult) : shared.failed;
+  const isStopped = process.end !== "failed";
+  const all = isStopped ? shared.failed.filter(hasResult) : shared.failed;
   const involved = all.filter((test) => !shared.isBystander(test));
   const failed = involved.length > 0 ? involved : all;
-  if (failed.length > 0 || process.end === "limited")
-    return failed.map((test) => failureOf(test, read));
+  if (failed.length > 0 || isStopped) return failed.map((test) => failureOf(test, read));
   return [await failureOutsideTests(read, run)];
 }
 

@@ -1,4 +1,4 @@
-// Decides which runs of a package's plain tests share a process. The jobs of all its tests that have
+// Decides which runs of a package's plain tests share a process. The jobs of its tests that have
 // the same iteration form a round.
 import { selectsSubtests, type TestOrder } from "@raft-stress/engine/arguments";
 import { formatSeed, type Job, parseSeed, runSeed } from "@raft-stress/results";

@@ -1,6 +1,7 @@
 // Decides which other tests share the process of a plain test's simulated run.
 import { sharingTests, type TestOrder } from "@raft-stress/engine/arguments";
 import type { GoRun } from "@raft-stress/go";
+import { describeProgress, describeStopPosition, SharedOutput } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { hexHash } from "@raft-stress/system/hash";
@@ -28,7 +29,16 @@ export interface TestOrdersOptions {
 
 interface SimulatedProcess extends SharedProcess {
   readonly run: GoRun;
+  /** If it was stopped, the test that was running. */
+  readonly stoppedIn: string | undefined;
 }
+
+/** The command has ended before a shared process had a result for the job. */
+interface StoppedJob {
+  readonly where: string;
+}
+
+const inSharedProcess = "in a process of several tests";
 
 /** Executes a run of the job's test. Without an order, it has that of the options. */
 type Execute = (job: Job, order?: TestOrder) => Promise<JudgedRun>;
@@ -42,6 +52,7 @@ export class TestOrders {
   /** By test and seed, the orders of the failed runs that need one. */
   readonly #ofFailures = new Map<string, Map<string, TestOrder>>();
   readonly #failedAlone = new Set<string>();
+  readonly #waiting = new Set<Job>();
 
   constructor(options: TestOrdersOptions, runs: VirtualRuns, pending: CommandFact[]) {
     this.#options = options;
@@ -86,13 +97,25 @@ export class TestOrders {
     job: Job,
     execute: Execute,
     { needsOwnRun, signal }: { needsOwnRun: boolean; signal: AbortSignal | undefined },
-  ): Promise<JudgedRun | RunResult> {
+  ): Promise<JudgedRun | RunResult | StoppedJob> {
+    this.#waiting.add(job);
     const shared = await this.#rounds.outcomeOf(job, signal);
+    this.#waiting.delete(job);
+    if (shared?.type === "stopped") {
+      const { stoppedIn: test, run } = shared.process;
+      const position = test && `, in ${test}, ${describeStopPosition(test, run)}`;
+      return { where: inSharedProcess + (position ?? "") };
+    }
     if (shared?.type === "passed" && !needsOwnRun) return shared.result;
     const judged = await (shared?.type === "failed"
       ? this.#simplestRun(job, shared, execute)
       : this.#runAlone(job, execute));
     return judged.result.failure ? this.#remember(judged) : judged;
+  }
+
+  /** Says so if a job waits for a shared process, in which any test may be the slow one. */
+  whereIs(job: Job): string | undefined {
+    return this.#waiting.has(job) ? inSharedProcess : undefined;
   }
 
   /** Returns the failures in shared processes that no job has taken. The caller must `discard`. */
@@ -158,7 +181,13 @@ export class TestOrders {
       const verdictOn = (test: string) => this.#runs.verdictOn(test, variation, run, output);
       const isCutShort = run.stopped === "closed" || run.stopped === "late";
       if (isCutShort && job.iteration === 0) this.#pending.push(unfinishedFact);
-      return { end: endOf(run), output, result, run, verdictOn };
+      const tests = variation.testOrder!.split(",");
+      const test = run.stopped === "late" ? new SharedOutput(output, tests).culprit : undefined;
+      if (test !== undefined) {
+        const progress = `${describeProgress(test, run, result.realMs)} (seed ${job.seed})`;
+        this.#pending.push({ kind: "stopped", test, progress });
+      }
+      return { end: endOf(run), output, result, run, verdictOn, stoppedIn: test };
     });
   }
 
@@ -184,7 +213,8 @@ export class TestOrders {
 }
 
 function endOf({ stopped, exitCode, needsService }: GoRun): SharedProcess["end"] {
-  if (stopped === "closed" || stopped === "late" || stopped === "unreadable") return "unusable";
+  if (stopped === "closed" || stopped === "unreadable") return "unusable";
+  if (stopped === "late") return "late";
   // Any of its tests may have been the one that lacked a service of this machine.
   if (needsService) return "unusable";
   if (stopped === undefined) return exitCode === 0 ? "passed" : "failed";
