@@ -1,6 +1,5 @@
 // Counts the failures of one test by their causes.
 
-import type { FailingCode } from "@raft-stress/results";
 import {
   type FailureId,
   type FormerIdentity,
@@ -10,6 +9,7 @@ import {
   retiredIdentities,
 } from "@raft-stress/results";
 import { type Diagnosis, diagnosesOf, mergeDiagnoses } from "./diagnoses.ts";
+import type { CheckedCode } from "./fingerprint/anchor.ts";
 import { isTrialRun, type RunResult } from "./run-result.ts";
 import { type Counts, sumOf } from "./significance.ts";
 
@@ -44,7 +44,7 @@ export interface CauseCount {
   seeds?: readonly string[] | undefined;
   /** The number of these failures in each subtest of a Go test. */
   subtests?: Readonly<Record<string, number>>;
-  code?: FailingCode | undefined;
+  code?: CheckedCode | undefined;
   /**
    * The reason from the entry that accepts this failure. If no entry does, `nearMiss` explains why
    * the closest one does not apply.
@@ -121,6 +121,15 @@ export const otherCauses = "other causes";
 export const unusableReport = { check: "junit-report", cause: "no usable JUnit report" };
 /** The check and cause for a test that its runner reports as failed, without a message. */
 export const noMessage = { check: "no-message", cause: "the runner gave no message for this test" };
+
+/** The cause or the warning for a run of --exec whose runner has only counted its retries. */
+export const unnamedRetry =
+  "the runner retried tests without naming them: use {junit} or verbose output";
+/** The fact of a run that has failed because of a retry. */
+export const failedRetry = {
+  kind: "note",
+  text: "a test that passes only on a retry counts as failed, unless --no-fail-on-flaky is given",
+} as const;
 
 export function failedRun(result: RunResult, log: string | undefined): FailedRun {
   const { job, outcome, failure, external, events = 0, traceHash, variation, violationAt } = result;

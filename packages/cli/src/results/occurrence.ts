@@ -16,7 +16,11 @@ export function occurrenceOf(
     cause,
     id,
     idVersion,
-    code,
+    code: code && {
+      text: code.text,
+      anchor: code.anchor,
+      ...(code.twins && { twins: code.twins }),
+    },
     exitStatus: isCommand ? failure?.exitStatus : undefined,
     formerly: formerly.length > 0 ? formerly : undefined,
   };

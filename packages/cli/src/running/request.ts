@@ -26,9 +26,9 @@ export interface FixVerdict {
   readonly headline: string;
   /**
    * `unknown`: the cause has not occurred, but the runs do not show that it is gone. `rare`: they
-   * show only the bound of --until.
+   * show only the bound of --until. `changed`: they pass, but with another test than the old one.
    */
-  readonly outcome: "gone" | "rare" | "failing" | "unknown";
+  readonly outcome: "gone" | "changed" | "rare" | "failing" | "unknown";
   readonly reason: string;
   /** For `unknown`, a command that can decide it. */
   readonly next?: string | undefined;

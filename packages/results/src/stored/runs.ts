@@ -39,11 +39,16 @@ const failedRun = fields(
   },
 );
 
+const checkedCode = fields(failingCode.entries, {
+  check: v.object({ lines: texts, isWhole: flag, scope: text, beside: text }),
+  retries: texts,
+});
+
 /** Acceptance is not stored, because the next command may use other accepted failures. */
 const cause = fields(
   { cause: text, count, underLoad: count, firstAt: count, shortest: failedRun },
   {
-    ...{ id: json.id, idVersion: count, retired: formerIdentities, code: failingCode },
+    ...{ id: json.id, idVersion: count, retired: formerIdentities, code: checkedCode },
     ...{ stalled: count, later: count, seeds: texts, subtests: countsByName, isSecondary: flag },
     ...{
       chosen: count,

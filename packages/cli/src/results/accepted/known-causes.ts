@@ -85,7 +85,8 @@ export class KnownCauses {
   addCode(index: number, result: RunResult, tally: TestTally): void {
     for (const { test, found } of this.#failures(index, result)) {
       const counted = rowOf(tally, test)?.causes.get(found.cause);
-      if (counted !== undefined) counted.code = this.#code(test, found);
+      const code = this.#code(test, found);
+      if (counted !== undefined) counted.code = code && { ...code, path: undefined };
     }
   }
 

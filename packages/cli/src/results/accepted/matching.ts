@@ -8,6 +8,7 @@ import { type CauseCount, noMessage, otherCauses, unusableReport } from "../caus
 import { diagnosedRuns } from "../diagnoses.ts";
 import { occurrenceOf } from "../occurrence.ts";
 import { binomialTail, type Counts } from "../significance.ts";
+import { wilsonInterval } from "../statistics.ts";
 import type { TestTally } from "../tally.ts";
 import { rateOf } from "./file.ts";
 
@@ -122,8 +123,25 @@ export function hasOtherSubtest({ subtests }: AcceptedFailure, found: CauseCount
   return Object.keys(found.subtests ?? {}).some((it) => names?.includes(revealed(it)) === false);
 }
 
+const exceeds = (counts: Counts, rate: number) =>
+  rate < 1 && binomialTail(counts, rate) < significanceLevel;
+
 export function isTooFrequent(entry: AcceptedFailure, counts: Counts): boolean {
-  return rateOf(entry) < 1 && binomialTail(counts, rateOf(entry)) < significanceLevel;
+  return exceeds(counts, rateOf(entry));
+}
+
+/** Reports whether a failure is too frequent for the entry that earlier runs would have given it. */
+export function hasRisen(before: Counts, now: Counts): boolean {
+  return before.total > 0 && exceeds(now, rateWithMargin(before));
+}
+
+/**
+ * Returns a rate limit above the observed failure rate. The margin is needed because a bug's rate
+ * changes with the options and the surrounding code.
+ */
+export function rateWithMargin({ failed, total }: Counts): number {
+  const { high } = wilsonInterval(failed, total);
+  return Math.ceil(100 * Math.min(2 * high, (1 + high) / 2)) / 100;
 }
 
 /** Counts an entry's failures in these rows, and the runs in which they could have occurred. */

@@ -7,6 +7,26 @@ import { dirname } from "node:path";
 import { type FailingCode, locationsOf, sourceLocationsIn } from "@raft-stress/results";
 import { readLines } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
+import { checkAt, isTestFile, sourceLinesOf } from "./check-lines.ts";
+
+/** The lines that detected a failure, by which the check of a fix notices a changed test. */
+export interface Check {
+  /** See `checkAt`. */
+  readonly lines: readonly string[];
+  readonly isWhole: boolean;
+  /** The function around them, and the hashes of its lines. These tell which lines are new. */
+  readonly scope: string;
+  readonly beside: string;
+}
+
+export interface CheckedCode extends FailingCode {
+  /** Absent if the line is no check, and in the results of earlier releases. */
+  readonly check?: Check | undefined;
+  /** See `retrySettings`. */
+  readonly retries?: readonly string[] | undefined;
+  /** The file of the first location. Stored results lack it. */
+  readonly path?: string | undefined;
+}
 
 export const anchorHash = (text: string) => hexHash(text, 6);
 
@@ -37,9 +57,15 @@ function contextOf(scopedLines: readonly string[], index: number): string {
   return above.slice(above.findLastIndex((line) => /\n.*\(/.test(line))).join();
 }
 
-function codeAt(file: string, line: number): Required<FailingCode> | undefined {
-  const lines = readLines(file);
-  const scopedLines = scopedLinesOf(file, lines);
+/** The lines of a file, as they are now. */
+export function readSource(path: string) {
+  const lines = readLines(path);
+  return { path, lines, scopedLines: scopedLinesOf(path, lines) };
+}
+
+export type Source = ReturnType<typeof readSource>;
+
+export function codeAt({ lines, scopedLines }: Source, line: number): FailingCode | undefined {
   const scopedLine = scopedLines[line - 1];
   if (scopedLine === undefined) return undefined;
   const identical = [...scopedLines.keys()].filter((index) => scopedLines[index] === scopedLine);
@@ -67,18 +93,42 @@ export function findSource(name: string, directory: string, sources: readonly st
   return files.find((path) => dirname(path) === directory) ?? (files[1] ? undefined : files[0]);
 }
 
+/** Identifies a line within its function. */
+export const lineHash = (scopedLine: string) => hexHash(scopedLine, 4);
+
+/** `name` is the file's name in the failure, and `index` that of the failing line. */
+export function checkIn(source: Source, name: string, index: number): Check | undefined {
+  const lines = sourceLinesOf(source.lines, source.scopedLines);
+  const found = checkAt(lines, index, isTestFile(name));
+  const beside = source.scopedLines.filter((_, i) => lines[i]!.scope === lines[index]!.scope);
+  return (
+    found && {
+      lines: found.indices.map((i) => lines[i]!.code),
+      isWhole: found.isWhole,
+      scope: lines[index]!.scope,
+      beside: [...new Set(beside.map(lineHash))].join(" "),
+    }
+  );
+}
+
 /** Returns the code at the `location` of an id. `find` returns the path of a source file. */
 export function failingCode(
   location: string,
   find: (name: string) => string | undefined,
-): FailingCode | undefined {
+): CheckedCode | undefined {
   const codes = locationsOf({ location }).flatMap((each) => {
     const [place] = sourceLocationsIn(each);
-    const path = place && find(each.slice(0, each.lastIndexOf(":")));
-    return path === undefined ? [] : (codeAt(path, place!.line) ?? []);
+    const name = each.slice(0, each.lastIndexOf(":"));
+    const path = place && find(name);
+    if (path === undefined) return [];
+    const source = readSource(path);
+    const code = codeAt(source, place!.line);
+    return code ? { ...code, name, source, index: place!.line - 1 } : [];
   });
   if (codes.length === 0) return undefined;
+  const { text, name, source, index } = codes[0]!;
   const twins = codes.flatMap((code) => code.twins ?? []);
   const anchor = codes.map((code) => code.anchor).join("+");
-  return { text: codes[0]!.text, anchor, ...(twins.length > 0 && { twins }) };
+  const check = checkIn(source, name, index);
+  return { text, anchor, ...(twins.length > 0 && { twins }), check, path: source.path };
 }

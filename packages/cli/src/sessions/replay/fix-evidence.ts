@@ -6,13 +6,16 @@ import {
   type RunFailure,
   storedCauses,
 } from "@raft-stress/results";
+import type { TestInfo } from "../../jobs/select.ts";
 import { flagOf } from "../../options/table.ts";
 import { failureOf } from "../../reports/shown-cause.ts";
-import { caseName, otherCases } from "../../results/cases.ts";
+import { caseName, flakyCases, otherCases } from "../../results/cases.ts";
+import { failedRetry, noMessage, unnamedRetry } from "../../results/cause-count.ts";
 import { type Control, controlOf, isRarer } from "../../results/control.ts";
 import { type CaseResult, isTrialRun, type RunResult } from "../../results/run-result.ts";
 import type { Suite } from "../../running/suite.ts";
 import { formatNumber } from "../../terminal/text.ts";
+import { changeOfCheck, type TestChange } from "./fix-changes.ts";
 import type { Demand } from "./fix-plan.ts";
 import { lostCheck } from "./lost-checks.ts";
 import { failuresOf, OtherCauses, withFurther } from "./old-causes.ts";
@@ -47,6 +50,15 @@ function caseIn(result: RunResult, name: string): CaseResult | undefined {
   return casesByRun.get(result)!.get(name);
 }
 
+/** Reports whether a test has passed only on a retry, or may be the unnamed one that has. */
+function hasRetry(result: RunResult, { name, command }: TestInfo): boolean {
+  const own = command === undefined ? undefined : caseIn(result, name);
+  const texts = [failedRetry.text, unnamedRetry];
+  const hasAny = !!result.facts?.some((fact) => "text" in fact && texts.includes(fact.text));
+  if (own === undefined) return hasAny || (command === undefined && flakyCases(result).length > 0);
+  return own.retried !== undefined || (hasAny && own.failure?.id?.check === noMessage.check);
+}
+
 /** Reports whether a cause is at a later line of the same file than another. */
 function isBelowInFile(cause: string, other: string): boolean {
   const [a, b] = [cause, other].map((text) => /^(\S+):(\d+): /.exec(text));
@@ -69,11 +81,10 @@ export class FixEvidence {
   /** The runs with new seeds, and those among them that got past the cause. */
   newRuns = 0;
   pastRuns = 0;
-  /** The runs that went on past another violation, and those that then had the cause. */
-  continuedRuns = 0;
-  afterViolation = 0;
-  /** Whether the test counted as passed in a run whose runner did not name its passing tests. */
-  wasUnnamed = false;
+  /** The runs in which the test passed only on a retry, or may have. */
+  retriedRuns = 0;
+  /** How the test differs from the one that failed. */
+  change: TestChange | undefined;
   readonly #otherCauses: OtherCauses;
   readonly #passedSubtests = new PassedSubtests();
   readonly #controls: Readonly<Record<"withLoad" | "withoutLoad", Control>>;
@@ -116,6 +127,7 @@ export class FixEvidence {
     const { found, tally } = this.demand.failed;
     const now = found.code && codeOf(tally.test, found.id?.location ?? "");
     this.#isInPlace = now !== undefined && now.anchor === found.code!.anchor;
+    this.change = changeOfCheck(found, (place) => codeOf(tally.test, place));
   }
 
   /** `mayContinue`: the run might get past the cause if another violation did not end it. */
@@ -129,6 +141,7 @@ export class FixEvidence {
       this.failing++;
       this.newReason ??= ending.reason;
     }
+    if (hasRetry(result, this.demand.failed.tally.test)) this.retriedRuns++;
     this.#count(result, ending);
     this.#passedSubtests.add(result);
     const violated = result.failure?.property;
@@ -142,10 +155,8 @@ export class FixEvidence {
    */
   addContinued(first: RunResult, whole: RunResult): void {
     const ending = this.#endingOf({ ...whole, job: first.job });
-    this.continuedRuns++;
     if (ending.type === "early") return;
     this.#ends.early.set(otherFailure.what, this.#ends.early.get(otherFailure.what)! - 1);
-    if (ending.type === "failing") this.afterViolation++;
     const followed: Ending = { type: "suspect", what: "had it after another violation" };
     this.#count({ ...whole, job: first.job }, ending.type === "failing" ? followed : ending);
   }
@@ -176,7 +187,6 @@ export class FixEvidence {
     }
     const unseen = ending === undefined ? unseenPass(result, this.demand) : undefined;
     if (unseen !== undefined) return { type: "suspect", what: unseen };
-    if (isCounted(result) && !result.reported) this.wasUnnamed = true;
     if (result.excused !== undefined)
       return { type: "early", what: "had an excused liveness failure" };
     if (ending === undefined && result.evidence?.hasEnded === false)
@@ -198,9 +208,7 @@ export class FixEvidence {
     if (result.outcome !== "pass") return otherFailure;
     const mayBeUnnamed = result.reported?.hasUnnamed && isCounted(result);
     const unseen = mayBeUnnamed ? unseenPass(result, this.demand) : `did not report ${name}`;
-    if (unseen !== undefined) return { type: "suspect", what: unseen };
-    this.wasUnnamed = true;
-    return { type: "past" };
+    return unseen === undefined ? { type: "past" } : { type: "suspect", what: unseen };
   }
 
   #endingWith(failures: readonly RunFailure[], { checkCounts }: RunResult): Ending {

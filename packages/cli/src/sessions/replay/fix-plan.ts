@@ -18,7 +18,6 @@ import {
   variationOf,
 } from "../../options/table.ts";
 import { headlineOf } from "../../reports/shown-cause.ts";
-import { hasCompany } from "../../results/cause-count.ts";
 import {
   controlOf,
   type FailedTest,
@@ -36,6 +35,7 @@ import type { SessionRequest } from "../../running/request.ts";
 import type { LongestDelay } from "../../running/subject.ts";
 import { subjectFor } from "../../subjects/choose.ts";
 import { changedEnvironment } from "./comparison.ts";
+import { companyOf } from "./fix-company.ts";
 import { forcingOptions, logRequest } from "./log-request.ts";
 import { type StoredResults, type StoredRun, storedRun } from "./stored-results.ts";
 
@@ -78,6 +78,8 @@ export interface Demand {
   readonly options: Partial<Options>;
   /** See `changedEnvironment`. The old code may pass with these too, so it has no samples then. */
   readonly changedVariables: readonly string[];
+  /** The files that differ from those of the failed runs, as far as the results tell. */
+  readonly changedFiles: readonly string[];
   /** The release whose simulation made the ordinary runs, if it is not this one. */
   readonly otherRelease?: string | undefined;
   readonly failed: FailedTest;
@@ -116,6 +118,12 @@ interface Series
 /** The most runs that try the executions of a slow line with the longest delay. */
 const maxLongestDelayRuns = 40;
 
+/**
+ * An edit may only turn the failure of a shrunk plan into a later and rarer one, as when it clamps
+ * an index. So many runs show one with a rate of 6%.
+ */
+const runsOfPlan = 50;
+
 const isForced = ({ slowLines, plan }: Partial<Options>) => (slowLines ?? plan) !== undefined;
 
 /** `all` has earlier results before their replays. Throws UserError. */
@@ -149,7 +157,8 @@ export async function planFixCheck(
         const stored = { failed, header: run.header, before, results };
         const fact = failedCodeOf(results.tally, failed);
         const changedVariables = changedEnvironment(run.header, fact);
-        const common = { ...stored, code: fact?.code ?? results.record.seed, changedVariables };
+        const code = fact?.code ?? results.record.seed;
+        const common = { ...stored, code, changedVariables, changedFiles: [] };
         for (const series of await seriesFor(cause, stored, chosen, known !== undefined)) {
           const row = addToRows(rows, series, run, stored, await requestFor(run, series));
           const earlier = sought.demands.findLast(
@@ -208,7 +217,7 @@ async function seriesFor(
   const varied = variation
     ? optionNames.filter((name) => name in { ...variationOf({}), ...variation })
     : [];
-  const company = companyOf(stored);
+  const company = companyOf(results, failed, header);
   const options = {
     ...header.options,
     ...pickOptions({ ...defaultOptions, ...record.options }, varied),
@@ -229,7 +238,7 @@ async function seriesFor(
     options,
     company,
     seeds: failedSeeds,
-    newRuns: Math.min(runsForPartialFix, Math.max(minRuns, least)),
+    newRuns: Math.min(runsForPartialFix, Math.max(options.plan ? runsOfPlan : minRuns, least)),
     hasFailed: true,
     samples,
   };
@@ -246,19 +255,6 @@ async function seriesFor(
   ];
 }
 
-/**
- * The check selects only the failed test, so the others that have shared its process must be named.
- * It needs all of them, because a second test may interfere in the same way.
- */
-function companyOf({ before, failed, results }: Stored): readonly string[] | undefined {
-  const { shuffle, testOrder } = results.record.options ?? {};
-  if (testOrder !== undefined || !(shuffle || hasCompany(failed.found.shortest))) return undefined;
-  const { prefix = "" } = before.test;
-  return results.tally.tests
-    .filter(({ test }) => (test.prefix ?? "") === prefix)
-    .map(({ test }) => test.name.slice(prefix.length));
-}
-
 const withoutFailures = { seeds: [], hasFailed: false, samples: [] };
 
 /** Returns the series of a failed run that an experiment has provoked. */
@@ -272,7 +268,7 @@ async function experimentsFor({ failed, header, results }: Stored, chosen: Chose
     kind: "experiment",
     options,
     seeds: [job.seed],
-    newRuns: runsToConfirm(rate),
+    newRuns: Math.max(runsToConfirm(rate), options.plan ? runsOfPlan : 0),
     hasFailed: !!rate?.failed,
     samples: rate ? [{ ...sample, failed: rate.failed, total: rate.runs }] : [],
   };

@@ -8,6 +8,7 @@ import type { RateClaim } from "../../options/spec.ts";
 import { maxRows } from "../../reports/shown-rows.ts";
 import { longDurationText } from "../../results/control.ts";
 import type { RunResult } from "../../results/run-result.ts";
+import type { Tally } from "../../results/tally.ts";
 import type { FixVerdict, OpenRequest } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { formatNumber } from "../../terminal/text.ts";
@@ -15,9 +16,11 @@ import { FixEvidence } from "./fix-evidence.ts";
 import { type CheckedCause, furtherRuns, plannedRuns, type Runs } from "./fix-needs.ts";
 import { likeliestFixedFirst } from "./fix-order.ts";
 import type { FixPlan, FixRow } from "./fix-plan.ts";
+import { acceptRemaining } from "./fix-remains.ts";
 import * as verdicts from "./fix-verdict.ts";
 import { LogSuite, type OpenRow } from "./log-suite.ts";
 import { SoughtCauses } from "./old-causes.ts";
+import type { StoredResults } from "./stored-results.ts";
 
 export interface FixCheck extends FixPlan {
   /** The directories or logs that are checked. */
@@ -218,6 +221,11 @@ export class FixSuite extends LogSuite<FixRow> {
       Math.max(this.#workers, this.#demandsByRow.get(row)![0]!.evidence.runs);
     if (this.#pace.has(cause)) return runs;
     return new Map([...runs].map(([row, count]) => [row, Math.min(count, limitOf(row))]));
+  }
+
+  acceptCauses(tally: Tally, results: readonly StoredResults[]): void {
+    const evidence = this.#causes.flatMap((cause) => cause.evidence);
+    acceptRemaining(tally, results, evidence);
   }
 
   verdicts(): readonly FixVerdict[] {

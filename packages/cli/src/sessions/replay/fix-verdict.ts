@@ -1,12 +1,13 @@
 // Says whether a cause is gone, from the evidence of its rows.
 
-import { findingOf, pluralise, type RunFailure } from "@raft-stress/results";
+import { pluralise } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { isRarer, longDurationText } from "../../results/control.ts";
 import { formatPercent, rateBoundAfterCleanRuns } from "../../results/statistics.ts";
 import { fileList } from "../../results/tested-files.ts";
 import type { FixVerdict } from "../../running/request.ts";
 import { formatNumber } from "../../terminal/text.ts";
+import { type TestChange, unseenChange } from "./fix-changes.ts";
 import type { FixEvidence } from "./fix-evidence.ts";
 import { type CheckedCause, decisiveEvidence, neededRuns } from "./fix-needs.ts";
 import type { FixRow } from "./fix-plan.ts";
@@ -39,6 +40,8 @@ export function verdictOn(checked: CheckedCause, check: Check): FixVerdict {
   const { cause, headline, evidence } = checked;
   const about = { cause: cause.text, headline };
   if (hasRecurred(checked)) return { ...about, outcome: "failing", reason: failingText(checked) };
+  const retried = evidence.find(({ retriedRuns }) => retriedRuns > 0);
+  if (retried) return { ...about, outcome: "changed", reason: retriedText(retried) };
   const decisive = decisiveEvidence(checked);
   const doubt =
     doubtOf(obstacleOf(checked, check)) ??
@@ -51,8 +54,31 @@ export function verdictOn(checked: CheckedCause, check: Check): FixVerdict {
     return { ...about, outcome: "unknown", reason: doubt.reason, next };
   }
   const unproven = decisive.find((it) => !isRarer({ failed: 0, total: it.pastRuns }, it.control));
-  if (unproven) return { ...about, outcome: "rare", reason: boundText(unproven) };
-  return { ...about, outcome: "gone", reason: goneText(checked) };
+  const proof = unproven ? boundText(unproven) : goneText(checked);
+  const [unseen] = evidence.flatMap(
+    ({ demand }) => unseenChange(demand.failed.found, demand.changedFiles) ?? [],
+  );
+  const change =
+    evidence.find((each) => each.change)?.change ??
+    (unseen?.isOnlyChange ? { what: `only ${unseen.what}` } : undefined);
+  if (change) return { ...about, outcome: "changed", reason: changedText(proof, change) };
+  const reason = unseen ? `${proof} (${unseen.what} too)` : proof;
+  return { ...about, outcome: unproven ? "rare" : "gone", reason };
+}
+
+function changedText(proof: string, { what, oldLines, newLines }: TestChange): string {
+  const shown = (label: string, lines?: readonly string[]) =>
+    lines === undefined ? [] : (lines.length > 0 ? lines : ["(none)"]).map((it) => label + it);
+  return [
+    `${proof}, but ${what}: review whether the test still checks what it should`,
+    ...shown("old: ", oldLines),
+    ...shown("new: ", newLines),
+  ].join("\n  ");
+}
+
+function retriedText({ retriedRuns, runs, demand, change }: FixEvidence): string {
+  const text = `${retriedRuns} of ${runsText(runs)} of ${demand.row.name} passed only on a retry`;
+  return [text, ...(change?.newLines ?? []).map((line) => `new: ${line}`)].join("\n  ");
 }
 
 const doubtOf = (reason: string | undefined): Doubt | undefined =>
@@ -78,8 +104,8 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
     const { place, delayMs, provenMs } = longest;
     const before = provenMs === undefined ? "a brief one" : `${provenMs} ms`;
     return (
-      `it only needs a longer delay at ${place}: ${delayMs} ms now, and ${before} before\n` +
-      `  in ${counts.join(", ")}`
+      `it only needs a longer delay at ${place}: ${delayMs} ms now, and ${before} before ` +
+      `(in ${counts.join(", ")})`
     );
   }
   const [{ demand, newReason = "" }] = failing as [FixEvidence];
@@ -89,17 +115,8 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
   // The headline quotes a stored run, and a Raft's messages differ in every run.
   const hasOtherValues =
     !found.shortest.failure?.property && newReason !== found.shortest.failure?.reason;
-  const now = hasOtherValues ? `\n  now as: ${newReason.split("\n")[0]}` : "";
-  return `in ${counts.join(", ")} (${before})${now}${oldDiagnosis(found.shortest.failure)}`;
-}
-
-/** A test has one message for all bugs that stop progress, so a fix may have exposed the next. */
-function oldDiagnosis(failure: RunFailure | undefined): string {
-  const explanation = findingOf(failure, "explanation");
-  if (!explanation || !(failure?.observed?.isStall || failure?.aspect === "progress")) return "";
-  const { sentence, facts } = explanation;
-  const said = [sentence, ...facts].find((text) => !failure.reason.includes(text));
-  return said ? `\n  another bug may cause it now, if the new report differs from: ${said}` : "";
+  const now = hasOtherValues ? `, now as: ${newReason.split("\n")[0]}` : "";
+  return `in ${counts.join(", ")} (${before})${now}`;
 }
 
 function tooFewRuns(checked: CheckedCause, evidence: FixEvidence): Doubt | undefined {
@@ -125,7 +142,7 @@ function withoutControl(evidence: FixEvidence): Doubt {
   const shown = rateBoundAfterCleanRuns(evidence.pastRuns);
   const rate = Number(Math.min(found.count / tally.total / 10, shown / 2).toPrecision(1));
   return {
-    reason: `${boundText(evidence)}\n  but ${whyNoControl(evidence)}`,
+    reason: `${boundText(evidence)}, but ${whyNoControl(evidence)}`,
     options: ` --until ${formatPercent(rate)}@95%`,
   };
 }
@@ -144,49 +161,29 @@ function whyNoControl({ demand, hasLostLoad }: FixEvidence): string {
 
 function boundText({ demand, pastRuns }: FixEvidence): string {
   return (
-    `not in ${runsText(pastRuns, "new")} of ${demand.row.name}, so its rate is below ` +
+    `it did not occur in ${runsText(pastRuns)} of ${demand.row.name}, so its rate is below ` +
     `${formatPercent(rateBoundAfterCleanRuns(pastRuns))} (95% confidence)`
   );
 }
 
-const runsText = (runs: number, kind: string) =>
-  pluralise(runs, `${kind} run`).replace(/\d+/, formatNumber(runs));
+const runsText = (runs: number) => pluralise(runs, "run").replace(/\d+/, formatNumber(runs));
 
 function controlText({ control: { failed, total } }: FixEvidence): string {
-  return `the old code failed ${formatNumber(failed)} of ${runsText(total, "fresh")}`;
+  return `the old code failed ${formatNumber(failed)} of ${runsText(total)}`;
 }
 
+/** Counts only the runs that got past the cause. The table has the others. */
 function goneText(checked: CheckedCause): string {
-  const { cause, evidence } = checked;
-  const counts = oneForEachRow(evidence).map(
-    ({ runs, demand }) => `${formatNumber(runs)} runs of ${demand.row.name}`,
-  );
+  const rows = oneForEachRow(checked.evidence);
+  const runs = rows.reduce((sum, each) => sum + each.runs - each.newRuns + each.pastRuns, 0);
   const [decisive] = decisiveEvidence(checked) as [FixEvidence];
-  const { demand, pastRuns, newRuns } = decisive;
-  const sum = (count: (each: FixEvidence) => number) =>
-    oneForEachRow(evidence).reduce((total, each) => total + count(each), 0);
-  const [continued, followed] = [sum((it) => it.continuedRuns), sum((it) => it.afterViolation)];
-  const isOrderingBug = ["slowLines", "inTurn"].includes(cause.shortest.failure?.proof?.type ?? "");
-  const tried = evidence.find((each) => !each.missesSlowLines && each.demand.longestDelay);
-  const delay = tried ? ` of over ${tried.demand.longestDelay!.delayMs} ms (--max-stall)` : "";
-  return [
-    `not in ${counts.join(", ")}`,
-    controlText(decisive) + (counts.length > 1 ? ` of ${demand.row.name}` : ""),
-    pastRuns < newRuns && `${formatNumber(pastRuns)} new runs got past it`,
-    continued > 0 &&
-      `${pluralise(continued, "run")} went on past another violation` +
-        (followed > 0 ? `, which this failure followed in ${followed}` : ""),
-    evidence.some((each) => each.missesSlowLines) && "its slow lines no longer delayed anything",
-    evidence.some(({ wasUnnamed }) => wasUnnamed) &&
-      "the runner only counts passing tests, so replacing the test would pass too",
-    isOrderingBug && `a fix that only adds a delay${delay} would pass too`,
-  ]
-    .filter(Boolean)
-    .join("; ");
+  const row = rows.length > 1 ? ` of ${decisive.demand.row.name}` : "";
+  return `it did not occur in ${runsText(runs)}, while ${controlText(decisive)}${row}`;
 }
 
 const titles = {
   gone: "Gone",
+  changed: "Passes with a changed test",
   rare: "Below the bound",
   failing: "Still fails",
   unknown: "Not shown to be gone",

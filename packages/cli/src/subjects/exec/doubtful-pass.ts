@@ -2,6 +2,7 @@
 import { unspecificCause, verdict } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
 import { flakyCases } from "../../results/cases.ts";
+import { failedRetry, unnamedRetry } from "../../results/cause-count.ts";
 import type { Judgement } from "../process/target.ts";
 import type { Printed } from "./run-report.ts";
 import type { Summary } from "./runners/runner.ts";
@@ -84,10 +85,3 @@ export function withRetries(
       : { ...judged, reported: { ...reported!, cases } };
   return withFact(failed, failedRetry);
 }
-
-const unnamedRetry = "the runner retried tests without naming them: use {junit} or verbose output";
-
-const failedRetry = {
-  kind: "note",
-  text: "a test that passes only on a retry counts as failed, unless --no-fail-on-flaky is given",
-} as const;

@@ -27,6 +27,7 @@ import { withFact } from "./doubtful-pass.ts";
 import { invocationOf, packageCommand, runnerOf, withRunners } from "./invocation.ts";
 import { judgeRun } from "./judge-run.ts";
 import { junitReader } from "./junit/xml.ts";
+import { retrySettings } from "./retry-settings.ts";
 import { runners } from "./runners/all.ts";
 import { installGoWrapper } from "./runners/go-wrapper.ts";
 import type { Runner, Variables } from "./runners/runner.ts";
@@ -46,6 +47,7 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   if (!shell && !/\{\w/.test(words[0]!) && !mayBeUnbuilt) check(words[0]!, request.directory);
   const project = new Project(request.directory);
   setCheckouts([project.root]);
+  const retriesFor = retrySettings(project);
   const scratch = new Scratch();
   const target = await execTarget(command, project, opened, scratch);
   const used = { ...opened, options: { ...options, race: target.checks !== undefined } };
@@ -55,11 +57,13 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   return {
     ...processSuite(used, target, scratch, async () => tests),
     // Failure locations from the test report are relative to the project root.
-    codeOf: (test, location) =>
-      failingCode(
+    codeOf(test, location) {
+      const code = failingCode(
         location,
         (name) => (test.command && project.find(join(project.root, name))) || project.find(name),
-      ),
+      );
+      return code && { ...code, retries: retriesFor(code.path!) };
+    },
   };
 }
 
