@@ -5,6 +5,7 @@ export default defineConfig({
   test: {
     include: [
       "packages/cli/test/running/exit-status.test.ts",
+      "packages/cli/test/sessions/fix-changes.test.ts",
       "packages/cli/test/sessions/fix-evidence.test.ts",
       "packages/cli/test/sessions/fix-verdict.test.ts",
       "packages/cli/test/results/accepted/{acceptance,matching}.test.ts",

@@ -10,6 +10,7 @@ import {
 } from "@raft-stress/results";
 import { type Diagnosis, diagnosesOf, mergeDiagnoses } from "./diagnoses.ts";
 import type { CheckedCode } from "./fingerprint/anchor.ts";
+import type { SourceHashes } from "./fingerprint/source-hashes.ts";
 import { isTrialRun, type RunResult } from "./run-result.ts";
 import { type Counts, sumOf } from "./significance.ts";
 
@@ -45,6 +46,8 @@ export interface CauseCount {
   /** The number of these failures in each subtest of a Go test. */
   subtests?: Readonly<Record<string, number>>;
   code?: CheckedCode | undefined;
+  /** Only the first cause of a command has them for which `isWholeCheck` is false. */
+  sources?: SourceHashes | undefined;
   /**
    * The reason from the entry that accepts this failure. If no entry does, `nearMiss` explains why
    * the closest one does not apply.
@@ -81,6 +84,13 @@ export function addContinued(a?: ContinuedRuns, b?: ContinuedRuns): ContinuedRun
 export function isViolation({ cause, shortest: { failure } }: CauseCount): boolean {
   return (failure?.further?.find((each) => each.cause === cause) ?? failure)?.kind === "violation";
 }
+
+/**
+ * Reports whether all that has detected a cause is known: an invariant, or an assertion of the test
+ * itself. That is not so for a crash, a hang, a helper or a script that names no line.
+ */
+export const isWholeCheck = (found: CauseCount) =>
+  isViolation(found) || !!found.code?.check?.isWhole;
 
 /** Reports whether the cause is a violation that came before any verdict of the test. */
 export function hasEndedRuns(found: CauseCount): boolean {
@@ -183,6 +193,7 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     ...(first.isSecondary && { isSecondary: second.isSecondary }),
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
+    ...(second.sources && { sources: first.sources ?? second.sources }),
     ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
     ...(second.neededDelayMs !== undefined && {
       neededDelayMs: Math.min(second.neededDelayMs, first.neededDelayMs ?? Infinity),

@@ -70,9 +70,7 @@ it.runIf(has("go"))(
 
     edit(join(cwd, "flaky.go"), /(close\(done\))\s+(p.pages.Add.*)/, "$2\n\t\t$1");
     const { stdout, exitCode } = await execute(["replay"], { cwd });
-    expect(stdout).toMatch(
-      /Gone: .*\n {2}not in 6 .*\(slow lines\), .*\(longest delay\), 1\d\d runs of TestPages;/,
-    );
+    expect(stdout).toMatch(/Gone: .*\n.* in 1\d\d runs, .* of TestPages \(slow lines\)/);
     expect(stdout).toContain("Slow line flaky.go:16");
     expect(exitCode).toBe(0);
   },
@@ -93,7 +91,7 @@ it("a simulation completes its control, and goes on past another violation", asy
   edit(raft, /(= args.candidateId;)\s+this.persist\(\);/, "$1");
   const log = join("night", logsIn(join(cwd, "night"))[0]!);
   const { stdout, exitCode } = await execute(["replay", "--check-fix", log], { cwd });
-  expect(stdout).toMatch(/^Gone: .*\n.* 3 of 3 fresh runs; \d+ runs went on past another/m);
+  expect(stdout).toMatch(/^Passes with a changed test: .*\n.* 3 of 3 runs/m);
   expect(stdout).toContain("Another failure: Write-Ahead Rule is violated");
   expect(exitCode).toBe(1);
 });
@@ -107,6 +105,15 @@ it("a failure is not gone because its variable is no longer set", async () => {
   const { stdout, exitCode } = await execute(["replay", "--check-fix", "disk"], { cwd });
   expect(stdout).toMatch(/Not shown to be gone: Error: lost.*the environment differs/s);
   expect(exitCode).toBe(5);
+});
+
+it("a test that no longer checks passes with a changed test", async () => {
+  const test = 'import assert from "node:assert";\nassert(1 > 2, "lost");\n';
+  const cwd = project({ "a.test.mjs": test });
+  withoutLoad(cwd, await execute(["--exec", "node a.test.mjs", "-n", "4", "--no-report"], { cwd }));
+  edit(join(cwd, "a.test.mjs"), ">", "<");
+  const { stdout, exitCode } = await execute(["replay", "--json", "-"], { cwd });
+  expect([exitCode, summaryOf(stdout).fixes[0].outcome]).toEqual([5, "changed"]);
 });
 
 describe.runIf(has("linux"))("the check of a runner's tests", () => {
@@ -138,7 +145,7 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     return { cwd, set, replay, run };
   }
 
-  const gone = expect.stringMatching(/^gone: not in \d+ runs of sh; the old code failed \d+ /);
+  const gone = expect.stringMatching(/^gone: .* in \d+ runs, while the old code failed \d+ /);
 
   it.each([
     ["passes", passes("a"), 0, gone],
@@ -184,7 +191,7 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     expect(hidden.verdicts.toSorted()[1]).toMatch(/^unknown: .* failed in another way/);
     set(passes("a"), fails("a", "late"));
     const { verdicts } = await replay("--check-fix", "night", "-n", "30");
-    expect(verdicts.toSorted()[1]).toMatch(/^gone: .* new runs got past it/);
+    expect(verdicts.toSorted()[1]).toMatch(/^gone: .* in 1\d runs/);
   });
 
   it("checks the cause of a log alone, but passes beside no new one", async () => {
@@ -212,7 +219,7 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     expect(more.stderr).not.toContain("more:");
     set(passes("a"));
     const { verdicts } = await replay("--check-fix", "night");
-    expect(verdicts).toEqual([expect.stringMatching(/^gone: .* 4 of 4 fresh runs$/)]);
+    expect(verdicts).toEqual([expect.stringMatching(/^gone: .* 4 of 4 runs$/)]);
   });
 
   it("gives a bound without a control, and a command that passes", async () => {
@@ -222,7 +229,7 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     const short = await replay("-n", "3");
     expect(short).toMatchObject({ verdicts: ["unknown: sh needs 5 new runs, but 3 finished"] });
     const { verdicts, stderr, exitCode } = await replay();
-    expect(verdicts[0]).toMatch(/^unknown: not in 5 new runs of sh, so its rate is below 45.1%/);
+    expect(verdicts[0]).toMatch(/^unknown: .* in 5 runs of sh, so its rate is below 45.1%/);
     expect(exitCode).toBe(5);
     const bound = await replay(...argumentsAfter("Try more runs:", stderr));
     expect(bound).toMatchObject({
@@ -242,7 +249,7 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     // The first run of a command has the chosen seed itself.
     await run("-n", "3", "--seed", "3");
     set(passes("a"));
-    expect((await replay()).verdicts).toEqual([expect.stringMatching(/ 2 of 5 fresh runs$/)]);
+    expect((await replay()).verdicts).toEqual([expect.stringMatching(/ 2 of 5 runs$/)]);
     edit(join(cwd, "run.sh"), /$/, " # other code");
     set(fails("a", "lost"));
     expect((await run("-n", "1")).stdout).toContain("more:");
@@ -326,7 +333,7 @@ it.runIf(has("linux", "go"))(
       return (await execute(["replay"], { cwd })).stdout;
     };
     expect(await verdictWith("t.Skip()")).toContain("skipped m::TestEntry");
-    expect(await verdictWith("return")).toContain("Gone: ");
+    expect(await verdictWith("return")).toContain("Passes with a changed test: ");
   },
 );
 

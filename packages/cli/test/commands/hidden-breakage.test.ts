@@ -156,7 +156,7 @@ func TestA(t *testing.T) { t.Run("${name}", func(t *testing.T) {${body}}) }`;
     return (await execute(["replay", "--check-fix", "night"], { cwd })).stdout;
   };
   expect(await verdictWith("d")).toMatch(/^Not shown to be gone: .* subtest TestA.b_c: /ms);
-  expect(await verdictWith("b c")).toMatch(/^Gone: /m);
+  expect(await verdictWith("b c")).toMatch(/^Passes with a changed test: /m);
 });
 
 describe("accept", () => {

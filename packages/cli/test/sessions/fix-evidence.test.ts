@@ -6,7 +6,6 @@ import type { CaseResult } from "../../src/results/run-result.ts";
 import { verdictOn } from "../../src/sessions/replay/fix-verdict.ts";
 import {
   bug,
-  byCounts,
   type Case,
   causeOf,
   check,
@@ -41,9 +40,9 @@ describe("the runs of a test", () => {
   it.each<Case>([
     ["enough clean runs", clean, {}, gone],
     ["no run", [], {}, /^unknown/],
-    ["a runner's usual skips", times(4, skips(1)), { before: [bug, skips(1)] }, byCounts],
+    ["a runner's usual skips", times(4, skips(1)), { before: [bug, skips(1)] }, gone],
     ["a further skip", times(4, skips(2)), { before: [bug, skips(1)] }, /^unknown.*or lacked/],
-    ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, byCounts],
+    ["a further test", times(4, ran(3)), { before: [bug, ran(2)] }, gone],
     ["a missing test", times(4, ran(1)), { before: [bug, ran(2)] }, /^unknown.*or lacked/],
     ["no summary", clean, { before: [bug, ran(2)] }, /^unknown.*printed no whole summary/],
     [
@@ -85,7 +84,7 @@ describe("the runs of a test", () => {
 
 describe("runs that end early", () => {
   const had = (run: Run) => ({ before: [bug, run, pass] });
-  const counted = /^gone: not in 5 runs of TestA; .*; 3 new runs got past it$/;
+  const counted = /^gone: .* in 4 runs, /;
   const excused = { excused: "lost messages" };
   const known = fails(sought, { knownBug });
   const later = fails("a_test.go:30: wrong sum");
@@ -101,7 +100,12 @@ describe("runs that end early", () => {
     ["a later failure has got past it", times(4, later), had(later), gone],
     ["even if it has moved", times(4, fails("a_test.go:8: wrong sum")), had(later), gone],
     ["so has a data race", times(4, race), had(race), gone],
-    ["a new failure is none of the cause", [...clean, ...times(9, later)], {}, /^gone: .* 3 new /],
+    [
+      "a new failure is none of the cause",
+      [...clean, ...times(9, later)],
+      {},
+      /^gone: .* in 4 runs/,
+    ],
     ["it is not known to be later", times(4, later), {}, /^unknown: 4 of 4 .* another way first$/],
     ["unless the failing line is in place", times(4, later), { isInPlace: true }, gone],
     ["then an earlier one is known too", times(4, other), { isInPlace: true }, /^unknown: 4 of 4/],
@@ -197,13 +201,13 @@ describe("a run that another violation has ended", () => {
   }
 
   it("is evidence if it passes without that invariant", () => {
-    expect(continued({}, pass, pass, pass)).toMatch(/^gone: .* 3 runs went on past another /);
+    expect(continued({}, pass, pass, pass)).toMatch(gone);
     expect(continued({}, other, other, other)).toMatch(/^unknown: 3 of 4 .* another way first$/);
   });
 
   it("does not show that the cause remains, but must have it less often", () => {
     expect(continued({}, pass, bug, bug)).toMatch(/^unknown: 2 of 4 .* after another violation$/);
-    expect(continued({}, ...times(20, pass), bug)).toMatch(/^gone: .* followed in 1$/);
+    expect(continued({}, ...times(20, pass), bug)).toMatch(gone);
   });
 
   it("is evidence for a violation if it has tried that invariant as often as the old runs", () => {
@@ -234,22 +238,30 @@ describe("a test that a runner reports", () => {
     ["passes", last(ok), had(), gone],
     ["fails", last(reports(a({ failure }))), had(), /^failing/],
     ["passes only on a retry", last(reports(a({ retried: failure }))), had(), /^failing/],
+    [
+      "is retried without a message",
+      last(reports(a({ retried: other.failure }))),
+      had(),
+      /^changed/,
+    ],
+    [
+      "passes beside a retried test",
+      last(reports(b({ retried: other.failure }), a())),
+      had(),
+      gone,
+    ],
     ["passes beside a failed test", last(reports(b({ failure }), a())), had(), gone],
     ["is not reached", last(reports(b({ failure }))), had(), /^unknown: .* another way/],
     ["is newly skipped", last(skips), had(), /^unknown: .* skipped a\b/],
-    ["was skipped before", [...last(ok), skips], had(skips), /^gone: .* got past it/],
+    ["was skipped before", [...last(ok), skips], had(skips), gone],
     ["is missing from the report", last(reports(b())), had(), /^unknown: .* did not report a\b/],
     ["has no report", last(pass), had(), /^unknown: .* did not report a\b/],
-    ["is among the unnamed tests", last(unnamed), had(), byCounts],
+    ["is among the unnamed tests", last(unnamed), had(), gone],
     ["is neither named nor counted", last(uncounted), had(), /did not report a\b/],
     ["passes with its failed subtest", withSubtest("a/1"), inSubtest, gone],
     ["passes without it", withSubtest("a/2"), inSubtest, /^unknown: .* did not pass a.1/],
     ["has a runner that is silent on success", last(pass), had(unnamed), /did not report a\b/],
   ])("%s", check);
-
-  it("is called unnamed even if another row names it", () => {
-    expect(judge([last(unnamed), had()], [last(ok), had()])).toMatch(byCounts);
-  });
 
   it("is judged by the whole run if it has no row of its own", () => {
     const before = [reports({ name: otherCases, failure })];

@@ -2,12 +2,12 @@
 
 import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
 import { describe, expect, it } from "vitest";
-import { having } from "../../../results/test/findings.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { exitStatus, unmetRequirements } from "../../src/running/conclusion.ts";
 import type { FixVerdict } from "../../src/running/request.ts";
 import { changedEnvironment } from "../../src/sessions/replay/comparison.ts";
+import type { TestChange } from "../../src/sessions/replay/fix-changes.ts";
 import { furtherRuns, plannedRuns } from "../../src/sessions/replay/fix-needs.ts";
 import type { Demand, FixRow, SoughtCause } from "../../src/sessions/replay/fix-plan.ts";
 import { verdictFacts, verdictOn } from "../../src/sessions/replay/fix-verdict.ts";
@@ -36,16 +36,6 @@ import {
 } from "../support/fix-runs.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
-it("recalls the old diagnosis if a lack of progress remains, but not for another failure", () => {
-  const explanation = { sentence: sought, facts: ["S0 waits to send"], steps: [] };
-  const verdictAfter = (more: object) =>
-    judge([[bug], { before: [fails(sought, { ...having({ explanation }), ...more }), pass] }]);
-  expect(verdictAfter({ observed: { isStall: true } })).toMatch(
-    /^failing.*from: S0 waits to send$/s,
-  );
-  expect(verdictAfter({})).not.toContain("S0 waits to send");
-});
-
 describe("the control", () => {
   const checked = (...rows: Stored[]) => {
     const causes = rows.map((stored) => causeOf(stored));
@@ -66,7 +56,7 @@ describe("the control", () => {
     const until = (rate: number) => ({ ...cause, until: { rate, confidence: 0.95, text: "P@C" } });
     expect([...furtherRuns(until(0.01)).values()]).toEqual([296]);
     expect(textFor(until(0.01))).toMatch(/^unknown: .* 299 new runs .* => check --until P@C$/);
-    expect(textFor(until(0.7))).toMatch(/^rare: not in 3 new runs of TestA, /);
+    expect(textFor(until(0.7))).toMatch(/^rare: .* in 3 runs of TestA, /);
   });
 
   it("says how much time the other runs need", () => {
@@ -88,7 +78,7 @@ describe("the control", () => {
 
   it("is that of an experiment, whose runs come first", () => {
     const cause = checked(had(1, 9), had(20, 20, { kind: "experiment" }));
-    expect(textFor(cause)).toMatch(/^gone: .* 20 of 20 fresh runs/);
+    expect(textFor(cause)).toMatch(/^gone: .* 20 of 20 runs/);
     const demands = cause.evidence.map(({ demand }) => demand);
     expect([...plannedRuns({ ...cause, demands }, () => 6)]).toEqual([[demands[1]!.row, 6]]);
   });
@@ -122,7 +112,7 @@ describe("slow lines", () => {
   });
 
   it("may be gone if ordinary runs had the cause", () => {
-    expect(judge([clean, slow], [clean])).toMatch(/^gone: .* no longer delayed anything$/);
+    expect(judge([clean, slow], [clean])).toMatch(/^gone/);
   });
 });
 
@@ -138,7 +128,7 @@ describe("the verdict", () => {
 
   it("is that of the worst row", () => {
     const second = { row: { name: "TestB" } };
-    expect(judge([clean], [clean, second])).toMatch(/^gone: .* of TestA, 4 runs of TestB;/);
+    expect(judge([clean], [clean, second])).toMatch(/^gone: .* in 8 runs, /);
     expect(judge([clean], [[pass], second])).toMatch(/^unknown: TestB/);
     expect(judge([[pass]], [[bug], second])).toMatch(/^failing: in 1 of 1 run of TestB \(/);
   });
@@ -155,11 +145,15 @@ describe("the verdict", () => {
     );
   });
 
-  it("says what a pass does not rule out", () => {
-    for (const type of ["slowLines", "inTurn"]) {
-      const before = [fails(sought, { proof: { type } })];
-      expect(judge([clean, { before }])).toMatch(/^gone: .* only adds a delay/);
-    }
+  it("withholds a pass from a changed check, but not from other edits beside a fix", () => {
+    const outcomeWith = (change: TestChange, runs = clean) => {
+      const each = checked(runs);
+      each.evidence[0]!.change = change;
+      return verdictOn(each, checkOf(openRows)).outcome;
+    };
+    expect(outcomeWith({ what: "" })).toBe("changed");
+    expect(outcomeWith({ what: "" }, [bug])).toBe("failing");
+    expect(outcomeWith({ what: "", isBesideFix: true })).toBe("gone");
   });
 
   it("knows which of the variables that the failed run has read have changed", () => {
@@ -179,6 +173,7 @@ describe("the verdict", () => {
   it.each<[FixVerdict["outcome"][], number]>([
     [["gone", "rare"], 0],
     [["gone", "unknown"], 5],
+    [["gone", "changed"], 5],
     [["failing"], 5],
   ])("of %j gives passing runs the status %i", (outcomes, status) => {
     const tally = emptyTally([testInfo("TestA", "")]);

@@ -103,8 +103,7 @@ export const textOf = ({ outcome, reason, next }: FixVerdict) =>
 export const clean = times(4, pass);
 /** Returns enough runs, of which the last is the given one. */
 export const endingIn = (run: Run, others = pass) => [...times(3, others), run];
-export const gone = /^gone: not in \d+ runs of TestA; the old code failed \d+ of \d+ fresh runs$/;
-export const byCounts = /^gone: .* replacing the test would pass too$/;
+export const gone = /^gone: .* in \d+ runs, while the old code failed \d+ of \d+ runs$/;
 
 export type Case = [name: string, runs: readonly Run[], stored: Stored, verdict: RegExp];
 export const check = (...[, runs, stored, verdict]: Case) =>

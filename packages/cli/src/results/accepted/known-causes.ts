@@ -1,7 +1,14 @@
 import type { TestInfo } from "../../jobs/select.ts";
 import type { Options } from "../../options/table.ts";
 import { caseInfo, caseRun, failedParts, flakyCases, fullName } from "../cases.ts";
-import { type CauseCount, causesOfRun, otherCauses, withoutSecondary } from "../cause-count.ts";
+import {
+  type CauseCount,
+  causesOfRun,
+  isWholeCheck,
+  otherCauses,
+  withoutSecondary,
+} from "../cause-count.ts";
+import { sourceHashes } from "../fingerprint/source-hashes.ts";
 import type { RunResult } from "../run-result.ts";
 import { rowOf, rowsOf, type TestTally } from "../tally.ts";
 import { FailureAcceptance } from "./acceptance.ts";
@@ -22,8 +29,17 @@ export class KnownCauses {
   readonly #codes = new Map<string, CauseCount["code"]>();
   /** The first cause that matched each pattern entry, per test. */
   readonly #firstCauses = new Map<string, Identity>();
+  readonly #directory: string;
+  #hasSources = false;
 
-  constructor(tests: readonly TestInfo[], acceptance?: FailureAcceptance, codeOf?: CodeOf) {
+  /** `directory` is within the tested project. */
+  constructor(
+    tests: readonly TestInfo[],
+    acceptance?: FailureAcceptance,
+    codeOf?: CodeOf,
+    directory = process.cwd(),
+  ) {
+    this.#directory = directory;
     this.#tests = tests;
     this.#acceptance = acceptance;
     this.#codeOf = codeOf;
@@ -85,8 +101,12 @@ export class KnownCauses {
   addCode(index: number, result: RunResult, tally: TestTally): void {
     for (const { test, found } of this.#failures(index, result)) {
       const counted = rowOf(tally, test)?.causes.get(found.cause);
+      if (counted === undefined) continue;
       const code = this.#code(test, found);
-      if (counted !== undefined) counted.code = code && { ...code, path: undefined };
+      counted.code = code && { ...code, path: undefined };
+      if (this.#hasSources || isWholeCheck(counted)) continue;
+      counted.sources = sourceHashes(this.#directory);
+      this.#hasSources = true;
     }
   }
 

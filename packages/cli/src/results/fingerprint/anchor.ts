@@ -99,7 +99,7 @@ export const lineHash = (scopedLine: string) => hexHash(scopedLine, 4);
 /** `name` is the file's name in the failure, and `index` that of the failing line. */
 export function checkIn(source: Source, name: string, index: number): Check | undefined {
   const lines = sourceLinesOf(source.lines, source.scopedLines);
-  const found = checkAt(lines, index, isTestFile(name));
+  const found = checkAt(lines, index, isTestFile(name, source.lines.join("\n")));
   const beside = source.scopedLines.filter((_, i) => lines[i]!.scope === lines[index]!.scope);
   return (
     found && {

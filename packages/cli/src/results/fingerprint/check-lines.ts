@@ -7,8 +7,11 @@ const testFiles = [
   /(?:^|\/)(?:(?:jest|vitest)\.[^/]*|pytest\.ini|tox\.ini)$/,
 ];
 
+const testImport = /^(?:import.*|\t)["'](?:testing|node:test|vitest|raft-stress\/test)["']/m;
+
 /** Reports whether a file has tests or configures their runner. `name` is relative. */
-export const isTestFile = (name: string) => testFiles.some((pattern) => pattern.test(name));
+export const isTestFile = (name: string, text: string) =>
+  testFiles.some((pattern) => pattern.test(name)) || testImport.test(text);
 
 const assertion = new RegExp(
   /\.(?:(?:Fatal|Fail|Panic|assert)\w*\(|Errorf?\((?!\)))|\bassert\w*!|\brequire\./.source +

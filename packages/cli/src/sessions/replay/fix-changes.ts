@@ -1,6 +1,7 @@
 // Tells whether the test that passes now is the one that failed.
+import { resolve } from "node:path";
 import { isAtAnchor, locationsOf } from "@raft-stress/results";
-import type { CauseCount } from "../../results/cause-count.ts";
+import { type CauseCount, isWholeCheck } from "../../results/cause-count.ts";
 import {
   type Check,
   type CheckedCode,
@@ -11,13 +12,19 @@ import {
   type Source,
 } from "../../results/fingerprint/anchor.ts";
 import { isTestFile } from "../../results/fingerprint/check-lines.ts";
-import { fileList } from "../../results/tested-files.ts";
+import { sourceHashes } from "../../results/fingerprint/source-hashes.ts";
+import { codePath } from "../../results/log-commits.ts";
+import { rowsOf } from "../../results/tally.ts";
+import { differingKeys, fileList } from "../../results/tested-files.ts";
+import type { Demand } from "./fix-plan.ts";
 
 /** `what` is a clause, such as `retries were added`. The lines are those that differ. */
 export interface TestChange {
   readonly what: string;
   readonly oldLines?: readonly string[];
   readonly newLines?: readonly string[];
+  /** Whether it is not known to concern the check, and the tested code has changed too. */
+  readonly isBesideFix?: boolean;
 }
 
 /** `codeOf` returns the current code at a location. */
@@ -30,7 +37,7 @@ export function changeOfCheck(
   const name = place.slice(0, place.lastIndexOf(":"));
   const now = codeOf(`${name}:1`);
   // The results of earlier releases have only the failing line.
-  const isCheck = code.check !== undefined || isTestFile(name);
+  const isCheck = code.check !== undefined || isTestFile(name, "");
   const lines = isCheck ? changedLines(code, name, readSource(now?.path ?? "")) : undefined;
   if (lines !== undefined) return { what: `the check at ${place} has changed`, ...lines };
   const added = now?.retries?.filter((each) => code.retries?.includes(each) === false) ?? [];
@@ -67,16 +74,21 @@ function likeliestEdit(text: string, { scope, beside }: Check, { scopedLines, li
   return best && best.shared >= words.length / 3 ? best.i : undefined;
 }
 
-/**
- * Returns the test files that have changed, unless the whole check is known. That is so for an
- * assertion of the test itself, but not for a crash, a hang or the failure of an opaque script.
- */
-export function unseenChange(
-  { code }: Pick<CauseCount, "code">,
-  changedFiles: readonly string[],
-): (TestChange & { readonly isOnlyChange: boolean }) | undefined {
-  const tests = changedFiles.filter(isTestFile);
-  if (code?.check?.isWhole || tests.length === 0) return undefined;
-  const what = `${fileList(tests)} ${tests.length === 1 ? "has" : "have"} changed`;
-  return { what, isOnlyChange: tests.length === changedFiles.length };
+const changesByResults = new WeakMap<Demand["results"], TestChange | undefined>();
+
+/** Returns the test files that have changed, unless the whole check is at the failing line. */
+export function changeOfFiles({ failed, results, header }: Demand): TestChange | undefined {
+  if (isWholeCheck(failed.found)) return undefined;
+  if (changesByResults.has(results)) return changesByResults.get(results);
+  const counts = rowsOf(results.tally).flatMap(({ causes }) => [...causes.values()]);
+  const old = counts.find(({ sources }) => sources)?.sources;
+  const now = old && sourceHashes(resolve(header.directory, codePath(header.options) ?? "."));
+  const names = now ? differingKeys(old.tests, now.tests) : [];
+  const what = `${fileList(names)} ${names.length === 1 ? "has" : "have"} changed`;
+  const change =
+    old?.others === now?.others
+      ? { what: `of the sources only ${what}` }
+      : { what, isBesideFix: true };
+  changesByResults.set(results, names.length > 0 ? change : undefined);
+  return changesByResults.get(results);
 }

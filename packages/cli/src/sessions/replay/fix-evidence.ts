@@ -15,7 +15,7 @@ import { type Control, controlOf, isRarer } from "../../results/control.ts";
 import { type CaseResult, isTrialRun, type RunResult } from "../../results/run-result.ts";
 import type { Suite } from "../../running/suite.ts";
 import { formatNumber } from "../../terminal/text.ts";
-import { changeOfCheck, type TestChange } from "./fix-changes.ts";
+import { changeOfCheck, changeOfFiles, type TestChange } from "./fix-changes.ts";
 import type { Demand } from "./fix-plan.ts";
 import { lostCheck } from "./lost-checks.ts";
 import { failuresOf, OtherCauses, withFurther } from "./old-causes.ts";
@@ -127,7 +127,8 @@ export class FixEvidence {
     const { found, tally } = this.demand.failed;
     const now = found.code && codeOf(tally.test, found.id?.location ?? "");
     this.#isInPlace = now !== undefined && now.anchor === found.code!.anchor;
-    this.change = changeOfCheck(found, (place) => codeOf(tally.test, place));
+    this.change =
+      changeOfCheck(found, (place) => codeOf(tally.test, place)) ?? changeOfFiles(this.demand);
   }
 
   /** `mayContinue`: the run might get past the cause if another violation did not end it. */

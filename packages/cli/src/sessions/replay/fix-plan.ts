@@ -78,8 +78,6 @@ export interface Demand {
   readonly options: Partial<Options>;
   /** See `changedEnvironment`. The old code may pass with these too, so it has no samples then. */
   readonly changedVariables: readonly string[];
-  /** The files that differ from those of the failed runs, as far as the results tell. */
-  readonly changedFiles: readonly string[];
   /** The release whose simulation made the ordinary runs, if it is not this one. */
   readonly otherRelease?: string | undefined;
   readonly failed: FailedTest;
@@ -157,8 +155,7 @@ export async function planFixCheck(
         const stored = { failed, header: run.header, before, results };
         const fact = failedCodeOf(results.tally, failed);
         const changedVariables = changedEnvironment(run.header, fact);
-        const code = fact?.code ?? results.record.seed;
-        const common = { ...stored, code, changedVariables, changedFiles: [] };
+        const common = { ...stored, code: fact?.code ?? results.record.seed, changedVariables };
         for (const series of await seriesFor(cause, stored, chosen, known !== undefined)) {
           const row = addToRows(rows, series, run, stored, await requestFor(run, series));
           const earlier = sought.demands.findLast(

@@ -27,7 +27,7 @@ export function acceptRemaining(
       // An accepted failure that is checked has not been fixed, whatever its rate in these few runs.
       if (matches.some(({ cause, results }) => results.causes.includes(cause)))
         found.acceptedFor = undefined;
-      else if (isRetry(found) && own.some(({ retriedRuns }) => retriedRuns > 0))
+      else if (own.some((each) => isRetryOf(each, row, found)))
         found.acceptedFor ??= "it passed on a retry";
       else if (matches.length > 0 && found.acceptedFor === undefined) {
         // Slow lines and plans make failures frequent on purpose.
@@ -44,8 +44,12 @@ export function acceptRemaining(
 
 const countsText = ({ failed, total }: Counts) => `${failed} of ${total} runs`;
 
-const isRetry = ({ id, cause }: CauseCount) =>
-  id?.check === noMessage.check || cause === unnamedRetry;
+/** A retry of the checked test has a verdict of its own. */
+function isRetryOf({ retriedRuns, demand }: FixEvidence, row: TestTally, found: CauseCount) {
+  const isOwn = row.test.name === demand.failed.tally.test.name;
+  const isRetry = found.cause === unnamedRetry || (isOwn && found.id?.check === noMessage.check);
+  return retriedRuns > 0 && isRetry;
+}
 
 /** Leaves out the runs that the fixed cause has ended, because it may have hidden these causes. */
 function countsBefore({ demand }: FixEvidence, now: TestTally, causes: ReadonlySet<Cause>): Counts {

@@ -7,7 +7,7 @@ import { formatPercent, rateBoundAfterCleanRuns } from "../../results/statistics
 import { fileList } from "../../results/tested-files.ts";
 import type { FixVerdict } from "../../running/request.ts";
 import { formatNumber } from "../../terminal/text.ts";
-import { type TestChange, unseenChange } from "./fix-changes.ts";
+import type { TestChange } from "./fix-changes.ts";
 import type { FixEvidence } from "./fix-evidence.ts";
 import { type CheckedCause, decisiveEvidence, neededRuns } from "./fix-needs.ts";
 import type { FixRow } from "./fix-plan.ts";
@@ -55,14 +55,10 @@ export function verdictOn(checked: CheckedCause, check: Check): FixVerdict {
   }
   const unproven = decisive.find((it) => !isRarer({ failed: 0, total: it.pastRuns }, it.control));
   const proof = unproven ? boundText(unproven) : goneText(checked);
-  const [unseen] = evidence.flatMap(
-    ({ demand }) => unseenChange(demand.failed.found, demand.changedFiles) ?? [],
-  );
-  const change =
-    evidence.find((each) => each.change)?.change ??
-    (unseen?.isOnlyChange ? { what: `only ${unseen.what}` } : undefined);
+  const changes = evidence.flatMap(({ change }) => change ?? []);
+  const change = changes.find(({ isBesideFix }) => !isBesideFix);
   if (change) return { ...about, outcome: "changed", reason: changedText(proof, change) };
-  const reason = unseen ? `${proof} (${unseen.what} too)` : proof;
+  const reason = changes[0] ? `${proof} (${changes[0].what} too)` : proof;
   return { ...about, outcome: unproven ? "rare" : "gone", reason };
 }
 
@@ -70,7 +66,7 @@ function changedText(proof: string, { what, oldLines, newLines }: TestChange): s
   const shown = (label: string, lines?: readonly string[]) =>
     lines === undefined ? [] : (lines.length > 0 ? lines : ["(none)"]).map((it) => label + it);
   return [
-    `${proof}, but ${what}: review whether the test still checks what it should`,
+    `${what}, so review the edit: ${proof}`,
     ...shown("old: ", oldLines),
     ...shown("new: ", newLines),
   ].join("\n  ");
@@ -104,8 +100,8 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
     const { place, delayMs, provenMs } = longest;
     const before = provenMs === undefined ? "a brief one" : `${provenMs} ms`;
     return (
-      `it only needs a longer delay at ${place}: ${delayMs} ms now, and ${before} before ` +
-      `(in ${counts.join(", ")})`
+      `it only needs a longer delay at ${place}: ${delayMs} ms now, and ${before} before, ` +
+      `in ${counts.join(", ")}`
     );
   }
   const [{ demand, newReason = "" }] = failing as [FixEvidence];
@@ -161,7 +157,7 @@ function whyNoControl({ demand, hasLostLoad }: FixEvidence): string {
 
 function boundText({ demand, pastRuns }: FixEvidence): string {
   return (
-    `it did not occur in ${runsText(pastRuns)} of ${demand.row.name}, so its rate is below ` +
+    `the failure did not occur in ${runsText(pastRuns)} of ${demand.row.name}, so its rate is below ` +
     `${formatPercent(rateBoundAfterCleanRuns(pastRuns))} (95% confidence)`
   );
 }
@@ -178,7 +174,7 @@ function goneText(checked: CheckedCause): string {
   const runs = rows.reduce((sum, each) => sum + each.runs - each.newRuns + each.pastRuns, 0);
   const [decisive] = decisiveEvidence(checked) as [FixEvidence];
   const row = rows.length > 1 ? ` of ${decisive.demand.row.name}` : "";
-  return `it did not occur in ${runsText(runs)}, while ${controlText(decisive)}${row}`;
+  return `the failure did not occur in ${runsText(runs)}, while ${controlText(decisive)}${row}`;
 }
 
 const titles = {
