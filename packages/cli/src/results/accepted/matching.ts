@@ -130,7 +130,7 @@ export function isTooFrequent(entry: AcceptedFailure, counts: Counts): boolean {
   return exceeds(counts, rateOf(entry));
 }
 
-/** Reports whether a failure is too frequent for the entry that earlier runs would have given it. */
+/** Reports whether a failure is too frequent for the entry that earlier runs would give it. */
 export function hasRisen(before: Counts, now: Counts): boolean {
   return before.total > 0 && exceeds(now, rateWithMargin(before));
 }

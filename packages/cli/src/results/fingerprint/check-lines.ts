@@ -73,7 +73,7 @@ function headersOf(lines: readonly SourceLine[], index: number): number[] {
   return headers;
 }
 
-/** Returns the lines between `start` and a check by which a run can go past it, with their guards. */
+/** Returns the lines between `start` and a check by which a run can skip it, with their guards. */
 function exitsAbove(lines: readonly SourceLine[], start: number, index: number): number[] {
   const shared = headersOf(lines, index);
   return lines.slice(start, index).flatMap((line, offset) => {

@@ -24,7 +24,7 @@ export function acceptRemaining(
     const own = evidence.filter((it) => it.demand.row.name === (row.test.command ?? row.test.name));
     for (const found of row.causes.values()) {
       const matches = known.get(found.cause);
-      // An accepted failure that is checked has not been fixed, whatever its rate in these few runs.
+      // An accepted failure that is checked has not been fixed, whatever its rate in these runs.
       if (matches.some(({ cause, results }) => results.causes.includes(cause)))
         found.acceptedFor = undefined;
       else if (own.some((each) => isRetryOf(each, row, found)))

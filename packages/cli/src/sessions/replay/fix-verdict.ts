@@ -157,8 +157,8 @@ function whyNoControl({ demand, hasLostLoad }: FixEvidence): string {
 
 function boundText({ demand, pastRuns }: FixEvidence): string {
   return (
-    `the failure did not occur in ${runsText(pastRuns)} of ${demand.row.name}, so its rate is below ` +
-    `${formatPercent(rateBoundAfterCleanRuns(pastRuns))} (95% confidence)`
+    `the failure did not occur in ${runsText(pastRuns)} of ${demand.row.name}, so its rate is ` +
+    `below ${formatPercent(rateBoundAfterCleanRuns(pastRuns))} (95% confidence)`
   );
 }
 
