@@ -7,7 +7,7 @@ import { UserError } from "../../terminal/exit-codes.ts";
 import { type Diagnosis, mergeDiagnoses } from "../diagnoses.ts";
 import { occurrenceOf } from "../occurrence.ts";
 import type { Counts } from "../significance.ts";
-import { formatPercent } from "../statistics.ts";
+import { formatPercent, wilsonInterval } from "../statistics.ts";
 import type { CauseCount, TestTally } from "../tally.ts";
 import { labelOf, rateOf } from "./file.ts";
 import { counterOf, EntryList } from "./lookup.ts";
@@ -19,7 +19,6 @@ import {
   knownBugEntries,
   matches,
   type NamedTest,
-  rateWithMargin,
   testNameOf,
   whyUnacceptable,
 } from "./matching.ts";
@@ -180,4 +179,13 @@ function widenEntry(entry: AcceptedFailure, found: CauseCount, counts: Counts): 
   const rate = rateWithMargin(counts);
   const maxRate = rate > rateOf(entry) ? formatPercent(rate) : entry.maxRate;
   return { ...entry, subtests: names && [...new Set(names)].sort(), maxRate };
+}
+
+/**
+ * Returns a rate limit above the observed failure rate. The margin is needed because a bug's rate
+ * changes with the options and the surrounding code.
+ */
+function rateWithMargin({ failed, total }: Counts): number {
+  const { high } = wilsonInterval(failed, total);
+  return Math.ceil(100 * Math.min(2 * high, (1 + high) / 2)) / 100;
 }

@@ -130,18 +130,9 @@ export function isTooFrequent(entry: AcceptedFailure, counts: Counts): boolean {
   return exceeds(counts, rateOf(entry));
 }
 
-/** Reports whether a failure is too frequent for the entry that earlier runs would give it. */
-export function hasRisen(before: Counts, now: Counts): boolean {
-  return before.total > 0 && exceeds(now, rateWithMargin(before));
-}
-
-/**
- * Returns a rate limit above the observed failure rate. The margin is needed because a bug's rate
- * changes with the options and the surrounding code.
- */
-export function rateWithMargin({ failed, total }: Counts): number {
-  const { high } = wilsonInterval(failed, total);
-  return Math.ceil(100 * Math.min(2 * high, (1 + high) / 2)) / 100;
+/** Reports whether a failure is too frequent for the highest rate that earlier runs allow. */
+export function hasRisen({ failed, total }: Counts, now: Counts): boolean {
+  return total > 0 && exceeds(now, wilsonInterval(failed, total).high);
 }
 
 /** Counts an entry's failures in these rows, and the runs in which they could have occurred. */
