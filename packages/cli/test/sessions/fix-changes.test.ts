@@ -70,7 +70,7 @@ describe("the check at a failing line", () => {
     ["a_test.go", "\twant", "\tif slow {\n\t\treturn\n\t}\n\twant", ["if slow {", "return"]],
     ["a_test.go", '\tif c.Count() != want {\n\t\tt.Fatal("lost")\n\t}\n', "", []],
     ["a.test.js", "sent: 1", "sent: got.sent", ["sent: got.sent,"]],
-    ["a.test.js", "test(", "jest.retryTimes(3);\ntest(", ["a.test.js: retryTimes(3"]],
+    ["a.test.js", "test(", "jest.retryTimes(3);\ntest(", ["a.test.js: retryTimes(3)"]],
     ["test_a.py", "= 1", "= 9", ["LIMIT = 9"]],
     ["test_a.py", "    assert", "    if strict:\n        assert", ["if strict:"]],
     ["test_a.py", "    assert", "    # assert", []],

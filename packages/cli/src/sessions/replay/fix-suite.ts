@@ -201,6 +201,7 @@ export class FixSuite extends LogSuite<FixRow> {
   /** Returns undefined if the cause has moved to the end of the queue. */
   #furtherRuns(cause: CheckedCause, nowMs: number): Runs | undefined {
     if (this.given.includes("iter") || verdicts.obstacleOf(cause, this.#check)) return new Map();
+    if (cause.evidence.some(({ retriedRuns }) => retriedRuns > 0)) return new Map();
     const runs = furtherRuns(cause);
     const ms = sumOf(runs) * (this.#pace.get(cause) ?? 0);
     if (ms > 0 && nowMs + ms > this.#endMs) {

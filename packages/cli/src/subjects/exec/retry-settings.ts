@@ -7,7 +7,7 @@ import type { Project } from "../../results/fingerprint/project.ts";
 const configuration =
   /(?:^|\/)(?:package\.json|Makefile|tox\.ini|[^/]*(?:conf|setup|py[pt])[^/]*|[^/]*\.sh)$/i;
 const settings = [
-  /\bretryTimes\([^,)]*/,
+  /\bretryTimes\([^,)]*\)?/,
   /\bmark\.flaky\b/,
   /--(?:reruns|retry|retries|rerun-fails)\b(?:[= ]\d+)?/,
   /\b(?:retry|retries|reruns)["']?(?::|\() *[^,)}\s]*/,
