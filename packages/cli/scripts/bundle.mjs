@@ -81,7 +81,7 @@ const bundles = await Promise.all([
       contents: `
         export {
           beyondTests, formatSeed, kvTests, labTests, paperTests, parseSeed, runIteration, runSeed,
-          runTest
+          readProjectFiles, runTest
         } from "@raft-stress/harness";
         export { makeRaft, makeServiceRaft } from "@raft-stress/raft";
         export * as kv from "@raft-stress/kv";

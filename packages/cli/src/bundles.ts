@@ -18,6 +18,7 @@ export type Engine = Pick<
   | "labTests"
   | "paperTests"
   | "parseSeed"
+  | "readProjectFiles"
   | "runIteration"
   | "runSeed"
   | "runTest"

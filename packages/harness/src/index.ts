@@ -8,7 +8,7 @@ export { runIteration, runTest, type ServiceImplementation } from "./run.ts";
 export type { ClockKind, IterationResult, RunSettings } from "./run-types.ts";
 export { type Ambient, installAmbient } from "./sandbox/install.ts";
 export { installForRealClock } from "./sandbox/install-real.ts";
-export { addProjectOf, missingModule } from "./sandbox/project-files.ts";
+export { addProjectOf, missingModule, readProjectFiles } from "./sandbox/project-files.ts";
 export { beyondTests } from "./scenarios/beyond/index.ts";
 export { kvTests } from "./scenarios/kv/index.ts";
 export type { KvTest } from "./scenarios/kv/kv-test.ts";

@@ -1,4 +1,5 @@
 import { dirname } from "node:path";
+import type { Facts } from "@raft-stress/results/facts";
 import type { ShardedCommand } from "@raft-stress/results/stored";
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
@@ -19,7 +20,7 @@ import { hasEverFailed, ratesOf } from "../results/history/rates.ts";
 import { replaySeed, replayTest } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import { mergeTallies } from "../results/tally.ts";
-import { differingFiles, fileList } from "../results/tested-files.ts";
+import { differingFiles, differingKeys, fileList } from "../results/tested-files.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../running/conclusion.ts";
 import { goalOf } from "../running/goal.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -55,16 +56,9 @@ export async function run(
   const { plan, seed, codeHash: code } = distinct[0]!;
   const { testedAs: subject, commit, demands } = plan;
   const evidence = options.require ?? options.until ?? strictestClaim(distinct);
-  let isMixed = false;
-  for (const shard of distinct) {
-    const others = differingFiles(distinct, distinct[0]!, shard);
-    if (others.length === 0 && shard.plan.sources === plan.sources) continue;
-    const files = others.length > 0 ? `: ${fileList(others)}` : "";
-    const text =
-      `'${shard.directory}' and '${first!.directory}' tested ` + `different source code${files}`;
-    facts.add({ kind: "missing", text, runs: 0 });
-    isMixed = true;
-  }
+  const mixed = differentCode(distinct, facts);
+  for (const text of mixed) facts.add({ kind: "missing", text, runs: 0 });
+  warnOfVariables(distinct, facts);
   const unmet = unmetRequirements(tally, {
     ...demands,
     evidence,
@@ -79,7 +73,7 @@ export async function run(
           options.history,
           night,
           tally,
-          isIncomplete(tally, unmet) || isMixed || missing.length > 0,
+          isIncomplete(tally, unmet) || mixed.length > 0 || missing.length > 0,
         );
   const status = exitStatus(tally, unmet, historyReport);
   for (const line of [...warningLines(tally, "atOnce"), ...warningLines(tally, "afterRuns")])
@@ -126,6 +120,29 @@ export async function run(
   );
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
   return status;
+}
+
+/** Returns a sentence for each difference. The tests of two shards need not read the same files. */
+function differentCode(shards: readonly FoundShard[], facts: Facts): readonly string[] {
+  const first = shards[0]!;
+  const sentences = shards.flatMap((shard) => {
+    const others = differingFiles(shards, first, shard);
+    if (others.length === 0 && shard.plan.sources === first.plan.sources) return [];
+    const files = others.length > 0 ? `: ${fileList(others)}` : "";
+    return `'${shard.directory}' and '${first.directory}' tested different source code${files}`;
+  });
+  const read = facts.of("read").map(({ file }) => file);
+  const twice = [...new Set(read.filter((file, i) => read.indexOf(file) < i))];
+  if (sentences.length > 0 || twice.length === 0) return sentences;
+  return [`the shards have read different versions of ${fileList(twice)}`];
+}
+
+/** This is no error, because the script of a job often mentions the number of its shard. */
+function warnOfVariables(shards: readonly FoundShard[], facts: Facts): void {
+  const all = shards.flatMap(({ tally }) => tally.facts.of("variables").map((it) => it.hashes));
+  const names = [...new Set(all.flatMap((each) => differingKeys(all[0]!, each)))];
+  const text = `the shards differ in variables that the tests may read: ${fileList(names)}`;
+  if (names.length > 0) facts.add({ kind: "warning", text, runs: 0 });
 }
 
 function failureRates(file: string | undefined, night: Omit<NightlyRun, "at">) {

@@ -7,6 +7,7 @@ import { fileList } from "../results/tested-files.ts";
 import type { FinishedSession, SessionRequest } from "../running/request.ts";
 import type { WatchedFiles } from "../running/subject.ts";
 import { runTests } from "../sessions/run-tests.ts";
+import { readPaths } from "../sessions/tested-code/read-files.ts";
 import { subjectFor } from "../subjects/choose.ts";
 import { describeError } from "../terminal/error-text.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -61,7 +62,10 @@ export async function watchTests(request: SessionRequest): Promise<number> {
       status = report.exitCode;
     }
     await subject.releaseCache?.();
-    const all = listed;
+    // Servers cannot write real files, so only our own outputs could cause a loop.
+    const read = [...readPaths].filter((file) => !outputsOf(request).includes(file));
+    const all: WatchedFiles = { ...listed, sources: [...new Set([...listed.sources, ...read])] };
+    listed = all;
     const isWatched = (file: string) => existsSync(file) || missing?.includes(file) === false;
     const watched = { ...all, sources: all.sources.filter(isWatched) };
     const waitStatus = await untilInterrupted(async (cancelSignal) => {

@@ -2,8 +2,9 @@
 // before the edit so that it can.
 import { dirname } from "node:path";
 import type { Report } from "@raft-stress/report";
-import { programCommand, replayOfLog } from "../options/invocation.ts";
+import { formatOptions, programCommand, replayOfLog } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
+import { hasCompany } from "../results/cause-count.ts";
 import {
   controlFailures,
   isFixable,
@@ -11,12 +12,14 @@ import {
   runsToShowGone,
 } from "../results/control.ts";
 import { type DecidingTest, decidingTests, failsOnDemand } from "../results/deciding-tests.ts";
-import { realTimeWorkers } from "../results/samples.ts";
+import { extendedDirectory, moreDirectoryOf, realTimeWorkers } from "../results/samples.ts";
 import { type Cause, explainedCauses, type Tally } from "../results/tally.ts";
 import { formatNumber } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing-options.ts";
 
 type Context = Pick<ClosingOptions, "resultDirectories" | "hasEarlierControl" | "replayCommand">;
+/** `output` is the directory of the `more:` command. */
+type MoreContext = Context & { readonly output: string };
 
 /** `paths` are directories of results, or logs. */
 export function checkFixCommand(paths: readonly string[]): string {
@@ -34,18 +37,20 @@ export function fixOf(tally: Tally, causes: readonly Cause[], context: Context):
   // A regression suite is its own check.
   if (fixable.some(({ tests }) => tests[0]!.tally.test.isKeptLog)) return undefined;
   const ofLogs = fixable.flatMap(({ shortest: { log } }) => (log ? dirname(log) : []));
-  const directories = [...new Set(context.resultDirectories ?? ofLogs)];
+  const saved = (context.resultDirectories ?? ofLogs).map((it) => extendedDirectory(it) ?? it);
+  const directories = [...new Set(saved)];
   if (directories.length === 0) return undefined;
   const command = checkFixCommand(directories);
   if (context.hasEarlierControl) return { command };
-  return { command, ...adviceFor(tally, fixable.slice(0, explainedCauses), context) };
+  const more = { ...context, output: moreDirectoryOf(directories[0]!) };
+  return { command, ...adviceFor(tally, fixable.slice(0, explainedCauses), more) };
 }
 
 /** A check that needs more runs than this, or more seconds of them, gets a warning. */
 const many = { runs: 1000, seconds: 600 };
 
 /** Returns the advice for the first cause that needs any. */
-function adviceFor(tally: Tally, causes: readonly Cause[], context: Context) {
+function adviceFor(tally: Tally, causes: readonly Cause[], context: MoreContext) {
   const deciding = causes
     .filter((cause) => !failsOnDemand(cause))
     .flatMap((cause) => decidingTests(tally, cause));
@@ -78,14 +83,17 @@ function withMoreFailures(
   note: string,
   tally: Tally,
   { test, control }: DecidingTest,
-  { replayCommand }: Context,
+  { replayCommand, output }: MoreContext,
 ) {
   const { shortest, firstAt, seeds = [] } = test.found;
   const { job, log, variation, external } = shortest;
   const runsPerFailure = (firstAt + control.total) / (1 + control.failed);
   const runs = ` -n ${1 + Math.ceil((controlFailures + 1 - control.failed) * runsPerFailure)}`;
   const workers = realTimeWorkers(tally, test);
-  const options = external ? (workers > 1 ? ` -p ${workers}` : "") : " --explain-budget 0";
+  const { testOrder, repeat } = variation && hasCompany(shortest) ? variation : {};
+  const options =
+    (external ? (workers > 1 ? ` -p ${workers}` : "") : " --explain-budget 0") +
+    formatOptions({ testOrder, ...(repeat && repeat > 1 && { repeat }), output });
   // The log of an experiment would repeat that, and not the runs of the command.
   const command =
     log === undefined || variation !== undefined

@@ -44,6 +44,8 @@ export interface LogHeader {
   /** Short hashes of the variables that a Go test has read, by name. */
   readonly variableHashes: Readonly<Record<string, string>>;
   readonly variableSalt: string;
+  /** See `RunResult`. */
+  readonly readFiles?: RunResult["readFiles"];
   /** Where the command ran. If that is not known here, a path below `unknownRoot`. */
   readonly directory: string;
   /** `directory` relative to the root of its Git checkout. */
@@ -117,6 +119,7 @@ export function formatLogHeader(
       Object.entries(result.variableHashes ?? {})
         .map((each) => each.join("="))
         .join(" ") || undefined,
+    "hashes of files": result.readFiles && JSON.stringify(result.readFiles),
     mode: settings.checks === "race" ? "adversarial" : undefined,
     "skipped invariants": settings.skippedInvariants?.join(", "),
     schedule: result.schedule,
@@ -189,6 +192,7 @@ export function parseLogHeader(text: string, file = "."): LogHeader | undefined 
       ),
     ),
     variableSalt: fields.get("salt of variables") ?? "",
+    readFiles: JSON.parse(fields.get("hashes of files") ?? "{}") ?? {},
     directory: loggedDirectory(fields, file),
     directoryInCheckout: fields.get("directory in checkout"),
     sourceHash: fields.get("source hash"),

@@ -61,6 +61,8 @@ export interface RunResult
     Partial<Omit<IterationResult, CommonFields | "failure">> {
   readonly failure?: RunFailure;
   readonly evidence?: RunEvidence;
+  /** The hashes of the project's files that servers have read in its thread. */
+  readonly readFiles?: Readonly<Record<string, string>>;
   /** What `Batch.scope` asks for. Text passes between threads much faster than objects. */
   readonly timelineJson?: string;
   /** What `Batch.notesBranches` asks for. */

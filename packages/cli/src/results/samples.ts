@@ -1,45 +1,30 @@
-// Remembers how often a test has failed in this machine's commands, so that all commands on the
-// same code add to the control of a fix. A passing command has no output directory, but must count
-// too, so this is in the user's cache. It has only hashes and counts.
-import { mkdirSync } from "node:fs";
-import { join } from "node:path";
-import type { FactOf } from "@raft-stress/results/facts";
-import { writeAtomically } from "@raft-stress/system/atomic-write";
-import { attempt } from "@raft-stress/system/attempt";
-import { trimCache, userCache } from "@raft-stress/system/cache";
-import { readOrEmpty } from "@raft-stress/system/files";
-import { hexHash } from "@raft-stress/system/hash";
+// Finds the runs that form the control of a fix. They are all in the directory of the failing
+// command: its own, and those that the report's `more:` command has added in a subdirectory.
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { entriesIn } from "@raft-stress/system/files";
 import { type FailedTest, type Sample, sampleOf } from "./control.ts";
-import type { Cause, Tally } from "./tally.ts";
+import { mergedFileName, readResults, recordFileName } from "./runs-record.ts";
+import { type Cause, causeKey, isLab, rowsOf, type Tally, tallyOf } from "./tally.ts";
 
-/** What one command has seen in one test. A cause that is not listed has not occurred. */
-export interface CommandSamples extends Pick<Sample, "id" | "code" | "total"> {
-  readonly causes: Readonly<Record<string, ReturnType<typeof sampleOf>>>;
+/** Where `more:` writes. Its repetitions write to `more-2` and so on. */
+export const moreDirectoryOf = (directory: string) => join(directory, "more");
+
+/** If a directory is that of a `more:` command, returns the results that it adds to. */
+export function extendedDirectory(directory: string): string | undefined {
+  const parent = dirname(directory);
+  const hasResults = [recordFileName, mergedFileName].some((it) => existsSync(join(parent, it)));
+  return /^more(?:-\d+)?$/.test(basename(directory)) && hasResults ? parent : undefined;
 }
 
-const maxCommands = 200;
-const maxBytes = 16 * 1024 ** 2;
-const ownName = /^[\da-f]{32}$/;
-
-/** `setup` is that of the fact `failedCode`. Returns the oldest command first. */
-export function readCommands(setup: string): readonly CommandSamples[] {
-  if (!ownName.test(setup)) return [];
-  const text = readOrEmpty(join(userCache("samples"), setup));
-  return (text && attempt(() => JSON.parse(text))) || [];
-}
-
-/** Errors are ignored: a check then has only the runs in its results. */
-export function addCommand(setup: string, command: CommandSamples): void {
-  const text = JSON.stringify([...readCommands(setup), command].slice(-maxCommands));
-  attempt(() => {
-    mkdirSync(userCache("samples"), { recursive: true, mode: 0o700 });
-    writeAtomically(join(userCache("samples"), setup), text);
-    trimCache(userCache("samples"), ownName, maxBytes);
-  });
-}
-
-export function sampleKey({ key }: Cause, { tally: { test } }: FailedTest): string {
-  return hexHash(`${test.command && test.name} ${key}`, 12);
+/** Reads what `more:` commands have added to a directory, oldest first. Throws UserError. */
+export function addedTallies(directory: string): readonly Tally[] {
+  return entriesIn(directory)
+    .map(({ name }) => join(directory, name))
+    .filter(extendedDirectory)
+    .toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
+    .flatMap(readResults)
+    .map(({ tests, facts }) => tallyOf(tests, facts));
 }
 
 /** Returns what a command's results say about the code with which a test has failed. */
@@ -53,23 +38,30 @@ export function realTimeWorkers(tally: Tally, test: FailedTest): number {
   return external ? (failedCodeOf(tally, test)?.workers ?? external.beside + 1) : 1;
 }
 
-/** A runner may have thousands of causes, which share one file. */
-const commandsByFact = new WeakMap<FactOf<"failedCode">, readonly CommandSamples[]>();
-
 /**
- * Returns the samples of a cause from a tally and from the other commands on its code. `seed` is
- * that of the tally's command. It identifies results that lack the fact `failedCode`.
+ * Returns the samples of a cause from all commands in a tally's directory that have its code and
+ * settings. `seed` is that of the tally's command. It identifies results without `failedCode`.
  */
-export function samplesOf(tally: Tally, cause: Cause, test: FailedTest, seed = ""): Sample[] {
+export function samplesOf(tally: Tally, cause: Cause, failed: FailedTest, seed = ""): Sample[] {
   // With --resume, the runs may be those of several versions.
   if (tally.facts.of("outdated").length > 0) return [];
-  const fact = failedCodeOf(tally, test);
-  if (fact === undefined) return [{ ...sampleOf(test), id: seed, code: seed }];
-  if (!commandsByFact.has(fact)) commandsByFact.set(fact, readCommands(fact.setup ?? ""));
-  const key = sampleKey(cause, test);
-  const others = commandsByFact
-    .get(fact)!
-    .filter(({ code }) => code === fact.code)
-    .map(({ causes, ...command }) => ({ ...command, failed: 0, ...causes[key] }));
-  return [...others, { ...sampleOf(test), id: fact.id ?? seed, code: fact.code }];
+  const fact = failedCodeOf(tally, failed);
+  if (fact === undefined) return [{ ...sampleOf(failed), id: seed, code: seed }];
+  const { code, setup } = fact;
+  const { test } = failed.tally;
+  return (tally.commands ?? [tally]).flatMap((other) => {
+    if (other === tally) return { ...sampleOf(failed), id: fact.id ?? seed, code };
+    const same = other.facts.of("failedCode").find((it) => it.code === code && it.setup === setup);
+    if (!same || other.facts.of("edited").length + other.facts.of("outdated").length > 0) return [];
+    const name = test.command ? test.name : same.test;
+    const row = rowsOf(other).find(
+      (it) => it.test.name === name && it.test.command === (test.command && same.test),
+    );
+    const isSought = (text: string) => causeKey(test, text, isLab(tally.tests)) === cause.key;
+    const found = [...(row?.causes.values() ?? [])].find((each) => isSought(each.cause));
+    // A runner may name only the tests that fail.
+    const { total } = row ?? other.tests.find((it) => it.test.name === same.test)!;
+    const counts = row && found ? sampleOf({ tally: row, found }) : { failed: 0, total };
+    return { ...counts, id: same.id ?? seed, code };
+  });
 }

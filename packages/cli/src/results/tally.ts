@@ -100,6 +100,8 @@ export interface Tally {
   before: number;
   /** The sum of the tests' own time in those runs. */
   secondsBefore: number;
+  /** The tallies of all commands in its directory, oldest first, if `more:` may have added any. */
+  commands?: readonly Tally[];
 }
 
 export function emptyTestTally(test: TestInfo): TestTally {

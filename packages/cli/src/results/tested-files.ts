@@ -1,9 +1,10 @@
 // The hashes with which --resume, `merge` and workers detect that runs tested different code.
+import { checkoutOf } from "../terminal/checkout.ts";
 
 /** Short hashes of files, by their paths relative to the checkout. */
 export type Hashes = Readonly<Record<string, string>>;
 
-/** The files that the runs of --go or --exec have tested. */
+/** The files that the runs have tested. */
 export interface TestedFiles {
   readonly files: Hashes;
   /**
@@ -27,6 +28,9 @@ export interface TestedCode {
   /** Only if `sources` may not be enough, because listing the files requires running Go or Git. */
   readonly tested?: TestedFiles | undefined;
 }
+
+/** The paths in the fact `read` are relative to this directory. */
+export const readFilesRoot = () => checkoutOf(process.cwd()) ?? process.cwd();
 
 /** Reports whether two hashes are both known and differ. */
 export const differ = (a?: string, b?: string): boolean => !!a && !!b && a !== b;

@@ -139,7 +139,7 @@ export interface Sources {
    * repository.
    */
   readonly tracked?: Hashes | undefined;
-  /** Short hashes of the environment variables that are set and that the sources mention. */
+  /** Short hashes of the variables that the sources mention; empty for those that are not set. */
   readonly variables: Hashes;
 }
 

@@ -13,7 +13,8 @@ import { KnownCauses } from "../results/accepted/known-causes.ts";
 import { causesOfRun } from "../results/cause-count.ts";
 import type { HistoryReport } from "../results/history/changes.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
-import { type EndReason, isTrialRun } from "../results/run-result.ts";
+import { type EndReason, isTrialRun, type RunResult } from "../results/run-result.ts";
+import { extendedDirectory } from "../results/samples.ts";
 import { hasFailed } from "../results/tally.ts";
 import type { Command } from "../running/command.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../running/conclusion.ts";
@@ -38,6 +39,7 @@ import { UserError } from "../terminal/exit-codes.ts";
 import { type InterruptWatcher, watchForInterrupts } from "../terminal/interrupt.ts";
 import { FailedCode } from "./control/failed-code.ts";
 import { removeOldCopies } from "./control/old-copies.ts";
+import { addReadFiles } from "./tested-code/read-files.ts";
 import { markOutdatedRuns, reportOtherSettings, watchCode } from "./tested-code/tested-code.ts";
 
 /**
@@ -56,21 +58,26 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     if (options.dryRun) return dryRun(session);
     const command = await startCommand(session, suite);
     const { subject } = command;
-    const code = await watchCode(session, subject, suite);
-    markOutdatedRuns(command, code.atStart);
+    const code = await watchCode(command, suite);
+    markOutdatedRuns(command, code);
     reportOtherSettings(command);
+    const failedCode = new FailedCode(command);
+    await failedCode.joinControl();
     const record = new RunRecorder(command, code.atStart);
     // Open these only now: if another command owns the directory, its files must not be truncated.
     dropUnrecordedRuns(session);
     const files = openReportFiles(options, session.output.printReport);
     const reporting = startReporting(command, files, record);
-    const failedCode = new FailedCode(command);
-    const reason = await executeRuns(command, reporting, interruption, failedCode);
+    const reason = await executeRuns(command, reporting, interruption, (name, result) => {
+      if (result.readFiles) addReadFiles(session, result.readFiles);
+      if (result.outcome !== "pass") failedCode.note(name, result.variableHashes);
+    });
     session.acceptance?.mark(command.tally);
     request.acceptCauses?.(command.tally);
     record.reason = reason;
     // There are no runs left to stop, and the results are still reported.
     interruption.onSignal(() => {});
+    await failedCode.finish();
     const isInterrupted = reason === "interrupted";
     const { backend, tally } = command;
     // This must come first, because an edit during the runs is an unmet requirement.
@@ -97,7 +104,6 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       // The experiments may have written files, too.
       record.code = code.atEnd();
     }
-    failedCode.saveSamples();
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     if (!isInterrupted) await profileSlowTest(command, interruption, timeUp);
     // Shut down the threads while the files are being written.
@@ -169,7 +175,9 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   const reused = session.request.logDirectory;
   const logs = new LogStore(given ?? reused ?? directoryNameFor(new Date()), reused !== undefined);
   const backend = await suite.start(session, order, logs.directory);
-  if (given !== undefined || options.shard) logs.claim(given !== undefined);
+  // Replacing the runs of an earlier `more:` would keep only the lucky ones.
+  const isMore = options.output !== undefined && extendedDirectory(options.output) !== undefined;
+  if (given !== undefined || options.shard) logs.claim(given !== undefined && !isMore);
   for (const { name } of tests) {
     const { request } = backend.partOf?.(name)?.session ?? session;
     for (const fact of requestedChecks(request.options, name)) before.tally.facts.add(fact);
@@ -185,7 +193,7 @@ async function executeRuns(
   command: Command,
   reporting: Reporting,
   interruption: InterruptWatcher,
-  failedCode: FailedCode,
+  noteCode: (test: string, result: RunResult) => void,
 ): Promise<EndReason> {
   const { session, goal, tally, order, backend, logs, saveLog, known } = command;
   const { options, output } = session;
@@ -227,7 +235,7 @@ async function executeRuns(
       return path;
     },
     onRun(run) {
-      if (run.result.outcome !== "pass") failedCode.note(session.tests[run.test]!.name);
+      noteCode(session.tests[run.test]!.name, run.result);
       backend.onRun?.(run.result);
       const decided = new Set(backend.takeDecided?.());
       if (decided.size > 0)

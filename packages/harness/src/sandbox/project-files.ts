@@ -51,9 +51,12 @@ interface Entry {
 
 const entries = new Map<string, Entry | undefined>();
 
+/** The contents of the project's files that servers have read in this thread, by path. */
+export const readProjectFiles = new Map<string, Uint8Array>();
+
 function entryAt(path: string): Entry | undefined {
   if (entries.has(path)) return entries.get(path);
-  const isInstalled = `${withSlashes(path)}/`.includes("/node_modules/");
+  const isInstalled = isInPackage(path);
   const roots = [process.cwd(), ...projects].filter((root) => isBelow(path, root));
   if (!isInstalled && roots.length === 0) return undefined;
   const stats = attempt(() => statSync(path, { throwIfNoEntry: false }));
@@ -68,6 +71,8 @@ function entryAt(path: string): Entry | undefined {
 }
 
 const maxEntries = 100_000;
+
+const isInPackage = (path: string) => `${withSlashes(path)}/`.includes("/node_modules/");
 
 function isReadableName(name: string): boolean {
   return !inDataDirectory.test(name) && codeOrConfiguration.some((pattern) => pattern.test(name));
@@ -114,6 +119,8 @@ export class ProjectFiles {
     const contents = entry.contents ?? attempt(() => readFileSync(path));
     if (contents === undefined) return;
     entry.contents = contents;
+    // The lock file stands for installed packages, and an experiment's hidden file is no input.
+    if (entry.isReadable && !isInPackage(path)) readProjectFiles.set(path, contents);
     this.#uses.set(path, "read");
     makeDirectory(volume, dirname(path));
     volume.writeFileSync(path, contents, { mode: 0o644 });

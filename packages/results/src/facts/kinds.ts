@@ -74,13 +74,15 @@ export const factKinds = {
       mergedBy: [],
       highest: "workers",
       optional: {
-        /** See `Sample.id` and `Backend.variables`. `environment` has a hash of each variable. */
-        ...{ id: text, environment: texts, variables: v.record(text, text) },
-        /** Names the file in which that machine counts the runs of all commands like this one. */
-        setup: text,
+        /** See `Sample.id` and `variables`. `setup` hashes the test and its settings. */
+        ...{ id: text, variables: v.record(text, text), setup: text },
+        /** Version 2.1.0 stored a hash of each variable that was set, without its name. */
+        environment: texts,
       },
     },
   ),
+  /** The files of that `code`, apart from the files and directories that were `written`. */
+  failedFiles: kind({ code: text, hashes: v.record(text, text), written: texts }),
   /** A command has passed, but no runner has confirmed that. `why` may be empty. */
   onlyExitStatus: kind({ why: text }),
   /** A sentence for those whose command starts a certain runner. */
@@ -134,6 +136,10 @@ export const factKinds = {
     { mergedBy: ["iteration"], highest: "cpuMs" },
   ),
 
+  /** Simulated servers have read this version of a file. Its path is relative to the checkout. */
+  read: kind({ file: text, hash: text }),
+  /** With --resume and --shard, the variables that the code or its runner mentions. */
+  variables: kind({ hashes: v.record(text, text) }),
   /** A source file changed during the runs. */
   edited: kind({ file: text }),
   /** The runs are from before the latest change of the code. */

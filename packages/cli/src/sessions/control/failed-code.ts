@@ -1,109 +1,155 @@
-// Records which code a test has failed with, and adds the command's runs to the samples of that
-// code. Only hashes are kept.
-import { resolve } from "node:path";
-import { environmentHashes } from "@raft-stress/engine/run/variables";
-import { groupBy } from "@raft-stress/system/groups";
+// Records which code and settings a test has failed with. Only hashes are kept.
+import { join, relative, resolve } from "node:path";
+import type { FactOf } from "@raft-stress/results/facts";
+import { statOf } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
+import { withSlashes } from "@raft-stress/system/paths";
 import { ownVersion } from "../../options/invocation.ts";
-import { type Sample, sampleOf } from "../../results/control.ts";
-import { Project } from "../../results/fingerprint/project.ts";
-import { addCommand, type CommandSamples, readCommands, sampleKey } from "../../results/samples.ts";
-import { causesOf } from "../../results/tally.ts";
+import type { FailedTest } from "../../results/control.ts";
+import { codePath } from "../../results/log-commits.ts";
+import { readResults } from "../../results/runs-record.ts";
+import { addedTallies, extendedDirectory, failedCodeOf } from "../../results/samples.ts";
+import { mergeTallies, type Tally, tallyOf } from "../../results/tally.ts";
+import { differingKeys, fileList, type Hashes } from "../../results/tested-files.ts";
 import type { Command } from "../../running/command.ts";
-import { hasCodeName, hashesOf } from "../../subjects/process/sources.ts";
-
-/** Of a large project, only so many sources are read. */
-const maxSources = 5000;
+import type { SessionRequest } from "../../running/request.ts";
+import { hasCodeName } from "../../subjects/process/sources.ts";
+import { changedVariables } from "../../subjects/process/variables.ts";
+import { listProject, outputsOf, projectVariables, without } from "../tested-code/project.ts";
+import { changedReadFiles } from "../tested-code/read-files.ts";
 
 export class FailedCode {
   readonly #command: Command;
-  readonly #environment = Object.values(environmentHashes()).sort();
-  /** The hashes of projects by their directories, for code that raft-stress does not compile. */
-  readonly #projects = new Map<string, string>();
-  readonly #noted = new Set<string>();
+  readonly #startMs = Date.now();
+  readonly #noted = new Map<string, Promise<void>>();
+  /** The listed projects. Several tests usually share one. */
+  readonly #projects = new Map<string, ReturnType<typeof listProject>>();
 
   constructor(command: Command) {
     this.#command = command;
   }
 
-  /** Call it at once when a test fails, because the user may then begin to edit. */
-  note(name: string): void {
-    if (this.#noted.has(name)) return;
-    this.#noted.add(name);
-    const { session, tally } = this.#command;
-    // With --resume, the latest code that has failed counts.
-    tally.facts.remove("failedCode", name);
-    tally.facts.add({
-      ...{ kind: "failedCode", test: name, ...this.#identityOf(name), setup: this.#setupOf(name) },
-      environment: this.#environment,
-      variables: this.#partOf(name).backend.variables?.(),
-      workers: session.options.workers,
+  /**
+   * Call it at once when a test fails, because the user may then begin to edit. `read` has the
+   * variables that a simulated Go run has read.
+   */
+  note(name: string, read?: Hashes): void {
+    if (this.#noted.has(name) || this.#command.session.request.isMeasurement) return;
+    const { facts } = this.#command.tally;
+    const noted = this.#describe(name, read).then(({ fact, files }) => {
+      // With --resume, the latest code that has failed counts.
+      facts.remove("failedCode", name);
+      facts.add(fact);
+      facts.add(files);
+      for (const { code } of facts.of("failedFiles"))
+        if (!facts.of("failedCode").some((each) => each.code === code))
+          facts.remove("failedFiles", undefined, code);
     });
+    this.#noted.set(name, noted);
   }
 
-  /** Adds the runs of each test that has failed with this code, now or in an earlier command. */
-  saveSamples(): void {
-    const { tally } = this.#command;
-    if (tally.facts.of("outdated").length > 0) return;
-    const failures = groupBy(
-      causesOf(tally).flatMap((cause) => cause.tests.map((test) => ({ cause, test }))),
-      ({ test: { tally } }) => tally.test.command ?? tally.test.name,
-    );
-    for (const { test, total } of tally.tests) {
-      const setup = this.#setupOf(test.name);
-      if (setup === undefined) continue;
-      const own = failures.get(test.name) ?? [];
-      const isSameCode = ({ code }: CommandSamples) => code === this.#identityOf(test.name).code;
-      if (own.length === 0 && !readCommands(setup).some(isSameCode)) continue;
-      const causes = own.map(({ cause, test }) => [sampleKey(cause, test), sampleOf(test)]);
-      addCommand(setup, {
-        ...this.#identityOf(test.name),
-        total,
-        causes: Object.fromEntries(causes),
-      });
+  async finish(): Promise<void> {
+    await Promise.all(this.#noted.values());
+  }
+
+  /** For `more:`, joins the control in the parent directory, even if no run will fail. */
+  async joinControl(): Promise<void> {
+    const { session, tally, logs } = this.#command;
+    const directory = extendedDirectory(logs.directory);
+    if (directory === undefined) return;
+    const shards = readResults(directory);
+    const first = mergeTallies(shards.map(({ tests, facts }) => tallyOf(tests, facts)));
+    tally.commands = [first, ...addedTallies(directory), tally];
+    for (const { name } of session.tests) {
+      const { setup } = (await this.#describe(name)).fact;
+      const old = first.facts.of("failedCode").find((fact) => fact.setup === setup);
+      const oldFiles = filesOf(first, old);
+      const { fact, files } = await this.#describe(name, {}, [directory], oldFiles?.written);
+      const changes = [
+        ...differingKeys(oldFiles?.hashes ?? files.hashes, files.hashes),
+        ...changedReadFiles(first.facts),
+        ...changedVariables(old?.variables).map((variable) => `$${variable}`),
+      ];
+      if (changes.length === 0 && old?.code !== fact.code)
+        changes.push(old ? "their code" : "their settings");
+      // What has changed may be no part of the hash.
+      tally.facts.add(changes.length > 0 ? { ...fact, code: `not ${old?.code}` } : fact);
+      this.#noted.set(name, Promise.resolve());
+      if (changes.length > 0)
+        session.warn(
+          `the runs of ${name} add nothing to the control in '${directory}', whose failures ` +
+            `differ in ${fileList([...new Set(changes)])}`,
+        );
     }
   }
 
-  #partOf(name: string) {
-    const { backend, session } = this.#command;
-    return { backend, session, test: name, ...backend.partOf?.(name) };
-  }
-
-  /** Hashes all but the code that a failure rate depends on. Undefined if the runs are not kept. */
-  #setupOf(name: string): string | undefined {
-    const { request, options } = this.#command.session;
-    if (request.isMeasurement || options.shard) return undefined;
-    const { backend, session, test } = this.#partOf(name);
+  async #describe(name: string, read?: Hashes, outputs: string[] = [], known?: readonly string[]) {
+    const whole = this.#command;
+    const { backend, session, test } = { ...whole, test: name, ...whole.backend.partOf?.(name) };
     const { directory } = session.request;
-    // A replay names the same files by other paths.
-    const { go, raft, kv, tests = [], ...others } = backend.origin.options;
-    const paths = [go, raft, kv, ...tests].map((path) => path && resolve(directory, path));
-    const place = others.exec === undefined ? paths : resolve(directory);
-    const workers = session.options.clock === "real" && options.workers;
-    const settings = [ownVersion(), test, place, others, workers];
-    return hexHash(JSON.stringify([...settings, this.#environment]), 32);
-  }
+    const { options, sourceHash } = backend.origin;
+    const key = JSON.stringify([directory, codePath(options)]);
+    if (!this.#projects.has(key)) this.#projects.set(key, listProject(options, directory));
+    const { root, tracked = {}, files } = await this.#projects.get(key)!;
+    // Tests may rewrite files that Git tracks, such as their reports, or add a report's scripts.
+    const isWritten = (file: string) =>
+      !(file in tracked && hasCodeName(file)) &&
+      (statOf(join(root, file))?.ctimeMs ?? 0) > this.#startMs;
+    const written = [
+      ...(known ?? Object.keys(files).filter(isWritten)),
+      ...outputsOf(whole.session, root, whole.logs.directory, ...outputs),
+    ].filter((path) => !path.startsWith(".."));
+    const tested = without(written, files);
+    const mentioned = () => backend.variables?.() ?? projectVariables(options, root, tested);
+    const { "*": readsAll, ...variables } = read ?? {};
 
-  #identityOf(name: string): Pick<Sample, "id" | "code"> {
-    const { seed } = this.#command.session;
-    const { backend, session } = this.#partOf(name);
-    const { clock, exec, go } = session.options;
+    // Another checkout or a replay names the same files by other paths, and `more:` names the other
+    // tests of a process.
+    const { go, raft, kv, tests = [], testOrder, repeat, ...others } = options;
+    const paths = [go, raft, kv, ...tests, others.exec && "."].map(
+      (path) => path && withSlashes(relative(root, resolve(directory, path))),
+    );
+    const isReal = session.options.clock === "real";
+    const { workers } = whole.session.options;
     // In real time, a seed gives new runs each time, unless they use it or --resume has them.
-    const areNew = clock === "real" && !exec?.includes("{seed");
-    const id = areNew ? hexHash(seed + resolve(this.#command.logs.directory), 16) : seed;
-    const { codeHash = "", options } = backend.origin;
-    if (codeHash || (exec ?? go) === undefined) return { id, code: codeHash };
-    const directory = resolve(session.request.directory, options.go ?? ".");
-    if (!this.#projects.has(directory)) this.#projects.set(directory, hashOfProject(directory));
-    return { id, code: this.#projects.get(directory)! };
+    const areNew = isReal && !others.exec?.includes("{seed");
+    const runs = [whole.session.seed, testOrder, areNew && resolve(whole.logs.directory)];
+    const code = hashOf([sourceHash, Object.entries(tested).sort()]);
+    const fact = {
+      kind: "failedCode",
+      test: name,
+      id: hashOf(runs),
+      code,
+      setup: hashOf([test, paths, others, isReal ? workers : ownVersion()]),
+      variables: read && !readsAll ? variables : { ...mentioned(), ...variables },
+      workers,
+    } as const;
+    return { fact, files: { kind: "failedFiles", code, hashes: tested, written } as const };
   }
 }
 
-/** Only sources count, because tests may rewrite other files, such as their reports. */
-function hashOfProject(directory: string): string {
-  const { root, files } = new Project(directory);
-  return hexHash(
-    JSON.stringify(hashesOf(root, files.filter(hasCodeName).slice(0, maxSources))),
-    16,
-  );
+const hashOf = (value: unknown) => hexHash(JSON.stringify(value), 16);
+
+function filesOf({ facts }: Tally, failed: FactOf<"failedCode"> | undefined) {
+  return facts.of("failedFiles").find(({ code }) => code === failed?.code);
+}
+
+/** Each cause asks, and a runner may have thousands. */
+const changesByFact = new WeakMap<object, Promise<readonly string[]>>();
+
+/**
+ * Returns the files that differ from those with which a test has failed, relative to the project.
+ * `request` repeats that test here. The results of earlier releases give none.
+ */
+export async function filesChangedSince(
+  tally: Tally,
+  failed: FailedTest,
+  { options, directory }: SessionRequest,
+): Promise<readonly string[]> {
+  const old = filesOf(tally, failedCodeOf(tally, failed));
+  if (old === undefined) return [];
+  const compare = async () =>
+    differingKeys(old.hashes, without(old.written, (await listProject(options, directory)).files));
+  if (!changesByFact.has(old)) changesByFact.set(old, compare());
+  return changesByFact.get(old)!;
 }

@@ -11,6 +11,7 @@ import { prepareProcesses } from "../../subjects/process/process-suite.ts";
 import { changedSince, isCode } from "../../subjects/process/sources.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { namesOf } from "../../terminal/text.ts";
+import { projectVariables } from "../tested-code/project.ts";
 import type { WorkerAssignment, WorkerProgress } from "./checkout.ts";
 import { pack, type SentResult, type Unit, type UnitEnd, type UnitResults } from "./protocol.ts";
 import { readFiles } from "./run-files.ts";
@@ -68,7 +69,9 @@ export class CheckoutRuns {
     const backend = await suite.start(session, this.#order, logDirectory);
     checkTraits(simulationsOf(backend, tests), served.simulations);
     const blockNumbers = new Map(suite.codeBlocks?.map((block, i) => [block, i]));
-    this.#opened = { subject: local, session, backend, blockNumbers, endMs: endMs ?? Infinity };
+    const mentioned = projectVariables(options, local.directories[0]!, local.tracked ?? {});
+    const subject = { ...local, variables: { ...mentioned, ...local.variables } };
+    this.#opened = { subject, session, backend, blockNumbers, endMs: endMs ?? Infinity };
   }
 
   /** Never rejects. */

@@ -1,5 +1,4 @@
 import { isAbsolute, resolve, sep } from "node:path";
-import { variableHashesOf } from "@raft-stress/engine/run/variables";
 import type { CodeBlock } from "@raft-stress/go";
 import { shownPath } from "@raft-stress/results";
 import type { CommandFact } from "@raft-stress/results/facts";
@@ -9,6 +8,7 @@ import type { OnResults } from "../../running/executor.ts";
 import type { Session } from "../../running/request.ts";
 import { Scratch } from "../../running/run-directory.ts";
 import type { TestSubject } from "../../running/subject.ts";
+import { changedVariables } from "../../subjects/process/variables.ts";
 import { type SentResult, type UnitResults, unpack } from "./protocol.ts";
 import type { Receiver } from "./remote-executor.ts";
 import { omittedFilesWarning, writeFiles } from "./run-files.ts";
@@ -86,10 +86,10 @@ export class ResultReceiver implements Receiver {
       // differs between machines.
       if (name === "*" || this.#compared.has(value)) continue;
       this.#compared.add(value);
-      if (variableHashesOf([name])[name] !== hashes[name])
+      if (changedVariables({ [name]: hashes[name] ?? "" }).length > 0)
         this.#session.warn(
           `the tests may read the variable ${name}, which is ` +
-            `${name in hashes ? "different" : "not set"} on a worker: its runs may differ`,
+            `${hashes[name] ? "different" : "not set"} on a worker: its runs may differ`,
         );
     }
   }

@@ -1,5 +1,6 @@
 // Compares a run with the one in a log.
 
+import { basename } from "node:path";
 import { environmentHashes, variableHashesOf } from "@raft-stress/engine/run/variables";
 import type { SimulationIdentity } from "@raft-stress/go";
 import { isSameMessage, storedCauses } from "@raft-stress/results";
@@ -8,6 +9,7 @@ import { ownVersion } from "../../options/invocation.ts";
 import { isExternal } from "../../options/table.ts";
 import { type LogHeader, type LogOrigin, outputHashOf } from "../../results/log-file.ts";
 import type { RunFinished, RunResult } from "../../results/run-result.ts";
+import { changedVariables } from "../../subjects/process/variables.ts";
 
 type TestedVersion = Omit<LogOrigin, "options">;
 
@@ -139,10 +141,19 @@ export function reasonsToDiffer(
   return [
     ...(hasOtherPlan ? ["the plan is not the log's 'generated plan'"] : []),
     ...(change === undefined ? [] : [change]),
+    ...otherReadFiles(header, result).map((name) => `${name} has changed`),
     ...(namesVersion ? [`the log is from raft-stress ${version}`] : []),
     ...(hasOtherImports ? ["a library or the adapter of raft-stress has changed"] : []),
     ...differences,
   ];
+}
+
+/** Paths depend on the directory of the command, so only the files' own names are compared. */
+function otherReadFiles({ readFiles: logged = {} }: LogHeader, { readFiles = {} }: RunResult) {
+  const names = Object.keys(readFiles).map((path) => basename(path));
+  return Object.keys(logged).filter(
+    (path) => names.includes(basename(path)) && !Object.values(readFiles).includes(logged[path]!),
+  );
 }
 
 /**
@@ -164,7 +175,7 @@ function simulationDifferences(
     logged.go !== now.go && `the log is from ${logged.go}, this run from ${now.go}${advice}`,
     logged.version !== now.version &&
       `the log is from version ${logged.version} of the simulation, this run from ${now.version}`,
-    ...changedVariables(header, run).map((name) =>
+    ...otherVariables(header, run).map((name) =>
       name === "*"
         ? "the environment differs, and the test reads all of it"
         : `the variable ${name} differs`,
@@ -173,22 +184,23 @@ function simulationDifferences(
 }
 
 /**
- * Returns the variables that failed runs may have read, and that are no longer set to those values.
- * `*` stands for one whose name is unknown. Simulated runs say which ones they read.
+ * Returns the variables that the failed runs have read or that their code mentions, and that have
+ * changed since. `*` stands for one whose name is unknown.
  */
 export function changedEnvironment(header: LogHeader, failed: FactOf<"failedCode"> | undefined) {
-  const [old, now] = [failed?.environment, environmentHashes()];
-  if (old?.every((hash) => Object.values(now).includes(hash))) return [];
-  const read = failed?.variables ?? header.variableHashes;
-  if (old && ("*" in read || !(failed?.variables ?? header.simulation)))
-    return ["*", ...Object.keys(now).filter((name) => !old.includes(now[name]!))];
-  // -v sets VERBOSE, which only adds output.
-  return changedVariables({ ...header, variableHashes: read }, {}).filter(
-    (name) => name in read && name !== "VERBOSE",
-  );
+  const { "*": readsAll, ...read } = header.variableHashes;
+  const { environment, variables } = failed ?? {};
+  if (environment && variables) return changedVariables(variables);
+  if (environment && (readsAll || !header.simulation)) {
+    const now = environmentHashes();
+    if (environment.every((hash) => Object.values(now).includes(hash))) return [];
+    return ["*", ...Object.keys(now).filter((name) => !environment.includes(now[name]!))];
+  }
+  const changed = [...changedVariables(read, header.variableSalt), ...changedVariables(variables)];
+  return [...new Set(changed)];
 }
 
-function changedVariables(header: LogHeader, result: Pick<RunResult, "variableHashes">) {
+function otherVariables(header: LogHeader, result: RunResult) {
   const { variableHashes: logged, variableSalt } = header;
   // This run may have ended before reading the logged variables, so fall back to their current
   // values.

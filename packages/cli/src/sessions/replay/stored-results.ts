@@ -11,6 +11,7 @@ import { isFixable } from "../../results/control.ts";
 import { lastFailingResults } from "../../results/local-notes.ts";
 import { isLog, type LogHeader } from "../../results/log-file.ts";
 import { mergedFileName, readResults, recordFileName } from "../../results/runs-record.ts";
+import { addedTallies, extendedDirectory } from "../../results/samples.ts";
 import {
   type Cause,
   causeKey,
@@ -61,7 +62,7 @@ export function readStoredResults(
   const read = (path: string, isInWhole: boolean): readonly CommandRecord[] => {
     const directory = directoryOf(path);
     if (fileOf(directory) === undefined) throw noResults(path, directory);
-    const isWhole = isInWhole && directory === path;
+    const isWhole = isInWhole && !isFile(path);
     if (isInWhole && !isWhole) logs.push(path);
     if (isWhole) whole.add(realpathSync(directory));
     if (visited.has(realpathSync(directory))) return [];
@@ -88,12 +89,17 @@ export function readStoredResults(
   });
 }
 
-const directoryOf = (path: string) => (isFile(path) ? dirname(path) : path);
+/** The directory of a `more:` command is a part of the results that it adds to. */
+function directoryOf(path: string): string {
+  const directory = isFile(path) ? dirname(path) : path;
+  return extendedDirectory(directory) ?? directory;
+}
 
 /** A run may have several causes, of which its log names only the first. */
 function causesOfLog(log: string, all: readonly StoredResults[]): readonly Cause[] {
   const { cause: logged = "" } = readHeader(log);
-  const isBeside = (directory: string) => realpathSync(directory) === realpathSync(dirname(log));
+  const isBeside = (directory: string) =>
+    realpathSync(directory) === realpathSync(directoryOf(log));
   const causes = all.flatMap((each) => (each.directories.some(isBeside) ? each.causes : []));
   const counted = (cause: Cause, text: string) =>
     cause.tests.some(({ tally: { test, causes } }) => {
@@ -139,8 +145,10 @@ function combine(records: readonly CommandRecord[], given: string | undefined): 
   const hasAccepted = causesOf(marked).length < causesOf(unmarked).length;
   const seeksAccepted = record.accepted === "none" && hasAccepted;
   const tally = seeksAccepted ? unmarked : marked;
+  const directories = [...new Set(records.map(({ directory }) => directory))];
+  tally.commands = [tally, ...directories.flatMap(addedTallies)];
   return {
-    directories: [...new Set(records.map(({ directory }) => directory))],
+    directories,
     record,
     tally,
     headers: new Map(),

@@ -5,34 +5,54 @@ import { Facts } from "@raft-stress/results/facts";
 import { hexHash } from "@raft-stress/system/hash";
 import { describeOption } from "../../options/invocation.ts";
 import { differingOptions, namesWithRole, scopes } from "../../options/scopes.ts";
-import { changedFiles, differ, fileList, type TestedCode } from "../../results/tested-files.ts";
+import {
+  changedFiles,
+  differ,
+  fileList,
+  type Hashes,
+  type TestedCode,
+} from "../../results/tested-files.ts";
 import type { Command } from "../../running/command.ts";
-import type { Session } from "../../running/request.ts";
-import type { Subject } from "../../running/subject.ts";
 import type { Suite } from "../../running/suite.ts";
+import { changedVariables } from "../../subjects/process/variables.ts";
+import { outputsOf, trackedProject, without } from "./project.ts";
+import { changedReadFiles } from "./read-files.ts";
 
 interface WatchedCode {
   readonly atStart: TestedCode;
   /** Like `atStart`, but includes the files that the tests have written. */
   atEnd(): TestedCode;
+  readonly variables: Hashes | undefined;
 }
 
-export async function watchCode(
-  session: Session,
-  { checkout }: Subject,
-  suite: Suite,
-): Promise<WatchedCode> {
+export async function watchCode(command: Command, suite: Suite): Promise<WatchedCode> {
+  const { session, subject, backend } = command;
   const { shard, output, resume } = session.options;
   // The request of a suite of logs names no code.
-  const { exec } = session.request.options;
+  const { options, directory } = session.request;
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
+  const unchanging = (code: TestedCode, variables?: Hashes) => ({
+    atStart: code,
+    atEnd: () => code,
+    variables,
+  });
   // Listing the files takes time, so -o does it only if nothing else identifies the code.
-  const needsFiles = shard ?? resume ?? (exec && output);
-  if (!needsFiles || checkout === undefined)
-    return { atStart: { sources }, atEnd: () => ({ sources }) };
+  const isCompared = (shard ?? resume) !== undefined;
+  if (!isCompared && !(options.exec && output)) return unchanging({ sources });
+  if (subject.checkout === undefined) {
+    // An edit during the runs does not reach a bundle.
+    const { root, tracked } = await trackedProject(options, directory);
+    const files = tracked && without(outputsOf(session, root), tracked);
+    const tested = files && { files, programs: {}, written: {} };
+    return unchanging({ sources, tested }, backend.variables?.());
+  }
   const { watchFiles } = await import("./watched-files.ts");
-  const { atStart, atEnd } = await watchFiles(session, checkout);
-  return { atStart: { sources, tested: atStart }, atEnd: () => ({ sources, tested: atEnd() }) };
+  const { atStart, atEnd, variables } = await watchFiles(session, subject.checkout);
+  return {
+    atStart: { sources, tested: atStart },
+    atEnd: () => ({ sources, tested: atEnd() }),
+    variables: isCompared ? variables() : undefined,
+  };
 }
 
 function hashOfFiles(files: readonly string[]): string {
@@ -57,17 +77,23 @@ export function reportOtherSettings({ session, backend, tally }: Command): void 
  * If the code has changed, marks all earlier runs as outdated, including those of tests that are
  * not selected now.
  */
-export function markOutdatedRuns({ session, backend, tally }: Command, now: TestedCode): void {
+export function markOutdatedRuns(command: Command, code: WatchedCode): void {
+  const { atStart: now, variables: hashes } = code;
+  const { session, subject, backend, tally } = command;
   const { before, options } = session;
   const mayDiffer = !before.tested && differ(before.codeHash, backend.origin.codeHash);
-  const lacksFileList = now.tested !== undefined && !before.tested && tally.before > 0;
+  const lacksFileList = !!subject.checkout && !!now.tested && !before.tested && tally.before > 0;
   // The hash of the compiled code also changes between releases, so trust it only for results
   // that have `sources`.
   const isRecompiled = lacksFileList && mayDiffer && before.sources !== undefined;
   // Even if an edit during the earlier runs was reverted, some of those runs tested the edited
   // code.
   const edited = tally.facts.of("edited").map(({ file }) => file);
-  const changed = [...new Set([...changedFiles(before.tested, now.tested), ...edited])];
+  const files = [...changedFiles(before.tested, now.tested), ...changedReadFiles(tally.facts)];
+  const variables = changedVariables(tally.facts.of("variables")[0]?.hashes).map((it) => `$${it}`);
+  tally.facts.remove("variables", undefined);
+  if (hashes) tally.facts.add({ kind: "variables", hashes });
+  const changed = [...new Set([...files, ...edited, ...variables])];
   const isUnknown = lacksFileList && (before.sources === undefined || options.exec !== undefined);
   const hasChanged = changed.length > 0 || differ(before.sources, now.sources);
   if (hasChanged || isRecompiled || isUnknown) {
@@ -80,13 +106,15 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
     for (const { test, check } of tally.facts.of("checked"))
       tally.facts.remove("checked", test, check);
     for (const name of edited) tally.facts.remove("edited", undefined, name);
+    for (const { file, hash } of tally.facts.of("read"))
+      tally.facts.remove("read", undefined, file, hash);
   }
   if (tally.facts.of("outdated").length > 0) {
-    const files = changed.length > 0 ? `: ${fileList(changed)}` : "";
+    const names = changed.length > 0 ? `: ${fileList(changed)}` : "";
     const isCertain = hasChanged || !(isRecompiled || isUnknown);
     session.warn(
       `--resume: the code ${isCertain ? "has" : "may have"} changed since the earlier runs, ` +
-        `which stay in the table but do not count for --until or --require${files}`,
+        `which stay in the table but do not count for --until or --require${names}`,
     );
   } else if (lacksFileList || (mayDiffer && before.sources === undefined)) {
     const text =

@@ -1,8 +1,7 @@
 // Lists the files that a command tests, at its start and at its end. A test may rewrite a file
 // that Git tracks, such as a report. That must not look like an edit to --resume and `merge`.
 
-import { relative, resolve } from "node:path";
-import { withSlashes } from "@raft-stress/system/paths";
+import { resolve } from "node:path";
 import {
   changedFiles,
   fileList,
@@ -14,24 +13,14 @@ import type { Session } from "../../running/request.ts";
 import type { Checkout } from "../../running/subject.ts";
 import { currentHashes, hashesOf, isCode } from "../../subjects/process/sources.ts";
 import { watchEdits } from "./edits.ts";
+import { outputsOf, projectVariables, without } from "./project.ts";
 
 export async function watchFiles(session: Session, { describe, filesIn, programsIn }: Checkout) {
   const { request, options, before } = session;
-  const { history, json, junit, summary, output, resume } = options;
   const startMs = Date.now();
   const subject = await describe(request);
   const root = subject.directories[0]!;
-  const outputPaths = [
-    history,
-    session.acceptance?.file,
-    json,
-    junit,
-    summary,
-    output,
-    resume,
-  ].flatMap((path) => (path ? `${withSlashes(relative(root, resolve(path)))}/` : []));
-  const withoutOutputs = (hashes: Hashes) =>
-    filterHashes(hashes, (name) => !outputPaths.some((each) => `${name}/`.startsWith(each)));
+  const withoutOutputs = (hashes: Hashes) => without(outputsOf(session, root), hashes);
   const programsNow = () => withoutOutputs(programsIn?.(root, options) ?? {});
   const atStart: TestedFiles = {
     files: withoutOutputs({ ...subject.files, ...subject.tracked }),
@@ -47,7 +36,11 @@ export async function watchFiles(session: Session, { describe, filesIn, programs
     const end = { files: now, programs: programsNow(), written: {} };
     return classifyChanges(session, root, atStart, end, edits.stop());
   };
-  return { atStart, atEnd };
+  const variables = () => ({
+    ...subject.variables,
+    ...(options.exec && projectVariables(options, root, { ...programs, ...files })),
+  });
+  return { atStart, atEnd, variables };
 }
 
 /** Code that changed during the runs was edited by the user, so it keeps its original hash. */

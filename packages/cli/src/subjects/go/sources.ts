@@ -15,8 +15,8 @@ import {
   shortHash,
   trackedFiles,
   traitsOf,
-  variablesIn,
 } from "../process/sources.ts";
+import { variablesIn } from "../process/variables.ts";
 import { findPackages } from "./go-packages.ts";
 
 /** Returns the files and links below a directory, excluding the output directories of commands. */

@@ -2,7 +2,6 @@
 
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
-import { variableHashesOf } from "@raft-stress/engine/run/variables";
 import { entriesIn, statOf } from "@raft-stress/system/files";
 import { hexHash } from "@raft-stress/system/hash";
 import { withSlashes } from "@raft-stress/system/paths";
@@ -63,19 +62,7 @@ export function changedSince(root: string, { files, tracked }: Sources, sinceMs:
   return differingKeys(all, currentHashes(root, all, sinceMs));
 }
 
-/**
- * Finds the variables that sources mention: `"NAME"`, `$NAME`, `env.NAME`, and names that begin
- * with a `"PREFIX_"`. This is needed because a run cannot report a variable that was not set.
- */
-export function variablesIn(texts: readonly (string | Buffer | undefined)[]): Hashes {
-  const names = texts.flatMap((text) => `${text}`.match(/(?<=["'$]|\$\{|\benv\.)\w+/g) ?? []);
-  const prefixes = [...new Set(names.filter((name) => /^[A-Z]\w+_$/.test(name)))];
-  names.push(
-    ...Object.keys(process.env).filter((name) => prefixes.some((it) => name.startsWith(it))),
-  );
-  // Leave out the variables of raft-stress, because it sets them itself for each run.
-  return variableHashesOf(new Set(names.filter((name) => !name.startsWith("RAFT_STRESS"))));
-}
+export { variablesIn } from "./variables.ts";
 
 /** `scopes` are Git pathspecs. Returns undefined outside a repository. */
 export async function trackedFiles(root: string, ...scopes: string[]): Promise<Hashes | undefined> {

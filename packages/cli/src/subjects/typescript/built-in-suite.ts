@@ -11,7 +11,7 @@ import type { Executor } from "../../running/executor.ts";
 import type { OpenRequest, Session } from "../../running/request.ts";
 import type { Backend, Suite } from "../../running/suite.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
-import { variablesIn } from "../process/sources.ts";
+import { variablesIn } from "../process/variables.ts";
 import { scriptBranchRuns } from "./branch-runs.ts";
 import { implementationFiles, startPool, supportedTests } from "./implementation.ts";
 import { slowestRunProfiler } from "./slowest-runs.ts";

@@ -11,6 +11,7 @@ import type { RunResult } from "../../../results/run-result.ts";
 import type { Implementation } from "../loading/load.ts";
 import type { BranchTracer } from "./branch-tracer.ts";
 import type { ComparedRuns } from "./compared-runs.ts";
+import { readFilesOf } from "./read-files.ts";
 import type { WorkerSetup } from "./task.ts";
 import { tuneEngine } from "./thread-settings.ts";
 
@@ -25,6 +26,7 @@ export interface LoadedSubject {
   noteBranches(job: Job, settings: RunSettings): Promise<RunResult>;
   /** Returns what the result of one of these runs is evidence of. */
   evidenceOf(result: RunResult, settings: RunSettings): RunEvidence;
+  readFiles(): Pick<RunResult, "readFiles">;
   readonly raft: Implementation;
   /** The tests of --tests. */
   readonly userTests: readonly TestInfo[];
@@ -117,6 +119,7 @@ export async function loadSubject(
         checks: checkDeterminism && clock === "virtual" ? ["determinism"] : [],
       };
     },
+    readFiles: () => readFilesOf(engine),
     raft: implementation,
     userTests: userTests.map(describeUserTest),
     missingFor: (name) =>

@@ -81,7 +81,8 @@ async function runBatch(
     const result = await run(job);
     if (result.outcome !== "pass" && failuresLeft[job.test] !== undefined)
       failuresLeft[job.test]! -= 1;
-    results.push([position, { ...result, evidence: subject.evidenceOf(result, settings) }]);
+    const evidence = subject.evidenceOf(result, settings);
+    results.push([position, { ...result, evidence, ...subject.readFiles() }]);
     const isUrgent = result.outcome !== "pass" && batch.reportsFailuresAtOnce;
     if (isUrgent && position + 1 < batch.jobs.length)
       rest = { position: position + 1, failuresLeft };
