@@ -90,14 +90,15 @@ function withMoreFailures(
   const runsPerFailure = (firstAt + control.total) / (1 + control.failed);
   const runs = ` -n ${1 + Math.ceil((controlFailures + 1 - control.failed) * runsPerFailure)}`;
   const workers = realTimeWorkers(tally, test);
-  const { testOrder, repeat } = variation && hasCompany(shortest) ? variation : {};
-  const options =
-    (external ? (workers > 1 ? ` -p ${workers}` : "") : " --explain-budget 0") +
-    formatOptions({ testOrder, ...(repeat && repeat > 1 && { repeat }), output });
+  const options = external ? (workers > 1 ? ` -p ${workers}` : "") : " --explain-budget 0";
   // The log of an experiment would repeat that, and not the runs of the command.
   const command =
     log === undefined || variation !== undefined
       ? replayCommand(job.test, seeds[0] ?? job.seed).replace(/ -n 1(?= |$)|$/, runs)
       : replayOfLog(log) + runs;
-  return { note: `${note}; collect more failures before you edit`, collect: command + options };
+  // `merge` has no backend that knows the other tests in the process of a seed.
+  const lacksOrder = hasCompany(shortest) && !command.includes(" --test-order ");
+  const { testOrder, repeat = 1 } = (lacksOrder && variation) || {};
+  const collect = command + options + formatOptions({ testOrder, repeat, output });
+  return { note: `${note}; collect more failures before you edit`, collect };
 }

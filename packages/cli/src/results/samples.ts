@@ -6,6 +6,7 @@ import { entriesIn } from "@raft-stress/system/files";
 import { type FailedTest, type Sample, sampleOf } from "./control.ts";
 import { mergedFileName, readResults, recordFileName } from "./runs-record.ts";
 import { type Cause, causeKey, isLab, rowsOf, type Tally, tallyOf } from "./tally.ts";
+import { differ, differingKeys } from "./tested-files.ts";
 
 /** Where `more:` writes. Its repetitions write to `more-2` and so on. */
 export const moreDirectoryOf = (directory: string) => join(directory, "more");
@@ -38,6 +39,12 @@ export function realTimeWorkers(tally: Tally, test: FailedTest): number {
   return external ? (failedCodeOf(tally, test)?.workers ?? external.beside + 1) : 1;
 }
 
+function hasSameFiles(one: Tally, { facts }: Tally): boolean {
+  const read = new Map(one.facts.of("read").map(({ file, hash }) => [file, hash]));
+  const isMixed = facts.of("edited").length > 0 || facts.of("outdated").length > 0;
+  return !isMixed && !facts.of("read").some(({ file, hash }) => differ(read.get(file), hash));
+}
+
 /**
  * Returns the samples of a cause from all commands in a tally's directory that have its code and
  * settings. `seed` is that of the tally's command. It identifies results without `failedCode`.
@@ -52,7 +59,9 @@ export function samplesOf(tally: Tally, cause: Cause, failed: FailedTest, seed =
   return (tally.commands ?? [tally]).flatMap((other) => {
     if (other === tally) return { ...sampleOf(failed), id: fact.id ?? seed, code };
     const same = other.facts.of("failedCode").find((it) => it.code === code && it.setup === setup);
-    if (!same || other.facts.of("edited").length + other.facts.of("outdated").length > 0) return [];
+    // A later command with the same --output leaves the subdirectories of the earlier one.
+    if (!same || differingKeys(same.variables ?? {}, fact.variables ?? {}).length > 0) return [];
+    if (!hasSameFiles(tally, other)) return [];
     const name = test.command ? test.name : same.test;
     const row = rowsOf(other).find(
       (it) => it.test.name === name && it.test.command === (test.command && same.test),

@@ -20,7 +20,7 @@ it("names the directory of the results once, and is absent without one", () => {
 it("says how to collect failures if the check has too few", () => {
   expect(fixAfter(4, 20)).toEqual({ command: expect.any(String) });
   expect(fixAfter(1, 200)?.collect).toMatch(
-    / replay ['"]my logs\/a.log['"] -n 801 --explain-budget 0$/,
+    / replay ['"]my logs\/a.log['"] -n 801 --explain-budget 0 -o ['"]my logs.more['"]$/,
   );
   expect(fixAfter(2, 200)).toMatchObject({
     note: expect.stringMatching(/about 7,800 runs .* before you edit$/),

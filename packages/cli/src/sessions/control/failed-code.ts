@@ -73,7 +73,8 @@ export class FailedCode {
       if (changes.length === 0 && old?.code !== fact.code)
         changes.push(old ? "their code" : "their settings");
       // What has changed may be no part of the hash.
-      tally.facts.add(changes.length > 0 ? { ...fact, code: `not ${old?.code}` } : fact);
+      const code = changes.length > 0 ? `not ${old?.code}` : fact.code;
+      tally.facts.add({ ...fact, code, variables: old?.variables ?? {} });
       this.#noted.set(name, Promise.resolve());
       if (changes.length > 0)
         session.warn(

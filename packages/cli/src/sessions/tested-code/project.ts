@@ -9,7 +9,7 @@ import { codePath } from "../../results/log-commits.ts";
 import { filterHashes, type Hashes } from "../../results/tested-files.ts";
 import type { Session } from "../../running/request.ts";
 import { contentOf, hasCodeName, hashesOf, trackedFiles } from "../../subjects/process/sources.ts";
-import { variablesIn } from "../../subjects/process/variables.ts";
+import { runnerVariables, variablesIn } from "../../subjects/process/variables.ts";
 import { checkoutOf } from "../../terminal/checkout.ts";
 import { askGit } from "../../terminal/git.ts";
 
@@ -40,7 +40,7 @@ const configuration = /(?:^|\/)(?:package\.json|\.env[^/]*)$|\.(?:[jt]sx|ya?ml|t
 /** The scripts of CI and copied libraries mention many variables that no test reads. */
 const unrelated = /(?:^|\/)(?:\.(?:github|gitlab|circleci|buildkite)|(?:vendor|node_modules)\/)/;
 
-/** Returns the variables that a command and the named files mention. */
+/** Returns the variables that a command, its runner and the named files mention; or those of Go. */
 export function projectVariables({ exec }: Partial<Options>, root: string, files: Hashes): Hashes {
   function* texts() {
     yield exec;
@@ -51,7 +51,8 @@ export function projectVariables({ exec }: Partial<Options>, root: string, files
       if (exec === undefined ? name.endsWith(".go") : mayRead) yield contentOf(path);
     }
   }
-  return variablesIn(texts());
+  const ofRunner = runnerVariables.filter((name) => exec !== undefined || /^(?:GO|TZ)/.test(name));
+  return variablesIn(texts(), ofRunner);
 }
 
 /** Returns the files and directories that raft-stress writes, relative to `root`. */

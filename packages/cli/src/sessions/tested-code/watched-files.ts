@@ -38,7 +38,7 @@ export async function watchFiles(session: Session, { describe, filesIn, programs
   };
   const variables = () => ({
     ...subject.variables,
-    ...(options.exec && projectVariables(options, root, { ...programs, ...files })),
+    ...projectVariables(options, root, options.exec ? { ...programs, ...files } : {}),
   });
   return { atStart, atEnd, variables };
 }

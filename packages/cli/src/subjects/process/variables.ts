@@ -4,7 +4,7 @@ import { variableHashesOf } from "@raft-stress/engine/run/variables";
 import type { Hashes } from "../../results/tested-files.ts";
 
 /** Test runners and the runtimes of languages read these, whatever the project says. */
-const runnerVariables = [
+export const runnerVariables = [
   ...["GOFLAGS", "GODEBUG", "GOMAXPROCS", "GOMEMLIMIT", "GOEXPERIMENT", "NODE_OPTIONS", "NODE_ENV"],
   ...["PYTEST_ADDOPTS", "PYTEST_PLUGINS", "PYTHONHASHSEED", "PYTHONOPTIMIZE", "PYTHONWARNINGS"],
   ...["RUSTFLAGS", "RUST_TEST_THREADS", "NEXTEST_PROFILE", "NEXTEST_RETRIES", "JAVA_TOOL_OPTIONS"],
@@ -23,19 +23,23 @@ const placeVariable = new RegExp(
 );
 
 /** `$NAME`, `env.NAME`, `getenv("NAME")` and the like, which can only be variables. */
-const lookup = /(?:\$[{(]?|env(?:iron|::var)?(?:\.get|\.fetch)?(?:\??\.|[[(]["']))([A-Z]\w*)/gi;
-/** `"NAME"` and `{ NAME } = process.env`. These count only if such a variable is set. */
-const possibleName = /(?<=["'`])\w+(?=["'`=])|\{[\w\s,:="']*\}\s*=\s*process\.env/g;
+const lookup = /(?:\$[{(]?|env(?:iron|::var)?(?:\.get|\.fetch)?(?:\??\.|[[(]["']))(\w+)/gi;
+const destructuring = /\{([\w\s,:="']*)\}\s*=\s*process\.env/g;
+/** `"NAME"`, which counts only if such a variable is set. */
+const quoted = /(?<=["'`])\w+(?=["'`=])/g;
 
 /** Finds the variables that texts mention, including those that begin with a `"PREFIX_"`. */
-export function variablesIn(texts: Iterable<string | Buffer | undefined>): Hashes {
-  const [names, words] = [new Set(runnerVariables), new Set<string>()];
+export function variablesIn(
+  texts: Iterable<string | Buffer | undefined>,
+  known: readonly string[] = [],
+): Hashes {
+  const [names, words] = [new Set(known), new Set<string>()];
   for (const content of texts) {
     const text = `${content}`;
-    for (const [, name] of text.matchAll(lookup))
-      (name === name!.toUpperCase() ? names : words).add(name!);
-    for (const match of text.match(possibleName) ?? [])
-      for (const word of match.split(/\W+/)) words.add(word);
+    for (const [, found] of [...text.matchAll(lookup), ...text.matchAll(destructuring)])
+      for (const name of found!.match(/[a-z]\w*/gi) ?? [])
+        (name === name.toUpperCase() ? names : words).add(name);
+    for (const word of text.match(quoted) ?? []) words.add(word);
   }
   const prefixes = [...words, ...names].filter((word) => /^[A-Z]\w+_$/.test(word));
   for (const name of Object.keys(process.env))
