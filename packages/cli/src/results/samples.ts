@@ -3,13 +3,14 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { entriesIn } from "@raft-stress/system/files";
+import { withSlashes } from "@raft-stress/system/paths";
 import { type FailedTest, type Sample, sampleOf } from "./control.ts";
 import { mergedFileName, readResults, recordFileName } from "./runs-record.ts";
 import { type Cause, causeKey, isLab, rowsOf, type Tally, tallyOf } from "./tally.ts";
 import { differ, differingKeys } from "./tested-files.ts";
 
 /** Where `more:` writes. Its repetitions write to `more-2` and so on. */
-export const moreDirectoryOf = (directory: string) => join(directory, "more");
+export const moreDirectoryOf = (directory: string) => withSlashes(join(directory, "more"));
 
 /** If a directory is that of a `more:` command, returns the results that it adds to. */
 export function extendedDirectory(directory: string): string | undefined {
