@@ -18,7 +18,7 @@ export function changedReadFiles(facts: Facts): readonly string[] {
   return facts.of("read").flatMap((fact) => (hasChanged(fact) ? fact.file : []));
 }
 
-/** Notes the files of a run. A worker, or a thread during an edit, may have read another version. */
+/** Notes the files of a run. A worker may have another version, and so may a later thread. */
 export function addReadFiles({ facts, warn }: Session, files: Hashes): void {
   for (const [file, hash] of Object.entries(files)) {
     if (!facts.add({ kind: "read", file, hash })) continue;
