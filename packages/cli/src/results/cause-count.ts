@@ -10,7 +10,6 @@ import {
 } from "@raft-stress/results";
 import { type Diagnosis, diagnosesOf, mergeDiagnoses } from "./diagnoses.ts";
 import type { CheckedCode } from "./fingerprint/anchor.ts";
-import type { SourceHashes } from "./fingerprint/source-hashes.ts";
 import { isTrialRun, type RunResult } from "./run-result.ts";
 import { type Counts, sumOf } from "./significance.ts";
 
@@ -46,8 +45,6 @@ export interface CauseCount {
   /** The number of these failures in each subtest of a Go test. */
   subtests?: Readonly<Record<string, number>>;
   code?: CheckedCode | undefined;
-  /** Only the first cause of a command has them for which `isWholeCheck` is false. */
-  sources?: SourceHashes | undefined;
   /**
    * The reason from the entry that accepts this failure. If no entry does, `nearMiss` explains why
    * the closest one does not apply.
@@ -193,7 +190,6 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
     ...(first.isSecondary && { isSecondary: second.isSecondary }),
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
-    ...(second.sources && { sources: first.sources ?? second.sources }),
     ...(second.stalled && { stalled: (first.stalled ?? 0) + second.stalled }),
     ...(second.neededDelayMs !== undefined && {
       neededDelayMs: Math.min(second.neededDelayMs, first.neededDelayMs ?? Infinity),

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { failingCode } from "../../src/results/fingerprint/anchor.ts";
 import { Project } from "../../src/results/fingerprint/project.ts";
-import { sourceHashes } from "../../src/results/fingerprint/source-hashes.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
 import { changeOfCheck, changeOfFiles } from "../../src/sessions/replay/fix-changes.ts";
 import { testsAfter } from "../../src/sessions/replay/fix-company.ts";
@@ -102,17 +101,12 @@ describe("the check at a failing line", () => {
 });
 
 it("a failure without a line names the changed tests, and whether the code has changed too", () => {
-  const directory = project({ "a.py": "", "test_a.py": "", "test_b.py": "" });
-  const sources = sourceHashes(directory);
-  const changeAfter = (...names: string[]) => {
-    for (const name of names) writeFileSync(join(directory, name), "pass");
-    const [demand] = causeOf({ demand: { header: { directory, options: {} } as never } }).demands;
-    demand!.failed.found.sources = sources;
-    return changeOfFiles(demand!);
-  };
-  expect(changeAfter()).toBeUndefined();
+  const header = { directory: project({}), options: {} } as never;
+  const changeAfter = (...changedFiles: string[]) =>
+    changeOfFiles(causeOf({ demand: { header, changedFiles } }).demands[0]!);
+  expect(changeAfter("a.py")).toBeUndefined();
   expect(changeAfter("test_a.py")).toEqual({ what: expect.stringContaining("only test_a.py has") });
-  expect(changeAfter("a.py")).toMatchObject({ isBesideFix: true });
+  expect(changeAfter("a.py", "test_a.py")).toMatchObject({ isBesideFix: true });
 });
 
 it.each([

@@ -72,6 +72,7 @@ export function causeOf({ before = [bug, ...times(9, pass)], slowLines, ...given
     kind: "ordinary",
     code: "old",
     changedVariables: [],
+    changedFiles: [],
     samples: [{ id: "1", code: "old", firstAt: 0, failed: 5, total: 5, ...given.control }],
     options: {},
     failed: cause.tests[0]!,

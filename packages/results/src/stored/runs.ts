@@ -55,7 +55,6 @@ const cause = fields(
       neededDelayMs: number,
       extraRuns: v.object({ failed: count, total: count }),
     },
-    sources: v.object({ tests: v.record(text, text), others: text }),
     continued: fields({ runs: count, failed: count }, { reason: text }),
     diagnoses: v.array(v.object({ ...json.knownBug.entries, name: text, runs: count })),
   },

@@ -1,14 +1,7 @@
 import type { TestInfo } from "../../jobs/select.ts";
 import type { Options } from "../../options/table.ts";
 import { caseInfo, caseRun, failedParts, flakyCases, fullName } from "../cases.ts";
-import {
-  type CauseCount,
-  causesOfRun,
-  isWholeCheck,
-  otherCauses,
-  withoutSecondary,
-} from "../cause-count.ts";
-import { sourceHashes } from "../fingerprint/source-hashes.ts";
+import { type CauseCount, causesOfRun, otherCauses, withoutSecondary } from "../cause-count.ts";
 import type { RunResult } from "../run-result.ts";
 import { rowOf, rowsOf, type TestTally } from "../tally.ts";
 import { FailureAcceptance } from "./acceptance.ts";
@@ -29,17 +22,8 @@ export class KnownCauses {
   readonly #codes = new Map<string, CauseCount["code"]>();
   /** The first cause that matched each pattern entry, per test. */
   readonly #firstCauses = new Map<string, Identity>();
-  readonly #directory: string;
-  #hasSources = false;
 
-  /** `directory` is within the tested project. */
-  constructor(
-    tests: readonly TestInfo[],
-    acceptance?: FailureAcceptance,
-    codeOf?: CodeOf,
-    directory = process.cwd(),
-  ) {
-    this.#directory = directory;
+  constructor(tests: readonly TestInfo[], acceptance?: FailureAcceptance, codeOf?: CodeOf) {
     this.#tests = tests;
     this.#acceptance = acceptance;
     this.#codeOf = codeOf;
@@ -101,12 +85,8 @@ export class KnownCauses {
   addCode(index: number, result: RunResult, tally: TestTally): void {
     for (const { test, found } of this.#failures(index, result)) {
       const counted = rowOf(tally, test)?.causes.get(found.cause);
-      if (counted === undefined) continue;
       const code = this.#code(test, found);
-      counted.code = code && { ...code, path: undefined };
-      if (this.#hasSources || isWholeCheck(counted)) continue;
-      counted.sources = sourceHashes(this.#directory);
-      this.#hasSources = true;
+      if (counted !== undefined) counted.code = code && { ...code, path: undefined };
     }
   }
 

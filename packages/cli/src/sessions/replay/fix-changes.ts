@@ -1,6 +1,7 @@
 // Tells whether the test that passes now is the one that failed.
 import { resolve } from "node:path";
 import { isAtAnchor, locationsOf } from "@raft-stress/results";
+import { readOrEmpty } from "@raft-stress/system/files";
 import { type CauseCount, isWholeCheck } from "../../results/cause-count.ts";
 import {
   type Check,
@@ -12,10 +13,10 @@ import {
   type Source,
 } from "../../results/fingerprint/anchor.ts";
 import { isTestFile } from "../../results/fingerprint/check-lines.ts";
-import { sourceHashes } from "../../results/fingerprint/source-hashes.ts";
+import { Project } from "../../results/fingerprint/project.ts";
 import { codePath } from "../../results/log-commits.ts";
-import { rowsOf } from "../../results/tally.ts";
-import { differingKeys, fileList } from "../../results/tested-files.ts";
+import { fileList } from "../../results/tested-files.ts";
+import { hasCodeName } from "../../subjects/process/sources.ts";
 import type { Demand } from "./fix-plan.ts";
 
 /** `what` is a clause, such as `retries were added`. The lines are those that differ. */
@@ -74,21 +75,13 @@ function likeliestEdit(text: string, { scope, beside }: Check, { scopedLines, li
   return best && best.shared >= words.length / 3 ? best.i : undefined;
 }
 
-const changesByResults = new WeakMap<Demand["results"], TestChange | undefined>();
-
 /** Returns the test files that have changed, unless the whole check is at the failing line. */
-export function changeOfFiles({ failed, results, header }: Demand): TestChange | undefined {
-  if (isWholeCheck(failed.found)) return undefined;
-  if (changesByResults.has(results)) return changesByResults.get(results);
-  const counts = rowsOf(results.tally).flatMap(({ causes }) => [...causes.values()]);
-  const old = counts.find(({ sources }) => sources)?.sources;
-  const now = old && sourceHashes(resolve(header.directory, codePath(header.options) ?? "."));
-  const names = now ? differingKeys(old.tests, now.tests) : [];
-  const what = `${fileList(names)} ${names.length === 1 ? "has" : "have"} changed`;
-  const change =
-    old?.others === now?.others
-      ? { what: `of the sources only ${what}` }
-      : { what, isBesideFix: true };
-  changesByResults.set(results, names.length > 0 ? change : undefined);
-  return changesByResults.get(results);
+export function changeOfFiles({ failed, changedFiles, header }: Demand): TestChange | undefined {
+  if (changedFiles.length === 0 || isWholeCheck(failed.found)) return undefined;
+  const { root } = new Project(resolve(header.directory, codePath(header.options) ?? "."));
+  const tests = changedFiles.filter((name) => isTestFile(name, readOrEmpty(resolve(root, name))));
+  if (tests.length === 0) return undefined;
+  const what = `${fileList(tests)} ${tests.length === 1 ? "has" : "have"} changed`;
+  const isBesideFix = changedFiles.some((name) => hasCodeName(name) && !tests.includes(name));
+  return isBesideFix ? { what, isBesideFix } : { what: `of the sources only ${what}` };
 }

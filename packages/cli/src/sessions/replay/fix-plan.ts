@@ -34,6 +34,7 @@ import type { Cause, TestTally } from "../../results/tally.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { LongestDelay } from "../../running/subject.ts";
 import { subjectFor } from "../../subjects/choose.ts";
+import { filesChangedSince } from "../control/failed-code.ts";
 import { changedEnvironment } from "./comparison.ts";
 import { companyOf } from "./fix-company.ts";
 import { forcingOptions, logRequest } from "./log-request.ts";
@@ -78,6 +79,8 @@ export interface Demand {
   readonly options: Partial<Options>;
   /** See `changedEnvironment`. The old code may pass with these too, so it has no samples then. */
   readonly changedVariables: readonly string[];
+  /** See `filesChangedSince`. */
+  readonly changedFiles: readonly string[];
   /** The release whose simulation made the ordinary runs, if it is not this one. */
   readonly otherRelease?: string | undefined;
   readonly failed: FailedTest;
@@ -164,7 +167,8 @@ export async function planFixCheck(
           const otherRelease = series.kind === "ordinary" ? otherReleaseOf(stored) : undefined;
           const own = changedVariables.length > 0 || otherRelease ? [] : series.samples;
           const samples = [...(earlier?.samples ?? []), ...own];
-          sought.demands.push({ ...series, ...common, samples, row, otherRelease });
+          const changedFiles = await filesChangedSince(results.tally, failed, row.request);
+          sought.demands.push({ ...series, ...common, samples, row, otherRelease, changedFiles });
         }
       }
     }
