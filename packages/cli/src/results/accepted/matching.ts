@@ -8,6 +8,7 @@ import { type CauseCount, noMessage, otherCauses, unusableReport } from "../caus
 import { diagnosedRuns } from "../diagnoses.ts";
 import { occurrenceOf } from "../occurrence.ts";
 import { binomialTail, type Counts } from "../significance.ts";
+import { wilsonInterval } from "../statistics.ts";
 import type { TestTally } from "../tally.ts";
 import { rateOf } from "./file.ts";
 
@@ -122,8 +123,16 @@ export function hasOtherSubtest({ subtests }: AcceptedFailure, found: CauseCount
   return Object.keys(found.subtests ?? {}).some((it) => names?.includes(revealed(it)) === false);
 }
 
+const exceeds = (counts: Counts, rate: number) =>
+  rate < 1 && binomialTail(counts, rate) < significanceLevel;
+
 export function isTooFrequent(entry: AcceptedFailure, counts: Counts): boolean {
-  return rateOf(entry) < 1 && binomialTail(counts, rateOf(entry)) < significanceLevel;
+  return exceeds(counts, rateOf(entry));
+}
+
+/** Reports whether a failure is too frequent for the highest rate that earlier runs allow. */
+export function hasRisen({ failed, total }: Counts, now: Counts): boolean {
+  return total > 0 && exceeds(now, wilsonInterval(failed, total).high);
 }
 
 /** Counts an entry's failures in these rows, and the runs in which they could have occurred. */

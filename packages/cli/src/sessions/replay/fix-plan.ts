@@ -18,7 +18,6 @@ import {
   variationOf,
 } from "../../options/table.ts";
 import { headlineOf } from "../../reports/shown-cause.ts";
-import { hasCompany } from "../../results/cause-count.ts";
 import {
   controlOf,
   type FailedTest,
@@ -35,7 +34,9 @@ import type { Cause, TestTally } from "../../results/tally.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import type { LongestDelay } from "../../running/subject.ts";
 import { subjectFor } from "../../subjects/choose.ts";
+import { filesChangedSince } from "../control/failed-code.ts";
 import { changedEnvironment } from "./comparison.ts";
+import { companyOf } from "./fix-company.ts";
 import { forcingOptions, logRequest } from "./log-request.ts";
 import { type StoredResults, type StoredRun, storedRun } from "./stored-results.ts";
 
@@ -78,6 +79,8 @@ export interface Demand {
   readonly options: Partial<Options>;
   /** See `changedEnvironment`. The old code may pass with these too, so it has no samples then. */
   readonly changedVariables: readonly string[];
+  /** See `filesChangedSince`. */
+  readonly changedFiles: readonly string[];
   /** The release whose simulation made the ordinary runs, if it is not this one. */
   readonly otherRelease?: string | undefined;
   readonly failed: FailedTest;
@@ -115,6 +118,12 @@ interface Series
 
 /** The most runs that try the executions of a slow line with the longest delay. */
 const maxLongestDelayRuns = 40;
+
+/**
+ * An edit may only turn the failure of a shrunk plan into a later and rarer one, as when it clamps
+ * an index. So many runs show one with a rate of 6%.
+ */
+const runsOfPlan = 50;
 
 const isForced = ({ slowLines, plan }: Partial<Options>) => (slowLines ?? plan) !== undefined;
 
@@ -158,7 +167,8 @@ export async function planFixCheck(
           const otherRelease = series.kind === "ordinary" ? otherReleaseOf(stored) : undefined;
           const own = changedVariables.length > 0 || otherRelease ? [] : series.samples;
           const samples = [...(earlier?.samples ?? []), ...own];
-          sought.demands.push({ ...series, ...common, samples, row, otherRelease });
+          const changedFiles = await filesChangedSince(results.tally, failed, row.request);
+          sought.demands.push({ ...series, ...common, samples, row, otherRelease, changedFiles });
         }
       }
     }
@@ -208,7 +218,7 @@ async function seriesFor(
   const varied = variation
     ? optionNames.filter((name) => name in { ...variationOf({}), ...variation })
     : [];
-  const company = companyOf(stored);
+  const company = companyOf(results, failed, header);
   const options = {
     ...header.options,
     ...pickOptions({ ...defaultOptions, ...record.options }, varied),
@@ -229,7 +239,7 @@ async function seriesFor(
     options,
     company,
     seeds: failedSeeds,
-    newRuns: Math.min(runsForPartialFix, Math.max(minRuns, least)),
+    newRuns: Math.min(runsForPartialFix, Math.max(options.plan ? runsOfPlan : minRuns, least)),
     hasFailed: true,
     samples,
   };
@@ -246,19 +256,6 @@ async function seriesFor(
   ];
 }
 
-/**
- * The check selects only the failed test, so the others that have shared its process must be named.
- * It needs all of them, because a second test may interfere in the same way.
- */
-function companyOf({ before, failed, results }: Stored): readonly string[] | undefined {
-  const { shuffle, testOrder } = results.record.options ?? {};
-  if (testOrder !== undefined || !(shuffle || hasCompany(failed.found.shortest))) return undefined;
-  const { prefix = "" } = before.test;
-  return results.tally.tests
-    .filter(({ test }) => (test.prefix ?? "") === prefix)
-    .map(({ test }) => test.name.slice(prefix.length));
-}
-
 const withoutFailures = { seeds: [], hasFailed: false, samples: [] };
 
 /** Returns the series of a failed run that an experiment has provoked. */
@@ -272,7 +269,7 @@ async function experimentsFor({ failed, header, results }: Stored, chosen: Chose
     kind: "experiment",
     options,
     seeds: [job.seed],
-    newRuns: runsToConfirm(rate),
+    newRuns: Math.max(runsToConfirm(rate), options.plan ? runsOfPlan : 0),
     hasFailed: !!rate?.failed,
     samples: rate ? [{ ...sample, failed: rate.failed, total: rate.runs }] : [],
   };
