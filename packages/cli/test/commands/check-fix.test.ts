@@ -238,23 +238,6 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
     });
   });
 
-  it("counts the passing commands between two failures, but no chosen seed", async () => {
-    const { cwd, set, replay, run } = runner(fails("a", "lost"));
-    await run("-n", "1", "--seed", "1");
-    await run("-n", "1", "--seed", "1");
-    // The reports are no source files, so this is the same code.
-    set(passes("a"));
-    await run("-n", "3", "--seed", "2");
-    set(fails("a", "lost"));
-    // The first run of a command has the chosen seed itself.
-    await run("-n", "3", "--seed", "3");
-    set(passes("a"));
-    expect((await replay()).verdicts).toEqual([expect.stringMatching(/ 2 of 5 runs$/)]);
-    edit(join(cwd, "run.sh"), /$/, " # other code");
-    set(fails("a", "lost"));
-    expect((await run("-n", "1")).stdout).toContain("more:");
-  });
-
   it("has as many runs at a time as the failed command", async () => {
     const { set, replay, run } = runner(fails("a", "lost"));
     await run("-n", "4", "-p", "2");

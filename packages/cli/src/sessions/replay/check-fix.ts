@@ -1,12 +1,10 @@
 // `replay --check-fix`: repeats stored failures, and says for each cause whether it is gone.
 import { existsSync, realpathSync } from "node:fs";
-import { MessageIndex } from "@raft-stress/results";
 import { hexHash } from "@raft-stress/system/hash";
 import { type ChosenOptions, forCommand } from "../../options/applicable.ts";
 import type { Options } from "../../options/table.ts";
 import { checkFixCommand } from "../../reports/fix-command.ts";
 import { realTimeWorkers } from "../../results/samples.ts";
-import { rowsOf, type Tally } from "../../results/tally.ts";
 import type { SessionRequest } from "../../running/request.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { runTests } from "../run-tests.ts";
@@ -50,28 +48,13 @@ export async function checkFix(given: readonly string[], all: ChosenOptions): Pr
     usesMachine: chosen.usesMachine,
     replayOf: paths,
     fixVerdicts: () => suite!.verdicts(),
-    acceptCauses: (tally) => acceptUnchecked(tally, results),
+    acceptCauses: (tally) => suite!.acceptCauses(tally, results),
   };
   return runTests(request, async (opened) => {
     suite = new FixSuite(opened, chosen.given, check);
     await suite.open(plan.rows);
     return suite;
   });
-}
-
-/** The check of a log passes beside the other causes of its results, but not beside a new one. */
-function acceptUnchecked(tally: Tally, results: readonly StoredResults[]): void {
-  const isChecked = new MessageIndex<boolean>();
-  for (const { causes, otherCauses } of results)
-    for (const cause of [...causes, ...otherCauses])
-      for (const { found } of cause.tests) isChecked.add(found.cause, causes.includes(cause));
-  for (const found of rowsOf(tally).flatMap(({ causes }) => [...causes.values()])) {
-    const matches = isChecked.get(found.cause);
-    // An accepted failure that is checked has not been fixed, whatever its rate in these few runs.
-    if (matches.includes(true)) found.acceptedFor = undefined;
-    else if (matches.length > 0)
-      found.acceptedFor ??= "the old code had it too, and it is not the cause of the log";
-  }
 }
 
 function optionsFor(results: readonly StoredResults[], chosen: ChosenOptions): Options {

@@ -16,8 +16,8 @@ import {
   shortHash,
   trackedFiles,
   traitsOf,
-  variablesIn,
 } from "../process/sources.ts";
+import { variablesIn } from "../process/variables.ts";
 import { openExec } from "./exec-command.ts";
 
 /** A command of --exec. Its runs cannot be repeated exactly, so it has few abilities. */

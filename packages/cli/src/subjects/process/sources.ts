@@ -62,8 +62,6 @@ export function changedSince(root: string, { files, tracked }: Sources, sinceMs:
   return differingKeys(all, currentHashes(root, all, sinceMs));
 }
 
-export { variablesIn } from "./variables.ts";
-
 /** `scopes` are Git pathspecs. Returns undefined outside a repository. */
 export async function trackedFiles(root: string, ...scopes: string[]): Promise<Hashes | undefined> {
   const options = { cwd: root, env: await withoutRepository(), reject: false };
