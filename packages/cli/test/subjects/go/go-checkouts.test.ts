@@ -237,27 +237,17 @@ it.runIf(has("go"))("a lock on one of the package's files works as in go test", 
 
 const meetsOtherRun = `package a
 
-import ("os"; "testing"; "time")
+import ("os"; "testing")
 
 func TestMeet(t *testing.T) {
 	os.CreateTemp("cache", "")
-	for {
-		if entries, _ := os.ReadDir("cache"); len(entries) > 2 {
-			t.Fatal("found the file of another run")
-		}
-		time.Sleep(time.Millisecond)
-	}
+	if entries, _ := os.ReadDir("cache"); len(entries) != 2 { t.Fatal(entries) }
 }
-
-func TestFail(t *testing.T) { t.Fatal("by itself") }
 `;
 
-it.runIf(has("go"))("a directory that runs in real time share is reported", async () => {
+it.runIf(has("go"))("runs in real time do not share a directory of the package", async () => {
   const cwd = project({ "go.mod": "module a\n", "a_test.go": meetsOtherRun, "cache/old": "" });
-  const args = ["--go", ".", "--clock", "real", "-p", "2", "--json", "runs.jsonl"];
-  const alone = await execute([...args, "TestFail", "-n", "10"], { cwd });
-  expect(alone.stdout).toMatch(/\n0 passed, 10 failed$/);
-  expect(alone.stdout).not.toContain("changed during");
-  const together = await execute([...args, "TestMeet", "-n", "2"], { cwd });
-  expect(together.stdout).toContain("The path 'cache' changed during a failed run");
+  const { stdout } = await execute(["--go", ".", "--clock", "real", "-p", "2", "-n", "4"], { cwd });
+  expect(stdout).toMatch(/\n4 passed, 0 failed$/);
+  expect(readdirSync(join(cwd, "cache"))).toEqual(["old"]);
 });

@@ -99,7 +99,7 @@ describe("a failure beside runs that nobody asked for", () => {
         runner: { timeoutMs: 1000, kindOf: () => ({}) },
         realTime: { has: () => false, takeFacts: () => [] },
         detectorRuns: new DetectorRuns({} as RealTimeTests, () => ""),
-        orders: { session: { options: {} }, tests: () => [] },
+        orders: { session: { options: {}, request: {} }, tests: () => [] },
         pending: [],
       } as unknown as VirtualExecutorDependencies);
       let [active, runsAlone] = [0, 0];
