@@ -34,7 +34,7 @@ describe("the options of stress()", () => {
     ["2A", "needs an object of options"],
     [{ select: [] }, "an empty list for select"],
     [{ tests: [] }, "an empty list for tests"],
-    [{ reprot: false }, "has no option reprot; nearest: report"],
+    [{ reprot: false }, "has no option reprot; nearest: repeat, report"],
     [{ output: false }, "needs the path of a directory as output, got false"],
     [{ raft: null }, "as raft, got null"],
     [{ watch: true }, "has no option watch"],
