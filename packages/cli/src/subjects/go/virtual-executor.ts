@@ -75,6 +75,8 @@ export class VirtualExecutor implements Executor {
   readonly #explained: ExplainedRuns;
   readonly #collisions: Collisions;
   readonly #active = new Map<Job, number>();
+  /** The failures that a run in real time has too, but with another cause. */
+  readonly #failedBeforeStop = new Set<string>();
   /** The active runs that are being repeated or explained. */
   readonly #ended = new Set<Job>();
   /** The failed runs that have not been reported, as they count if the command ends now. */
@@ -182,6 +184,7 @@ export class VirtualExecutor implements Executor {
       setFailed(hasVerdict && judged.result.failure ? judged : undefined);
       this.#dependencies.pending.push(...busyLoopFacts(job.test, judged.run));
       const { whyRealTime, failedBeforeStop = false } = judged.run;
+      if (failedBeforeStop) this.#failedBeforeStop.add(testAndPlaceOf(judged.result));
       const reportPosition = this.#locating.get(job);
       reportPosition?.(describeStopPosition(job.test, judged.run));
       if (reportPosition !== undefined) return done;
@@ -351,7 +354,9 @@ export class VirtualExecutor implements Executor {
       ...trialFailures.take(),
       ...this.orders.takeFailures(),
     ];
-    realTime.takeFailures(onResult);
+    realTime.takeFailures((result) => {
+      if (!this.#failedBeforeStop.has(testAndPlaceOf(result))) onResult(result);
+    });
     for (const job of this.#failed.keys()) this.#active.delete(job);
     this.#failed.clear();
     for (const judged of failed) {
@@ -408,4 +413,8 @@ function trialOf({ run, result: { failure } }: JudgedRun): Trial {
     fingerprints: run.variableHashes,
     earlyCauses: run.earlyCauses,
   };
+}
+
+function testAndPlaceOf({ job, failure }: RunResult): string {
+  return `${job.test} ${failure?.id?.location ?? failure?.cause}`;
 }
