@@ -46,6 +46,7 @@ describe("a value is hidden", () => {
     [token, inspect(bytes), "<Buffer $KEY>"],
     [token, `[${bytes.join(" ")}] ${bytes.toString("hex")}`, "[$KEY] $KEY"],
     [token, `"${token.slice(0, 7)} … ${token.slice(-7)}"`, '"$KEY … $KEY"'],
+    ["ghp_madeUp7Hk2Yb1NcV3aB5dE8fG", causeOf("got ...1NcV3aB5dE8fG").cause, "got ...#$KEY"],
     [longToken, `ending in "${longToken.slice(200, 300)}"`, 'ending in "$KEY"'],
     ["postgres://app:s3cret%21pw@db.test/app", "s3cret!pw at db.test/app", "$KEY at db.test/app"],
     [`BEGIN KEY\n${token}\nEND KEY`, `BEGIN KEY\n    ${token}`, "BEGIN KEY\n    $KEY"],

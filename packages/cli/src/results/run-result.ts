@@ -72,6 +72,8 @@ export interface RunResult
   /** Whether it is skipped because the test has no subtest of this name. */
   readonly isUnknown?: boolean;
   readonly hasSkippedSubtest?: boolean;
+  /** The tests of `SessionRequest.company` that have skipped themselves in its process. */
+  readonly skippedCompany?: readonly string[];
   readonly passedSubtests?: readonly string[];
   readonly reported?: ReportedCases;
   readonly facts?: readonly CommandFact[];

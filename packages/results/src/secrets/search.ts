@@ -111,8 +111,9 @@ function matchOf(form: Form, text: string, origin: number, at: number, from: num
   const [before, after] = [text.slice(Math.max(start - 4, 0), start), text.slice(end, end + 200)];
   const [hasStart, hasEnd] = [start === origin, end === origin + form.text.length];
   const isLong = text.length >= minCutLength;
-  const isCutAfter = after === "" ? isLong : /^"? ?(?:…|\.\.)/.test(after);
-  const isCutBefore = before === "" ? isLong : /(?:…|\.\.) ?$/.test(before);
+  // In a cause, the digits next to a cut are masked as a number.
+  const isCutAfter = after === "" ? isLong : /^#?"? ?(?:…|\.\.)/.test(after);
+  const isCutBefore = before === "" ? isLong : /(?:…|\.\.) ?#?$/.test(before);
   const isRandom = (word: string) => /[\d#]/.test(word) && !kept.includes(word);
   const isSecret =
     (hasStart && (hasEnd || isCutAfter)) ||

@@ -186,6 +186,8 @@ export class FixEvidence {
       const skips = results.tally.facts.of("skippedSubtest");
       if (!skips.some(({ test }) => test === before.test.name)) return skip("skipped a subtest");
     }
+    const absent = result.skippedCompany?.find((test) => this.#hasPrecededFailure(test));
+    if (absent !== undefined) return skip(`skipped ${absent}, which ran before the failure`);
     const unseen = ending === undefined ? unseenPass(result, this.demand) : undefined;
     if (unseen !== undefined) return { type: "suspect", what: unseen };
     if (result.excused !== undefined)
@@ -194,6 +196,15 @@ export class FixEvidence {
       return { type: "suspect", what: "did not reach the end of the test" };
     const lost = lostCheck(result, this.#failure, this.demand);
     return lost === undefined ? { type: "past" } : { type: "early", what: `lacked ${lost}` };
+  }
+
+  /** Reports whether another test has run in the failed process, and has never skipped itself. */
+  #hasPrecededFailure(other: string): boolean {
+    const { failed, results } = this.demand;
+    const name = `${failed.tally.test.prefix ?? ""}${other}`;
+    const order = failed.found.shortest.variation?.testOrder?.split(",") ?? [];
+    const before = results.tally.tests.find(({ test }) => test.name === name);
+    return order.includes(other) && before?.skipped === 0;
   }
 
   #endingOfCase(result: RunResult, name: string): Ending {

@@ -94,7 +94,8 @@ function failingText({ evidence, seenIn }: CheckedCause): string {
   const counts = failing.map(
     ({ failing, runs, demand }) => `${failing} of ${pluralise(runs, "run")} of ${demand.row.name}`,
   );
-  const longest = all.find(({ demand }) => demand.longestDelay)?.demand.longestDelay;
+  const delayed = all.filter(({ missesSlowLines }) => !missesSlowLines);
+  const longest = delayed.find(({ demand }) => demand.longestDelay)?.demand.longestDelay;
   const needsMoreDelay = longest && !all.some(({ demand }) => demand.kind === "experiment");
   if (needsMoreDelay) {
     const { place, delayMs, provenMs } = longest;

@@ -74,12 +74,13 @@ describe.runIf(has("go"))("a plain test", () => {
     const [service, closed] = [await listen(), await listen()];
     onTestFinished(service.close);
     closed.close();
-    const names = ["TestService", "TestClosedPort", "TestOwnServerStops"];
-    const args = ["--go", directory, ...names, "--engine", engine, "-n", "1", "--json", "-"];
+    const args = ["--go", directory, "--engine", engine, "-n", "1", "--json", "-"];
     const env = { SERVICE: service.address, CLOSED: closed.address };
-    const { stdout, stderr } = await start(args, { env });
+    const { stdout, stderr } = await start([...args, "TestService", "TestClosedPort"], { env });
     expect(stderr).toContain(`a service on this machine, at ${service.address}: TestService`);
-    expect(runLines(stdout)).toMatchObject([
+    // It would share the process in real time, where the service has its port.
+    const own = await start([...args, "TestOwnServerStops"], { env });
+    expect(runLines(`${stdout}\n${own.stdout}`)).toMatchObject([
       { test: "TestClosedPort", outcome: "pass", traceHash: expect.any(String) },
       { test: "TestOwnServerStops", outcome: "pass", traceHash: expect.any(String) },
       { test: "TestService", reason: expect.stringContaining("stale read") },

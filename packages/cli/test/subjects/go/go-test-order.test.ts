@@ -112,6 +112,10 @@ describe.runIf(has("go")).each(enginesOfTier)("on %s", (engine) => {
       expect((await check()).exitCode).toBe(1);
       edit("{ servers = 3");
       expect((await check()).stdout).toContain("Gone");
+      edit("{ t.Skip(); servers = 5");
+      const skipped = await check();
+      expect(squeezed(skipped.stdout)).toContain("skipped TestGrow, which ran before the failure");
+      expect(skipped.exitCode).toBe(5);
     });
 
     it("names the earlier test that a failing one needs", async () => {

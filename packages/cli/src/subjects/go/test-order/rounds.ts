@@ -52,9 +52,14 @@ export class Rounds<Process extends SharedProcess> {
 
   /** Returns undefined if the job has its own process. `signal` gives up a round that it starts. */
   async outcomeOf(job: Job, signal?: AbortSignal): Promise<SharedOutcome<Process> | undefined> {
-    const outcome = (await this.#outcomesFor(job, signal))?.get(job.test);
+    const outcomes = await this.#outcomesFor(job, signal);
+    const outcome = outcomes?.get(job.test);
     if (outcome?.type === "failed") this.#untaken.set(keyOf(outcome), undefined);
-    return outcome;
+    if (outcome?.type !== "passed" || !this.#options.session.request.company) return outcome;
+    const skippedCompany = [...outcomes!].flatMap(([test, other]) =>
+      other.type === "passed" && other.result.isSkipped ? test : [],
+    );
+    return { ...outcome, result: { ...outcome.result, skippedCompany } };
   }
 
   /** Returns the failures that no job has asked for, for example because the time was up. */
