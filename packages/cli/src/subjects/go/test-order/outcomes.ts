@@ -190,6 +190,9 @@ function failureOf<Process extends SharedProcess>(
 
 /** Reports whether another run of a test has the failure that it had in a shared process. */
 export function isSameFailure(shared: RunFailure | undefined, other: RunFailure | undefined) {
+  if (other === undefined) return false;
+  // A violation or a failed assertion comes first, and a shared process may not have seen it.
+  const causes = [other, ...(other.further ?? [])].map(({ cause }) => cause);
   // Whether a hang is a deadlock depends on the timers that earlier tests have left behind.
-  return other !== undefined && (other.cause === shared?.cause || [shared, other].every(isHang));
+  return causes.some((cause) => cause === shared?.cause) || [shared, other].every(isHang);
 }

@@ -145,9 +145,7 @@ export class TestOrders {
       isSameFailure(failure, judged.result.failure);
     const alone = await this.#runAlone(own, execute);
     const isExcused = shared.lacksEarlierTests && this.#neededOrder(test) !== undefined;
-    // A violation replaces the test's own failure, and is not looked for after the first cluster.
-    const isViolation = alone.result.failure?.kind === "violation";
-    if (isFinal(alone) || isExcused || isViolation) return alone;
+    if (isFinal(alone) || isExcused) return alone;
     discard(alone);
     const { earlier, otherFailed, repetition: repeat } = shared;
     const passed = earlier.filter((each) => !otherFailed.includes(each));
