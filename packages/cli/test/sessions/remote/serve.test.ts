@@ -104,8 +104,9 @@ describe.runIf(has("redis"))("serve and worker", () => {
   }, 600_000);
 
   it("run the user's Raft, and explain its failures as a single command does", async () => {
-    const redis = await startRedis("--requirepass", "secret");
-    const url = redis.url.replace("//", "//:secret@");
+    const password = "opensesame";
+    const redis = await startRedis("--requirepass", password);
+    const url = redis.url.replace("//", `//:${password}@`);
     const worker = startWorker(url, "-p", "2");
     const args = ["TestInitialElection2A", "-n", "12", "--seed", "4", "--stats", "--raft"];
     const cwd = newDirectory();
@@ -132,7 +133,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     expect(texts.some((text) => text.includes(`--redis ${redis.url}`))).toBe(true);
     if (process.platform === "linux")
       texts.push(readFileSync(`/proc/${worker.pid}/cmdline`, "utf8"));
-    for (const text of [...texts, serve.stdout, serve.stderr]) expect(text).not.toContain("secret");
+    for (const text of [...texts, serve.stdout, serve.stderr]) expect(text).not.toContain(password);
     // Nothing stays in Redis.
     const store = new Redis(url);
     ended.push(() => store.disconnect());
