@@ -107,8 +107,11 @@ describe("slow lines", () => {
     const longest = { ...slow, demand } as Stored;
     const experiment = { ...slow, demand: { kind: "experiment" } } as Stored;
     const needsMore = /^failing: it only needs a longer delay at a.go:1: 50 ms now, and 5 ms /;
-    expect(judge([delayedOnce, experiment], [[bug], longest])).toMatch(needsMore);
-    expect(judge([[bug], experiment], [[bug], longest])).toMatch(/^failing: in 1 of 1 /);
+    const delayed = { ...bug, facts: [fact("slowed")] };
+    expect(judge([delayedOnce, experiment], [[delayed], longest])).toMatch(needsMore);
+    expect(judge([[bug], experiment], [[delayed], longest])).toMatch(/^failing: in 1 of 1 /);
+    // The edit has removed the line, so nothing was delayed there.
+    expect(judge([clean, experiment], [[bug], longest])).toMatch(/^failing: in 1 of 1 /);
   });
 
   it("may be gone if ordinary runs had the cause", () => {
