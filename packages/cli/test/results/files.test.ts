@@ -91,6 +91,7 @@ describe("a log", () => {
       lacksBefore: false,
       cause: "the cause",
       directory: "/somewhere",
+      readFiles: {},
       variableHashes: {},
       variableSalt: "",
       outputHash: "4a90b52b5cd687f9",
