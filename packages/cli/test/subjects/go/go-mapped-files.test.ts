@@ -13,8 +13,10 @@ import (
 	"testing"
 )
 
-func TestKnownWrites(t *testing.T) {
-	file, _ := os.OpenFile("testdata/counter", os.O_RDWR, 0)
+func TestKnownWrites(t *testing.T) { count(t, "testdata/counter") }
+
+func count(t *testing.T, path string) {
+	file, _ := os.OpenFile(path, os.O_RDWR, 0)
 	const access = syscall.PROT_READ | syscall.PROT_WRITE
 	page, err := syscall.Mmap(int(file.Fd()), 0, 1, access, syscall.MAP_SHARED)
 	if err != nil || page[0] != '0' {
@@ -28,7 +30,7 @@ func TestUnknownWrites(t *testing.T) {
 	if err := exec.Command("sh", "-c", ":").Run(); err != nil {
 		t.Fatal(err)
 	}
-	TestKnownWrites(t)
+	count(t, "testdata/other")
 }
 `;
 
@@ -37,6 +39,7 @@ it.runIf(has("linux", "go"))("restores a file on tmpfs that a run has mapped", a
     "go.mod": "module m\n\ngo 1.23\n",
     "m_test.go": source,
     "testdata/counter": "0",
+    "testdata/other": "0",
   });
   const TMPDIR = mkdtempSync("/dev/shm/mapped-");
   onTestFinished(() => rmSync(TMPDIR, { recursive: true, force: true }));
