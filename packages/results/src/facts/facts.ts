@@ -20,7 +20,8 @@ export class Facts {
     const key = keyOf(fact.kind, fact.test, identityOf(fact));
     const known = this.#byKey.get(key);
     const both = known ? [known, fact] : [fact];
-    const kept = known && byPreference(known, fact) <= 0 ? known : fact;
+    const isKept = known && (byPreference(known, fact) || byCollections(known, fact)) <= 0;
+    const kept = isKept ? known : fact;
     const sums = { runs: runsOf(both), ...("count" in fact && { count: sumOf(both, "count") }) };
     this.#byKey.set(key, { ...kept, ...sums });
     return known === undefined;
@@ -67,6 +68,14 @@ function byPreference(a: CommandFact, b: CommandFact): number {
     ? Number(fieldOf(b, highest)) - Number(fieldOf(a, highest))
     : Number(fieldOf(a, "order") ?? 0) - Number(fieldOf(b, "order") ?? 0);
   return difference || textOf(a).localeCompare(textOf(b), "en");
+}
+
+/** Breaks a tie between two facts that are merged, whichever has arrived first. */
+function byCollections(a: CommandFact, b: CommandFact): number {
+  const [first, second] = [a, b].map((fact) =>
+    factKinds[a.kind].collections.map((name) => JSON.stringify(fieldOf(fact, name))).join(),
+  );
+  return Number(first! > second!) - Number(first! < second!);
 }
 
 export const runsOf = (facts: readonly CommandFact[]): number => sumOf(facts, "runs");

@@ -18,6 +18,9 @@ function kind<Required extends v.ObjectEntries, Optional extends v.ObjectEntries
   rule: MergeRule<NoInfer<keyof Required>> & { readonly optional?: Optional } = {},
 ) {
   const names = Object.keys(required).filter((name) => required[name]!.type === "string");
+  const collections = Object.keys(required).filter((name) =>
+    ["record", "array"].includes(required[name]!.type),
+  );
   const common = {
     /** The test whose runs produced the fact. */
     test: text,
@@ -25,7 +28,8 @@ function kind<Required extends v.ObjectEntries, Optional extends v.ObjectEntries
     runs: count,
   };
   const schema = fields(required, { ...common, ...(rule.optional as Optional) });
-  return { schema, texts: names, mergedBy: rule.mergedBy ?? names, highest: rule.highest };
+  const { mergedBy = names, highest } = rule;
+  return { schema, texts: names, collections, mergedBy, highest };
 }
 
 type NoFields = Record<never, never>;
