@@ -62,7 +62,7 @@ it.each<[string, Act]>([
     (run) => compact(run).restart(1, { ...saved, log: log(3, 4) }),
   ],
   [
-    "compacts beyond the field that is taken for its snapshot's",
+    "compacts beyond the index in its inferred snapshot field",
     (run) =>
       compact(run)
         .update(0, { log: log(4) })
