@@ -49,7 +49,7 @@ describe("a command that passes", () => {
     expect(log).not.toMatch(/\n\d{6} [A-Z0-9]{4} /);
   });
 
-  it("repeats rounds with --loop until --for ends them", { tags: "ci" }, async () => {
+  it("repeats rounds with --loop until --for ends them", async () => {
     const args = ["TestBasicAgree2B", "-l", "-g", "2", "-n", "1", "--json", "-"];
     const { stdout, exitCode } = await withDeadlineWhen((text) => countRuns(text) > 1, args);
     const runs = runLines(stdout);
@@ -58,7 +58,7 @@ describe("a command that passes", () => {
     expect(runs.map(({ iteration }) => iteration)).toEqual([...runs.keys()]);
   });
 
-  it("makes parallel runs on the real clock", { tags: "ci" }, async () => {
+  it("makes parallel runs on the real clock", async () => {
     const { stdout, exitCode } = await start([
       "TestBasicAgree2B",
       "-n",
@@ -74,7 +74,7 @@ describe("a command that passes", () => {
   });
 });
 
-describe("adversarial scheduling", { tags: "ci" }, () => {
+describe("adversarial scheduling", () => {
   it("is shown in the header, the JSON lines, each log and the replay line", async () => {
     const cwd = newDirectory();
     const args = ["TestBasicAgree2B", "-r", "-n", "12", "--seed", "7"];
@@ -182,12 +182,12 @@ describe("a command that finds failures", () => {
     ]);
   });
 
-  it("reports that a replay is not the same run as in the log", { tags: "ci" }, async () => {
+  it("reports that a replay is not the same run as in the log", async () => {
     const again = await start(["replay", failed.log!, "--raft", fixtures.neverElects], { cwd });
     expect(again.stdout).toMatch(/^Not the same run as in the log, /m);
   });
 
-  it("makes the same runs for every -p", { tags: "ci" }, async () => {
+  it("makes the same runs for every -p", async () => {
     const { stdout } = await start([...args, "-p", "1", "--json", "-"]);
     const facts = (lines: readonly RunLine[]) =>
       lines.map(({ test, seed, outcome, traceHash, rpcs, bytes }) => ({
@@ -202,7 +202,7 @@ describe("a command that finds failures", () => {
     expect(facts(runLines(stdout))).toEqual(facts(runs));
   });
 
-  it("stops a test at its first failure with -x", { tags: "ci" }, async () => {
+  it("stops a test at its first failure with -x", async () => {
     const args = ["TestReElection2A", "-n", "500", "-x", "--raft", fixtures.sometimesDeaf];
     const { stdout, exitCode } = await start([...args, "--stats"]);
     expect(exitCode).toBe(1);
@@ -233,7 +233,7 @@ describe("a command that finds failures", () => {
   });
 });
 
-describe("other options and commands", { tags: "ci" }, () => {
+describe("other options and commands", () => {
   it("--help lists options and commands", async () => {
     const { stdout, exitCode } = await start(["--help"]);
     expect(exitCode).toBe(0);

@@ -33,18 +33,14 @@ it("shows changes of the status, verdicts, engines, causes and invariants", () =
   ]);
 });
 
-it.runIf(has("coreutils"))(
-  "compares commands, but none that ran no test",
-  { tags: "ci" },
-  async () => {
-    const cwd = project({ list: "# A comment\nraft-stress TestReElection2A -n 1\ncd missing\n" });
-    const { stdout, exitCode } = await execaNode(
-      fileOf("scripts/compare-releases.mjs"),
-      [fileOf("."), fileOf("."), "list"],
-      { cwd, env: environment, reject: false },
-    );
-    expect(stdout).toMatch(/^\$ raft-stress TestReElection2A -n 1\n {2}CPU time: [\d.]+ s -> /);
-    expect(stdout).toMatch(/no results from NEW: .*missing.*\n1 unchanged, 1 to examine$/s);
-    expect(exitCode).toBe(1);
-  },
-);
+it.runIf(has("coreutils"))("compares commands, but none that ran no test", async () => {
+  const cwd = project({ list: "# A comment\nraft-stress TestReElection2A -n 1\ncd missing\n" });
+  const { stdout, exitCode } = await execaNode(
+    fileOf("scripts/compare-releases.mjs"),
+    [fileOf("."), fileOf("."), "list"],
+    { cwd, env: environment, reject: false },
+  );
+  expect(stdout).toMatch(/^\$ raft-stress TestReElection2A -n 1\n {2}CPU time: [\d.]+ s -> /);
+  expect(stdout).toMatch(/no results from NEW: .*missing.*\n1 unchanged, 1 to examine$/s);
+  expect(exitCode).toBe(1);
+});

@@ -40,7 +40,7 @@ ${"\t\tsum += i\n".repeat(statements)}	}
 	t.Log(sum)
 }`;
 
-it.runIf(has("go"))("limits the steps of every statement in a loop", { tags: "ci" }, async () => {
+it.runIf(has("go"))("limits the steps of every statement in a loop", async () => {
   const directory = mkdtempSync(join(tmpdir(), "loop-"));
   writeFileSync(join(directory, "go.mod"), "module example.org/loop\n\ngo 1.20\n");
   writeFileSync(join(directory, "loop_test.go"), longLoop);

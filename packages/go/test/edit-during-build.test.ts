@@ -15,23 +15,19 @@ import (
 func TestText(t *testing.T) { t.Log(text.Text) }
 `;
 
-it.runIf(has("go"))(
-  "does not reuse a binary with an edit that was undone",
-  { tags: "ci" },
-  async () => {
-    const directory = mkdtempSync(join(tmpdir(), "module-"));
-    mkdirSync(join(directory, "text"));
-    writeFileSync(join(directory, "go.mod"), "module p\n\ngo 1.20\n");
-    writeFileSync(join(directory, "p_test.go"), testFile);
-    const save = (text: string) =>
-      writeFileSync(join(directory, "text", "text.go"), `package text\n\nconst Text = "${text}"\n`);
-    const hasEdit = async (onCompile?: () => void) => {
-      const { file } = await compileTests({ directory, tags: undefined, onCompile });
-      return readFileSync(file).includes("saved during the build");
-    };
-    save("original");
-    expect(await hasEdit(() => save("saved during the build"))).toBe(true);
-    save("original");
-    expect(await hasEdit()).toBe(false);
-  },
-);
+it.runIf(has("go"))("does not reuse a binary with an edit that was undone", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "module-"));
+  mkdirSync(join(directory, "text"));
+  writeFileSync(join(directory, "go.mod"), "module p\n\ngo 1.20\n");
+  writeFileSync(join(directory, "p_test.go"), testFile);
+  const save = (text: string) =>
+    writeFileSync(join(directory, "text", "text.go"), `package text\n\nconst Text = "${text}"\n`);
+  const hasEdit = async (onCompile?: () => void) => {
+    const { file } = await compileTests({ directory, tags: undefined, onCompile });
+    return readFileSync(file).includes("saved during the build");
+  };
+  save("original");
+  expect(await hasEdit(() => save("saved during the build"))).toBe(true);
+  save("original");
+  expect(await hasEdit()).toBe(false);
+});

@@ -20,7 +20,7 @@ async function goTest(...args: readonly string[]) {
   expect(exitCode, all).toBe(0);
 }
 
-it.runIf(has("go"))("the hooks pass their Go tests", { tags: "ci" }, () => goTest());
+it.runIf(has("go"))("the hooks pass their Go tests", () => goTest());
 
 // They take minutes, so they count as repetition.
 it.runIf(has("go", "go-language-tests") && repetition({ usual: false, nightly: true }))(

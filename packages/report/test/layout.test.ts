@@ -70,7 +70,7 @@ function reportOf(servers: number, file: string, more: Partial<RecordedCause>): 
   return renderPage(packReport(data));
 }
 
-describe.runIf(has("chromium"))("the report at 1366×768", { tags: "ci" }, () => {
+describe.runIf(has("chromium"))("the report at 1366×768", () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await chromium.launch({ executablePath: pathOf("chromium")!, timeout: waitLimitMs });

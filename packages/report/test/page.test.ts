@@ -366,7 +366,7 @@ async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): P
   return page;
 }
 
-describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
+describe.runIf(has("chromium"))("the report of a lab", () => {
   it("shows the diagram and all panes on a laptop, and keeps text as text", async () => {
     const page = await openLab();
     for (const part of [".diagram", ".events", ".code .current", ".servers", ".fields"]) {

@@ -54,7 +54,7 @@ describe("Trace", () => {
     expect(trace.text("none")).toBe("");
   });
 
-  it("drops the oldest lines of a very long log, and says so", { tags: "ci" }, () => {
+  it("drops the oldest lines of a very long log, and says so", () => {
     const trace = new Trace("debug", start);
     const written = 1_000_000;
     for (let i = 0; i < written; i++) trace.test(`${i}`);

@@ -79,7 +79,7 @@ describe("stress()", () => {
     expect(existsSync(error.result.failures[0].log)).toBe(true);
   });
 
-  it("resolves if all runs pass, and warns of what they missed", { tags: "ci" }, async () => {
+  it("resolves if all runs pass, and warns of what they missed", async () => {
     const cwd = project({ "t.ts": `${imports} test("t", async (c) => c.sometimes("x", false));` });
     const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     const result = await stress({ cwd, tests: "t.ts", iter: 3 });
@@ -89,7 +89,7 @@ describe("stress()", () => {
     expect(warnings).toEqual(['Not reached in any run of t: "x" at t.ts:1 was never true']);
   });
 
-  it("returns each failed test of a runner, accepted or not", { tags: "ci" }, async () => {
+  it("returns each failed test of a runner, accepted or not", async () => {
     const failed = (name: string) =>
       `<testcase name="${name}"><failure message="no ${name}"/></testcase>`;
     const cwd = project({
@@ -113,7 +113,7 @@ describe("stress()", () => {
     ]);
   });
 
-  it("never passes without a run", { tags: "ci" }, async () => {
+  it("never passes without a run", async () => {
     const cwd = project({ "raft-stress.config.json": '{ "dryRun": true }' });
     await expect(stress({ cwd })).rejects.toThrow(/^no test has run/);
     await expect(stress({ iter: 0 })).rejects.toThrow("--iter must be a whole number");

@@ -40,7 +40,7 @@ describe("help", () => {
     expect(stdout.match(/^##? .*/gm)).toEqual(["## Part X"]);
   });
 
-  it("searches for any other word", { tags: "ci" }, async () => {
+  it("searches for any other word", async () => {
     expect(await start(["help", "flaky"])).toMatchObject({
       exitCode: 0,
       stdout: expect.stringContaining("raft-stress help flaky-go-test\n  Debugging a flaky Go"),
@@ -128,7 +128,7 @@ describe("a configuration file", () => {
   });
 });
 
-describe.runIf(has("tmux", "coreutils", "zsh", "fish"))("completion", { tags: "ci" }, () => {
+describe.runIf(has("tmux", "coreutils", "zsh", "fish"))("completion", () => {
   it.each([
     ["bash", "bash --norc", "source script"],
     ["zsh", "zsh -f", "autoload compinit; compinit -uD; source ./script"],

@@ -38,7 +38,7 @@ describe("an accepted test without a pass", () => {
   });
 });
 
-it.runIf(has("go"))("reports a hang after an accepted error", { tags: "ci" }, async () => {
+it.runIf(has("go"))("reports a hang after an accepted error", async () => {
   const source = (rest: string) => `package a
 import "testing"
 func TestA(t *testing.T) {
@@ -93,24 +93,20 @@ describe.runIf(has("git"))("in a repository", () => {
   });
 });
 
-it.runIf(has("go"))(
-  "tests the package here, not that of a parent's file",
-  { tags: "ci" },
-  async () => {
-    const test = (name: string) => `package a\nimport "testing"\nfunc ${name}(t *testing.T) {}\n`;
-    const root = project({
-      "go.mod": "module a\n\ngo 1.22\n",
-      "raft-stress.config.json": '{ "go": "raft" }',
-      "raft/a_test.go": test("TestRaft"),
-      "kv/a_test.go": test("TestKv"),
-    });
-    mkdirSync(join(root, "docs"));
-    const listIn = async (name: string) =>
-      (await execute(["list"], { cwd: join(root, name) })).stdout;
-    expect(await listIn("kv")).toContain("TestKv");
-    expect(await listIn("docs")).toContain("TestRaft");
-  },
-);
+it.runIf(has("go"))("tests the package here, not that of a parent's file", async () => {
+  const test = (name: string) => `package a\nimport "testing"\nfunc ${name}(t *testing.T) {}\n`;
+  const root = project({
+    "go.mod": "module a\n\ngo 1.22\n",
+    "raft-stress.config.json": '{ "go": "raft" }',
+    "raft/a_test.go": test("TestRaft"),
+    "kv/a_test.go": test("TestKv"),
+  });
+  mkdirSync(join(root, "docs"));
+  const listIn = async (name: string) =>
+    (await execute(["list"], { cwd: join(root, name) })).stdout;
+  expect(await listIn("kv")).toContain("TestKv");
+  expect(await listIn("docs")).toContain("TestRaft");
+});
 
 it("adds no night to the history whose resumed runs are of other code", async () => {
   const cwd = project({ "check.cjs": "" });
@@ -132,7 +128,6 @@ it("fails the check of a fix if the cause is accepted, but still there", async (
 
 it.runIf(has("go", "sh", "coreutils"))(
   "calls no Go test gone that is skipped behind a pipe",
-  { tags: "ci" },
   async () => {
     const source = (body: string) =>
       `package a\nimport "testing"\nfunc TestA(t *testing.T) {${body}}`;
@@ -145,7 +140,7 @@ it.runIf(has("go", "sh", "coreutils"))(
   },
 );
 
-it.runIf(has("go"))("calls no Go subtest gone that is deleted", { tags: "ci" }, async () => {
+it.runIf(has("go"))("calls no Go subtest gone that is deleted", async () => {
   const source = (name: string, body: string) => `package a
 import "testing"
 func TestA(t *testing.T) { t.Run("${name}", func(t *testing.T) {${body}}) }`;
@@ -170,7 +165,7 @@ describe("accept", () => {
     expect(stdout).toMatch(/are kept, .*\n.* has 1 accepted failure/);
   });
 
-  it("keeps the entries of concurrent commands", { tags: "ci" }, async () => {
+  it("keeps the entries of concurrent commands", async () => {
     const names = ["a", "b", "c", "d"];
     const cwd = project({ "check.cjs": check(9) });
     for (const name of names) await execute([name, ...command, "-n", "1", "-o", name], { cwd });

@@ -37,7 +37,7 @@ it("--watch runs the tests again after each change, also if one does not compile
   expect(stderr).toContain("--raft: 'raft.cjs' cannot be loaded: raft.cjs:");
 });
 
-it("--watch keeps the logs of all failures in one directory", { tags: "ci" }, async () => {
+it("--watch keeps the logs of all failures in one directory", async () => {
   const cwd = newDirectory();
   const raft = readFileSync(fileOf("examples/callbacks/raft.cjs"), "utf8");
   const broken = (text: string) =>

@@ -80,7 +80,7 @@ const adapter = `
     return adapter.raft({ receive, ${hooks} });
   }`;
 
-describe("the copied stubs for HTTP", { tags: "ci" }, () => {
+describe("the copied stubs for HTTP", () => {
   let cwd: string;
   beforeAll(async () => {
     cwd = project({

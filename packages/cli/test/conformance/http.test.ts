@@ -16,7 +16,7 @@ function run(raft: string, args: string, FAULT = "") {
   return start(["--raft", raft, "--seed", "1", ...args.split(" ")], options);
 }
 
-describe("a Raft that uses HTTP", { tags: "ci" }, () => {
+describe("a Raft that uses HTTP", () => {
   it.each([
     ["node:http and fetch", example],
     ["Express and axios", fixture("express.js")],
@@ -58,7 +58,7 @@ describe("a Raft that uses HTTP", { tags: "ci" }, () => {
   });
 });
 
-describe("the simulated HTTP", { tags: "ci" }, () => {
+describe("the simulated HTTP", () => {
   /** Runs each function on S0 in a test of its own, and returns the reasons of the failures. */
   async function failuresOf(functions: Readonly<Record<string, string>>, before = "") {
     const bodies = Object.entries(functions).map(([name, code]) => [

@@ -26,7 +26,7 @@ const adapted = (node = example("node")) =>
       }`,
   });
 
-describe("a Raft with an adapter", { tags: "ci" }, () => {
+describe("a Raft with an adapter", () => {
   let asked: Awaited<ReturnType<typeof runToAsk>>;
   beforeAll(async () => {
     asked = await runToAsk(adapted(), "TestRPCBytes2B");

@@ -26,7 +26,7 @@ export function makeRaft(env) {
   return makeBuiltIn(env);
 }`;
 
-describe("logs --code", { tags: "ci" }, () => {
+describe("logs --code", () => {
   const cwd = project({ "raft.mjs": counter });
   let asked: Awaited<ReturnType<typeof runToAsk>>;
   let events: readonly number[];

@@ -136,7 +136,6 @@ const cases = batches.flatMap((batch) => kinds.map((kind) => ({ ...batch, kind }
 
 describe.runIf(has("linux", "go")).each(cases)(
   "the timeline of the Go programs $from to $to as a $kind test on the engine $engine",
-  { tags: "ci" },
   ({ engine, from, to, kind }) => {
     // Only a failure is found again if the hooks change its run, and these tests pass.
     const options = `--engine ${engine}${kind === "plain" ? " --code-hooks" : ""}`;

@@ -48,7 +48,7 @@ function shownIn(rows: readonly Row[], seed: number): Lines {
   return lines;
 }
 
-it.each(batches)("shows what generated programs print, batch %i", { tags: "ci" }, async (batch) => {
+it.each(batches)("shows what generated programs print, batch %i", async (batch) => {
   const seeds = Array.from({ length: programsPerRun }, (_, i) => batch * programsPerRun + i);
   const log = readFileSync((await runToAsk(projectOf(seeds, "printing"))).log, "utf8");
   const printed = seeds.map((): Lines => ({}));

@@ -67,7 +67,7 @@ function writesIn(entries: readonly Line[]): Write[] {
   });
 }
 
-describe.each(batches)("generated programs, batch %i", { tags: "ci" }, (batch) => {
+describe.each(batches)("generated programs, batch %i", (batch) => {
   const seeds = Array.from({ length: programsPerRun }, (_, i) => batch * programsPerRun + i);
   let asked: Awaited<ReturnType<typeof runToAsk>>;
   let printed: Write[];

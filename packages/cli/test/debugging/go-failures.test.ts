@@ -42,7 +42,7 @@ const failures = repetition({
   ],
 });
 
-describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
+describe.runIf(has("linux", "go"))("a failed Go lab", () => {
   describe.each(enginesOfTier)("on the engine %s", (engine) => {
     it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
       const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);

@@ -89,7 +89,7 @@ function expectPrintedInPage(directory: string, path: string[]) {
   }
 }
 
-describe("a TypeScript run", { tags: "ci" }, () => {
+describe("a TypeScript run", () => {
   const cwd = newDirectory();
   let asked: Awaited<ReturnType<typeof run>>;
   beforeAll(async () => {
@@ -188,7 +188,7 @@ it("shows the clients and the state of the built-in service", async () => {
   expect(stdout).toMatch(/^raft.role .*"leader"/m);
 });
 
-describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
+describe.runIf(has("linux", "go"))("a Go run", () => {
   const cwd = newDirectory();
   beforeAll(() => {
     cpSync(fileOf("examples/go-lab"), cwd, { recursive: true });

@@ -10,7 +10,7 @@ import { newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 import { fileOf } from "../support/rafts.ts";
 
-describe.runIf(has("linux", "go"))("through the command", { tags: "ci" }, () => {
+describe.runIf(has("linux", "go"))("through the command", () => {
   const cwd = newDirectory();
   const outside = newDirectory();
   const env = { EXECUTIONS: join(outside, "executions") };

@@ -41,7 +41,7 @@ function copyOf(directory: string, file: string, from: string, to: string) {
   return cwd;
 }
 
-describe("the next command for TypeScript", { tags: "ci" }, () => {
+describe("the next command for TypeScript", () => {
   const withSourceLines = "--raft raft.ts -n 1 --explain-budget 1h";
 
   it.each(["votedFor", "ballot"])("shows the votes in a field called %s", async (name) => {
@@ -181,7 +181,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
   });
 });
 
-describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, () => {
+describe.runIf(has("linux", "go"))("the next command for Go", () => {
   it.each([
     ["two-votes", "raft TestManyElections2A -n 30", /^--code /, /votedFor = \d \(was \d\)/],
     ["append-lost", "kv TestLostAppend", /^--code /, /result.op != op .* yes: \{Kind/],

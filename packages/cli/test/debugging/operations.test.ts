@@ -28,11 +28,11 @@ it.each([
   ["answers-before-the-commit", /was acknowledged, but no replica applied it/],
   ["never-maybe", /took effect, but returned \{error:"ErrVersion"\} .* the reply was lost/],
   ["waits-in-a-later-term", /the test has waited for submit\("forbidden"\).* logged: still wait/],
-])("tells what %s does to an operation", { tags: "ci" }, async (name, sentence) => {
+])("tells what %s does to an operation", async (name, sentence) => {
   expect((await reportOf(name)).report).toMatch(sentence);
 });
 
-it("follows the operation of a report to each replica", { tags: "ci" }, async () => {
+it("follows the operation of a report to each replica", async () => {
   const { report, ask } = await reportOf("writes-twice");
   const [, name, event] = /(C\d's append\(.*?\)) took effect twice #(\d+)/.exec(report)!;
   const { stdout } = await ask(event!);

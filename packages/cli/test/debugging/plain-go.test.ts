@@ -28,7 +28,6 @@ async function run(cwd: string, ...args: string[]) {
 
 describe.runIf(has("linux", "go")).each(enginesOfTier)(
   "a plain Go test on the engine %s",
-  { tags: "ci" },
   (engine) => {
     let cwd: string;
     let first: Awaited<ReturnType<typeof run>>;
@@ -268,7 +267,7 @@ func TestPipe(t *testing.T) {
 }`,
 };
 
-describe("the hooks of a plain Go test", { tags: "ci" }, () => {
+describe("the hooks of a plain Go test", () => {
   const cwd = project(programs);
 
   it.runIf(has("linux", "go", "chromium"))(

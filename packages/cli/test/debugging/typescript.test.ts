@@ -105,7 +105,7 @@ const projectWith = (directory: string) =>
       }`,
   });
 
-describe("a Raft of the user", { tags: "ci" }, () => {
+describe("a Raft of the user", () => {
   let asked: Awaited<ReturnType<typeof runToAsk>>;
   beforeAll(async () => {
     asked = await runToAsk(projectWith("src"), "TestPersist12C");
@@ -200,7 +200,7 @@ describe("a Raft of the user", { tags: "ci" }, () => {
   });
 });
 
-it("shows the line of an exception", { tags: "ci" }, async () => {
+it("shows the line of an exception", async () => {
   const cwd = project({
     "raft.mjs": `import { makeRaft as make } from "raft-stress/raft";
       export function makeRaft(env) {

@@ -150,17 +150,13 @@ describe.each(commandKinds)("%s", (command) => {
     }
   });
 
-  it.for(subjects)(
-    "says nothing about configured options for %s",
-    { tags: "ci" },
-    async (subject) => {
-      for (const name of optionNames) {
-        const request = await requestOf(command, subject, valuesOf(name), true).catch(refusalOf);
-        if (typeof request === "string") expect(readingLogs, request).not.toContain(command);
-        else expect(request.notices, name).toEqual([]);
-      }
-    },
-  );
+  it.for(subjects)("says nothing about configured options for %s", async (subject) => {
+    for (const name of optionNames) {
+      const request = await requestOf(command, subject, valuesOf(name), true).catch(refusalOf);
+      if (typeof request === "string") expect(readingLogs, request).not.toContain(command);
+      else expect(request.notices, name).toEqual([]);
+    }
+  });
 });
 
 /** Reads the options of a printed command, whose sample values need no quotes. */

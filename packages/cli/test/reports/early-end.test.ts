@@ -50,7 +50,7 @@ it("takes the reports from the configuration although an option is unknown", asy
   expectError(cwd, 2, "--bogus");
 });
 
-describe("with any early end", { tags: "ci" }, () => {
+describe("with any early end", () => {
   it.each<[string[], number, string]>([
     [["TestNothing"], 4, "no test matches"],
     [["-n", "many"], 2, "--iter must be"],
@@ -158,7 +158,7 @@ describe("with any early end", { tags: "ci" }, () => {
   });
 });
 
-it("report says that a page is from an earlier command", { tags: "ci" }, async () => {
+it("report says that a page is from an earlier command", async () => {
   const cwd = newDirectory();
   mkdirSync(join(cwd, "cache"));
   const options = { cwd, env: { XDG_CACHE_HOME: join(cwd, "cache"), RAFT_STRESS_REPORT: "true" } };

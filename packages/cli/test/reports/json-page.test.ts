@@ -43,7 +43,7 @@ async function expectDocumented(args: readonly string[], options?: Parameters<ty
   }
 }
 
-describe("docs/reference/json.md has every field", { tags: "ci" }, () => {
+describe("docs/reference/json.md has every field", () => {
   it("of a TypeScript Raft", () =>
     expectDocumented(["--raft", fileOf("examples/lab-style-buggy/raft.ts"), "2C", "-r"]));
 

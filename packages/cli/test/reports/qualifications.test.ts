@@ -179,7 +179,7 @@ it("JUnit says why a test has no result", () => {
   ]);
 });
 
-it("--strict leaves a shard's goals to merge", { tags: "ci" }, async () => {
+it("--strict leaves a shard's goals to merge", async () => {
   const cwd = project({
     "t.ts": `import { test } from "raft-stress/test";
     test("t", async (c) => c.sometimes("x", false));`,
@@ -193,7 +193,7 @@ it("--strict leaves a shard's goals to merge", { tags: "ci" }, async () => {
   expect(merged.stdout).toContain("--strict does not allow: goals not reached");
 });
 
-describe("a Raft without storage", { tags: "ci" }, () => {
+describe("a Raft without storage", () => {
   function run(commitIndex: string) {
     const read = (name: string) => readFileSync(join(fileOf("examples/existing"), name), "utf8");
     const cwd = project({

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { newDirectory, runLines, start } from "../support/command.ts";
 
-it("--json has each run once after a killed command is resumed", { tags: "ci" }, async () => {
+it("--json has each run once after a killed command is resumed", async () => {
   const cwd = newDirectory();
   const [record, lines] = [join(cwd, "night", "runs.json"), join(cwd, "runs.jsonl")];
   const run = (count: string) =>

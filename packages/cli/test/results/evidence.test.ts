@@ -63,7 +63,7 @@ it("a stopped run seems endless beside far shorter ones, until it is finished", 
   expect(after([1, 3], [0, 3])).toEqual([]);
 });
 
-describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
+describe.runIf(has("go"))("a Go test", () => {
   const cwd = project({
     "go.mod": "module example.org/work\n\ngo 1.19\n",
     "work_test.go": `package work

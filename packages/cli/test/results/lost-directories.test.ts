@@ -15,7 +15,7 @@ it("creates the directories of reports and of the history", async () => {
     expect(readFileSync(join(cwd, file), "utf8")).toContain("TestBasicAgree2B");
 });
 
-describe.runIf(has("linux", "coreutils"))("a deleted directory", { tags: "ci" }, () => {
+describe.runIf(has("linux", "coreutils"))("a deleted directory", () => {
   /** Starts passing runs with logs, of which the third executes a command. */
   const inThirdRun = (command: string, cwd: string, ...args: string[]) =>
     start(["--exec", `[ {iter} != 2 ] || ${command}`, "--shell", "-a", "-p1", ...args], { cwd });

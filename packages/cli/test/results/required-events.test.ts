@@ -117,7 +117,6 @@ describe("a Raft that takes no snapshots", () => {
 
 it.each([[[]], [["--plan", "servers:3 elect:0 restart:L"]]])(
   "does not pass one run that needs restarts, if the Raft persists nothing: %j",
-  { tags: "ci" },
   async (plan) => {
     const builtIn = JSON.stringify(fileOf("packages/raft/src/index.ts"));
     const cwd = project({

@@ -43,7 +43,7 @@ it("hides a variable in the output and the artifacts of a command", async () => 
   expectHidden(text, "API_TOKEN");
 });
 
-it("hides a value from .env that a TypeScript Raft keeps", { tags: "ci" }, async () => {
+it("hides a value from .env that a TypeScript Raft keeps", async () => {
   const cwd = project({
     ".env": `API_TOKEN=${token}\n`,
     "raft.mjs": `import { readFileSync } from "node:fs";
@@ -67,7 +67,7 @@ it("hides a value from .env that a TypeScript Raft keeps", { tags: "ci" }, async
     expectHidden((await execute(["logs", log, ...question], { cwd })).stdout, "API_TOKEN");
 });
 
-it.runIf(has("go"))("hides a variable that a Go test only reads", { tags: "ci" }, async () => {
+it.runIf(has("go"))("hides a variable that a Go test only reads", async () => {
   const cwd = fileURLToPath(new URL("../../../go/test/fixtures/habits", import.meta.url));
   const options = { cwd, env: { HABITS_TOKEN: token } };
   const { log } = await fail(["--go", ".", "TestSetting"], options);

@@ -50,7 +50,7 @@ describe.runIf(has("symlinks"))("an output directory", () => {
     expect(exitCode).toBe(2);
   });
 
-  it("can be a link, like a named report, and can be used again", { tags: "ci" }, async () => {
+  it("can be a link, like a named report, and can be used again", async () => {
     const cwd = newDirectory();
     plant("link to a directory", join(cwd, "out"));
     plant("dangling link", join(cwd, "json"));

@@ -72,7 +72,7 @@ it("--resume counts only the variables that the project mentions", async () => {
   expect(await status({ BACKEND: "disk" })).toBe(5);
 });
 
-it("a file that servers read is a part of the code", { tags: "ci" }, async () => {
+it("a file that servers read is a part of the code", async () => {
   const cwd = project({
     "raft.ts": `import { readFileSync } from "node:fs";
       readFileSync("cluster.json");

@@ -47,7 +47,7 @@ function reportsOfFixture(...args: string[]) {
   return reports.states.all;
 }
 
-it.runIf(has("go"))("reports and settles each node of a process by itself", { tags: "ci" }, () => {
+it.runIf(has("go"))("reports and settles each node of a process by itself", () => {
   const lines = reportsOfFixture().flatMap((report) => {
     if (report.kind === "formed") return [];
     if (report.kind !== "write") return `S${report.server} ${report.kind}`;
@@ -61,7 +61,7 @@ it.runIf(has("go"))("reports and settles each node of a process by itself", { ta
   ]);
 });
 
-it.runIf(has("go"))("follows random changes of a log", { tags: "ci" }, () => {
+it.runIf(has("go"))("follows random changes of a log", () => {
   const writes = reportsOfFixture("log").filter((report) => report.kind === "write");
   const image = new StateImage();
   for (const write of writes) {

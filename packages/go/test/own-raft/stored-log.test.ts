@@ -110,7 +110,7 @@ function compare(steps: readonly Step[]): "trusted" | "doubted" | "abandoned" {
   return "trusted";
 }
 
-it("a copy that is not in doubt equals the log", { tags: "ci" }, () => {
+it("a copy that is not in doubt equals the log", () => {
   const outcomes = new Set<string>();
   function explore(before: readonly Step[]): void {
     for (const step of stepsAfter(before.at(-1)!.history)) {

@@ -13,7 +13,6 @@ const calls = 80;
 // The simulated files are those of Linux. Other systems allow other calls, and have other errors.
 it.runIf(has("linux"))(
   "gives random sequences of calls the same results and error codes as Node",
-  { tags: "ci" },
   async () => {
     const directory = realFs.realpathSync(realFs.mkdtempSync(join(tmpdir(), "files-")));
     const topOf = (seed: number) => join(directory, String(seed));

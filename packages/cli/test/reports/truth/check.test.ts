@@ -43,7 +43,6 @@ describe.runIf(has("linux", "go"))("the check of a report", () => {
 
   it.each(enginesOfTier)(
     "accepts only the first of several processes' panics on %s",
-    { tags: "ci" },
     async (engine) => {
       const { steps, untrueWith } = await reported(
         "candidates-panic",

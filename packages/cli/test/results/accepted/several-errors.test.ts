@@ -80,13 +80,10 @@ it("finds the later errors in the output of --exec", () => {
   ).toMatchObject([{ cause: causeOf("lost"), isSecondary: true }]);
 });
 
-it.runIf(has("go"))(
-  "fails a command for an error after an accepted one",
-  { tags: "ci" },
-  async () => {
-    const cwd = project({
-      "go.mod": "module store\n\ngo 1.22\n",
-      "a_test.go": `package store
+it.runIf(has("go"))("fails a command for an error after an accepted one", async () => {
+  const cwd = project({
+    "go.mod": "module store\n\ngo 1.22\n",
+    "a_test.go": `package store
 import ("os"; "testing")
 func TestRestart(t *testing.T) {
   t.Error("the restart was slow")
@@ -94,15 +91,14 @@ func TestRestart(t *testing.T) {
     t.Error("an entry was lost")
   }
 }`,
+  });
+  const run = (output: string) =>
+    start(["--go", ".", "-n", "2", "--explain-budget", "0", "--no-report", "-o", output], {
+      cwd,
     });
-    const run = (output: string) =>
-      start(["--go", ".", "-n", "2", "--explain-budget", "0", "--no-report", "-o", output], {
-        cwd,
-      });
-    await run("first");
-    await start(["accept", "first"], { cwd });
-    writeFileSync(join(cwd, "new-bug"), "");
-    const { exitCode, stdout } = await run("second");
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining("an entry was lost")]);
-  },
-);
+  await run("first");
+  await start(["accept", "first"], { cwd });
+  writeFileSync(join(cwd, "new-bug"), "");
+  const { exitCode, stdout } = await run("second");
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining("an entry was lost")]);
+});

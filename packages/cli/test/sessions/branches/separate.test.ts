@@ -88,7 +88,7 @@ it("says nothing without passing runs, or with too few runs", () => {
   expect(named(times(1, "a+"), times(50, "a-"))).toEqual([]);
 });
 
-it("names a branch for at most 1 in 100 random groups of runs", { tags: "ci" }, () => {
+it("names a branch for at most 1 in 100 random groups of runs", () => {
   const randomRun = (seed: string) => {
     const bytes = [...createHash("sha512").update(seed).digest()];
     return run(bytes.map((byte, i) => `b${i}${byte < 4 * i ? "+" : "-"}`).join(" "));

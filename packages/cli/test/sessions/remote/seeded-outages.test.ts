@@ -76,7 +76,7 @@ const outage = fc.record({
   seconds: fc.constantFrom(0.1, 4, 8, 16),
 });
 
-describe.runIf(has("redis", "coreutils", "linux"))("outages", { tags: "ci" }, () => {
+describe.runIf(has("redis", "coreutils", "linux"))("outages", () => {
   const seeds = Array.from({ length: repetition({ usual: 1, nightly: 20 }) }, (_, i) => i + 1);
 
   it.concurrent.for(seeds)("of seed %i do not change the results", async (seed, context) => {

@@ -129,7 +129,6 @@ describe("--exec", () => {
 
   it.runIf(has("sh", "coreutils"))(
     "measures the processor time of a command and its children with --timing",
-    { tags: "ci" },
     async () => {
       const busy = "i=0; while [ \\$i -lt 300000 ]; do i=\\$((i+1)); done";
       const { stdout } = await start([

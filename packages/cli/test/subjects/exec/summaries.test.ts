@@ -105,7 +105,6 @@ it.each([
 
 it.runIf(has("go") && has("sh"))(
   "executes a Go test in each run, also behind a script that sets GOFLAGS",
-  { tags: "ci" },
   async () => {
     const count = join(project({ count: "" }), "count");
     const cwd = project({
@@ -125,7 +124,6 @@ func TestCounted(t *testing.T) {
 
 it.runIf(has("go", "sh", "linux"))(
   "sees skipped Go tests behind a script, and leaves the output that it parses as it is",
-  { tags: "ci" },
   async () => {
     const cwd = project({
       "go.mod": "module coin\n",
@@ -155,7 +153,7 @@ it.each([
   expect([outcome, kinds]).toEqual(["pass", doubts]);
 });
 
-it.runIf(has("go"))("calls no Go test fixed that no longer runs", { tags: "ci" }, async () => {
+it.runIf(has("go"))("calls no Go test fixed that no longer runs", async () => {
   const source = (broken: string) => `package coin
 import "testing"
 func TestSound(t *testing.T) {}

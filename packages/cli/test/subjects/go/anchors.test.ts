@@ -56,7 +56,6 @@ func TestDelays(t *testing.T) { t.Fatal("delays", seconds(Close), seconds(sub.Cl
 
   it.runIf(has("linux", "go")).each(["native", "wasm"])(
     "is the only slow one on %s",
-    { tags: "ci" },
     async (engine) => {
       const args = ["--go", ".", "-n", "1", "--engine", engine, "--slow-lines", lineIn("node.go")];
       expect((await start(args, { cwd })).stdout).toContain("delays 5 0");

@@ -15,7 +15,7 @@ const testOf = (imports: string, condition: string) =>
   `package a\nimport (${imports}"testing")\n` +
   `func TestA(t *testing.T) { if !(${condition}) { t.Fail() } }\n`;
 
-describe("a cached test binary is not used", { tags: "ci" }, () => {
+describe("a cached test binary is not used", () => {
   it.runIf(has("linux", "go", "cc"))("after a change of what the linker reads", async () => {
     const cwd = project({
       "go.mod": goMod("a"),
@@ -58,7 +58,7 @@ func TestOrder(t *testing.T) {
 func TestKey(t *testing.T) { os.WriteFile("key", nil, 0o600); t.Fail() }
 `;
 
-describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", { tags: "ci" }, (engine) => {
+describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", (engine) => {
   const files = { "go.mod": goMod("a"), "a_test.go": usesFiles, source: "", built: "" };
   const cwd = project({ ...files, "broken/b.go": "package b\nvar x = missing\n" });
   const builtAfter = (seconds: number) => {
@@ -90,7 +90,7 @@ describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", { tags: "ci" }, 
   });
 });
 
-it.runIf(has("linux", "go"))("reports a refused linkname", { tags: "ci" }, async () => {
+it.runIf(has("linux", "go"))("reports a refused linkname", async () => {
   const cwd = project({
     "go.mod": goMod("a"),
     "a.go": 'package a\nimport _ "unsafe"\n//go:linkname f runtime.gcenable\nfunc f()\n',

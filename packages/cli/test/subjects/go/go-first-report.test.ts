@@ -49,7 +49,7 @@ describe.runIf(has("go")).each(enginesOfTier)("the first report on %s", (engine)
     );
   });
 
-  it("names the call of an embedded method, and not its wrapper", { tags: "ci" }, async () => {
+  it("names the call of an embedded method, and not its wrapper", async () => {
     expect(await report("TestEmbedded", ...stalls)).toMatch(/(?:before|after)\s+node.go:3[89],/);
   });
 });

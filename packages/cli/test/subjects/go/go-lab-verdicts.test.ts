@@ -59,7 +59,7 @@ func init() {
 }
 `;
 
-describe.runIf(has("go"))("a lab", { tags: "ci" }, () => {
+describe.runIf(has("go"))("a lab", () => {
   let lab = "";
   beforeAll(() => {
     lab = join(copyToEdit(dirname(labWithPlanFaults())), "raft");

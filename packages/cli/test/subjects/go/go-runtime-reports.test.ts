@@ -99,7 +99,7 @@ func TestStuckHolder(t *testing.T) { behind(func() { <-make(chan int) }) }
 func TestStuckOnOwnLock(t *testing.T) { go tick(); shared.use(func() { shared.use(nil) }) }`,
 });
 
-describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", { tags: "ci" }, (engine) => {
+describe.runIf(has("linux", "go")).each(enginesOfTier)("on %s", (engine) => {
   const run = async (...args: string[]) =>
     (await execute(["--go", ".", "--engine", engine, "-p", "1", ...args], { cwd })).stdout;
 

@@ -22,7 +22,7 @@ async function run(command: string, BUG = "") {
   return { ...result, ask };
 }
 
-describe.runIf(has("linux", "go"))("a Go service", { tags: "ci" }, () => {
+describe.runIf(has("linux", "go"))("a Go service", () => {
   describe.each(enginesOfTier)("on the engine %s", (engine) => {
     it("shows its requests, its methods and the test's state machine", async () => {
       const { ask, exitCode } = await run(`rsm TestSubmit --engine ${engine}`);

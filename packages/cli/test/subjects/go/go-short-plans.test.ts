@@ -64,7 +64,7 @@ describe.runIf(has("go"))("part X", () => {
     expect(verbsNotExecuted(everyStep, log())).toEqual(["servers", "snapshots", "clockRate"]);
   });
 
-  describe("with other plans and selections", { tags: "ci" }, () => {
+  describe("with other plans and selections", () => {
     it("ends a storm of refused requests", async () => {
       const plan = "servers:3 elect:0 isolate:2 submit:3 wait:200 restart:01 elect:0 catchUp";
       const { stdout } = await run(plan, "retries-at-once");

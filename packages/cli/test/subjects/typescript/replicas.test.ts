@@ -11,7 +11,7 @@ async function run(BUG: string, args: readonly string[], cwd = newDirectory()) {
   return { text: stdout.replaceAll(/\s+/g, " "), exitCode };
 }
 
-describe("the replicas of a TypeScript service", { tags: "ci" }, () => {
+describe("the replicas of a TypeScript service", () => {
   it("are equal in a correct one, apart from its local fields", async () => {
     const { text, exitCode } = await run("", [...test, "--check-fields", "values,latest"]);
     expect(exitCode, text).toBe(0);

@@ -42,7 +42,7 @@ async function causesOf(MODE: string, flags: string) {
   ]);
 }
 
-describe.runIf(has("go", "cc", "sh", "coreutils"))("go test", { tags: "ci" }, () => {
+describe.runIf(has("go", "cc", "sh", "coreutils"))("go test", () => {
   it.each(["", "-v", "-json"])("gives each test its own error with '%s'", async (flags) => {
     expect(await causesOf("error", flags)).toEqual({
       "m/a::TestFirst": "a_test.go:6: lost",

@@ -170,7 +170,7 @@ describe("a Go test", () => {
     });
   });
 
-  it("is not identified by a line of t.Log without a report either", { tags: "ci" }, async () => {
+  it("is not identified by a line of t.Log without a report either", async () => {
     const lines = ["table_test.go:8: entry lost", "table_test.go:6: tearing down"];
     const output = `--- FAIL: TestTearsDown (0.00s)\n${lines.map((it) => `    ${it}\n`).join("")}`;
     const cwd = project({
@@ -335,7 +335,7 @@ it("does not count the tests of a child binary that prints to the same output", 
   expect(outcomes(judged(output, 0).reported!.cases)).toEqual({ parent: "passed" });
 });
 
-describe("the command", { tags: "ci" }, () => {
+describe("the command", () => {
   it("refuses to accept a failure without a message, and warns about such an entry", async () => {
     const cwd = newDirectory();
     const silent = ["--exec", 'node -e "process.exit(1)"', "-n", "2"];

@@ -78,7 +78,7 @@ it("says that a runner that never passed may have failed a check of its own", ()
   expect(texts(command("lost"))).not.toContain("coverage threshold");
 });
 
-it("finds the failure of a Node test that has subtests", { tags: "ci" }, async () => {
+it("finds the failure of a Node test that has subtests", async () => {
   const cwd = project({
     "a.test.mjs": `import test from "node:test";
     test("elects", (t) => t.test("once", () => { throw new Error("no leader"); }));

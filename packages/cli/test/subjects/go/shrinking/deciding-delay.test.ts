@@ -41,11 +41,11 @@ function testsOn(engine: string): void {
     ["TestCleanUp", /: always\n(?! +#)/],
     ["TestLaterGate", /: still open.*\n(?! +#)/],
     ["TestEarlyRead", /had already used count at +slice_test.go:54\n +slice_test.go:56/],
-  ])("is not needed to go backwards from the check of %s", { tags: "ci" }, async (test, step) => {
+  ])("is not needed to go backwards from the check of %s", async (test, step) => {
     expect(await report("0", test, "--report", "--schedules", "in-turn")).toMatch(step);
   });
 
-  it("shows no step in another subtest's variables or timers", { tags: "ci" }, async () => {
+  it("shows no step in another subtest's variables or timers", async () => {
     const stdout = await report("0", "TestParallelCounters", "--report", "--schedules", "in-turn");
     expect(stdout).toMatch(/wrote count = 1, .* slice_test.go:84\n/);
     expect(stdout.match(/^ +#\d+ /gm)).toHaveLength(1);

@@ -113,7 +113,7 @@ describe("a CommonJS build whose source is newer", () => {
     return { cwd, isRefused };
   }
 
-  it("is refused only if the code differs", { tags: "ci" }, async () => {
+  it("is refused only if the code differs", async () => {
     const { isRefused } = await compiled(code, "es2022");
     expect(await isRefused(`// a comment\n${code}`)).toBe(false);
     for (const [from, to] of [
@@ -128,20 +128,16 @@ describe("a CommonJS build whose source is newer", () => {
       expect(await isRefused(code.replace(from, to)), to).toBe(true);
   });
 
-  it.runIf(has("symlinks"))(
-    "is compared with a new build of the project's tsc",
-    { tags: "ci" },
-    async () => {
-      const lowered = "export enum Role { A = 1 }\nexport const f = async (x?: Role[]) => x?.[0];";
-      const { cwd, isRefused } = await compiled(lowered, "es2016");
-      mkdirSync(join(cwd, "node_modules"));
-      symlinkSync(fileOf("node_modules/typescript"), join(cwd, "node_modules/typescript"));
-      expect(await isRefused(lowered)).toBe(false);
-      expect(await isRefused(lowered.replace("A = 1", "A = 2"))).toBe(true);
-      expect(readdirSync(join(cwd, "dist"))).toEqual(["log.js"]);
-      expect(readFileSync(join(cwd, "dist/log.js"), "utf8")).toContain('["A"] = 1');
-    },
-  );
+  it.runIf(has("symlinks"))("is compared with a new build of the project's tsc", async () => {
+    const lowered = "export enum Role { A = 1 }\nexport const f = async (x?: Role[]) => x?.[0];";
+    const { cwd, isRefused } = await compiled(lowered, "es2016");
+    mkdirSync(join(cwd, "node_modules"));
+    symlinkSync(fileOf("node_modules/typescript"), join(cwd, "node_modules/typescript"));
+    expect(await isRefused(lowered)).toBe(false);
+    expect(await isRefused(lowered.replace("A = 1", "A = 2"))).toBe(true);
+    expect(readdirSync(join(cwd, "dist"))).toEqual(["log.js"]);
+    expect(readFileSync(join(cwd, "dist/log.js"), "utf8")).toContain('["A"] = 1');
+  });
 });
 
 it("believes the record of an incremental tsc, unless that has only checked", {

@@ -5,7 +5,7 @@ import { fileOf } from "../../../support/rafts.ts";
 
 const buggy = ["--raft", fileOf("examples/lab-style-buggy/raft.ts")];
 
-it("shrinks the plan of a failure, and its log replays that plan", { tags: "ci" }, async () => {
+it("shrinks the plan of a failure, and its log replays that plan", async () => {
   const cwd = newDirectory();
   const search = ["TestElectionsUnderFire2X", "-n", "100", "-x", "--seed", "1", "-p", "1"];
   const { stdout } = await start([...search, ...buggy, "--explain-budget", "1h", "--no-report"], {

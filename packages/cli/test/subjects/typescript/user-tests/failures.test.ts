@@ -376,7 +376,7 @@ it("tells the callers of a helper apart, and the ways in which one call can fail
   ]);
 });
 
-describe("on other Rafts", { tags: "ci" }, () => {
+describe("on other Rafts", () => {
   it("reports a missing feature or node instead of skipping the test", async () => {
     const raft = join(
       project({

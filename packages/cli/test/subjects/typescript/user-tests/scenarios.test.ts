@@ -23,7 +23,7 @@ function problems(results: readonly IterationResult[]): string[] {
 describe("the scenarios of the API", () => {
   const seeds = seedsUpTo(repetition({ usual: 1, nightly: 30 }));
 
-  it("pass on the built-in Raft, and repeat exactly", { tags: "ci" }, async () => {
+  it("pass on the built-in Raft, and repeat exactly", async () => {
     const settings = { checkDeterminism: true };
     const results = await runFile(fixture("scenarios.ts"), { seeds, settings });
     expect(problems(results)).toEqual([]);
@@ -33,7 +33,7 @@ describe("the scenarios of the API", () => {
   it.for([
     { raft: fileOf("examples/existing/raft.ts"), tests: 23 },
     { raft: fixture("adapted.ts"), tests: 26 },
-  ])("pass on a Raft behind an adapter: $tests tests", { tags: "ci" }, async ({ raft, tests }) => {
+  ])("pass on a Raft behind an adapter: $tests tests", async ({ raft, tests }) => {
     const settings = { archive: true, traceLevel: "trace" } as const;
     const results = await runFile(fixture("scenarios.ts"), { raft, seeds, settings });
     expect(problems(results)).toEqual([]);
@@ -56,12 +56,12 @@ describe("random valid calls pass, and repeat exactly,", () => {
 
   it("on the built-in Raft", () => check(undefined, repetition({ usual: 5, nightly: 1000 })));
 
-  it.for(["existing", "lab-style"])("on examples/%s", { tags: "ci" }, (name) =>
+  it.for(["existing", "lab-style"])("on examples/%s", (name) =>
     check(fileOf(`examples/${name}/raft.ts`), repetition({ usual: 10, nightly: 300 })),
   );
 });
 
-describe("the examples", { tags: "ci" }, () => {
+describe("the examples", () => {
   const figure8 = fileOf("examples/tests/figure8.ts");
   const seeds = seedsUpTo(repetition({ usual: 3, nightly: 200 }));
 

@@ -70,7 +70,7 @@ it("stops waiting for a profile when it is cancelled", async () => {
 });
 
 // Only a run of more than 2 s is named, and an endless one takes that long on any machine.
-it("the summary names the function of a slow test", { tags: "ci" }, async () => {
+it("the summary names the function of a slow test", async () => {
   const cwd = newDirectory();
   const code = `import { test } from "raft-stress/test";
     function encodeForever() { for (;;) JSON.stringify([Math.PI]); }

@@ -17,7 +17,7 @@ const run = {
 };
 
 describe("recording for report.html", () => {
-  it("uses a process of its own if the pool loses the run", { tags: "ci" }, async () => {
+  it("uses a process of its own if the pool loses the run", async () => {
     const pool = { capacity: 1, run: async () => lostProcess("was killed", "culprit") };
     const { timeline } = await recordInPool(pool, { ...run, signal: new AbortController().signal });
     expect(timeline?.entries.at(-1)?.content).toBe("the test passes");
