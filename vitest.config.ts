@@ -1,9 +1,6 @@
 import { availableParallelism } from "node:os";
-import { relative, sep } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { splitFiles } from "./scripts/test-shards.mjs";
-import { ciFiles, includesTier, nightlyOnlyFiles, tiers } from "./scripts/tiers.mjs";
 import { testLimitMs, waitLimitMs } from "./scripts/time-limits.mjs";
 
 /** These share processes, in which the simulation has been compiled already. */
@@ -17,25 +14,12 @@ const alone = [
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 
-const leftOut = [
-  ...(includesTier("ci") ? [] : ciFiles),
-  ...(includesTier("nightly") ? [] : nightlyOnlyFiles),
-];
-
-/** Whole commands and many simulations come first, so that all cores are busy to the end. */
-class LongFilesFirst extends BaseSequencer {
-  override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const { root, shard } = this.ctx.config;
-    const nameOf = (file: TestSpecification) => relative(root, file.moduleId).replaceAll(sep, "/");
-    const { names } = splitFiles(files.map(nameOf), shard!.count)[shard!.index - 1]!;
-    return files.filter((file) => names.includes(nameOf(file)));
-  }
-
+/** The slow files come first, so that all cores are busy to the end. */
+class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLong = ({ moduleId }: TestSpecification) =>
-      /packages\/(cli|go)|conformance|mutants|beyond/.test(moduleId);
+    const isSlow = ({ moduleId }: TestSpecification) => moduleId.endsWith(".slow.test.ts");
     const sorted = await super.sort(files);
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
+    return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))];
   }
 }
 
@@ -47,14 +31,10 @@ export default defineConfig({
     globalSetup: "scripts/test-setup.mjs",
     runner: "scripts/test-runner.mjs",
     includeTaskLocation: true,
-    sequence: { sequencer: LongFilesFirst },
-    tags: tiers.map((name) => ({ name, ...(!includesTier(name) && { skip: true }) })),
+    sequence: { sequencer: SlowFilesFirst },
     projects: [
-      {
-        extends: true,
-        test: { name: "shared", isolate: false, include: shared, exclude: [...alone, ...leftOut] },
-      },
-      { extends: true, test: { name: "alone", include: alone, exclude: leftOut } },
+      { extends: true, test: { name: "shared", isolate: false, include: shared, exclude: alone } },
+      { extends: true, test: { name: "alone", include: alone } },
     ],
     pool: "forks",
     // The processes keep all cores busy: threads that help to collect garbage only add work. Most

@@ -5,7 +5,6 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { has } from "./programs.mjs";
-import { includesTier } from "./tiers.mjs";
 
 if (!has("git", "go")) process.exit();
 
@@ -53,6 +52,4 @@ const vetted = [
   "examples/go-lab",
   "examples/go-server",
 ];
-// On a new machine, vet first compiles and analyses the standard library.
-if (includesTier("ci"))
-  for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);
+for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);

@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { pathOf } from "./programs.mjs";
-import { includesTier } from "./tiers.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -16,10 +15,8 @@ export function warmUpGo() {
   if (pathOf("go") === undefined) return;
   console.log("Compiling Go's standard library, unless it is cached ...");
   const smallLab = "packages/cli/test/fixtures/go-lab";
-  const isFull = includesTier("ci");
-  if (isFull) run("go", ["test", "-C", join(root, smallLab), "-run", "^$", "."]);
+  run("go", ["test", "-C", join(root, smallLab), "-run", "^$", "."]);
   compile("examples/go-lab/raft", ["TestInitialElection2A"]);
-  if (!isFull) return;
   compile("packages/go/test/fixtures/outcomes", ["TestSleepsAnHour", "--engine", "wasm"]);
   compile(smallLab, ["TestElection2A", "--race"]);
   // Its net/http is the largest part of the library that several tests share.

@@ -3,7 +3,6 @@
 import { TestRunner } from "vitest";
 import { isAvailable, recordSkip, runner } from "./programs.mjs";
 import { WithCpuTime } from "./test-cpu-time.mjs";
-import { includesTier, tiers } from "./tiers.mjs";
 
 /** @typedef {import("./programs.mjs").Need} Need */
 /** @typedef {import("vitest").RunnerTask} Task */
@@ -53,10 +52,7 @@ export class WithDeclarations extends WithCpuTime {
   #recordSkips(task, inherited) {
     const needed = [...inherited, ...this.declaredFor(task)];
     if (task.type === "suite") for (const each of task.tasks) this.#recordSkips(each, needed);
-    else if (
-      task.mode === "skip" &&
-      tiers.every((tier) => includesTier(tier) || !task.tags?.includes(tier))
-    )
+    else if (task.mode === "skip")
       recordSkip(
         "test",
         needed.filter((need) => !isAvailable(need)),

@@ -1,7 +1,7 @@
-// `npm test`: runs the tasks of turbo.json and then one tier of tests: the quick tier, CI's with
-// `--all`, or the nightly one with `--nightly`. `--coverage` reports what the tests execute. Other
-// arguments are for Vitest, and select from the CI tier: `npm test -- packages/raft`. The last line
-// is `N passed, N failed`. The lines before it say what was left out.
+// `npm test`: runs every test file except `*.slow.test.ts`. `--all` adds those files and the static
+// checks, and `--coverage` reports what the tests execute. Other arguments are for Vitest, and
+// select from all files: `npm test -- packages/raft`. The last line is `N passed, N failed`. The
+// lines before it say what was left out.
 import { spawnSync } from "node:child_process";
 import {
   copyFileSync,
@@ -18,12 +18,11 @@ import { fileURLToPath } from "node:url";
 import { warmUpGo } from "./go-warm-up.mjs";
 import { withLock } from "./lock.mjs";
 import { skipLines } from "./test-skips.mjs";
-import { ciChecks, includesTier } from "./tiers.mjs";
 
 const given = process.argv.slice(2);
-const forVitest = given.filter((word) => !["--all", "--nightly", "--coverage"].includes(word));
-const isQuick = forVitest.length === 0 && !given.includes("--all");
-process.env.TEST_TIER = given.includes("--nightly") ? "nightly" : isQuick ? "quick" : "ci";
+const forVitest = given.filter((word) => !["--all", "--coverage"].includes(word));
+const isAll = given.includes("--all");
+const leavesOutSlow = !isAll && forVitest.length === 0;
 
 // These would be options of each command that a test starts. `raft-stress --exec` sets some.
 for (const name of Object.keys(process.env))
@@ -56,15 +55,15 @@ function run(tool, args, env = {}) {
 
 // Arguments for turbo would be in the hash of each task, so vitest is not one of its tasks.
 const { tasks } = JSON.parse(readFileSync(join(root, "turbo.json"), "utf8"));
-const checks = Object.keys(tasks).filter((task) => includesTier("ci") || !ciChecks.includes(task));
-const isWholeTier = forVitest.every((word) => word.startsWith("--shard="));
 // Checking types can rebuild the packages, which must not happen during the tests of another run.
-const checksPass = await withLock("checks", () => {
-  const options = ["--continue=always", "--output-logs=errors-only"];
-  const passes = run("node_modules/turbo/bin/turbo", ["run", ...checks, ...options]);
-  if (isWholeTier) warmUpGo();
-  return passes;
-});
+const checksPass =
+  !isAll ||
+  (await withLock("checks", () => {
+    const options = ["--continue=always", "--output-logs=errors-only"];
+    const passes = run("node_modules/turbo/bin/turbo", ["run", ...Object.keys(tasks), ...options]);
+    if (forVitest.length === 0) warmUpGo();
+    return passes;
+  }));
 
 const reporters = ["minimal", "./scripts/test-reporter.mjs", "json"];
 const coverage = given.includes("--coverage") ? join(scratch, "coverage") : undefined;
@@ -74,12 +73,9 @@ const testsPass = run(
     "run",
     ...reporters.map((name) => `--reporter=${name}`),
     `--outputFile.json=${vitestReport}`,
-    ...forVitest,
+    ...(leavesOutSlow ? ["--exclude=**/*.slow.test.ts"] : forVitest),
   ],
-  {
-    TEST_COVERAGE_FOLDER: coverage,
-    BUDGETED_TIER: isWholeTier && !coverage ? process.env.TEST_TIER : undefined,
-  },
+  { TEST_COVERAGE_FOLDER: coverage },
 );
 const isReported = !coverage || run("scripts/test-coverage.mjs", [coverage]);
 if (coverage && isReported) console.log("Coverage by file: test-results/coverage/index.html");
@@ -102,7 +98,7 @@ function vitestCounts() {
     const failures = report.testResults.flatMap(failureLines);
     const skipped = report.testResults
       .flatMap((file) => file.assertionResults)
-      .filter(({ status, tags }) => status === "skipped" && tags.every(includesTier));
+      .filter(({ status }) => status === "skipped");
     return { passed: report.numPassedTests, failed, skipped: skipped.length, failures };
   } catch {
     return { passed: 0, failed: 0, skipped: 0, failures: [] };
@@ -119,9 +115,8 @@ rmSync(scratch, { recursive: true, force: true });
 
 // turbo has named the tasks that failed.
 const failed = Math.max(tests.failed, checksPass && testsPass && isReported ? 0 : 1);
-if (!includesTier("ci")) process.stdout.write("\nleft out the CI tier: npm test -- --all runs it");
-else if (!includesTier("nightly"))
-  process.stdout.write("\nleft out the nightly tier: npm test -- --nightly runs it");
+if (leavesOutSlow)
+  process.stdout.write("\nleft out the slow files and static checks: npm test -- --all runs them");
 for (const line of skips) process.stdout.write(`\n${line}`);
 // The details are far above, and CI services often show only the end of a log.
 if (!checksPass) process.stdout.write("\nfailed: the static checks");

@@ -21,25 +21,21 @@ defaults:
 
 jobs:
   tests:
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4]
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/set-up
-      - name: Run the CI tier
+      - name: Run all tests
         if: github.event_name == 'pull_request' || github.event_name == 'push'
-        run: .ci/run --shard=${{ matrix.shard }}/4
-      - name: Run the nightly tier
+        run: .ci/run
+      - name: Run all tests on both engines, and with more seeds
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/run --nightly --shard=${{ matrix.shard }}/4
+        run: TEST_ENGINES=native,wasm TEST_SCALE=10 .ci/run
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:
-          name: test-results-${{ matrix.shard }}
+          name: test-results
           path: test-results
 
   platforms:

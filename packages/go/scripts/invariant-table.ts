@@ -1,5 +1,5 @@
 // Derives the manual's table of invariants from the inputs that each subject supplies.
-// `npm run invariants` writes it, through Vitest, because Node 20 cannot run TypeScript.
+// `npm run samples` writes it, through Vitest, because Node 20 cannot run TypeScript.
 import assert from "node:assert/strict";
 import {
   goInputs,

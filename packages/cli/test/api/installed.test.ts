@@ -1,10 +1,9 @@
 // `stress()` and raft-stress/test, from the result of `npm pack` and in real test runners.
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, expect, it } from "vitest";
+import { installedCommands, installedProject } from "../support/installation.ts";
 import { npmEnvironment as env } from "../support/npm.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const cases = `
@@ -19,7 +18,6 @@ const compilerOptions = {
 };
 
 const files = {
-  "package.json": "{}",
   "tsconfig.json": JSON.stringify({ compilerOptions, files: ["types.mts", "types.cts"] }),
   "raft.ts": `import { test } from "raft-stress/test";
     test("good", async (cluster) => void (await cluster.commit(1)));
@@ -47,25 +45,12 @@ const files = {
       await cluster.call(0, (raft) => expect(raft.getState().term).toBeGreaterThan(0));
     });`,
 };
-const cwd = join(
-  project(Object.fromEntries(Object.entries(files).map(([name, text]) => [`a b/${name}`, text]))),
-  "a b",
-);
-
+let cwd: string;
 beforeAll(async () => {
-  const packages = project({});
-  await execa("npm", ["pack", "--pack-destination", packages], { cwd: fileOf("."), env });
-  const packed = join(packages, readdirSync(packages)[0]!);
-  await execa(
-    "npm",
-    ["install", "--prefer-offline", "--no-audit", packed, "jest@30", "typescript@5"],
-    {
-      cwd,
-      env,
-    },
-  );
+  cwd = await installedProject(files);
 });
 
+const installed = (path: string) => join(installedCommands, "..", path);
 const node = (...args: string[]) =>
   execa(process.execPath, args, { cwd, env, all: true, reject: false });
 
@@ -75,11 +60,7 @@ it.for([
   ["node --test", ["--test", "--test-reporter=spec", "node.mjs"], /pass 1\n. fail 1\n/],
   ["vitest", [...vitest, "--testTimeout=0"], /1 failed \| 1 passed/],
   ["vitest with threads", [...vitest, "--testTimeout=0", "--pool=threads"], /1 failed \| 1 passed/],
-  [
-    "jest",
-    ["node_modules/jest/bin/jest.js", "jest.test", "--testTimeout=1000000"],
-    /1 failed, 1 p/,
-  ],
+  ["jest", [installed("jest/bin/jest.js"), "jest.test", "--testTimeout=1000000"], /1 failed, 1 p/],
 ] as const)("a failure is an ordinary test failure in %s", async ([, args, totals]) => {
   const { all, exitCode } = await node(...args);
   expect(all).toMatch(totals);
@@ -104,7 +85,7 @@ it.for(["commonjs", "nodenext", "preserve"])(
   "has types for TypeScript 5 and %s",
   async (module) => {
     const flags = `--noEmit --strict --target es2022 --types raft-stress --module ${module}`;
-    const tsc = "node_modules/typescript/bin/tsc";
+    const tsc = installed("typescript/bin/tsc");
     const { all } = await node(
       tsc,
       ...flags.split(" "),
@@ -117,6 +98,6 @@ it.for(["commonjs", "nodenext", "preserve"])(
 );
 
 it("a test can use Jest's expect", async () => {
-  const command = "node_modules/raft-stress/packages/cli/bin/raft-stress.mjs";
+  const command = installed("raft-stress/packages/cli/bin/raft-stress.mjs");
   expect((await node(command, "--tests", "expect.ts", "-n", "20")).all).toContain("20 passed, 0 f");
 });

@@ -84,9 +84,7 @@ async function compare(name: string, { expect, skip }: TestContext): Promise<voi
 }
 
 const goNames = names.filter((name) => name.startsWith("go-"));
-const otherNames = names.filter((name) => !goNames.includes(name) && name !== "readme.txt");
-const nightly = { tags: "nightly" };
+const otherNames = names.filter((name) => !goNames.includes(name));
 
-it.runIf(has("coreutils")).concurrent("readme.txt", (context) => compare("readme.txt", context));
-it.runIf(has("coreutils")).concurrent.for(otherNames)("%s", nightly, compare);
-it.runIf(has("coreutils", "linux", "go")).concurrent.for(goNames)("%s", nightly, compare);
+it.runIf(has("coreutils")).concurrent.for(otherNames)("%s", compare);
+it.runIf(has("coreutils", "linux", "go")).concurrent.for(goNames)("%s", compare);

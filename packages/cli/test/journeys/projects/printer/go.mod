@@ -1,0 +1,3 @@
+module example.org/printer
+
+go 1.20
