@@ -1,6 +1,8 @@
 // @ts-check
 // Merges V8's coverage of the test workers and their child processes into one report. Vitest's own
 // coverage does not see child processes, and c8 counts unexecuted parts of bundles as executed.
+// The report lacks Go code, code that runs in the browser, processes that are killed, and files
+// that no process loads.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";

@@ -1,3 +1,5 @@
+# This workflow has not run on GitHub yet. Until it does, the files for Docker are only linted, and
+# their steps run in a Linux shell.
 name: CI
 
 on:

@@ -1,4 +1,11 @@
-// The tests that Stryker runs. It changes sources, so it needs those that call them as functions.
+// The tests that Stryker runs. It changes sources, so it needs those that call them as functions,
+// and a test of the command may still notice a survivor.
+//
+//   npm run mutants:tests -- --mutate packages/cli/src/running/conclusion.ts
+//
+// writes the bugs that no test notices to test-results/mutation.html. Without --mutate, it takes
+// the files in stryker.config.json. Never give it the code that chooses which temporary directories
+// to remove.
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({
