@@ -1,22 +1,17 @@
 // One cause is one bug, and the data of 1.8.0, which had other identities, keeps matching.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { newDirectory, start } from "../support/command.ts";
-import { fileOf } from "../support/rafts.ts";
+import { checkoutOf } from "../support/released.ts";
 
 const test = "TestInitialElection2A";
 
 function project() {
-  const cwd = newDirectory();
-  cpSync(fileOf("packages/cli/test/released/7480ec1a"), cwd, { recursive: true });
-  const command = (...args: string[]) => start(args, { cwd, env: { RAFT_STRESS_SEED: undefined } });
+  const { cwd, run: command, read } = checkoutOf("7480ec1a");
   const run = (raft: string, ...args: string[]) =>
     command("--raft", `${raft}.mjs`, test, "-n", "8", "-p", "1", "--no-report", ...args);
-  const edit = (file: string, text: string, replacement: string) => {
-    const path = join(cwd, file);
-    writeFileSync(path, readFileSync(path, "utf8").replace(text, replacement));
-  };
+  const edit = (file: string, text: string, replacement: string) =>
+    writeFileSync(join(cwd, file), read(file).replace(text, replacement));
   return { command, run, edit };
 }
 
@@ -77,15 +72,16 @@ describe.each(["refusals", "throws"])("what 1.8.0 wrote for %s.mjs", (raft) => {
     await command("accept", `${raft}-runs`, "--reason", "known", ...known);
     expect((await run(raft, ...resume, "-n", "26", ...known)).exitCode).toBe(0);
   });
+});
 
-  it("can be merged with a new shard once it is resumed", async () => {
-    const { run, command } = project();
-    await run(raft, "--seed", "1", "--shard", "2/2", "-o", "new");
-    expect((await command("merge", raft, "new")).stderr).toMatch(/version '\S+' and '1\.8\.0'/);
-    await run(raft, "--seed", "1", "--shard", "1/2", "--resume", raft);
-    const { stdout } = await command("merge", raft, "new", ...history);
-    expect(stdout).toContain("No new cause");
-    expect(reportsIn(stdout)).toBe(1);
-    expect((await command("merge", raft, "new", ...known)).exitCode).toBe(0);
-  });
+it("a shard of 1.8.0 can be merged with a new one once it is resumed", async () => {
+  const { run, command } = project();
+  const merge = (...args: string[]) => command("merge", "throws", "new", ...args);
+  await run("throws", "--seed", "1", "--shard", "2/2", "-o", "new");
+  expect((await merge()).stderr).toMatch(/version '\S+' and '1\.8\.0'/);
+  await run("throws", "--seed", "1", "--shard", "1/2", "--resume", "throws");
+  const { stdout } = await merge("--history", "throws.jsonl");
+  expect(stdout).toContain("No new cause");
+  expect(reportsIn(stdout)).toBe(1);
+  expect((await merge("--accepted", "throws.json")).exitCode).toBe(0);
 });

@@ -1,3 +1,0 @@
-module flaky
-
-go 1.20
