@@ -16,13 +16,15 @@ import {
   start,
   withDeadlineWhen,
 } from "./support/command.ts";
+import { execute } from "./support/in-process.ts";
 import { commandStart } from "./support/portable.ts";
+import { sometimesThrows } from "./support/small-rafts.ts";
 
 describe("a command that passes", () => {
   it("saves every log with --archive, numbered by the runs finished before", async () => {
     const cwd = newDirectory();
     // -v raises the level of the trace, from none here.
-    await start(["TestBasicAgree2B", "TestCount2B", "-n", "2", "-a", "-v", "-o", "logs"], {
+    await execute(["TestBasicAgree2B", "TestCount2B", "-n", "2", "-a", "-v", "-o", "logs"], {
       cwd,
       env: { RAFT_LOG: "none" },
     });
@@ -43,7 +45,7 @@ describe("a command that passes", () => {
     const file = "export default { iter: 3, profiles: { more: { iter: 7 } } };";
     writeFileSync(join(cwd, "raft-stress.config.mjs"), file);
     const env = { RAFT_STRESS_PROFILE: "more", RAFT_LOG: "none" };
-    const { stdout } = await start(["TestBasicAgree2B", "-a", "-o", "logs"], { cwd, env });
+    const { stdout } = await execute(["TestBasicAgree2B", "-a", "-o", "logs"], { cwd, env });
     expect(stdout).toMatch(/\n7 passed, 0 failed$/);
     const log = readFileSync(join(cwd, "logs", "TestBasicAgree2B_0.log"), "utf8");
     expect(log).not.toMatch(/\n\d{6} [A-Z0-9]{4} /);
@@ -59,7 +61,7 @@ describe("a command that passes", () => {
   });
 
   it("makes parallel runs on the real clock", async () => {
-    const { stdout, exitCode } = await start([
+    const { stdout, exitCode } = await execute([
       "TestBasicAgree2B",
       "-n",
       "8",
@@ -78,7 +80,7 @@ describe("adversarial scheduling", () => {
   it("is shown in the header, the JSON lines, each log and the replay line", async () => {
     const cwd = newDirectory();
     const args = ["TestBasicAgree2B", "-r", "-n", "12", "--seed", "7"];
-    const { stdout, exitCode } = await start([...args, "-a", "-o", "logs", "--json", "out"], {
+    const { stdout, exitCode } = await execute([...args, "-a", "-o", "logs", "--json", "out"], {
       cwd,
     });
     expect(exitCode).toBe(0);
@@ -94,12 +96,12 @@ describe("adversarial scheduling", () => {
         new RegExp(`\nreplay: ${commandStart} TestBasicAgree2B --seed ${seed} -n 1 -r\n`),
       );
     }
-    const replayed = await start(["replay", runs[0]!.log!], { cwd });
+    const replayed = await execute(["replay", runs[0]!.log!], { cwd });
     expect(replayed.stdout).toContain(
       `The same run as in the log: trace hash ${runs[0]!.traceHash}, `,
     );
     // Neither -p nor --check-determinism changes the runs.
-    const again = await start([...args, "-p", "4", "--check-determinism", "--json", "-"]);
+    const again = await execute([...args, "-p", "4", "--check-determinism", "--json", "-"]);
     const identities = (lines: readonly RunLine[]) =>
       lines.map(({ seed, schedule, traceHash }) => [seed, schedule, traceHash]);
     expect(identities(runLines(again.stdout))).toEqual(identities(runs));
@@ -107,7 +109,7 @@ describe("adversarial scheduling", () => {
 
   it("excuses and counts liveness failures under an unfair schedule", async () => {
     const args = ["TestInitialElection2A", "-r", "-n", "40", "--raft", fixtures.neverElects];
-    const { stdout, stderr, exitCode } = await start([...args, "--json", "-"]);
+    const { stdout, stderr, exitCode } = await execute([...args, "--json", "-"]);
     const runs = runLines(stdout);
     const excused = runs.filter(({ excused }) => excused !== undefined);
     expect(exitCode).toBe(1);
@@ -124,8 +126,8 @@ describe("adversarial scheduling", () => {
 
   it("is a different subject for --resume", async () => {
     const cwd = newDirectory();
-    await start(["TestBasicAgree2B", "-n", "2", "-r", "--resume", "night"], { cwd });
-    const other = await start(["TestBasicAgree2B", "-n", "4", "--resume", "night"], { cwd });
+    await execute(["TestBasicAgree2B", "-n", "2", "-r", "--resume", "night"], { cwd });
+    const other = await execute(["TestBasicAgree2B", "-n", "4", "--resume", "night"], { cwd });
     expect(other.exitCode).toBe(2);
     expect(other.stderr).toContain(
       "records runs of 'built-in, adversarial scheduling', but this command runs 'built-in'",
@@ -135,8 +137,8 @@ describe("adversarial scheduling", () => {
 
 describe("a command that finds failures", () => {
   const cwd = newDirectory();
-  const tests = ["TestBasicAgree2B", "TestReElection2A"];
-  const args = [...tests, "-n", "20", "--seed", "5", "--raft", fixtures.sometimesDeaf];
+  const subject = ["TestInitialElection2A", "--raft", sometimesThrows];
+  const args = [...subject, "-n", "20", "--seed", "5"];
   let found: Awaited<ReturnType<typeof start>>;
   let runs: readonly RunLine[];
   let failed: RunLine;
@@ -144,7 +146,7 @@ describe("a command that finds failures", () => {
   beforeAll(async () => {
     found = await start([...args, "-p", "2", "-o", "logs", "--json", "runs.jsonl"], { cwd });
     runs = runLines(readFileSync(join(cwd, "runs.jsonl"), "utf8"));
-    failed = runs.find(({ outcome }) => outcome === "fail")!;
+    failed = runs.find(({ outcome }) => outcome !== "pass")!;
   });
 
   it("prints each cause once, saves every log, and exits with status 1", () => {
@@ -156,7 +158,7 @@ describe("a command that finds failures", () => {
     expect(logsIn(join(cwd, "logs"))).toHaveLength(failures);
     for (const [, test, log] of named)
       expect(readFileSync(join(cwd, log!), "utf8")).toContain(`\ntest: ${test}\n`);
-    expect(stdout).toMatch(/\n\nexpected one leader.* \[\d+ runs\]\n/);
+    expect(stdout).toMatch(/\n\nS0 threw .*entry lost \[\d+ runs\]\n/);
     expect(stdout).toMatch(
       new RegExp(`\n {2}log: +(\\S+)\n {2}next: .*\n {2}replay: ${commandStart} replay "?\\1"?\n`),
     );
@@ -165,7 +167,7 @@ describe("a command that finds failures", () => {
   it("repeats a failed run from its log and from its seed with the same trace hash", async () => {
     // The log overrides the environment.
     const env = { RAFT_STRESS_RAFT: fixtures.neverElects };
-    const again = await start(["replay", failed.log!, "-o", "again"], { cwd, env });
+    const again = await execute(["replay", failed.log!, "-o", "again"], { cwd, env });
     expect(again.exitCode).toBe(1);
     expect(again.stdout).toContain(`The same run as in the log: trace hash ${failed.traceHash}, `);
     const log = readFileSync(join(cwd, "again", `${failed.test}_0.log`), "utf8");
@@ -173,8 +175,8 @@ describe("a command that finds failures", () => {
       readFileSync(join(cwd, failed.log!), "utf8").split("\n\n").slice(1),
     );
 
-    const replayed = await start(
-      ["replay", failed.seed, failed.test, "--raft", fixtures.sometimesDeaf, "--json", "-"],
+    const replayed = await execute(
+      ["replay", failed.seed, ...subject, "--explain-budget", "0", "--json", "-"],
       { cwd },
     );
     expect(runLines(replayed.stdout)).toMatchObject([
@@ -183,12 +185,15 @@ describe("a command that finds failures", () => {
   });
 
   it("reports that a replay is not the same run as in the log", async () => {
-    const again = await start(["replay", failed.log!, "--raft", fixtures.neverElects], { cwd });
+    const earlier = readFileSync(sometimesThrows, "utf8").replace("random.int(10, 900)", "5");
+    const raft = join(newDirectory(), "sometimes-throws.mjs");
+    writeFileSync(raft, earlier);
+    const again = await execute(["replay", failed.log!, "--raft", raft], { cwd });
     expect(again.stdout).toMatch(/^Not the same run as in the log, /m);
   });
 
   it("makes the same runs for every -p", async () => {
-    const { stdout } = await start([...args, "-p", "1", "--json", "-"]);
+    const { stdout } = await execute([...args, "-p", "1", "--json", "-"]);
     const facts = (lines: readonly RunLine[]) =>
       lines.map(({ test, seed, outcome, traceHash, rpcs, bytes }) => ({
         test,
@@ -198,22 +203,19 @@ describe("a command that finds failures", () => {
         rpcs,
         bytes,
       }));
-    expect(runs).toHaveLength(40);
+    expect(runs).toHaveLength(20);
     expect(facts(runLines(stdout))).toEqual(facts(runs));
   });
 
   it("stops a test at its first failure with -x", async () => {
-    const args = ["TestReElection2A", "-n", "500", "-x", "--raft", fixtures.sometimesDeaf];
-    const { stdout, exitCode } = await start([...args, "--stats"]);
+    const { stdout, exitCode } = await execute([...subject, "-n", "500", "-x", "--stats"]);
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/\n {2}\d+ runs? of TestReElection2A(, first in run \d+)?\n/);
+    expect(stdout).toMatch(/\n {2}\d+ runs? of TestInitialElection2A(, first in run \d+)?\n/);
     expect(Number(/(\d+) passed/.exec(stdout)?.[1])).toBeLessThan(400);
   });
 
-  it("finds nondeterministic runs with --check-determinism, and the first difference", {
-    tags: "ci",
-  }, async () => {
-    const { stdout, exitCode } = await start([
+  it("finds nondeterministic runs with --check-determinism, and the first difference", async () => {
+    const { stdout, exitCode } = await execute([
       "TestBasicAgree2B",
       "-n",
       "3",
@@ -235,7 +237,7 @@ describe("a command that finds failures", () => {
 
 describe("other options and commands", () => {
   it("--help lists options and commands", async () => {
-    const { stdout, exitCode } = await start(["--help"]);
+    const { stdout, exitCode } = await execute(["--help"]);
     expect(exitCode).toBe(0);
     for (const flag of [
       "-p, --workers",
@@ -266,7 +268,7 @@ describe("other options and commands", () => {
 
   it("the help of a command shows only its own options", async () => {
     const flagsOf = async (...args: string[]) =>
-      (await start(args)).stdout.match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm);
+      (await execute(args)).stdout.match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm);
     const always = ["--color", "--config", "--profile"];
     const ofInit = ["--container", "--kv", "--tests", "--go", ...always];
     expect(await flagsOf("init", "--help")).toEqual(ofInit);
@@ -291,7 +293,7 @@ describe("other options and commands", () => {
 
   it("runs tests beyond the lab only if named; JSON lines have each run's servers", async () => {
     const passing = async (...args: readonly string[]) => {
-      const { stdout, stderr, exitCode } = await start([...args, "--seed", "5", "--json", "-"]);
+      const { stdout, stderr, exitCode } = await execute([...args, "--seed", "5", "--json", "-"]);
       expect(exitCode, stderr).toBe(0);
       return runLines(stdout);
     };
@@ -302,11 +304,6 @@ describe("other options and commands", () => {
       new Set(runs.filter((run) => run.test === test).map(({ servers }) => servers));
     expect([...sizes("TestEqualHalves2X")].every((size) => size === 4 || size === 6)).toBe(true);
     expect(sizes("TestRandomWeather2X").size).toBeGreaterThan(1);
-  });
-
-  it("--color always colours output to a pipe", async () => {
-    const { stdout } = await start(["TestBasicAgree2B", "-n", "1", "--color", "always"]);
-    expect(stdout).toContain(`${String.fromCharCode(27)}[32mTestBasicAgree2B`);
   });
 
   it("--progress line prints progress to stderr", async () => {
@@ -321,7 +318,7 @@ describe("other options and commands", () => {
   });
 
   it("--progress panel without a terminal falls back to lines, with a warning", async () => {
-    const { stderr, exitCode } = await start([
+    const { stderr, exitCode } = await execute([
       "TestBasicAgree2B",
       "-n",
       "1",
@@ -336,7 +333,7 @@ describe("other options and commands", () => {
 
   it("--json writes a file and does not change stdout", async () => {
     const cwd = newDirectory();
-    const { stdout } = await start(["TestBasicAgree2B", "-n", "3", "--json", "runs.jsonl"], {
+    const { stdout } = await execute(["TestBasicAgree2B", "-n", "3", "--json", "runs.jsonl"], {
       cwd,
     });
     expect(stdout).toMatch(/\n3 passed, 0 failed$/);

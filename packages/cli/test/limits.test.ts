@@ -1,6 +1,7 @@
 // Tests that input which is too large, too deep or too slow is refused in a sentence.
 import { expect, it } from "vitest";
 import { start } from "./support/command.ts";
+import { execute } from "./support/in-process.ts";
 import { project } from "./support/project.ts";
 
 it.each([
@@ -21,7 +22,7 @@ it.each([
   ["2 MB", " ".repeat(2e6), "is larger than 1 MB"],
 ])("a configuration with %s is refused", async (_, text, sentence) => {
   const cwd = project({ "raft-stress.config.json": text });
-  const { stderr, exitCode } = await start(["--dry-run"], { cwd });
+  const { stderr, exitCode } = await execute(["--dry-run"], { cwd });
   expect(stderr).toContain(sentence);
   expect(exitCode).toBe(2);
 });
@@ -30,14 +31,14 @@ const header = "raft-stress log, format 1\ntest: TestBasicAgree2B\nseed: 1\n";
 
 it("a log after a long line of backticks is found", async () => {
   const cwd = project({ log: `${"`".repeat(9e5)}\n\n${header}` });
-  expect((await start(["replay", "log"], { cwd })).stdout).toMatch(/\n1 passed, 0 failed$/);
+  expect((await execute(["replay", "log"], { cwd })).stdout).toMatch(/\n1 passed, 0 failed$/);
 });
 
 it.each([String.raw`{"exec": "a\u0000b"}`, '{"exec": [1]}', "null"])(
   "a log with the command %s is refused",
   async (external) => {
     const cwd = project({ log: `${header}external: ${external}\n` });
-    const { stderr, exitCode } = await start(["replay", "log"], { cwd });
+    const { stderr, exitCode } = await execute(["replay", "log"], { cwd });
     expect(stderr).toContain("the 'external:' line in 'log' was edited");
     expect(exitCode).toBe(2);
   },

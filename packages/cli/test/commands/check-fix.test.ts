@@ -5,10 +5,10 @@ import { has } from "../../../../scripts/programs.mjs";
 import { logsIn, newDirectory, start } from "../support/command.ts";
 import { flaky, unhurried } from "../support/flaky.ts";
 import { execute } from "../support/in-process.ts";
+import { summaryOf } from "../support/json-lines.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
-
-const summaryOf = (stdout: string) => JSON.parse(stdout.split("\n").at(-1)!);
+import { election } from "../support/small-rafts.ts";
 
 function edit(file: string, from: string | RegExp, to: string): void {
   const text = readFileSync(file, "utf8");
@@ -27,11 +27,8 @@ function withoutLoad<Result>(cwd: string, result: Result): Result {
 }
 
 it("the fixed: command of a TypeScript Raft fails until the bug is fixed", async () => {
-  const cwd = newDirectory();
-  for (const name of ["lab-style", "lab-style-buggy"])
-    cpSync(fileOf(`examples/${name}`), join(cwd, name), { recursive: true });
-  const raft = "lab-style-buggy/raft.ts";
-  const args = ["TestFigure8Unreliable2C", "--raft", raft, "-r", "-n", "4", "--seed", "1"];
+  const cwd = project({ "raft.mjs": election.faulty });
+  const args = ["TestInitialElection2A", "--raft", "raft.mjs", "-r", "-n", "4", "--seed", "1"];
   const brief = ["--explain-budget", "0", "--no-report", "--json", "-"];
   const first = await execute([...args, ...brief, "-o", "night"], { cwd });
   const [cause] = summaryOf(first.stdout).causes;
@@ -44,7 +41,7 @@ it("the fixed: command of a TypeScript Raft fails until the bug is fixed", async
   expect(red.stdout).toContain("Still fails: Election Quorum is violated");
   expect(red.exitCode).toBe(1);
 
-  edit(join(cwd, raft), "&& reply.voteGranted", "$& && args.term === this.currentTerm");
+  writeFileSync(join(cwd, "raft.mjs"), election.fixed);
   const unchecked = await execute(["replay", "--skip-invariants", "all"], { cwd });
   expect(unchecked.stdout).toContain("differ from the failed ones in --skip-invariants");
   expect(unchecked.exitCode).toBe(5);
@@ -78,8 +75,7 @@ it.runIf(has("go"))(
 
 it("a simulation completes its control, and goes on past another violation", async () => {
   const cwd = newDirectory();
-  for (const name of ["lab-style", "lab-style-buggy"])
-    cpSync(fileOf(`examples/${name}`), join(cwd, name), { recursive: true });
+  cpSync(fileOf("examples/lab-style"), join(cwd, "lab-style"), { recursive: true });
   const raft = join(cwd, "lab-style/raft.ts");
   const args = ["TestBasicAgree2B", "--raft", raft, "-n", "1", "--no-report", "-o", "night"];
   const source = readFileSync(raft, "utf8");
@@ -298,27 +294,23 @@ describe.runIf(has("linux"))("the check of a runner's tests", () => {
   });
 });
 
-it.runIf(has("linux", "go"))(
-  "a Go test behind a script must be seen passing",
-  { tags: "nightly" },
-  async () => {
-    const source = (first: string) =>
-      `package m\nimport "testing"\nfunc TestOther(t *testing.T) {}\n` +
-      `func TestEntry(t *testing.T) { ${first}; t.Fatal("lost") }\n`;
-    const cwd = project({
-      "go.mod": "module m\n",
-      "m_test.go": source(""),
-      "t.sh": "go test -vet=off",
-    });
-    withoutLoad(cwd, await execute(["--exec", "sh t.sh", "-n", "4", "--no-report"], { cwd }));
-    const verdictWith = async (first: string) => {
-      writeFileSync(join(cwd, "m_test.go"), source(first));
-      return (await execute(["replay"], { cwd })).stdout;
-    };
-    expect(await verdictWith("t.Skip()")).toContain("skipped m::TestEntry");
-    expect(await verdictWith("return")).toContain("Passes with a changed test: ");
-  },
-);
+it.runIf(has("linux", "go"))("a Go test behind a script must be seen passing", async () => {
+  const source = (first: string) =>
+    `package m\nimport "testing"\nfunc TestOther(t *testing.T) {}\n` +
+    `func TestEntry(t *testing.T) { ${first}; t.Fatal("lost") }\n`;
+  const cwd = project({
+    "go.mod": "module m\n",
+    "m_test.go": source(""),
+    "t.sh": "go test -vet=off",
+  });
+  withoutLoad(cwd, await execute(["--exec", "sh t.sh", "-n", "4", "--no-report"], { cwd }));
+  const verdictWith = async (first: string) => {
+    writeFileSync(join(cwd, "m_test.go"), source(first));
+    return (await execute(["replay"], { cwd })).stdout;
+  };
+  expect(await verdictWith("t.Skip()")).toContain("skipped m::TestEntry");
+  expect(await verdictWith("return")).toContain("Passes with a changed test: ");
+});
 
 it("says what to give if there are no results", async () => {
   const { stderr, exitCode } = await execute(["replay"]);

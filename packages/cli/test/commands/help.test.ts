@@ -16,6 +16,7 @@ import type { OptionName } from "../../src/options/table.ts";
 import { findPage } from "../../src/terminal/manual.ts";
 import { sectionOf } from "../../src/terminal/manual-topics.ts";
 import { start, until } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -29,19 +30,19 @@ describe("help", () => {
     expect((await start(["help", "glossary"], { cwd })).stdout).toBe(
       read("docs/reference/glossary.md").trim(),
     );
-    expect(await start(["help", "glosary"])).toMatchObject({
+    expect(await execute(["help", "glosary"])).toMatchObject({
       exitCode: 2,
       stderr: expect.stringContaining("nearest pages: glossary"),
     });
   });
 
   it("shows only the section that an anchor names", async () => {
-    const { stdout } = await start(["help", "go#part-x"]);
+    const { stdout } = await execute(["help", "go#part-x"]);
     expect(stdout.match(/^##? .*/gm)).toEqual(["## Part X"]);
   });
 
   it("searches for any other word", async () => {
-    expect(await start(["help", "flaky"])).toMatchObject({
+    expect(await execute(["help", "flaky"])).toMatchObject({
       exitCode: 0,
       stdout: expect.stringContaining("raft-stress help flaky-go-test\n  Debugging a flaky Go"),
     });
@@ -59,10 +60,12 @@ describe("help", () => {
   });
 
   it("describes an option, and lists for a command the options that it uses", async () => {
-    const { stdout } = await start(["help", "--strict"]);
+    const { stdout } = await execute(["help", "--strict"]);
     expect(stdout).toMatch(/^--strict\n {2}Do not pass if a test .*Commands: .*merge/s);
-    expect((await start(["help", "--strikt"])).exitCode).toBe(2);
-    const listed = (await start(["help", "merge"])).stdout.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm);
+    expect((await execute(["help", "--strikt"])).exitCode).toBe(2);
+    const listed = (await execute(["help", "merge"])).stdout.match(
+      /(?<=^ {2}(?:-\w, )?)--[\w-]+/gm,
+    );
     expect(listed).toEqual(expect.arrayContaining(["--strict", "--reporter", "--color"]));
     expect(listed).not.toContain("--race");
     for (const command of commands)
@@ -71,7 +74,7 @@ describe("help", () => {
   });
 
   it("is still the name of a test next to options", async () => {
-    expect((await start(["help", "--exec", "node {test}", "--dry-run"])).stdout).toMatch(
+    expect((await execute(["help", "--exec", "node {test}", "--dry-run"])).stdout).toMatch(
       /:\nhelp$/,
     );
   });
@@ -135,7 +138,7 @@ describe.runIf(has("tmux", "coreutils", "zsh", "fish"))("completion", () => {
     ["fish", "fish --no-config", "function raft-stress; end; source script"],
   ])("works in %s", async (name, shell, load) => {
     const cwd = project({
-      script: (await start(["completion", name])).stdout,
+      script: (await execute(["completion", name])).stdout,
       "my-raft.ts": "",
       "TestBackup2B_0.log": "",
     });

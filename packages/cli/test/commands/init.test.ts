@@ -19,7 +19,7 @@ import { fileOf } from "../support/rafts.ts";
 const template = readFileSync(fileOf("packages/cli/templates/my-raft.ts"), "utf8");
 
 async function init(cwd: string, ...words: readonly string[]) {
-  const { stdout, stderr, exitCode } = await start(["init", ...words], { cwd });
+  const { stdout, stderr, exitCode } = await execute(["init", ...words], { cwd });
   return { stdout, stderr, exitCode };
 }
 
@@ -39,7 +39,8 @@ describe("init", () => {
       `First test: ${relative(realpathSync(cwd), fileOf("raft-stress"))} --raft my-raft.ts ` +
         "TestInitialElection2A",
     ].join("\n");
-    expect(await init(cwd, "my-raft.ts")).toEqual({ exitCode: 0, stderr: "", stdout });
+    const started = await start(["init", "my-raft.ts"], { cwd });
+    expect(started).toMatchObject({ exitCode: 0, stderr: "", stdout });
     expect(readdirSync(cwd)).toEqual(["my-raft.ts", "my-raft.types.ts", "raft-stress.config.json"]);
   });
 
@@ -51,7 +52,7 @@ describe("init", () => {
     );
     const types = await tsc(cwd, "--strict", "--noEmit", "my-kv.ts");
     expect(types.stdout).toBe("");
-    const tested = await start(["--kv", "my-kv.ts", "TestBasic3A", "-n", "1"], { cwd });
+    const tested = await execute(["--kv", "my-kv.ts", "TestBasic3A", "-n", "1"], { cwd });
     expect(tested.exitCode).toBe(1);
     expect(tested.stdout).toContain("0 passed, 1 failed");
   });
@@ -156,7 +157,7 @@ describe("the file that init writes", () => {
   it("fails the first test because it elects no leader", async () => {
     const cwd = newDirectory();
     await init(cwd, "my-raft.ts");
-    const { stdout, stderr, exitCode } = await start(
+    const { stdout, stderr, exitCode } = await execute(
       ["--raft", "my-raft.ts", "TestInitialElection2A", "--progress", "none"],
       { cwd },
     );
@@ -181,7 +182,7 @@ describe("the file that init writes", () => {
   it("fails every test for no other reason", async () => {
     const cwd = newDirectory();
     await init(cwd, "my-raft.ts");
-    const { stdout } = await start(
+    const { stdout } = await execute(
       ["--raft", "my-raft.ts", "-n", "1", "--check-determinism", "--json", "-"],
       { cwd },
     );

@@ -6,9 +6,9 @@ import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { LogHeader } from "../../src/results/log-file.ts";
 import { logPaths } from "../../src/sessions/replay/paths.ts";
 import { logsIn, newDirectory, start } from "../support/command.ts";
-import { asCommand } from "../support/in-process.ts";
+import { asCommand, execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
-import { fileOf } from "../support/rafts.ts";
+import { election } from "../support/small-rafts.ts";
 
 const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
 
@@ -19,16 +19,13 @@ function edit(file: string, from: string | RegExp, to: string): void {
 }
 
 describe("logs of a TypeScript Raft", () => {
-  const original = project({ ".git/HEAD": "" });
-  const raft = "lab-style-buggy/raft.ts";
+  const raft = "src/raft.mjs";
+  const original = project({ ".git/HEAD": "", [raft]: election.faulty });
   let log = "";
 
   beforeAll(async () => {
-    for (const name of ["lab-style", "lab-style-buggy"])
-      cpSync(fileOf(`examples/${name}`), join(original, name), { recursive: true });
-    await start(["TestFigure8Unreliable2C", "--raft", raft, "-x", "--seed", "1", "-o", "kept"], {
-      cwd: original,
-    });
+    const args = ["TestInitialElection2A", "--raft", raft, "-n", "1", "-o", "kept"];
+    await execute([...args, "--explain-budget", "0"], { cwd: original });
     log = join("kept", logsIn(join(original, "kept"))[0]!);
   });
 
@@ -38,27 +35,24 @@ describe("logs of a TypeScript Raft", () => {
     cpSync(original, cwd, { recursive: true });
     return cwd;
   }
-  const fix = (cwd: string) =>
-    edit(join(cwd, raft), "&& reply.voteGranted", "$& && args.term === this.currentTerm");
+  const fix = (cwd: string) => writeFileSync(join(cwd, raft), election.fixed);
 
-  it("replay as the same run with new output, and as a different one after the fix", {
-    tags: "nightly",
-  }, async () => {
+  it("replay as the same run with new output, and as a different one after the fix", async () => {
     const cwd = secondCheckout();
-    expect((await start(["replay", log], { cwd })).stdout).toContain(
+    expect((await execute(["replay", log], { cwd })).stdout).toContain(
       "The same run as in the log: ",
     );
     edit(
       join(cwd, raft),
-      "this.observeTerm(",
+      "if (reply)",
       'console.log("got", reply, new Date(), performance.now()); $&',
     );
-    const { stdout } = await start(["replay", log], { cwd });
+    const { stdout } = await execute(["replay", log], { cwd });
     expect(stdout).toContain("The same run as in the log, with other output");
     const [, output] = /^The output of this run is in (.*)/m.exec(stdout)!;
     expect(readFileSync(join(cwd, output!), "utf8")).toMatch(/got \{ term/);
     fix(cwd);
-    const fixed = await start(["replay", log, "--summary", "summary.md"], { cwd });
+    const fixed = await execute(["replay", log, "--summary", "summary.md"], { cwd });
     expect(readFileSync(join(cwd, "summary.md"), "utf8")).toContain("does not show that the");
     expect(fixed.stdout).toContain("Not the same run as in the log: the code has changed");
     expect(fixed.exitCode).toBe(0);
@@ -72,12 +66,12 @@ describe("logs of a TypeScript Raft", () => {
   it("do not go back to the original checkout if their code has moved", async () => {
     const cwd = secondCheckout();
     rmSync(join(cwd, raft));
-    expect(await start(["replay", log], { cwd })).toMatchObject({ exitCode: 3, stdout: "" });
+    expect(await execute(["replay", log], { cwd })).toMatchObject({ exitCode: 3, stdout: "" });
   });
 
   it("fail as a suite until the bug is fixed in the current checkout", async () => {
     const cwd = secondCheckout();
-    const red = await start(["replay", "kept", "-n", "6", "-p", "2"], { cwd });
+    const red = await execute(["replay", "kept", "-n", "6", "-p", "2"], { cwd });
     expect(unwrapped(red.stdout)).toMatch(
       /failed \d as in the log; its own seed gives the same run/,
     );
@@ -85,8 +79,8 @@ describe("logs of a TypeScript Raft", () => {
     expect(red.stdout).not.toContain("fixed:");
     expect(red.exitCode).toBe(1);
     fix(cwd);
-    const green = await start(["replay", "../kept", "-n", "6", "--junit", "../junit.xml"], {
-      cwd: join(cwd, "lab-style"),
+    const green = await execute(["replay", "../kept", "-n", "6", "--junit", "../junit.xml"], {
+      cwd: join(cwd, "src"),
     });
     const shown =
       "passed 6 runs of its test; its own seed now gives a different run (the code has changed)";
@@ -99,9 +93,9 @@ describe("logs of a TypeScript Raft", () => {
     const copy = secondCheckout();
     fix(copy);
     const args = ["replay", join(copy, "kept"), "-n", "1"];
-    expect((await start(args)).exitCode).toBe(0);
+    expect((await execute(args)).exitCode).toBe(0);
     rmSync(join(copy, ".git"), { recursive: true });
-    const { stdout, exitCode } = await start(args, { cwd: join(copy, "kept") });
+    const { stdout, exitCode } = await execute(args, { cwd: join(copy, "kept") });
     expect(stdout).toContain(`1 kept log of ${join("..", raft)}`);
     expect(exitCode).toBe(0);
   });
@@ -110,14 +104,14 @@ describe("logs of a TypeScript Raft", () => {
     const cwd = secondCheckout();
     fix(cwd);
     cpSync(join(cwd, log), join(cwd, "gone.log"));
-    edit(join(cwd, "gone.log"), /^test: .*/m, "test: TestFigure8");
-    const { stdout, stderr, exitCode } = await start(["replay", log, "gone.log", "-n", "1"], {
+    edit(join(cwd, "gone.log"), /^test: .*/m, "test: TestInitialElection");
+    const { stdout, stderr, exitCode } = await execute(["replay", log, "gone.log", "-n", "1"], {
       cwd,
     });
     expect(stderr).toContain("gone.log was not run: ");
     expect(stdout).toMatch(/\n1 passed, 0 failed, but no pass: status 74$/);
     expect(exitCode).toBe(74);
-    expect((await start(["replay", newDirectory()])).exitCode).toBe(4);
+    expect((await execute(["replay", newDirectory()])).exitCode).toBe(4);
   });
 });
 
@@ -156,47 +150,34 @@ describe("without Git, the log of a Go package", () => {
   });
 });
 
-it.runIf(has("go"))(
-  "a kept log of part X repeats its plan with further seeds",
-  { tags: "nightly" },
-  async () => {
-    const cwd = newDirectory();
-    const run = (BUG: string, ...args: string[]) => start(args, { cwd, env: { BUG } });
-    await run(
-      "two-votes",
-      "--go",
-      join(faultyLab(), "raft"),
-      "TestRandomWeather2X",
-      "-x",
-      "-n",
-      "50",
-      "--seed",
-      "1",
-      "-o",
-      "kept",
-    );
-    const log = join(cwd, "kept", logsIn(join(cwd, "kept"))[0]!);
-    const [, plan] = /^generated plan: (.*)/m.exec(readFileSync(log, "utf8"))!;
-    const red = await run("two-votes", "replay", "kept", "-n", "4");
-    expect(red.stdout).toContain(`--plan '${plan}'`);
-    expect(unwrapped(red.stdout)).toContain("as in the log; its own seed gives the same run");
-    // A fix may prevent the failure only in a shrunk plan, so other plans are tried too.
-    const shrunk = readFileSync(log, "utf8")
-      .replace(/^generated plan: .*\n/m, "")
-      .replace(/^external: \{/m, '$&"plan":"servers:3",');
-    writeFileSync(join(cwd, "shrunk.log"), shrunk);
-    const half = await run("two-votes", "replay", "shrunk.log", log, "-n", "50", "-x");
-    expect(unwrapped(half.stdout)).toMatch(/shrunk: (?:passed|of) \d+ runs? of its plan/);
-    expect(unwrapped(half.stdout)).toMatch(
-      /shrunk \(ordinary runs\): of \d+ runs? of its test, failed/,
-    );
-    // Earlier releases did not store the plan.
-    edit(log, /^generated plan: .*\n/m, "");
-    const green = await run("none", "replay", "kept", "-n", "4");
-    expect(unwrapped(green.stdout)).toContain(
-      "passed 4 runs of its plan; its own seed now gives a different run " +
-        "(the variable BUG differs)",
-    );
-    expect(green.exitCode).toBe(0);
-  },
-);
+it.runIf(has("go"))("a kept log of part X repeats its plan with further seeds", async () => {
+  const cwd = newDirectory();
+  const run = (BUG: string, ...args: string[]) => execute(args, { cwd, env: { BUG } });
+  const lab = ["--go", join(faultyLab(), "raft"), "TestRandomWeather2X"];
+  await run("two-votes", ...lab, "-x", "-n", "50", "-o", "kept");
+  const log = join(cwd, "kept", logsIn(join(cwd, "kept"))[0]!);
+  const [, plan] = /^generated plan: (.*)/m.exec(readFileSync(log, "utf8"))!;
+  const red = await run("two-votes", "replay", "kept", "-n", "4");
+  expect(red.stdout).toContain(`--plan '${plan}'`);
+  expect(unwrapped(red.stdout)).toContain("as in the log; its own seed gives the same run");
+  // A fix may prevent the failure only in a shrunk plan, so other plans are tried too.
+  const shrunk = readFileSync(log, "utf8")
+    .replace(/^generated plan: .*\n/m, "")
+    .replace(/^external: \{/m, '$&"plan":"servers:3",');
+  writeFileSync(join(cwd, "shrunk.log"), shrunk);
+  const half = await run("two-votes", "replay", "shrunk.log", log, "-n", "50", "-x");
+  expect(unwrapped(half.stdout)).toMatch(/shrunk: (?:passed|of) \d+ runs? of its plan/);
+  expect(unwrapped(half.stdout)).toMatch(
+    /shrunk \(ordinary runs\): of \d+ runs? of its test, failed/,
+  );
+  const green = await run("none", "replay", "kept", "-n", "4");
+  expect(unwrapped(green.stdout)).toContain(
+    "passed 4 runs of its plan; its own seed now gives a different run " +
+      "(the variable BUG differs)",
+  );
+  expect(green.exitCode).toBe(0);
+  // Earlier releases did not store the plan, and their seeds gave other plans.
+  edit(log, /^generated plan: .*\n/m, "");
+  const { stdout } = await run("none", "replay", "kept", "-n", "1", "--dry-run");
+  expect(stdout).toContain("TestElectionsUnderFire2X");
+});

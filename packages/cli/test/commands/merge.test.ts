@@ -3,8 +3,10 @@ import { join } from "node:path";
 import { parsePage } from "@raft-stress/report";
 import { beforeAll, describe, expect, it } from "vitest";
 import { fixtures, newDirectory, runLines, start } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { nodeScript } from "../support/portable.ts";
 import { fileOf } from "../support/rafts.ts";
+import { sometimesThrows } from "../support/small-rafts.ts";
 
 describe("merge", () => {
   const cwd = newDirectory();
@@ -13,12 +15,12 @@ describe("merge", () => {
     ...["--raft", fixtures.sometimesDeaf],
   ];
   const shard = (name: string, more: readonly string[] = []) =>
-    start([...args, "--shard", `${name}/3`, "-o", name, "--json", `${name}.json`, ...more], {
+    execute([...args, "--shard", `${name}/3`, "-o", name, "--json", `${name}.json`, ...more], {
       cwd,
     });
-  let whole: Awaited<ReturnType<typeof start>>;
+  let whole: Awaited<ReturnType<typeof execute>>;
   beforeAll(async () => {
-    whole = await start([...args, "-o", "whole", "--json", "whole.json"], { cwd });
+    whole = await execute([...args, "-o", "whole", "--json", "whole.json"], { cwd });
     for (const name of ["1", "2", "3"]) await shard(name);
   });
 
@@ -44,7 +46,7 @@ describe("merge", () => {
     expect(merged.stdout).toContain("\n14 runs in 3 shards; ");
     expect(merged.stdout).toContain(" replay --check-fix 3 1 2\n");
     const planned = async (...directories: readonly string[]) =>
-      (await start(["replay", "--check-fix", ...directories, "--dry-run"], { cwd })).stdout;
+      (await execute(["replay", "--check-fix", ...directories, "--dry-run"], { cwd })).stdout;
     const ofShards = await planned("3", "1", "2");
     expect(ofShards).toContain("would execute 7 runs");
     expect(ofShards).toBe(await planned("whole"));
@@ -58,7 +60,7 @@ describe("merge", () => {
   it("prints the existing results and fails if a shard is missing or duplicated", async () => {
     cpSync(join(cwd, "2"), join(cwd, "copy"), { recursive: true });
     const args = ["merge", "1", "2", "copy", "--history", "partial.jsonl"];
-    const { stderr, stdout, exitCode } = await start(args, { cwd });
+    const { stderr, stdout, exitCode } = await execute(args, { cwd });
     expect(exitCode).not.toBe(0);
     expect(existsSync(join(cwd, "partial.jsonl"))).toBe(false);
     expect(stdout).toMatch(/\n\d+ runs in 2 shards; /);
@@ -74,9 +76,9 @@ describe("merge", () => {
     for (const index of ["1", "2"]) {
       appendFileSync(raft, "// An edit.\n");
       const args = ["--raft", raft, "-n", "2", "--seed", "1", "--shard", `${index}/2`];
-      await start(["TestReElection2A", ...args, "-o", `edit${index}`], { cwd });
+      await execute(["TestReElection2A", ...args, "-o", `edit${index}`], { cwd });
     }
-    const { stdout, exitCode } = await start(["merge", "edit1", "edit2"], { cwd });
+    const { stdout, exitCode } = await execute(["merge", "edit1", "edit2"], { cwd });
     expect(stdout).toContain("'edit2' and 'edit1' tested different source code");
     expect(exitCode).toBe(5);
   });
@@ -84,7 +86,7 @@ describe("merge", () => {
   it("shows the strictest claim of any shard, and none for different scripts", async () => {
     const make = (name: string, script: string, ...args: string[]) => {
       writeFileSync(join(cwd, "t.sh"), script);
-      return start(["--exec", "sh t.sh", "-n", "4", "-o", name, "--shard", ...args], { cwd });
+      return execute(["--exec", "sh t.sh", "-n", "4", "-o", name, "--shard", ...args], { cwd });
     };
     await make("weak", "true", "1/2", "--require", "50%@90%");
     for (const [name, script, claim, status] of [
@@ -93,20 +95,20 @@ describe("merge", () => {
       ["edited", "exit 0", "50%@90%", 5],
     ] as const) {
       await make(name, script, "2/2", "--require", claim);
-      const { stdout, exitCode } = await start(["merge", "weak", name], { cwd });
+      const { stdout, exitCode } = await execute(["merge", "weak", name], { cwd });
       expect([exitCode, stdout.includes("Shown:")], name).toEqual([status, status === 0]);
     }
   });
 
   it("rejects shards of another command", async () => {
     await shard("1", ["--seed", "6", "-o", "other"]);
-    const { stderr, exitCode } = await start(["merge", "1", "other"], { cwd });
+    const { stderr, exitCode } = await execute(["merge", "1", "other"], { cwd });
     expect(exitCode).toBe(2);
     expect(stderr).toBe(
       "raft-stress: merge: 'other' and '1' are not shards of one command: seed " +
         "'0000000000000006' and '0000000000000005'",
     );
-    expect((await start(["merge", "whole"], { cwd })).stderr).toBe(
+    expect((await execute(["merge", "whole"], { cwd })).stderr).toBe(
       "raft-stress: merge: 'whole' does not contain the results of a --shard command",
     );
   });
@@ -118,18 +120,18 @@ describe("the page of merge", () => {
     const ci = newDirectory();
     const cwd = newDirectory();
     for (const name of ["1", "2"]) {
-      await start([...args, "--report", "--seed", "5", "--shard", `${name}/2`, "-o", name], {
+      await execute([...args, "--report", "--seed", "5", "--shard", `${name}/2`, "-o", name], {
         cwd: ci,
       });
       cpSync(join(ci, name), join(cwd, `got-${name}`), { recursive: true });
     }
-    const { stdout } = await start(["merge", "got-1", "got-2", "--report", ...options], { cwd });
+    const { stdout } = await execute(["merge", "got-1", "got-2", "--report", ...options], { cwd });
     const path = /^Report: (.*)/m.exec(stdout)![1]!;
     return { cwd, path, ...parsePage(readFileSync(join(cwd, path), "utf8")) };
   }
 
   it("has a shard's recording, with the counts of all shards and local commands", async () => {
-    const args = ["TestReElection2A", "-n", "8", "--raft", fixtures.sometimesDeaf];
+    const args = ["TestInitialElection2A", "-n", "8", "--raft", sometimesThrows];
     const { cwd, causes } = await merged(args);
     expect(causes).not.toEqual([]);
     for (const { run, tests, commands, keyEvents } of causes) {
@@ -147,7 +149,7 @@ describe("the page of merge", () => {
   it("is ignored by a second merge, which writes no report over a shard's results", async () => {
     const { cwd } = await merged(["--exec", nodeScript("process.exit(1)"), "-n", "2"], "-o", "all");
     const merge = (...more: string[]) =>
-      start(["merge", "all", "got-1", "got-2", ...more], { cwd });
+      execute(["merge", "all", "got-1", "got-2", ...more], { cwd });
     expect((await merge("--json", "got-2/runs.json")).stderr).toContain("not an earlier report");
     const { stdout, stderr } = await merge();
     expect(stderr).toContain("ignoring 'all'");
@@ -158,7 +160,7 @@ describe("the page of merge", () => {
     const exec = nodeScript('if (env.RAFT_STRESS_ITERATION == 3) throw new Error("late")');
     const { cwd } = await merged(["--exec", exec, "-n", "4"], "-o", "all");
     const accept = async (file: string, ...directories: string[]) => {
-      await start(["accept", ...directories, "--accepted", file], { cwd });
+      await execute(["accept", ...directories, "--accepted", file], { cwd });
       return readFileSync(join(cwd, file), "utf8");
     };
     const expected = await accept("shards.json", "got-1", "got-2");
@@ -172,18 +174,18 @@ describe("the page of merge", () => {
     const cwd = newDirectory();
     for (const status of ["0", "1"]) {
       const exec = nodeScript(`process.exit(${status})`);
-      await start(["--exec", exec, "-n1", "--seed=5", "--shard=1/1", "-o", status], { cwd });
+      await execute(["--exec", exec, "-n1", "--seed=5", "--shard=1/1", "-o", status], { cwd });
     }
     const record = JSON.parse(readFileSync(join(cwd, "1", "runs.json"), "utf8"));
     record.plan.commit = "abc123-dirty";
     writeFileSync(join(cwd, "1", "runs.json"), JSON.stringify(record));
-    const merge = (shard: string) => start(["merge", shard, "--report", "-o", "all"], { cwd });
+    const merge = (shard: string) => execute(["merge", shard, "--report", "-o", "all"], { cwd });
     const page = join(cwd, "all", "report.html");
     await merge("1");
     expect(parsePage(readFileSync(page, "utf8")).subject).toContain("commit abc123-dirty");
     await merge("0");
     expect(existsSync(page)).toBe(false);
-    expect((await start(["accept", "all"], { cwd })).stdout).toContain("0 accepted failures");
+    expect((await execute(["accept", "all"], { cwd })).stdout).toContain("0 accepted failures");
     writeFileSync(page, "mine");
     expect((await merge("0")).exitCode).toBe(0);
     expect(readFileSync(page, "utf8")).toBe("mine");

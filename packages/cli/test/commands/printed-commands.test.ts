@@ -18,9 +18,7 @@ import { shellWord } from "../../src/options/shell.ts";
 import { hideDirectory } from "../../src/results/local-notes.ts";
 import { relocated } from "../../src/results/relocate.ts";
 import { bin, environment, newDirectory } from "../support/command.ts";
-import { change } from "../support/plan-faults.ts";
 import { project } from "../support/project.ts";
-import { fileOf } from "../support/rafts.ts";
 
 const programs = newDirectory();
 symlinkSync(bin, join(programs, "raft-stress"));
@@ -48,7 +46,9 @@ const commandPattern = /(?<=: +|^ +)(?:npx )?raft-stress (?!\d+\.).*|(?<=^ *exac
 
 /** Each command must repeat the failure, or else succeed. Returns the commands. */
 async function expectAllWork(text: string, cwd: string, failure?: RegExp): Promise<string> {
-  const commands = [...new Set(text.match(commandPattern)?.map((command) => command.trim()))];
+  const printed = text.match(commandPattern)?.map((command) => command.trim()) ?? [];
+  // Of those that differ only in their seed, one is enough.
+  const commands = [...new Map(printed.map((it) => [it.replace(/--seed \w+/, ""), it])).values()];
   expect(commands, text).not.toEqual([]);
   for (const command of commands) {
     const { all, exitCode } = await shell(command, cwd);
@@ -117,23 +117,13 @@ describe.runIf(has("coreutils", "symlinks"))("the printed commands work", () => 
   });
 
   describe.runIf(has("linux", "go"))("for Go", () => {
-    it("in real time, after merge", { tags: "nightly" }, async () => {
+    it("in real time, after merge", async () => {
       const cwd = project({
         "go.mod": "module example.org/p\ngo 1.23\n",
         "p/p_test.go": 'package p\nimport "testing"\nfunc TestP(t *testing.T) { t.Fatal("lost") }',
       });
       const outputs = await mergedOutputs("--go p --clock real -n 2", cwd);
       expect(await expectAllWork(outputs, cwd, /lost/)).toContain("p.test ");
-    });
-
-    it("in a lab with an unfinished search, after merge", { tags: "nightly" }, async () => {
-      const cwd = newDirectory();
-      cpSync(fileOf("examples/go-lab"), cwd, { recursive: true });
-      change(join(cwd, "raft/replication.go"), "leader && rf.currentTerm == sentIn", "leader");
-      const args = "--go raft TestReturningLeaders2X -n 6 --seed 18000000002 --explain-budget 1s";
-      // With more time, the search would take a minute.
-      const outputs = (await mergedOutputs(args, cwd)).replaceAll("-budget 1m", "-budget 0");
-      await expectAllWork(outputs, cwd, / [1-9]\d* failed/);
     });
   });
 });

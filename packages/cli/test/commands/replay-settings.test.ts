@@ -3,8 +3,8 @@ import { cpSync, existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { logsIn, newDirectory, start } from "../support/command.ts";
-import { flaky, unhurried } from "../support/flaky.ts";
+import { logsIn, newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { change } from "../support/plan-faults.ts";
 import { nodeScript } from "../support/portable.ts";
 import { project } from "../support/project.ts";
@@ -13,7 +13,7 @@ import { project } from "../support/project.ts";
 function commandIn(cwd: string) {
   const run = async (args: string | readonly string[], env = {}) => {
     const words = typeof args === "string" ? args.split(" ") : args;
-    const { stdout, stderr, exitCode } = await start(words, { cwd, env });
+    const { stdout, stderr, exitCode } = await execute(words, { cwd, env });
     return { text: `${stdout} ${stderr}`.replaceAll(/\s+/g, " "), stdout, exitCode };
   };
   const keep = (directory: string, name: string, log = logsIn(join(cwd, directory))[0]!) =>
@@ -124,21 +124,31 @@ it("accept and merge judge all shards together", async () => {
 });
 
 describe.runIf(has("linux", "go"))("a Go log", () => {
-  it("with slow lines also gets ordinary runs, and follows its package", {
-    tags: "nightly",
-  }, async () => {
-    const cwd = project({ ".git/HEAD": "" });
+  it("with slow lines also gets ordinary runs, and follows its package", async () => {
+    const cwd = project({
+      ".git/HEAD": "",
+      "old/go.mod": "module late\ngo 1.23\n",
+      "old/late_test.go": `package late
+        import ("sync/atomic"; "testing")
+        func TestLate(t *testing.T) {
+          finished, done := new(atomic.Bool), make(chan bool)
+          go func() {
+            close(done)
+            finished.Store(true)
+          }()
+          if <-done; !finished.Load() { t.Fatal("not finished") }
+        }`,
+    });
     const { run, keep } = commandIn(cwd);
-    cpSync(flaky, join(cwd, "old"), { recursive: true });
-    await run("--go old TestTickets -n 100 -x -o out", unhurried);
-    keep("out", "tickets.log", "TestTickets_shortest.log");
+    await run("--go old TestLate --slow-lines late_test.go:7=1ms -n 1 -o out");
+    keep("out", "late.log");
     renameSync(join(cwd, "old"), join(cwd, "new"));
     const found = await run("replay kept -n 1 --dry-run");
-    expect(found.text).toContain("so TestTickets runs in './new'");
+    expect(found.text).toContain("so TestLate runs in './new'");
     const { text, exitCode } = await run("replay kept --go new");
     expect(text).toContain("--go new overrides the log, which has --go old");
-    expect(text).toContain("tickets: of 100 runs of its slow lines, failed 100 as in the log");
-    expect(text).toMatch("tickets (ordinary runs): of 100 runs of its test, failed ");
+    expect(text).toContain("late: of 100 runs of its slow lines, failed 100 as in the log");
+    expect(text).toMatch("late (ordinary runs): of 100 runs of its test, failed ");
     expect(exitCode).toBe(1);
   });
 

@@ -7,9 +7,7 @@ import { defaultOptions } from "../../src/options/scopes.ts";
 import { watchedFiles } from "../../src/subjects/go/watched-files.ts";
 import { newDirectory, printed, start } from "../support/command.ts";
 
-it("--watch survives a renamed test, and its reports say what is wrong", {
-  tags: "ci",
-}, async () => {
+it("--watch survives a renamed test, and its reports say what is wrong", async () => {
   const cwd = newDirectory();
   const file = join(cwd, "own.ts");
   const declare = async (name: string) => {

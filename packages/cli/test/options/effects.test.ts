@@ -1,4 +1,4 @@
-// Observes what each option does in the real command: when it is given to a run, to the replay of
+// Observes what each option does in a command: when it is given to a run, to the replay of
 // a log and to a suite of kept logs, and when a log or a printed command restores it. Options that
 // do not get in each other's way share a command.
 
@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { includesTier } from "../../../../scripts/tiers.mjs";
 import { namesWithRole, type SubjectKind, scopes, settingRoles } from "../../src/options/scopes.ts";
 import { shQuote } from "../../src/options/shell.ts";
 import { flagOf, type OptionName, optionNames } from "../../src/options/table.ts";
-import { bin, environment, logsIn, type RunLine, runLines, start } from "../support/command.ts";
+import { bin, environment, logsIn, type RunLine, runLines } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { commandStart } from "../support/portable.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
@@ -244,7 +244,7 @@ function probes(subject: SubjectKind) {
     const { stdout, stderr, exitCode } =
       typeof args === "string"
         ? await execa("sh", ["-c", args], { cwd, env: { ...environment, ...env }, reject: false })
-        : await start(
+        : await execute(
             args.map((word) => word.replace(/OUTPUT(?=\.(?!built))/, out)),
             { cwd, env },
           );
@@ -272,7 +272,18 @@ function expectEffects(seen: Seen, expected: typeof observed, where: string, isS
 
 const programs = { script: [], realScript: [], go: ["go", "cc"], realGo: ["go", "cc"], exec: [] };
 
-for (const subject of Object.keys(subjectArguments) as SubjectKind[])
+/**
+ * The groups that each subject gives to every command, and those that it only gives to a run, whose
+ * log must restore them. Any other group takes the same path as for --exec.
+ */
+const groupsOf: readonly [SubjectKind, everywhere: string[], inRun: string[]][] = [
+  ["script", ["main"], ["clock"]],
+  ["go", ["main", "lines"], ["wasm", "profile", "clock"]],
+  ["realGo", [], ["main"]],
+  ["exec", Object.keys(groups), []],
+];
+
+for (const [subject, everywhere, inRun] of groupsOf)
   describe.runIf(has("coreutils", ...(programs[subject] as "go"[])))(subject, () => {
     const { see, keep, run } = probes(subject);
     const settings = namesWithRole(settingRoles, subject);
@@ -298,16 +309,14 @@ for (const subject of Object.keys(subjectArguments) as SubjectKind[])
     for (const [group, probe] of Object.entries(groups)) {
       const members = applying.filter((each) => each.group === group);
       const restored = members.filter(({ name }) => settings.includes(name));
-      // The other groups take the same path for every subject, or are slow.
-      const isSimulated = !subject.startsWith("real");
-      const isUsual =
-        subject === "exec" || (isSimulated && (group === "main" || group === "lines"));
-      if (members.length === 0 || !(isUsual || includesTier("nightly"))) continue;
+      if (members.length === 0 || ![...everywhere, ...inRun].includes(group)) continue;
+      const isEverywhere = everywhere.includes(group);
 
       it(members.map(({ name }) => flagOf(name)).join(" "), async () => {
         const log = (await withoutOptions()).logs[0]!;
         const count = group === "until" ? [] : ["-n", group === "hang" ? "1" : "3"];
-        const starts = { run, replay: ["replay", log], suite: ["replay", keep(log)] };
+        const replays = { replay: ["replay", log], suite: ["replay", keep(log)] };
+        const starts = { run, ...(isEverywhere && replays) };
         let first: Seen | undefined;
         for (const [command, words] of Object.entries(starts)) {
           const given = members.filter(({ name }) =>
@@ -327,6 +336,7 @@ for (const subject of Object.keys(subjectArguments) as SubjectKind[])
         const line = printed.replace(new RegExp(commandStart), `node ${shQuote(bin)}`);
         expectEffects(await see(line, probe), restored, printed);
         expectEffects(await see(["replay", own], probe), restored, "restored by replay");
+        if (!isEverywhere) return;
         const kept = await see(["replay", keep(own), "-n", "1"], probe);
         expectEffects(kept, restored, "restored by a suite");
       });

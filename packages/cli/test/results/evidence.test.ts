@@ -13,6 +13,7 @@ import {
   until,
   withDeadlineWhen,
 } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { nodeScript } from "../support/portable.ts";
 import { project } from "../support/project.ts";
 import { finished, someTests } from "../support/tests.ts";
@@ -30,10 +31,10 @@ it("a test that --for leaves no time for is named", async () => {
 
 it("a shard needs no run of a test that belongs to others", async () => {
   const cwd = newDirectory();
-  const shard = await start(["2A", "-n", "1", "--shard", "1/3", "-o", "first"], { cwd });
+  const shard = await execute(["2A", "-n", "1", "--shard", "1/3", "-o", "first"], { cwd });
   expect(shard.stdout).not.toContain("No finished run");
   expect(shard.exitCode).toBe(0);
-  const merged = await start(["merge", "first"], { cwd });
+  const merged = await execute(["merge", "first"], { cwd });
   expect(merged.stdout).toMatch(/No finished run when the command ended: \w+2A, \w+2A\n/);
   expect(merged.exitCode).toBe(5);
 });
@@ -114,7 +115,7 @@ describe.runIf(has("go"))("a Go test", () => {
       }
       func mark() { go os.WriteFile(os.Getenv("MARK"), nil, 0o666) }`,
   });
-  const run = (...args: string[]) => start(["--go", ".", ...args], { cwd });
+  const run = (...args: string[]) => execute(["--go", ".", ...args], { cwd });
   /** Ends --for when TestEndless is in its loop. */
   const runUntilEndless = (...args: string[]) => {
     const MARK = join(newDirectory(), "mark");
@@ -157,7 +158,7 @@ describe.runIf(has("go"))("a Go test", () => {
     const { stdout, stderr } = await run("TestRareIfFast", "-n", "1", "--seed", "1", "--json", "-");
     const runs = runLines(stdout);
     expect(runs).toMatchObject([{ outcome: "fail", iteration: -1 }, { outcome: "pass" }]);
-    const replayed = await start(["replay", runs[0]!.log!], { cwd });
+    const replayed = await execute(["replay", runs[0]!.log!], { cwd });
     expect(replayed.stdout).toMatch(/The same run as in the log.*another bug.*0 passed, 1 failed/s);
     expect(replayed.stdout).toContain("--fast-machine");
     expect(stderr + replayed.stdout).not.toContain("no longer reproduces");
@@ -167,7 +168,7 @@ describe.runIf(has("go"))("a Go test", () => {
     const { stdout } = await run("TestWrongIfFast", "-n", "1", "--json", "-");
     const [failed] = runLines(stdout);
     expect(failed).toMatchObject({ outcome: "fail", cause: expect.stringContaining("a rare bug") });
-    const answer = await start(["logs", failed!.log!, "--code", "end"], { cwd });
+    const answer = await execute(["logs", failed!.log!, "--code", "end"], { cwd });
     expect(answer.stdout, answer.stderr).toMatch(/FAIL .*a rare bug/);
   });
 

@@ -12,7 +12,8 @@ import { clusterScenarios } from "../../../go/src/servers/scenarios.ts";
 import { withSkippedFaultTests } from "../../src/results/fault-tests.ts";
 import { qualificationsOf } from "../../src/results/qualifications/list.ts";
 import { count, emptyTally, mergeTallies } from "../../src/results/tally.ts";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { finished, someTests } from "../support/tests.ts";
@@ -93,18 +94,16 @@ describe("a Raft that takes no snapshots", () => {
   const raft = `import { makeRaft } from ${JSON.stringify(fileOf("examples/lab-style/raft.ts"))};
     export default (env) => Object.assign(makeRaft(env), { snapshot() {} });`;
 
-  it("fails --strict in the tests of snapshots, also when shards are merged", {
-    tags: "ci",
-  }, async () => {
+  it("fails --strict in the tests of snapshots, also when shards are merged", async () => {
     const cwd = project({ "raft.mjs": raft });
     const tests = ["TestSnapshotCrashes2X", "TestSnapshotTransfers2X", "TestPartitions2X"];
     const args = ["--raft", "raft.mjs", ...tests, "-n", "2", "--seed", "1", "-p", "1", "--strict"];
     const directories = [newDirectory(), newDirectory()];
     for (const [i, directory] of directories.entries()) {
-      const shard = await start([...args, "--shard", `${i + 1}/2`, "-o", directory], { cwd });
+      const shard = await execute([...args, "--shard", `${i + 1}/2`, "-o", directory], { cwd });
       expect(shard.exitCode, shard.stderr).toBe(0);
     }
-    const { exitCode, stdout } = await start(["merge", ...directories], { cwd });
+    const { exitCode, stdout } = await execute(["merge", ...directories], { cwd });
     expect(stdout.match(/^.* passed without testing .*$/gm)).toEqual([
       "TestSnapshotCrashes2X passed without testing its fault: no server restarted from a " +
         "snapshot; try more runs",
@@ -126,7 +125,7 @@ it.each([[[]], [["--plan", "servers:3 elect:0 restart:L"]]])(
           builtIn({ ...env, persister: Object.create(env.persister, methods) });`,
     });
     const args = ["--raft", "raft.ts", "TestClusterCrashes2X", "-n", "1", "--seed", "1", ...plan];
-    const { stdout, exitCode } = await start(args, { cwd });
+    const { stdout, exitCode } = await execute(args, { cwd });
     expect(stdout).toContain("Skipped, because its fault never happened");
     expect(exitCode).not.toBe(0);
   },

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { atNight, repetition } from "../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../scripts/test-parameters.mjs";
 import { newDirectory } from "../support/command.ts";
 import { execute } from "../support/in-process.ts";
 
@@ -89,11 +89,9 @@ describe.runIf(has("go"))("the end of a command", () => {
   });
   const examples: [Case][] = [
     [{ packages: ["clean", "broken"], mishap: "none", runs: 2, shards: 2 }],
-    ...atNight<[Case]>(
-      [{ packages: ["clean", "skips"], mishap: "a slow line that is reached", runs: 1, shards: 2 }],
-      [{ packages: ["clean"], mishap: "a slow line that is not", runs: 2, shards: 2 }],
-      [{ packages: ["clean"], mishap: "a subtest that does not exist", runs: 1, shards: 1 }],
-    ),
+    [{ packages: ["clean", "skips"], mishap: "a slow line that is reached", runs: 1, shards: 2 }],
+    [{ packages: ["clean"], mishap: "a slow line that is not", runs: 2, shards: 2 }],
+    [{ packages: ["clean"], mishap: "a subtest that does not exist", runs: 1, shards: 1 }],
     [{ packages: ["skips"], mishap: "none", runs: 2, shards: 1 }],
   ];
 
@@ -105,8 +103,7 @@ describe.runIf(has("go"))("the end of a command", () => {
       expect(merged).toEqual(whole);
       expect(resumed).toEqual(whole);
     });
-    const numRuns =
-      examples.length + Number(process.env.COMMANDS ?? repetition({ usual: 0, nightly: 2 }));
+    const numRuns = scaled(examples.length);
     await fc.assert(property, { seed: 1, numRuns, examples, endOnFailure: true });
   });
 

@@ -4,8 +4,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { atNight } from "../../../../scripts/tiers.mjs";
-import { start } from "../support/command.ts";
+import { engines } from "../../../../scripts/test-parameters.mjs";
+import { newDirectory, start } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -14,7 +15,6 @@ interface Way {
   readonly args: readonly string[];
   readonly status: number;
   readonly says: RegExp;
-  readonly files?: Readonly<Record<string, string>>;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -23,26 +23,31 @@ const way = (way: string, line: string, status: number, says: RegExp, more = {})
   ...more,
 });
 
-async function expectNoPass(files: Way["files"], subject: readonly string[], given: Way) {
-  const cwd = project({ ...files, ...given.files });
-  const reports = ["--json", "out.jsonl", "--junit", "out.xml", "--summary", "out.md"];
-  const args = [...subject, ...given.args, "-n", "3", "-p", "1", ...reports];
-  const { exitCode, stdout, stderr } = await start(args, { cwd, env: given.env ?? {} });
+async function expectNoPass(
+  cwd: string,
+  subject: readonly string[],
+  given: Way,
+  run: typeof execute | typeof start = execute,
+) {
+  const out = newDirectory();
+  const reports = ["json", "junit", "summary"].flatMap((name) => [`--${name}`, join(out, name)]);
+  const args = [...subject, ...given.args, "-n", "3", "-p", "1", "-o", out, ...reports];
+  const { exitCode, stdout, stderr } = await run(args, { cwd, env: given.env ?? {} });
   expect(stdout + stderr).toMatch(given.says);
   expect(exitCode).toBe(given.status);
   // A command that is refused has no results.
   if (!/ passed, \d+ failed/.test(stdout)) return;
-  const read = (name: string) => readFileSync(join(cwd, name), "utf8");
+  const read = (name: string) => readFileSync(join(out, name), "utf8");
   const noPass = new RegExp(`[1-9]\\d* (of .* )?failed|no pass: status ${exitCode}`);
   expect(stdout.split("\n").at(-1)).toMatch(noPass);
-  expect(read("out.md").split("\n")[0]).toMatch(noPass);
-  expect(read("out.xml")).toMatch(/<(failure|error) /);
-  expect(JSON.parse(read("out.jsonl").trim().split("\n").at(-1)!).status).toBe(exitCode);
+  expect(read("summary").split("\n")[0]).toMatch(noPass);
+  expect(read("junit")).toMatch(/<(failure|error) /);
+  expect(JSON.parse(read("json").trim().split("\n").at(-1)!).status).toBe(exitCode);
 }
 
 describe("in TypeScript", () => {
   const example = (path: string) => JSON.stringify(fileOf(`examples/${path}`));
-  const files = {
+  const cwd = project({
     "raft.mjs": `import { makeRaft } from ${example("lab-style/raft.ts")};
       export default (env) => Object.assign(makeRaft(env), { snapshot() {} });`,
     "exits.mjs": "export default () => process.exit(0);",
@@ -51,7 +56,7 @@ describe("in TypeScript", () => {
       test.skip("skipped", { servers: 3 }, async () => {});
       test("exits", { servers: 3 }, async () => process.exit(0));`,
     "empty.mjs": "export {};",
-  };
+  });
   const service = fileOf("packages/cli/test/fixtures/diverging-kv.mjs");
 
   it.each([
@@ -72,7 +77,7 @@ describe("in TypeScript", () => {
     { ...way("a field is misspelt", "TestBasic3A --check-fields dta", 5, /'dta'/), kv: true },
     way("no run has a service", "--raft raft.mjs TestBasicAgree2B --check-state", 5, /in no run/),
   ])("$way: status $status", (given) =>
-    expectNoPass(files, "kv" in given ? ["--kv", service] : [], given),
+    expectNoPass(cwd, "kv" in given ? ["--kv", service] : [], given),
   );
 });
 
@@ -99,6 +104,7 @@ func TestExits(t *testing.T)    { syscall.Exit(0) }
 func TestBackup2B(t *testing.T) { t.Fatal("broken") }
 `,
   };
+  const cwd = project(files);
   const anywhere = [
     way("no test matches", "TestNope", 4, /TestNope/),
     way("no subtest matches", "TestPasses/nope", 4, /No subtest/),
@@ -114,21 +120,21 @@ func TestBackup2B(t *testing.T) { t.Fatal("broken") }
   ];
 
   describe.each([
-    { mode: "--engine native", ways: [...anywhere, ...simulated] },
+    ...engines.map((name) => ({ mode: `--engine ${name}`, ways: [...anywhere, ...simulated] })),
     { mode: "--clock real", ways: anywhere },
-    ...atNight({ mode: "--engine wasm", ways: [...anywhere, ...simulated] }),
   ])("with $mode", ({ mode, ways }) => {
     it.each(ways)("$way: status $status", (given) =>
-      expectNoPass(files, ["--go", ".", ...mode.split(" ")], given),
+      expectNoPass(cwd, ["--go", ".", ...mode.split(" ")], given),
     );
   });
 
-  it.each([
-    way("no subject is given", "TestBackup2B", 1, /broken/),
-    way("a package without tests does not compile", "./... -run TestPasses", 74, /undefined/, {
-      files: { "b/b.go": "package b\n\nvar x = y\n" },
-    }),
-  ])("$way: status $status", (given) => expectNoPass(files, [], given));
+  it("no subject is given: status 1", () =>
+    expectNoPass(cwd, [], way("", "TestBackup2B", 1, /broken/)));
+
+  it("a package without tests does not compile: status 74", () => {
+    const withBroken = project({ ...files, "b/b.go": "package b\n\nvar x = y\n" });
+    return expectNoPass(withBroken, [], way("", "./... -run TestPasses", 74, /undefined/));
+  });
 
   it.each([
     { ...way("no test matches", "", 1, /no test/i), command: "go test -run Nope ./..." },
@@ -139,21 +145,21 @@ func TestBackup2B(t *testing.T) { t.Fatal("broken") }
     },
     { ...way("a test exits", "", 1, /exit|end/), command: "go test -v -run TestExits ." },
   ])("under --exec, $way: status $status", (given) =>
-    expectNoPass(files, ["--exec", given.command], given),
+    expectNoPass(cwd, ["--exec", given.command], given),
   );
 });
 
+// A process chooses its shell when it starts.
 describe.runIf(has("linux", "coreutils"))("under --exec", () => {
-  const idleMake = { "make.cjs": "console.log(\"make: 'test' is up to date.\")" };
+  const cwd = project({ "make.cjs": "console.log(\"make: 'test' is up to date.\")" });
 
   it.each([
     { ...way("a pipe hides a missing runner", "--shell", 1, /127/), command: "pytset | cat" },
-    {
-      ...way("make has nothing to do", "", 1, /no test/, { files: idleMake }),
-      command: "node make.cjs",
-    },
-  ])("$way: status $status", (given) => expectNoPass({}, ["--exec", given.command], given));
+    { ...way("make has nothing to do", "", 1, /no test/), command: "node make.cjs" },
+  ])("$way: status $status", (given) => expectNoPass(cwd, ["--exec", given.command], given, start));
 
-  it("a pipe hides a failed build: status 3", () =>
-    expectNoPass({}, ["--exec", "true", "--before", "false | cat"], way("", "", 3, /--before/)));
+  it("a pipe hides a failed build: status 3", () => {
+    const subject = ["--exec", "true", "--before", "false | cat"];
+    return expectNoPass(cwd, subject, way("", "", 3, /--before/), start);
+  });
 });

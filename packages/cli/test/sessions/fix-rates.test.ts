@@ -2,7 +2,7 @@
 // PRINT_RATES=1 prints the figures.
 import { RandomStream } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
-import { repetition } from "../../../../scripts/tiers.mjs";
+import { sample, scaled } from "../../../../scripts/test-parameters.mjs";
 import { controlFailures, controlOf, type Sample, sampleOf } from "../../src/results/control.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { causesOf, count, emptyTally } from "../../src/results/tally.ts";
@@ -105,15 +105,16 @@ function shareOfGone(scenario: Scenario, isFixed: boolean, checks: number) {
 }
 
 const rates = [5, 50, 500];
-const scenarios = rates.flatMap((oneIn) =>
-  repetition({ usual: [10], nightly: [10, 1000] }).map((firstRuns) => ({ oneIn, firstRuns })),
-);
+const scenarios = [
+  ...rates.map((oneIn) => ({ oneIn, firstRuns: 10 })),
+  ...sample(rates, 1).map((oneIn) => ({ oneIn, firstRuns: 1000 })),
+];
 
 describe.each(scenarios)("1 failure in $oneIn runs, seen among $firstRuns", (scenario) => {
   it.each([false, true])(
     "is gone after at most 1 in 20 harmless edits (early: %s)",
     (editsEarly) => {
-      const checks = repetition({ usual: 200, nightly: 4000 });
+      const checks = scaled(200);
       expect(shareOfGone({ ...scenario, editsEarly }, false, checks)).toBeLessThanOrEqual(0.05);
     },
   );
@@ -121,7 +122,7 @@ describe.each(scenarios)("1 failure in $oneIn runs, seen among $firstRuns", (sce
   it.each([undefined, "earlier", "later"] as const)(
     "is gone after 9 in 10 fixes, with the other cause %s",
     (other) => {
-      const checks = repetition({ usual: 10, nightly: 200 });
+      const checks = scaled(10);
       const beside = { ...scenario, ...(other && { other }) };
       expect(shareOfGone(beside, true, checks)).toBeGreaterThanOrEqual(0.9);
     },

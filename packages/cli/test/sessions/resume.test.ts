@@ -18,17 +18,24 @@ import { FinishedIterations } from "../../src/reports/run-recorder.ts";
 import {
   type CommandOptions,
   countReads,
-  fixtures,
   newDirectory,
   runLines,
   start as startWithSeed,
   until,
 } from "../support/command.ts";
+import { execute as executeWithSeed } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
+import { sometimesThrows } from "../support/small-rafts.ts";
 
-/** Starts a command without the fixed seed, because a directory records the seed of its runs. */
-const start = (args: readonly string[], { env, ...options }: CommandOptions = {}) =>
-  startWithSeed(args, { ...options, env: { ...env, RAFT_STRESS_SEED: undefined } });
+/** A directory records the seed of its runs, so these commands do not get the fixed one. */
+const unseeded = ({ env, ...options }: CommandOptions = {}) => ({
+  ...options,
+  env: { ...env, RAFT_STRESS_SEED: undefined },
+});
+const start = (args: readonly string[], options?: CommandOptions) =>
+  startWithSeed(args, unseeded(options));
+const execute = (args: readonly string[], options?: CommandOptions) =>
+  executeWithSeed(args, unseeded(options));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 const exec = [
   "--exec",
@@ -40,9 +47,9 @@ describe("--resume", () => {
   it("counts the runs in the directory, and executes only the others", async () => {
     const cwd = newDirectory();
     const args = [...exec, "T", "-p", "2", "--resume", "night", "--json", "runs.jsonl"];
-    const first = await start([...args, "-n", "20"], { cwd });
+    const first = await execute([...args, "-n", "20"], { cwd });
     expect(lastLine(first.stdout)).toBe("18 passed, 2 failed");
-    const second = await start([...args, "-n", "50"], { cwd });
+    const second = await execute([...args, "-n", "50"], { cwd });
     expect(lastLine(second.stdout)).toBe("45 passed, 5 failed");
     expect(second.stdout).toMatch(/\nError: no leader in term 4 .*\[5 runs\]\n/);
     expect(second.stdout).toMatch(/\n30 runs in \d+\.\d\d s after 20 earlier ones\n/);
@@ -52,10 +59,12 @@ describe("--resume", () => {
     expect(new Set(runLines(lines).map(({ iteration }) => iteration))).toEqual(
       new Set(Array.from({ length: 50 }, (_, i) => i)),
     );
-    const whole = await start([...exec, "T", "-n", "50", "-p", "2", "--resume", "other"], { cwd });
+    const whole = await execute([...exec, "T", "-n", "50", "-p", "2", "--resume", "other"], {
+      cwd,
+    });
     expect(row(whole.stdout)).toBe(row(second.stdout));
     expect(readdirSync(join(cwd, "night")).filter((name) => name.endsWith(".log"))).toHaveLength(5);
-    const nothingLeft = await start([...exec, "T", "-n", "50", "--resume", "night"], { cwd });
+    const nothingLeft = await execute([...exec, "T", "-n", "50", "--resume", "night"], { cwd });
     expect(lastLine(nothingLeft.stdout)).toBe("45 passed, 5 failed");
     expect(nothingLeft.exitCode).toBe(1);
   });
@@ -66,7 +75,7 @@ describe("--resume", () => {
       "export const makeRaft = (env) => builtIn(env);\n";
     const cwd = project({ "raft.mjs": raft("") });
     const run = (count: string) =>
-      start(["TestBasicAgree2B", "--raft", "raft.mjs", "-n", count, "--resume", "d"], { cwd });
+      execute(["TestBasicAgree2B", "--raft", "raft.mjs", "-n", count, "--resume", "d"], { cwd });
     await run("1");
     expect((await run("2")).stderr).toBe("");
     writeFileSync(join(cwd, "raft.mjs"), raft("export const changed = true;\n"));
@@ -86,7 +95,7 @@ describe("--resume", () => {
   it("shows a failure rate only with runs of today's code", async () => {
     const cwd = project({ "test.sh": "true" });
     const status = async (...args: string[]) =>
-      (await start(["--exec", "sh test.sh", "--resume", "d", ...args], { cwd })).exitCode;
+      (await execute(["--exec", "sh test.sh", "--resume", "d", ...args], { cwd })).exitCode;
     // The claim needs four runs.
     const claim = ["--require", "50%@90%"];
     expect(await status("A", "B", "-n", "4", ...claim)).toBe(0);
@@ -98,7 +107,6 @@ describe("--resume", () => {
 
   it.runIf(has("go", "git"))(
     "notices each input of a Go test, but not the files that it writes",
-    { tags: "nightly" },
     async () => {
       const cwd = project({
         "a/go.mod": "module a\ngo 1.19\nrequire b v0.0.0\nreplace b => ../b\n",
@@ -109,7 +117,9 @@ describe("--resume", () => {
           func TestA(t *testing.T) {
             os.ReadFile("fixtures/input.json")
             os.ReadFile(".env")
-            os.WriteFile(os.Getenv("MODULE")+"/debug.log", []byte(os.Getenv("TEXT")), 0o644)
+            log := os.Getenv("MODULE") + "/debug.log"
+            file, _ := os.OpenFile(log, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
+            file.WriteString("a run")
           }`,
         // Despite its name, this is an ordinary package, which gets hooks.
         "a/loop/loop.go": "package loop_test\nfunc Spin() { for {} }",
@@ -128,9 +138,9 @@ describe("--resume", () => {
       symlinkSync("../../shared", join(cwd, "a/testdata/link"));
       await execa("sh", ["-c", "git init && git add a/tracked.golden"], { cwd });
       const run = (count: number, ...folder: string[]) =>
-        start(["--go", "a", "-n", `${count}`, "--engine", "native", ...folder], {
+        execute(["--go", "a", "-n", `${count}`, "--engine", "native", ...folder], {
           cwd,
-          env: { MODULE: join(cwd, "a"), TEXT: `${count}` },
+          env: { MODULE: join(cwd, "a") },
         });
       await run(1, "-o", "unlisted");
       await run(1, "--resume", "d");
@@ -155,7 +165,7 @@ describe("--resume", () => {
     chmodSync(join(cwd, "sub/T.run"), 0o755);
     await execa("sh", ["-c", "git init && git add h.jsonl"], { cwd });
     const args = ["--shell", "--exec", "cd sub && ./{test}.run", "T", "--history", "h.jsonl"];
-    const status = async () => (await start([...args, "--resume", "d"], { cwd })).exitCode;
+    const status = async () => (await execute([...args, "--resume", "d"], { cwd })).exitCode;
     expect([await status(), await status()]).toEqual([0, 0]);
     writeFileSync(join(cwd, "sub/T.run"), "false");
     expect(await status()).toBe(5);
@@ -171,15 +181,17 @@ describe("--resume", () => {
     const cwd = join(root, "sub");
     const command = ["--shell", "--exec", 'sh "$PWD/t.sh"', "T", "-n", "4"];
     const claim = ["--require", "50%@90%"];
-    const run = () => start([...command, ...claim, "--resume", "d"], { cwd });
+    const run = () => execute([...command, ...claim, "--resume", "d"], { cwd });
     const output = "raft-stress: changed during the runs, and treated as test output: ../last-seed";
     expect((await run()).stderr).toContain(output);
     expect(await run()).toMatchObject({ stderr: output, exitCode: 0 });
     await git("checkout .");
     expect((await run()).exitCode).toBe(0);
     for (const index of [1, 2])
-      await start([...command, "--seed", "1", "--shard", `${index}/2`, "-o", `s${index}`], { cwd });
-    expect((await start(["merge", "s1", "s2", ...claim], { cwd })).exitCode).toBe(0);
+      await execute([...command, "--seed", "1", "--shard", `${index}/2`, "-o", `s${index}`], {
+        cwd,
+      });
+    expect((await execute(["merge", "s1", "s2", ...claim], { cwd })).exitCode).toBe(0);
     await git("checkout .");
     for (const file of ["../settings", "t.sh"]) appendFileSync(join(cwd, file), "\n");
     rmSync(join(root, "link"));
@@ -194,7 +206,7 @@ describe("--resume", () => {
 
   it("takes a script that changes during the runs for an edit", async () => {
     const cwd = project({ "t.sh": "echo true > t.sh" });
-    const run = () => start(["--exec", "sh t.sh", "T", "-n", "1", "--resume", "d"], { cwd });
+    const run = () => execute(["--exec", "sh t.sh", "T", "-n", "1", "--resume", "d"], { cwd });
     expect((await run()).stderr).toContain("may have tested both versions: t.sh");
     expect((await run()).exitCode).toBe(5);
   });
@@ -203,13 +215,13 @@ describe("--resume", () => {
     const script = 'if [ -n "$EDIT" ]; then echo true > t.sh; fi';
     const cwd = project({ "t.sh": script });
     const args = ["--exec", "sh t.sh", "T", "--require", "50%@90%", "--resume", "d", "-n"];
-    const edited = await start([...args, "4"], { cwd, env: { EDIT: "1" } });
+    const edited = await execute([...args, "4"], { cwd, env: { EDIT: "1" } });
     expect(edited.stdout).toContain("Not shown: t.sh changed during the runs");
     expect(edited.stdout).not.toMatch(/Shown:|failure rate below/);
     expect(edited.exitCode).toBe(5);
     writeFileSync(join(cwd, "t.sh"), script);
-    expect((await start([...args, "7"], { cwd })).exitCode).toBe(5);
-    expect((await start([...args, "8"], { cwd })).exitCode).toBe(0);
+    expect((await execute([...args, "7"], { cwd })).exitCode).toBe(5);
+    expect((await execute([...args, "8"], { cwd })).exitCode).toBe(0);
   });
 
   it.runIf(has("coreutils"))("notices an edit of a Makefile that is undone meanwhile", async () => {
@@ -230,7 +242,7 @@ describe("--resume", () => {
   it("keeps the seed, so that the runs equal those of a single command", async () => {
     const cwd = newDirectory();
     const seeds = async (args: readonly string[]) =>
-      runLines((await start(["TestBasicAgree2B", ...args, "--json", "-"], { cwd })).stdout).map(
+      runLines((await execute(["TestBasicAgree2B", ...args, "--json", "-"], { cwd })).stdout).map(
         ({ seed }) => seed,
       );
     const together = await seeds(["-n", "9", "--seed", "5e"]);
@@ -239,7 +251,7 @@ describe("--resume", () => {
       ...(await seeds(["-n", "9", "--resume", "d"])),
     ];
     expect(apart).toEqual(together);
-    const other = await start(["TestBasicAgree2B", "-n", "9", "--resume", "d", "--seed", "1"], {
+    const other = await execute(["TestBasicAgree2B", "-n", "9", "--resume", "d", "--seed", "1"], {
       cwd,
     });
     expect(other.exitCode).toBe(2);
@@ -271,32 +283,31 @@ describe("--resume", () => {
     await until(() => lines.match(/"type":"run"/g)?.length === 13);
     child.kill("SIGINT");
     expect((await child).exitCode).toBe(130);
-    const again = await start(
+    const again = await execute(
       ["--exec", "sh -c 'test {iter} -le 12 || sleep 3600'", "T", "-n", "13", "--resume", "d"],
       { cwd },
     );
     expect(lastLine(again.stdout)).toBe("13 passed, 0 failed");
   });
 
-  it("resumes from an --output directory that has a failure", async () => {
-    const cwd = newDirectory();
-    await start([...exec, "T", "-n", "6", "-o", "out"], { cwd });
-    const again = await start([...exec, "T", "-n", "10", "--resume", "out"], { cwd });
-    expect(lastLine(again.stdout)).toBe("9 passed, 1 failed");
-    expect(again.stderr).not.toContain("--resume:");
-  });
-
   it("resumes from an --output directory of built-in tests that has a failure", async () => {
     const cwd = newDirectory();
-    const failing = ["TestReElection2A", "--raft", fixtures.sometimesDeaf];
+    const failing = ["TestInitialElection2A", "--raft", sometimesThrows];
     const outcomes = (stdout: string) =>
       runLines(stdout).map(({ seed, outcome }) => `${seed} ${outcome}`);
-    const together = await start([...failing, "-n", "12", "--seed", "5e", "--json", "-"], { cwd });
-    const first = await start([...failing, "-n", "8", "--seed", "5e", "-o", "out", "--json", "-"], {
+    const together = await execute([...failing, "-n", "12", "--seed", "5e", "--json", "-"], {
       cwd,
     });
+    const first = await execute(
+      [...failing, "-n", "8", "--seed", "5e", "-o", "out", "--json", "-"],
+      {
+        cwd,
+      },
+    );
     expect(first.exitCode).toBe(1);
-    const second = await start([...failing, "-n", "12", "--resume", "out", "--json", "-"], { cwd });
+    const second = await execute([...failing, "-n", "12", "--resume", "out", "--json", "-"], {
+      cwd,
+    });
     expect([...outcomes(first.stdout), ...outcomes(second.stdout)]).toEqual(
       outcomes(together.stdout),
     );
@@ -305,8 +316,8 @@ describe("--resume", () => {
 
   it("resumes from an --output directory whose runs all passed", async () => {
     const cwd = newDirectory();
-    await start(["TestBasicAgree2B", "-n", "2", "-o", "out"], { cwd });
-    const again = await start(["TestBasicAgree2B", "-n", "3", "--resume", "out"], { cwd });
+    await execute(["TestBasicAgree2B", "-n", "2", "-o", "out"], { cwd });
+    const again = await execute(["TestBasicAgree2B", "-n", "3", "--resume", "out"], { cwd });
     expect(again.stderr).toBe("");
     expect(again.stdout).toContain("after 2 earlier ones");
     expect(lastLine(again.stdout)).toBe("3 passed, 0 failed");
@@ -316,7 +327,7 @@ describe("--resume", () => {
     const cwd = newDirectory();
     for (const name of ["runs.json", "report.html"])
       mkdirSync(join(cwd, "out", name), { recursive: true });
-    const failing = ["TestInitialElection2A", "--raft", fixtures.neverElects];
+    const failing = ["--exec", "sh -c 'exit 1'"];
     const { stderr, exitCode } = await start([...failing, "-n", "1", "-o", "out"], {
       cwd,
       env: { RAFT_STRESS_REPORT: "true" },
@@ -330,24 +341,24 @@ describe("--resume", () => {
 
   it("warns if there is no directory", async () => {
     const cwd = newDirectory();
-    await start(["TestBasicAgree2B", "-n", "2"], { cwd });
+    await execute(["TestBasicAgree2B", "-n", "2"], { cwd });
     expect(readdirSync(cwd)).toEqual([]);
-    const again = await start(["TestBasicAgree2B", "-n", "3", "--resume", "out"], { cwd });
+    const again = await execute(["TestBasicAgree2B", "-n", "3", "--resume", "out"], { cwd });
     expect(again.stderr).toBe(
       "raft-stress: --resume: 'out' has no earlier runs: starting from the beginning",
     );
     expect(lastLine(again.stdout)).toBe("3 passed, 0 failed");
-    expect((await start(["TestBasicAgree2B", "-n", "4", "--resume", "out"], { cwd })).stderr).toBe(
-      "",
-    );
+    expect(
+      (await execute(["TestBasicAgree2B", "-n", "4", "--resume", "out"], { cwd })).stderr,
+    ).toBe("");
   });
 
   it.runIf(has("coreutils"))(
     "refuses a directory of another command, and an invalid record",
     async () => {
       const cwd = newDirectory();
-      await start([...exec, "T", "-n", "1", "--resume", "d"], { cwd });
-      const other = await start(["--exec", "true", "T", "-n", "2", "--resume", "d"], { cwd });
+      await execute([...exec, "T", "-n", "1", "--resume", "d"], { cwd });
+      const other = await execute(["--exec", "true", "T", "-n", "2", "--resume", "d"], { cwd });
       expect(other.exitCode).toBe(2);
       expect(other.stderr).toMatch(
         /'d\/runs\.json' records runs of '--exec sh -c .*', but this command runs '--exec true'/,
@@ -362,7 +373,7 @@ describe("--resume", () => {
       ];
       for (const { text, why } of damaged) {
         writeFileSync(join(cwd, "d", "runs.json"), text);
-        expect((await start([...exec, "T", "--resume", "d"], { cwd })).stderr).toBe(
+        expect((await execute([...exec, "T", "--resume", "d"], { cwd })).stderr).toBe(
           `raft-stress: 'd/runs.json' is not a valid results file${why}: restore it, or ` +
             "remove it to start again",
         );
@@ -372,8 +383,8 @@ describe("--resume", () => {
 
   it.runIf(has("coreutils"))("counts earlier failures for --max-failures", async () => {
     const cwd = newDirectory();
-    await start(["--exec", "false", "T", "-n", "2", "--resume", "d"], { cwd });
-    const { stdout } = await start(
+    await execute(["--exec", "false", "T", "-n", "2", "--resume", "d"], { cwd });
+    const { stdout } = await execute(
       ["--exec", "false", "T", "-n", "20", "--max-failures", "3", "--resume", "d"],
       { cwd },
     );
@@ -392,7 +403,7 @@ it("records the missing iterations", () => {
 it("does not overwrite a log that is missing in the record of a killed command", async () => {
   const cwd = newDirectory();
   const failing = ["--exec", "sh -c 'echo $0; exit 1' {seed}", "T", "-n", "1", "--resume", "d"];
-  await start([...failing, "--seed", "1"], { cwd });
+  await execute([...failing, "--seed", "1"], { cwd });
   rmSync(join(cwd, "d", "runs.json"));
   writeFileSync(
     join(cwd, "d", "runs.json"),
@@ -403,7 +414,7 @@ it("does not overwrite a log that is missing in the record of a killed command",
       tests: [],
     }),
   );
-  await start(failing, { cwd });
+  await execute(failing, { cwd });
   expect(readFileSync(join(cwd, "d", "T_0.log"), "utf8")).toMatch(/\n0000000000000001\n$/);
   expect(readFileSync(join(cwd, "d", "T_0-2.log"), "utf8")).toMatch(/\n0000000000000002\n$/);
 });

@@ -19,6 +19,7 @@ import {
 } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
+import { countsRefusals } from "../support/small-rafts.ts";
 
 const longRun = ["2A", "2B", "-n", "1000000", "-p", "2"];
 
@@ -190,7 +191,7 @@ describe("a command that is stopped", () => {
 });
 
 describe("a loop with failures", () => {
-  const buggy = ["--raft", fileOf("examples/lab-style-buggy/raft.ts"), "TestFigure8Unreliable2C"];
+  const buggy = ["--raft", countsRefusals, "TestInitialElection2A"];
 
   it.each([
     { signal: "SIGINT", status: 130, hasSource: true },
@@ -201,7 +202,7 @@ describe("a loop with failures", () => {
     child.kill(expected.signal);
     const { exitCode, stdout, stderr } = await child;
     expect(exitCode).toBe(expected.status);
-    expect(stderr.includes("raft.ts:18")).toBe(expected.hasSource);
+    expect(stderr.includes("counts-refusals.mjs:14")).toBe(expected.hasSource);
     expect(JSON.parse(stdout.split("\n").at(-1)!)).toMatchObject({ interrupted: true });
   });
 
@@ -230,9 +231,7 @@ describe("a loop with failures", () => {
     expect(stderr).toMatch(/\n0 passed, \d+ failed$/);
   });
 
-  it("still writes its page if Ctrl-C has also ended the reader of its output", {
-    tags: "nightly",
-  }, async () => {
+  it("still writes its page if Ctrl-C has also ended the reader of its output", async () => {
     const cwd = newDirectory();
     const child = start([...buggy, "-l", "--json", "-", "--report", "-o", "logs"], { cwd });
     await printed(child, /Cause:/);

@@ -4,17 +4,19 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { bundleRaft } from "../../src/subjects/typescript/loading/bundle.ts";
 import { parseJson } from "../../src/terminal/text-file.ts";
-import { fixtures, newDirectory, start } from "../support/command.ts";
+import { newDirectory } from "../support/command.ts";
+import { execute } from "../support/in-process.ts";
 import { project } from "../support/project.ts";
+import { election } from "../support/small-rafts.ts";
 
 const cwd = newDirectory();
 let log: string;
 let trace: string;
 
 beforeAll(async () => {
-  await start(["TestInitialElection2A", "-n", "1", "-a", "-o", "logs"], { cwd });
+  await execute(["TestInitialElection2A", "-n", "1", "-a", "-o", "logs"], { cwd });
   log = readFileSync(join(cwd, "logs", "TestInitialElection2A_0.log"), "utf8");
-  trace = (await start(["logs", "logs/TestInitialElection2A_0.log"], { cwd })).stdout;
+  trace = (await execute(["logs", "logs/TestInitialElection2A_0.log"], { cwd })).stdout;
   expect(trace.split("\n").length).toBeGreaterThan(10);
 });
 
@@ -32,34 +34,34 @@ it.each<[string, (text: string) => Buffer]>([
   ],
 ])("reads a log %s", async (_, save) => {
   writeFileSync(join(cwd, "saved.log"), save(log));
-  expect((await start(["logs", "saved.log"], { cwd })).stdout).toBe(trace);
+  expect((await execute(["logs", "saved.log"], { cwd })).stdout).toBe(trace);
 });
 
-it("replays a log of another machine, also with spaces at the end of its lines", {
-  tags: "ci",
-}, async () => {
-  const raft = { "src/raft.mjs": readFileSync(fixtures.neverElects, "utf8") };
+it("replays a log of another machine, also with spaces at the end of its lines", async () => {
+  const raft = { "src/raft.mjs": election.faulty };
   const [theirs, ours] = [project(raft), project(raft)];
   const args = ["TestInitialElection2A", "-n", "1", "-o", "logs", "--raft", "src/raft.mjs"];
-  await start(args, { cwd: theirs });
+  await execute(args, { cwd: theirs });
   const file = join(ours, "saved.log");
   const text = readFileSync(join(theirs, "logs", "TestInitialElection2A_0.log"), "utf8");
   const moved = text.replace(/^directory: .*$/m, "directory: D:\\a\\repo");
   writeFileSync(file, moved.replaceAll("\n", "  \n"));
   for (const folder of [ours, join(ours, "src")])
-    expect((await start(["replay", file], { cwd: folder })).stdout).toContain("The same run as in");
+    expect((await execute(["replay", file], { cwd: folder })).stdout).toContain(
+      "The same run as in",
+    );
 });
 
 it.each(["logs", "replay"])("%s names UTF-16 without a byte order mark", async (command) => {
   writeFileSync(join(cwd, "wide.log"), log, "utf16le");
-  const { stderr } = await start([command, "wide.log"], { cwd });
+  const { stderr } = await execute([command, "wide.log"], { cwd });
   expect(stderr).toContain("in UTF-16 without a byte order mark: save it in UTF-8");
 });
 
 it("names the encoding of a Raft in UTF-16", async () => {
   const directory = newDirectory();
   writeFileSync(join(directory, "raft.ts"), "\uFEFFexport default 1;\r\n", "utf16le");
-  const { stderr, exitCode } = await start(["--raft", "raft.ts"], { cwd: directory });
+  const { stderr, exitCode } = await execute(["--raft", "raft.ts"], { cwd: directory });
   expect(stderr).toBe("raft-stress: --raft: 'raft.ts' is in UTF-16: save it in UTF-8");
   expect(exitCode).toBe(3);
 });
@@ -83,6 +85,6 @@ it.each([
 
 it("names the line and column of an error in a configuration file", async () => {
   writeFileSync(join(cwd, "broken.json"), "{\n  iter: 5\n}");
-  const { stderr } = await start(["2A", "--config", "broken.json"], { cwd });
+  const { stderr } = await execute(["2A", "--config", "broken.json"], { cwd });
   expect(stderr).toContain("'broken.json' cannot be read: line 2, column 3: expected a value or");
 });

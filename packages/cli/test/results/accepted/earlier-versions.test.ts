@@ -3,7 +3,8 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../../support/command.ts";
+import { newDirectory } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 
 function checkout() {
@@ -11,7 +12,7 @@ function checkout() {
   const cwd = join(newDirectory(), "old");
   for (const name of ["accepted-by-1.2.0", "runners"])
     cpSync(new URL(`../../fixtures/${name}`, import.meta.url), cwd, { recursive: true });
-  return { cwd, run: (...args: string[]) => start(args, { cwd }) };
+  return { cwd, run: (...args: string[]) => execute(args, { cwd }) };
 }
 
 const accepted = ["--accepted", "accepted.json"];
@@ -68,7 +69,7 @@ it("accept reads results of several Go packages that only test names record", as
     "utf8",
   );
   const cwd = project({ "runs.json": record.replaceAll('"TestLate"', '"flaky.TestLate"') });
-  const { stdout, exitCode } = await start(["accept", "."], { cwd });
+  const { stdout, exitCode } = await execute(["accept", "."], { cwd });
   expect(stdout).toContain("accepted TestLate: flaky_test.go: not finished");
   expect(exitCode).toBe(0);
 });

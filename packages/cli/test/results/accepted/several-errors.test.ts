@@ -10,7 +10,7 @@ import { withFailuresOf } from "../../../src/results/accepted/add-entries.ts";
 import { Project } from "../../../src/results/fingerprint/project.ts";
 import { causesOf, count, emptyTally, rowsOf } from "../../../src/results/tally.ts";
 import { judgeEnded } from "../../subjects/exec/judged.ts";
-import { start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 import { finished, testInfo } from "../../support/tests.ts";
 
@@ -93,11 +93,11 @@ func TestRestart(t *testing.T) {
 }`,
   });
   const run = (output: string) =>
-    start(["--go", ".", "-n", "2", "--explain-budget", "0", "--no-report", "-o", output], {
+    execute(["--go", ".", "-n", "2", "--explain-budget", "0", "--no-report", "-o", output], {
       cwd,
     });
   await run("first");
-  await start(["accept", "first"], { cwd });
+  await execute(["accept", "first"], { cwd });
   writeFileSync(join(cwd, "new-bug"), "");
   const { exitCode, stdout } = await run("second");
   expect([exitCode, stdout]).toEqual([1, expect.stringContaining("an entry was lost")]);

@@ -2,12 +2,13 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { HistoryEntry } from "@raft-stress/results/stored";
 import { describe, expect, it } from "vitest";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { changeLine, changesOf } from "../../../src/results/history/changes.ts";
 import { appendHistory, readHistory } from "../../../src/results/history/file.ts";
 import { ratesOf } from "../../../src/results/history/rates.ts";
 import { returnLine } from "../../../src/results/history/returns.ts";
 import { fixtures, newDirectory, start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { nodeScript } from "../../support/portable.ts";
 import { fileOf } from "../../support/rafts.ts";
 
@@ -91,9 +92,8 @@ describe("changes since earlier nights", () => {
 
   it.each([0.0001, 0.001])(
     "cause less than two false alarms a year in 47 tests with a failure rate of %d",
-    { tags: "nightly" },
     (rate) => {
-      const years = repetition({ usual: 1, nightly: 2 });
+      const years = scaled(1);
       const random = generator(1);
       let alarms = 0;
       for (let test = 0; test < 47; test++) {
@@ -228,7 +228,7 @@ it("--history exits with status 6 for a new cause, and `history` shows it", asyn
 it("says how many accepted failures a rate does not include", async () => {
   const cwd = newDirectory();
   appendHistory(join(cwd, "nights"), [night(1, { failed: 1, accepted: 5 })]);
-  expect((await start(["history", "nights"], { cwd })).stdout).toContain(" (5 accepted)");
+  expect((await execute(["history", "nights"], { cwd })).stdout).toContain(" (5 accepted)");
 });
 
 it("rejects a file that cannot be written before anything runs", async () => {
@@ -246,7 +246,7 @@ it("finds no new cause in the name of a temporary folder, wherever TMPDIR is", a
   mkdirSync(scratch, { recursive: true });
   const cwd = newDirectory();
   const args = ["--exec", 'echo "error: no $TMPDIR/wal"; exit 1', "--shell", "--history", "nights"];
-  const night = () => start(args, { cwd, env: { TMPDIR: scratch } });
+  const night = () => execute(args, { cwd, env: { TMPDIR: scratch } });
   await night();
   const { stdout, exitCode } = await night();
   rmSync(scratch, { recursive: true });
@@ -257,7 +257,7 @@ it("finds no new cause in the name of a temporary folder, wherever TMPDIR is", a
 it("does not claim to have compared a night with one of the same code and seed", async () => {
   const cwd = newDirectory();
   const args = ["TestReElection2A", "--raft", fileOf("examples/callbacks/raft.cjs"), "-n", "1"];
-  const night = () => start([...args, "--history", "nights"], { cwd });
+  const night = () => execute([...args, "--history", "nights"], { cwd });
   await night();
   expect((await night()).stdout).toContain("Nothing to compare with");
 });
@@ -283,13 +283,13 @@ describe("a cause that returns", () => {
   it("is reported by its night and by `history`, with the usual exit status", async () => {
     const cwd = newDirectory();
     const args = ["--exec", nodeScript("process.exit(+env.STATUS)"), "-n", "4", "--history", "h"];
-    const run = (STATUS: string) => start([...args, "--json", "-"], { cwd, env: { STATUS } });
+    const run = (STATUS: string) => execute([...args, "--json", "-"], { cwd, env: { STATUS } });
     await run("1");
     await run("0");
     const { exitCode, stdout, stderr } = await run("1");
     expect(exitCode).toBe(1);
     expect(stderr).toContain("A cause is back in ");
     expect(stdout).toContain('"returned":[{');
-    expect((await start(["history", "h"], { cwd })).stdout).toContain("A cause is back in ");
+    expect((await execute(["history", "h"], { cwd })).stdout).toContain("A cause is back in ");
   });
 });

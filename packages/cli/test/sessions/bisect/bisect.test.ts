@@ -14,6 +14,7 @@ import { has } from "../../../../../scripts/programs.mjs";
 import { binomialTail } from "../../../src/results/significance.ts";
 import { bisectRule, runsAtGood } from "../../../src/sessions/bisect/bisect-rule.ts";
 import { fixtures, newDirectory, start } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 
 describe("the runs of a step", () => {
   it.each([20, 200, 20_000])("allow for a rare failure that GOOD has not shown in %i", (total) => {
@@ -71,13 +72,6 @@ describe.runIf(has("git"))("bisect", () => {
     expect(git(cwd, "status", "--short")).toBe(" M notes");
   });
 
-  it("says how GOOD fails, if it fails as often as BAD", async () => {
-    const args = ["HEAD~1", "HEAD", "TestInitialElection2A", "--raft", "raft.mjs", "--seed", "1"];
-    const { stderr, exitCode } = await start(["bisect", ...args], { cwd: repository() });
-    expect(stderr).toContain("At HEAD~1, it failed with: expected one leader, got none");
-    expect(exitCode).toBe(2);
-  });
-
   it.runIf(has("coreutils")).each([
     ["SIGINT", 130],
     ["SIGTERM", 143],
@@ -110,6 +104,14 @@ describe.runIf(has("git"))("bisect", () => {
     start(["bisect", good, "HEAD", "--", "sh", script], { cwd, env });
   const firstBad = (stdout: string) => /^First bad commit: \w+ (.*)/m.exec(stdout)?.[1];
 
+  it("says how GOOD fails, if it fails as often as BAD", async () => {
+    const cwd = scripts([]);
+    for (const subject of ["c1", "c2"]) commit(cwd, subject, "t.sh", "echo error: lost; exit 1\n");
+    const { stderr, exitCode } = await bisect(cwd, "HEAD~1");
+    expect(stderr).toMatch(/At HEAD~1, it failed with: .*lost/);
+    expect(exitCode).toBe(2);
+  });
+
   it("does not blame a commit that fails in another way, and shows the failure", async () => {
     const cwd = scripts([0, 0]);
     commit(cwd, "typo", "t.sh", "echo error: unexpected token; exit 1\n");
@@ -133,7 +135,7 @@ describe.runIf(has("git"))("bisect", () => {
     const paths = ["node_modules/other/t.sh", "node_modules/.bin/tool", `${cwd}/lib/t.sh`];
     const script = [...paths, "$LIB_PATH/t.sh"].map((path) => `sh ${path}`).join(" && ");
     const args = ["bisect", "HEAD~3", "HEAD", "--", "sh", "-c", script];
-    const { stdout } = await start(args, { cwd, env: { LIB_PATH: join(cwd, "lib") } });
+    const { stdout } = await execute(args, { cwd, env: { LIB_PATH: join(cwd, "lib") } });
     expect(firstBad(stdout)).toBe("c3");
     expect(readFileSync(join(cwd, "node_modules/.bin/tool"), "utf8")).toBe("exit 1\n");
   });
@@ -147,15 +149,9 @@ describe.runIf(has("git"))("bisect", () => {
     expect([exitCode, stdout]).toEqual([5, expect.stringContaining("Not confirmed")]);
   });
 
-  it("works with SHA-256 and with a hook that fails", async () => {
-    const cwd = scripts([0, 0, 0, 1, 1, 1], "--object-format=sha256");
+  it("keeps the user's changes with an alias's variables, SHA-256 and a failing hook", async () => {
+    const cwd = scripts([0, 0, 1], "--object-format=sha256");
     writeFileSync(join(cwd, ".git/hooks/post-checkout"), "#!/bin/sh\nexit 2\n", { mode: 0o755 });
-    expect(firstBad((await bisect(cwd, "HEAD~5")).stdout)).toBe("c4");
-    expect(workTrees(cwd)).toHaveLength(1);
-  });
-
-  it("keeps the user's changes with the variables that Git gives to aliases", async () => {
-    const cwd = scripts([0, 0, 1]);
     commit(cwd, "c4", "t.sh", "git reset --hard --quiet; exit 1\n");
     appendFileSync(join(cwd, "t.sh"), "# staged\n");
     git(cwd, "add", ".");
@@ -169,6 +165,7 @@ describe.runIf(has("git"))("bisect", () => {
     };
     expect(firstBad((await bisect(cwd, "HEAD~3", env)).stdout)).toBe("c3");
     expect(state()).toBe(before);
+    expect(workTrees(cwd)).toHaveLength(1);
   });
 
   it.runIf(has("coreutils"))("tests each commit with its own version of a submodule", async () => {
@@ -203,23 +200,18 @@ describe.runIf(has("git"))("bisect", () => {
     );
   });
 
-  it.runIf(has("go"))(
-    "takes a skipped test for neither good nor bad",
-    { tags: "nightly" },
-    async () => {
-      const cwd = scripts([]);
-      writeFileSync(join(cwd, "go.mod"), "module small\n\ngo 1.19\n");
-      for (const [i, call] of ["Log", "Skip", "Fatal"].entries()) {
-        const tests = `func TestA(t *testing.T) { t.Skip() }
-        func TestB(t *testing.T) { t.${call}() }`;
-        commit(cwd, `c${i + 1}`, "a_test.go", `package small\nimport "testing"\n${tests}\n`);
-      }
-      const args = ["bisect", "HEAD~2", "HEAD", "--go", "."];
-      const { stdout, exitCode } = await start(args, { cwd });
-      expect(stdout).toMatch(/^HEAD: TestB fails in 20 of 20 runs/);
-      expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
-      expect(stdout.split("is one of:")[1]?.match(/ c\d$/gm)?.toSorted()).toEqual([" c2", " c3"]);
-      expect(exitCode).toBe(5);
-    },
-  );
+  it("takes a skipped test for neither good nor bad", async () => {
+    const cwd = scripts([]);
+    for (const [i, result] of ["", "<skipped/>", '<failure message="lost"/>'].entries()) {
+      const script = `if [ $1 = A ]; then result='<skipped/>'; else result='${result}'; fi
+        echo "<testsuite><testcase name='t'>$result</testcase></testsuite>" >"$2"`;
+      commit(cwd, `c${i + 1}`, "t.sh", script);
+    }
+    const args = ["bisect", "HEAD~2", "HEAD", "--exec", "sh t.sh {test} {junit}", "A", "B"];
+    const { stdout, exitCode } = await execute(args, { cwd });
+    expect(stdout).toMatch(/^HEAD: B fails in 20 of 20 runs/);
+    expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
+    expect(stdout.split("is one of:")[1]?.match(/ c\d$/gm)?.toSorted()).toEqual([" c2", " c3"]);
+    expect(exitCode).toBe(5);
+  });
 });

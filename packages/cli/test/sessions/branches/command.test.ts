@@ -3,18 +3,18 @@ import { join } from "node:path";
 import type { RunComparison } from "@raft-stress/results";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { atNight, enginesOfTier } from "../../../../../scripts/tiers.mjs";
+import { engines } from "../../../../../scripts/test-parameters.mjs";
 import { execute } from "../../support/in-process.ts";
+import { summaryOf } from "../../support/json-lines.ts";
 import { project } from "../../support/project.ts";
 
 async function explain(cwd: string, ...args: string[]) {
   const files = ["-o", "logs", "--json", "json", "--summary", "summary.md"];
-  const env = { RAFT_STRESS_REPORT: "true" };
-  const { stdout } = await execute([...args, ...files, "--explain-budget", "1h"], { cwd, env });
-  const { causes } = JSON.parse(readFileSync(join(cwd, "json"), "utf8").trim().split("\n").at(-1)!);
+  const { stdout } = await execute([...args, ...files, "--explain-budget", "1h"], { cwd });
+  const { causes } = summaryOf(readFileSync(join(cwd, "json"), "utf8"));
   const question = /next: .*? (logs logs.*)/.exec(stdout)?.[1]?.replaceAll(/["']/g, "").split(" ");
   const next = async () => (await execute(question!, { cwd })).stdout;
-  return { ...causes[0], stdout, next };
+  return { ...causes[0], causes, stdout, next };
 }
 
 /** Expects a complete comparison, whose branches all failing runs take and no passing one. */
@@ -111,13 +111,13 @@ func TestHelper(t *testing.T) {
 func TestAlways(t *testing.T) { open(); t.Fatal("always") }
 `;
 
-describe.runIf(has("go")).each(enginesOfTier)("a Go test on the %s engine", (engine) => {
+describe.runIf(has("go")).each(engines)("a Go test on the %s engine", (engine) => {
   const cwd = project({ "go.mod": "module a\ngo 1.23\n", "a.go": queue, "a_test.go": queueTests });
-  const explainTest = (test: string) =>
-    explain(cwd, "--go", ".", test, "-n", "20", "-T", "30s", "--engine", engine);
+  const explainTest = (...args: string[]) =>
+    explain(cwd, "--go", ".", ...args, "-n", "20", "-T", "30s", "--engine", engine);
 
   it("gets the branch that drops a message, in all reports and in a replay", async () => {
-    const { stdout, comparison, next, log } = await explainTest("TestHang");
+    const { stdout, comparison, next, log } = await explainTest("TestHang", "--report");
     expectBranches(comparison, ["a.go:21"]);
     const lines = /lead 1: a.go:21 {2}size > q.limit is true\n.* 0 of \d+ passing runs/;
     expect(stdout).toMatch(lines);
@@ -126,12 +126,13 @@ describe.runIf(has("go")).each(enginesOfTier)("a Go test on the %s engine", (eng
     expect((await execute(["replay", log], { cwd })).stdout).toMatch(lines);
   });
 
-  const withoutBranch = ["TestNoBranch", ...atNight("TestInChild", "TestHelper")];
-
-  it.each(withoutBranch)("%s gets no assertion or clean-up", async (test) => {
-    const { comparison } = await explainTest(test);
-    expectBranches(comparison, []);
-    expect(comparison.forced).toBe(0);
+  it("gets no assertion or clean-up, also in a goroutine or a helper", async () => {
+    const { causes } = await explainTest("TestNoBranch", "TestInChild", "TestHelper");
+    expect(causes).toHaveLength(3);
+    for (const { comparison } of causes) {
+      expectBranches(comparison, []);
+      expect(comparison.forced).toBe(0);
+    }
   });
 
   it("gets nothing if it always fails", async () => {
@@ -140,21 +141,20 @@ describe.runIf(has("go")).each(enginesOfTier)("a Go test on the %s engine", (eng
   });
 });
 
-it("a TypeScript Raft gets the branch that leads to a later exception", {
-  tags: "nightly",
-}, async () => {
+it("a TypeScript Raft gets the branch that leads to a later exception", async () => {
   const cwd = project({
-    "raft.ts": `import { makeRaft as make } from "raft-stress/raft";
-      export function makeRaft(env) {
+    "raft.ts": `const idle = { start() {}, snapshot() {}, kill() {}, handlers: {} };
+      export function makeRaft({ me }) {
         const state = { timers: [] };
         setTimeout(() => {
           if (Math.random() < 0.1) state.timers = undefined;
         }, 50);
         setTimeout(() => state.timers.push(1), 900);
-        return make(env);
+        return { ...idle, getState: () => ({ term: 1, isLeader: me === 0 }) };
       }`,
   });
-  const { comparison, next } = await explain(cwd, "--raft", "raft.ts", "TestInitialElection2A");
+  const args = ["--raft", "raft.ts", "TestInitialElection2A", "--report"];
+  const { comparison, next } = await explain(cwd, ...args);
   expectBranches(comparison, ["raft.ts:5"]);
   expect(await next()).toMatch(/Math.random\(\) < 0.1.* yes: 0.0\d+ < 0.1/);
 });

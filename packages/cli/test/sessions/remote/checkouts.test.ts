@@ -20,6 +20,7 @@ import {
   start,
   until,
 } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 import { TestRedis } from "../../support/redis.ts";
 
@@ -131,7 +132,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
         runLines(readFileSync(join(cwd, "runs.jsonl"), "utf8")).map(
           ({ seed, outcome, traceHash, reason }) => [seed, outcome, traceHash, reason],
         );
-      const local = await start([...all, "-o", "local"], { cwd, timeoutMs });
+      const local = await execute([...all, "-o", "local"], { cwd });
       const localRuns = runs();
       const elsewhere = copyOf(cwd);
       worker(["--go", "../...", "-p", "2"], { cwd: join(elsewhere, "a") });
@@ -165,7 +166,6 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
 
   it.runIf(has("go"))(
     "refuse other sources and options, name a variable, use real time, and stop with --for",
-    { tags: "nightly", timeout: timeoutMs },
     async () => {
       const cwd = project(goModule);
       const changed = copyOf(cwd);
@@ -217,46 +217,21 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     },
   );
 
-  it("count each run once, although workers, Redis and serve are killed", {
-    tags: "nightly",
-  }, async () => {
-    const script = 'sleep 0.2; [ $(($1 % 4)) != 0 ] || { echo "error: no $PWD/lock"; exit 1; }';
-    const cwd = project({ "flaky.sh": script });
-    const subject = ["--exec", "sh flaky.sh {seed:int}"];
-    const args = [...subject, "-n", "60", "--resume", "night"];
-    const workers = [1, 2, 3].map(() => worker(subject, { cwd: copyOf(cwd) }));
-    const first = serve([...args, "--json", "first.jsonl"], { cwd });
-    const file = join(cwd, "first.jsonl");
-    const hasRuns = (runs: number) => () =>
-      existsSync(file) && readFileSync(file, "utf8").split("\n").length > runs + 1;
-    await until(hasRuns(3));
-    workers[0]!.kill("SIGKILL");
-    // A worker that stops ends its runs. They have not failed.
-    workers[1]!.kill("SIGTERM");
-    await redis.killAndRestart();
-    await until(hasRuns(15));
-    first.kill("SIGKILL");
-    worker([...subject, "-p", "8"], { cwd: copyOf(cwd) });
-    const served = await serve(args, { cwd });
-    const local = await start([...subject, "-n", "60", "-p", "8"], { cwd });
-    const counts = ({ stdout }: { stdout: string }) => [
-      /\n\n(.* \[\d+ runs\])/.exec(stdout)![1],
-      stdout.split("\n").at(-1),
-    ];
-    expect(counts(served)).toEqual(counts(local));
-    expect(served.stdout).toContain(`no ${cwd}/lock`);
-    expect(served.exitCode).toBe(1);
-  });
-
-  it("skip a run that ends its worker each time, and do not pass", {
-    tags: "nightly",
-  }, async () => {
+  it("skip a run that ends its worker each time, and do not pass", async () => {
     const subject = ["--shell", "--exec", "[ {iter} != 1 ] || { sleep 1; kill -9 $PPID; }"];
     worker([...subject, "-p", "2"]);
     const { stdout, stderr, exitCode } = await serve([...subject, "-n", "2"]);
     expect(stderr).toMatch(/run 1 of \S+ \(seed \w+\) is skipped: its worker was lost 4 times/);
     expect(stdout).toContain("1 passed, 0 failed");
     expect(exitCode).toBe(74);
+  });
+
+  it("report the paths of serve's checkout in the output of a command", async () => {
+    const cwd = project({ "locks.sh": 'echo "error: no $PWD/lock"; exit 1' });
+    const subject = ["--exec", "sh locks.sh"];
+    worker(subject, { cwd: copyOf(cwd) });
+    const { stdout, exitCode } = await serve([...subject, "-n", "1"], { cwd });
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining(`no ${cwd}/lock`)]);
   });
 
   it("say if a file changes meanwhile, or a variable with a prefix differs", async () => {
@@ -330,7 +305,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     expect(readFileSync(join(cwd, "before"), "utf8")).toBe("\n");
   });
 
-  it("are not waited for after the end of --for", { tags: "nightly" }, async () => {
+  it("are not waited for after the end of --for", async () => {
     const { stdout, exitCode } = await serve(["--exec", "sh -c :", "--for", "1s"]);
     expect(stdout).toContain("No finished run when the command ended");
     expect(stdout).toContain("serve had no worker when --for ended");

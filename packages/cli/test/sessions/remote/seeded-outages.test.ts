@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
-import { repetition } from "../../../../../scripts/tiers.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import { printed, runLines, start, until } from "../../support/command.ts";
 import { project } from "../../support/project.ts";
 import { FaultyProxy } from "../../support/proxy.ts";
@@ -77,7 +77,7 @@ const outage = fc.record({
 });
 
 describe.runIf(has("redis", "coreutils", "linux"))("outages", () => {
-  const seeds = Array.from({ length: repetition({ usual: 1, nightly: 20 }) }, (_, i) => i + 1);
+  const seeds = Array.from({ length: scaled(1) }, (_, i) => i + 1);
 
   it.concurrent.for(seeds)("of seed %i do not change the results", async (seed, context) => {
     const cwd = project({ "run.sh": script, stage0: "" });

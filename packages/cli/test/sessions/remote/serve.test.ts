@@ -3,7 +3,7 @@
 
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,6 +13,7 @@ import { execa } from "execa";
 import { Redis } from "ioredis";
 import { afterEach, describe, expect, it } from "vitest";
 import { has } from "../../../../../scripts/programs.mjs";
+import { scaled } from "../../../../../scripts/test-parameters.mjs";
 import {
   environment,
   fixtures,
@@ -22,10 +23,12 @@ import {
   runLines,
   start,
 } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { TestRedis } from "../../support/redis.ts";
+import { countsRefusals } from "../../support/small-rafts.ts";
 
-/** The number of runs in the first test. NIGHT_RUNS makes the test longer. */
-const nightRuns = Number(process.env.NIGHT_RUNS ?? 600);
+/** The number of runs in the first test. */
+const nightRuns = scaled(600);
 
 const ended: (() => void)[] = [];
 afterEach(() => {
@@ -87,10 +90,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     expect(lastLine(second.stdout)).toBe(`${nightRuns} passed, 0 failed`);
     expect(second.exitCode).toBe(0);
 
-    const alone = await start([...night, "-p", "2", "--json", "alone.jsonl"], {
-      cwd,
-      timeoutMs: 600_000,
-    });
+    const alone = await execute([...night, "--json", "alone.jsonl"], { cwd });
     expect(lastLine(alone.stdout)).toBe(`${nightRuns} passed, 0 failed`);
     const row = (stdout: string) => /│ Test.*│/.exec(stdout)?.[0];
     expect(row(second.stdout)).toBe(row(alone.stdout));
@@ -107,7 +107,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     const password = "opensesame";
     const redis = await startRedis("--requirepass", password);
     const url = redis.url.replace("//", `//:${password}@`);
-    const worker = startWorker(url, "-p", "2");
+    const worker = startWorker(url);
     const args = ["TestInitialElection2A", "-n", "12", "--seed", "4", "--stats", "--raft"];
     const cwd = newDirectory();
     const [serve, alone] = [
@@ -115,7 +115,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
         cwd,
         env: { RAFT_STRESS_REPORT: "true" },
       }),
-      await start([...args, fixtures.sometimesDeaf], { cwd }),
+      await execute([...args, fixtures.sometimesDeaf], { cwd }),
     ];
     expect(serve.exitCode).toBe(1);
     expect(lastLine(serve.stdout)).toBe(lastLine(alone.stdout));
@@ -140,9 +140,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     while ((await store.dbsize()) > 0) await sleep(100);
   });
 
-  it("leave a run that keeps losing its worker to --resume, and do not blame it", {
-    tags: "nightly",
-  }, async () => {
+  it("leave a run that keeps losing its worker to --resume, and do not blame it", async () => {
     const redis = await startRedis();
     const fragile = fileURLToPath(new URL("../../fixtures/fragile-worker.mjs", import.meta.url));
     let isOver = false;
@@ -159,7 +157,6 @@ describe.runIf(has("redis"))("serve and worker", () => {
       isOver = true;
     });
     void keepWorker();
-    void keepWorker();
     const cwd = newDirectory();
     const night = ["TestBasicAgree2B", "-n", "20", "--resume", "night"];
     const serve = await start(["serve", ...night, "--redis", redis.url], { cwd });
@@ -168,7 +165,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
       "19 passed, 0 failed, but no pass: status 74",
     ]);
     expect(serve.stderr).toMatch(/run 7 of .* its worker was lost 4 times/);
-    const resumed = await start(night, { cwd });
+    const resumed = await execute(night, { cwd });
     expect([resumed.exitCode, lastLine(resumed.stdout)]).toEqual([0, "20 passed, 0 failed"]);
   });
 
@@ -177,7 +174,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     startWorker(url);
     const logsWith = async (...args: string[]) => {
       const logs = newDirectory();
-      const night = ["TestInitialElection2A", "-n", "40", "--raft", fixtures.neverElects];
+      const night = ["TestInitialElection2A", "-n", "40", "--raft", countsRefusals];
       await start(["serve", ...night, "--redis", url, "-o", logs, ...args]);
       return logsIn(logs).length;
     };
@@ -185,7 +182,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
   });
 
   it("refuse a Redis without a password on another machine, and a wrong password", async () => {
-    const open = await start(["serve", "2A", "--redis", "redis://redis.invalid:6379"]);
+    const open = await execute(["serve", "2A", "--redis", "redis://redis.invalid:6379"]);
     expect(open.exitCode).toBe(2);
     expect(open.stderr).toBe(
       "raft-stress: --redis: redis://redis.invalid:6379 needs a password, " +
@@ -196,9 +193,9 @@ describe.runIf(has("redis"))("serve and worker", () => {
     const wrong = await start(["worker", "--redis", redis.url.replace("//", "//:guess@")]);
     expect(wrong.stderr).toBe(`raft-stress: --redis: ${redis.url} rejected the password`);
     expect(wrong.exitCode).toBe(2);
-    const misspelt = await start(["worker", "--redis", "redis:/:secret@127.0.0.1"]);
+    const misspelt = await execute(["worker", "--redis", "redis:/:secret@127.0.0.1"]);
     expect(misspelt.stderr).toMatch(/ must be a URL such as .*, got 'redis:\/127\.0\.0\.1'$/);
-    const unescaped = await start(["worker", "--redis", redis.url.replace("//", "//:100%@")]);
+    const unescaped = await execute(["worker", "--redis", redis.url.replace("//", "//:100%@")]);
     expect(unescaped.stderr).toMatch(/^raft-stress: --redis: in a password, write .* % as %25$/);
   });
 
@@ -227,7 +224,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
 
   it.each(["keyPrefix", "maxRetriesPerRequest"])("refuse ?%s= in the URL", async (name) => {
     const url = `${(await startRedis()).url}?${name}=1`;
-    const { stderr, exitCode } = await start(["serve", "2A", "--redis", url]);
+    const { stderr, exitCode } = await execute(["serve", "2A", "--redis", url]);
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(`remove ${name} from the URL`)]);
   });
 
@@ -240,6 +237,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
 
     function makeCertificate() {
       const request = ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost"];
+      if (existsSync(cert)) return;
       spawnSync("openssl", [...request, "-keyout", key, "-out", cert]);
     }
 

@@ -13,6 +13,7 @@ import {
   start,
   withDeadlineWhen,
 } from "../../support/command.ts";
+import { execute } from "../../support/in-process.ts";
 import { exitWith, nodeScript } from "../../support/portable.ts";
 
 /** Returns a command that runs a script with `sh`. The script must not contain a single quote. */
@@ -59,7 +60,9 @@ describe("--exec", () => {
       if (args[0] >= 3) process.exit(1);
       fs.mkdirSync(args[0]);
       setTimeout(() => fs.rmdirSync(args[0]), 200);`);
-    const { stdout } = await start(["--exec", `${script} {worker}`, "-n", "6", "-p", "3"], { cwd });
+    const { stdout } = await execute(["--exec", `${script} {worker}`, "-n", "6", "-p", "3"], {
+      cwd,
+    });
     expect(lastLine(stdout)).toBe("6 passed, 0 failed");
   });
 
@@ -70,7 +73,7 @@ describe("--exec", () => {
       const script =
         "i=0; while [ $i -lt 300 ]; do echo out $i; echo err $i >&2; i=$((i+1)); done; printf " +
         "end; exit 7";
-      const { stdout } = await start(["--exec", sh(script), "-n", "1", "-o", "logs"], { cwd });
+      const { stdout } = await execute(["--exec", sh(script), "-n", "1", "-o", "logs"], { cwd });
       const lines = body(readFileSync(join(cwd, "logs", "sh_0.log"), "utf8")).split("\n");
       expect(lines).toEqual([
         ...Array.from({ length: 300 }, (_, i) => [`out ${i}`, `err ${i}`]).flat(),
@@ -86,7 +89,7 @@ describe("--exec", () => {
     const script = nodeScript(`
       for (let i = 0; i < 4000; i++) console.log("line " + i);
       process.exitCode = 1;`);
-    await start(["--exec", script, "-n", "1", "-o", "logs", "--log-limit", "8KB"], { cwd });
+    await execute(["--exec", script, "-n", "1", "-o", "logs", "--log-limit", "8KB"], { cwd });
     const text = body(readFileSync(join(cwd, "logs", "node_0.log"), "utf8"));
     expect(text.length).toBeLessThanOrEqual(8 * 1024 + 1);
     expect(text).toMatch(/^line 0\nline 1\n/);
@@ -104,7 +107,7 @@ describe("--exec", () => {
       "process.stdout.write(fs.readFileSync(args[0])); process.exitCode = 1",
     );
     const args = ["--exec", `${print} {test}`, "big", "little", "mixed", "-n", "1"];
-    const { stdout } = await start([...args, "--json", "-"], { cwd });
+    const { stdout } = await execute([...args, "--json", "-"], { cwd });
     expect(runLines(stdout).map(({ reason }) => reason)).toEqual([
       "Error: no leader in Zürich (exit status 1)",
       "Error: no leader in Zürich (exit status 1)",
@@ -146,7 +149,7 @@ describe("--exec", () => {
       }[];
       expect(run!.reason).toBe("killed by SIGTERM");
       expect(run!.userMs).toBeGreaterThan(10);
-      const table = await start(["--exec", "true", "-n", "2", "--timing"]);
+      const table = await execute(["--exec", "true", "-n", "2", "--timing"]);
       expect(table.stdout).toMatch(/┃ +Real Time ┃ +User Time ┃ +System Time ┃/);
       expect(table.stdout).toMatch(
         new RegExp(
@@ -157,23 +160,21 @@ describe("--exec", () => {
     },
   );
 
-  it("supports --loop, --for, --max-failures and --until, as built-in tests do", {
-    tags: "ci",
-  }, async () => {
+  it("supports --loop, --for, --max-failures and --until, as built-in tests do", async () => {
     const args = ["--exec", exitWith(0), "-l", "-g", "2", "-n", "2", "-p", "2", "--json", "-"];
     const loop = await withDeadlineWhen((text) => countRuns(text) > 2, args);
     const iterations = runLines(loop.stdout).map(({ iteration }) => iteration);
     expect(loop.exitCode).toBe(0);
     expect(iterations.length).toBeGreaterThan(2);
     expect(iterations).toEqual([...iterations.keys()]);
-    const few = await start(["--exec", exitWith(1), "-n", "50", "--max-failures", "3"]);
+    const few = await execute(["--exec", exitWith(1), "-n", "50", "--max-failures", "3"]);
     expect(lastLine(few.stdout)).toBe("0 passed, 3 failed");
-    const until = await start(["--exec", exitWith(0), "--until", "10%@95%", "-p", "4"]);
+    const until = await execute(["--exec", exitWith(0), "--until", "10%@95%", "-p", "4"]);
     expect(lastLine(until.stdout)).toBe("29 passed, 0 failed");
   });
 
   it("waits for a limit that is longer than Node's timers allow", async () => {
-    const { stderr, exitCode } = await start([
+    const { stderr, exitCode } = await execute([
       "--exec",
       nodeScript("setTimeout(() => {}, 500)"),
       "-n",
@@ -220,16 +221,14 @@ describe("--exec", () => {
   });
 
   describe("a run of --exec", () => {
-    it("gets its seed as a number, and has the same iteration when it is replayed", {
-      tags: "ci",
-    }, async () => {
+    it("gets its seed as a number, and has the same iteration when it is replayed", async () => {
       const cwd = newDirectory();
       const print = nodeScript("console.log(...args); process.exitCode = 1");
       const command = ["--exec", `${print} {seed:int} {worker} {iter}`];
-      await start([...command, "T", "-n", "3", "-o", "logs"], { cwd });
+      await execute([...command, "T", "-n", "3", "-o", "logs"], { cwd });
       const output = (log: string) => readFileSync(join(cwd, log), "utf8").split("\n\n")[1];
       expect(output("logs/T_2.log")).toMatch(/^\d+ 0 2\n$/);
-      await start(["replay", "logs/T_2.log", "-o", "again"], { cwd });
+      await execute(["replay", "logs/T_2.log", "-o", "again"], { cwd });
       expect(output("again/T_0.log")).toBe(output("logs/T_2.log"));
     });
   });

@@ -10,7 +10,6 @@ import { count, emptyTally } from "../../../src/results/tally.ts";
 import { withRunners } from "../../../src/subjects/exec/invocation.ts";
 import { passLine, startLine } from "../../../src/subjects/exec/runners/go-wrapper.ts";
 import { pytest } from "../../../src/subjects/exec/runners/pytest.ts";
-import { start } from "../../support/command.ts";
 import { execute } from "../../support/in-process.ts";
 import { project } from "../../support/project.ts";
 import { finished, testInfo } from "../../support/tests.ts";
@@ -117,7 +116,7 @@ func TestCounted(t *testing.T) {
   file.WriteString("x")
 }`,
     });
-    const { exitCode } = await start(["--exec", "sh test.sh", "-n", "3"], { cwd });
+    const { exitCode } = await execute(["--exec", "sh test.sh", "-n", "3"], { cwd });
     expect([exitCode, readFileSync(count, "utf8")]).toEqual([0, "xxx"]);
   },
 );

@@ -13,7 +13,8 @@ import { failuresIn, failuresOfProcess } from "../../../../src/subjects/exec/fai
 import { judgeRun } from "../../../../src/subjects/exec/judge-run.ts";
 import { junitReader } from "../../../../src/subjects/exec/junit/xml.ts";
 import { vitest as vitestRunner } from "../../../../src/subjects/exec/runners/vitest.ts";
-import { newDirectory, start } from "../../../support/command.ts";
+import { newDirectory } from "../../../support/command.ts";
+import { execute } from "../../../support/in-process.ts";
 import { exitWith } from "../../../support/portable.ts";
 import { project } from "../../../support/project.ts";
 import { fileOf } from "../../../support/rafts.ts";
@@ -177,7 +178,7 @@ describe("a Go test", () => {
       "table_test.go": recorded("table_test.go"),
       "go.cjs": `console.log(${JSON.stringify(output)}); process.exitCode = 1;`,
     });
-    const { stdout } = await start(["--exec", "node go.cjs", "-n", "1", "--json", "-"], { cwd });
+    const { stdout } = await execute(["--exec", "node go.cjs", "-n", "1", "--json", "-"], { cwd });
     expect(JSON.parse(stdout.split("\n")[1]!).cause).toBe(lines[0]);
   });
 });
@@ -230,7 +231,7 @@ describe("a JUnit report", () => {
   });
 
   it("fails a command that does not write it", async () => {
-    const { stdout, exitCode } = await start(["--exec", `${exitWith(0)} {junit}`, "-n", "1"]);
+    const { stdout, exitCode } = await execute(["--exec", `${exitWith(0)} {junit}`, "-n", "1"]);
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining("wrote nothing to {junit}")]);
   });
 
@@ -339,18 +340,20 @@ describe("the command", () => {
   it("refuses to accept a failure without a message, and warns about such an entry", async () => {
     const cwd = newDirectory();
     const silent = ["--exec", 'node -e "process.exit(1)"', "-n", "2"];
-    await start([...silent, "-o", "night"], { cwd });
-    const refused = await start(["accept", "night"], { cwd });
+    await execute([...silent, "-o", "night"], { cwd });
+    const refused = await execute(["accept", "night"], { cwd });
     expect(refused.stdout).toMatch(
       /^not accepted: node: exit status 1 \(it has no message or source line of its own/,
     );
     expect([refused.exitCode, refused.stderr]).toEqual([2, expect.stringContaining("none of the")]);
-    await start(["--exec", 'node -e "process.exit(1)" {junit}', "-n", "1", "-o", "bare"], { cwd });
-    const { stdout: lines, exitCode: status } = await start(["accept", "bare"], { cwd });
+    await execute(["--exec", 'node -e "process.exit(1)" {junit}', "-n", "1", "-o", "bare"], {
+      cwd,
+    });
+    const { stdout: lines, exitCode: status } = await execute(["accept", "bare"], { cwd });
     expect([status, lines]).toEqual([2, expect.stringMatching(/^not accepted: .*JUnit/)]);
     const failures = [{ test: "node", cause: "exit status 1", reason: "known" }];
     const old = project({ "raft-stress.accepted.json": JSON.stringify({ version: 1, failures }) });
-    const { stdout, exitCode } = await start(silent, { cwd: old });
+    const { stdout, exitCode } = await execute(silent, { cwd: old });
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining("also accept unrelated")]);
   });
 
@@ -360,7 +363,7 @@ describe("the command", () => {
     const copy = `node -e "fs.copyFileSync('report.xml', process.argv[1])" {junit}`;
     const lenient = ["--exec", copy, "--no-fail-on-flaky"];
     const command = [...lenient, "-n", "2", "-o", "logs"];
-    const { stdout, exitCode } = await start([...command, "--junit=out.xml", "--json=out"], {
+    const { stdout, exitCode } = await execute([...command, "--junit=out.xml", "--json=out"], {
       cwd,
     });
     expect(exitCode).toBe(0);
@@ -371,12 +374,12 @@ describe("the command", () => {
     const lines = readFileSync(join(cwd, "out"), "utf8").trim().split("\n");
     expect(JSON.parse(lines[1]!).flakyCases[0].id.message).toContain("entry lost");
     expect(JSON.parse(lines.at(-1)!).tests[0]).toMatchObject({ failed: 0, flaky: 2 });
-    const resumed = await start([...lenient, "-n", "3", "--resume", "logs"], { cwd });
+    const resumed = await execute([...lenient, "-n", "3", "--resume", "logs"], { cwd });
     expect(resumed.stdout).toContain("3 of 3 runs");
 
     expect(readFileSync(join(cwd, "logs", "node_0.log"), "utf8")).toContain("--no-fail-on-flaky");
 
-    const strict = await start(["--exec", copy, "-n", "1"], { cwd });
+    const strict = await execute(["--exec", copy, "-n", "1"], { cwd });
     expect([strict.exitCode, strict.stdout]).toEqual([1, expect.stringContaining("entry lost")]);
   });
 });
@@ -388,7 +391,7 @@ test("keeps", () => require("node:assert").fail("entry lost"));
 test("commits", () => require("node:assert").ok(false));`;
   const cwd = project({ "a.test.cjs": source });
   const command = "node --test --test-reporter=junit --test-reporter-destination={junit}";
-  const { stdout } = await start(["--exec", command, "-n", "1"], { cwd });
+  const { stdout } = await execute(["--exec", command, "-n", "1"], { cwd });
   expect(stdout).toMatch(/^two leaders in a.test.cjs:2$/m);
   expect(stdout).toMatch(/^entry lost in a.test.cjs:3$/m);
   expect(stdout).not.toMatch(/ERR_TEST_FAILURE|failureType/);
@@ -397,14 +400,12 @@ test("commits", () => require("node:assert").ok(false));`;
 describe("vitest", () => {
   const vitest = `node '${fileOf("node_modules/vitest/vitest.mjs")}' run --globals --pool=threads`;
 
-  it("is accepted test by test, also through {junit} and after its lines have moved", {
-    tags: "ci",
-  }, async () => {
+  it("is accepted test by test, also through {junit} and after its lines have moved", async () => {
     const source = `test("elects", () => expect(2, "two leaders").toBe(1));
 describe("log", () => { test("grows", () => { /* more */ }); });
 test.skip("snapshots", () => {});`;
     const cwd = project({ "a.test.js": source });
-    const first = await start(
+    const first = await execute(
       ["--exec", vitest, "-n", "1", "-o", "first", "--reporter", "github"],
       { cwd, env: { GITHUB_WORKSPACE: cwd, GITHUB_STEP_SUMMARY: "" } },
     );
@@ -412,11 +413,11 @@ test.skip("snapshots", () => {});`;
     expect(first.stdout).toMatch(/│ {3}a.test.js > log > grows +│ +0 │ +1 │/);
     expect(first.stdout).toMatch(/^AssertionError: two leaders.* in a.test.js:1$/m);
     expect(first.stdout).toContain("reported 3 tests in 1 run: 1 passed, 1 failed, 1 skipped");
-    await start(["accept", "first", "--accepted", "known"], { cwd });
+    await execute(["accept", "first", "--accepted", "known"], { cwd });
 
     const edited = `\n${source.replace("/* more */", 'Promise.reject(new Error("late"))')}`;
     const command = `${vitest} --reporter=default --reporter=junit --outputFile={junit}`;
-    const second = await start(
+    const second = await execute(
       ["--exec", command, "-n", "1", "--accepted", join(cwd, "known"), "--json", "-"],
       { cwd: project({ "a.test.js": edited }) },
     );
@@ -436,5 +437,5 @@ test.skip("snapshots", () => {});`;
 
 it.runIf(has("sh"))("skips a file on the PATH that is not executable", async () => {
   const env = { PATH: `${project({ sh: "" })}:${process.env.PATH}` };
-  expect((await start(["--exec", "sh -c :", "-n", "1"], { env })).exitCode).toBe(0);
+  expect((await execute(["--exec", "sh -c :", "-n", "1"], { env })).exitCode).toBe(0);
 });
